@@ -7,6 +7,7 @@ import {
   answerFetch,
   answerReconcile,
   exchangeLimits,
+  fetchPastKnown,
   planAfterReconcile,
   profileBytes,
   rowBytes,
@@ -60,10 +61,13 @@ function finish(
   let plan = planAfterReconcile(asker, reply);
   for (let size = -1; plan.fetch !== undefined && size !== asker.size(); plan = planAfterReconcile(asker, reply)) {
     size = asker.size();
-    note(moved, { naming: fetchSize(plan.fetch) });
-    const fetched = answerFetch(responder, plan.fetch, limitBytes);
-    note(moved, { rows: fetched.rows });
-    asker.merge(fetched.rows);
+    for (let fetch: FetchRequest | undefined = plan.fetch; fetch !== undefined;) {
+      note(moved, { naming: fetchSize(fetch) });
+      const fetched = answerFetch(responder, fetch, limitBytes);
+      note(moved, { rows: fetched.rows });
+      fetch = fetchPastKnown(asker, fetch, fetched);
+      asker.merge(fetched.rows);
+    }
   }
   for (const page of plan.offer) {
     note(moved, page);

@@ -182,7 +182,8 @@ function takeoverBars(target: BoltId, situation: Situation): Bars {
   const linked = here.status.bolts.filter(({ linkUp }) => linkUp === true);
   const ages = linked
     .map(({ id }) => all.find(({ server }) => server.id === id))
-    .map((one) => (one ? ageAt(one) : NaN));
+    // A bolt that has not heard of this one's admission refuses its question.
+    .map((one) => (one?.list.isMember(here.server.id) === true ? ageAt(one) : NaN));
   const isSilent = isDown(target, situation) && [ageAt(here), ...ages].every((age) => age > seen.staleAfterMs);
   const isHeard = ages.length > 0 && ages.every((age) => age < seen.staleAfterMs) && !here.list.isFenced(target);
   return { ...found, NOT_DEAD: isSilent ? false : isHeard || undefined };

@@ -54,12 +54,17 @@ interface Spell {
   mayBeOver: boolean;
 }
 
+/** An agent waits up to a tenth longer than it is told to. */
+const longestWaitShare = 1.1;
+
 class Watched {
   settled: Spell["before"] = null;
   spell: Spell | null = null;
   startedUs = 0;
   /** When a bolt last served it. */
   heardUs = 0;
+  /** When it has waited as long as a bolt last told it to. Until then it asks nobody, and so notices no silence. */
+  waitedUs = 0;
   /** The trials since that answer. */
   trials = 0;
   /** When those began that have followed its start and the last word of any bolt. */
@@ -129,6 +134,8 @@ export class Guards implements Judge {
     const watched = course && this.#watched.get(course);
     if (course === undefined || watched === undefined) return;
     watched.trialsUs.length = 0;
+    watched.waitedUs =
+      reply.type === "wait" ? this.#scene.world.loop.nowUs + longestWaitShare * 1_000 * reply.retryMs : 0;
     if ((reply.type !== "same" && reply.type !== "policy") || request.type !== "check-in") return;
     // A machine without a line makes no run that would show the change.
     if (reply.type === "policy" && reply.catalog === null) watched.settled = null;
@@ -197,7 +204,7 @@ export class Guards implements Judge {
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     const lagUs = 2 * this.#scene.scenario.bolts.checkin + pauseUs + 2 * runUs;
     const freeUs = Math.max(watched.startedUs, course.envoy.freeFromUs());
-    const sufferedUs = this.#around.nowUs - Math.max(harm.sinceUs, freeUs, watched.heardUs);
+    const sufferedUs = this.#around.nowUs - Math.max(harm.sinceUs, freeUs, watched.heardUs, watched.waitedUs);
     if (harm.kind === "cuts-off")
       return sufferedUs > guardUsOf(rollout) * 4 ** watched.trials + this.#roundUs() + lagUs;
     const isTold = harm.kind === "fails" && harm.shownIn.startsWith("health ") && rollout.wasFailing(course) === false;

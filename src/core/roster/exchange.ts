@@ -165,6 +165,20 @@ export function planAfterReconcile(roster: Roster, reply: ReconcileReply): Recon
   return { offer, next: { vector, digest: roster.digest() } };
 }
 
+/**
+ * The same fetch from the end of a page that had only rows which are here; undefined after any other page. A locator
+ * may lead the responder more than a page back from where two logs part, and would then always bring that page.
+ */
+export function fetchPastKnown(roster: Roster, request: FetchRequest, reply: FetchReply): FetchRequest | undefined {
+  if (!reply.more || reply.rows.some(({ message }) => roster.get(message.id) === undefined)) return undefined;
+  const lastRows = new Map(reply.rows.map(({ message }) => [message.origin, message.id] as const));
+  const locator = request.locator.map((log) => {
+    const last = lastRows.get(log.author);
+    return last === undefined || log.ids.includes(last) ? log : { ...log, ids: [...log.ids, last] };
+  });
+  return locator.some((log, at) => log !== request.locator[at]) ? { ...request, locator } : undefined;
+}
+
 /** A request for the missing rows that waiting rows name; undefined when no row waits. */
 export function fetchMissing(roster: Roster): FetchRequest | undefined {
   const ids = roster.missingIds().slice(0, exchangeLimits.fetchIds);

@@ -5,6 +5,7 @@
  *   begin --rows wait--> fetching-missing --> storing-missing --.
  *     '---------------------------------------------------------+--> reconciling --reply--> storing --> plan
  *   plan --heads that are missing here--> fetching --reply--> storing-fetched --> plan
+ *   fetching --a full page of rows that are here--> fetching, from the end of that page
  *   plan --rows that are missing there--> offering, page by page --> next part of the vector: reconciling, or over
  *   any --refused as not a member--> presenting our admission, page by page --> over, and again soon
  *   any --no answer--> over, with a growing backoff, as after one that moved nothing while digests differ
@@ -19,8 +20,10 @@ import {
   ancestryOf,
   exchangeLimits,
   fetchMissing,
+  fetchPastKnown,
   planAfterReconcile,
   rowBytes,
+  type FetchReply,
   type OfferPage,
   type ReconcileRequest,
   type ReconcileReply,
@@ -41,6 +44,7 @@ import {
 } from "./state.ts";
 
 type ExchangeContinuation = Extract<GossipContinuation, { type: "exchange" }>;
+type Fetching = Extract<Exchange["step"], { phase: "fetching" }>;
 
 /** A running exchange, with all that its steps need. */
 interface ExchangeRun {
@@ -148,9 +152,7 @@ export function onExchangeReply(
       };
       return addRows(run, reply);
     case "fetching":
-      if (reply.type !== "fetch") return endExchange(run, "broke-off");
-      exchange.step = { ...exchange.step, phase: "storing-fetched" };
-      return addRows(run, { rows: reply.rows, profiles: [] });
+      return reply.type === "fetch" ? onFetched(run, exchange.step, reply) : endExchange(run, "broke-off");
     case "offering":
       return reply.type === "accepted"
         ? offerNext(run, exchange.step.pages, exchange.step.next)
@@ -164,6 +166,18 @@ export function onExchangeReply(
     default:
       return assertNever(exchange.step);
   }
+}
+
+function onFetched(run: ExchangeRun, step: Fetching, page: FetchReply): void {
+  const further = fetchPastKnown(run.ctx.world.roster, step.fetch, page);
+  if (further !== undefined) return fetchRows(run, { ...step, fetch: further });
+  run.exchange.step = { phase: "storing-fetched", reply: step.reply, size: step.size };
+  addRows(run, { rows: page.rows, profiles: [] });
+}
+
+function fetchRows(run: ExchangeRun, step: Fetching): void {
+  run.exchange.step = step;
+  call(run, { type: "fetch", ...step.fetch });
 }
 
 /** The received rows are on disk and merged. */
@@ -217,8 +231,7 @@ function continueWith(run: ExchangeRun, reply: ReconcileReply, sizeBefore: numbe
   const size = roster.size();
   const next = run.exchange.isHeldBack ? null : (plan.next ?? null);
   if (plan.fetch === undefined || size === sizeBefore) return offerNext(run, plan.offer, next);
-  run.exchange.step = { phase: "fetching", reply, size };
-  call(run, { type: "fetch", ...plan.fetch });
+  fetchRows(run, { phase: "fetching", reply, size, fetch: plan.fetch });
 }
 
 function offerNext(run: ExchangeRun, pages: readonly OfferPage[], next: ReconcileRequest | null): void {

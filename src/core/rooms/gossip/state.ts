@@ -7,7 +7,7 @@ import type { BoltId, RowId } from "../../kernel/id.ts";
 import { ofMs, type Micros } from "../../kernel/time.ts";
 import type { DiskReport, DiskState } from "../../protocol/disk.ts";
 import type { SavedState } from "../../protocol/durable.ts";
-import type { OfferPage, ReconcileRequest, ReconcileReply } from "../../roster/exchange.ts";
+import type { OfferPage, ReconcileRequest, FetchRequest, ReconcileReply } from "../../roster/exchange.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import type { SignedBeacon } from "../../protocol/fleet.ts";
 import type { BeaconSource } from "../../protocol/status.ts";
@@ -180,7 +180,7 @@ export type ExchangeStep =
   | { readonly phase: "storing-missing" }
   | { readonly phase: "reconciling" }
   | { readonly phase: "storing"; readonly reply: ReconcileReply; readonly missing: readonly RowId[] }
-  | { readonly phase: "fetching"; readonly reply: ReconcileReply; readonly size: number }
+  | { readonly phase: "fetching"; readonly reply: ReconcileReply; readonly size: number; readonly fetch: FetchRequest }
   | { readonly phase: "storing-fetched"; readonly reply: ReconcileReply; readonly size: number }
   | { readonly phase: "offering"; readonly pages: readonly OfferPage[]; readonly next: ReconcileRequest | null }
   | { readonly phase: "presenting"; readonly rows: readonly SignedRow[] };

@@ -105,14 +105,15 @@ test("RO-11 an empty roster gets everything, and gives everything to one", () =>
   }
 });
 
-test("RO-11 both branches of a log forked far back cross, without the log before the fork", () => {
+/** Two rosters whose logs of one bolt part after `shared` rows, and then have `apart` rows each. */
+function forked(shared: number, apart: number): { one: Roster; two: Roster; branches: readonly SignedRow[] } {
   const script = spanner("b");
-  for (let at = 0; at < 60; at++) script.claim("b", [`shared-${at}`]);
-  const shared = [...script.rows];
+  for (let at = 0; at < shared; at++) script.claim("b", [`shared-${at}`]);
+  const before = [...script.rows];
   const fork = script.lastOf("b");
   const branch = (text: string): SignedRow[] => {
     let prev = fork;
-    return Array.from({ length: 40 }, (_, at) => {
+    return Array.from({ length: apart }, (_, at) => {
       const row = script.claim("b", [`${text}-${at}`], { prev, seen: prev });
       prev = row.message.id;
       return row;
@@ -120,13 +121,22 @@ test("RO-11 both branches of a log forked far back cross, without the log before
   };
   const left = branch("left");
   const right = branch("right");
-  const one = rosterOf([...shared, ...left]);
-  const two = rosterOf([...shared, ...right]);
+  return { one: rosterOf([...before, ...left]), two: rosterOf([...before, ...right]), branches: [...left, ...right] };
+}
+
+test("RO-11 both branches of a log forked far back cross, without the log before the fork", () => {
+  const { one, two, branches } = forked(60, 40);
   const moved = exchange(one, two);
   expect(rowIds(one)).toEqual(rowIds(two));
   expect(one.view().alarms.map(({ kind }) => kind)).toContain("fork");
-  const missing = [...left, ...right].reduce((sum, row) => sum + rowBytes(row), 0);
+  const missing = branches.reduce((sum, row) => sum + rowBytes(row), 0);
   expect(moved.naming + moved.content).toBeLessThan(2 * missing);
+});
+
+test("RO-11 they also cross if the locator leads more than a page back from the fork", () => {
+  const { one, two } = forked(600, 513);
+  exchange(one, two);
+  expect(rowIds(one)).toEqual(rowIds(two));
 });
 
 test("RO-12 thousands of rows come in pages within the limit, each message too", () => {
