@@ -53,7 +53,7 @@ export function searchJudge(scene: Scene): Judge {
         );
       }
       const other = processes[turn % processes.length];
-      if (other !== undefined) judge({ bolt: other.id, name: other.name }, { about: other.id });
+      if (other !== undefined) judge({ bolt: other.id, name: other.config.name }, { about: other.id });
     },
   };
 }
