@@ -28,8 +28,11 @@ test("SM-9 a search has to have the entries about its machine or bolt, and no ot
     { from: "two.b1.example.com", to: "three.b2.example.com", key },
   ]);
   const machine = { hostname: "three.b2.example.com", key };
-  expect(whySearchWrong(machine, entries, renames)).toBeNull();
-  expect(whySearchWrong(machine, entries, renames.slice(1))).toContain("misses envoy-renamed");
+  // The token for the last rename was made for that hostname alone.
+  const orders = entries.filter(({ input }) => input.some(([, value]) => value === machine.hostname));
+  expect(whySearchWrong(machine, entries, [...orders, ...renames])).toBeNull();
+  expect(whySearchWrong(machine, entries, renames)).toContain("misses voucher");
+  expect(whySearchWrong(machine, entries, [...orders, ...renames.slice(1)])).toContain("misses envoy-renamed");
   expect(whySearchWrong(machine, entries, entries)).toContain("is about another");
   expect(whySearchWrong({ bolt: verdict.run.bolt("b2").id, name: "b2" }, entries, [])).toContain("misses");
 });
