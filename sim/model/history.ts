@@ -39,9 +39,11 @@ export class History {
   /** Where releases are mixed, tells which refusals of the earlier one prove nothing. */
   doubts: ((sent: SentRequest) => boolean) | null = null;
 
-  /** Whether a disk has gone back at that moment or later: that of one of these servers, or of any. */
-  hasRewoundSince(sinceUs: number, servers?: readonly SimProcess[]): boolean {
-    return this.rewinds.some(({ server, atUs }) => atUs >= sinceUs && servers?.includes(server) !== false);
+  /** Whether a disk has gone back at that moment or later, up to `untilUs`: that of one of these servers, or of any. */
+  hasRewoundSince(sinceUs: number, servers?: readonly SimProcess[], untilUs = Infinity): boolean {
+    return this.rewinds.some(
+      ({ server, atUs }) => atUs >= sinceUs && atUs <= untilUs && servers?.includes(server) !== false,
+    );
   }
 
   /**

@@ -41,10 +41,11 @@ function wasAdopted(
 /** Whether the run must have come along to a bolt that this answer has read. */
 export function cameAlong(evidence: Evidence, machine: Machine, taken: Acknowledged, reading: Sourced): boolean {
   const { scene, weather } = evidence;
-  const { answer, fromUs } = reading;
+  const { answer, fromUs, toUs } = reading;
   const { stays } = machine;
   const keepers = stays.map(({ server }) => server);
-  if (weather.had(/agent-old-image|^clone|thief/u) || scene.history.hasRewoundSince(taken.atUs, keepers)) return false;
+  if (weather.had(/agent-old-image|^clone|thief/u) || scene.history.hasRewoundSince(taken.atUs, keepers, toUs))
+    return false;
   const first = stays.findLastIndex((stay) => stay.fromUs <= taken.atUs);
   if (first < 0) return false;
   for (const [at, stay] of stays.entries()) {

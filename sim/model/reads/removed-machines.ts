@@ -25,7 +25,7 @@ function removersOf({ scene, log, weather }: Evidence, envoy: EnvoyId, { fromUs,
     });
     const isUndone =
       requests.some(isUndoing) ||
-      scene.history.hasRewoundSince(0, [to]) ||
+      scene.history.hasRewoundSince(0, [to], toUs) ||
       weather.had(/^(?:clone|thief)$/u, { fromUs: 0, toUs });
     return isDead && !isBack && !isUndone && (answeredUs ?? Infinity) < fromUs ? [to] : [];
   });

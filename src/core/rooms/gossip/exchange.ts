@@ -41,10 +41,11 @@ import {
   type GossipContinuation,
   type GossipContext,
   type Exchange,
+  type ExchangeStep,
 } from "./state.ts";
 
 type ExchangeContinuation = Extract<GossipContinuation, { type: "exchange" }>;
-type Fetching = Extract<Exchange["step"], { phase: "fetching" }>;
+type Fetching = Extract<ExchangeStep, { phase: "fetching" }>;
 
 /** A running exchange, with all that its steps need. */
 interface ExchangeRun {
