@@ -2,9 +2,8 @@
  * P10 for the numbers of offline and failing machines. They are held between two bounds, which follow from when each
  * machine was last in touch with the bolt, and from the last run that it reported.
  */
-import type { Input } from "../../../src/core/bolt/machine.ts";
+import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
-import { append } from "../../../src/core/kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { Counters } from "../../../src/core/protocol/fleet.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -38,8 +37,8 @@ export class MachinesShown {
   /** The span for coming back that each server has named last. It grows with the fleet, for all machines. */
   readonly #spreadsUs = new Map<SimProcess, number>();
 
-  /** The machines whose first check-in waits for the standby of a server. */
-  readonly #unstored = new Map<SimProcess, EnvoyId[]>();
+  /** By server and ticket, the machine whose first check-in is being stored. That may take until a standby returns. */
+  readonly #unstored = new Map<string, EnvoyId>();
   readonly #envoys: readonly SimEnvoy[];
 
   /** `envoys` is the world's own list, which grows. */
@@ -47,16 +46,25 @@ export class MachinesShown {
     this.#envoys = envoys;
   }
 
-  onInput(server: SimProcess, input: Input, nowUs: number): void {
-    if (input.type === "stored")
-      for (const envoy of this.#unstored.get(server)?.splice(0) ?? []) this.#contact(server, envoy).heardUs = nowUs;
+  onInput(server: SimProcess, input: Input, effects: readonly Effect[], nowUs: number): void {
+    if (input.type === "stored" && this.#unstored.size > 0) {
+      const envoy = this.#unstored.get(writeKey(server, input.ticket));
+      if (envoy !== undefined) this.#contact(server, envoy).heardUs = nowUs;
+      this.#unstored.delete(writeKey(server, input.ticket));
+    }
     if (input.type === "vanished") {
       const contact = this.#contact(server, input.envoy);
       contact.vanishedUs ??= nowUs;
       contact.spreadUs = Math.max(contact.spreadUs, this.#spreadsUs.get(server) ?? 0);
     }
-    if (input.type === "request" && input.from.type === "envoy")
-      this.#contact(server, input.from.envoy).heardUs = nowUs;
+    if (input.type !== "request" || input.from.type !== "envoy") return;
+    this.#contact(server, input.from.envoy).heardUs = nowUs;
+    for (const effect of effects)
+      if (
+        effect.type === "store" &&
+        effect.writes.some((one) => one.type === "envoy" && one.record.state.type === "held")
+      )
+        this.#unstored.set(writeKey(server, effect.ticket), input.from.envoy);
   }
 
   onBoltReply(envoy: EnvoyId, by: SimProcess, request: AgentRequest, reply: AgentReply, nowUs: number): void {
@@ -64,8 +72,6 @@ export class MachinesShown {
       const { error, counts } = request.run;
       this.#reports.set(envoy, { isFailing: error !== null || counts.failed > 0, atUs: nowUs });
     }
-    if (reply.type === "wait" && reply.refusal.code === "STANDBY_AWAITED" && this.#contact(by, envoy).servedUs < 0)
-      append(this.#unstored, by, envoy);
     if (reply.type !== "same" && reply.type !== "policy") return;
     // An agent that was restored to before its first run cannot tell a new bolt of its last one.
     if (request.type === "check-in" && request.reported === 0) this.#reports.delete(envoy);
@@ -200,6 +206,10 @@ function isOverdue({ heardUs, servedUs, gapUs, spreadUs, vanishedUs }: Contact, 
     heardUs,
     silentIntervals * Math.max(gapUs, server.config.checkinUs) + spreadUs + comeBackUs * Number(vanishedUs !== null),
   );
+}
+
+function writeKey(server: SimProcess, ticket: number): string {
+  return `${server.index} ${server.epoch()} ${ticket}`;
 }
 
 function textOf({ envoys, offline, failed, degraded }: Counters): string {

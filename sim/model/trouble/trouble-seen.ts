@@ -81,7 +81,7 @@ export class TroubleSeen implements Judge {
     this.#damage.onInput(server, input);
     this.#disks.onInput(server, input, effects, nowUs);
     this.#pair.onInput(server, input, effects, nowUs);
-    this.#machines?.onInput(server, input, nowUs);
+    this.#machines?.onInput(server, input, effects, nowUs);
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
