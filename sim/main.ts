@@ -54,7 +54,7 @@ addImport(root);
 addRehearse(root);
 readTypedValues(root);
 
-root.hook("preAction", (_, command) => tuneEngine(command.name()));
+root.hook("preAction", tuneEngine);
 exitOnClosedOutput();
 try {
   await root.parseAsync(process.argv);

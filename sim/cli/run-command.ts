@@ -2,7 +2,8 @@
 import type { Command } from "commander";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { openScenarios, warningsOf, type ScenarioFile } from "./files.ts";
-import { fittingFiles } from "./heap.ts";
+import { tuneEngineForFleets } from "./engine-flags.ts";
+import { fittingFiles, isLarge } from "./heap.ts";
 import { format, interval, moment, whole, workers, type Interval, type OutputFormat } from "./option-values.ts";
 import { showStatus } from "./show-status.ts";
 import { playAll } from "./play-all.ts";
@@ -64,6 +65,7 @@ async function run(paths: readonly string[], options: RunOptions): Promise<void>
     process.exitCode = 2;
     return;
   }
+  if (files.some(({ scenario }) => isLarge(scenario))) tuneEngineForFleets();
   if (options.until !== undefined || options.show !== undefined) return showStatus(files, options);
   if (!canWriteAll([options.junit, options.trace, options.report])) return;
   const output = new RunOutput(options);

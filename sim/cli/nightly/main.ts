@@ -80,7 +80,7 @@ function orderOf(args: string[]): Order | string {
 }
 
 async function fuzz(asked: Order): Promise<void> {
-  tuneEngine("fuzz");
+  tuneEngine();
   const beganMs = Date.now();
   const stop = new AbortController();
   setTimeout(() => stop.abort(), asked.minutes * 60_000).unref();

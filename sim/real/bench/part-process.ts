@@ -1,6 +1,6 @@
 /** The process of one part of `vigosim bench`. It sends each figure to its parent, and last how the part ended. */
 import { required } from "../../../src/core/kernel/assert.ts";
-import { tuneEngine } from "../../cli/engine-flags.ts";
+import { tuneEngineForFleets } from "../../cli/engine-flags.ts";
 import { parts, type Sizes } from "./parts.ts";
 
 export type PartMessage =
@@ -12,7 +12,7 @@ const part = required(
   parts.find(({ name }) => name === partName),
   "there is no such part",
 );
-if (part.kind === "simulator" || part.kind === "playing") tuneEngine("bench");
+if (part.kind === "simulator" || part.kind === "playing") tuneEngineForFleets();
 process.once("disconnect", () => process.exit(1));
 // A part that waits for something which can never happen must end the process instead of hanging.
 process.channel?.unref();
