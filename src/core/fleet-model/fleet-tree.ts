@@ -17,6 +17,7 @@ import type { EnvoyId } from "../kernel/id.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { compareKeys, isMoved, isServedRow, type FleetKey, type FleetRow } from "./fleet-row.ts";
+import { compareHeights } from "./placement.ts";
 
 export const chunkRowsMax = 64;
 
@@ -94,6 +95,17 @@ export const servedRowsOf = memoized(
   (fleet: FleetTree): ReadonlyMap<EnvoyId, FleetRow> =>
     new Map([...fleet.rows()].filter(isServedRow).map((row) => [row.envoy, row])),
 );
+
+/**
+ * The same for the rows of envoys that have moved, which every renamed one has. The last fleet of a dead bolt may have an
+ * envoy under two hostnames, and then the higher row counts.
+ */
+export const movedRowsOf = memoized((fleet: FleetTree): ReadonlyMap<EnvoyId, FleetRow> => {
+  const rows = new Map<EnvoyId, FleetRow>();
+  for (const row of fleet.chunks.flatMap((chunk) => chunk.moved()))
+    if (compareHeights(row, rows.get(row.envoy) ?? row) >= 0) rows.set(row.envoy, row);
+  return rows;
+});
 
 export class FleetTree {
   static readonly empty: FleetTree = new FleetTree([]);

@@ -4,7 +4,7 @@
  */
 import type { FleetRow, ServedRow } from "../fleet-model/fleet-row.ts";
 import type { FleetTree, RowChange } from "../fleet-model/fleet-tree.ts";
-import type { BoltId } from "../kernel/id.ts";
+import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import { noEnvoys, type Counters } from "./fleet.ts";
 
 /**
@@ -39,6 +39,8 @@ export interface MovingView {
   reportOf(row: Pick<FleetRow, "envoy" | "fence" | "generation">, bolt: BoltId): MovingReport | undefined;
   /** The envoys that lists show at their targets, whose fleets may not have them yet. */
   listed(): readonly Pick<MoveNotice, "row" | "to">[];
+  /** The row of this envoy, if it is among those. */
+  listedRow(envoy: EnvoyId): ServedRow | undefined;
   count(): number;
   /** The moving envoys that have not arrived within the time after which a served one is offline. */
   overdue(): Counters;
@@ -48,6 +50,7 @@ export const noMoves: MovingView = {
   changesOf: () => [],
   reportOf: () => undefined,
   listed: () => [],
+  listedRow: () => undefined,
   count: () => 0,
   overdue: () => noEnvoys,
 };

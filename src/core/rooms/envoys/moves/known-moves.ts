@@ -299,6 +299,10 @@ export function movingView(room: Room, world: World): MovingView {
       return { from: move.from, fromName: nameOf(world, move.from), sinceMs: move.sinceMs === 0 ? null : move.sinceMs };
     },
     listed: () => moves().filter((move) => isListed(room, move, world)),
+    listedRow: (envoy) => {
+      const move = room.moving.known.get(envoy);
+      return move !== undefined && isListed(room, move, world) ? move.row : undefined;
+    },
     count: () => moves().filter((move) => isOpen(room, move, world)).length,
     overdue: () => {
       const counts = new StatusCounts();
