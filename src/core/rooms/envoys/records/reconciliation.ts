@@ -8,6 +8,7 @@
  *   asking --a tier-2 interval is over, and it is fenced or more envoys were reported--> asking all again
  *   asking --all have answered--> waiting for that, else idle
  */
+import { movedRowsOf } from "../../../fleet-model/fleet-tree.ts";
 import { comparePlacements } from "../../../fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { SignedReceipt } from "../../../fleet-model/statement.ts";
@@ -172,8 +173,9 @@ export function onTaken(room: EnvoysRoom, outcome: CallOutcome, bolt: BoltId, ct
  * disk. It gets the receipt back at the next check-in, and no change of its list tells of that.
  */
 function isListedAt(owner: BoltId, record: EnvoyRecord | null, world: World): boolean {
-  if (record?.state.type !== "held") return false;
-  const row = world.fleetOf(owner)?.get(record);
+  const fleet = world.fleetOf(owner);
+  if (record?.state.type !== "held" || fleet === null) return false;
+  const row = fleet.get(record) ?? movedRowsOf(fleet).get(record.envoy);
   return row !== undefined && comparePlacements({ ...row, owner }, placementOf(record)) > 0;
 }
 
