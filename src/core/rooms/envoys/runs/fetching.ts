@@ -7,6 +7,7 @@
  *                                 '--no answer, three times--> its runs are noted as left, and lists say so
  *   left --that bolt, or its copy, can be reached again--> wanted
  */
+import { servedRowsOf } from "../../../fleet-model/fleet-tree.ts";
 import { isSamePlacement, type Placement } from "../../../fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { failuresOf } from "../../../fleet-model/run-series.ts";
@@ -54,7 +55,7 @@ export function followArrival(
 
 /**
  * An agent that another bolt has sent here to be adopted (redirects.ts) has no grant that names its former bolt. That
- * is a lost bolt whose last fleet has the envoy under the fence before.
+ * is a lost bolt whose last fleet has the envoy under the fence before, perhaps with an earlier hostname.
  */
 function followRedirect(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysContext): void {
   const { world } = ctx;
@@ -62,7 +63,8 @@ function followRedirect(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysContex
   if (fence === 0 || generation > 0) return;
   const view = world.roster.view();
   for (const { id } of view.admitted) {
-    const row = id !== world.self && isLost(view, id) ? world.fleetOf(id)?.get(record) : undefined;
+    const fleet = id !== world.self && isLost(view, id) ? world.fleetOf(id) : null;
+    const row = fleet === null ? undefined : (fleet.get(record) ?? servedRowsOf(fleet).get(record.envoy));
     if (row?.fence === fence - 1) want(room.runs, record.envoy, [id]);
   }
   continueFetches(room, ctx);
