@@ -18,6 +18,7 @@ import { locationsMax, type EnvoyLocation, type PeerReply } from "../../../proto
 import { nameOf } from "../../../roster/names.ts";
 import { hasDeparted } from "../../../roster/view.ts";
 import type { CallId, World } from "../../context.ts";
+import { latestRow } from "../../former-names.ts";
 import { missingBolts, type MemberReply } from "../../gather.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { heldRecords, takenElsewhere } from "../records/lookup.ts";
@@ -139,13 +140,15 @@ export function unconfirmedHere(room: EnvoysRoom, most: number, world: World, te
   return found;
 }
 
-/** Whether some member has taken the agent over since it showed this placement here. */
+/** Whether some member has taken the agent over, under any hostname, since it showed this placement here. */
 function isServedAbove(
   { ledger }: EnvoysRoom,
   waiting: Omit<EnvoyLocation, "state" | "placedBy">,
   world: World,
 ): boolean {
-  const rows = world.roster.view().members.flatMap(({ id }) => world.locationsFrom(id, waiting));
+  const { members } = world.roster.view();
+  const key = latestRow(waiting.envoy, members, world) ?? waiting;
+  const rows = members.flatMap(({ id }) => world.locationsFrom(id, key));
   const served = [ledger.receiptOf(waiting.envoy)?.message ?? [], rows.filter(({ state }) => state === "held")].flat();
   return served.some(({ placement }) => comparePlacements(placement, waiting.placement) > 0);
 }
