@@ -9,6 +9,8 @@ import { runChecks } from "../../../../../../src/adapters/checks/checks.ts";
 import { checkIn, checkInOf, hostOf } from "../../../../../support/bench-agents.ts";
 import type { BenchBolt } from "../../../../../support/bench-bolt.ts";
 import { restoreDisk, runningBolts } from "../../../../../support/bench-gossip.ts";
+import { playLines } from "../../../../../support/play-lines.ts";
+import { askSim } from "../../../../../support/sim-fleet.ts";
 import { signAssignment, signReceipt } from "../../../../../../src/core/wire/statements.ts";
 import { envoyOf, keyOf, signerOf } from "../../../../../support/toy-signatures.ts";
 
@@ -145,4 +147,25 @@ test("PL-105 a cut lists the thief's removals by time, and leaves out whose host
   const out = "ENVOY_REMOVED";
   expect([east.execute({ ...order, dryRun: true }), told()]).toMatchObject([{ envoys }, [out, out, out, out]]);
   expect([east.execute({ ...order, dryRun: false }), told()]).toMatchObject([{ envoys }, [out, "placed", out, out]]);
+});
+
+test("PL-105 a cut does not list a machine that has enrolled again and has another hostname by now", () => {
+  const verdict = playLines([
+    "name: back under another name",
+    "bolts: {count: 3, tier1: 5s, checkin: 20s}",
+    "settle: 1m",
+    "steps:",
+    "  - {at: 100ms, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
+    "  - {at: 20s, do: enrol, on: b1, envoys: 2, hostname: 'web{n}.b1.example.com'}",
+    "  - {at: 30s, do: make-token, on: b2, as: names, hostnames: '*', uses: 5}",
+    "  - {at: 40s, do: take-out, on: b3, envoy: web1.b1.example.com}",
+    "  - {at: 41s, do: take-out, on: b3, envoy: web2.b1.example.com}",
+    "  - {at: 50s, do: enrol-again, enrollment_token: names, envoys: web1.b1.example.com, via: b1}",
+    "  - {at: 80s, do: rename-with, enrollment_token: names, envoys: web1.b1.example.com, hostname: db1.b1.example.com}",
+  ]);
+  const removed = askSim(verdict, "b2", { type: "remove", bolt: "b3", cut: null, recovery: null, dryRun: false });
+  const cut = removed.type === "removed" ? removed.cut : [];
+  const undone = askSim(verdict, "b2", { type: "removals-undo", bolt: "b3", cut, sinceMs: 0, dryRun: true });
+  expect([verdict.violations, undone]).toMatchObject([[], { envoys: [{ hostname: "web2.b1.example.com" }] }]);
 });
