@@ -85,7 +85,9 @@ export function takeShown(state: PausesState, from: BoltId, holds: readonly Show
 /** The holds in force that machines have shown, by their keys. Of a machine that is here, other bolts know no better. */
 export function shownHolds({ state, machines }: PausesRoom, world: World): ReadonlyMap<EnvoyId, readonly ShownHold[]> {
   const isHere = ({ envoy }: ShownHold): boolean => machines.get(envoy) !== undefined;
-  const others = [...state.shownElsewhere].flatMap(([bolt, holds]) => (whyGone(bolt, world) === null ? holds : []));
+  // A silent bolt comes last, because it may have told of a machine that has left it under another hostname since.
+  const told = [...state.shownElsewhere].sort(([a], [b]) => Number(world.links.has(b)) - Number(world.links.has(a)));
+  const others = told.flatMap(([bolt, holds]) => (whyGone(bolt, world) === null ? holds : []));
   const all = [...[...state.shown.values()].flat().filter(isHere), ...others.filter((hold) => !isHere(hold))];
   const byEnvoy = new Map<EnvoyId, ShownHold[]>();
   for (const hold of all) if (isInForce(hold, world.wallMs)) append(byEnvoy, hold.envoy, hold);
