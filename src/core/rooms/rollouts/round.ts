@@ -3,21 +3,20 @@
  * baking, sets the pace, tells the other bolts, and writes a halt, a lapse or the finish. One is made every few seconds,
  * and soon after anything that may change its outcome.
  */
-import { isFailing } from "../../fleet-model/run.ts";
 import { required } from "../../kernel/assert.ts";
 import { firstTexts } from "../../kernel/collections.ts";
-import type { BoltId, EnvoyId } from "../../kernel/id.ts";
+import type { EnvoyId } from "../../kernel/id.ts";
 import { micros, ofMs, secondUs, type Micros } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import { reportLimits, type Progress } from "../../protocol/rollout-reports.ts";
-import type { WaveCounts } from "../../protocol/rollouts.ts";
 import { limitOf } from "../../protocol/tiny-limits.ts";
 import { shortKey } from "../../roster/rollout-rows.ts";
 import type { World } from "../context.ts";
 import { whyGone } from "../gone-bolts.ts";
 import { actIfDue } from "./acts.ts";
-import { awaitedBolts, heededBolts, openWaves, passedByBolt, passedWaves, progressOf } from "./gate.ts";
+import { awaitedBolts, openWaves, passedByBolt, passedWaves } from "./gate.ts";
 import { healthyFrom } from "./judging.ts";
+import { lowestMissing } from "./missing.ts";
 import { canGive } from "./offer.ts";
 import { askForReports, tellIfNew } from "./reports.ts";
 import type { Scene } from "./rollout.ts";
@@ -124,7 +123,7 @@ function mayClose(scene: Scene, wave: number, tally: Tally): boolean {
 function setOwn(scene: Scene, { of, passed }: SavedProgress, tally: Tally): void {
   const { room, rollout, world } = scene;
   const gone = awaitedBolts(scene).filter((bolt) => whyGone(bolt, world) !== null);
-  const missing = gone.flatMap((bolt) => [lowestMissing(scene, bolt), lowestUnknown(scene, bolt, tally)]);
+  const missing = gone.map((bolt) => lowestMissing(scene, bolt));
   const own: Progress = {
     of,
     passed,
@@ -153,45 +152,6 @@ function ignoresOrder(scene: Scene, passed: number): boolean {
   return (
     endsHalt || skips.some((bolt) => bolt !== scene.world.self && (passedByBolt(scene).get(bolt) ?? passed) < passed)
   );
-}
-
-/**
- * The first wave with a machine that a gone bolt may have given the candidate, and that no other bolt has heard (WV-106).
- * One that was off or failing without the candidate is not missed.
- */
-function lowestMissing({ rollout, orders, world }: Scene, bolt: BoltId): number {
-  if (world.fleetOf(bolt) === null || world.unserved.isFetching()) return 0;
-  const pauses = world.pauses();
-  let lowest = Infinity;
-  for (const row of world.unserved.fleetOf(bolt)?.rows() ?? []) {
-    const { envoy, hostname, reachability, status } = row;
-    const wasOut = (reachability === "offline" || isFailing(status)) && rollout.isOfBase(hostname, row);
-    if (!wasOut && rollout.changes(hostname) && !orders.excused.has(envoy) && !pauses.isHeld(envoy))
-      lowest = Math.min(lowest, rollout.waveOf(hostname));
-  }
-  return lowest;
-}
-
-/**
- * The first wave in which a gone bolt has reported machines as baking that its last known fleet lacks, because they were
- * new. Their names are unknown, so the machines that other bolts have judged in that wave are taken for them.
- */
-function lowestUnknown(scene: Scene, bolt: BoltId, tally: Tally): number {
-  const { rollout, world } = scene;
-  const others = heededBolts(scene).flatMap((one) => (one === world.self ? [] : (progressOf(scene, one) ?? [])));
-  const lowest = progressOf(scene, bolt)?.waves.findIndex((counts, wave) => {
-    if (counts.given <= judgedIn(counts)) return false;
-    const judged = [tally, ...others].reduce((sum, { waves }) => sum + judgedIn(waves[wave]), 0);
-    if (counts.given <= judged) return false;
-    const rows = [...(world.fleetOf(bolt)?.rows() ?? [])];
-    const known = rows.filter(({ hostname }) => rollout.changes(hostname) && rollout.waveOf(hostname) === wave);
-    return counts.given > judged + known.length;
-  });
-  return lowest === undefined || lowest < 0 ? Infinity : lowest;
-}
-
-function judgedIn(counts: WaveCounts | undefined): number {
-  return counts === undefined ? 0 : counts.healthy + counts.failed + counts.silent + counts.failingBefore;
 }
 
 /**
