@@ -16,7 +16,7 @@ import type { EntryNote, KeptState, MountNote, OldEntry } from "./kept-state.ts"
 import { isRefreshable } from "./resources/behaviors.ts";
 import type { CheckResult, EntryChange, ResourceContext, ServiceState } from "./resources/context.ts";
 import { modeBits } from "./resources/files/attributes.ts";
-import { digestOfEntry, linkTarget, statusOf } from "./resources/files/entry.ts";
+import { digestOfEntry, kindOf, linkTarget, statusOf } from "./resources/files/entry.ts";
 import { loadCopy, saveCopy } from "./resources/files/file-copy.ts";
 import { MissingFolder, type EntryLocation } from "./resources/files/file-tree.ts";
 import { liveValue } from "./resources/kernel/kernel-setting.ts";
@@ -144,14 +144,17 @@ export class Keeping {
     const notes = this.#kept.notes();
     const known = notes.get(path);
     const earlier = known !== undefined && "path" in known ? known : undefined;
-    const isMissing = this.#at(path, statusOf) === null;
-    // What stands where a version has removed its own entry is one of others, and is kept like any old entry.
-    const isVacated = earlier?.old.kind === "absent" && earlier.replacedBy?.length === 0 && entry.kind !== "absent";
-    const old = this.#firstOf(path, resource, isVacated ? undefined : earlier?.old);
+    const status = this.#at(path, statusOf);
+    const isMissing = status === null;
+    const isOfOthers = !isMissing && earlier?.replacedBy?.some((made) => made === kindOf(status)) === false;
+    // An entry of others at a path that had none is kept like any old entry.
+    const first = isOfOthers && earlier.old.kind === "absent" && entry.kind !== "absent" ? undefined : earlier;
+    const old = this.#firstOf(path, resource, first?.old);
     const notified = new Map([...(earlier?.notified ?? []), ...this.#notifiedBy(resource)].map(withId));
     // An entry that is there already may be one of others, whose rights or lines the version only changes.
-    const isMade = isMissing && entry.kind !== "absent" && ![entry.kind, "rights"].includes(old.kind);
-    const standing = isMissing || entry.kind === "absent" ? [] : earlier?.replacedBy;
+    const isWhole = entry.kind !== "directory" && !changesOnlyRights(resource) && !editingKinds.has(resource.kind);
+    const isMade = (isMissing || (isOfOthers && isWhole)) && entry.kind !== "absent" && old.kind !== "rights";
+    const standing = isMissing || entry.kind === "absent" ? [] : first?.replacedBy;
     const note = {
       id: earlier?.id ?? id,
       place: earlier?.place ?? notes.size,

@@ -52,8 +52,8 @@ export interface EntryNote extends Noted {
   readonly names?: readonly string[];
   readonly old: OldEntry;
   /**
-   * The kind of entry other than the old one that a guarded version has put at this path; empty once a version has
-   * removed it. If this is missing, an undo removes any entry at a path that had none.
+   * The kind of entry that a guarded version has put at this path in place of the old one; empty once a version has
+   * removed either. If this is missing, an undo takes whatever is at the path for the work of the versions.
    */
   readonly replacedBy?: readonly MadeKind[] | undefined;
   /** For a file that others edit too: the digests of the contents that only the agent has changed. */

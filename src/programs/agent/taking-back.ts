@@ -10,6 +10,7 @@
  */
 import { dirname } from "node:path";
 import { Refused, systemCode } from "../../adapters/os/refused.ts";
+import { sha256Hex } from "../../core/kernel/digest.ts";
 import { quoted } from "../../core/kernel/text.ts";
 import { fstabPath } from "../../core/policy/kinds/mount.ts";
 import { resourceId, type Resource, type ServiceResource } from "../../core/policy/resource.ts";
@@ -22,6 +23,7 @@ import type { ResourceContext } from "./resources/context.ts";
 import {
   hasEntries,
   kindOf,
+  linkTarget,
   makeEntryFolder,
   removeEntry,
   setFileRights,
@@ -203,6 +205,7 @@ function restore(note: EntryNote, kept: KeptState, { tree }: ResourceContext): V
         if (note.old.kind === "absent" && note.replacedBy?.length === 0) return null;
         throw behindLink(note.path);
       }
+      if (isTakenByOthers(at, note, kept.copyOf(note.path))) throw takenByOthers(note.path);
       if (note.digests?.includes(digestAt(at)) === false)
         return { result: "skipped", detail: `${note.path} is not put back, since others have edited it` };
       const detail = putBack(at, note, kept.copyOf(note.path));
@@ -222,6 +225,25 @@ function behindLink(path: string): Refused {
   return new Refused({ code: "PATH_TAKEN", message, value: path, next: `namei -l ${quoted(path)}` });
 }
 
+/**
+ * Whether others have made or filled a file or link of the old kind since a version removed the old one. One that equals
+ * the old one is not theirs, because the removal or an earlier undo may have been cut off.
+ */
+function isTakenByOthers(at: EntryLocation, { path, old, replacedBy, digests }: EntryNote, copy: string): boolean {
+  const status = statusOf(at);
+  if (replacedBy === undefined || status === null || kindOf(status) !== old.kind) return false;
+  if (old.kind === "symlink") return !replacedBy.includes("symlink") && linkTarget(at) !== old.target;
+  if (old.kind !== "file") return false;
+  const isOwn = replacedBy.includes("file") && digests?.includes(digestAt(at)) !== false;
+  return !isOwn && digestAt(at) !== sha256Hex(loadCopy(path, copy));
+}
+
+function takenByOthers(path: string): Refused {
+  const message =
+    "Something else has written to this path since the version removed the old entry, so it is not reverted.";
+  return new Refused({ code: "PATH_TAKEN", message, value: path, next: `ls -ld ${quoted(path)}` });
+}
+
 function putBack(at: EntryLocation, { path, old, replacedBy }: EntryNote, copy: string): string | null {
   if (old.kind === "absent") {
     const status = statusOf(at);
@@ -236,7 +258,7 @@ function putBack(at: EntryLocation, { path, old, replacedBy }: EntryNote, copy: 
   }
   // The copy is read first, so that nothing is removed for a file that cannot come back.
   const bytes = old.kind === "file" ? loadCopy(path, copy) : new Uint8Array(0);
-  removeReplacement(at, replacedBy ?? []);
+  removeReplacement(at, replacedBy?.filter((made) => made !== old.kind) ?? []);
   const exists = statusOfKind(at, old.kind) !== null;
   if (old.kind === "file") putCopyBack(at, { old, bytes, copy, inPlace: old.inPlace });
   else if (old.kind === "symlink") writeLink(at, old.target, old);

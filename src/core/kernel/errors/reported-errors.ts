@@ -143,7 +143,11 @@ export const reportedErrors = {
   PATH_BAD: ["failed", "The path is relative, contains `..`, or leads through a file or a loop.", "correct the path"],
   PATH_OWN: ["failed", "The path belongs to the agent's own state.", "name another path", "lasting"],
   PATH_REFUSED: ["failed", "The system refuses the path, as for a mount point or a long name.", "ls -ld PATH"],
-  PATH_TAKEN: ["failed", "Something of another type is at the path.", "move it away"],
+  PATH_TAKEN: [
+    "failed",
+    "Something of another type is at the path, or something that a revert must not replace.",
+    "move it away",
+  ],
   PATH_UNSAFE: ["failed", "Other users could have replaced a link or folder in the path.", "namei -l PATH"],
   POLICY_CONFLICT: ["failed", "Two resources undo each other in every run.", "change one of them"],
   POLICY_OLDER: [

@@ -217,6 +217,69 @@ test("a file of others comes back if a version has written over it where an earl
   expect(machine.read("it")).toBe("theirs");
 });
 
+const written = (content: string) => a("file", { path: "/it", content });
+
+/** The versions have removed the file `it`, which held "mine". */
+async function machineAfterRemoval() {
+  const machine = await machineWith([]);
+  writeFileSync(machine.path("it"), "mine");
+  await machine.keep([kinds.file("absent")]);
+  return machine;
+}
+
+test.each([
+  ["", [], []],
+  [", made it anew and removed it again", [written("new"), kinds.file("absent")], []],
+  [" and failed to make another", [refusedFile], []],
+  [" and made it empty", [withoutContent], []],
+  [", and later sets only the mode", [], [withoutContent]],
+  [", and later fails to write it", [], [refusedFile]],
+])("a file of others stays where a version has removed the old one%s", async (_what, before, after) => {
+  const machine = await machineAfterRemoval();
+  for (const one of before) await machine.keep([one]);
+  writeFileSync(machine.path("it"), "theirs");
+  for (const one of after) await machine.keep([one]);
+  const { outcomes } = await machine.undo();
+  expect(machine.read("it")).toBe("theirs");
+  const [, copy = ""] = /^PATH_TAKEN.*the old content is kept in (.*)$/u.exec(outcomes[0]?.detail ?? "") ?? [];
+  expect(readFileSync(copy, "utf8")).toBe("mine");
+});
+
+test.each([
+  ["a version has made it anew", null, [written("new")]],
+  ["a version has made it anew with a line", null, [a("line", { path: "/it", line: "new" })]],
+  ["a version has written over one of others", "theirs", [written("new")]],
+  ["it is there with its old content", "mine", []],
+])("a removed file comes back if %s", async (_what, content, versions) => {
+  const machine = await machineAfterRemoval();
+  if (content !== null) writeFileSync(machine.path("it"), content);
+  for (const one of versions) expect((await machine.keep([one])).counts.changed).toBe(1);
+  expect([(await machine.undo()).counts.failed, machine.read("it")]).toEqual([0, "mine"]);
+});
+
+test.each([
+  ["theirs", 1],
+  ["hosts", 0],
+])("a link of others to '%s' stays where a version has removed the old one", async (target, failed) => {
+  const machine = await machineWith([]);
+  symlinkSync("hosts", machine.path("it"));
+  await machine.keep([kinds.link("absent")]);
+  symlinkSync(target, machine.path("it"));
+  expect([(await machine.undo()).counts.failed, readlinkSync(machine.path("it"))]).toEqual([failed, target]);
+});
+
+test.each([
+  ["written over", written("new")],
+  ["edited", a("line", { path: "/it", line: "new" })],
+])("a file that others have put in place of an added link comes back if a version has %s it", async (_what, one) => {
+  const machine = await machineWith([]);
+  await machine.keep([kinds.link("present")]);
+  rmSync(machine.path("it"));
+  writeFileSync(machine.path("it"), "theirs\n");
+  await machine.keep([one]);
+  expect([(await machine.undo()).counts.failed, machine.read("it")]).toEqual([0, "theirs\n"]);
+});
+
 const inner = (ensure: "present" | "absent") => a("file", { path: "/it/deep/conf", ensure, content: "new" });
 const linkTo = (target: string) => a("symlink", { path: "/it", target });
 
