@@ -7,7 +7,11 @@ import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { tuneEngine } from "./sim/cli/engine-flags.ts";
 import { patienceMs } from "./test/support/patience.ts";
+
+// Most tests play scenarios, and the flags hold for every thread.
+tuneEngine();
 
 const top = fileURLToPath(new URL(".", import.meta.url));
 const shared = {
