@@ -112,8 +112,9 @@ export function isBlocked(state: RolloutsState, world: World): boolean {
 /** The first wave that has not passed, or the last one. A bolt that has restarted remembers what it saw pass. */
 export function presentWave(scene: Scene): number {
   const seen = scene.room.state.progress?.passedMs.length ?? 0;
-  // Each bolt may have closed a wave before it learned that the troubles of all are too many.
-  const passed = Math.min(passedWaves(scene), ...wavesOverTolerance(scene));
+  // Each bolt may have closed a wave before it learned that the troubles of all are too many. The halt outlasts them.
+  const halted = scene.orders.halts.map(({ act }) => act.wave);
+  const passed = Math.min(passedWaves(scene), ...wavesOverTolerance(scene), ...halted);
   return Math.min(Math.max(passed, seen), scene.rollout.lastWave);
 }
 
