@@ -29,7 +29,7 @@ export interface ReportedWave extends WaveCounts {
 export interface Progress {
   /** The POLICY row of the candidate. Its number would not do: concurrent publishes share one. */
   readonly of: RowId;
-  /** How many waves have passed at this bolt. It never falls. */
+  /** How many waves have passed at this bolt. It falls only while a machine that was tolerated bakes again. */
   readonly passed: number;
   /** The bolts that it takes for gone, by `shortKey`. */
   readonly gone: readonly string[];

@@ -58,7 +58,7 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
 
 /** Times are not stored, because no clock can be trusted across a restart: a bake that had not ended begins anew. */
 function watchOf(
-  { envoy, hostname, given, shown, before, isHealthy, trouble = null, harmedBy }: SavedWatch,
+  { envoy, hostname, given, shown, before, isHealthy, trouble = null, harmedBy, isPassedOver }: SavedWatch,
   page: number,
   isSaved: boolean,
 ): Watch {
@@ -78,6 +78,7 @@ function watchOf(
     restarts: 0,
     trouble,
     ...(harmedBy !== undefined && { harmedBy }),
+    ...(isPassedOver && { isPassedOver }),
     detail: "",
     pushedAt: null,
     missedSince: null,
@@ -148,7 +149,7 @@ function release(checkIns: readonly WaitingCheckIn[], ctx: RolloutsContext): voi
 function pageText({ watches }: RolloutsState, envoys: readonly EnvoyId[] | undefined): string {
   const saved = envoys
     ?.flatMap((envoy) => watches.get(envoy) ?? [])
-    .map(({ envoy, hostname, given, shown, before, isHealthy, trouble, harmedBy }) => ({
+    .map(({ envoy, hostname, given, shown, before, isHealthy, trouble, harmedBy, isPassedOver }) => ({
       envoy,
       hostname,
       given,
@@ -157,6 +158,7 @@ function pageText({ watches }: RolloutsState, envoys: readonly EnvoyId[] | undef
       isHealthy,
       ...(trouble !== null && trouble !== "silent" && { trouble }),
       harmedBy,
+      isPassedOver,
     }));
   return saved === undefined ? "" : JSON.stringify(saved);
 }

@@ -116,6 +116,7 @@ function onHeardWell(scene: Scene, watch: Watch, wave: number): void {
   if (world.now < healthyFrom(scene, watch, wave)) return;
   watch.isHealthy = true;
   delete watch.harmedBy;
+  delete watch.isPassedOver;
   touch(room.state, watch);
 }
 

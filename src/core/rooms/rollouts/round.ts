@@ -14,13 +14,14 @@ import { shortKey } from "../../roster/rollout-rows.ts";
 import type { World } from "../context.ts";
 import { whyGone } from "../gone-bolts.ts";
 import { actIfDue } from "./acts.ts";
+import { touch } from "./disk.ts";
 import { awaitedBolts, openWaves, passedByBolt, passedWaves } from "./gate.ts";
 import { healthyFrom } from "./judging.ts";
 import { lowestMissing } from "./missing.ts";
 import { canGive } from "./offer.ts";
 import { askForReports, tellIfNew } from "./reports.ts";
 import type { Scene } from "./rollout.ts";
-import type { RolloutsContext, RolloutsState, SavedProgress } from "./state.ts";
+import type { RolloutsContext, RolloutsState, SavedProgress, Watch } from "./state.ts";
 import { answersFor, tallyOf, type Tally } from "./tally.ts";
 
 /** The machines that are sorted into waves in one step, for each of which two catalogs may have to be made. */
@@ -58,6 +59,7 @@ export function makeRound(scene: Scene, ctx: RolloutsContext): void {
   noteReturns(scene, progress);
   setOwn(scene, progress, tally);
   while (mayClose(scene, progress.passed, tally)) {
+    notePassedOver(state, progress.passed, tally);
     progress.passed++;
     state.isProgressDirty = true;
     setOwn(scene, progress, tally);
@@ -111,7 +113,11 @@ function noteReturns(scene: Scene, progress: SavedProgress): void {
 }
 
 function lowestBaking({ baking }: Tally): number {
-  return baking.reduce((lowest, { wave }) => Math.min(lowest, wave ?? lowest), Infinity);
+  return lowestWave(baking);
+}
+
+function lowestWave(watches: readonly Watch[]): number {
+  return watches.reduce((lowest, { wave }) => Math.min(lowest, wave ?? lowest), Infinity);
 }
 
 function mayClose(scene: Scene, wave: number, tally: Tally): boolean {
@@ -120,13 +126,31 @@ function mayClose(scene: Scene, wave: number, tally: Tally): boolean {
   );
 }
 
-function setOwn(scene: Scene, { of, passed }: SavedProgress, tally: Tally): void {
+function notePassedOver(state: RolloutsState, wave: number, { troubled }: Tally): void {
+  for (const watch of troubled) {
+    if (watch.wave !== wave) continue;
+    watch.isPassedOver = true;
+    touch(state, watch);
+  }
+}
+
+/**
+ * The closed waves that this bolt stands by. A tolerated machine that bakes again no longer counts against the tolerance,
+ * so other bolts could use that up a second time. It holds its wave instead, unless that has passed at all bolts (WV-120).
+ */
+function standingWaves({ passed, passedMs }: SavedProgress, { baking }: Tally): number {
+  const back = baking.filter(({ isPassedOver, wave }) => isPassedOver && (wave ?? 0) >= passedMs.length);
+  return Math.min(passed, lowestWave(back));
+}
+
+function setOwn(scene: Scene, progress: SavedProgress, tally: Tally): void {
   const { room, rollout, world } = scene;
+  const { of, passed } = progress;
   const gone = awaitedBolts(scene).filter((bolt) => whyGone(bolt, world) !== null);
   const missing = gone.map((bolt) => lowestMissing(scene, bolt));
   const own: Progress = {
     of,
-    passed,
+    passed: standingWaves(progress, tally),
     gone: gone.map(shortKey),
     settled: gone.length === 0 ? 0 : Math.min(passed, lowestBaking(tally), ...missing),
     waves: tally.waves,

@@ -26,6 +26,8 @@ export interface SavedWatch {
   trouble?: Trouble | null;
   /** The fingerprint of a catalog that has harmed it without a failed run. It outlasts the giving of another one. */
   harmedBy?: string;
+  /** This bolt has closed its wave over its trouble, and has not heard it healthy since. */
+  isPassedOver?: true;
 }
 
 export interface Watch extends SavedWatch {

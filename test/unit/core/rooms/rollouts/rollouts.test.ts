@@ -353,6 +353,20 @@ test("WV-116 a halt for silence ends when the machine is back and healthy", () =
   expect(fleet.status("east").state).toBe("finished");
 });
 
+test("WV-120 a tolerated machine that is back holds its wave until it is healthy", () => {
+  const fleet = new RolloutBench({ west: ["a1", "b"], east: ["a2"] });
+  fleet.publish("west", "new", { ...planOf("a"), bakeMs: 120_000, tolerate: { unit: "machines", amount: 1 } });
+  fleet.pass(1);
+  fleet.machine("a1").isOn = false;
+  fleet.pass(4);
+  fleet.machine("a1").isOn = true;
+  fleet.machine("a2").isOn = false;
+  fleet.pass(5);
+  expect(fleet.status("east")).toMatchObject({ state: "running", wave: 1, waitingFor: ["west"] });
+  fleet.pass(8);
+  expect(fleet.holding("old")).toEqual([]);
+});
+
 test("a halt keeps the end of a long text, and a standalone server keeps it across a restart", () => {
   const bench = new Bench();
   const alone = bench.bolt("alone", { mode: "standalone" });
