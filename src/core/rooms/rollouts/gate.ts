@@ -81,15 +81,40 @@ export function passedByBolt(scene: Scene): ReadonlyMap<BoltId, number> {
   const living = awaited.filter(isAlive).map((bolt) => progressOf(scene, bolt));
   const settledWithout = (bolt: BoltId): number =>
     Math.min(...living.map((one) => (one?.gone.includes(shortKey(bolt)) === true ? one.settled : 0)));
+  const doubted = doubtedWaves(
+    scene,
+    awaited.filter((bolt) => !isAlive(bolt)),
+  );
   return new Map(
     awaited.map((bolt) => {
       // A bolt reports no more after its finish, so that has to stand for a last report that was lost.
       const hasFinished = bolt !== self && scene.orders.finishers.includes(bolt);
       const passed = hasFinished ? scene.rollout.lastWave + 1 : (progressOf(scene, bolt)?.passed ?? 0);
       if (!isAlive(bolt) && settledWithout(bolt) > passed) mark("a wave passed without a fenced bolt");
-      return [bolt, isAlive(bolt) ? passed : Math.max(passed, settledWithout(bolt))];
+      const upTo = isAlive(bolt) ? passed : Math.max(passed, settledWithout(bolt));
+      return [bolt, Math.min(upTo, doubted.get(bolt) ?? upTo)];
     }),
   );
+}
+
+/**
+ * For lost bolts, the first wave that has not passed and has too many troubles if those of their last reports still count.
+ * Nobody can tell whether they do while machines of such a bolt are unserved, so the bolt holds the wave and nothing
+ * halts. Troubles that were too many by themselves are left out, because a halt has named them.
+ */
+function doubtedWaves(scene: Scene, lost: readonly BoltId[]): ReadonlyMap<BoltId, number> {
+  const { room, rollout, world } = scene;
+  const doubted = new Map<BoltId, number>();
+  for (let wave = rollout.lastWave; wave >= (room.state.progress?.passedMs.length ?? 0); wave--) {
+    const most = toleranceOf(scene, wave);
+    const bolts = lost.filter((bolt) => {
+      const troubled = troubledAt(scene, [bolt], wave);
+      return troubled > 0 && troubled <= most && (world.unserved.isFetching() || world.unserved.fleetOf(bolt) !== null);
+    });
+    if (bolts.length > 0 && troubledAt(scene, [...heededBolts(scene), ...bolts], wave) > most)
+      for (const bolt of bolts) doubted.set(bolt, wave);
+  }
+  return doubted;
 }
 
 /** The canaries that no bolt has heard healthy, and no resume has excused. */
@@ -114,12 +139,19 @@ export function heededBolts(scene: Scene): readonly BoltId[] {
 
 /** The waves in which more machines have troubles, at all bolts together, than the plan tolerates. */
 export function wavesOverTolerance(scene: Scene): readonly number[] {
-  const { plan, version } = scene.rollout;
-  const reports = heededBolts(scene).flatMap((bolt) => progressOf(scene, bolt) ?? []);
-  return [...plan.waves.keys()].filter((wave) => {
-    const troubled = reports.reduce((sum, { waves }) => sum + (waves[wave]?.troubled ?? 0), 0);
-    return troubled > toleratedIn(plan, wave, version.stage.sizes[wave] ?? 0);
-  });
+  const bolts = heededBolts(scene);
+  return [...scene.rollout.plan.waves.keys()].filter(
+    (wave) => troubledAt(scene, bolts, wave) > toleranceOf(scene, wave),
+  );
+}
+
+function troubledAt(scene: Scene, bolts: readonly BoltId[], wave: number): number {
+  const reports = bolts.flatMap((bolt) => progressOf(scene, bolt) ?? []);
+  return reports.reduce((sum, { waves }) => sum + (waves[wave]?.troubled ?? 0), 0);
+}
+
+export function toleranceOf({ rollout: { plan, version } }: Scene, wave: number): number {
+  return toleratedIn(plan, wave, version.stage.sizes[wave] ?? 0);
 }
 
 /** The wave with which this bolt gives the candidate to a machine of the wave `wave`. */
