@@ -220,7 +220,14 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     state.waiters.clear();
     state.recovered.clear();
     state.followedAt = ctx.world.now;
-    Object.assign(state, { followed, unsorted: machines.all(), own: null, ramp: null, passedAllAt: null });
+    Object.assign(state, {
+      followed,
+      unsorted: machines.all(),
+      own: null,
+      ramp: null,
+      overAt: null,
+      passedAllAt: null,
+    });
   }
 
   /** The served version is finished or immediate. */
