@@ -140,6 +140,42 @@ const toleranceShared: Story = (stage) => {
   ];
 };
 
+/**
+ * The plan tolerates one of two machines at two bolts. The first is silent for a while, or fails and moves, or loses its
+ * bolt once it is silent. The second may fall silent at any time in its long bake.
+ */
+const toleranceUsedTwice: Story = (stage) => {
+  const { random, world, versions, first, home, other, publish, when } = stage;
+  const on = other();
+  const both = first.replace(`.${home}.`, ".*.");
+  const second = both.replace("*", on);
+  const wave = { match: [both], bake: momentText(12 * versions.checkinMs) };
+  const plan = { waves: [wave, ...publish.plan.waves.slice(1)], tolerate: 1 };
+  const enrolled = [when(-5.5), { do: "enrol", on, envoys: 1, hostname: second }] as const;
+  if (random.percent(25))
+    return [
+      enrolled,
+      [when(0), { ...harming(stage, "fails", 0), plan }],
+      [when(2, 6), { do: "reassign", on: home, envoy: first, from: home, to: other() }],
+    ];
+  const diesMs = when(4, 5);
+  const deadMs = diesMs + world.staleMs + 2_000;
+  const isLost = world.shape !== "pair" && random.percent(30);
+  const until = momentText(deadMs + when(12) - when(0));
+  return [
+    enrolled,
+    [when(0), { ...publish, plan }],
+    [when(0.5), { fault: "agent-crash", envoys: first, until: isLost ? until : momentText(when(4, 7)) }],
+    [random.pick([when(0.5), when(5, 9)]), { fault: "agent-crash", envoys: second, until }],
+    ...(isLost
+      ? ([
+          [diesMs, { fault: "power-cut", bolt: home, until }],
+          [deadMs, { do: "takeover", on, bolt: home }],
+        ] as const)
+      : []),
+  ];
+};
+
 /** A machine is switched off for a while during its bake, and an operator may halt the rollout meanwhile. */
 const silentForAWhile: Story = ({ random, home, first, publish, when }) => [
   [when(0), publish],
@@ -281,6 +317,7 @@ const stories: readonly Story[] = [
   failingBefore,
   failingBefore,
   toleranceShared,
+  toleranceUsedTwice,
   silentForAWhile,
   canaryGone,
   haltBesideFinish,
