@@ -122,6 +122,11 @@ export const knownFaults: readonly EarlierExcuse[] = [
   lostAnswer,
   // Members
   fault(
+    "a new row is fetched late",
+    "A bolt that has taken a peer to be behind does not ask it for a new row until one and a half heartbeat intervals have passed.",
+    { finds: /^I19 lacks a row of the kind/u, of: "its bolt, still" },
+  ),
+  fault(
     "a successor loses pins",
     "If a bolt leaves and is later also removed, its successor loses the pins that it inherited.",
     { finds: /^I7 says that \S+ belongs to/u, of: "its bolt, still", after: /^leave/u },

@@ -44,12 +44,15 @@ export interface ReconcileRequest {
 
 /** The reply for the authors in the range of the request. */
 export interface ReconcileReply extends AuthorRange {
-  /** Rows that the requester lacks, in row order; empty when the responder is behind in any log. */
+  /** Rows that the requester lacks, in row order; empty when it has to fetch them. */
   readonly rows: readonly SignedRow[];
   readonly profiles: readonly SignedProfile[];
   /** Counting heads of the responder in logs where it is behind: it lacks heads that the requester has. */
   readonly behind: readonly AuthorHeads[];
-  /** Its counting heads in logs where it is ahead, for the requester to fetch; empty unless it is behind in others. */
+  /**
+   * Its counting heads in logs where it is ahead, for the requester to fetch. They are sent in place of rows if it is
+   * behind in other logs, or if no row of the first page counts.
+   */
   readonly ahead: readonly AuthorHeads[];
   /** Authors whose profile the requester holds and the responder does not. */
   readonly missingProfiles: readonly BoltId[];
@@ -132,13 +135,15 @@ export function answerReconcile(roster: Roster, request: ReconcileRequest, limit
   const stamps = compareProfileStamps(roster, vector);
   const isBehind = compared.behind.length > 0;
   const behind = firstPage(compared.behind, limitBytes / 4, headsBytes);
-  const ahead = firstPage(isBehind ? compared.ahead : [], limitBytes / 4, headsBytes);
   const missingProfiles = firstPage(stamps.missing, limitBytes / 4, () => idEntryBytes);
-  let left = limitBytes - behind.bytes - ahead.bytes - missingProfiles.bytes;
+  const left = limitBytes - behind.bytes - missingProfiles.bytes;
   const missing = isBehind ? [] : missingFrom(compared.starts, compared.known, index, (id) => view.counts(id));
-  const rows = firstPage(missing, left, rowBytes);
-  left -= rows.bytes;
-  const profiles = firstPage(stamps.different, left, profileBytes);
+  const first = firstPage(missing, left, rowBytes);
+  // Rows that do not count would leave the requester's vector as it is, and so would come again and again.
+  const isFetched = isBehind || (first.page.length > 0 && !first.page.some(({ message }) => view.counts(message.id)));
+  const rows = isFetched ? emptyPage : first;
+  const ahead = firstPage(isFetched ? compared.ahead : [], limitBytes / 4, headsBytes);
+  const profiles = firstPage(stamps.different, left - ahead.bytes - rows.bytes, profileBytes);
   const more = behind.more || ahead.more || missingProfiles.more || rows.more || profiles.more;
   return {
     rows: rows.page,
@@ -167,16 +172,20 @@ export function planAfterReconcile(roster: Roster, reply: ReconcileReply): Recon
 
 /**
  * The same fetch from the end of a page that had only rows which are here; undefined after any other page. A locator
- * may lead the responder more than a page back from where two logs part, and would then always bring that page.
+ * may lead the responder more than a page back from where two logs part, and does not show the ancestors by removed
+ * bolts that have arrived. It would then always bring the same page.
  */
 export function fetchPastKnown(roster: Roster, request: FetchRequest, reply: FetchReply): FetchRequest | undefined {
   if (!reply.more || reply.rows.some(({ message }) => roster.get(message.id) === undefined)) return undefined;
+  const located = new Map(request.locator.map(({ author, ids }) => [author, ids] as const));
   const lastRows = new Map(reply.rows.map(({ message }) => [message.origin, message.id] as const));
-  const locator = request.locator.map((log) => {
-    const last = lastRows.get(log.author);
-    return last === undefined || log.ids.includes(last) ? log : { ...log, ids: [...log.ids, last] };
+  const moved = [...lastRows].flatMap(([author, last]) => {
+    const ids = located.get(author) ?? [];
+    return ids.includes(last) ? [] : { author, ids: [...ids, last] };
   });
-  return locator.some((log, at) => log !== request.locator[at]) ? { ...request, locator } : undefined;
+  const others = request.locator.filter(({ author }) => !moved.some((log) => log.author === author));
+  const locator = [...moved, ...others].slice(0, exchangeLimits.fetchAuthors);
+  return moved.length > 0 ? { ...request, locator } : undefined;
 }
 
 /** A request for the missing rows that waiting rows name; undefined when no row waits. */

@@ -236,6 +236,28 @@ test("RO-14 a row that does not count spreads as the ancestor of one that does",
   expect(behind.get(beyond.message.id)).toBeDefined();
 });
 
+test.each(["is only behind", "has a row of its own too"])(
+  "RO-11 RO-14 pages of such ancestors reach a bolt that knows of the removal and %s",
+  (kind) => {
+    const script = spanner("b", "c", "d");
+    const cut = [script.lastOf("b")];
+    script.remove("a", "b", cut);
+    const known = [...script.rows];
+    const own = kind === "is only behind" ? [] : [script.claim("d", ["own"])];
+    let prev = script.lastOf("b");
+    const beyond = Array.from({ length: 600 }, (_, at) => {
+      const row = script.claim("b", [`beyond-${at}`], { prev, seen: prev });
+      prev = row.message.id;
+      return row;
+    });
+    const holder = rosterOf([...known, ...beyond, script.claim("c", ["saw them"], { seen: prev })]);
+    const asker = rosterOf([...known, ...own]);
+    exchange(asker, holder);
+    expect(asker.get(prev)).toBeDefined();
+    expect(asker.digest()).toBe(holder.digest());
+  },
+);
+
 test("RO-9 a fetch of what waiting rows want brings them with what lies between", () => {
   const script = spanner("b");
   for (let at = 0; at < 200; at++) script.claim("b", [`p-${at}`]);
