@@ -54,7 +54,7 @@ function idleBytes(roster: Roster): number {
 
 test("RO-11 any two rosters agree after few exchanges, whoever asks, within small pages too", () => {
   fc.assert(
-    fc.property(pairs, fc.boolean(), fc.constantFrom(16_000, 61_440), (pair, swaps, limitBytes) => {
+    fc.property(pairs, fc.boolean(), fc.constantFrom(900, 2_000, 16_000, 61_440), (pair, swaps, limitBytes) => {
       const one = rosterOf(pair.grown, closedPart(pair.grown, pair.one), pair.stampsOne);
       const two = rosterOf(pair.grown, closedPart(pair.grown, pair.two), pair.stampsTwo);
       let rounds = 0;
