@@ -171,8 +171,8 @@ export class Halts implements RolloutJudge {
     return isCalm && !harms.includes("cuts-off") && this.#courses.steadyUs(course) > 0 ? "was never silent" : null;
   }
 
-  #judgeEnd({ server, rollout }: Sight, halt: SeenHalt, excused: Set<string>): void {
-    const { why, bolt, hostnames } = halt.report;
+  #judgeEnd({ server, rollout, halts }: Sight, halt: SeenHalt, excused: Set<string>): void {
+    const { why, bolt, wallMs, hostnames } = halt.report;
     // A removal may cut the row of the halt out of the history.
     if (rollout.orders("remove", "remove-signed").length > 0) return;
     if (rollout.mayBeResumed(halt)) {
@@ -192,7 +192,10 @@ export class Halts implements RolloutJudge {
         return false;
       return !course.envoy.isCutOff() || (course.service?.lastUs ?? 0) > silentUs;
     };
-    if (why !== "silent" || !hostnames.every(isHeard))
+    // A halt for silence ends machine by machine, and stands with the others.
+    const rest = halts.find(({ report }) => report.why === why && report.bolt === bolt && report.wallMs === wallMs);
+    const ended = hostnames.filter((hostname) => rest?.report.hostnames.includes(hostname) !== true);
+    if (why !== "silent" || !ended.every(isHeard))
       this.#scene.fail("R1", server, `ends the halt of ${rollout.name} by ${bolt} (${why}) without a resume`);
   }
 }
