@@ -968,6 +968,24 @@ rollouts:
     in: src/core/rooms/rollouts/gate.ts
     replace: "progress?.of === rollout.key ? progress : undefined"
     with: progress
+  tolerance-used-twice:
+    bug: A wave stays closed over a tolerated machine that is back and bakes, while another bolt tolerates a second.
+    about: rollouts
+    in: src/core/rooms/rollouts/round.ts
+    replace: return Math.min(passed, lowestWave(back));
+    with: return passed;
+  dead-bolts-troubles-forgotten:
+    bug: The troubles over which a dead bolt has closed a wave no longer count against the tolerance.
+    about: rollouts
+    in: src/core/rooms/rollouts/gate.ts
+    replace: Math.min(upTo, doubted.get(bolt) ?? upTo)
+    with: upTo
+  moving-failure-counts-twice:
+    bug: A failed machine that moves counts against the tolerance at both of its bolts, and halts the rollout.
+    about: rollouts
+    in: src/core/rooms/rollouts/acts.ts
+    replace: const handOverUs = 5 * secondUs;
+    with: const handOverUs = 0;
   canaries-pass-unseen:
     bug: The canaries pass without good news of each.
     about: rollouts
