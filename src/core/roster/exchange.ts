@@ -44,14 +44,14 @@ export interface ReconcileRequest {
 
 /** The reply for the authors in the range of the request. */
 export interface ReconcileReply extends AuthorRange {
-  /** Rows that the requester lacks, in row order; empty when it has to fetch them. */
+  /** Rows that the requester lacks, in row order; empty when the responder is behind in any log. */
   readonly rows: readonly SignedRow[];
   readonly profiles: readonly SignedProfile[];
   /** Counting heads of the responder in logs where it is behind: it lacks heads that the requester has. */
   readonly behind: readonly AuthorHeads[];
   /**
-   * Its counting heads in logs where it is ahead, for the requester to fetch. They are sent in place of rows if it is
-   * behind in other logs, or if no row of the first page counts.
+   * Its counting heads in logs where it is ahead, for the requester to fetch. They are sent only if none of `rows`
+   * counts, as when it is behind in other logs.
    */
   readonly ahead: readonly AuthorHeads[];
   /** Authors whose profile the requester holds and the responder does not. */
@@ -138,11 +138,10 @@ export function answerReconcile(roster: Roster, request: ReconcileRequest, limit
   const missingProfiles = firstPage(stamps.missing, limitBytes / 4, () => idEntryBytes);
   const left = limitBytes - behind.bytes - missingProfiles.bytes;
   const missing = isBehind ? [] : missingFrom(compared.starts, compared.known, index, (id) => view.counts(id));
-  const first = firstPage(missing, left, rowBytes);
-  // Rows that do not count would leave the requester's vector as it is, and so would come again and again.
-  const isFetched = isBehind || (first.page.length > 0 && !first.page.some(({ message }) => view.counts(message.id)));
-  const rows = isFetched ? emptyPage : first;
-  const ahead = firstPage(isFetched ? compared.ahead : [], limitBytes / 4, headsBytes);
+  // A page of rows that do not count may leave the requester's vector as it is, and would then come again and again.
+  const mayRepeat = !firstPage(missing, left, rowBytes).page.some(({ message }) => view.counts(message.id));
+  const ahead = firstPage(mayRepeat ? compared.ahead : [], limitBytes / 4, headsBytes);
+  const rows = firstPage(missing, left - ahead.bytes, rowBytes);
   const profiles = firstPage(stamps.different, left - ahead.bytes - rows.bytes, profileBytes);
   const more = behind.more || ahead.more || missingProfiles.more || rows.more || profiles.more;
   return {

@@ -258,6 +258,16 @@ test.each(["is only behind", "has a row of its own too"])(
   },
 );
 
+test("RO-11 such a page is still sent, since a bolt of an earlier release cannot fetch past it", () => {
+  const script = spanner("b", "c");
+  const unaware = rosterOf(script.rows);
+  const cut = [script.lastOf("b")];
+  const beyond = Array.from({ length: 600 }, (_, at) => script.claim("b", [`beyond-${at}`]));
+  script.claim("c", ["saw them"], { seen: script.lastOf("b") });
+  script.remove("a", "b", cut);
+  expect(ask(unaware, rosterOf(script.rows)).rows[0]).toBe(beyond[0]);
+});
+
 test("RO-9 a fetch of what waiting rows want brings them with what lies between", () => {
   const script = spanner("b");
   for (let at = 0; at < 200; at++) script.claim("b", [`p-${at}`]);
