@@ -179,7 +179,11 @@ export const limits: readonly EarlierExcuse[] = [
       of: "its agent",
       after: /^(?:takeover|promote|remove|old-image|restore|wipe|lose-disk|clone)/u,
     },
-    { finds: /^P3 \S+ goes back from/u, of: "the bolt that gave it that version", after: /^(?:clone|thief)/u },
+    {
+      finds: /^P3 \S+ goes back from/u,
+      of: "the bolt that gave it that version",
+      after: /^(?:clone|thief|reassign|drain|rebalance)/u,
+    },
   ),
   limit(
     "a conflict of policies does not end",
