@@ -38,7 +38,7 @@ export function progressOf({ room, rollout, world }: Scene, bolt: BoltId): Progr
 }
 
 /** This bolt, the members, and the former members that may have given machines the candidate. */
-export function allBolts({ world }: Scene): readonly BoltId[] {
+export function allBolts({ world }: Pick<Scene, "world">): readonly BoltId[] {
   const bolts = [...world.roster.view().members.map(({ id }) => id), ...lastDeparted(world)];
   // A removal may be undone, so a removed bolt must not pass a wave over the troubles of its own machines.
   return world.self === null || bolts.includes(world.self) ? bolts : [...bolts, world.self];
@@ -130,7 +130,7 @@ export function unseenCanaries(scene: Scene): readonly Hostname[] {
 }
 
 /** The bolts whose reports tell the present. The last report of a dead or skipped bolt would never change. */
-export function heededBolts(scene: Scene): readonly BoltId[] {
+export function heededBolts(scene: Pick<Scene, "orders" | "world">): readonly BoltId[] {
   const { self, roster } = scene.world;
   return allBolts(scene).filter(
     (bolt) => bolt === self || !(isLost(roster.view(), bolt) || scene.orders.skipped.has(bolt)),

@@ -31,6 +31,7 @@ import type { Handlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { silencedIn } from "./acts.ts";
 import { onSaved, save, savedState, touch } from "./disk.ts";
+import { heededBolts } from "./gate.ts";
 import { hasRecovered, isHeld, letsWavePass, onCheckIn, onRun, waveOfWatch } from "./judging.ts";
 import { inheritLeftovers, keepLeftovers, onLeftoverHeard } from "./leftovers.ts";
 import { offerFor } from "./offer.ts";
@@ -235,17 +236,18 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     const { state } = this.#room;
     const { progress, own } = state;
     if (state.followed === "" && (state.pages.length === 0 || progress?.hasLeftovers === true)) return;
+    const { world } = ctx;
+    const version = this.#history.recent(world).find((one) => keyOf(one) === progress?.of);
+    const orders = version === undefined ? undefined : ordersOf(version, world);
     if (progress !== null && own !== null) {
-      const others = [...state.reports.values()]
-        .map(({ report }) => report)
-        .filter(({ bolt }) => bolt !== ctx.world.self);
+      const bolts = orders === undefined ? [...state.reports.keys()] : heededBolts({ orders, world });
+      const others = bolts.flatMap((bolt) => (bolt === world.self ? [] : (state.reports.get(bolt)?.report ?? [])));
       progress.final = summed([own, ...others.filter(({ of }) => of === own.of)], own.waves.length);
       state.isProgressDirty = true;
     }
-    const version = this.#history.recent(ctx.world).find((one) => keyOf(one) === progress?.of);
-    if (version !== undefined && ordersOf(version, ctx.world).isFinished)
+    if (version !== undefined && orders?.isFinished === true)
       ctx.note({ what: "rollout-finished", detail: `version ${version.version}` });
-    keepLeftovers(this.#room, ctx.world);
+    keepLeftovers(this.#room, world);
     state.waiters.clear();
     Object.assign(state, { followed: "", unsorted: [], own: null, ramp: null, roundAt: null });
     save(state, ctx);

@@ -175,6 +175,17 @@ test("WV-105 a silent bolt holds a wave in which it has no machine, until it is 
   expect(fleet.status("west").state).toBe("finished");
 });
 
+test("the counts of a finished rollout leave out the last report of a skipped bolt, whose machine has moved", () => {
+  const fleet = new RolloutBench({ west: ["b"], east: ["a"] });
+  fleet.publish("west", "new", planOf("a"));
+  fleet.pass(1);
+  fleet.move("a", "west");
+  fleet.connect("east", false);
+  fleet.bolt("west").execute({ type: "rollout-skip", bolt: "east", dryRun });
+  fleet.pass(16);
+  expect(fleet.status("west")).toMatchObject({ state: "finished", waves: [{ machines: 1, given: 1 }, { given: 1 }] });
+});
+
 test.each([
   ["a", []],
   ["c", ["b"]],
