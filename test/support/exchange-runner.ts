@@ -13,6 +13,7 @@ import {
   rowBytes,
   type FetchRequest,
   type OfferPage,
+  type ReconcilePlan,
   type ReconcileRequest,
   type ReconcileReply,
 } from "../../src/core/roster/exchange.ts";
@@ -46,7 +47,7 @@ export function exchange(asker: Roster, responder: Roster, limitBytes: number = 
       ...reply,
     });
     take(asker, reply);
-    request = finish(asker, responder, reply, limitBytes, moved);
+    request = finish(asker, responder, { reply, askedDigest: request.digest }, limitBytes, moved);
   }
   return moved;
 }
@@ -54,12 +55,13 @@ export function exchange(asker: Roster, responder: Roster, limitBytes: number = 
 function finish(
   asker: Roster,
   responder: Roster,
-  reply: ReconcileReply,
+  { reply, askedDigest }: { readonly reply: ReconcileReply; readonly askedDigest: string },
   limitBytes: number,
   moved: Traffic,
 ): ReconcileRequest | undefined {
-  let plan = planAfterReconcile(asker, reply);
-  for (let size = -1; plan.fetch !== undefined && size !== asker.size(); plan = planAfterReconcile(asker, reply)) {
+  const planNow = (): ReconcilePlan => planAfterReconcile(asker, reply, askedDigest);
+  let plan = planNow();
+  for (let size = -1; plan.fetch !== undefined && size !== asker.size(); plan = planNow()) {
     size = asker.size();
     for (let fetch: FetchRequest | undefined = plan.fetch; fetch !== undefined;) {
       note(moved, { naming: fetchSize(fetch) });

@@ -30,6 +30,7 @@ import {
   exchangedProfile,
   profileStamp,
   saltOf,
+  vectorLimits,
   vectorOf,
   type AuthorHeads,
   type AuthorRange,
@@ -50,8 +51,8 @@ export interface ReconcileReply extends AuthorRange {
   /** Counting heads of the responder in logs where it is behind: it lacks heads that the requester has. */
   readonly behind: readonly AuthorHeads[];
   /**
-   * Its counting heads in logs where it is ahead, for the requester to fetch. They are sent only if none of `rows`
-   * counts, as when it is behind in other logs.
+   * Its counting heads in logs where it is ahead, for the requester to fetch. They are sent only if `rows` may
+   * bring it no further, as when the responder is behind in other logs.
    */
   readonly ahead: readonly AuthorHeads[];
   /** Authors whose profile the requester holds and the responder does not. */
@@ -139,7 +140,10 @@ export function answerReconcile(roster: Roster, request: ReconcileRequest, limit
   const left = limitBytes - behind.bytes - missingProfiles.bytes;
   const missing = isBehind ? [] : missingFrom(compared.starts, compared.known, index, (id) => view.counts(id));
   // A page of rows that do not count may leave the requester's vector as it is, and would then come again and again.
-  const mayRepeat = !firstPage(missing, left, rowBytes).page.some(({ message }) => view.counts(message.id));
+  // So may a page of branches that the requester has, and for whose heads its vector has no room.
+  const mayRepeat =
+    !firstPage(missing, left, rowBytes).page.some(({ message }) => view.counts(message.id)) ||
+    vector.heads.some(({ heads }) => heads.length >= vectorLimits.headsPerAuthor);
   const ahead = firstPage(mayRepeat ? compared.ahead : [], limitBytes / 4, headsBytes);
   const rows = firstPage(missing, left - ahead.bytes, rowBytes);
   const profiles = firstPage(stamps.different, left - ahead.bytes - rows.bytes, profileBytes);
@@ -158,14 +162,16 @@ export function answerReconcile(roster: Roster, request: ReconcileRequest, limit
 
 /**
  * The next steps of the requester. To be called once the rows and profiles of the reply are merged, and with the same
- * reply again after each fetch; it fetches no row twice.
+ * reply again after each fetch. `askedDigest` is the digest in the request: one that has changed neither roster is not
+ * repeated, because it would get the same reply.
  */
-export function planAfterReconcile(roster: Roster, reply: ReconcileReply): ReconcilePlan {
+export function planAfterReconcile(roster: Roster, reply: ReconcileReply, askedDigest?: string): ReconcilePlan {
   const fetch = fetchAfter(roster, reply);
   if (fetch !== undefined) return { fetch, offer: [] };
   const offer = offerPages(rowsToOffer(roster, reply), profilesToOffer(roster, reply));
-  if (!reply.more && reply.upTo === null) return { offer };
-  const vector = vectorOf(roster, reply.more ? reply.after : reply.upTo, roster.size());
+  const asksAgain = reply.more && (offer.length > 0 || roster.digest() !== askedDigest);
+  if (!asksAgain && reply.upTo === null) return { offer };
+  const vector = vectorOf(roster, asksAgain ? reply.after : reply.upTo, roster.size());
   return { offer, next: { vector, digest: roster.digest() } };
 }
 
@@ -285,12 +291,13 @@ function isRemoved(roster: Roster, author: BoltId): boolean {
 
 /**
  * A request for the responder's heads that are missing here, except those of bolts that are removed here. A head that
- * is waiting is not requested again: it has arrived, but has an ancestor by a removed bolt, and the responder must
- * first learn of that removal.
+ * is waiting is not requested from a responder that is behind: it has arrived, but has an ancestor by a removed bolt,
+ * and the responder must first learn of that removal.
  */
 function fetchAfter(roster: Roster, reply: ReconcileReply): FetchRequest | undefined {
+  const isPutOff = (id: RowId): boolean => reply.behind.length > 0 && roster.isWaiting(id);
   const missingHeads = ({ heads }: AuthorHeads): readonly RowId[] =>
-    heads.filter((id) => roster.get(id) === undefined && !roster.isWaiting(id));
+    heads.filter((id) => roster.get(id) === undefined && !isPutOff(id));
   const isFetched = (log: AuthorHeads): boolean => missingHeads(log).length > 0 && !isRemoved(roster, log.author);
   const behind = reply.behind.filter(isFetched).slice(0, exchangeLimits.fetchAuthors);
   const ahead = reply.ahead.filter(isFetched).slice(0, exchangeLimits.fetchAuthors - behind.length);

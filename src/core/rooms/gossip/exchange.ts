@@ -90,6 +90,7 @@ function begin(room: GossipRoom, peer: BoltId, ctx: GossipContext): void {
     number: exchanges.nextNumber++,
     startedAt: now,
     digest: roster.digest(),
+    askedDigest: roster.digest(),
     step: { phase: "reconciling" },
     steps: 0,
     hasOffered: false,
@@ -109,7 +110,9 @@ function begin(room: GossipRoom, peer: BoltId, ctx: GossipContext): void {
 function askFrom(run: ExchangeRun, next: ReconcileRequest | null): void {
   const { roster, now } = run.ctx.world;
   run.exchange.step = { phase: "reconciling" };
-  call(run, { type: "reconcile", ...(next ?? { vector: vectorOf(roster, null, now), digest: roster.digest() }) });
+  const request = next ?? { vector: vectorOf(roster, null, now), digest: roster.digest() };
+  run.exchange.askedDigest = request.digest;
+  call(run, { type: "reconcile", ...request });
 }
 
 function call(run: ExchangeRun, request: PeerRequest): void {
@@ -228,7 +231,7 @@ function runOf(
 /** Plans the next step. `sizeBefore` is the row count before the last fetch; a fruitless fetch is not repeated. */
 function continueWith(run: ExchangeRun, reply: ReconcileReply, sizeBefore: number | null): void {
   const { roster } = run.ctx.world;
-  const plan = planAfterReconcile(roster, reply);
+  const plan = planAfterReconcile(roster, reply, run.exchange.askedDigest);
   const size = roster.size();
   const next = run.exchange.isHeldBack ? null : (plan.next ?? null);
   if (plan.fetch === undefined || size === sizeBefore) return offerNext(run, plan.offer, next);

@@ -169,6 +169,8 @@ export interface Exchange {
   readonly startedAt: Micros;
   /** The roster digest at its start. */
   readonly digest: string;
+  /** The roster digest in its latest `reconcile` request. */
+  askedDigest: string;
   step: ExchangeStep;
   steps: number;
   hasOffered: boolean;

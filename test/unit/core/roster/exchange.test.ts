@@ -268,6 +268,26 @@ test("RO-11 such a page is still sent, since a bolt of an earlier release cannot
   expect(ask(unaware, rosterOf(script.rows)).rows[0]).toBe(beyond[0]);
 });
 
+test("RO-11 pages of such ancestors also reach a bolt at which the row that names them waits", () => {
+  const script = spanner("b", "c");
+  script.remove("a", "b", [script.lastOf("b")]);
+  const asker = rosterOf(script.rows);
+  for (let at = 0; at < 600; at++) script.claim("b", [`beyond-${at}`], { seen: script.lastOf("b") });
+  asker.merge([script.claim("c", ["saw them"], { seen: script.lastOf("b") })]);
+  const holder = rosterOf(script.rows);
+  exchange(asker, holder);
+  expect(asker.digest()).toBe(holder.digest());
+});
+
+test("RO-11 a request that has changed nothing is not repeated, and the next range of authors follows", () => {
+  const script = spanner("b");
+  const asker = rosterOf(script.rows);
+  const reply = { ...ask(asker, asker), rows: script.rows, more: true };
+  expect(planAfterReconcile(asker, reply, asker.digest()).next).toBeUndefined();
+  const upTo = keyOf("a");
+  expect(planAfterReconcile(asker, { ...reply, upTo }, asker.digest()).next?.vector.after).toBe(upTo);
+});
+
 test("RO-9 a fetch of what waiting rows want brings them with what lies between", () => {
   const script = spanner("b");
   for (let at = 0; at < 200; at++) script.claim("b", [`p-${at}`]);

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { answerReconcile, exchangeLimits, planAfterReconcile } from "../../../../src/core/roster/exchange.ts";
 import { Roster } from "../../../../src/core/roster/roster.ts";
 import { vectorLimits, vectorOf } from "../../../../src/core/roster/vector.ts";
+import { exchange } from "../../../support/exchange-runner.ts";
 import { RosterScript } from "../../../support/roster-builder.ts";
 
 test("RO-11 T13 logs forked further than one message tells agree after a few exchanges", () => {
@@ -27,4 +28,23 @@ test("RO-11 T13 logs forked further than one message tells agree after a few exc
     }
     expect(rounds).toBeLessThan(40);
   }
+});
+
+test("RO-11 branches that both bolts have, and that no vector has room for, do not keep a later row back", () => {
+  const script = new RosterScript();
+  script.found("east");
+  script.join("east", "crook");
+  const first = script.lastOf("crook");
+  const seen = script.lastOf("east");
+  for (let at = 0; at < 4 * vectorLimits.headsPerAuthor; at++) {
+    let prev = first;
+    for (const step of ["a", "b", "c"])
+      prev = script.claim("crook", [`f${at}${step}-*`], { prev, seen, incarnation: at + 1 }).message.id;
+  }
+  const [asker, holder] = [Roster.create(), Roster.create()];
+  asker.merge(script.rows);
+  script.claim("east", ["later"], { seen: script.lastOf("crook") });
+  holder.merge(script.rows);
+  exchange(asker, holder);
+  expect(asker.digest()).toBe(holder.digest());
 });
