@@ -104,6 +104,8 @@ export const exchangeLimits = {
   locatorHeads: 16,
   /** How far back a fetch without locator reaches in a log. */
   chainRows: 64,
+  /** A log of so few rows is not worth a locator. */
+  shortLogRows: 4,
 } as const;
 
 /** The bytes that the signature and the length prefixes add to a row or a profile. */
@@ -193,11 +195,22 @@ export function fetchPastKnown(roster: Roster, request: FetchRequest, reply: Fet
   return moved.length > 0 ? { ...request, locator } : undefined;
 }
 
-/** A request for the missing rows that waiting rows name; undefined when no row waits. */
+/**
+ * A request for the missing rows that waiting rows name; undefined when no row waits. Their authors are not known, so
+ * the longest logs are located too: the `chainRows` of a few such logs would fill every page with rows that are here.
+ */
 export function fetchMissing(roster: Roster): FetchRequest | undefined {
   const ids = roster.missingIds().slice(0, exchangeLimits.fetchIds);
-  const authors = roster.waitingAuthors().slice(0, exchangeLimits.fetchAuthors);
-  return ids.length === 0 ? undefined : { ids, locator: locatorsOf(roster, authors) };
+  if (ids.length === 0) return undefined;
+  const authors = [...new Set([...roster.waitingAuthors(), ...longLogs(roster)])];
+  return { ids, locator: locatorsOf(roster, authors.slice(0, exchangeLimits.fetchAuthors)) };
+}
+
+/** The authors of more than a few rows, those with the most first. */
+function longLogs(roster: Roster): readonly BoltId[] {
+  const lengthOf = (author: BoltId): number => roster.ofAuthor(author).length;
+  const authors = exchangedAuthors(roster).filter((author) => lengthOf(author) > exchangeLimits.shortLogRows);
+  return sorted(authors, (a, b) => lengthOf(b) - lengthOf(a));
 }
 
 /** The request to an author for a row of its own, with its ancestors. */

@@ -1,5 +1,6 @@
 /** The exchange: who says what, pages, spans, forks, and what removed bolts cannot do. */
 import { expect, test } from "vitest";
+import { required } from "../../../../src/core/kernel/assert.ts";
 import {
   ancestryOf,
   answerFetch,
@@ -301,6 +302,21 @@ test("RO-9 a fetch of what waiting rows want brings them with what lies between"
   }
   expect(calls).toBe(1);
   expect(rowIds(behind)).toEqual(rowIds(full));
+});
+
+test("RO-9 that fetch is not filled with known rows of the long logs in which the wanted rows are", () => {
+  const others = ["c", "d", "e", "f", "g", "h"];
+  const script = spanner("b", ...others);
+  for (const name of others) for (let at = 0; at < 70; at++) script.claim(name, [`${name}-${at}`]);
+  const behind = rosterOf(script.rows);
+  const waiting = others.map((name) => {
+    script.claim(name, [`${name}-new`]);
+    return script.claim("b", [`saw-${name}`]);
+  });
+  behind.merge(waiting);
+  const full = rosterOf(script.rows);
+  behind.merge(answerFetch(full, required(fetchMissing(behind), "no row waits"), pageBytes).rows);
+  expect(behind.size()).toBe(full.size());
 });
 
 test("RO-12 a fetch without locator reaches a bounded way back, and unheld ids are passed over", () => {
