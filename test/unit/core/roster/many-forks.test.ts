@@ -41,7 +41,8 @@ test("RO-11 branches that both bolts have, and that no vector has room for, do n
     for (const step of ["a", "b", "c"])
       prev = script.claim("crook", [`f${at}${step}-*`], { prev, seen, incarnation: at + 1 }).message.id;
   }
-  const [asker, holder] = [Roster.create(), Roster.create()];
+  const asker = Roster.create();
+  const holder = Roster.create();
   asker.merge(script.rows);
   script.claim("east", ["later"], { seen: script.lastOf("crook") });
   holder.merge(script.rows);
