@@ -140,11 +140,13 @@ export class Halts implements RolloutJudge {
       const wrong = course === undefined ? null : this.#whyNoCause(rollout, course, why);
       if (wrong !== null) return fail("R3", `for ${hostname} as ${why}, which ${wrong}`);
     }
+    const { wave } = halt.report;
     const mayBeTroubled = (course: Course): boolean =>
+      (rollout.waveOf(course) ?? wave) === wave &&
       (["failed", "silent", "restarting", "taken-back"] as const).some(
         (one) => !this.#whyNoCause(rollout, course, one),
       );
-    const tolerated = rollout.preview === null ? 0 : rollout.tolerated(halt.report.wave);
+    const tolerated = rollout.preview === null ? 0 : rollout.tolerated(wave);
     if (tolerated > 0 && this.#courses.areAllPlain() && this.#courses.all().filter(mayBeTroubled).length <= tolerated)
       fail("R3", `for no more machines than the ${tolerated} that the plan tolerates`);
   }
