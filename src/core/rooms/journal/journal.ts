@@ -96,10 +96,10 @@ export class Journal implements Room<JournalContinuations, JournalState> {
         linked: ({ bolt }) => {
           state.told.delete(bolt);
           state.offered.delete(bolt);
-          followAsStandIn(state, bolt, ctx);
           if (this.#head().seq > 0) tellSoon(state, ctx.world);
           this.#offerSoon(ctx.world);
         },
+        untold: ({ bolt }) => followAsStandIn(state, bolt, ctx),
         "primary-away": () => keeping.keepFromCopies(state, ctx),
         leaving: ({ call, successor }) => ctx.store([], [], { type: "leaving", forCall: call, call, successor }),
       },

@@ -113,13 +113,16 @@ export function onHead(state: JournalState, bolt: BoltId, head: JournalHead, ctx
 
 /**
  * A bolt that only stood in as a witness is told no more. So it asks when the other is back, which may be from a backup:
- * else each verification would find that break anew, and `--since` could never pass over it.
+ * else each verification would find that break anew, and `--since` could never pass over it. A bolt that is still starting
+ * refuses the question, so it is asked again once it is sure to listen.
  */
 export function followAsStandIn(state: JournalState, bolt: BoltId, ctx: JournalContext): void {
   const held = state.testimonies.get(bolt)?.head;
-  if (held === undefined || state.following.has(bolt)) return;
+  if (held === undefined) return;
   const regular = membersAfter(bolt, ctx.world).slice(0, keeperCount);
-  if (!regular.some((id) => id === ctx.world.self)) follow(state, bolt, held, ctx);
+  if (regular.some((id) => id === ctx.world.self)) return;
+  if (state.following.has(bolt)) state.following.set(bolt, true);
+  else follow(state, bolt, held, ctx);
 }
 
 /**
