@@ -983,9 +983,9 @@ rollouts:
   moving-failure-counts-twice:
     bug: A failed machine that moves counts against the tolerance at both of its bolts, and halts the rollout.
     about: rollouts
-    in: src/core/rooms/rollouts/acts.ts
-    replace: const handOverUs = 5 * secondUs;
-    with: const handOverUs = 0;
+    in: src/core/rooms/rollouts/gate.ts
+    replace: return counted - (named.length - new Set(named).size);
+    with: return counted;
   canaries-pass-unseen:
     bug: The canaries pass without good news of each.
     about: rollouts

@@ -127,17 +127,21 @@ const failingBefore: Story = (stage) => {
   ];
 };
 
-/** The first wave has a harmed machine at each of two bolts, and the plan tolerates one of them or both. */
-const toleranceShared: Story = (stage) => {
-  const { random, versions, first, home, other, publish, when } = stage;
+/** Enrolls a machine at another bolt. The pattern `both` matches it and the first machine. */
+function withSecond({ first, home, other, when }: Stage) {
   const on = other();
   const both = first.replace(`.${home}.`, ".*.");
+  const second = both.replace("*", on);
+  return { on, both, second, enrolled: [when(-5.5), { do: "enrol", on, envoys: 1, hostname: second }] as const };
+}
+
+/** The first wave has a harmed machine at each of two bolts, and the plan tolerates one of them or both. */
+const toleranceShared: Story = (stage) => {
+  const { random, versions, publish, when } = stage;
+  const { both, enrolled } = withSecond(stage);
   const plan = { waves: [{ match: [both] }, ...publish.plan.waves.slice(1)], tolerate: random.pick([1, "50%", 2]) };
   const harm = versions.harm(stage, { after: "0s", envoys: both });
-  return [
-    [when(-5.5), { do: "enrol", on, envoys: 1, hostname: both.replace("*", on) }],
-    [when(0), { ...publish, plan, harm }],
-  ];
+  return [enrolled, [when(0), { ...publish, plan, harm }]];
 };
 
 /**
@@ -146,12 +150,9 @@ const toleranceShared: Story = (stage) => {
  */
 const toleranceUsedTwice: Story = (stage) => {
   const { random, world, versions, first, home, other, publish, when } = stage;
-  const on = other();
-  const both = first.replace(`.${home}.`, ".*.");
-  const second = both.replace("*", on);
+  const { on, both, second, enrolled } = withSecond(stage);
   const wave = { match: [both], bake: momentText(12 * versions.checkinMs) };
   const plan = { waves: [wave, ...publish.plan.waves.slice(1)], tolerate: 1 };
-  const enrolled = [when(-5.5), { do: "enrol", on, envoys: 1, hostname: second }] as const;
   if (random.percent(25))
     return [
       enrolled,

@@ -186,18 +186,13 @@ export class LastWord implements Judge {
     const isLaterTwin = ({ tree, answer }: Publication): boolean =>
       (tree ?? served.tree) === served.tree && (answer?.version ?? Infinity) > served.version;
     if (lives.length > 1 || publications.all.some((one) => !lives.includes(one) && isLaterTwin(one))) return;
-    // A founder that was alone may have joined another spanner. Its version is not one of that spanner.
-    const isLeftBehind = ({ sent }: Publication): boolean =>
-      this.#scene.history.requests.some(
-        ({ to, answer, sentUs }) =>
-          to === sent.to && answer?.type === "joined" && !answer.dryRun && sentUs > sent.sentUs,
-      );
     const isRival = (one: Publication): boolean =>
       one.answer?.version === served.version &&
       one.answer.row !== null &&
       one.tree !== served.tree &&
       peers.includes(one.sent.to) &&
-      !isLeftBehind(one) &&
+      // A founder that was alone may have joined another spanner, and left its version behind.
+      (one.genesis === null || one.genesis === server.genesis()) &&
       this.#isOwed(one, server) &&
       !this.#scene.history.hasRewoundSince(one.sent.sentUs, [one.sent.to]);
     const rivals = served.row === null ? [] : publications.all.filter(isRival);

@@ -16,6 +16,7 @@ export const reportLimits = {
   gone: 1_200,
   asked: 256,
   answers: 1_024,
+  tolerated: 1_024,
   overdue: 3,
   reports: 64,
   bytes: 49_152,
@@ -36,6 +37,8 @@ export interface Progress {
   /** For how many waves no machine of those is missing, and none bakes here. */
   readonly settled: number;
   readonly waves: readonly ReportedWave[];
+  /** Its troubled machines, by `shortKey`, of the waves in which they alone are within the tolerance; the latest wave first. */
+  readonly tolerated?: readonly { readonly wave: number; readonly key: string }[];
   /** Its machines that the version changes, and that have not been given it. */
   readonly keeping: number;
   /** Set while a freeze that came after the publish keeps machines whose turn has come from it. */
@@ -93,19 +96,22 @@ export function encodeReport(report: Report): Uint8Array {
   for (const keys of [report.gone, report.asked, report.baking, report.judged])
     writer.list(keys, (to, key) => to.hex(key));
   writer.list(report.overdue, (to, hostname) => to.text(hostname));
+  const { isFrozen = false, ignoresOrder = false, tolerated = [] } = report;
   const paused = report.waves.map((wave) => wave.paused ?? 0);
-  if (report.isFrozen === true || report.ignoresOrder === true || paused.some((count) => count > 0))
-    writer.byte(Number(report.isFrozen === true)).list(paused, (to, count) => to.varint(count));
-  if (report.ignoresOrder === true) writer.byte(1);
+  const hasMore = ignoresOrder || tolerated.length > 0;
+  if (hasMore || isFrozen || paused.some((count) => count > 0))
+    writer.byte(Number(isFrozen)).list(paused, (to, count) => to.varint(count));
+  if (hasMore) writer.byte(Number(ignoresOrder));
+  if (tolerated.length > 0) writer.list(tolerated, (to, { wave, key }) => to.varint(wave).hex(key));
   return writer.finish();
 }
 
 export function decodeReport(payload: Uint8Array): Report | Malformed {
-  return decodeWhole(payload, (reader) => withHolds(readReport(reader), reader));
+  return decodeWhole(payload, (reader) => withEnd(readReport(reader), reader));
 }
 
-/** What freezes, holds and ignored orders do to a rollout comes last, and only if they do anything. */
-function withHolds(report: Report, reader: Reader): Report {
+/** The parts about freezes and holds, ignored orders and tolerated machines come last. A report ends after the last that it needs. */
+function withEnd(report: Report, reader: Reader): Report {
   if (reader.left() === 0) return report;
   const isFrozen = reader.flag();
   const counts = reader.list(planLimits.waves, (from) => from.varint());
@@ -114,7 +120,16 @@ function withHolds(report: Report, reader: Reader): Report {
     ...((counts[at] ?? 0) > 0 && { paused: counts[at] ?? 0 }),
   }));
   const ignoresOrder = reader.left() > 0 && reader.flag();
-  return { ...report, waves, ...(isFrozen && { isFrozen }), ...(ignoresOrder && { ignoresOrder }) };
+  const tolerated =
+    reader.left() > 0 &&
+    reader.list(reportLimits.tolerated, (from) => ({ wave: from.varint(), key: readShortKey(from) }));
+  return {
+    ...report,
+    waves,
+    ...(isFrozen && { isFrozen }),
+    ...(ignoresOrder && { ignoresOrder }),
+    ...(tolerated !== false && { tolerated }),
+  };
 }
 
 function readReport(reader: Reader): Report {

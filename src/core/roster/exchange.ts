@@ -167,7 +167,7 @@ export function answerReconcile(roster: Roster, request: ReconcileRequest, limit
  * reply again after each fetch. `askedDigest` is the digest in the request: one that has changed neither roster is not
  * repeated, because it would get the same reply.
  */
-export function planAfterReconcile(roster: Roster, reply: ReconcileReply, askedDigest?: string): ReconcilePlan {
+export function planAfterReconcile(roster: Roster, reply: ReconcileReply, askedDigest: string): ReconcilePlan {
   const fetch = fetchAfter(roster, reply);
   if (fetch !== undefined) return { fetch, offer: [] };
   const offer = offerPages(rowsToOffer(roster, reply), profilesToOffer(roster, reply));

@@ -107,8 +107,7 @@ export function onTold(state: JournalState, bolt: BoltId, outcome: CallOutcome, 
 export function onHead(state: JournalState, bolt: BoltId, head: JournalHead, ctx: JournalContext): void {
   const held = state.testimonies.get(bolt)?.head;
   if (held === undefined) keep(state, { bolt, head, broken: null }, ctx);
-  else if (state.following.has(bolt)) state.following.set(bolt, true);
-  else if (held.hash !== head.hash) follow(state, bolt, held, ctx);
+  else if (held.hash !== head.hash || state.following.has(bolt)) follow(state, bolt, held, ctx);
 }
 
 /**
@@ -120,9 +119,7 @@ export function followAsStandIn(state: JournalState, bolt: BoltId, ctx: JournalC
   const held = state.testimonies.get(bolt)?.head;
   if (held === undefined) return;
   const regular = membersAfter(bolt, ctx.world).slice(0, keeperCount);
-  if (regular.some((id) => id === ctx.world.self)) return;
-  if (state.following.has(bolt)) state.following.set(bolt, true);
-  else follow(state, bolt, held, ctx);
+  if (!regular.some((id) => id === ctx.world.self)) follow(state, bolt, held, ctx);
 }
 
 /**
@@ -140,10 +137,11 @@ export function followIfDisplaced(state: JournalState, rows: readonly SignedRow[
   }
 }
 
-/** Asks the bolt for its entries after the head that is held here; `onFollowed` gets them. */
+/** Asks the bolt for its entries after the head that is held here; `onFollowed` gets them. A question that is under way is repeated when it ends. */
 function follow(state: JournalState, bolt: BoltId, held: JournalHead, ctx: JournalContext): void {
-  state.following.set(bolt, false);
-  ctx.call({ bolt }, entriesAfter(held.seq), timeout, { type: "followed", bolt });
+  const isUnderWay = state.following.has(bolt);
+  state.following.set(bolt, isUnderWay);
+  if (!isUnderWay) ctx.call({ bolt }, entriesAfter(held.seq), timeout, { type: "followed", bolt });
 }
 
 /** Checks the entries, stores the new head or the break, and asks again if the bolt has still more. */

@@ -11,7 +11,7 @@ import type { CallId } from "../context.ts";
 import { madeUpId, unrepeatedLapse } from "../rollout-acts.ts";
 import { whyNoWrites } from "../storage.ts";
 import { actsWrite } from "./disk.ts";
-import { awaitedBolts, heededBolts, openWaves, progressOf, toleranceOf, wavesOverTolerance } from "./gate.ts";
+import { awaitedBolts, heededBolts, openWaves, progressOf, wavesOverTolerance } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsContext, Watch } from "./state.ts";
 import { isJustBegun } from "./status.ts";
@@ -20,8 +20,6 @@ import { isJustBegun } from "./status.ts";
 const finishesKept = 20;
 /** The bytes of a machine in a halt, beside its hostname. */
 const machineBytes = 34;
-/** The time in which two bolts agree by their reports which of them answers for a machine that has moved. */
-const handOverUs = 5 * secondUs;
 
 export function writeAct({ room, rollout, world }: Scene, act: Act, call: CallId | null, ctx: RolloutsContext): void {
   const of = rollout.key;
@@ -54,9 +52,8 @@ export function actIfDue(scene: Scene, troubled: readonly Watch[], ctx: Rollouts
   const { state, machines } = scene.room;
   for (const envoy of state.recovered)
     if (!silencedIn(scene).has(envoy) || machines.get(envoy)?.isOffline !== false) state.recovered.delete(envoy);
-  const over = wavesToHalt(scene);
   if (state.isActing || whyNoWrites(scene.world) !== null) return;
-  const act = haltFor(scene, troubled, over) ?? lapseOf(scene) ?? finishOf(scene);
+  const act = haltFor(scene, troubled) ?? lapseOf(scene) ?? finishOf(scene);
   if (act === null) return;
   state.isActing = true;
   state.actedAt = scene.world.now;
@@ -69,29 +66,10 @@ function hasRested({ room, world }: Scene): boolean {
   return room.state.actedAt === null || world.now - room.state.actedAt >= restUs;
 }
 
-/**
- * A failed machine that moves is in the reports of two bolts for a moment. So troubles that are too many only with the
- * failures at other bolts have to last before they halt. No wave is open meanwhile.
- */
-function wavesToHalt(scene: Scene): readonly number[] {
-  const {
-    room: { state },
-    world,
-  } = scene;
-  const over = wavesOverTolerance(scene);
-  state.overAt = over.length > 0 ? (state.overAt ?? world.now) : null;
-  if (state.overAt === null || world.now - state.overAt >= handOverUs) return over;
-  const others = heededBolts(scene).flatMap((bolt) => (bolt === world.self ? [] : (progressOf(scene, bolt) ?? [])));
-  return over.filter(
-    (wave) =>
-      (state.own?.waves[wave]?.troubled ?? 0) > toleranceOf(scene, wave) ||
-      others.every(({ waves }) => (waves[wave]?.failed ?? 0) === 0),
-  );
-}
-
 /** A halt that names the troubled machines of a wave over its tolerance, which no halt names yet. */
-function haltFor(scene: Scene, troubled: readonly Watch[], over: readonly number[]): Act | null {
+function haltFor(scene: Scene, troubled: readonly Watch[]): Act | null {
   if (troubled.length === 0) return null;
+  const over = wavesOverTolerance(scene);
   const { halts } = scene.orders;
   const named = new Set(halts.flatMap(({ act }) => act.machines.map(({ envoy }) => `${act.why} ${envoy}`)));
   const unnamed = troubled.filter(

@@ -42,7 +42,6 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
     tooOld: new Set(),
     isActing: false,
     actedAt: null,
-    overAt: null,
     passedAllAt: null,
     standaloneActs: JSON.parse(settings.get(actsSetting) ?? "[]") as readonly RecordedAct[],
     writtenActs: [],

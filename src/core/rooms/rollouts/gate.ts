@@ -37,6 +37,10 @@ export function progressOf({ room, rollout, world }: Scene, bolt: BoltId): Progr
   return progress?.of === rollout.key ? progress : undefined;
 }
 
+export function progressOfAll(scene: Scene, bolts: readonly BoltId[]): readonly Progress[] {
+  return bolts.flatMap((bolt) => progressOf(scene, bolt) ?? []);
+}
+
 /** This bolt, the members, and the former members that may have given machines the candidate. */
 export function allBolts({ world }: Pick<Scene, "world">): readonly BoltId[] {
   const bolts = [...world.roster.view().members.map(({ id }) => id), ...lastDeparted(world)];
@@ -108,10 +112,10 @@ function doubtedWaves(scene: Scene, lost: readonly BoltId[]): ReadonlyMap<BoltId
   for (let wave = rollout.lastWave; wave >= (room.state.progress?.passedMs.length ?? 0); wave--) {
     const most = toleranceOf(scene, wave);
     const bolts = lost.filter((bolt) => {
-      const troubled = troubledAt(scene, [bolt], wave);
+      const troubled = progressOf(scene, bolt)?.waves[wave]?.troubled ?? 0;
       return troubled > 0 && troubled <= most && (world.unserved.isFetching() || world.unserved.fleetOf(bolt) !== null);
     });
-    if (bolts.length > 0 && troubledAt(scene, [...heededBolts(scene), ...bolts], wave) > most)
+    if (bolts.length > 0 && troubledIn(progressOfAll(scene, [...heededBolts(scene), ...bolts]), wave) > most)
       for (const bolt of bolts) doubted.set(bolt, wave);
   }
   return doubted;
@@ -119,7 +123,7 @@ function doubtedWaves(scene: Scene, lost: readonly BoltId[]): ReadonlyMap<BoltId
 
 /** The canaries that no bolt has heard healthy, and no resume has excused. */
 export function unseenCanaries(scene: Scene): readonly Hostname[] {
-  const reports = allBolts(scene).flatMap((bolt) => progressOf(scene, bolt) ?? []);
+  const reports = progressOfAll(scene, allBolts(scene));
   // A bolt that has passed the second wave has had that news.
   if (reports.some(({ passed }) => passed > 1)) return [];
   const healthy = new Set(
@@ -139,15 +143,16 @@ export function heededBolts(scene: Pick<Scene, "orders" | "world">): readonly Bo
 
 /** The waves in which more machines have troubles, at all bolts together, than the plan tolerates. */
 export function wavesOverTolerance(scene: Scene): readonly number[] {
-  const bolts = heededBolts(scene);
-  return [...scene.rollout.plan.waves.keys()].filter(
-    (wave) => troubledAt(scene, bolts, wave) > toleranceOf(scene, wave),
-  );
+  const reports = progressOfAll(scene, heededBolts(scene));
+  return [...scene.rollout.plan.waves.keys()].filter((wave) => troubledIn(reports, wave) > toleranceOf(scene, wave));
 }
 
-function troubledAt(scene: Scene, bolts: readonly BoltId[], wave: number): number {
-  const reports = bolts.flatMap((bolt) => progressOf(scene, bolt) ?? []);
-  return reports.reduce((sum, { waves }) => sum + (waves[wave]?.troubled ?? 0), 0);
+/** The troubled machines of a wave in these reports. One that has moved may be in several of them, and counts once. */
+function troubledIn(reports: readonly Progress[], wave: number): number {
+  const counted = reports.reduce((sum, { waves }) => sum + (waves[wave]?.troubled ?? 0), 0);
+  if (counted < 2) return counted;
+  const named = reports.flatMap(({ tolerated = [] }) => tolerated.flatMap((one) => (one.wave === wave ? one.key : [])));
+  return counted - (named.length - new Set(named).size);
 }
 
 export function toleranceOf({ rollout: { plan, version } }: Scene, wave: number): number {

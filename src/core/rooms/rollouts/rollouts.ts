@@ -226,7 +226,6 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       unsorted: machines.all(),
       own: null,
       ramp: null,
-      overAt: null,
       passedAllAt: null,
     });
   }

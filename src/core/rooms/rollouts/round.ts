@@ -22,7 +22,7 @@ import { canGive } from "./offer.ts";
 import { askForReports, tellIfNew } from "./reports.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsContext, RolloutsState, SavedProgress, Watch } from "./state.ts";
-import { answersFor, tallyOf, type Tally } from "./tally.ts";
+import { answersFor, namesOfTroubled, tallyOf, type Tally } from "./tally.ts";
 
 /** The machines that are sorted into waves in one step, for each of which two catalogs may have to be made. */
 const sortedMax = 200;
@@ -112,17 +112,16 @@ function noteReturns(scene: Scene, progress: SavedProgress): void {
   room.state.isProgressDirty = true;
 }
 
-function lowestBaking({ baking }: Tally): number {
-  return lowestWave(baking);
-}
-
 function lowestWave(watches: readonly Watch[]): number {
   return watches.reduce((lowest, { wave }) => Math.min(lowest, wave ?? lowest), Infinity);
 }
 
 function mayClose(scene: Scene, wave: number, tally: Tally): boolean {
   return (
-    tally.due[wave]?.length === 0 && !tally.frozen.has(wave) && lowestBaking(tally) > wave && openWaves(scene) > wave
+    tally.due[wave]?.length === 0 &&
+    !tally.frozen.has(wave) &&
+    lowestWave(tally.baking) > wave &&
+    openWaves(scene) > wave
   );
 }
 
@@ -152,8 +151,9 @@ function setOwn(scene: Scene, progress: SavedProgress, tally: Tally): void {
     of,
     passed: standingWaves(progress, tally),
     gone: gone.map(shortKey),
-    settled: gone.length === 0 ? 0 : Math.min(passed, lowestBaking(tally), ...missing),
+    settled: gone.length === 0 ? 0 : Math.min(passed, lowestWave(tally.baking), ...missing),
     waves: tally.waves,
+    ...namesOfTroubled(scene, tally),
     keeping: tally.keeping,
     // A canary keeps its turn even if it was off when this bolt closed the wave.
     ...(Math.min(...tally.frozen) <= passed && { isFrozen: true }),

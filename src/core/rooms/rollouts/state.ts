@@ -133,8 +133,7 @@ export interface RolloutsState {
   /** An act that no operator ordered is being written; and when the last one was. */
   isActing: boolean;
   actedAt: Micros | null;
-  /** Since when some wave has been over its tolerance. */
-  overAt: Micros | null;
+
   /** Since when all waves have passed. */
   passedAllAt: Micros | null;
   /** The orders that are being written, each with the rollout as it was. */

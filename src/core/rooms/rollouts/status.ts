@@ -28,6 +28,7 @@ import {
   passedByBolt,
   passedWaves,
   progressOf,
+  progressOfAll,
   unseenCanaries,
   wavesOverTolerance,
 } from "./gate.ts";
@@ -122,7 +123,7 @@ export function statusOf(scene: Scene): RolloutStatus {
   const { room, rollout, orders, world } = scene;
   const { version, plan } = rollout;
   const present = presentWave(scene);
-  const reports = heededBolts(scene).flatMap((bolt) => progressOf(scene, bolt) ?? []);
+  const reports = progressOfAll(scene, heededBolts(scene));
   const counts = summed(reports, plan.waves.length);
   const stateOf = (wave: number): WaveStatus["state"] => {
     if (orders.halts.some(({ act }) => act.wave === wave) || (wave === present && orders.halts.length > 0))

@@ -4,11 +4,11 @@ import { isFailing } from "../../fleet-model/run.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import { mark } from "../../kernel/mark.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
-import { reportLimits, type ReportedWave } from "../../protocol/rollout-reports.ts";
+import { reportLimits, type Progress, type ReportedWave } from "../../protocol/rollout-reports.ts";
 import type { CanaryState } from "../../protocol/rollouts.ts";
 import { shortKey } from "../../roster/rollout-rows.ts";
 import { dropWatch } from "./disk.ts";
-import { allBolts, heededBolts, isReporting, progressOf, turnOf } from "./gate.ts";
+import { allBolts, heededBolts, isReporting, progressOf, toleranceOf, turnOf } from "./gate.ts";
 import { isBaking, isOverdue, judgeByRecord, setTrouble } from "./judging.ts";
 import type { Scene } from "./rollout.ts";
 import type { Watch } from "./state.ts";
@@ -165,6 +165,16 @@ function followDeparted(scene: Scene, watch: Watch, answers: Answers, asked: Env
     setTrouble(scene, watch, "silent");
   }
   return true;
+}
+
+/** The troubled machines that a report names. A wave that is over its tolerance at this bolt alone needs no names. */
+export function namesOfTroubled(scene: Scene, { waves, troubled }: Tally): Pick<Progress, "tolerated"> {
+  const isWithin = waves.map((counts, wave) => counts.troubled <= toleranceOf(scene, wave));
+  const tolerated = troubled
+    .flatMap(({ wave, envoy }) => (wave !== null && isWithin[wave] === true ? { wave, key: shortKey(envoy) } : []))
+    .toSorted((a, b) => b.wave - a.wave)
+    .slice(0, reportLimits.tolerated);
+  return tolerated.length === 0 ? {} : { tolerated };
 }
 
 /** What this bolt answers for the machines that other bolts ask for. */

@@ -52,7 +52,7 @@ test("equal digests move nothing, and there is nothing to do after", () => {
     after: null,
     upTo: null,
   });
-  expect(planAfterReconcile(one, reply)).toEqual({ offer: [] });
+  expect(planAfterReconcile(one, reply, one.digest())).toEqual({ offer: [] });
 });
 
 test("RO-11 a bolt that is behind gets exactly the rows it lacks, oldest first", () => {
@@ -65,7 +65,7 @@ test("RO-11 a bolt that is behind gets exactly the rows it lacks, oldest first",
   expect(reply.rows).toEqual(expect.arrayContaining(news));
   expect(reply).toMatchObject({ behind: [], ahead: [], more: false });
   before.merge(reply.rows);
-  expect(planAfterReconcile(before, reply)).toEqual({ offer: [] });
+  expect(planAfterReconcile(before, reply, before.digest())).toEqual({ offer: [] });
   expect(before.digest()).toBe(all.digest());
 });
 
@@ -88,7 +88,7 @@ test("RO-11 a bolt that is ahead offers exactly the rows the other lacks", () =>
   const ahead = rosterOf(script.rows);
   const reply = ask(ahead, behind);
   expect(reply.rows).toEqual([]);
-  const plan = planAfterReconcile(ahead, reply);
+  const plan = planAfterReconcile(ahead, reply, ahead.digest());
   expect(plan).toEqual({ offer: [{ rows: news, profiles: [] }] });
   behind.merge(news);
   expect(behind.digest()).toBe(ahead.digest());

@@ -22,9 +22,10 @@ test("RO-11 T13 logs forked further than one message tells agree after a few exc
     for (; rounds < 40 && sides[0].digest() !== sides[1].digest(); rounds++) {
       const [asker, answerer] = rounds % 2 === 0 ? sides : [sides[1], sides[0]];
       const vector = vectorOf(asker, null, rounds * 1_000_003);
-      const reply = answerReconcile(answerer, { vector, digest: asker.digest() }, exchangeLimits.pageBytes);
+      const digest = asker.digest();
+      const reply = answerReconcile(answerer, { vector, digest }, exchangeLimits.pageBytes);
       asker.merge(reply.rows);
-      for (const page of planAfterReconcile(asker, reply).offer) answerer.merge(page.rows);
+      for (const page of planAfterReconcile(asker, reply, digest).offer) answerer.merge(page.rows);
     }
     expect(rounds).toBeLessThan(40);
   }

@@ -26,6 +26,15 @@ const report: Report = {
   judged: [shortKey(envoyOf("c"))],
 };
 
+test.each([
+  { isFrozen: true },
+  { ignoresOrder: true },
+  { tolerated: [{ wave: 0, key: shortKey(envoyOf("e")) }] },
+  { isFrozen: true, ignoresOrder: true, tolerated: [{ wave: 0, key: shortKey(envoyOf("e")) }] },
+] as const)("a report keeps its optional parts: %j", (parts) => {
+  expect(decodeReport(encodeReport({ ...report, ...parts }))).toEqual({ ...report, ...parts });
+});
+
 test("a report comes back from its bytes, and passes the wire only if the bolt that it names has signed it", () => {
   const payload = encodeReport(report);
   expect(decodeReport(payload)).toEqual(report);
