@@ -5,6 +5,7 @@
  */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import { authorsOf } from "../world/authors.ts";
+import { checksOf } from "../world/doctor.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
@@ -40,7 +41,11 @@ export function policyFindings(
     // `tree` is the digest of a policy's contents. A policy whose contents no member has cannot be served.
     const peers = members.filter(({ id }) => byId.get(id)?.standing.status === "member");
     const newest = policies.findLast(({ tree }) => peers.some((one) => holds(one, tree)));
-    if (newest !== policies.at(-1)) onExcuse(policyOutOfReach);
+    if (newest !== policies.at(-1)) {
+      if (!checksOf(process).some(({ check, result }) => check === "policy" && result === "failed"))
+        return [[process, ["I17", "cannot get the newest policy, and no check says so"]]];
+      onExcuse(policyOutOfReach);
+    }
     if (newest === undefined) return [];
     if (bolt.policy?.row !== newest.row) return [[process, ["I17", `does not serve policy ${newest.version}`]]];
     // During a rollout machines may keep the base, which the judges of P3 and R2 know.

@@ -230,6 +230,16 @@ export const knownFaults: readonly EarlierExcuse[] = [
     { finds: /^P2 undoes version \d+, which its folder lacks/u, of: "its bolt" },
   ),
   fault(
+    "a missing version is called live",
+    "If no running bolt has the content of the newest version, the history and the check `policy` still call that version live.",
+    { finds: /^I17 cannot get the newest policy, and no check says so/u, of: "its bolt, still" },
+    {
+      finds: /^P2 its history does not call the served version live/u,
+      of: "its bolt, still",
+      after: /^(?:old-image|restore|wipe|lose-disk)/u,
+    },
+  ),
+  fault(
     "a signed version is not found",
     "After a network partition, a bolt misses a signed version if newer unsigned versions fill its whole history.",
     { finds: /^P2 ends with another policy than/u, of: "some bolt", after: /^set-authors/u },

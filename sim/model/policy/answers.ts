@@ -65,7 +65,10 @@ export class Answers implements Judge {
       const served = server.status()?.policy ?? null;
       if (!served?.row || !isWhole || server.config.policyAccept !== null || publications.hasAuthors()) continue;
       const fail = (text: string): void => this.#scene.fail("P2", server, `its history ${text}`);
-      if (versions.find(({ isLive }) => isLive)?.tree !== served.tree) fail("does not call the served version live");
+      // I17 judges whether the live version may be missing.
+      const live = versions.find(({ isLive }) => isLive);
+      if (live?.tree !== served.tree && live?.isMissing !== true) fail("does not call the served version live");
+      if (live?.tree === served.tree && live.isMissing === true) fail("calls the served version missing");
       if (!publications.areAllKnown() || !hasAllFiles) continue;
       const rivals = versions.filter(({ isRival, isHeld }) => isRival === true && isHeld);
       const kept = new Set([...versions.slice(-keptVersions), ...rivals].map(({ tree }) => tree));

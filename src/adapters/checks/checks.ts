@@ -12,7 +12,15 @@ import { ok, type Finding } from "../status/finding.ts";
 import { timeAdvice, timeWarning } from "../wording/license-time.ts";
 import { spannerFindings, standaloneFindings, type SpannerFacts } from "./spanner-checks.ts";
 import type { StatusJson } from "../status/status-json.ts";
-import { lackText, noneLiveText, refusedAbove, shortNameWarning, type VersionState } from "../status/trouble-text.ts";
+import {
+  lackText,
+  missingAdvice,
+  missingText,
+  noneLiveText,
+  refusedAbove,
+  shortNameWarning,
+  type VersionState,
+} from "../status/trouble-text.ts";
 import { slipFindings, type SlipFacts } from "./slip-checks.ts";
 import { pairFindings } from "./pair-checks.ts";
 import { versionFindings } from "./version-checks.ts";
@@ -45,7 +53,11 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     ...diskTroubleFindings(status, facts),
     ...(facts.versions === undefined
       ? []
-      : [lostReleaseFinding(status, facts.versions) ?? policyFinding(facts.versions)]),
+      : [
+          lostReleaseFinding(status, facts.versions) ??
+            missingFinding(status, facts.versions) ??
+            policyFinding(facts.versions),
+        ]),
     ...versionFindings(status),
     ...rolloutFindings(status),
     ...pauseFindings(status),
@@ -97,6 +109,14 @@ function lostReleaseFinding({ policy }: StatusJson, versions: readonly VersionSt
   }
   const next = "as an author, publish at a bolt that serves a policy. If none does, run vigocli authors restore";
   return { ...about, result: "failed", says: `agents get nothing: ${why}`, next };
+}
+
+/** The row of a version spreads ahead of its content, which may be lost with the disk of the publishing bolt. */
+function missingFinding({ policy }: StatusJson, versions: readonly VersionState[]): Finding | null {
+  const missing = versions.find(({ isMissing }) => isMissing === true);
+  if (missing === undefined) return null;
+  const says = `${missingText(missing.version)}, so agents get ${policy === null ? "nothing" : `version ${policy.version}`}`;
+  return { check: "policy", result: "failed", title: "The newest policy has not arrived", says, next: missingAdvice };
 }
 
 /**

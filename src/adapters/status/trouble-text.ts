@@ -86,6 +86,7 @@ export function shortNameWarning([address = ""]: readonly string[] = []): { says
 export interface VersionState {
   readonly version: number;
   readonly isLive: boolean;
+  readonly isMissing?: boolean;
   readonly refusedFor: string | null;
   readonly signatures?: Pick<SignatureReport, "state" | "missing">;
   readonly lacks?: { readonly files: number; readonly first: string; readonly why: string | null };
@@ -95,6 +96,12 @@ export interface VersionState {
 export function noneLiveText(versions: readonly VersionState[]): string {
   return versions.length === 0 ? "nothing was published" : "none of the published versions is live on this server";
 }
+
+export function missingText(version: number): string {
+  return `version ${version} was published, and no bolt that this one can reach has supplied it`;
+}
+
+export const missingAdvice = "start the bolt that published it. If that bolt has lost it, publish again from stacks/";
 
 export function lackText({ files, first, why }: NonNullable<VersionState["lacks"]>): string {
   const others = files === 1 ? "" : ` and ${countText(files - 1, "other file")}`;

@@ -48,6 +48,8 @@ export interface VersionReport {
   readonly isHeld: boolean;
   /** The reason why no bolt may serve it; null for a valid one, or when its bytes were not read here. */
   readonly refusedFor: string | null;
+  /** Set on the live version when no bolt has supplied its bytes, so that an earlier one is served, or none. */
+  readonly isMissing?: boolean;
   /**
    * Set on the live version when some of its files are not here. `why` says why the `first` one is missing, and is null
    * while that file is being fetched.

@@ -263,7 +263,7 @@ function History(props: { history: Live<VerbAnswer<"config-history">>; chosen: s
 }
 
 function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: string | null }): JSX.Element {
-  const { version, wallMs, comment, isLive, refusedFor, setbacks } = props.of;
+  const { version, wallMs, comment, isLive, isMissing, refusedFor, setbacks } = props.of;
   const name = nameOf(props.of, props.all);
   const isChosen = name === props.chosen;
   return (
@@ -288,8 +288,14 @@ function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: strin
             <State shape="warn">{setbacks.join(", ")}</State>
           </p>
         )}
+        {isMissing === true && (
+          <p>
+            <State shape="warn">Not served here:</State> no bolt has supplied this version.
+          </p>
+        )}
         {refusedFor !== null && (
           <p>
+            {" "}
             <State shape="warn">Served by no bolt:</State> {refusedFor}
           </p>
         )}

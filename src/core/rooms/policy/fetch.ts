@@ -41,7 +41,7 @@ export function fetchMissing(room: PolicyRoom, accepted: readonly PolicyVersion[
   );
   if (tree === undefined) return;
   const [from, ...others] = withCopies(sources(tree, accepted, ctx), ctx.world);
-  if (from === undefined) return scheduleRetry(room, ctx);
+  if (from === undefined) return scheduleRetry(room, tree, ctx);
   requestPage(room, { tree, number: ++room.fetches, from, others, parts: [], receivedBytes: 0 }, ctx);
 }
 
@@ -111,6 +111,7 @@ export function onPage(room: PolicyRoom, outcome: CallOutcome, number: number, c
   if (policyDigest(bytes) !== fetch.tree) return fetchFromNext(room, fetch, ctx);
   room.fetch = null;
   room.failures = 0;
+  room.missing.delete(fetch.tree);
   room.storing.add(fetch.tree);
   const { tree } = fetch;
   if (!readsFirst(room, tree, bytes, { type: "fetched", tree }, ctx)) storeFetched(room, tree, bytes, ctx);
@@ -142,10 +143,11 @@ function fetchFromNext(room: PolicyRoom, { tree, others }: PolicyFetch, ctx: Pol
     return requestPage(room, { tree, number: ++room.fetches, from, others: left, parts: [], receivedBytes: 0 }, ctx);
   // Older versions are not fetched at the first failure: one lost answer should not make a superseded version live.
   if (room.failures > 0 || room.retryAt !== null) room.unavailable.add(tree);
-  scheduleRetry(room, ctx);
+  scheduleRetry(room, tree, ctx);
 }
 
-function scheduleRetry(room: PolicyRoom, ctx: PolicyContext): void {
+function scheduleRetry(room: PolicyRoom, tree: string, ctx: PolicyContext): void {
+  if (room.failures > 1) room.missing.add(tree);
   room.retryAt ??= retryTime(room.failures++, ctx);
 }
 

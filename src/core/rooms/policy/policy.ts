@@ -104,6 +104,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       dryRuns: clonePlain(state.dryRuns),
       storing: new Set(state.storing),
       unavailable: new Set(state.unavailable),
+      missing: new Set(state.missing),
       files: clonePlain(state.files),
       authors: clonePlain(state.authors),
     };
@@ -134,6 +135,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       retryAt: null,
       failures: 0,
       unavailable: new Set(),
+      missing: new Set(),
       ...initialAuthors({ policies, settings }),
       base: savedBase({ policies, settings }),
       files: initialFiles({ policies, settings }, files),

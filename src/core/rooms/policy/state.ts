@@ -325,6 +325,8 @@ export interface PolicyState {
   readonly failures: number;
   /** Digests of the policies that are skipped until `retryAt`, so that older ones are fetched meanwhile. */
   readonly unavailable: ReadonlySet<string>;
+  /** Digests of the policies that no bolt has supplied, although they were asked for more than once. */
+  readonly missing: ReadonlySet<string>;
   readonly authors: AuthorsState;
   readonly base: StacksBase | null;
   readonly files: FilesState;
@@ -429,6 +431,7 @@ export interface PolicyRoom {
   retryAt: Micros | null;
   failures: number;
   readonly unavailable: Set<string>;
+  readonly missing: Set<string>;
   readonly authors: AuthorsState;
   base: StacksBase | null;
   readonly files: FilesState;

@@ -135,8 +135,10 @@ export function withVersionTrouble(status: StatusReport, room: PolicyRoom, world
   return { ...withRivals, ahead: { machines: machines.length, hostnames, version } };
 }
 
-/** The source files of a version that this bolt lacks: their number, and one of them with the reason, if known. */
-function lackOf({ files }: PolicyRoom, { tree }: PolicyVersion): Pick<VersionReport, "lacks"> {
+/** What this bolt lacks of a version: all of it, or a number of source files, and one of them with the reason, if known. */
+function lackOf(room: PolicyRoom, { tree }: PolicyVersion): Pick<VersionReport, "isMissing" | "lacks"> {
+  if (room.missing.has(tree) && !room.held.has(tree)) return { isMissing: true };
+  const { files } = room;
   const missing = missingFiles(files, tree);
   const first = missing.find(({ digest }) => files.unavailable.has(digest)) ?? missing[0];
   if (first === undefined) return {};

@@ -75,6 +75,12 @@ const versionSchema = z
       .describe("It and the live version were published without knowledge of each other."),
     isHeld: z.boolean().describe("Its bytes and files are here, so one can go back to it."),
     refusedFor: z.string().nullable().describe("Why no bolt may serve it; null if one may, or it was not read here."),
+    isMissing: z
+      .boolean()
+      .exactOptional()
+      .describe(
+        "Only for the live version, when no bolt has supplied it. This bolt then serves an earlier one, or none.",
+      ),
     lacks: z
       .object({
         files: z.number(),

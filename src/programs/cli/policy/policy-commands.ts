@@ -23,7 +23,13 @@ import { addPull } from "./pull-command.ts";
 import { changesOf } from "./publish-output.ts";
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
 import { isUnderWay, progressText } from "../../../adapters/status/rollout-text.ts";
-import { lackText, noneLiveText, refusedAbove } from "../../../adapters/status/trouble-text.ts";
+import {
+  lackText,
+  missingAdvice,
+  missingText,
+  noneLiveText,
+  refusedAbove,
+} from "../../../adapters/status/trouble-text.ts";
 import {
   aheadAdvice,
   aheadText,
@@ -110,6 +116,7 @@ async function showStatus(session: Session): Promise<void> {
     ...(rollout === undefined ? [] : [["rollout", `${progressText(rollout)} (vigocli rollout status)`] as const]),
     ...appliedLines(counts),
     ...versions.flatMap(({ lacks }): HeadingLine[] => (lacks === undefined ? [] : [["files", lackText(lacks)]])),
+    ...missingLines(versions),
     ...rivalLines(versions),
     ...aheadLines(ahead, live?.version ?? null),
     ...refused.map(({ version, authorName, refusedFor }): HeadingLine => {
@@ -127,6 +134,16 @@ async function showStatus(session: Session): Promise<void> {
 async function rolloutUnderWay(session: Session): Promise<RolloutJson | undefined> {
   const answer = await session.ask("rollout-status", {}).catch(refusalIn);
   return "rollout" in answer && answer.rollout !== null && isUnderWay(answer.rollout) ? answer.rollout : undefined;
+}
+
+function missingLines(versions: readonly Version[]): readonly HeadingLine[] {
+  const missing = versions.find(({ isMissing }) => isMissing === true);
+  return missing === undefined
+    ? []
+    : [
+        ["missing", missingText(missing.version)],
+        ["next", missingAdvice],
+      ];
 }
 
 /** What the check `policy conflict` says, from the history. */
@@ -155,8 +172,8 @@ function aheadLines(ahead: Answer<"config-status">["ahead"], served: number | nu
 
 const signedBy: Column<Version> = { name: "SIGNED BY", of: ({ signatures }) => signatures?.by.join(", ") || "-" };
 
-function stateOf({ isLive, isRival, isHeld, refusedFor, signatures }: Version): string {
-  if (isLive) return "live";
+function stateOf({ isLive, isMissing, isRival, isHeld, refusedFor, signatures }: Version): string {
+  if (isLive) return isMissing === true ? "missing" : "live";
   if (refusedFor !== null) return "refused";
   if (signatures !== undefined && signatures.missing > 0) return signatures.state;
   if (isRival === true) return "rival";
@@ -175,8 +192,8 @@ async function showHistory(session: Session): Promise<void> {
       name: "STATE",
       of: stateOf,
       brief: (one) => [stateOf(one), ...(one.setbacks ?? [])].join(", "),
-      tone: ({ isLive, isRival, refusedFor, setbacks }) =>
-        setbacks !== undefined
+      tone: ({ isLive, isMissing, isRival, refusedFor, setbacks }) =>
+        setbacks !== undefined || isMissing === true
           ? "warning"
           : isLive
             ? "good"
