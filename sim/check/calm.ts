@@ -21,6 +21,7 @@ export class Calm {
     const { index, disk } = process;
     const before = this.#seen[index];
     this.#seen[index] = process.epoch() + process.pauses;
-    return before === this.#seen[index] && !process.isSlow() && disk.fault === "none" && disk.slowUs === 0;
+    const isSlow = process.isSlow() || disk.slowUs > 0 || disk.isInSlowSync;
+    return before === this.#seen[index] && !isSlow && disk.fault === "none";
   }
 }

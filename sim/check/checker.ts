@@ -411,7 +411,7 @@ export class Checker {
         const holders = this.#holdersOf(row).filter((one) => !apart.includes(one));
         if (holders.length === 0 && apart.includes(by)) continue;
         if ([by, ...holders].some((one) => isUndoneBy(roster, one, row))) this.excuse(undoneRowUnspread);
-        else if (holders.length === 0 && this.#mayBeUnheard(by, row, atUs)) this.excuse(orderUnheard);
+        else if (holders.length === 0 && this.#mayBeUnheard(by, row, atUs, roster)) this.excuse(orderUnheard);
         else if (holders.length > 0 && holders.every((one) => areSevered(one, process))) this.excuse(sidesSevered);
         else this.#report(process, [["I2", `lacks ${what} (${row.slice(0, 12)})`]]);
       } else if (!view.counts(row) && !isListed) {
@@ -427,11 +427,12 @@ export class Checker {
   }
 
   /** Whether the writer of a row was restored since, has a clone, has departed, or is off with the row on its disk. */
-  #mayBeUnheard(by: SimProcess, row: RowId, acknowledgedUs: number): boolean {
+  #mayBeUnheard(by: SimProcess, row: RowId, acknowledgedUs: number, roster: Roster): boolean {
     return (
       (this.#exempt.get(by) ?? -1) >= acknowledgedUs ||
       this.#isClone(by, required(this.#world, "the checker is not attached to a world")) ||
       isGone(by) ||
+      roster.view().byId.get(by.id)?.standing.status === "removed" ||
       (!by.isUp() && by.disk.saved().rows.some(({ message }) => message.id === row))
     );
   }

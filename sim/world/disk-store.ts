@@ -74,6 +74,7 @@ export class DiskStore implements StorePort, FilePort {
   /** Ends the store with its process: no more outcomes. The disk decides by itself what it loses. */
   detach(): void {
     this.#isDetached = true;
+    this.#disk.isInSlowSync = false;
   }
 
   #enqueue(request: StoreRequest): void {
@@ -87,10 +88,12 @@ export class DiskStore implements StorePort, FilePort {
     const requests = this.#waiting;
     this.#waiting = [];
     const outcomes = requests.map((request) => this.#begin(request));
+    this.#disk.isInSlowSync = this.#disk.slowUs > 0;
     this.#schedule(this.#drawSyncUs() + this.#disk.slowUs, () => {
       for (const end of outcomes) if (!this.#isDetached) end();
       if (this.#isDetached) return;
       this.#isSyncing = false;
+      this.#disk.isInSlowSync = false;
       if (this.#waiting.length > 0) this.#startSync();
     });
   }

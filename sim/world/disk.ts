@@ -68,6 +68,8 @@ export class SimDisk {
   fault: DiskFault = "none";
   /** Added to every sync, µs. */
   slowUs = 0;
+  /** A sync that began while the disk was slow stays slow, also after the fault has ended. */
+  isInSlowSync = false;
   /** How often its content was replaced. */
   restores = 0;
   /** Lets the oracles of a primary follow this disk. Each call gets the content after the change. */
