@@ -14,7 +14,7 @@ export const leaveForgotten = declareExcuse({
   of: "I12",
   page: "reference/limits.md",
   says: "If all bolts that knew that a bolt had left are restored from earlier backups, they list that bolt as a silent member again.",
-  shownBy: ["bolt NAME"],
+  shownBy: ["peer NAME"],
 });
 
 export const sidesSevered = declareExcuse({

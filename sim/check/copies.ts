@@ -28,7 +28,7 @@ const copyPutBack = declareExcuse({
   of: "I15",
   page: "concepts/standby.md",
   says: "If you restore the standby's copy from a snapshot, acknowledged writes are missing from the copy until it has caught up.",
-  shownBy: ["copy"],
+  shownBy: { none: "The standby cannot know. A primary that runs sends the writes again as soon as it is linked." },
 });
 
 const removedWhileWaiting = declareExcuse({

@@ -7,7 +7,7 @@ const unheard = declareExcuse({
   of: "P2, P6",
   page: "concepts/removals.md",
   says: "Until then, a bolt that is cut off from all bolts that know of the change may still serve or adopt the machine, and accept the token.",
-  shownBy: ["removals", "peer NAME", "isolation"],
+  shownBy: ["removals", "peer NAME", "isolation", "standby NAME", "primary NAME"],
 });
 
 const lost = declareExcuse({

@@ -20,7 +20,7 @@ const holdNotStored = declareExcuse({
   of: "R3",
   page: "reference/freezes.md",
   says: "A rollout may also do so if the bolt could not write at that check-in, and restarts before the next one.",
-  shownBy: ["disk"],
+  shownBy: ["rollout"],
 });
 
 interface Shown {

@@ -15,7 +15,7 @@ const unwitnessed = declareExcuse({
   of: "P9",
   page: "reference/audit.md",
   says: "If a database is restored or emptied, it loses the journal entries that no other bolt (keeper) has copied.",
-  shownBy: ["journal of NAME"],
+  shownBy: { none: "No server has the entries. `events --verb restored` lists each `backup restore`." },
 });
 
 /** A bolt tells its witnesses within a second; the rest is for them to store it. */

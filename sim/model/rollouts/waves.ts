@@ -36,7 +36,7 @@ const cameLate = declareExcuse({
   of: "R1",
   page: "policy/rollouts.md",
   says: "The rollout may finish before the bake of that machine ends, since it could otherwise never finish in a fleet that keeps growing.",
-  shownBy: ["convergence"],
+  shownBy: { none: "Nothing is wrong as long as the machine works. If it fails, `convergence` warns." },
 });
 
 /** The clock of a bolt may be a tenth fast. */
