@@ -1,0 +1,11 @@
+name: a move breaks off
+about: The target lists the machine as moving while it cannot reach the other bolt.
+bolts: {count: 2, tier1: 5s, checkin: 5s}
+settle: 1m
+steps:
+  - {at: 0s, do: found, on: b1}
+  - {at: 1s, do: admit, bolts: [b2], by: b1}
+  - {at: 10s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: reassign, on: b1, envoy: web1.b1.example.com, from: b1, to: b2}
+  - {at: 30s1ms, fault: one-way, from: b2, to: b1, until: 80s}
+  - {at: 70s, do: read-envoys, on: b2}
