@@ -984,8 +984,8 @@ rollouts:
     bug: A failed machine that moves counts against the tolerance at both of its bolts, and halts the rollout.
     about: rollouts
     in: src/core/rooms/rollouts/gate.ts
-    replace: return counted - (named.length - new Set(named).size);
-    with: return counted;
+    replace: new Set(named.filter((key) => !orders.excusedKeys.has(key))).size
+    with: named.filter((key) => !orders.excusedKeys.has(key)).length
   canaries-pass-unseen:
     bug: The canaries pass without good news of each.
     about: rollouts

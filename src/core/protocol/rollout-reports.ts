@@ -37,7 +37,7 @@ export interface Progress {
   /** For how many waves no machine of those is missing, and none bakes here. */
   readonly settled: number;
   readonly waves: readonly ReportedWave[];
-  /** Its troubled machines, by `shortKey`, of the waves in which they alone are within the tolerance; the latest wave first. */
+  /** Its troubled machines, by `shortKey`, of the waves that tolerate any; the latest wave first. */
   readonly tolerated?: readonly { readonly wave: number; readonly key: string }[];
   /** Its machines that the version changes, and that have not been given it. */
   readonly keeping: number;

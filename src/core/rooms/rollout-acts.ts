@@ -5,7 +5,7 @@ import { rowIdOf, type BoltId, type EnvoyId, type RowId } from "../kernel/id.ts"
 import { mark } from "../kernel/mark.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
 import type { Hostname } from "../pattern/hostname.ts";
-import type { Act, Halt } from "../roster/rollout-rows.ts";
+import { shortKey, type Act, type Halt } from "../roster/rollout-rows.ts";
 import { accepts } from "./accepted-bolts.ts";
 import type { World } from "./context.ts";
 
@@ -17,6 +17,8 @@ export interface Orders {
   /** The machines of the halts that were resumed. */
   readonly excused: ReadonlySet<EnvoyId>;
   readonly excusedNames: ReadonlySet<Hostname>;
+  /** The same by `shortKey`, as reports name them. */
+  readonly excusedKeys: ReadonlySet<string>;
   /** The bolts that the rollout goes on without. */
   readonly skipped: ReadonlySet<BoltId>;
   readonly isFinished: boolean;
@@ -67,6 +69,7 @@ export function ordersOf(version: Version, world: World): Orders {
     // WV-110: a resume excuses the machines of the halts that it names.
     excused: new Set(machines.map(({ envoy }) => envoy)),
     excusedNames: new Set(machines.map(({ hostname }) => hostname)),
+    excusedKeys: new Set(machines.map(({ envoy }) => shortKey(envoy))),
     skipped,
     // WV-111: no finish counts while a halt stands.
     isFinished: hasFinish && standing.size === 0,

@@ -115,7 +115,7 @@ function doubtedWaves(scene: Scene, lost: readonly BoltId[]): ReadonlyMap<BoltId
       const troubled = progressOf(scene, bolt)?.waves[wave]?.troubled ?? 0;
       return troubled > 0 && troubled <= most && (world.unserved.isFetching() || world.unserved.fleetOf(bolt) !== null);
     });
-    if (bolts.length > 0 && troubledIn(progressOfAll(scene, [...heededBolts(scene), ...bolts]), wave) > most)
+    if (bolts.length > 0 && troubledIn(scene, progressOfAll(scene, [...heededBolts(scene), ...bolts]), wave) > most)
       for (const bolt of bolts) doubted.set(bolt, wave);
   }
   return doubted;
@@ -144,15 +144,20 @@ export function heededBolts(scene: Pick<Scene, "orders" | "world">): readonly Bo
 /** The waves in which more machines have troubles, at all bolts together, than the plan tolerates. */
 export function wavesOverTolerance(scene: Scene): readonly number[] {
   const reports = progressOfAll(scene, heededBolts(scene));
-  return [...scene.rollout.plan.waves.keys()].filter((wave) => troubledIn(reports, wave) > toleranceOf(scene, wave));
+  return [...scene.rollout.plan.waves.keys()].filter(
+    (wave) => troubledIn(scene, reports, wave) > toleranceOf(scene, wave),
+  );
 }
 
-/** The troubled machines of a wave in these reports. One that has moved may be in several of them, and counts once. */
-function troubledIn(reports: readonly Progress[], wave: number): number {
+/**
+ * The troubled machines of a wave in these reports. One that has moved may be in several of them, and counts once. One
+ * that is excused may be in a report from before the resume, and does not count.
+ */
+function troubledIn({ orders }: Scene, reports: readonly Progress[], wave: number): number {
   const counted = reports.reduce((sum, { waves }) => sum + (waves[wave]?.troubled ?? 0), 0);
-  if (counted < 2) return counted;
+  if (counted === 0) return 0;
   const named = reports.flatMap(({ tolerated = [] }) => tolerated.flatMap((one) => (one.wave === wave ? one.key : [])));
-  return counted - (named.length - new Set(named).size);
+  return counted - named.length + new Set(named.filter((key) => !orders.excusedKeys.has(key))).size;
 }
 
 export function toleranceOf({ rollout: { plan, version } }: Scene, wave: number): number {

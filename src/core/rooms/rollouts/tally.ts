@@ -167,11 +167,10 @@ function followDeparted(scene: Scene, watch: Watch, answers: Answers, asked: Env
   return true;
 }
 
-/** The troubled machines that a report names. A wave that is over its tolerance at this bolt alone needs no names. */
-export function namesOfTroubled(scene: Scene, { waves, troubled }: Tally): Pick<Progress, "tolerated"> {
-  const isWithin = waves.map((counts, wave) => counts.troubled <= toleranceOf(scene, wave));
+/** The troubled machines that a report names. A wave that tolerates none needs no names. */
+export function namesOfTroubled(scene: Scene, { troubled }: Tally): Pick<Progress, "tolerated"> {
   const tolerated = troubled
-    .flatMap(({ wave, envoy }) => (wave !== null && isWithin[wave] === true ? { wave, key: shortKey(envoy) } : []))
+    .flatMap(({ wave, envoy }) => (wave !== null && toleranceOf(scene, wave) > 0 ? { wave, key: shortKey(envoy) } : []))
     .toSorted((a, b) => b.wave - a.wave)
     .slice(0, reportLimits.tolerated);
   return tolerated.length === 0 ? {} : { tolerated };
