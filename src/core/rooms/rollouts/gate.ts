@@ -85,10 +85,8 @@ export function passedByBolt(scene: Scene): ReadonlyMap<BoltId, number> {
   const living = awaited.filter(isAlive).map((bolt) => progressOf(scene, bolt));
   const settledWithout = (bolt: BoltId): number =>
     Math.min(...living.map((one) => (one?.gone.includes(shortKey(bolt)) === true ? one.settled : 0)));
-  const doubted = doubtedWaves(
-    scene,
-    awaited.filter((bolt) => !isAlive(bolt)),
-  );
+  const lost = awaited.filter((bolt) => !isAlive(bolt));
+  const doubted = doubtedWaves(scene, lost, settledWithout);
   return new Map(
     awaited.map((bolt) => {
       // A bolt reports no more after its finish, so that has to stand for a last report that was lost.
@@ -103,17 +101,22 @@ export function passedByBolt(scene: Scene): ReadonlyMap<BoltId, number> {
 
 /**
  * For lost bolts, the first wave that has not passed and has too many troubles if those of their last reports still count.
- * Nobody can tell whether they do while machines of such a bolt are unserved, so the bolt holds the wave and nothing
- * halts. Troubles that were too many by themselves are left out, because a halt has named them.
+ * Nobody can tell whether they do until the machines of such a bolt are adopted and judged, so the bolt holds the wave and
+ * nothing halts (WV-120). Troubles that were too many by themselves are left out, because a halt has named them.
  */
-function doubtedWaves(scene: Scene, lost: readonly BoltId[]): ReadonlyMap<BoltId, number> {
+function doubtedWaves(
+  scene: Scene,
+  lost: readonly BoltId[],
+  settledWithout: (bolt: BoltId) => number,
+): ReadonlyMap<BoltId, number> {
   const { room, rollout, world } = scene;
   const doubted = new Map<BoltId, number>();
   for (let wave = rollout.lastWave; wave >= (room.state.progress?.passedMs.length ?? 0); wave--) {
     const most = toleranceOf(scene, wave);
     const bolts = lost.filter((bolt) => {
       const troubled = progressOf(scene, bolt)?.waves[wave]?.troubled ?? 0;
-      return troubled > 0 && troubled <= most && (world.unserved.isFetching() || world.unserved.fleetOf(bolt) !== null);
+      if (troubled === 0 || troubled > most) return false;
+      return world.unserved.isFetching() || world.unserved.fleetOf(bolt) !== null || settledWithout(bolt) <= wave;
     });
     if (bolts.length > 0 && troubledIn(scene, progressOfAll(scene, [...heededBolts(scene), ...bolts]), wave) > most)
       for (const bolt of bolts) doubted.set(bolt, wave);
