@@ -71,7 +71,8 @@ export function tallyOf(scene: Scene): Tally {
     if (machine !== undefined) judgeByRecord(scene, watch, machine);
     else if (!followDeparted(scene, watch, answers, tally.asked)) continue;
     const isTroubled = watch.trouble !== null && !orders.excused.has(watch.envoy);
-    count(counts, watch, isTroubled);
+    // A machine that has left, and that the report has no room to name, would be taken for an unknown one (missing.ts).
+    if (machine !== undefined || isTroubled || tally.asked.at(-1) === watch.envoy) count(counts, watch, isTroubled);
     if (isTroubled) tally.troubled.push(watch);
     const isAwaited = isBaking(watch, scene);
     if (isAwaited) tally.baking.push(watch);
