@@ -986,6 +986,12 @@ rollouts:
     in: src/core/rooms/rollouts/gate.ts
     replace: new Set(named.filter((key) => !orders.excusedKeys.has(key))).size
     with: named.filter((key) => !orders.excusedKeys.has(key)).length
+  final-counts-of-one-bolt:
+    bug: The status of a finished rollout counts only the machines of the bolt that answers.
+    about: rollouts
+    in: src/core/rooms/rollouts/rollouts.ts
+    replace: others.filter(({ of }) => of === own.of)
+    with: others.filter(({ of }) => of !== own.of)
   canaries-pass-unseen:
     bug: The canaries pass without good news of each.
     about: rollouts

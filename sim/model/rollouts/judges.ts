@@ -20,7 +20,8 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
   const courses = new Courses(scene);
   const rollouts = new Rollouts(scene, publications, courses);
   const halts = new Halts(scene, publications, courses, around);
-  rollouts.judges.push(new Waves(scene, courses), halts, new Progress(scene, publications, courses, around));
+  const told = new Told(scene, publications, courses, rollouts);
+  rollouts.judges.push(new Waves(scene, courses), halts, new Progress(scene, publications, courses, around), told);
   const observer: Judge = {
     onEvent: (event) => around.onEvent(event),
     onAnswer: (sent) => {
@@ -30,7 +31,7 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
     reaches: () => rollouts.all().flatMap((rollout) => reachOf(rollout, courses) ?? []),
   };
   const guards = new Guards(scene, publications, courses, rollouts, around);
-  return [observer, courses, rollouts, halts, guards, new Told(scene, publications, courses, rollouts)];
+  return [observer, courses, rollouts, halts, guards, told];
 }
 
 function hasPlans({ steps, folders }: Scenario): boolean {

@@ -6,22 +6,24 @@ import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { Published } from "../../../src/core/protocol/policy.ts";
 import type { RolloutPreview, RolloutStatus } from "../../../src/core/protocol/rollouts.ts";
-import type { SimProcess } from "../../world/process.ts";
+import { shareKey, type SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
-import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Audit, Scene } from "../judge.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
 import { hasMoves, isCalmSince, spareUs } from "../policy/patience.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Course, Courses } from "./courses.ts";
 import { changedIds } from "./plan-twin.ts";
 import { listedMax, type Rollout } from "./rollout.ts";
-import type { Rollouts } from "./rollouts.ts";
+import type { RolloutJudge, Rollouts, Sight } from "./rollouts.ts";
 
-export class Told implements Judge {
+export class Told implements RolloutJudge {
   readonly #scene: Scene;
   readonly #publications: Publications;
   readonly #courses: Courses;
   readonly #rollouts: Rollouts;
+  /** The rollout that each bolt has last shown as unfinished, and its wave then. */
+  readonly #running = new Map<SimProcess, { readonly rollout: Rollout; readonly wave: number }>();
 
   constructor(scene: Scene, publications: Publications, courses: Courses, rollouts: Rollouts) {
     this.#scene = scene;
@@ -41,6 +43,15 @@ export class Told implements Judge {
     const { halts } = answer.rollout;
     if (!mayBeOver && halts.length > 0 && halts.length < listedMax && halts.every(({ why }) => why !== "order"))
       this.#scene.fail("R1", sent.to, "confirms a halt, and has only those of machines");
+  }
+
+  onSight({ server, rollout, brief }: Sight): void {
+    if (brief !== undefined) return void this.#running.set(server, { rollout, wave: brief.wave });
+    const last = this.#running.get(server);
+    this.#running.delete(server);
+    if (last?.rollout !== rollout || !this.#isUnmoved(server) || shareKey(this.#scene.world.processes)) return;
+    // Only a bolt that is in touch must have had the reports about the last wave.
+    this.#judgeFinalCounts(server, rollout, isCalmSince(this.#scene, rollout.startedUs) ? Infinity : last.wave);
   }
 
   audit(audit: Audit): void {
@@ -176,6 +187,38 @@ export class Told implements Judge {
       this.#judgeCounts(rollout, status, fail);
   }
 
+  /** A bolt that has seen the waves before `open` pass has had reports that count each machine which they waited for. */
+  #judgeFinalCounts(server: SimProcess, rollout: Rollout, open: number): void {
+    const all = this.#courses.all();
+    const isWhole = rollout.preview?.leftOut.length === 0 && rollout.orders("rollout-skip").length === 0;
+    if (!isWhole || rollout.halts.size > 0) return;
+    const sure = all.filter((course) => this.#awaitedTurn(rollout, course) < open);
+    // A bolt that has joined or restarted since may have no reports.
+    if (!sure.some(({ service }) => service?.by === server)) return;
+    const ran = all.filter((course) => course.stints.some((one) => one.fingerprint === rollout.fingerprintFor(course)));
+    for (const [at, { applied, healthy }] of (server.rolloutStatus()?.waves ?? []).entries()) {
+      const countIn = (courses: Course[]): number => courses.filter((one) => rollout.waveOf(one) === at + 1).length;
+      if (applied < countIn(sure) || Math.max(applied, healthy) > countIn(ran))
+        return this.#scene.fail(
+          "P2",
+          server,
+          `ends wave ${at + 1} of ${rollout.name} with ${applied} applied and ${healthy} healthy, of ${countIn(sure)} to ${countIn(ran)}`,
+        );
+    }
+  }
+
+  /** The wave that had to wait for a machine which has run the version well at one process of a bolt; else Infinity. */
+  #awaitedTurn(rollout: Rollout, course: Course): number {
+    const { giving, failedUs } = rollout.stintOf(course) ?? {};
+    const served = course.service?.by.status()?.policy;
+    const key = keyOf(rollout.served);
+    if (giving?.staged?.key !== key || giving.isLate || failedUs !== null || !served || keyOf(served) !== key)
+      return Infinity;
+    const isSteady = this.#courses.steadyUs(course) >= this.#scene.world.loop.nowUs - giving.atUs;
+    const isJudged = rollout.changes(course) === true && rollout.wasFailing(course) === false;
+    return isSteady && isJudged && !rollout.mayBePaused(course) ? giving.staged.turn : Infinity;
+  }
+
   /** Bolts report with some delay, so each count lies between what was true a while ago and what is true now. */
   #judgeCounts(rollout: Rollout, { waves }: RolloutStatus, fail: (text: string) => void): void {
     const all = this.#courses.all();
@@ -212,14 +255,18 @@ export class Told implements Judge {
     );
   }
 
-  /** Whether all machines have stayed with their bolts, and all those are in the spanner of this server. */
   #isPlain(server: SimProcess, sinceUs: number): boolean {
+    return this.#isUnmoved(server) && isCalmSince(this.#scene, sinceUs);
+  }
+
+  /** Whether all machines have stayed with their bolts, and all those are in the spanner of this server. */
+  #isUnmoved(server: SimProcess): boolean {
     const { world, history } = this.#scene;
     const isFellow = (one: SimProcess): boolean =>
       one.config.policyAccept === null && (one === server || (one.genesis() ?? "") === server.genesis());
     const owners = world.envoys.map((envoy) => world.byId(envoy.placement()?.owner ?? server.id));
     const isWhole = history.rewinds.length === 0 && owners.every((one) => one !== undefined && isFellow(one));
-    const isSteady = isCalmSince(this.#scene, sinceUs) && !hasMoves(this.#scene) && this.#courses.areAllPlain();
+    const isSteady = !hasMoves(this.#scene) && this.#courses.areAllPlain();
     return isWhole && isSteady && world.processes.every(({ config }) => config.policyAccept === null);
   }
 }
