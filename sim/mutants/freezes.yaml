@@ -22,8 +22,8 @@ freezes:
     bug: A rollout passes the machines of a freeze that came after its publish.
     about: freezes
     in: src/core/rooms/rollouts/round.ts
-    replace: "&& !tally.frozen.has(wave) &&"
-    with: "&&"
+    replace: "!tally.frozen.has(wave) &&"
+    with: ""
   held-machine-blamed:
     bug: A rollout goes on judging a machine that is held.
     about: freezes
