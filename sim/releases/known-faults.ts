@@ -117,7 +117,10 @@ export const knownFaults: readonly EarlierExcuse[] = [
   fault(
     "the state of a drain is wrong",
     "If two commands change a drain in quick succession, the second may undo the first. After a crash, a drain that has ended may still be shown.",
-    { finds: /^P2 (?:shows its drain as|is \w+, and its status says otherwise)/u, of: "its bolt" },
+    {
+      finds: /^P2 (?:shows its drain as|is \w+, and its status says otherwise|accepts \w+ without a drain)/u,
+      of: "its bolt",
+    },
   ),
   lostAnswer,
   // Members

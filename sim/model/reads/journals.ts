@@ -34,6 +34,13 @@ const notJournaled = declareExcuse({
   says: "While the disk cannot be written to, journal entries go to the server's log instead, marked `not-journaled`.",
   shownBy: ["disk"],
 });
+const refusedWhileStarting = declareExcuse({
+  name: "a primary that has not started takes no entries",
+  of: "P9",
+  page: "reference/audit.md",
+  says: "While a starting primary waits for its standby, sign-ins and other entries also go to the log as `not-journaled`.",
+  shownBy: { none: "The server refuses every order until it has started." },
+});
 const refusedWhileStopping = declareExcuse({
   name: "a server that stops takes no entries",
   of: "P9",
@@ -190,7 +197,8 @@ export class JournalJudge {
         (one) => "fault" in one && one.fault === "stop" && one.bolt === server.name && nowUs < one.at + stopUs,
       );
     if (isStopping) return this.#scene.excuse(refusedWhileStopping);
-    if (server.disk.fault !== "none" || server.hasFailedWrite() || status?.storeFailed !== null)
+    if (status === null) return this.#scene.excuse(refusedWhileStarting);
+    if (server.disk.fault !== "none" || server.hasFailedWrite() || status.storeFailed !== null)
       return this.#scene.excuse(notJournaled);
     const linked =
       status.phase === "member" ? status.bolts.flatMap(({ id, linkUp }) => (linkUp === true ? id : [])) : [];

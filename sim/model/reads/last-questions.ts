@@ -101,15 +101,20 @@ export function askLastQuestions(scene: Scene, server: SimProcess, turn: number,
   if (!verify(scene, server, null, ask)) verify(scene, server, server.clock.wallMs(scene.world.loop.nowUs), ask);
 }
 
-/** `doctor` warns of a journal from when it is found broken until it is found intact. False if one is broken. */
+/**
+ * `doctor` warns of a journal from when it is found broken until it is found intact, with all witnesses or with `--since`.
+ * False if one is broken.
+ */
 function verify(scene: Scene, server: SimProcess, sinceMs: number | null, ask: Ask): boolean {
+  const before = server.checkFacts().brokenJournals ?? [];
   const answer = ask({ type: "journal-verify", bolt: null, sinceMs });
   if (answer?.type !== "journal-verified") return true;
   const warned = server.checkFacts().brokenJournals ?? [];
   const former = answer.copies.filter(({ standing }) => standing !== "member");
   for (const { name, state } of answer.journals.filter(({ bolt }) => former.every((one) => one.bolt !== bolt))) {
     const isAlone = answer.journals.filter((one) => one.name === name).length === 1;
-    if (state !== "missing" && isAlone && warned.includes(name) !== (state === "broken"))
+    const mayStay = sinceMs === null && !answer.complete && before.includes(name) && state !== "broken";
+    if (state !== "missing" && isAlone && !mayStay && warned.includes(name) !== (state === "broken"))
       scene.fail("P9", server, `finds the journal of ${name} ${state}, and doctor says otherwise`);
   }
   return answer.intact;
