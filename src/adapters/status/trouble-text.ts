@@ -101,7 +101,8 @@ export function missingText(version: number): string {
   return `version ${version} was published, and no bolt that this one can reach has supplied it`;
 }
 
-export const missingAdvice = "start the bolt that published it. If that bolt has lost it, publish again from stacks/";
+export const missingAdvice =
+  "start the bolt that published it. If that bolt has lost it, review stacks/, then run vigocli config publish --force";
 
 export function lackText({ files, first, why }: NonNullable<VersionState["lacks"]>): string {
   const others = files === 1 ? "" : ` and ${countText(files - 1, "other file")}`;

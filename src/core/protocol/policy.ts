@@ -424,7 +424,8 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
 
 export function versionNotHere(version: number): Refusal {
   const message = `Version ${version} is live, and has not reached this bolt yet.`;
-  return { code: "POLICY_BEHIND", message, next: "ask again in a moment, or ask another bolt", retryAfterS: 2 };
+  const next = "ask again in a moment, or ask another bolt. If the version does not arrive, run vigocli config status";
+  return { code: "POLICY_BEHIND", message, next, retryAfterS: 2 };
 }
 
 export const nothingPublished: Refusal = {
