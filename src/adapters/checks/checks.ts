@@ -46,9 +46,10 @@ export function findingsOf(status: StatusJson): readonly Finding[] {
 }
 
 export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
+  const disk = diskFinding(status, facts);
   return [
     licenseFinding(status.licence),
-    diskFinding(status, facts),
+    disk,
     ...databaseFindings(status, facts),
     ...diskTroubleFindings(status, facts),
     ...(facts.versions === undefined
@@ -56,6 +57,7 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
       : [
           lostReleaseFinding(status, facts.versions) ??
             missingFinding(status, facts.versions) ??
+            awaitedFinding(status, facts.versions, disk) ??
             policyFinding(facts.versions),
         ]),
     ...versionFindings(status),
@@ -115,8 +117,26 @@ function lostReleaseFinding({ policy }: StatusJson, versions: readonly VersionSt
 function missingFinding({ policy }: StatusJson, versions: readonly VersionState[]): Finding | null {
   const missing = versions.find(({ isMissing }) => isMissing === true);
   if (missing === undefined) return null;
-  const says = `${missingText(missing.version)}, so agents get ${policy === null ? "nothing" : `version ${policy.version}`}`;
+  const says = `${missingText(missing.version)}, so agents get ${servedText(policy)}`;
   return { check: "policy", result: "failed", title: "The newest policy has not arrived", says, next: missingAdvice };
+}
+
+/** A bolt serves a version only after it has stored it. That takes a moment, or lasts as long as its disk fails. */
+function awaitedFinding({ policy }: StatusJson, versions: readonly VersionState[], disk: Finding): Finding | null {
+  const live = versions.findLast(({ isLive }) => isLive);
+  if (live?.tree === undefined || live.tree === policy?.tree) return null;
+  const meanwhile = `so agents get ${servedText(policy)}`;
+  if (disk.result === "failed") {
+    const says = `this bolt cannot store version ${live.version}, ${meanwhile}`;
+    const next = "follow the advice of the disk check";
+    return { check: "policy", result: "failed", title: "The newest policy cannot be stored", says, next };
+  }
+  const isSound = policyFinding(versions).result === "ok";
+  return isSound ? ok("policy", `this bolt is still fetching or loading version ${live.version}, ${meanwhile}`) : null;
+}
+
+function servedText(policy: StatusJson["policy"]): string {
+  return policy === null ? "nothing" : `version ${policy.version}`;
 }
 
 /**

@@ -85,6 +85,7 @@ export function shortNameWarning([address = ""]: readonly string[] = []): { says
 /** A published version of the policy, as far as it decides what is served. */
 export interface VersionState {
   readonly version: number;
+  readonly tree?: string;
   readonly isLive: boolean;
   readonly isMissing?: boolean;
   readonly refusedFor: string | null;
