@@ -13,6 +13,7 @@ import { timeAdvice, timeWarning } from "../wording/license-time.ts";
 import { spannerFindings, standaloneFindings, type SpannerFacts } from "./spanner-checks.ts";
 import type { StatusJson } from "../status/status-json.ts";
 import {
+  baseLackText,
   lackText,
   missingAdvice,
   missingText,
@@ -145,7 +146,7 @@ function servedText(policy: StatusJson["policy"]): string {
  */
 function policyFinding(versions: readonly VersionState[]): Finding {
   const check = "policy";
-  const { version: live, lacks } = versions.findLast(({ isLive }) => isLive) ?? {};
+  const { version: live, lacks, baseLack } = versions.findLast(({ isLive }) => isLive) ?? {};
   const refused = refusedAbove(versions, live ?? 0).at(-1);
   if (refused === undefined && lacks !== undefined && lacks.why !== null) {
     const next =
@@ -153,11 +154,20 @@ function policyFinding(versions: readonly VersionState[]): Finding {
       "Otherwise start a bolt that has the file, or publish again from stacks/";
     return { check, result: "failed", title: "A file of the policy is missing", says: lackText(lacks), next };
   }
+  if (refused === undefined && baseLack !== undefined) return baseFinding(baseLack);
   if (refused === undefined) return ok(check, live === undefined ? noneLiveText(versions) : `version ${live} is live`);
   const instead = live === undefined ? "nothing" : `version ${live}`;
   const says = `no bolt may serve version ${refused.version}, so agents get ${instead}: ${refused.refusedFor ?? ""}`;
   const next = "fix the policy in stacks/, then run vigocli config validate && vigocli config publish";
   return { check, result: "failed", title: "The newest policy is not served", says, next };
+}
+
+function baseFinding(lack: NonNullable<VersionState["baseLack"]>): Finding {
+  const title = "The base of the rollout is missing or incomplete";
+  const next =
+    "start a bolt that has it, or let the rollout finish. " +
+    "To go back instead, run vigocli config rollback with a version that vigocli config history shows as kept";
+  return { check: "policy", result: "warning", title, says: baseLackText(lack), next };
 }
 
 /** When the server has seen a later time than its clock shows, licenses and tokens end early. */

@@ -123,6 +123,7 @@ export const rolloutSchema = z
       .exactOptional()
       .describe("The bolts that were away at the publish and are awaited again. Their machines go with the last wave."),
     keeping: z.number().describe("The machines that it changes, and that have not been given it."),
+    lacksBase: z.boolean().exactOptional().describe("Set while this server does not have the version `base`."),
     takenBack: strings
       .exactOptional()
       .describe("Those named in `halts` that have taken the version back by themselves."),

@@ -169,9 +169,10 @@ export function remarksOf(rollout: RolloutJson): string[] {
 }
 
 /** A version between the base and this one may have reached some of the machines before it was replaced. */
-function keepingText({ keeping, base, version }: RolloutJson): string {
+function keepingText({ keeping, base, version, lacksBase }: RolloutJson): string {
   const keep = `${countText(keeping, "machine")} ${keeping === 1 ? "keeps" : "keep"}`;
   if (base === null) return `${keep} waiting.`;
+  if (lacksBase === true) return `${keep} waiting. This server lacks the base, version ${base}.`;
   return `${keep} version ${base}${version > base + 1 ? ", or a later version whose rollout was replaced" : ""}.`;
 }
 

@@ -91,6 +91,7 @@ export interface VersionState {
   readonly refusedFor: string | null;
   readonly signatures?: Pick<SignatureReport, "state" | "missing">;
   readonly lacks?: { readonly files: number; readonly first: string; readonly why: string | null };
+  readonly baseLack?: { readonly version: number; readonly file: string | null };
 }
 
 /** For a server without a live version. It may know of versions that it does not accept, or may not go back to. */
@@ -104,6 +105,15 @@ export function missingText(version: number): string {
 
 export const missingAdvice =
   "start the bolt that published it. If that bolt has lost it, review stacks/, then run vigocli config publish --force";
+
+export function baseLackText({ version, file }: NonNullable<VersionState["baseLack"]>): string {
+  const what = file === null ? `version ${version}` : `${file} of version ${version}`;
+  const effect = file === null ? "a new machine gets no policy" : "a machine that needs the file fails";
+  return (
+    `this bolt lacks ${what}, the base of the rollout, ` +
+    `so ${effect} until its wave, and the rollout cannot be aborted here`
+  );
+}
 
 export function lackText({ files, first, why }: NonNullable<VersionState["lacks"]>): string {
   const others = files === 1 ? "" : ` and ${countText(files - 1, "other file")}`;

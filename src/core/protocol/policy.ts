@@ -55,6 +55,8 @@ export interface VersionReport {
    * while that file is being fetched.
    */
   readonly lacks?: { readonly files: number; readonly first: string; readonly why: string | null };
+  /** Set on the live version when no bolt has supplied the base of its rollout, or a `file` of that base. */
+  readonly baseLack?: { readonly version: number; readonly file: string | null };
   /** Set on a version that is stored here, if policies are or were signed by authors. */
   readonly signatures?: SignatureReport;
 }

@@ -135,6 +135,8 @@ export interface RolloutStatus extends RolloutBrief {
   readonly returned?: readonly string[];
   /** The machines that the version changes, and that have not been given it. */
   readonly keeping: number;
+  /** Set while this bolt does not have the base, so that it can give the base to no machine. */
+  readonly lacksBase?: boolean;
   /** Those of the machines named in `halts` that have taken the version back by themselves; left out without any. */
   readonly takenBack?: readonly Hostname[];
 }

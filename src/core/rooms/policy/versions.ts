@@ -88,7 +88,7 @@ export function versionReports(room: PolicyRoom, world: World, versions: readonl
       isLive: key === liveKey,
       ...(rivals.has(key) ? { isRival: true } : {}),
       isHeld: room.held.has(version.tree) && missingFiles(room.files, version.tree).length === 0,
-      ...(key === liveKey ? lackOf(room, version) : {}),
+      ...(key === liveKey ? { ...lackOf(room, version), ...baseLackOf(room, world) } : {}),
       refusedFor: room.unservable.get(version.tree) ?? null,
       ...signaturesOf(room, version, later.has(key)),
     });
@@ -143,6 +143,16 @@ function lackOf(room: PolicyRoom, { tree }: PolicyVersion): Pick<VersionReport, 
   const first = missing.find(({ digest }) => files.unavailable.has(digest)) ?? missing[0];
   if (first === undefined) return {};
   return { lacks: { files: missing.length, first: first.path, why: files.unavailable.get(first.digest) ?? null } };
+}
+
+/** What no bolt has supplied of the base of the rollout. Waiting machines get the base, and an abort needs all of it. */
+function baseLackOf({ missing, held, files }: PolicyRoom, { rollout }: World): Pick<VersionReport, "baseLack"> {
+  const base = rollout?.staged.base ?? null;
+  if (base === null) return {};
+  const { version, tree } = base;
+  if (missing.has(tree) && !held.has(tree)) return { baseLack: { version, file: null } };
+  const lacking = missingFiles(files, tree).find(({ digest }) => files.unavailable.has(digest));
+  return lacking === undefined ? {} : { baseLack: { version, file: lacking.path } };
 }
 
 /**

@@ -148,6 +148,7 @@ export function statusOf(scene: Scene): RolloutStatus {
     ),
     ...(returned.length > 0 && { returned: namesOf(returned, world) }),
     keeping: reports.reduce((sum, { keeping }) => sum + keeping, 0),
+    ...(rollout.baseVersion > 0 && rollout.base === null && !rollout.isLoading && { lacksBase: true }),
     ...(takenBack.length > 0 && { takenBack }),
   };
 }

@@ -89,6 +89,13 @@ const versionSchema = z
       })
       .exactOptional()
       .describe("Only for the live version, when some of its files are not here."),
+    baseLack: z
+      .object({
+        version: z.number(),
+        file: z.string().nullable().describe("A file that is missing; null if the whole version is."),
+      })
+      .exactOptional()
+      .describe("Only for the live version, when no bolt has supplied the base of its rollout, or a file of the base."),
     signatures: signaturesSchema.exactOptional().describe("Only if it is held here, and there are or were authors."),
   })
   .meta({ id: "Version", description: "One published version of the policy." });

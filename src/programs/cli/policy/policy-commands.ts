@@ -24,6 +24,7 @@ import { changesOf } from "./publish-output.ts";
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
 import { isUnderWay, progressText } from "../../../adapters/status/rollout-text.ts";
 import {
+  baseLackText,
   lackText,
   missingAdvice,
   missingText,
@@ -116,6 +117,9 @@ async function showStatus(session: Session): Promise<void> {
     ...(rollout === undefined ? [] : [["rollout", `${progressText(rollout)} (vigocli rollout status)`] as const]),
     ...appliedLines(counts),
     ...versions.flatMap(({ lacks }): HeadingLine[] => (lacks === undefined ? [] : [["files", lackText(lacks)]])),
+    ...versions.flatMap(({ baseLack }): HeadingLine[] =>
+      baseLack === undefined ? [] : [["base", baseLackText(baseLack)]],
+    ),
     ...missingLines(versions),
     ...rivalLines(versions),
     ...aheadLines(ahead, live?.version ?? null),
