@@ -224,7 +224,11 @@ export const knownFaults: readonly EarlierExcuse[] = [
       of: "some bolt",
       after: /^(?:takeover|promote|remove|enrol-again)/u,
     },
-    { finds: /^P6 lets \S+ in with a token whose uses are spent/u, of: "its bolt", after: /^enrol-again/u },
+    {
+      finds: /^P6 lets \S+ in with a token whose uses are spent/u,
+      of: "its bolt",
+      after: /^(?:enrol-again|(?:takeover|promote|remove) there)/u,
+    },
   ),
   // Policies
   fault(

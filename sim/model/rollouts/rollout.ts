@@ -43,6 +43,8 @@ export class Rollout {
   opened = 1;
   /** The machines that last came to their bolt, or back to it, after that had closed the last wave. */
   readonly latecomers = new Set<Course>();
+  /** The bolts that were seen to have closed the last wave, each with the epoch of that process. */
+  readonly closers = new Map<SimProcess, number>();
   /** The latest wave in which a bolt has given it to a machine. */
   given = 1;
   readonly #scene: Scene;

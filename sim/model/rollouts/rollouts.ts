@@ -117,7 +117,9 @@ export class Rollouts implements Judge {
     const { rollout, brief } = this.look(server) ?? {};
     if (rollout === undefined) return;
     const status = brief?.wave === rollout.lastWave ? server.rolloutStatus() : null;
-    if (status?.waitingFor.includes(server.name) === false) rollout.latecomers.add(course);
+    if (status?.waitingFor.includes(server.name) === false) rollout.closers.set(server, server.epoch());
+    // Such a bolt is waited for again while it bakes a machine that another bolt has handed over.
+    if (status !== null && rollout.closers.get(server) === server.epoch()) rollout.latecomers.add(course);
     else rollout.latecomers.delete(course);
   }
 
