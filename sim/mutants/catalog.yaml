@@ -208,6 +208,12 @@ policy:
     in: src/core/rooms/policy/fetch.ts
     replace: if (page === null) return fetchFromNext(room, fetch, ctx);
     with: if (page === null) return;
+  missing-version-unreported:
+    bug: A bolt that cannot get the newest version does not say so.
+    about: policy
+    in: src/core/rooms/policy/fetch.ts
+    replace: if (room.failures > 1) room.missing.add(tree);
+    with: room.missing.delete(tree);
   same-bytes-same-version:
     bug: A version with the bytes of the served one does not become live.
     about: policy
