@@ -53,7 +53,10 @@ export function searchJudge(scene: Scene): Judge {
         );
       }
       const other = processes[turn % processes.length];
-      if (other !== undefined) judge({ bolt: other.id, name: other.config.name }, { about: other.id });
+      if (other === undefined) return;
+      // A successor is listed under the name of the bolt that has left.
+      const name = server.status()?.bolts.find(({ id }) => id === other.id)?.name ?? other.config.name;
+      judge({ bolt: other.id, name }, { about: other.id });
     },
   };
 }

@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { east, envoyCounts, json, piped, run, runAt, west, type Answers } from "../../../support/cli-world.ts";
 import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
+import type { VersionReport } from "../../../../src/core/protocol/policy.ts";
 import type { RowId } from "../../../../src/core/kernel/id.ts";
 import type { LeavingGroup } from "../../../../src/core/policy/leaving.ts";
 import { serverFolder } from "../../../support/server-folder.ts";
@@ -128,6 +129,23 @@ test("status names the version at each bolt, and who did not answer", async () =
   ];
   const history = await runAt("config history", () => json({ type: "policy-history", versions: told, older: 3 }));
   expect(history.out).toMatch(/3 versions not shown[^]*2 .* gone +motd\n4 .* live +motd\n5 .* refused +motd\n/u);
+});
+
+test("status and history say that the newest version or the base of its rollout is missing", async () => {
+  const newest = { row, author: east, authorName: "east-1", version: 5, tree, comment: "motd", wallMs: 0 };
+  const answersWith = (lack: Pick<VersionReport, "isMissing" | "baseLack">): Answers => {
+    const versions = [{ ...newest, isLive: true, isHeld: false, refusedFor: null, ...lack }];
+    const status = json({ type: "policy-status", live: { version: 4, row, tree }, bolts: [], complete: true });
+    const history = json({ type: "policy-history", versions, older: 0 });
+    return (verb) => (verb === "config-status" ? status : verb === "envoy-counts" ? counts : history);
+  };
+  const missing = answersWith({ isMissing: true });
+  expect((await runAt("config history", missing)).out).toMatch(/\n5 .* missing +motd\n/u);
+  expect((await runAt("config status", missing)).out).toMatch(
+    /missing: +version 5 was published[^]*next: +start the bolt[^]*--force/u,
+  );
+  const baseless = answersWith({ baseLack: { version: 3, file: "files/motd" } });
+  expect((await runAt("config status", baseless)).out).toMatch(/base: +this bolt lacks files\/motd of version 3/u);
 });
 
 test("stacks are judged without a server, by themselves or beside server.yaml", async () => {
