@@ -87,7 +87,9 @@ const holdKinds: readonly Hold[] = [
   {
     of: ({ frozenBy }) => frozenBy,
     says: (freezes) => `it waits for the end of the freeze ${freezes.join(", ")}`,
-    next: () => "run vigocli config unfreeze. To continue without the frozen machines instead, publish again",
+    next: (freeze) =>
+      `run vigocli config unfreeze ${freeze}. ` +
+      "If the version also changes machines that are not frozen, publish again with --staged to continue with those alone",
   },
   {
     of: ({ frozenOn }) => frozenOn,
@@ -109,7 +111,7 @@ const holdKinds: readonly Hold[] = [
     of: ({ unfitCanaries }) => unfitCanaries,
     says: (all) =>
       `it waits for the canary ${namesText(all.slice(0, 3), all.length)}, which is off, held, gone or unable to tell`,
-    next: () => "start or release that machine, or publish again, which chooses other canaries",
+    next: () => "start or release that machine, or publish again with --staged, which chooses other canaries",
   },
   {
     of: ({ overdue }) => overdue,
@@ -188,7 +190,7 @@ export function nextStepOf(rollout: RolloutBriefJson): string | null {
   const { state, base } = rollout;
   if (state === "halted")
     return (
-      `${base === null ? "" : "run `vigocli rollout abort` or "}publish a fix. ` +
+      `${base === null ? "" : "run `vigocli rollout abort` or "}publish a fix with --staged. ` +
       "To continue anyway, run vigocli rollout resume"
     );
   return state === "running" ? (holdsOf(rollout)[0]?.next ?? null) : null;

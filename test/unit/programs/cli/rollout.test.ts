@@ -31,7 +31,7 @@ test("the status of a halt has the waves, the cause and the way back", async () 
     "",
     'web7.west.example.com and 1 more failed: service nginx: unknown directive "ssl_sesion_cache"\\u001b[2J',
     "3571 machines keep version 11.",
-    "Next: run `vigocli rollout abort` or publish a fix. To continue anyway, run vigocli rollout resume.",
+    "Next: run `vigocli rollout abort` or publish a fix with --staged. To continue anyway, run vigocli rollout resume.",
     "",
   ]);
 });
@@ -92,8 +92,10 @@ test("the check fails at a halt without quoting a machine, and warns of a bolt t
 test.each([
   ["frozenOn", /a freeze that is in force on west-1.*config freezes on bolt west-1/su],
   ["ignoredOn", /ignored on west-1 because of policy.accept.*on bolt west-1, and resume/su],
+  ["frozenBy", /config unfreeze west-1\. .*publish again with --staged/su],
+  ["unfitCanaries", /publish again with --staged/su],
   ["blockedOn", /west-1, which cannot write or lacks a file.*doctor on bolt west-1/su],
-])("the status names another bolt that holds the rollout (%s)", async (field, text) => {
+])("the status names what holds the rollout, and the next step (%s)", async (field, text) => {
   const rollout = { ...running, [field]: ["west-1"] };
   const { out, err } = await runAt("rollout status", () => json({ type: "rollout", rollout }));
   expect(out + err).toMatch(text);
