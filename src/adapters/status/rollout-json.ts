@@ -61,6 +61,10 @@ export type HaltJson = Json<typeof haltSchema>;
 const brief = {
   version: z.number(),
   base,
+  lacksBase: z
+    .boolean()
+    .exactOptional()
+    .describe("Set while this server lacks the version `base` or a file of it, and so refuses an abort."),
   state: z
     .enum(["running", "halted", "finished", "aborted", "superseded"])
     .describe("`superseded`: a later version came before it had finished. `aborted`: that version is a rollback."),
@@ -123,7 +127,6 @@ export const rolloutSchema = z
       .exactOptional()
       .describe("The bolts that were away at the publish and are awaited again. Their machines go with the last wave."),
     keeping: z.number().describe("The machines that it changes, and that have not been given it."),
-    lacksBase: z.boolean().exactOptional().describe("Set while this server does not have the version `base`."),
     takenBack: strings
       .exactOptional()
       .describe("Those named in `halts` that have taken the version back by themselves."),

@@ -174,7 +174,7 @@ export function remarksOf(rollout: RolloutJson): string[] {
 function keepingText({ keeping, base, version, lacksBase }: RolloutJson): string {
   const keep = `${countText(keeping, "machine")} ${keeping === 1 ? "keeps" : "keep"}`;
   if (base === null) return `${keep} waiting.`;
-  if (lacksBase === true) return `${keep} waiting. This server lacks the base, version ${base}.`;
+  if (lacksBase === true) return `${keep} waiting. This server lacks the base, version ${base}, or a file of it.`;
   return `${keep} version ${base}${version > base + 1 ? ", or a later version whose rollout was replaced" : ""}.`;
 }
 
@@ -185,15 +185,20 @@ function takenBackTexts({ takenBack, version }: RolloutJson): string[] {
   return [`${names} ${has} already reverted version ${version}, and ${runs} the previous policy.`];
 }
 
+/** The command that withdraws the version of a rollout, and that this server would take; null for a first version. */
+export function wayBackOf({ base, lacksBase }: RolloutBriefJson): string | null {
+  if (base === null) return null;
+  return lacksBase === true
+    ? "run `vigocli config rollback` with a version that `vigocli config history` shows as kept"
+    : "run `vigocli rollout abort`";
+}
+
 /** What an operator has to do; null if nothing. */
 export function nextStepOf(rollout: RolloutBriefJson): string | null {
-  const { state, base } = rollout;
-  if (state === "halted")
-    return (
-      `${base === null ? "" : "run `vigocli rollout abort` or "}publish a fix with --staged. ` +
-      "To continue anyway, run vigocli rollout resume"
-    );
-  return state === "running" ? (holdsOf(rollout)[0]?.next ?? null) : null;
+  if (rollout.state === "running") return holdsOf(rollout)[0]?.next ?? null;
+  if (rollout.state !== "halted") return null;
+  const steps = [wayBackOf(rollout) ?? [], "publish a fix with --staged"].flat();
+  return `${steps.join(" or ")}. To continue anyway, run vigocli rollout resume`;
 }
 
 /** The waves that a publish foresees, as lines of a label and a text. */

@@ -170,7 +170,7 @@ export class Rooms {
       this.rollouts.offerFor(machine, details, isAhead, paused, world);
     world.isWatched = (envoy): boolean => this.rollouts.isWatched(envoy);
     world.versionFor = (hostname): VersionFor => this.rollouts.versionFor(hostname, world);
-    world.lacksFile = (): boolean => this.policy.lacksFile(world);
+    world.lacksFile = (tree = world.policy?.digest): boolean => tree !== undefined && this.policy.lacksFile(tree);
     world.isRolloutStuck = (): boolean => this.rollouts.isStuck(world);
     world.standaloneActs = (): readonly RecordedAct[] => this.rollouts.standaloneActs();
     world.unheardEnvoys = (): number => this.envoys.unheard();

@@ -92,7 +92,7 @@ export class SharedWorld implements World {
     throw new Bug("freezes and holds were read before the rooms were there");
   };
   versionFor: World["versionFor"] = () => ({ policy: this.policy });
-  lacksFile: () => boolean = () => false;
+  lacksFile: (tree?: string) => boolean = () => false;
   isRolloutStuck: () => boolean = () => false;
   standaloneActs: World["standaloneActs"] = () => [];
   unheardEnvoys: () => number = () => 0;

@@ -396,7 +396,9 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
         `The rollout of version ${version}${said} is halted, ` +
         "and this publish would send that version's changes to more machines.",
       details: changeLines("still in stacks/", halted.changes, halted.more),
-      next: `correct or undo the listed changes in stacks/, or withdraw them with \`vigocli rollout abort\`. If they are harmless, run \`vigocli rollout resume\`. ${force}`,
+      next:
+        "correct or undo the listed changes in stacks/. If they are harmless, run `vigocli rollout resume`. " +
+        `${force}. For the cause of the halt and any way back, run vigocli rollout status`,
     };
   if (withdrew !== undefined) {
     const { by, changes, more } = withdrew;

@@ -92,6 +92,8 @@ export type CanaryState = (typeof canaryStates)[number];
 export interface RolloutBrief {
   readonly version: number;
   readonly base: number | null;
+  /** Set while this bolt lacks the base or a file of it, so that it refuses an abort. */
+  readonly lacksBase?: boolean;
   /** `superseded`: a later version came before it had finished. `aborted`: that version is a rollback. */
   readonly state: "running" | "halted" | "finished" | "aborted" | "superseded";
   /** The first wave that has not passed, or the last one; and the number of all. */
@@ -135,8 +137,6 @@ export interface RolloutStatus extends RolloutBrief {
   readonly returned?: readonly string[];
   /** The machines that the version changes, and that have not been given it. */
   readonly keeping: number;
-  /** Set while this bolt does not have the base, so that it can give the base to no machine. */
-  readonly lacksBase?: boolean;
   /** Those of the machines named in `halts` that have taken the version back by themselves; left out without any. */
   readonly takenBack?: readonly Hostname[];
 }

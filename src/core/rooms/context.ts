@@ -150,8 +150,8 @@ export interface World {
   pauses(): PausesView;
   /** The version that a hostname is to have now: the served one, or the base while it waits for its wave. */
   versionFor(hostname: Hostname): VersionFor;
-  /** Whether a file that the served policy names is not on this disk. */
-  lacksFile(): boolean;
+  /** Whether a file that a policy names is not on this disk. Without `tree`, that is the served policy. */
+  lacksFile(tree?: string): boolean;
   /** Whether a freeze holds that rollout, or a canary that cannot give good news. A new publish goes round both. */
   isRolloutStuck(): boolean;
   /** The acts about versions that this server has published without rows. */

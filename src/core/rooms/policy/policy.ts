@@ -403,8 +403,8 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     return withdrawnNumbers(this.#room, world);
   }
 
-  lacksFile({ policy }: World): boolean {
-    return policy !== null && missingFiles(this.#room.files, policy.digest).length > 0;
+  lacksFile(tree: string): boolean {
+    return missingFiles(this.#room.files, tree).length > 0;
   }
 
   firstPublishedAlone(): number | null {

@@ -58,6 +58,7 @@ export function briefOf(scene: Scene): RolloutBrief {
   return {
     version: rollout.version.version,
     base: rollout.baseVersion === 0 ? null : rollout.baseVersion,
+    ...(lacksBase(scene) && { lacksBase: true }),
     state: orders.halts.length > 0 ? "halted" : "running",
     wave: presentWave(scene) + 1,
     waveCount: rollout.lastWave + 1,
@@ -73,6 +74,10 @@ export function briefOf(scene: Scene): RolloutBrief {
     ...(blocked.length > 0 && { blockedOn: namesOf(blocked, world).slice(0, namedMax) }),
     ...(overdue.length > 0 && { overdue: overdue.toSorted().slice(0, namedMax) }),
   };
+}
+
+function lacksBase({ rollout: { base, baseVersion, isLoading }, world }: Scene): boolean {
+  return base === null ? baseVersion > 0 && !isLoading : world.lacksFile(base.digest);
 }
 
 /**
@@ -148,7 +153,6 @@ export function statusOf(scene: Scene): RolloutStatus {
     ),
     ...(returned.length > 0 && { returned: namesOf(returned, world) }),
     keeping: reports.reduce((sum, { keeping }) => sum + keeping, 0),
-    ...(rollout.baseVersion > 0 && rollout.base === null && !rollout.isLoading && { lacksBase: true }),
     ...(takenBack.length > 0 && { takenBack }),
   };
 }

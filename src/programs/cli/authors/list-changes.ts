@@ -4,6 +4,7 @@
  */
 import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
+import { wayBackOf } from "../../../adapters/status/rollout-text.ts";
 import {
   lineage,
   listBytes,
@@ -52,10 +53,11 @@ export function listAfter(before: readonly AuthorList[], { need, authors }: Term
 export async function requireNoHalt(session: Session, { plan }: Policy): Promise<void> {
   const rollout = plan === undefined ? null : (await session.ask("rollout-status", {})).rollout;
   if (rollout?.state !== "halted") return;
+  const steps = [wayBackOf(rollout) ?? [], "run `vigocli rollout resume`"].flat();
   throw new Refused({
     code: "ROLLOUT_UNDECIDED",
     message: `The rollout of version ${rollout.version} is halted, and a change of authors would start it again.`,
-    next: "run `vigocli rollout abort` or `vigocli rollout resume`, then repeat this command",
+    next: `${steps.join(" or ")}, then repeat this command`,
   });
 }
 

@@ -90,6 +90,15 @@ test("the check fails at a halt without quoting a machine, and warns of a bolt t
 });
 
 test.each([
+  [{ lacksBase: true }, /Then run `vigocli config rollback` with a version .* or publish a fix/u],
+  [{ base: null }, /Then publish a fix/u],
+])("a halt advises no abort that would be refused (%j)", (lack, text) => {
+  const [finding] = rolloutFindings(statusReport({ rollout: { ...haltedRollout, ...lack } }));
+  expect(finding?.next).toMatch(text);
+  expect(finding?.next).not.toContain("abort");
+});
+
+test.each([
   ["frozenOn", /a freeze that is in force on west-1.*config freezes on bolt west-1/su],
   ["ignoredOn", /ignored on west-1 because of policy.accept.*on bolt west-1, and resume/su],
   ["frozenBy", /config unfreeze west-1\. .*publish again with --staged/su],
