@@ -158,8 +158,8 @@ export type RolloutRequest =
   | ({ readonly type: "rollout-abort"; readonly comment: string } & RolloutOrder);
 
 export type RolloutAnswer =
-  /** The newest rollout among the last 20 versions; null without one. */
-  | { readonly type: "rollout"; readonly rollout: RolloutStatus | null }
+  /** The newest rollout among the last 20 versions; null without one. `unserved`: a newer one that is not served here. */
+  | { readonly type: "rollout"; readonly rollout: RolloutStatus | null; readonly unserved?: number }
   /** `isNew` is false if there was nothing to do. After a dry run, `rollout` is as it was. */
   | {
       readonly type: "rollout-ordered";

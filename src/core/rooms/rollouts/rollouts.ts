@@ -73,7 +73,8 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       start: () => (state.pages.length > 0 ? roundSoon(state, world) : undefined),
       due: () => this.#onDue(ctx),
       admin: {
-        "rollout-status": (_, call) => ctx.respond(call, { type: "rollout", rollout: this.status(world) }),
+        "rollout-status": (_, call) =>
+          ctx.respond(call, { type: "rollout", rollout: this.status(world), ...this.#unserved(world) }),
         "rollout-halt": order,
         "rollout-resume": order,
         "rollout-skip": order,
@@ -175,6 +176,12 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
   status(world: World): RolloutStatus | null {
     const scene = sceneOf(this.#room, world);
     return scene === null ? endedStatus(this.#room.state, this.#history.recent(world), world) : statusOf(scene);
+  }
+
+  /** The newest version, if it goes in waves and its content is still on its way to this bolt, or lost. */
+  #unserved(world: World): { readonly unserved?: number } {
+    const newest = this.#history.recent(world).at(-1);
+    return newest?.stage === undefined || newest.tree === world.policy?.digest ? {} : { unserved: newest.version };
   }
 
   /** Drops what followed from the rows. */

@@ -22,7 +22,13 @@ export const rolloutVerbs = {
     role: "viewer",
     about: "The newest rollout, wave by wave. What machines said is for operators.",
     input: noInput,
-    output: answer("rollout", { rollout: rolloutSchema.nullable().describe("Null if the last 20 versions had none.") }),
+    output: answer("rollout", {
+      rollout: rolloutSchema.nullable().describe("Null if the last 20 versions had none, apart from `unserved`."),
+      unserved: z
+        .number()
+        .exactOptional()
+        .describe("The newest version, if it was published in waves and this server does not serve it yet."),
+    }),
     request: () => ({ type: "rollout-status" }),
   }),
   "rollout-halt": verb({

@@ -50,8 +50,8 @@ export function addRolloutCommands(root: Command, host: CliHost): void {
   attachList<{ wait: boolean }>(status, host, async (session, { wait }) => {
     if (wait && session.options.watch)
       throw badUsage("--wait and --watch exclude each other.", "--wait", "use only one of them");
-    const { rollout } = await session.ask("rollout-status", {});
-    if (!wait || rollout === null) return showRollout(session, rollout);
+    const { rollout, unserved } = await session.ask("rollout-status", {});
+    if (!wait || rollout === null) return showRollout(session, rollout, unserved);
     const last = await waitForRollout(session, rollout);
     if (last.version === rollout.version) return showRollout(session, last);
     // The next rollout has begun already, so the counts of this one are gone.

@@ -27,23 +27,34 @@ const tones: Readonly<Record<WaveJson["state"], Tone | undefined>> = {
   passed: "good",
 };
 
-export function showRollout(session: Session, rollout: RolloutJson | null): void {
+export function showRollout(session: Session, rollout: RolloutJson | null, unserved?: number): void {
   const nowMs = session.host.nowMs();
+  const newer = unserved === undefined ? null : unservedText(unserved);
   if (rollout === null) {
-    session.show({ rows: [], columns: [], nameOf: String, json: () => ({ rollout }) });
-    return session.showLines(["No rollout among the last 20 versions. Start one with vigocli config publish --staged"]);
+    session.show({ rows: [], columns: [], nameOf: String, json: () => ({ rollout, unserved }) });
+    return session.showLines([
+      newer ?? "No rollout among the last 20 versions. Start one with vigocli config publish --staged",
+    ]);
   }
   const rows = rollout.waves.map((wave, at) => ({ number: at + 1, wave }));
   const next = nextStepOf(rollout);
-  const below = [...remarksOf(rollout), ...(next === null ? [] : [`Next: ${next}.`])];
+  const below = [
+    ...remarksOf(rollout),
+    ...(next === null ? [] : [`Next: ${next}.`]),
+    ...(newer === null ? [] : [newer]),
+  ];
   session.showLines([headline(rollout, nowMs), ...(rows.length > 0 ? [""] : [])]);
   session.show<Row>({
     rows,
     columns: columnsOf(rollout, nowMs),
     nameOf: ({ number }) => String(number),
-    json: (shown) => ({ rollout: { ...rollout, waves: shown.map(({ wave }) => wave) } }),
+    json: (shown) => ({ rollout: { ...rollout, waves: shown.map(({ wave }) => wave) }, unserved }),
   });
   if (below.length > 0) session.showLines(["", ...below]);
+}
+
+function unservedText(version: number): string {
+  return `Version ${version} was published in waves, and this server does not serve it yet. To see why, run vigocli doctor`;
 }
 
 function headline(rollout: RolloutJson, nowMs: number): string {

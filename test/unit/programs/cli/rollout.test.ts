@@ -36,6 +36,15 @@ test("the status of a halt has the waves, the cause and the way back", async () 
   ]);
 });
 
+test.each([[null], [haltedRollout]])(
+  "the status names a newer rollout that this server does not serve",
+  async (rollout) => {
+    const { out } = await runAt("rollout status", () => json({ type: "rollout", rollout, unserved: 13 }));
+    expect(out).toContain("Version 13 was published in waves, and this server does not serve it yet");
+    expect(out).not.toContain("No rollout");
+  },
+);
+
 /** Publishes version 12 with --wait. The server then gives these statuses in turn; `away` is a restart. */
 function waitFor(...statuses: (RolloutStatus | "away")[]): Promise<Run> {
   const rollout = {
