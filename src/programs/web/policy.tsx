@@ -295,7 +295,6 @@ function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: strin
         )}
         {refusedFor !== null && (
           <p>
-            {" "}
             <State shape="warn">Served by no bolt:</State> {refusedFor}
           </p>
         )}

@@ -137,7 +137,7 @@ export function withVersionTrouble(status: StatusReport, room: PolicyRoom, world
 
 /** What this bolt lacks of a version: all of it, or a number of source files, and one of them with the reason, if known. */
 function lackOf(room: PolicyRoom, { tree }: PolicyVersion): Pick<VersionReport, "isMissing" | "lacks"> {
-  if (room.missing.has(tree) && !room.held.has(tree)) return { isMissing: true };
+  if (!room.held.has(tree)) return room.missing.has(tree) ? { isMissing: true } : {};
   const { files } = room;
   const missing = missingFiles(files, tree);
   const first = missing.find(({ digest }) => files.unavailable.has(digest)) ?? missing[0];

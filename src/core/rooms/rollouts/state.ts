@@ -133,7 +133,6 @@ export interface RolloutsState {
   /** An act that no operator ordered is being written; and when the last one was. */
   isActing: boolean;
   actedAt: Micros | null;
-
   /** Since when all waves have passed. */
   passedAllAt: Micros | null;
   /** The orders that are being written, each with the rollout as it was. */

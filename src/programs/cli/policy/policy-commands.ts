@@ -176,8 +176,15 @@ function aheadLines(ahead: Answer<"config-status">["ahead"], served: number | nu
 
 const signedBy: Column<Version> = { name: "SIGNED BY", of: ({ signatures }) => signatures?.by.join(", ") || "-" };
 
-function stateOf({ isLive, isMissing, isRival, isHeld, refusedFor, signatures }: Version): string {
-  if (isLive) return isMissing === true ? "missing" : "live";
+/** A version that lacks only files is stored. One that is not stored cannot be served. */
+function liveStateOf({ isMissing, isHeld, lacks }: Version): string {
+  if (isMissing === true) return "missing";
+  return isHeld || lacks !== undefined ? "live" : "not stored";
+}
+
+function stateOf(version: Version): string {
+  const { isLive, isRival, isHeld, refusedFor, signatures } = version;
+  if (isLive) return liveStateOf(version);
   if (refusedFor !== null) return "refused";
   if (signatures !== undefined && signatures.missing > 0) return signatures.state;
   if (isRival === true) return "rival";
@@ -196,14 +203,11 @@ async function showHistory(session: Session): Promise<void> {
       name: "STATE",
       of: stateOf,
       brief: (one) => [stateOf(one), ...(one.setbacks ?? [])].join(", "),
-      tone: ({ isLive, isMissing, isRival, refusedFor, setbacks }) =>
-        setbacks !== undefined || isMissing === true
-          ? "warning"
-          : isLive
-            ? "good"
-            : refusedFor !== null || isRival === true
-              ? "warning"
-              : undefined,
+      tone: (one) => {
+        if (one.setbacks === undefined && stateOf(one) === "live") return "good";
+        const isOdd = one.isLive || one.setbacks !== undefined || one.refusedFor !== null || one.isRival === true;
+        return isOdd ? "warning" : undefined;
+      },
     },
     ...(versions.some(({ signatures }) => signatures !== undefined) ? [signedBy] : []),
     { name: "PERSON", of: ({ by }) => by ?? "", wide: true },

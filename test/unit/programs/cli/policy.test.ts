@@ -144,6 +144,7 @@ test("status and history say that the newest version or the base of its rollout 
   expect((await runAt("config status", missing)).out).toMatch(
     /missing: +version 5 was published[^]*next: +start the bolt[^]*--force/u,
   );
+  expect((await runAt("config history", answersWith({}))).out).toMatch(/\n5 .* not stored +motd\n/u);
   const baseless = answersWith({ baseLack: { version: 3, file: "files/motd" } });
   expect((await runAt("config status", baseless)).out).toMatch(/base: +this bolt lacks files\/motd of version 3/u);
 });
