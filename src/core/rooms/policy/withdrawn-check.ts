@@ -171,8 +171,10 @@ function compareNext(
   if (file !== undefined) {
     if (page?.type === "done" && page.bytes !== undefined) check.read.push({ digest: file.digest, bytes: page.bytes });
   } else if (page?.type === "policy") {
-    if (page.bytes === null) return goOn(call, check, ctx);
-    check.policies.push(page.bytes);
+    // Without its base, all of a halted version counts as its changes, like a first version.
+    const isBase = check.policies.length === 0 && !("rollback" in (check.left.at(-1) ?? {}));
+    if (page.bytes === null && !isBase) return goOn(call, check, ctx);
+    check.policies.push(page.bytes ?? emptyPolicy());
   } else {
     const withdrawals = withdrawalsIn(withJournaled(recentVersions(room, ctx.world), page, ctx.world));
     check.left = check.halted === null ? withdrawals : [...withdrawals, check.halted];
@@ -218,12 +220,16 @@ function withJournaled(versions: readonly PolicyVersion[], page: CheckInput, wor
   });
 }
 
+function emptyPolicy(): Uint8Array {
+  return encodePolicy({ lines: [], crates: [], sources: [] });
+}
+
 function loadNext(call: CallId, { left, policies, unread }: WithdrawnCheck, ctx: PolicyContext): Progress {
   const next = left.at(-1);
   const file = unread.at(-1);
   if (next === undefined) return "over";
   const kept = "rollback" in next ? next.rollback.tree : next.base;
-  if (kept === null && policies.length === 0) policies.push(encodePolicy({ lines: [], crates: [], sources: [] }));
+  if (kept === null && policies.length === 0) policies.push(emptyPolicy());
   const digest = kept !== null && policies.length === 0 ? kept : next.version.tree;
   if (file !== undefined) ctx.file({ type: "read-source", file }, { type: "file", step: "compared", call });
   else ctx.load({ type: "policy", digest, from: 0, limit: policyLimits.bytes }, { type: "withdrawn", call });

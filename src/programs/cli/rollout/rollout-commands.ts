@@ -25,7 +25,7 @@ import {
 } from "../policy/publish-output.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import { showRollout } from "./rollout-listing.ts";
-import { waitForRollout, waitForVersion, waitHelp } from "./waiting.ts";
+import { waitForNewest, waitForRollout, waitForVersion, waitHelp } from "./waiting.ts";
 
 type Ordered = Answer<"rollout-halt">;
 
@@ -50,7 +50,8 @@ export function addRolloutCommands(root: Command, host: CliHost): void {
   attachList<{ wait: boolean }>(status, host, async (session, { wait }) => {
     if (wait && session.options.watch)
       throw badUsage("--wait and --watch exclude each other.", "--wait", "use only one of them");
-    const { rollout, unserved } = await session.ask("rollout-status", {});
+    const first = await session.ask("rollout-status", {});
+    const { rollout, unserved } = wait && first.unserved !== undefined ? await waitForNewest(session) : first;
     if (!wait || rollout === null) return showRollout(session, rollout, unserved);
     const last = await waitForRollout(session, rollout);
     if (last.version === rollout.version) return showRollout(session, last);

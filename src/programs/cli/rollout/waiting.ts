@@ -49,6 +49,16 @@ function isOf(rollout: RolloutJson, { version, row }: Named): boolean {
   return rollout.version === version && rollout.row === row;
 }
 
+/** Waits until the server serves the newest version with waves, so that an older rollout is not taken for it. */
+export function waitForNewest(session: Session): Promise<Answer<"rollout-status">> {
+  return waitUntil<Answer<"rollout-status">>(session, "vigocli doctor", async () => {
+    const answer = await session.ask("rollout-status", {});
+    return answer.unserved === undefined
+      ? { result: answer }
+      : { progress: `Version ${answer.unserved} is not served yet.` };
+  });
+}
+
 /** Returns the status of the finished rollout. */
 export async function waitForRollout(session: Session, named: Named): Promise<RolloutJson> {
   const { version } = named;

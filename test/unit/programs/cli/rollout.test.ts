@@ -45,6 +45,14 @@ test.each([[null], [haltedRollout]])(
   },
 );
 
+test("--wait does not take an older rollout for a newer one that is not served yet", async () => {
+  const answers = [{ rollout: null, unserved: 12 }];
+  const { code } = await runAt("rollout status --wait", () =>
+    json({ type: "rollout", ...(answers.shift() ?? { rollout: haltedRollout }) }),
+  );
+  expect(code).toBe(7);
+});
+
 /** Publishes version 12 with --wait. The server then gives these statuses in turn; `away` is a restart. */
 function waitFor(...statuses: (RolloutStatus | "away")[]): Promise<Run> {
   const rollout = {

@@ -1,0 +1,22 @@
+name: a publish does not pass a halt whose base is lost
+about: >-
+  Version 2, the base, is lost, so nobody can tell what the halted version has changed. A publish that keeps its content
+  is refused, as it is for a first version.
+bolts: {count: 2, tier1: 5s, checkin: 10s}
+settle: 5m
+steps:
+  - {at: 100ms, do: found, on: b1}
+  - {at: 1s, do: admit, bolts: [b2], by: b1}
+  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 40s, do: publish-crates, on: b2, says: old, lines: [{match: "*", crates: [base, assets]}]}
+  - {at: 60s, fault: keep-image, bolt: b2, as: before}
+  - {at: 63s, fault: delay, by: 2s..2001ms, from: b2, until: 85s}
+  - {at: 73s, do: publish-crates, on: b2, says: lost, lines: [{match: "*", crates: [base, assets]}]}
+  - {at: 79500ms, fault: old-image, bolt: b2, image: before}
+  - {at: 110s, do: publish-crates, on: b1, says: new, stacks: forced, lines: [{match: "*", crates: [base, assets]}], edition: 2, plan: {waves: [{match: [web1.*]}, rest], bake: 1m}}
+  - {at: 140s, do: rollout-halt, on: b1}
+  - {at: 145s, do: publish-crates, on: b1, says: new, lines: [{match: "*", crates: [base, assets, tools]}], edition: 2, stacks: checked, id: unrelated}
+  - {at: 150s, do: rollback, on: b1, version: 1}
+expect:
+  - {at: 148s, expect: {answer: unrelated, is: [ROLLOUT_UNDECIDED]}}
+  - {at: 148s, expect: {on: b1, rollout: halted}}
