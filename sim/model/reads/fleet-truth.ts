@@ -17,9 +17,9 @@ import type { Facts as MachineFacts } from "../../../src/core/policy/facts.ts";
 import { overlaps, type Span, type Weather } from "./weather.ts";
 import { declareExcuse } from "../../check/excuse.ts";
 
-const restoredOnItsWay = declareExcuse({
+export const restoredOnItsWay = declareExcuse({
   name: "a machine that is restored on its way stays listed as moving",
-  of: "P5",
+  of: "P5, P7, P10",
   page: "reference/limits.md",
   says: "If you restore a machine from an image while an adopter is handing it on, it may return to its first bolt and also stay listed as moving.",
   shownBy: ["fleet"],

@@ -126,17 +126,15 @@ export class Waves implements RolloutJudge {
   #whyNoGoodNews(rollout: Rollout, course: Course, { sinceUs, fingerprint }: Stint, turn: number): string | null {
     const bakeUs = bakeShare * Math.min(rollout.bakeUs(turn), rollout.bakeUs(rollout.waveOf(course) ?? 1));
     const hadUs = this.#scene.world.loop.nowUs - sinceUs;
-    // An operator may have pushed it back after a whole bake, which need not be repeated.
-    const hasBaked =
-      rollout.orders("push").length > 0 &&
-      course.stints.some((one, at) => {
-        const bakedUs = Math.max(one.sinceUs, rollout.startedUs) + bakeUs;
-        return (
-          one.fingerprint === fingerprint &&
-          one.failingSinceUs === null &&
-          (course.stints[at + 1]?.sinceUs ?? 0) >= bakedUs
-        );
-      });
+    // A push or a downgraded bolt may have put it back after a whole bake, which need not be repeated. R4 judges that.
+    const hasBaked = course.stints.some((one, at) => {
+      const bakedUs = Math.max(one.sinceUs, rollout.startedUs) + bakeUs;
+      return (
+        one.fingerprint === fingerprint &&
+        one.failingSinceUs === null &&
+        (course.stints[at + 1]?.sinceUs ?? 0) >= bakedUs
+      );
+    });
     if (hadUs < bakeUs && !hasBaked) return `has had it for only ${Math.round(hadUs / 1e6)}s`;
     const harm = course.envoy.machine.harms().find((one) => one.sinceUs < sinceUs + bakeUs);
     return harm === undefined ? null : `suffers the harm ${harm.kind} within its bake`;

@@ -8,6 +8,9 @@ import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { Counters } from "../../../src/core/protocol/fleet.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
+import type { Scene } from "../judge.ts";
+import { wasRestored } from "../policy/patience.ts";
+import { restoredOnItsWay } from "../reads/fleet-truth.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 
 /** A machine is offline after so many of its check-in intervals, or so long after the span for coming back. */
@@ -39,11 +42,10 @@ export class MachinesShown {
 
   /** By server and ticket, the machine whose first check-in is being stored. That may take until a standby returns. */
   readonly #unstored = new Map<string, EnvoyId>();
-  readonly #envoys: readonly SimEnvoy[];
+  readonly #scene: Scene;
 
-  /** `envoys` is the world's own list, which grows. */
-  constructor(envoys: readonly SimEnvoy[]) {
-    this.#envoys = envoys;
+  constructor(scene: Scene) {
+    this.#scene = scene;
   }
 
   onInput(server: SimProcess, input: Input, effects: readonly Effect[], nowUs: number): void {
@@ -155,7 +157,9 @@ export class MachinesShown {
       const owner = envoy.isHealthy() && envoy.servedBy !== null ? envoy.placement()?.owner : undefined;
       return owner !== undefined && (owner === server.id || around.fellowOf(server, owner) !== null);
     };
-    const unserved = this.#envoys.filter((envoy) => !isServed(envoy)).length;
+    const unserved = this.#scene.world.envoys.filter((envoy) => !isServed(envoy)).length;
+    const lingering = this.#scene.world.envoys.filter((envoy) => wasRestored(this.#scene, envoy)).length;
+    if (counted > unserved && counted <= unserved + lingering) return this.#scene.excuse(restoredOnItsWay);
     look.expect(counted <= unserved, () => `counts ${counted} machines as moving, and ${unserved} are not served`);
   }
 

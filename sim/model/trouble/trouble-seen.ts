@@ -50,7 +50,7 @@ export class TroubleSeen implements Judge {
     this.#around = new Surroundings(scene);
     this.#damage = new DamageShown(scene);
     const agents = scene.scenario.steps.reduce((sum, step) => sum + agentsStartedBy(step), 0);
-    this.#machines = agents <= agentsMax ? new MachinesShown(scene.world.envoys) : null;
+    this.#machines = agents <= agentsMax ? new MachinesShown(scene) : null;
   }
 
   onEvent(event: ScenarioEvent): void {

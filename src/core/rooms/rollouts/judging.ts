@@ -85,7 +85,9 @@ export function onCheckIn(scene: Scene, machine: Machine, details: CheckInDetail
   if (details.isTakenBack && shown === rollout.wanted(hostname)) setTrouble(scene, watch, "taken-back");
   const isWell =
     shown === rollout.wanted(hostname) && hasLastRun(machine, details) && !isFailing(machine.health.status);
-  if (isWell && details.owesReport === undefined && watch.trouble === null) onHeardWell(scene, watch, watch.wave);
+  // An agent of ab8d57b0 does not say that it owes reports. It shows that if it has missed the answer to its last one.
+  const owesReport = details.owesReport === true || details.reported < machine.health.lastNumber;
+  if (isWell && !owesReport && watch.trouble === null) onHeardWell(scene, watch, watch.wave);
   return watch;
 }
 
