@@ -1699,6 +1699,7 @@ export type Status = {
   /** Only while one is running or halted. */ readonly rollout?: {
     readonly version: number;
     /** The version that machines keep until their wave; null before the first. */ readonly base: number | null;
+    /** Set while this server lacks the version `base` or a file of it, and so refuses an abort. */ readonly lacksBase?: boolean;
     /** `superseded`: a later version came before it had finished. `aborted`: that version is a rollback. */ readonly state: "running" | "halted" | "finished" | "aborted" | "superseded";
     /** The first wave that has not passed, or the last one. */ readonly wave: number;
     readonly waveCount: number;
