@@ -121,8 +121,7 @@ export class ScenarioRun {
    * Sends an operator's request. `onAnswer` is called once, also when no process runs, but never when the process dies.
    */
   ask(process: SimProcess, request: AdminRequest, onAnswer: (answer: OperatorAnswer) => void): void {
-    // Judges know an order again by its object, so steps that send one constant must not share it.
-    this.dryRuns.ask({ ...request }, onAnswer, (sent, onItsAnswer) => this.#send(process, sent, onItsAnswer));
+    this.dryRuns.ask(request, onAnswer, (sent, onItsAnswer) => this.#send(process, sent, onItsAnswer));
   }
 
   #send(process: SimProcess, request: AdminRequest, onAnswer: (answer: OperatorAnswer) => void): void {

@@ -12,8 +12,9 @@ interface Place {
   readonly id?: string | undefined;
 }
 
-const resume = { type: "rollout-resume", dryRun: false } as const;
-const abort = { type: "rollout-abort", comment: "", dryRun: false } as const;
+// Judges know an order again by its object, so each order needs a new one.
+const resume = () => ({ type: "rollout-resume", dryRun: false }) as const;
+const abort = () => ({ type: "rollout-abort", comment: "", dryRun: false }) as const;
 
 export const rolloutSteps = [
   stepKind("rollout-status", {
@@ -38,7 +39,7 @@ export const rolloutSteps = [
     fields: { on },
     answers: ["rollout-ordered"],
     play: (step, operator) =>
-      operator.give(step.on, step.id, { request: resume, command: typed("rollout resume", {}) }),
+      operator.give(step.on, step.id, { request: resume(), command: typed("rollout resume", {}) }),
   }),
   stepKind("rollout-skip", {
     about: "An operator has the rollout go on without a bolt.",
@@ -56,7 +57,7 @@ export const rolloutSteps = [
     play: (step, operator) => {
       const simulator = operator.simulator?.();
       if (simulator !== undefined) return abortAt(step, simulator);
-      operator.give(step.on, step.id, { request: abort, command: typed("rollout abort", {}) });
+      operator.give(step.on, step.id, { request: abort(), command: typed("rollout abort", {}) });
     },
   }),
   simulatedStep("tend-rollout", {
@@ -70,7 +71,7 @@ export const rolloutSteps = [
       readStatus(step, simulator, (status) => {
         const isBack = (hostname: string): boolean => simulator.machines(hostname).some((one) => one.isHealthy());
         if (status.halts.some(({ why, hostnames }) => why !== "silent" || !hostnames.every(isBack)))
-          return step.halted === "resume" ? simulator.ask(step.on, step.id, resume) : abortAt(step, simulator);
+          return step.halted === "resume" ? simulator.ask(step.on, step.id, resume()) : abortAt(step, simulator);
         if (status.unfitCanaries.length > 0) return publishAgain(step, null, simulator);
         for (const bolt of simulator.world.processes)
           if (status.heldBy.includes(bolt.name) && !bolt.isUp()) simulator.ask(step.on, step.id, skip(bolt.id));
@@ -90,7 +91,7 @@ function readStatus({ on: bolt, id }: Place, simulator: Simulator, then: (status
 
 /** Where authors are on, vigocli has them sign a rollback to the base. */
 function abortAt(place: Place, simulator: Simulator): void {
-  simulator.ask(place.on, place.id, abort, (answer) => {
+  simulator.ask(place.on, place.id, abort(), (answer) => {
     if (answer.type !== "refused" || answer.refusal.code !== "AUTHOR_NEEDED") return;
     readStatus(place, simulator, ({ base, baseRow }) =>
       base === null ? undefined : publishAgain(place, base, simulator, baseRow),

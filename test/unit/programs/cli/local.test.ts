@@ -357,7 +357,10 @@ test("PO-17 doctor names a version that no bolt may serve, why, and what agents 
     /^policy +failed +no bolt may serve version 7, so agents get version 6: a text .* config publish$/mu,
   );
   expect([code, err]).toEqual([1, expect.stringContaining("checks failed: policy.")]);
-  const mended = await run("doctor", doctored({}, [refused, { ...live, version: 8 }]), { workingFolder: folder });
+  const policy = { version: 8, row: null, tree: version.tree };
+  const mended = await run("doctor", doctored({ policy }, [refused, { ...live, version: 8 }]), {
+    workingFolder: folder,
+  });
   expect(mended.out).toMatch(/^policy +ok +version 8 is live +-$/mu);
   const none = await run("doctor", doctored({}, [{ ...live, isLive: false }]), { workingFolder: folder });
   expect(none.out).toContain("none of the published versions is live");
