@@ -23,6 +23,8 @@ import type { Watch } from "./state.ts";
 
 /** So many later runs that have to start a service are a trouble. One alone may follow a reboot. */
 const restartsMax = 2;
+/** Within so many check-in intervals, a machine has sent the reports that it owes, or is offline. */
+const doubtedCheckins = 3;
 /** The characters of a failure that a halt quotes. */
 const detailMax = 600;
 
@@ -85,10 +87,19 @@ export function onCheckIn(scene: Scene, machine: Machine, details: CheckInDetail
   if (details.isTakenBack && shown === rollout.wanted(hostname)) setTrouble(scene, watch, "taken-back");
   const isWell =
     shown === rollout.wanted(hostname) && hasLastRun(machine, details) && !isFailing(machine.health.status);
-  // An agent of ab8d57b0 does not say that it owes reports. It shows that if it has missed the answer to its last one.
-  const owesReport = details.owesReport === true || details.reported < machine.health.lastNumber;
-  if (isWell && !owesReport && watch.trouble === null) onHeardWell(scene, watch, watch.wave);
+  if (isWell && watch.trouble === null && !mayOweReport(scene, watch, machine, details))
+    onHeardWell(scene, watch, watch.wave);
   return watch;
+}
+
+/**
+ * An agent of ab8d57b0 shows no mark, and does not say that it owes reports. It may if it has missed the answer to its last
+ * one. A restored or cloned agent looks the same for good, so the doubt ends once the reports would have come.
+ */
+function mayOweReport({ world }: Scene, { bakedAt }: Watch, { health }: Machine, details: CheckInDetails): boolean {
+  if (details.owesReport === true) return true;
+  const isBehind = details.mark === undefined && details.reported < health.lastNumber;
+  return isBehind && bakedAt !== null && world.now - bakedAt < doubtedCheckins * world.config.checkinUs;
 }
 
 /** Whether a machine that checks in has a hold, or is about to be told of one. */
