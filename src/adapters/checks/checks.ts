@@ -58,8 +58,7 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
       : [
           lostReleaseFinding(status, facts.versions) ??
             missingFinding(status, facts.versions) ??
-            awaitedFinding(status, facts.versions, disk) ??
-            policyFinding(facts.versions),
+            servingFinding(status, facts.versions, disk),
         ]),
     ...versionFindings(status),
     ...rolloutFindings(status),
@@ -123,17 +122,18 @@ function missingFinding({ policy }: StatusJson, versions: readonly VersionState[
 }
 
 /** A bolt serves a version only after it has stored it. That takes a moment, or lasts as long as its disk fails. */
-function awaitedFinding({ policy }: StatusJson, versions: readonly VersionState[], disk: Finding): Finding | null {
+function servingFinding({ policy }: StatusJson, versions: readonly VersionState[], disk: Finding): Finding {
+  const ofVersions = policyFinding(versions);
   const live = versions.findLast(({ isLive }) => isLive);
-  if (live?.tree === undefined || live.tree === policy?.tree) return null;
+  if (live?.tree === undefined || live.tree === policy?.tree) return ofVersions;
   const meanwhile = `so agents get ${servedText(policy)}`;
   if (disk.result === "failed") {
     const says = `this bolt cannot store version ${live.version}, ${meanwhile}`;
     const next = "follow the advice of the disk check";
     return { check: "policy", result: "failed", title: "The newest policy cannot be stored", says, next };
   }
-  const isSound = policyFinding(versions).result === "ok";
-  return isSound ? ok("policy", `this bolt is still fetching or loading version ${live.version}, ${meanwhile}`) : null;
+  if (ofVersions.result !== "ok") return ofVersions;
+  return ok("policy", `this bolt is still fetching or loading version ${live.version}, ${meanwhile}`);
 }
 
 function servedText(policy: StatusJson["policy"]): string {
