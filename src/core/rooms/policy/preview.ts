@@ -51,12 +51,8 @@ export function whyNotAsMeant(room: PolicyRoom, tree: string, request: PublishRe
   return isRollingBack && request.stacks === "checked" ? publishingBusy : null;
 }
 
-/**
- * Refuses a publish from a stacks/ folder that is out of date. A dry run passes, as does the newest policy
- * itself unless it would get past its own halt.
- */
+/** Refuses a publish from a stacks/ folder that is out of date. The newest policy passes, but not past its own halt. */
 export function whyBehind(room: PolicyRoom, tree: string, request: PublishRequest, world: World): Refusal | null {
-  if (request.dryRun) return null;
   const isNewest = countingVersions(room, world).at(-1)?.tree === tree;
   const elsewhere = undoneBy(room, request, world);
   if (isNewest && elsewhere?.halted === undefined) return null;

@@ -116,7 +116,9 @@ export function publish(
     whyNotAsMeant(room, tree, request, world);
   if (unwanted !== null) return refuse(call, unwanted, ctx);
   if (needsWithdrawnCheck(room, tree, request, world)) return startWithdrawnCheck(room, call, tree, request, ctx);
-  const outdated = whyBehind(room, tree, request, world);
+  // A dry run shows an outdated folder in its preview. If it gets no preview, it names the cause that the order would.
+  const whyOutdated = (): Refusal | null => whyBehind(room, tree, request, world);
+  const outdated = dryRun ? null : whyOutdated();
   if (outdated !== null) return refuse(call, outdated, ctx);
   const live = world.policy;
   // If machines may lose resources, the answer says how many do. That takes a census: a list of all machines.
@@ -137,7 +139,7 @@ export function publish(
   if (known === null) return;
   const behind = known === undefined ? null : leftBehind(known, validated.value);
   if (behind !== null && behind.bolts.length > 0 && request.leaveBehind !== true) {
-    return refuse(call, refusals.boltsBehind(behind.bolts), ctx);
+    return refuse(call, whyOutdated() ?? refusals.boltsBehind(behind.bolts), ctx);
   }
   const answers = { census, takers: known?.takers ?? [], behind };
   const isLarge = isLargeWithServed(world, bytes) || hasLargeFleet(world);
@@ -158,7 +160,7 @@ export function publish(
   const report =
     reported === null ? atOnce(reportOf(validated.value, plan, request, answers, world)) : unpacked(reported);
   const staging = report.survey === null ? done(null) : draftStaging(report.survey, tree, answers, world);
-  if (!staging.ok) return refuse(call, staging.refusal, ctx);
+  if (!staging.ok) return refuse(call, whyOutdated() ?? staging.refusal, ctx);
   const checked = { tree, policy: validated.value, report, isLive, unseen, behind, staging: staging.value };
   finish(room, call, request, checked, ctx);
 }
