@@ -140,7 +140,8 @@ export class TokenAnswers {
     const mayCountTwice =
       scene.history.hasRewoundSince(token.order.sentUs) ||
       [...token.askers.keys()].some(({ last }) => last?.request.again === true);
-    return shown.used > this.#tokens.mostUses(token) && !mayCountTwice ? "with too many uses" : null;
+    const mostUses = this.#tokens.mostUses(token) + token.clonedAskers.size;
+    return shown.used > mostUses && !mayCountTwice ? "with too many uses" : null;
   }
 
   #judgeEnvoys(question: Question, id: string, { envoys, next, missing }: AnswerOf<"token-envoys">): void {

@@ -27,6 +27,8 @@ export interface Token extends MadeToken {
   readonly uses: Use[];
   /** The hostnames that each machine has asked for with it, and may have got. */
   readonly askers: Map<Machine, Set<string>>;
+  /** The machines that have asked with it since they were cloned. Each of the two may use it at another bolt. */
+  readonly clonedAskers: Set<Machine>;
   /** One for each confirmed revocation. */
   readonly revocations: News[];
   /** False for the token of a standalone server. */
@@ -73,6 +75,7 @@ export class Tokens {
         order: sent,
         uses: [],
         askers: new Map(),
+        clonedAskers: new Set(),
         revocations: [],
         isOfSpanner: sent.to.config.mode === "spanner",
         contacts,
@@ -99,7 +102,8 @@ export class Tokens {
 
   /** Notes who may have used a token. `isInVain`: no request of this machine can have succeeded so far. */
   onAsked(machine: Machine, { token, hostname }: Enroll, isInVain: boolean): void {
-    const askers = this.byId.get(idOf(token))?.askers;
+    const { askers, clonedAskers } = this.byId.get(idOf(token)) ?? {};
+    if (machine.isCloned) clonedAskers?.add(machine);
     askers?.set(machine, isInVain ? new Set() : (askers.get(machine) ?? new Set()).add(hostname));
   }
 

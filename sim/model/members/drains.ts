@@ -9,7 +9,6 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
-import { wasRestored } from "../policy/patience.ts";
 import { restoredOnItsWay } from "../reads/fleet-truth.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import { targetsOf } from "./bars.ts";
@@ -178,11 +177,7 @@ export class DrainsJudge implements Judge {
         this.#scene.fail("P2", server, `finds no target for ${hostname}, and there is one`);
       if (why !== "NOT_ARRIVED" || envoy === undefined) continue;
       if (!this.#placements.isSettled(envoy) || envoy.placement()?.owner === server.id) continue;
-      if (
-        wasRestored(this.#scene, envoy) &&
-        this.#scene.history.requests.some(({ answer }) => answer?.type === "fenced" || answer?.type === "promoted")
-      )
-        this.#scene.excuse(restoredOnItsWay);
+      if (envoy.hasForgottenAdoption) this.#scene.excuse(restoredOnItsWay);
       else this.#scene.fail("P7", server, `is never drained: it waits for ${hostname}, which another bolt serves`);
     }
   }

@@ -4,7 +4,6 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { History } from "../history.ts";
 import type { Audit, Scene } from "../judge.ts";
-import { isMatch } from "./catalog-twin.ts";
 
 /** The longest run of a simulated machine, with some room. */
 export const runUs = 3_000_000;
@@ -42,13 +41,6 @@ export function hasMoves({ history }: Scene): boolean {
   return (
     history.requests.some(({ request }) => moving.test(request.type)) ||
     hasSteps(history, "rename", "rename-with", "enrol-again", "grow")
-  );
-}
-
-/** Whether the disk of a machine was put back to an image. */
-export function wasRestored({ history }: Scene, { hostname }: SimEnvoy): boolean {
-  return history.events.some(
-    (one) => "fault" in one && one.fault === "agent-old-image" && isMatch(one.envoys, hostname),
   );
 }
 

@@ -10,6 +10,7 @@ import { declareExcuse, type Excuse } from "../../check/excuse.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { acceptsFrom } from "../policy/last-word.ts";
+import { hasSteps } from "../policy/patience.ts";
 import { keyOf } from "../policy/publications.ts";
 import type { Course, Courses, Stint } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
@@ -127,14 +128,17 @@ export class Waves implements RolloutJudge {
     const bakeUs = bakeShare * Math.min(rollout.bakeUs(turn), rollout.bakeUs(rollout.waveOf(course) ?? 1));
     const hadUs = this.#scene.world.loop.nowUs - sinceUs;
     // A push or a downgraded bolt may have put it back after a whole bake, which need not be repeated. R4 judges that.
-    const hasBaked = course.stints.some((one, at) => {
-      const bakedUs = Math.max(one.sinceUs, rollout.startedUs) + bakeUs;
-      return (
-        one.fingerprint === fingerprint &&
-        one.failingSinceUs === null &&
-        (course.stints[at + 1]?.sinceUs ?? 0) >= bakedUs
-      );
-    });
+    const mayBePutBack = rollout.orders("push").length > 0 || hasSteps(this.#scene.history, "downgrade");
+    const hasBaked =
+      mayBePutBack &&
+      course.stints.some((one, at) => {
+        const bakedUs = Math.max(one.sinceUs, rollout.startedUs) + bakeUs;
+        return (
+          one.fingerprint === fingerprint &&
+          one.failingSinceUs === null &&
+          (course.stints[at + 1]?.sinceUs ?? 0) >= bakedUs
+        );
+      });
     if (hadUs < bakeUs && !hasBaked) return `has had it for only ${Math.round(hadUs / 1e6)}s`;
     const harm = course.envoy.machine.harms().find((one) => one.sinceUs < sinceUs + bakeUs);
     return harm === undefined ? null : `suffers the harm ${harm.kind} within its bake`;

@@ -9,7 +9,6 @@ import type { Counters } from "../../../src/core/protocol/fleet.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
-import { wasRestored } from "../policy/patience.ts";
 import { restoredOnItsWay } from "../reads/fleet-truth.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 
@@ -158,7 +157,7 @@ export class MachinesShown {
       return owner !== undefined && (owner === server.id || around.fellowOf(server, owner) !== null);
     };
     const unserved = this.#scene.world.envoys.filter((envoy) => !isServed(envoy)).length;
-    const lingering = this.#scene.world.envoys.filter((envoy) => wasRestored(this.#scene, envoy)).length;
+    const lingering = this.#scene.world.envoys.filter((envoy) => envoy.hasForgottenAdoption).length;
     if (counted > unserved && counted <= unserved + lingering) return this.#scene.excuse(restoredOnItsWay);
     look.expect(counted <= unserved, () => `counts ${counted} machines as moving, and ${unserved} are not served`);
   }
