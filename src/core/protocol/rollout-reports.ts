@@ -16,7 +16,7 @@ export const reportLimits = {
   gone: 1_200,
   asked: 256,
   answers: 1_024,
-  tolerated: 1_024,
+  troubledKeys: 1_024,
   overdue: 3,
   reports: 64,
   bytes: 49_152,
@@ -38,7 +38,7 @@ export interface Progress {
   readonly settled: number;
   readonly waves: readonly ReportedWave[];
   /** Its troubled machines, by `shortKey`, of the waves that tolerate any; the latest wave first. */
-  readonly tolerated?: readonly { readonly wave: number; readonly key: string }[];
+  readonly troubledKeys?: readonly { readonly wave: number; readonly key: string }[];
   /** Its machines that the version changes, and that have not been given it. */
   readonly keeping: number;
   /** Set while a freeze that came after the publish keeps machines whose turn has come from it. */
@@ -96,13 +96,13 @@ export function encodeReport(report: Report): Uint8Array {
   for (const keys of [report.gone, report.asked, report.baking, report.judged])
     writer.list(keys, (to, key) => to.hex(key));
   writer.list(report.overdue, (to, hostname) => to.text(hostname));
-  const { isFrozen = false, ignoresOrder = false, tolerated = [] } = report;
+  const { isFrozen = false, ignoresOrder = false, troubledKeys = [] } = report;
   const paused = report.waves.map((wave) => wave.paused ?? 0);
-  const hasMore = ignoresOrder || tolerated.length > 0;
+  const hasMore = ignoresOrder || troubledKeys.length > 0;
   if (hasMore || isFrozen || paused.some((count) => count > 0))
     writer.byte(Number(isFrozen)).list(paused, (to, count) => to.varint(count));
   if (hasMore) writer.byte(Number(ignoresOrder));
-  if (tolerated.length > 0) writer.list(tolerated, (to, { wave, key }) => to.varint(wave).hex(key));
+  if (troubledKeys.length > 0) writer.list(troubledKeys, (to, { wave, key }) => to.varint(wave).hex(key));
   return writer.finish();
 }
 
@@ -110,7 +110,7 @@ export function decodeReport(payload: Uint8Array): Report | Malformed {
   return decodeWhole(payload, (reader) => withEnd(readReport(reader), reader));
 }
 
-/** The parts about freezes and holds, ignored orders and tolerated machines come last. A report ends after the last that it needs. */
+/** The parts about freezes and holds, ignored orders and troubled machines come last. A report ends after the last that it needs. */
 function withEnd(report: Report, reader: Reader): Report {
   if (reader.left() === 0) return report;
   const isFrozen = reader.flag();
@@ -120,15 +120,15 @@ function withEnd(report: Report, reader: Reader): Report {
     ...((counts[at] ?? 0) > 0 && { paused: counts[at] ?? 0 }),
   }));
   const ignoresOrder = reader.left() > 0 && reader.flag();
-  const tolerated =
+  const troubledKeys =
     reader.left() > 0 &&
-    reader.list(reportLimits.tolerated, (from) => ({ wave: from.varint(), key: readShortKey(from) }));
+    reader.list(reportLimits.troubledKeys, (from) => ({ wave: from.varint(), key: readShortKey(from) }));
   return {
     ...report,
     waves,
     ...(isFrozen && { isFrozen }),
     ...(ignoresOrder && { ignoresOrder }),
-    ...(tolerated !== false && { tolerated }),
+    ...(troubledKeys !== false && { troubledKeys }),
   };
 }
 

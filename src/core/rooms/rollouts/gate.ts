@@ -159,7 +159,9 @@ export function wavesOverTolerance(scene: Scene): readonly number[] {
 function troubledIn({ orders }: Scene, reports: readonly Progress[], wave: number): number {
   const counted = reports.reduce((sum, { waves }) => sum + (waves[wave]?.troubled ?? 0), 0);
   if (counted === 0) return 0;
-  const named = reports.flatMap(({ tolerated = [] }) => tolerated.flatMap((one) => (one.wave === wave ? one.key : [])));
+  const named = reports.flatMap(({ troubledKeys = [] }) =>
+    troubledKeys.flatMap((one) => (one.wave === wave ? one.key : [])),
+  );
   return counted - named.length + new Set(named.filter((key) => !orders.excusedKeys.has(key))).size;
 }
 

@@ -21,10 +21,10 @@ export function tellIfNew({ room: { state }, orders, world }: Scene): void {
   const { self, incarnation, now } = world;
   const members = world.roster.view().members.length;
   if (state.own === null || self === null || members < 2) return;
-  const { waves, keeping, tolerated, ...rest } = state.own;
-  const counts = sha256Hex(JSON.stringify([waves, keeping, tolerated]));
+  const { waves, keeping, troubledKeys, ...rest } = state.own;
+  const counts = sha256Hex(JSON.stringify([waves, keeping, troubledKeys]));
   // During a halt a further trouble closes no wave, and a late failure may bring thousands.
-  const urgent = orders.halts.length > 0 ? null : [waves.map(({ troubled }) => troubled), tolerated];
+  const urgent = orders.halts.length > 0 ? null : [waves.map(({ troubled }) => troubled), troubledKeys];
   const gist = sha256Hex(JSON.stringify([rest, urgent, incarnation]));
   const { told } = state;
   if (told?.gist === gist && (told.counts === counts || now - told.at < members * countsGapUs)) return;

@@ -169,12 +169,12 @@ function followDeparted(scene: Scene, watch: Watch, answers: Answers, asked: Env
 }
 
 /** The troubled machines that a report names. A wave that tolerates none needs no names. */
-export function namesOfTroubled(scene: Scene, { troubled }: Tally): Pick<Progress, "tolerated"> {
-  const tolerated = troubled
+export function namesOfTroubled(scene: Scene, { troubled }: Tally): Pick<Progress, "troubledKeys"> {
+  const troubledKeys = troubled
     .flatMap(({ wave, envoy }) => (wave !== null && toleranceOf(scene, wave) > 0 ? { wave, key: shortKey(envoy) } : []))
     .toSorted((a, b) => b.wave - a.wave)
-    .slice(0, reportLimits.tolerated);
-  return tolerated.length === 0 ? {} : { tolerated };
+    .slice(0, reportLimits.troubledKeys);
+  return troubledKeys.length === 0 ? {} : { troubledKeys };
 }
 
 /** What this bolt answers for the machines that other bolts ask for. */

@@ -29,8 +29,8 @@ const report: Report = {
 test.each([
   { isFrozen: true },
   { ignoresOrder: true },
-  { tolerated: [{ wave: 0, key: shortKey(envoyOf("e")) }] },
-  { isFrozen: true, ignoresOrder: true, tolerated: [{ wave: 0, key: shortKey(envoyOf("e")) }] },
+  { troubledKeys: [{ wave: 0, key: shortKey(envoyOf("e")) }] },
+  { isFrozen: true, ignoresOrder: true, troubledKeys: [{ wave: 0, key: shortKey(envoyOf("e")) }] },
 ] as const)("a report keeps its optional parts: %j", (parts) => {
   expect(decodeReport(encodeReport({ ...report, ...parts }))).toEqual({ ...report, ...parts });
 });
