@@ -3,7 +3,7 @@ import { ok, type Finding } from "../status/finding.ts";
 import type { StatusJson } from "../status/status-json.ts";
 import type { VersionState } from "../status/trouble-text.ts";
 import { fleetParts, type FleetPart } from "../status/unserved-json.ts";
-import { countText } from "../wording/amount-text.ts";
+import { countText, namesText } from "../wording/amount-text.ts";
 
 export interface FleetFacts {
   /** Hostnames of this bolt's envoys that went offline most recently. */
@@ -23,13 +23,35 @@ export function fleetFindings(status: StatusJson, facts: FleetFacts): Finding[] 
   const parts = fleetParts(status);
   const moving = (status.moving ?? 0) - (status.overdue?.envoys ?? 0);
   if (sumOf(parts, "envoys") + moving === 0) return [];
-  const uncounted = moving === 0 ? "" : `; not counted: ${countText(moving, "moving envoy")} (vigocli envoys expected)`;
-  const unserved = sumOf(status.unserved ?? [], "envoys");
-  const dated = unserved === 0 ? "" : `; counted as last known: ${countText(unserved, "unserved envoy")}`;
+  const caveats = caveatsText(status, parts, moving);
   return [offlineFinding(parts, facts), convergenceFinding(parts, status.machines?.pending ?? 0)].map((one) => ({
     ...one,
-    says: one.says + dated + uncounted,
+    says: one.says + caveats,
   }));
+}
+
+/** What the sums cannot vouch for: counts that nobody keeps current, and envoys that they leave out. */
+function caveatsText({ bolts, unserved = [] }: StatusJson, parts: readonly FleetPart[], moving: number): string {
+  const counted = new Set(parts);
+  const silent = bolts.filter((bolt) => counted.has(bolt) && bolt.marks.includes("stale"));
+  const unheard = bolts.flatMap((bolt) => (counted.has(bolt) && bolt.ageMs === null ? bolt.name : []));
+  const ofUnserved = sumOf(unserved, "envoys");
+  const ofSilent = sumOf(silent, "envoys");
+  return (
+    remarkText("counted as last known", [
+      ofUnserved > 0 && countText(ofUnserved, "unserved envoy"),
+      ofSilent > 0 && `${countText(ofSilent, "envoy")} of silent bolts (${placesOf(silent, "envoys")})`,
+    ]) +
+    remarkText("not counted", [
+      moving > 0 && `${countText(moving, "moving envoy")} (vigocli envoys expected)`,
+      unheard.length > 0 && `any envoys of ${namesText(unheard.slice(0, boltsNamed), unheard.length)}`,
+    ])
+  );
+}
+
+function remarkText(label: string, items: readonly (string | false)[]): string {
+  const given = items.filter((item) => item !== false);
+  return given.length === 0 ? "" : `; ${label}: ${given.join(", and ")}`;
 }
 
 function offlineFinding(bolts: readonly FleetPart[], facts: FleetFacts): Finding {

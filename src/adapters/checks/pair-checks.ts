@@ -89,8 +89,14 @@ function linkFinding(
 function roleFindings(primary: string | null, status: StatusJson): Finding[] {
   const { name = "", marks = [] } = boltIn(status, primary) ?? {};
   if (!marks.includes("fenced") && !marks.includes("draining")) return [];
-  const title = `${name} is ${marks.includes("fenced") ? "failed" : "switched"} over`;
-  const says = `server ${name} accepts no machines, because its standby has taken over`;
+  // A switchover is a drain to the standby, and a status does not say where a drain goes.
+  const [state, why] = marks.includes("fenced")
+    ? ["failed over", "because its standby has taken over"]
+    : status.mode === "spanner"
+      ? ["switched over or drained", "after a switchover or a drain"]
+      : ["switched over", "because its standby has taken over"];
+  const title = `${name} is ${state}`;
+  const says = `server ${name} accepts no machines, ${why}`;
   return [
     warning(
       `role of ${name}`,
@@ -113,7 +119,13 @@ function sentFinding({ problem, stalledSinceMs, state, lagMs, behindSinceMs }: S
   }
   if (state === "seeding")
     return warning(check, "The copy at the standby is not whole", "the copy is still being made", look);
-  if (lagMs === null) return warning(check, "The state of the copy is unknown", "the standby has not answered", look);
+  if (lagMs === null) {
+    const says =
+      behindSinceMs === null
+        ? "the standby has not answered"
+        : "the standby is lagging, and for how long is not known, because the clock of this server was set back";
+    return warning(check, "The state of the copy is unknown", says, look);
+  }
   if (lagMs < lagMaxMs) return ok(check, "complete, and less than a minute behind");
   return warning(
     check,
@@ -131,7 +143,7 @@ function primaryFindings(primary: PrimaryJson, status: StatusJson, { disk }: Dat
   const { room, coming } = seatsFor(status, primary);
   const roles = roleFindings(primary.bolt, status);
   const onDisk = disk?.copies.find((copy) => copy.primary === primary.bolt);
-  const found = [keptFinding(primary, onDisk), ...roles];
+  const found = [keptFinding(primary, onDisk, boltIn(status, primary.bolt)?.linkUp === true), ...roles];
   if (coming <= room || roles.length > 0) return found;
   const after = "After a takeover all would be served, but no new machine could enroll";
   const says =
@@ -141,8 +153,8 @@ function primaryFindings(primary: PrimaryJson, status: StatusJson, { disk }: Dat
   return [...found, warning(`license for ${primary.name}`, `The license is too small for ${primary.name}`, says, next)];
 }
 
-/** On a standby: whether it holds a whole copy of this primary's database. */
-function keptFinding(primary: PrimaryJson, onDisk: CopyState | undefined): Finding {
+/** On a standby: whether it holds a whole copy of this primary's database. Without a link the primary may write on. */
+function keptFinding(primary: PrimaryJson, onDisk: CopyState | undefined, isLinked: boolean): Finding {
   const check = `copy of ${primary.name}`;
   const { problem = null, whole = null } = primary.copy ?? {};
   if (problem !== null) return failedBy(check, problem, `The ${check} has stopped`);
@@ -156,7 +168,7 @@ function keptFinding(primary: PrimaryJson, onDisk: CopyState | undefined): Findi
     const says = `could not be read from the disk: ${unread}`;
     return warning(check, `The ${check} is not checked`, says, "fix the cause, then run vigocli database check");
   }
-  if (whole !== null) return ok(check, "complete");
+  if (whole !== null) return ok(check, isLinked ? "complete" : keptText(primary));
   return warning(check, `There is no whole ${check}`, keptText(primary), `run vigocli peer status on ${primary.name}`);
 }
 

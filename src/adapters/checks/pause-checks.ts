@@ -2,7 +2,7 @@
 import type { Finding } from "../status/finding.ts";
 import type { StatusJson } from "../status/status-json.ts";
 import { countText } from "../wording/amount-text.ts";
-import { pauseText } from "../wording/pause-text.ts";
+import { pauseText, pauseWord } from "../wording/pause-text.ts";
 
 const namedMax = 3;
 
@@ -11,7 +11,7 @@ export function pauseFindings({ pauses }: StatusJson): Finding[] {
   const finding = (check: "freeze" | "hold", count: number, title: string, next: string): Finding[] => {
     const named = pauses.first.filter(({ kind }) => (kind === "freeze") === (check === "freeze")).slice(0, namedMax);
     const more = count > named.length ? [countText(count - named.length, `more ${check}`)] : [];
-    const says = [...named.map(pauseText), ...more].join("; ");
+    const says = [...named.map(namedText), ...more].join("; ");
     return count === 0 ? [] : [{ check, result: "warning", title, says, next }];
   };
   return [
@@ -19,13 +19,19 @@ export function pauseFindings({ pauses }: StatusJson): Finding[] {
       "freeze",
       pauses.freezes,
       "Frozen machines get no new version",
-      "to list freezes, run vigocli config freezes. To end one, run vigocli config unfreeze",
+      "to list freezes, run vigocli config freezes. To end one, run vigocli config unfreeze ID",
     ),
     ...finding(
       "hold",
       pauses.holds,
-      "Held machines make no runs",
-      "to list holds, run vigocli envoys holds. To end one, run vigocli envoys release HOST",
+      "Machines are on hold",
+      "to list holds, run vigocli envoys holds. To end one, run vigocli envoys release HOST. " +
+        "If it was made on the machine, run vigo release there",
     ),
   ];
+}
+
+/** A machine that has not confirmed its hold may still make runs. */
+function namedText(pause: Parameters<typeof pauseText>[0]): string {
+  return pause.state === "unconfirmed" ? `${pauseWord(pause)}: ${pauseText(pause)}` : pauseText(pause);
 }

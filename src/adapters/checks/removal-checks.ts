@@ -1,22 +1,32 @@
 /** The checks for what a restore or a split can leave behind: missed removals, and two keys under one hostname. */
 import type { Finding } from "../status/finding.ts";
 import type { StatusJson } from "../status/status-json.ts";
+import { namesText } from "../wording/amount-text.ts";
 
-export function removalFindings({ removalsUnchecked, sharedHostnames }: StatusJson): Finding[] {
-  return [...(removalsUnchecked === true ? [unchecked] : []), ...(sharedHostnames ? [shared(sharedHostnames)] : [])];
+const boltsNamed = 3;
+
+export function removalFindings({ removalsUnchecked, sharedHostnames, bolts }: StatusJson): Finding[] {
+  return [
+    ...(removalsUnchecked === true ? [unchecked(bolts)] : []),
+    ...(sharedHostnames ? [shared(sharedHostnames)] : []),
+  ];
 }
 
-const unchecked: Finding = {
-  check: "removals",
-  result: "warning",
-  title: "Removals may be missing",
-  says:
-    "this server has not synchronized with another bolt since it started, " +
-    "so it may accept removed machines and revoked tokens",
-  next:
-    "start another bolt, or repair the link to it. " +
-    "If the other bolts are permanently lost, remove each with vigocli spanner bolt remove BOLT",
-};
+/** A peer that has restarted too cannot vouch for the log, so the advice names the members that are still missing. */
+function unchecked(bolts: StatusJson["bolts"]): Finding {
+  const away = bolts.flatMap(({ name, linkUp, marks }) =>
+    linkUp === false && !marks.includes("fenced") && !marks.includes("orphaned") ? name : [],
+  );
+  const says =
+    "no other bolt has confirmed since this server started that its log of removals is up to date, " +
+    "so it may accept removed machines and revoked tokens";
+  const next =
+    away.length === 0
+      ? "wait until this server has compared its log with those of the other bolts"
+      : `start ${namesText(away.slice(0, boltsNamed), away.length)}, or repair the link. ` +
+        "If a bolt is permanently lost, remove it with vigocli spanner bolt remove BOLT";
+  return { check: "removals", result: "warning", title: "Removals may be missing", says, next };
+}
 
 function shared(hostnames: readonly string[]): Finding {
   const says = `two keys are served under each of these hostnames: ${hostnames.join(", ")}`;

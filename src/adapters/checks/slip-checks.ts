@@ -47,7 +47,9 @@ function acceptFindings({ phase, bolts }: StatusJson, accept: readonly string[])
   if (strangers.length === 0) return [];
   const title = "policy.accept names a bolt that is no member";
   const says = `no member has the name or whole key ${strangers.join(" or ")}`;
-  const next = "set policy.accept to `all` or to names from `vigocli spanner bolt list`, and restart vigosrv";
+  const next =
+    "set policy.accept to `all` or to names from `vigocli spanner bolt list`, and restart vigosrv. " +
+    "Keep the entry of a former member as long as it is the publisher of the live version";
   return [{ check: "policy.accept", result: "warning", title, says, next }];
 }
 

@@ -87,9 +87,12 @@ function reachFinding(status: StatusJson, peers: readonly BoltJson[], facts: Spa
   return { check, result: "warning", title: "Nobody is heard by multicast", says, next };
 }
 
+/** Rows are never deleted, and neither are their alarms. Those of a key that is out of the spanner need nobody. */
 function rosterFinding(status: StatusJson): Finding {
-  const [first, ...others] = rosterTroubles(status);
-  if (first === undefined) return ok("roster", "no pattern conflicts, no alarms");
+  const alarms = status.alarms.filter((one) => !("origin" in one) || status.bolts.some(({ id }) => id === one.origin));
+  const [first, ...others] = rosterTroubles({ ...status, alarms });
+  const ofWhom = alarms.length < status.alarms.length ? " about present members" : "";
+  if (first === undefined) return ok("roster", `no pattern conflicts, no alarms${ofWhom}`);
   const { title, text, next } = first;
   const says = others.length === 0 ? text : `${text}; and ${others.length} more in vigocli spanner status`;
   return { check: "roster", result: "warning", title, says, next, count: others.length + 1 };

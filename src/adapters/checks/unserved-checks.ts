@@ -6,8 +6,12 @@ import { fateText } from "../wording/unserved-text.ts";
 
 const boltsNamed = 3;
 
-export function unservedFindings({ unserved, notReturned = {} }: StatusJson): Finding[] {
-  return [...(unserved === undefined ? [] : [waiting(unserved)]), ...Object.entries(notReturned).map(stayed)];
+export function unservedFindings({ unserved, notReturned = {}, bolts }: StatusJson): Finding[] {
+  const isAway = (name: string): boolean => bolts.every((bolt) => bolt.name !== name || bolt.linkUp === false);
+  return [
+    ...(unserved === undefined ? [] : [waiting(unserved)]),
+    ...Object.entries(notReturned).map(([name, count]) => stayed(name, count, isAway(name))),
+  ];
 }
 
 function waiting(bolts: NonNullable<StatusJson["unserved"]>): Finding {
@@ -25,10 +29,10 @@ function waiting(bolts: NonNullable<StatusJson["unserved"]>): Finding {
   return { check: "unserved", result: "warning", title: "Machines have lost their server", says, next, count };
 }
 
-function stayed([name, count]: readonly [string, number]): Finding {
-  const says =
-    `this standby serves ${countText(count, "machine")} of server ${name}, ` +
-    "although that server is accepting machines again";
+function stayed(name: string, count: number, isAway: boolean): Finding {
+  const state = isAway ? "which cannot be reached" : "although that server is accepting machines again";
+  const says = `this standby serves ${countText(count, "machine")} of server ${name}, ${state}`;
   const title = `Machines of ${name} are at its standby`;
-  return { check: `machines of ${name}`, result: "warning", title, says, next: `vigocli peer return ${name}`, count };
+  const next = `${isAway ? `start vigosrv on ${name}, then run ` : ""}vigocli peer return ${name}`;
+  return { check: `machines of ${name}`, result: "warning", title, says, next, count };
 }

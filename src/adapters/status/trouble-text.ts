@@ -43,7 +43,10 @@ export function rosterTroubles(status: StatusJson): RosterTrouble[] {
       label: "alarm",
       title: "Alarm in the member list",
       text: alarmText(alarm, status),
-      next: "vigocli spanner evidence",
+      next:
+        alarm.kind === "many-rows"
+          ? "vigocli spanner evidence"
+          : "run vigocli spanner evidence. The warning lasts until that bolt is removed or has a new key",
     };
   });
   const foreign = status.foreign.map(({ from }) => {

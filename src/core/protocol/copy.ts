@@ -130,10 +130,17 @@ export interface CopyStatus {
   readonly isOpening?: boolean;
 }
 
-/** The age of the oldest write that the standby has not acknowledged; null, never 0, when that is unknown. */
+/** A stamp may be of a slightly later reading of the clock than the status is. */
+const stampAheadMaxMs = 1_000;
+
+/**
+ * The age of the oldest write that the standby has not acknowledged; null, never 0, when that is unknown, as after the
+ * clock was set back to before that write.
+ */
 export function lagMs({ acknowledged, behindSinceMs }: SendingStatus, wallMs: number): number | null {
   if (acknowledged === null) return null;
-  return behindSinceMs === null ? 0 : Math.max(1, wallMs - behindSinceMs);
+  if (behindSinceMs === null) return 0;
+  return behindSinceMs > wallMs + stampAheadMaxMs ? null : Math.max(1, wallMs - behindSinceMs);
 }
 
 /** The records, in all copies kept here, with one of these keys or with this hostname. */

@@ -1,0 +1,157 @@
+/** What the checks say in states where something is unknown, out of date or over, and whether their advice works. */
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import type { Verdict } from "../../../../sim/scenario/play.ts";
+import { checksOf } from "../../../../sim/world/doctor.ts";
+import { fleetFindings } from "../../../../src/adapters/checks/fleet-checks.ts";
+import { slipFindings } from "../../../../src/adapters/checks/slip-checks.ts";
+import type { Finding } from "../../../../src/adapters/status/finding.ts";
+import { allEnvoys } from "../../../../src/core/protocol/envoys.ts";
+import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
+import { boltReport, statusReport } from "../../../support/cli-world.ts";
+import { playLines } from "../../../support/play-lines.ts";
+import { listOf } from "../../../support/sim-fleet.ts";
+
+const pair = "count: 2, each: {b1: {standalone: true, peers: {standby: b2, sync: none}}, b2: {standalone: true}}";
+
+/** b1 serves three machines, and admits the `others`. The run ends two minutes after the last step. */
+function play(bolts: string, others: string, ...steps: string[]): Verdict {
+  const verdict = playLines([
+    "name: checks",
+    `bolts: {tier1: 5s, checkin: 10s, ${bolts}}`,
+    "settle: 2m",
+    "steps:",
+    "  - {at: 1s, do: found, on: b1}",
+    `  - {at: 2s, do: admit, bolts: [${others}], by: b1}`,
+    '  - {at: 10s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}',
+    ...steps.map((step) => `  - {${step}}`),
+  ]);
+  expect(verdict.violations).toEqual([]);
+  return verdict;
+}
+
+function found({ run }: Verdict, on: string, check: string): Finding | undefined {
+  return checksOf(run.bolt(on)).find((one) => one.check === check);
+}
+
+test("the counts of a silent bolt are given as its last known ones", () => {
+  const verdict = play("count: 2", "b2", "at: 50s, fault: crash, bolt: b1", 'at: 50s, fault: agent-crash, envoys: "*"');
+  for (const check of ["fleet", "convergence"])
+    expect(found(verdict, "b2", check)?.says).toContain("counted as last known: 3 envoys of silent bolts (3 at b1)");
+});
+
+test("a bolt whose counts have never arrived is named as not counted", () => {
+  const unheard = boltReport({ name: "north-1", marks: ["never heard"], ageMs: null, counters: noEnvoys });
+  const [fleet] = fleetFindings(statusReport({ bolts: [boltReport(), unheard] }), {});
+  expect(fleet?.says).toBe("12 envoys, none known to be offline; not counted: any envoys of north-1");
+});
+
+test("a standby that is cut off says up to when its copy is complete", () => {
+  expect(found(play(pair, "b2"), "b2", "copy of b1")?.says).toBe("complete");
+  const cut = play(
+    pair,
+    "b2",
+    "at: 50s, fault: partition, groups: [[b1], [b2]]",
+    "at: 60s, do: publish, on: b1, says: new",
+  );
+  expect(found(cut, "b2", "copy of b1")?.says).toMatch(/^complete up to 2026-01-01T00:00:\d\dZ\. Later changes/u);
+});
+
+test("a clock that is set back does not make a lagging copy current", () => {
+  const verdict = play(
+    pair,
+    "b2",
+    "at: 50s, fault: crash, bolt: b2",
+    "at: 60s, do: publish, on: b1, says: new",
+    "at: 150s, fault: clock-jump, bolt: b1, by: -1h",
+  );
+  expect(verdict.run.bolt("b1").status()?.pair?.sending?.lagMs).toBeNull();
+  const { result, says } = found(verdict, "b1", "copy") ?? {};
+  expect(`${result}: ${says}`).toMatch(/^warning: .*set back/u);
+});
+
+test("a primary that is down is not said to accept machines", () => {
+  const verdict = play(
+    pair,
+    "b2",
+    "at: 50s, fault: crash, bolt: b1, until: 120s",
+    "at: 70s, do: promote, on: b2",
+    "at: 150s, do: return, on: b2, bolt: b1",
+    "at: 155s, fault: crash, bolt: b1",
+  );
+  expect(found(verdict, "b2", "machines of b1")).toMatchObject({
+    says: "this standby serves 3 machines of server b1, which cannot be reached",
+    next: "start vigosrv on b1, then run vigocli peer return b1",
+  });
+});
+
+test("the standby of a primary that is drained to a third bolt is not said to have taken over", () => {
+  const bolts = "count: 3, each: {b1: {peers: {standby: b2}}}";
+  const verdict = play(bolts, "b2, b3", "at: 50s, do: drain, on: b1, bolt: b1, to: b3");
+  expect(found(verdict, "b2", "role of b1")?.says).toBe("server b1 accepts no machines, after a switchover or a drain");
+});
+
+test("a hold that its machine has not confirmed is marked, and the advice covers a machine's own hold", () => {
+  const verdict = play(
+    "count: 2",
+    "b2",
+    "at: 40s, fault: agent-crash, envoys: web1.b1.example.com",
+    "at: 50s, do: hold, on: b1, envoy: web1.b1.example.com",
+    "at: 50s, do: vigo-hold, envoys: web2.b1.example.com",
+    "at: 80s, do: release, on: b1, envoy: web2.b1.example.com",
+  );
+  const { says, next } = found(verdict, "b1", "hold") ?? {};
+  expect(says).toMatch(/^hold unconfirmed: web1\..*; web2\.b1\.example\.com, by root on the machine/u);
+  expect(next).toContain("vigo release");
+});
+
+test("the advice to end one of several freezes names it", () => {
+  const freezes = ["web1*", "web2*"].map((pattern) => `at: 50s, do: freeze, on: b1, pattern: "${pattern}"`);
+  expect(found(play("count: 2", "b2", ...freezes), "b1", "freeze")?.next).toMatch(/config unfreeze ID$/u);
+});
+
+test("bolts that have restarted together are not said to lack each other", () => {
+  const restarts = ["b1", "b2"].map((bolt) => `at: 50s, fault: crash, bolt: ${bolt}, until: 60s`);
+  const verdict = play("count: 3", "b2, b3", "at: 50s, fault: crash, bolt: b3", ...restarts);
+  expect(found(verdict, "b1", "removals")?.next).toMatch(/^start b3, or repair/u);
+});
+
+test("the warning of a fork ends when the bolt has a new key", () => {
+  const fork = [
+    "at: 30s, fault: keep-image, bolt: b2, as: before",
+    "at: 50s, do: publish, on: b2, says: first",
+    "at: 60s, fault: isolate, bolts: b2, until: 200s",
+    "at: 61s, fault: old-image, bolt: b2, image: before",
+    "at: 150s, do: publish, on: b2, says: second",
+  ];
+  const bolts = "count: 2, also: [b3]";
+  expect(found(play(bolts, "b2", ...fork), "b1", "roster")?.next).toContain("new key");
+  const after = play(bolts, "b2", ...fork, "at: 300s, do: leave, bolt: b2, successor: b3");
+  expect(after.run.bolt("b1").status()?.alarms).toMatchObject([{ kind: "fork" }]);
+  expect(found(after, "b1", "roster")?.result).toBe("ok");
+});
+
+test("the advice to drop a former member from policy.accept says what depends on that entry", () => {
+  const steps = ["at: 30s, do: publish, on: b2, says: new", "at: 60s, do: remove, on: b1, bolt: b2"];
+  const served = (accept: string): Verdict => play(`count: 3, each: {b1: {accept: [${accept}]}}`, "b2, b3", ...steps);
+  const kept = served("b2");
+  expect([kept, served("b3")].map(({ run }) => run.bolt("b1").status()?.policy?.version)).toEqual([1, undefined]);
+  const [finding] = slipFindings(kept.run.bolt("b1").status() ?? expect.unreachable(), { accept: ["b2"] });
+  expect(finding?.next).toContain("former member");
+});
+
+test.each([
+  "found/machines-are-restored-while-their-adopter-hands-them-on",
+  "found/the-last-member-changes-its-address",
+  "limits/a-machine-forgets-that-it-enrolled",
+  "limits/a-restored-bolt-forgets-a-harmed-machine",
+])("SM-101 the machines of %s are listed as offline, and fleet warns only above its share", (scenario) => {
+  const text = readFileSync(new URL(`../../../../scenarios/${scenario}.yaml`, import.meta.url), "utf8");
+  const verdict = playLines([text], { seed: Number(/^seed: (\d+)/mu.exec(text)?.[1] ?? 1) });
+  const status = verdict.run.bolt("b1").status() ?? expect.unreachable();
+  const { envoys } = listOf(verdict, "b1", { filter: { ...allEnvoys, reachability: "offline" } });
+  const resultOf = (bolts: typeof status.bolts): unknown => fleetFindings({ ...status, bolts }, {})[0];
+  const large = boltReport({ counters: { ...noEnvoys, envoys: 1_000 } });
+  expect(resultOf(status.bolts)).toMatchObject({ result: "warning", count: envoys.length });
+  expect(resultOf([...status.bolts, large])).toMatchObject({ result: "ok", count: envoys.length });
+});
