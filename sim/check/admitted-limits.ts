@@ -62,7 +62,9 @@ export const enrollmentForgotten = declareExcuse({
   of: "I8",
   page: "reference/limits.md",
   says: "If you restore a machine from a backup made before it enrolled, the machine counts as offline until it enrolls again or you remove it.",
-  shownBy: ["fleet"],
+  shownBy: {
+    none: "The machine looks switched off. `envoys list --reachability offline` lists it, and `fleet` warns only above `checks.offline_share`.",
+  },
 });
 
 export const silentMachineForgotten = declareExcuse({
@@ -86,7 +88,9 @@ export const addressesOutdated = declareExcuse({
   of: "I1",
   page: "operating/network.md",
   says: "An agent that knows no present address of any server cannot learn the new one.",
-  shownBy: ["fleet"],
+  shownBy: {
+    none: "The machine looks switched off. `envoys list --reachability offline` lists it, and `fleet` warns only above `checks.offline_share`.",
+  },
 });
 
 export const agentAtClone = declareExcuse({

@@ -22,7 +22,9 @@ export const restoredOnItsWay = declareExcuse({
   of: "P5, P7, P10",
   page: "reference/limits.md",
   says: "If you restore a machine from an image while an adopter is handing it on, it may return to its first bolt and also stay listed as moving.",
-  shownBy: ["fleet"],
+  shownBy: {
+    none: "The machine looks switched off on its way. `envoys list --reachability offline` lists it, and `fleet` warns only above `checks.offline_share`.",
+  },
 });
 
 /** What the judges of readings are given. */

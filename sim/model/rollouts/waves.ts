@@ -21,7 +21,9 @@ const giverRestored = declareExcuse({
   of: "R1",
   page: "policy/rollouts.md",
   says: "A bolt that is restored from a backup has forgotten which machines it gave the version.",
-  shownBy: ["fleet"],
+  shownBy: {
+    none: "The machine looks switched off. `envoys list --reachability offline` lists it, and `fleet` warns only above `checks.offline_share`.",
+  },
 });
 
 const clonePassed = declareExcuse({
