@@ -18,6 +18,10 @@ export const watchedMax = 24;
 const followedMax = 100;
 /** The steps that restart a server. */
 const restarting = new Set(["grow", "install-servers", "set-name"]);
+/** The faults that hinder no server and no agent. */
+const harmless = new Set(["resource-fails", "keep-image", "agent-keep-image", "capture"]);
+/** The faults that are over at once, and after which nothing is missing. */
+const traceless = new Set(["restart", "agent-restart", "replay", "noise", "heal"]);
 
 /** The quiet time that is left after every bolt has had time to get the live version; negative if there was too little. */
 export function spareUs({ members, quietUs }: Audit): number {
@@ -29,8 +33,8 @@ export function isCalmSince({ history, scenario }: Scene, sinceUs: number): bool
   const fromUs = sinceUs - 4 * redialUs - 3 * scenario.bolts.checkin;
   return history.events.every((event) => {
     if ("do" in event && event.do !== "switch-off-drained") return !restarting.has(event.do) || event.at < fromUs;
-    if ("fault" in event && event.fault === "resource-fails") return true;
-    if ("fault" in event && event.fault === "restart") return event.at < fromUs;
+    if ("fault" in event && harmless.has(event.fault)) return true;
+    if ("fault" in event && traceless.has(event.fault)) return event.at < fromUs;
     return "until" in event && event.until !== undefined && event.until < fromUs;
   });
 }
