@@ -13,7 +13,7 @@ steps:
   - {at: 58s831ms, do: publish-crates, on: b1, says: ports, lines: [{match: web2.b1.example.com, port: 8001, crates: [web]}, {match: web1.b1.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{canaries: 2}, {share: 25%}, {match: [none.*]}, rest]}, confirm: 300ms}
   - {at: 1m, fault: crash-at-effect, bolt: b2, number: 12, until: 1m2s75ms}
   - {at: 1m, do: reassign, on: b1, envoy: web2.b1.example.com, from: b1, to: b2}
-  - {at: 1m3s626ms, do: publish-crates, on: b1, says: ports, lines: [{match: web2.b1.example.com, port: 8003, crates: [web]}, {match: web1.b1.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 3, plan: {waves: [{canaries: 1}, {match: [web2.b2.example.com]}, {share: 10%}, rest]}}
+  - {at: 1m3s626ms, do: publish-crates, on: b1, says: ports, lines: [{match: web2.b1.example.com, port: 8003, crates: [web]}, {match: web1.b1.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 3, plan: {waves: [{canaries: 1}, {match: [web2.b2.example.com]}, {share: 10%}, rest], bake: 90s}}
   - {at: 1m21s656ms, do: unfreeze, on: b1}
   - {at: 1m43s386ms, do: reassign, on: b2, envoy: web2.b1.example.com, from: b2, to: b1}
   - {at: 1m50s615ms, fault: disk-full, bolt: b1, until: 1m55s122ms}

@@ -11,7 +11,7 @@ steps:
   - {at: 1m, fault: partition, groups: [[b1, b4], [b2, b3, b5]], until: 1m53s699ms}
   - {at: 1m2s, do: enrol, on: b2, envoys: 2, hostname: "at62000-{n}.b1.example.com"}
   - {at: 1m2s636ms, do: take-out, on: b2, envoy: web1.b3.example.com}
-  - {at: 1m3s561ms, fault: disk-full, bolt: b2, until: 2m28s48ms}
+  - {at: 1m3s561ms, fault: disk-full, bolt: b2, until: 2m}
   - {at: 1m10s561ms, do: edit, envoys: "*"}
   - {at: 1m11s719ms, do: drain, on: b2, bolt: b1, rate: 50, to: b2}
   - {at: 1m11s937ms, do: drain, on: b3, bolt: b1, rate: 1, to: b2}

@@ -16,6 +16,7 @@ const cases: [words: string, scenario: string, second?: number][] = [
   ["when it was standalone", "found/restored-to-before-its-spanner"],
   ["lacks the row of the cut", "found/admitted-by-a-removed-bolt-that-was-restored"],
   ["forgets a machine's own hold", "limits/a-hold-is-forgotten-with-a-full-disk"],
+  ["forgets a machine's own hold", "found/a-bolt-with-a-full-disk-forgets-a-hold"],
   ["has ignored a skip", "found/the-others-finish-a-rollout-by-a-skip-that-one-bolt-ignores"],
   ["earlier heartbeats for a clone's", "found/a-bolt-with-a-frozen-clock-hears-its-earlier-heartbeats"],
   ["a damaged run", "damage/records-rot"],
@@ -39,9 +40,8 @@ const cases: [words: string, scenario: string, second?: number][] = [
   ["rests on two clocks", "found/a-standby-with-a-slow-clock-shows-runs-from-its-copy"],
   ["two servers run with one key", "gossip/cloned-identity"],
   ["make a run look old", "limits/a-run-expires-by-a-clock-that-was-behind", 35],
+  ["knew of a leave", "found/all-bolts-forget-a-leave"],
 ];
-/** No known scenario needs these excuses. */
-const unreached = ["all bolts that knew of a leave were restored"];
 
 const claims = declaredExcuses().flatMap(({ name, shownBy }) => ("none" in shownBy ? [] : { name, shownBy }));
 
@@ -51,7 +51,7 @@ function troublesIn({ world }: ScenarioRun): string[] {
 
 test("SM-101 every excuse that names a check has a scenario", () => {
   const lacking = claims.filter(({ name }) => !cases.some(([words]) => name.includes(words)));
-  expect(lacking.map(({ name }) => name)).toEqual(unreached);
+  expect(lacking.map(({ name }) => name)).toEqual([]);
 });
 
 for (const [words, scenario, second] of cases) {
