@@ -45,11 +45,27 @@ interface Suspects {
 
 const hasIt = (server: SimProcess | undefined): boolean => server?.build.isEarlier === true;
 
+/**
+ * Whether the server has a heartbeat of the peer that announces a new row, and still waits with an exchange that it has
+ * planned for a differing digest. The backoff after a failed exchange is another cause of waiting, and does not count.
+ */
+function hasPutOff(server: SimProcess | undefined, peer: BoltId): boolean {
+  const bolt = server?.bolt() ?? null;
+  if (bolt === null) return false;
+  const { exchanges, peers } = bolt.image().rooms.gossip;
+  const planned = exchanges.pending.get(peer);
+  const known = peers.get(peer);
+  if (planned?.why !== "differs" || known === undefined) return false;
+  return planned.at > known.backoffUntil && (known.newest?.message.rank ?? 0) > bolt.roster.headRank();
+}
+
 /** With `still`, the server has the earlier release at the time of the violation. */
 const tests = {
   "its bolt": ({ blamed, hasHadIt }) => hasHadIt(blamed?.id),
   "its bolt, still": ({ blamed }) => hasIt(blamed),
   "its bolt, with open moves": ({ blamed }) => hasIt(blamed) && (blamed?.status()?.moving ?? 0) > 0,
+  "its bolt, putting off the bolt that it names": ({ blamed, others, words }) =>
+    hasIt(blamed) && others.some(({ id, name }) => words.includes(name) && hasPutOff(blamed, id)),
   "the bolt that it names": ({ world, words, hasHadIt }) =>
     world.processes.some(({ id, name }) => words.includes(name) && hasHadIt(id)),
   "some bolt": ({ world, hasHadIt }) => world.processes.some(({ id }) => hasHadIt(id)),

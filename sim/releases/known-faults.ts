@@ -127,7 +127,7 @@ export const knownFaults: readonly EarlierExcuse[] = [
   fault(
     "a new row is fetched late",
     "A bolt that has taken a peer to be behind does not ask it for a new row until one and a half heartbeat intervals have passed.",
-    { finds: /^I19 lacks a row of the kind/u, of: "its bolt, still" },
+    { finds: /^I19 lacks a row of the kind/u, of: "its bolt, putting off the bolt that it names" },
   ),
   fault(
     "a successor loses pins",

@@ -72,6 +72,16 @@ test("a mended fault is back where the earlier release runs, and is named", () =
   expect(earlier.run.checker.excused).toContain("a fault of ab8d57b0: refused orders show among the tokens");
 });
 
+test("a row that an earlier bolt lacks is excused only while that bolt puts off its exchange with the author", () => {
+  const scenario = shippedScenario("releases/ab8d57b0-fetches-a-pin-late.yaml");
+  const { violations, run } = played(scenario);
+  expect(violations).toEqual([]);
+  expect(run.checker.excused).toContain("a fault of ab8d57b0: a new row is fetched late");
+  const text = "lacks a row of the kind pin seconds after b1 wrote it";
+  const afterwards = { oracle: "I19", atUs: run.world.loop.nowUs, event: 0, bolt: "b3", text };
+  expect([run.bolt("b3").build.isEarlier, run.checker.excuseFor?.(afterwards)]).toEqual([true, null]);
+});
+
 test("RL-3 RL-4 planted breaks of compatibility are found", async () => {
   const { mutants, problems } = readCatalog(join(root, "sim", "mutants", "releases.yaml"), root);
   const results: string[] = [];
