@@ -146,7 +146,9 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
   const activates = random.percent(60);
   const before = withDryRuns([...first, ...planned, ...careless], random);
   const teller = plans.slice(0, own.length).find(({ epilogues }) => epilogues !== undefined);
-  const groups = [...before, ...(teller === undefined ? [] : drawEpilogues(teller, before, context))];
+  const told = [...before, ...(teller === undefined ? [] : drawEpilogues(teller, before, context))];
+  const ending = own.length > 0 ? plans[0]?.ending : undefined;
+  const groups = [...told, ...(ending === undefined ? [] : drawEnding(ending, told, context))];
   return {
     about,
     seed,
@@ -167,15 +169,25 @@ function drawEpilogues(
   before: readonly EventGroup[],
   context: GeneratorContext,
 ): EventGroup[] {
-  const { random, world, faultsEndMs } = context;
+  const { random, world } = context;
   if (world.isLarge || random.percent(50)) return [];
   const told: EventGroup[] = [];
   for (let count = 0; count < epilogueCount; count++) {
-    const nowMs = 5_000 + Math.max(faultsEndMs + 30_000, ...[...before, ...told].flat().map(({ atMs }) => atMs));
-    const group = ifItFits(() => random.pick(epilogues)({ ...context, nowMs, faultsEndMs: nowMs + 120_000 }));
+    const group = ifItFits(() => random.pick(epilogues)(contextAfter([...before, ...told], context)));
     if (group !== null) told.push(group);
   }
   return told;
+}
+
+function drawEnding(ending: EventGenerator, before: readonly EventGroup[], context: GeneratorContext): EventGroup[] {
+  if (context.world.isLarge || !context.random.percent(20)) return [];
+  const group = ifItFits(() => ending(contextAfter(before, context)));
+  return group === null ? [] : [group];
+}
+
+function contextAfter(groups: readonly EventGroup[], context: GeneratorContext): GeneratorContext {
+  const nowMs = 5_000 + Math.max(context.faultsEndMs + 30_000, ...groups.flat().map(({ atMs }) => atMs));
+  return { ...context, nowMs, faultsEndMs: nowMs + 120_000 };
 }
 
 function drawShape(own: readonly Theme[], random: ScenarioRandom): Shape {

@@ -2,6 +2,7 @@
 import { choosyMoves } from "./choosy-moves.ts";
 import { broughtBack, configEvents, restoredFolder, restoredSlowly } from "./config-events.ts";
 import { momentText, momentAfter, type EventGenerator } from "./event-group.ts";
+import { lostVersion } from "./lost-version.ts";
 import { missedPublishes } from "./missed-publishes.ts";
 import { pushEvents } from "./push-events.ts";
 import type { Theme } from "./theme.ts";
@@ -79,9 +80,14 @@ export const policyTheme: Theme = (context) => {
   // What a rollback has withdrawn is known best before the faults begin.
   const early = random.percent(30) ? broughtBack({ ...context, nowMs: context.nowMs - 20_000 }) : null;
   const groups = early === null ? [] : [early];
-  if (world.shape !== "spanner" || !random.percent(15)) return { groups, events, epilogues: [missed] };
+  const ending = lostVersion(({ nowMs }) => ({
+    do: "publish",
+    on: actors.anchor.name,
+    says: `at ${momentText(nowMs)}`,
+  }));
+  if (world.shape !== "spanner" || !random.percent(15)) return { groups, events, epilogues: [missed], ending };
   const choosy = random.pick(actors.others(actors.anchor));
   const accept = actors.others(choosy).flatMap((one) => (one === actors.anchor || random.percent(30) ? one.name : []));
   groups.push(...choosyMoves(context, choosy.name, accept));
-  return { bolts: { each: { [choosy.name]: { accept } } }, groups, events };
+  return { bolts: { each: { [choosy.name]: { accept } } }, groups, events, ending };
 };

@@ -19,6 +19,11 @@ export interface ThemePlan {
   readonly epilogues?: readonly EventGenerator[];
   /** How many of them are told in a row; one unless given. Each story should come up often in a thousand seeds. */
   readonly epilogueCount?: number;
+  /**
+   * A story about the state in which a run ends, so nothing but the last repairs follows it. Only the first theme of a
+   * topic tells it, in some seeds. It is drawn after the epilogues, and leaves all other seeds as they are.
+   */
+  readonly ending?: EventGenerator;
 }
 
 /** Called once for each scenario, with `nowMs` at the beginning of the faults. Its generators may share state. */

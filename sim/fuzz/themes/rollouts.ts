@@ -9,6 +9,7 @@ import {
   type EventInput,
   type GeneratorContext,
 } from "../event-group.ts";
+import { lostVersion } from "../lost-version.ts";
 import { ifItFits } from "../swarm.ts";
 import type { Theme } from "../theme.ts";
 import type { BoltSettings } from "../world-plan.ts";
@@ -102,5 +103,6 @@ export const rolloutsTheme: Theme = (context) => {
     events: [...publishes, ordered, ordered, read, read, unwell(versions), asked, triedVersion],
     epilogues: [story],
     epilogueCount: 6,
+    ending: lostVersion((later) => versions.next(later)),
   };
 };

@@ -1,6 +1,7 @@
 /** Random scenarios: fair, the same for the same seed, and small once they have failed. */
 import { expect, test } from "vitest";
 import { connectMs } from "../../../src/core/agent/delays.ts";
+import { policyOutOfReach } from "../../../sim/check/admitted-limits.ts";
 import {
   generateScenario,
   scenarioText,
@@ -13,6 +14,7 @@ import { shrink, failureKeyOf } from "../../../sim/fuzz/shrink.ts";
 import { agentsStartedBy } from "../../../sim/scenario/bounds.ts";
 import { faultForms } from "../../../sim/scenario/fault-forms.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
+import { play } from "../../../sim/scenario/play.ts";
 
 const seeds = Array.from({ length: 4 }, (_, seed) => seed);
 
@@ -53,6 +55,26 @@ test("seeds draw every fault, every shape of world, and runs in bytes", () => {
   const shapes = many.map(({ bolts: { each } }) => `${each["b1"]?.standalone === true} ${each["b1"]?.peers?.standby}`);
   expect(new Set(shapes)).toEqual(new Set(["false undefined", "true undefined", "false b2", "true b2"]));
   expect(new Set(many.map(({ bytes }) => bytes))).toEqual(new Set([true, undefined]));
+});
+
+test.each(["policy", "rollouts"] as const)("some seeds of %s end with a version that no bolt has", (topic) => {
+  const endsSo = (seed: number): boolean => {
+    const generated = generateScenario(topic, seed);
+    const last = generated.eventGroups.at(-1) ?? [];
+    const losesDisk = last.some(({ atMs, event }) => {
+      return atMs > generated.faultsMs[1] && "fault" in event && event.fault === "lose-disk";
+    });
+    if (!losesDisk) return false;
+    const { violations, run } = play(loadGenerated(generated), {
+      seed,
+      inBytes: false,
+      realCrypto: false,
+      keepRecords: 0,
+    });
+    expect(violations).toEqual([]);
+    return run.checker.excused.has(policyOutOfReach.name);
+  };
+  expect(Array.from({ length: 300 }, (_, seed) => seed).some(endsSo)).toBe(true);
 });
 
 test("the handshakes of all agents take a bolt at most two rounds, however often their enrollment is ordered", () => {
