@@ -13,6 +13,7 @@ import { sampleSecret } from "../../scenario/sample-crates.ts";
 import { stateOf } from "../../world/machine.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { isMatch, leftOutCount, resourcesFor } from "./catalog-twin.ts";
+import { peersOf } from "./patience.ts";
 import type { Publications } from "./publications.ts";
 import { explanationLimits } from "../../../src/core/policy/explanation.ts";
 
@@ -43,7 +44,8 @@ export class Explanations implements Judge {
     const explained = audit.ask(server, { type: "config-explain", machine });
     if (explained?.type !== "policy-explained") return fail("does not say what a machine gets");
     // During a rollout it explains the base for a machine that waits for its wave.
-    const kept = explained.waitsFor === undefined ? null : publications.basesAt(server);
+    const isBaseless = explained.version === null && publications.isBaseLost(server, peersOf(server, audit));
+    const kept = explained.waitsFor === undefined ? null : isBaseless ? [null] : publications.basesAt(server);
     const wrongs = (kept ?? [content]).map((one) => one && whyExplainedWrongly(explained, one, hostname));
     if (server.status()?.policy?.tree === served.tree && !wrongs.includes(null)) fail(wrongs[0] ?? null);
     const changes = audit.ask(server, { type: "config-diff", version: served.row ?? `${served.version}`, machine });

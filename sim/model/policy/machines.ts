@@ -34,6 +34,14 @@ const fileLost = declareExcuse({
   shownBy: ["policy"],
 });
 
+const baseLost = declareExcuse({
+  name: "a machine waits for its wave without a base",
+  of: "P3",
+  page: "concepts/versions.md",
+  says: "a machine keeps the policy that it has, and a new machine gets none",
+  shownBy: ["policy"],
+});
+
 const foundedAfterGoingBack = declareExcuse({
   name: "a machine goes back when a server of ab8d57b0 is in another spanner than its staged version",
   of: "R4",
@@ -275,6 +283,8 @@ export class Machines implements Judge {
       } else if (this.#ahead.mayKeep(envoy, server, audit)) return this.#scene.excuse(keptAhead);
       else if (resource.kind === "file" && resource.source && this.#isLost(resource.source.digest, server, audit))
         return this.#scene.excuse(fileLost);
+      else if (!kept.some(isOn) && this.#publications.isBaseLost(server, peersOf(server, audit)))
+        return this.#scene.excuse(baseLost);
       else return this.#scene.fail("P3", server, `${hostname} ends without the ${id} of version ${served.version}`);
     }
   }

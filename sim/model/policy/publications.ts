@@ -138,6 +138,17 @@ export class Publications implements Judge {
     return base === null ? [null] : this.contentsNumbered(base).map((one) => one ?? null);
   }
 
+  /** Whether the bolt says that it lacks its rollout's base, and some version of that number is at none of the `peers`. */
+  isBaseLost(server: SimProcess, peers: readonly SimProcess[]): boolean {
+    const { base = null, lacksBase = false } = server.status()?.rollout ?? {};
+    const isHeld = (digest: string): boolean =>
+      peers.some(({ disk }) => {
+        const page = disk.load({ type: "policy", digest, from: 0, limit: 1 });
+        return page.type === "policy" && page.bytes !== null;
+      });
+    return lacksBase && base !== null && ![...this.treesNumbered(base)].every(isHeld);
+  }
+
   /**
    * What machines may have in the end while a bolt shows a rollout: its base, then the candidate, and the candidates
    * and lost versions before it that the base has not replaced. Null where the bolt shows none.

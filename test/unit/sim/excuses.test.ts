@@ -27,6 +27,7 @@ const cases: [words: string, scenario: string, second?: number][] = [
   ["restored server is in another spanner", "found/restored-server-founds-a-spanner"],
   ["keeps a later version", "limits/a-machine-stays-ahead"],
   ["lacks a source file", "limits/the-only-copy-of-a-file-is-lost"],
+  ["without a base", "limits/the-base-of-a-rollout-is-lost"],
   ["finds its hostname taken", "found/adopted-at-one-bolt-and-waiting-at-another"],
   ["waits to be admitted", "limits/a-machine-of-a-removed-bolt-waits"],
   ["are both dead", "limits/a-dead-pair-alone-knew-of-a-removal"],
