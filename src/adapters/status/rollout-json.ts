@@ -65,6 +65,10 @@ const brief = {
     .boolean()
     .exactOptional()
     .describe("Set while this server lacks the version `base` or a file of it, and so refuses an abort."),
+  isFetchingBase: z
+    .boolean()
+    .exactOptional()
+    .describe("Set beside `lacksBase` until a fetch has failed. From then on, the history has `baseLack`."),
   state: z
     .enum(["running", "halted", "finished", "aborted", "superseded"])
     .describe("`superseded`: a later version came before it had finished. `aborted`: that version is a rollback."),

@@ -167,14 +167,19 @@ export function remarksOf(rollout: RolloutJson): string[] {
       ? []
       : [`These bolts have come back, and their machines get the version in the last wave: ${returned.join(", ")}.`]),
     ...(keeping > 0 ? [keepingText(rollout)] : []),
+    ...(rollout.lacksBase === true ? [lackedBaseText(rollout)] : []),
   ];
+}
+
+function lackedBaseText({ base, isFetchingBase }: RolloutJson): string {
+  const what = `the base, version ${base ?? 0}, or a file of it, so the rollout cannot be aborted here`;
+  return isFetchingBase === true ? `This server is still fetching ${what} yet.` : `This server lacks ${what}.`;
 }
 
 /** A version between the base and this one may have reached some of the machines before it was replaced. */
 function keepingText({ keeping, base, version, lacksBase }: RolloutJson): string {
   const keep = `${countText(keeping, "machine")} ${keeping === 1 ? "keeps" : "keep"}`;
-  if (base === null) return `${keep} waiting.`;
-  if (lacksBase === true) return `${keep} waiting. This server lacks the base, version ${base}, or a file of it.`;
+  if (base === null || lacksBase === true) return `${keep} waiting.`;
   return `${keep} version ${base}${version > base + 1 ? ", or a later version whose rollout was replaced" : ""}.`;
 }
 
@@ -186,8 +191,9 @@ function takenBackTexts({ takenBack, version }: RolloutJson): string[] {
 }
 
 /** The command that withdraws the version of a rollout, and that this server would take; null for a first version. */
-export function wayBackOf({ base, lacksBase }: RolloutBriefJson): string | null {
+export function wayBackOf({ base, lacksBase, isFetchingBase }: RolloutBriefJson): string | null {
   if (base === null) return null;
+  if (isFetchingBase === true) return "run `vigocli rollout abort` once this server has the base";
   return lacksBase === true
     ? "run `vigocli config rollback` with a version that `vigocli config history` shows as kept"
     : "run `vigocli rollout abort`";

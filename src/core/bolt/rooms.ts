@@ -28,7 +28,7 @@ import { PolicyPublishing } from "../rooms/policy/policy.ts";
 import type { PolicyState } from "../rooms/policy/state.ts";
 import { Rollouts } from "../rooms/rollouts/rollouts.ts";
 import type { RolloutsState } from "../rooms/rollouts/state.ts";
-import type { Offer, RecordedAct, VersionFor } from "../fleet-model/rollout.ts";
+import type { BaseLack, Offer, RecordedAct, VersionFor } from "../fleet-model/rollout.ts";
 import { Licensing, type LicenseState, type PeerReports } from "../rooms/license/licensing.ts";
 import { Query } from "../rooms/query/query.ts";
 import type { QueryState } from "../rooms/query/state.ts";
@@ -170,7 +170,8 @@ export class Rooms {
       this.rollouts.offerFor(machine, details, isAhead, paused, world);
     world.isWatched = (envoy): boolean => this.rollouts.isWatched(envoy);
     world.versionFor = (hostname): VersionFor => this.rollouts.versionFor(hostname, world);
-    world.lacksFile = (tree = world.policy?.digest): boolean => tree !== undefined && this.policy.lacksFile(tree);
+    world.lacksFile = (): boolean => world.policy !== null && this.policy.lacksFile(world.policy.digest);
+    world.baseLack = (): BaseLack | null => this.policy.baseLack(world);
     world.isRolloutStuck = (): boolean => this.rollouts.isStuck(world);
     world.standaloneActs = (): readonly RecordedAct[] => this.rollouts.standaloneActs();
     world.unheardEnvoys = (): number => this.envoys.unheard();

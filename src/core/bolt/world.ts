@@ -92,7 +92,8 @@ export class SharedWorld implements World {
     throw new Bug("freezes and holds were read before the rooms were there");
   };
   versionFor: World["versionFor"] = () => ({ policy: this.policy });
-  lacksFile: (tree?: string) => boolean = () => false;
+  lacksFile: () => boolean = () => false;
+  baseLack: World["baseLack"] = () => null;
   isRolloutStuck: () => boolean = () => false;
   standaloneActs: World["standaloneActs"] = () => [];
   unheardEnvoys: () => number = () => 0;

@@ -39,6 +39,15 @@ export interface ServedRollout {
   readonly base: LivePolicy | null;
 }
 
+/** What a bolt lacks of the base of a rollout. Waiting machines get the base, and an abort needs all of it. */
+export interface BaseLack {
+  readonly version: number;
+  /** One of the files that are missing; null if the version itself is. */
+  readonly file: string | null;
+  /** The bolt has not failed to get it yet. */
+  readonly isFetching: boolean;
+}
+
 /** An act with its row. A standalone server stores these as JSON, with ids of its own making. */
 export interface RecordedAct {
   readonly id: RowId;

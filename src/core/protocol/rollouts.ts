@@ -94,6 +94,8 @@ export interface RolloutBrief {
   readonly base: number | null;
   /** Set while this bolt lacks the base or a file of it, so that it refuses an abort. */
   readonly lacksBase?: boolean;
+  /** Set beside `lacksBase` until a fetch has failed. From then on, the history has `baseLack`. */
+  readonly isFetchingBase?: boolean;
   /** `superseded`: a later version came before it had finished. `aborted`: that version is a rollback. */
   readonly state: "running" | "halted" | "finished" | "aborted" | "superseded";
   /** The first wave that has not passed, or the last one; and the number of all. */

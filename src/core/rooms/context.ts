@@ -8,7 +8,15 @@ import type { AgentReply, Software } from "../fleet-model/agent.ts";
 import type { FleetKey, FleetRow } from "../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../fleet-model/fleet-tree.ts";
 import type { Placement } from "../fleet-model/placement.ts";
-import type { CheckInDetails, Machine, Offer, RecordedAct, ServedRollout, VersionFor } from "../fleet-model/rollout.ts";
+import type {
+  BaseLack,
+  CheckInDetails,
+  Machine,
+  Offer,
+  RecordedAct,
+  ServedRollout,
+  VersionFor,
+} from "../fleet-model/rollout.ts";
 import type { Health, Run } from "../fleet-model/run.ts";
 import type { Beacon, Counters, FleetHead, SignedBeacon } from "../protocol/fleet.ts";
 import type { Random } from "../kernel/random.ts";
@@ -150,8 +158,10 @@ export interface World {
   pauses(): PausesView;
   /** The version that a hostname is to have now: the served one, or the base while it waits for its wave. */
   versionFor(hostname: Hostname): VersionFor;
-  /** Whether a file that a policy names is not on this disk. Without `tree`, that is the served policy. */
-  lacksFile(tree?: string): boolean;
+  /** Whether a file that the served policy names is not on this disk. */
+  lacksFile(): boolean;
+  /** What this bolt lacks of the base of that rollout; null if nothing. */
+  baseLack(): BaseLack | null;
   /** Whether a freeze holds that rollout, or a canary that cannot give good news. A new publish goes round both. */
   isRolloutStuck(): boolean;
   /** The acts about versions that this server has published without rows. */

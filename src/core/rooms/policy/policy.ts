@@ -10,6 +10,7 @@
  * serve, fetch and delete.
  */
 import type { DryRunQuestion } from "../../fleet-model/dry-run.ts";
+import type { BaseLack } from "../../fleet-model/rollout.ts";
 import { Bug, required } from "../../kernel/assert.ts";
 import { Malformed } from "../../kernel/bytes.ts";
 import { clonePlain } from "../../kernel/collections.ts";
@@ -25,6 +26,7 @@ import type { CallId, Fact, World } from "../context.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { followRollout, onBaseLoaded, serve } from "./base.ts";
+import { baseLackOf } from "./base-lack.ts";
 import { readsFirst } from "./large.ts";
 import { takeCensusPage } from "./census.ts";
 import { compare, onChangesFound, onComparedFile, onComparedLoaded } from "./compare.ts";
@@ -405,6 +407,10 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
 
   lacksFile(tree: string): boolean {
     return missingFiles(this.#room.files, tree).length > 0;
+  }
+
+  baseLack(world: World): BaseLack | null {
+    return baseLackOf(this.#room, world.rollout?.staged.base ?? null, world);
   }
 
   firstPublishedAlone(): number | null {

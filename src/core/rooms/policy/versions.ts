@@ -1,4 +1,5 @@
 /** Finds the versions of the history, and reports what this bolt knows of each. */
+import type { BaseLack } from "../../fleet-model/rollout.ts";
 import { extended } from "../../kernel/collections.ts";
 import { done, refused, type Outcome } from "../../kernel/refusal.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
@@ -88,7 +89,7 @@ export function versionReports(room: PolicyRoom, world: World, versions: readonl
       isLive: key === liveKey,
       ...(rivals.has(key) ? { isRival: true } : {}),
       isHeld: room.held.has(version.tree) && missingFiles(room.files, version.tree).length === 0,
-      ...(key === liveKey ? { ...lackOf(room, version), ...baseLackOf(room, world) } : {}),
+      ...(key === liveKey ? { ...lackOf(room, version), ...baseLackField(world.baseLack()) } : {}),
       refusedFor: room.unservable.get(version.tree) ?? null,
       ...signaturesOf(room, version, later.has(key)),
     });
@@ -145,14 +146,9 @@ function lackOf(room: PolicyRoom, { tree }: PolicyVersion): Pick<VersionReport, 
   return { lacks: { files: missing.length, first: first.path, why: files.unavailable.get(first.digest) ?? null } };
 }
 
-/** What no bolt has supplied of the base of the rollout. Waiting machines get the base, and an abort needs all of it. */
-function baseLackOf({ missing, held, files }: PolicyRoom, { rollout }: World): Pick<VersionReport, "baseLack"> {
-  const base = rollout?.staged.base ?? null;
-  if (base === null) return {};
-  const { version, tree } = base;
-  if (missing.has(tree) && !held.has(tree)) return { baseLack: { version, file: null } };
-  const lacking = missingFiles(files, tree).find(({ digest }) => files.unavailable.has(digest));
-  return lacking === undefined ? {} : { baseLack: { version, file: lacking.path } };
+/** A base that is still being fetched is left out, because the check `policy` warns of this field. */
+function baseLackField(lack: BaseLack | null): Pick<VersionReport, "baseLack"> {
+  return lack === null || lack.isFetching ? {} : { baseLack: { version: lack.version, file: lack.file } };
 }
 
 /**

@@ -55,10 +55,12 @@ export function briefOf(scene: Scene): RolloutBrief {
       : takesPart(scene, bolt) && state.reports.get(bolt)?.isBlocked === true,
   );
   const ignoring = others.filter((bolt) => takesPart(scene, bolt) && progressOf(scene, bolt)?.ignoresOrder === true);
+  const baseLack = world.baseLack();
   return {
     version: rollout.version.version,
     base: rollout.baseVersion === 0 ? null : rollout.baseVersion,
-    ...(lacksBase(scene) && { lacksBase: true }),
+    ...(baseLack !== null && { lacksBase: true }),
+    ...(baseLack?.isFetching === true && { isFetchingBase: true }),
     state: orders.halts.length > 0 ? "halted" : "running",
     wave: presentWave(scene) + 1,
     waveCount: rollout.lastWave + 1,
@@ -74,10 +76,6 @@ export function briefOf(scene: Scene): RolloutBrief {
     ...(blocked.length > 0 && { blockedOn: namesOf(blocked, world).slice(0, namedMax) }),
     ...(overdue.length > 0 && { overdue: overdue.toSorted().slice(0, namedMax) }),
   };
-}
-
-function lacksBase({ rollout: { base, baseVersion, isLoading }, world }: Scene): boolean {
-  return base === null ? baseVersion > 0 && !isLoading : world.lacksFile(base.digest);
 }
 
 /**
