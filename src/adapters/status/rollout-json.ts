@@ -25,6 +25,10 @@ const paused = z.number().exactOptional().describe("Frozen or held; left out wit
 export const rolloutPreviewSchema = z
   .object({
     base,
+    lacksBase: z
+      .boolean()
+      .exactOptional()
+      .describe("Set if this server lacks the version `base` or a file of it, and so would refuse an abort."),
     waves: z.array(
       z.object({
         ...plannedWave,

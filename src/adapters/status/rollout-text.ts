@@ -207,11 +207,19 @@ export function nextStepOf(rollout: RolloutBriefJson): string | null {
   return `${steps.join(" or ")}. To continue anyway, run vigocli rollout resume`;
 }
 
+function baselessText(base: number): string {
+  return (
+    `this server lacks the base, version ${base}, or a file of it, so the rollout cannot be aborted here. ` +
+    "Start a bolt that has the base. If it is lost, first roll back to a version that vigocli config history shows as kept"
+  );
+}
+
 /** The waves that a publish foresees, as lines of a label and a text. */
 export function previewLines(preview: RolloutPreviewJson): (readonly [label: string, text: string])[] {
-  const { base, waves, canaries, unwitnessed, leftOut } = preview;
+  const { base, lacksBase = false, waves, canaries, unwitnessed, leftOut } = preview;
   const { resources, count } = preview.irreversible;
-  const meanwhile = base === null ? "gets nothing" : `keeps version ${base}`;
+  const meanwhile =
+    base === null ? "gets nothing" : `keeps ${lacksBase ? "the version that it has" : `version ${base}`}`;
   const waveText = (wave: RolloutPreviewJson["waves"][number]): string => {
     const isNamed = wave.selects.type !== "canaries" && wave.machines > 0;
     const parts = [
@@ -225,6 +233,7 @@ export function previewLines(preview: RolloutPreviewJson): (readonly [label: str
   const waveLines = waves.map((wave, at) => [`wave ${at + 1}`, waveText(wave)] as const);
   return [
     ["rollout", `${countText(waves.length, "wave")}; until its wave, a machine ${meanwhile}`],
+    ...(lacksBase ? [["warning", baselessText(base ?? 0)] as const] : []),
     ...waveLines.slice(0, 1),
     ...canaries.map(({ hostname, changes }) => ["canary", `${hostname}, for ${changes.join(", ")}`] as const),
     ...unwitnessed.map(

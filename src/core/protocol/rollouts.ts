@@ -24,6 +24,8 @@ export interface PlannedWave {
 export interface RolloutPreview {
   /** The version that machines keep until their wave; null before the first. */
   readonly base: number | null;
+  /** Set if this bolt lacks the base or a file of it, so that it would refuse an abort. */
+  readonly lacksBase?: boolean;
   /** `hostnames` has the first ten. `off` and `failing` count those that were so at the publish. */
   readonly waves: readonly (PlannedWave & {
     readonly hostnames: readonly Hostname[];

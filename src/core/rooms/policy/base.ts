@@ -77,9 +77,7 @@ function candidateAndBase(room: PolicyRoom, live: LivePolicy, world: World): Omi
   if (version === undefined) return world.rollout?.staged.candidate.tree === live.digest ? world.rollout.staged : null;
   const { stage } = version;
   if (stage === undefined || isDone(version, world)) return null;
-  const isWhole = (tree: string): boolean =>
-    !room.unservable.has(tree) && (room.authors.versions.get(tree)?.missing ?? 0) === 0;
-  const isFit = (one: PolicyVersion): boolean => isWhole(one.tree) && isDone(one, world);
+  const isFit = (one: PolicyVersion): boolean => mayBeBase(room, one, world);
   const earlier = history.slice(0, at);
   let done = earlier.findLast(isFit);
   // With authors the numbers of releases decide, so the later of two concurrent rows may never have been served.
@@ -88,6 +86,26 @@ function candidateAndBase(room: PolicyRoom, live: LivePolicy, world: World): Omi
   // The history of a standalone server is short, and that of a spanner begins at its founding.
   const base = done ?? (stage.base && { row: null, ...stage.base });
   return { candidate: { ...version, stage }, base: base && { row: base.row, version: base.version, tree: base.tree } };
+}
+
+function mayBeBase({ unservable, authors }: PolicyRoom, version: PolicyVersion, world: World): boolean {
+  const { tree } = version;
+  return !unservable.has(tree) && (authors.versions.get(tree)?.missing ?? 0) === 0 && isDone(version, world);
+}
+
+/**
+ * The base that a rollout would have if it began now. The rows decide that, so it may be a version that is later than
+ * the served one, and that is lost or still on its way.
+ */
+export function nextBase(room: PolicyRoom, world: World): Staged["base"] {
+  const { policy, rollout } = world;
+  const history = acceptedOf(world, world.roster.view().policies);
+  const later = history
+    .slice(history.findLastIndex(({ row }) => row === policy?.row) + 1)
+    .findLast((one) => mayBeBase(room, one, world) && !world.isBarred(one.tree));
+  if (later !== undefined) return { row: later.row, version: later.version, tree: later.tree };
+  if (rollout !== null) return rollout.staged.base;
+  return policy && { row: policy.row, version: policy.version, tree: policy.digest };
 }
 
 function isSignedBefore({ authors }: PolicyRoom, first: PolicyVersion, second: PolicyVersion): boolean {

@@ -143,11 +143,11 @@ export function publish(
   }
   const answers = { census, takers: known?.takers ?? [], behind };
   const isLarge = isLargeWithServed(world, bytes) || hasLargeFleet(world);
-  const at = isLarge ? momentOf(plan, world) : null;
+  const at = isLarge ? momentOf(room, plan, world) : null;
   const reported = request.reported?.at === at ? request.reported.report : null;
   if (at !== null && reported === null) {
     room.computing.set(call, { request, readers: known ?? null });
-    const work = packed(reportOf(validated.value, plan, request, answers, world));
+    const work = packed(reportOf(room, validated.value, plan, request, answers, world));
     return ctx.compute(followedBy(work, (report) => ({ type: "reported", call, reported: { at, report } }) as const));
   }
   const files = filesOf(validated.value);
@@ -158,8 +158,9 @@ export function publish(
     return ctx.file({ type: "import", files }, { type: "file", step: "imported", call });
   }
   const report =
-    reported === null ? atOnce(reportOf(validated.value, plan, request, answers, world)) : unpacked(reported);
-  const staging = report.survey === null ? done(null) : draftStaging(report.survey, tree, answers, world);
+    reported === null ? atOnce(reportOf(room, validated.value, plan, request, answers, world)) : unpacked(reported);
+  const staging =
+    report.survey === null ? done(null) : draftStaging(room, report.survey, { tree, files }, answers, world);
   if (!staging.ok) return refuse(call, whyOutdated() ?? staging.refusal, ctx);
   const checked = { tree, policy: validated.value, report, isLive, unseen, behind, staging: staging.value };
   finish(room, call, request, checked, ctx);

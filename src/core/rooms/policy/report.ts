@@ -11,19 +11,21 @@ import type { Policy } from "../../policy/policy.ts";
 import { toMs } from "../../kernel/time.ts";
 import type { World } from "../context.ts";
 import { fleetsOf, leavingReport, machinesOf, machinesReport, unmatchedReport, type Fleets } from "./census.ts";
-import { surveyOf, type Answers } from "./staging.ts";
-import type { FleetFields, PublishReport, PublishRequest } from "./state.ts";
+import { surveyedBase, surveyOf, type Answers } from "./staging.ts";
+import type { FleetFields, PolicyRoom, PublishReport, PublishRequest } from "./state.ts";
 
 /** Identifies what a report was made for. A report of another moment is made anew. */
-export function momentOf(plan: Plan | null, world: World): string {
+export function momentOf(room: PolicyRoom, plan: Plan | null, world: World): string {
   const { policy, rollout, roster } = world;
   const members = roster.view().members.map(({ id }) => id);
   const freezes = plan === null ? null : world.pauses().freezes();
-  return JSON.stringify([policy?.digest, rollout?.staged, members, freezes?.map(({ id }) => id)]);
+  const base = plan && surveyedBase(room, world);
+  return JSON.stringify([policy?.digest, rollout?.staged, base?.digest, members, freezes?.map(({ id }) => id)]);
 }
 
 /** Takes the snapshot now, and returns the work. `plan` is the one that the publish follows. */
 export function reportOf(
+  room: PolicyRoom,
   policy: Policy,
   plan: Plan | null,
   request: PublishRequest,
@@ -41,7 +43,7 @@ export function reportOf(
   const fields = fleets && fleetFields(policy, wanted, fleets, toMs(world.config.checkinUs));
   // An author's vigocli compares the texts itself.
   const texts = request.dryRun && request.sent === undefined ? changedTextsInSlices(live, policy, previewBounds) : null;
-  const survey = plan && surveyOf(plan, policy, answers, world);
+  const survey = plan && surveyOf(plan, policy, surveyedBase(room, world), answers, world);
   return (function* () {
     yield* allChangesInSlices(live, policy);
     return {

@@ -15,6 +15,7 @@ import { irreversibleChanges } from "../../policy/irreversible.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import { bakeOf, sharePlace, toleratedIn, waveFinder, wholeShare, type Plan } from "../../policy/plan.ts";
 import type { Policy } from "../../policy/policy.ts";
+import type { FileSource } from "../../policy/resource.ts";
 import type { LeftBehind, PublishOptions } from "../../protocol/policy.ts";
 import type { RolloutPreview } from "../../protocol/rollouts.ts";
 import { nameOf } from "../../roster/names.ts";
@@ -23,6 +24,8 @@ import type { PausesView } from "../../protocol/pauses.ts";
 import type { World } from "../context.ts";
 import { lastDeparted, whyGone } from "../gone-bolts.ts";
 import { isDone, ordersOf } from "../rollout-acts.ts";
+import { nextBase } from "./base.ts";
+import { baseLackOf } from "./base-lack.ts";
 import { historyOf, rollbackTarget } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { Census, PolicyRoom, PublishRequest, Survey } from "./state.ts";
@@ -30,9 +33,15 @@ import type { Census, PolicyRoom, PublishRequest, Survey } from "./state.ts";
 /** The hostnames that a preview shows of each wave. */
 const namedMax = 10;
 
-/** The version that machines would keep during a rollout that began now. */
-function baseFor({ rollout, policy }: World): LivePolicy | null {
+/** The version that this bolt gives to machines outside a rollout's waves. */
+function servedBase({ rollout, policy }: World): LivePolicy | null {
   return rollout === null ? policy : rollout.base;
+}
+
+/** The content of the base of a rollout that began now. Without it, every machine counts as changed, as in the rollout. */
+export function surveyedBase(room: PolicyRoom, world: World): LivePolicy | null {
+  const tree = nextBase(room, world)?.tree;
+  return [world.rollout?.base, world.policy].find((one) => one?.digest === tree) ?? null;
 }
 
 /** The plan that a publish follows; null if it is immediate. Going back does not repeat the gates (WV-113). */
@@ -47,7 +56,7 @@ export function planOf(
   const { rollback } = request;
   const target = rollbackTarget(historyOf(world, room.standaloneHistory), rollback?.to, tree);
   if (rollback !== undefined && (target === undefined || isDone(target, world))) return null;
-  const base = baseFor(world);
+  const base = servedBase(world);
   return base !== null && allChanges(base.policy, policy).length === 0 ? null : policy.plan;
 }
 
@@ -68,13 +77,25 @@ export interface Answers {
   readonly behind: LeftBehind | null;
 }
 
+/** The policy that is to go in waves. */
+interface Drafted {
+  readonly tree: string;
+  readonly files: readonly FileSource[];
+}
+
 /** A machine that the policy changes, with the wave that it has unless it is a canary. */
 type Changed = Pick<FleetRow, "hostname" | "status" | "reachability"> & {
   readonly wave: number;
   readonly isPaused: boolean;
 };
 
-export function draftStaging(survey: Survey, tree: string, answers: Answers, world: World): Outcome<Staging> {
+export function draftStaging(
+  room: PolicyRoom,
+  survey: Survey,
+  { tree, files }: Drafted,
+  answers: Answers,
+  world: World,
+): Outcome<Staging> {
   if (world.rollout?.staged.isLoading === true) return refused(refusals.publishingBusy);
   const { members } = world.roster.view();
   const takers = new Set([world.self, ...answers.takers]);
@@ -83,8 +104,10 @@ export function draftStaging(survey: Survey, tree: string, answers: Answers, wor
   const names = canaries.chosen.map(({ hostname }) => hostname);
   if (changed > 0 && paused === changed) return refused(refusals.allPaused);
   if (names.length === 0 && canaries.unwitnessed.length > 0) return refused(refusals.noCanary(changed));
-  const live = world.policy && { version: world.policy.version, tree: world.policy.digest };
-  const base = world.rollout === null ? live : world.rollout.staged.base;
+  const base = nextBase(room, world);
+  // The publish stores its own policy and files, which may be what the base lacks.
+  const supplied = new Set(files.map(({ digest }) => digest));
+  const lacksBase = base?.tree !== tree && baseLackOf(room, base, world, supplied) !== null;
   const frozen = world
     .pauses()
     .freezes()
@@ -102,6 +125,7 @@ export function draftStaging(survey: Survey, tree: string, answers: Answers, wor
   };
   const preview: RolloutPreview = {
     base: base?.version ?? null,
+    ...(lacksBase && { lacksBase }),
     waves,
     canaries: canaries.chosen,
     unwitnessed: canaries.unwitnessed,
@@ -127,11 +151,12 @@ interface Surveyed {
 export function surveyOf(
   plan: Plan,
   policy: Policy,
+  base: LivePolicy | null,
   { census, takers, behind }: Answers,
   world: World,
 ): Sliced<Survey> {
   return survey(plan, policy, {
-    base: baseFor(world),
+    base,
     bolts: world.roster.view().members.map(({ id }) => ({
       isTaker: id === world.self || takers.includes(id),
       parts: rowsOf(id, census, world),
