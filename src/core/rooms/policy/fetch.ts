@@ -36,12 +36,14 @@ export function fetchMissing(room: PolicyRoom, accepted: readonly PolicyVersion[
   else if (room.unavailable.size === 0) return;
   if (room.fetch !== null || ctx.world.storeFailed !== null) return;
   const publishing = new Set([...room.publishing.values()].map(({ tree }) => tree));
-  const tree = wantedTrees(accepted, ctx.world).find(
+  const lacking = wantedTrees(accepted, ctx.world).filter(
     (one) => !room.held.has(one) && !room.storing.has(one) && !publishing.has(one) && !room.unavailable.has(one),
   );
+  const [tree] = lacking;
   if (tree === undefined) return;
   const [from, ...others] = withCopies(sources(tree, accepted, ctx), ctx.world);
-  if (from === undefined) return scheduleRetry(room, tree, ctx);
+  // Without a bolt to ask, the older ones never get their turn, and one of them may be the base of a rollout.
+  if (from === undefined) return scheduleRetry(room, lacking, ctx);
   requestPage(room, { tree, number: ++room.fetches, from, others, parts: [], receivedBytes: 0 }, ctx);
 }
 
@@ -143,11 +145,11 @@ function fetchFromNext(room: PolicyRoom, { tree, others }: PolicyFetch, ctx: Pol
     return requestPage(room, { tree, number: ++room.fetches, from, others: left, parts: [], receivedBytes: 0 }, ctx);
   // Older versions are not fetched at the first failure: one lost answer should not make a superseded version live.
   if (room.failures > 0 || room.retryAt !== null) room.unavailable.add(tree);
-  scheduleRetry(room, tree, ctx);
+  scheduleRetry(room, [tree], ctx);
 }
 
-function scheduleRetry(room: PolicyRoom, tree: string, ctx: PolicyContext): void {
-  if (room.failures > 1) room.missing.add(tree);
+function scheduleRetry(room: PolicyRoom, trees: readonly string[], ctx: PolicyContext): void {
+  for (const tree of trees) if (room.failures > 1) room.missing.add(tree);
   room.retryAt ??= retryTime(room.failures++, ctx);
 }
 
