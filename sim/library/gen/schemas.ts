@@ -1700,6 +1700,7 @@ export type Status = {
     readonly version: number;
     /** The version that machines keep until their wave; null before the first. */ readonly base: number | null;
     /** Set while this server lacks the version `base` or a file of it, and so refuses an abort. */ readonly lacksBase?: boolean;
+    /** Set beside `lacksBase` until a fetch has failed. From then on, the history has `baseLack`. */ readonly isFetchingBase?: boolean;
     /** `superseded`: a later version came before it had finished. `aborted`: that version is a rollback. */ readonly state: "running" | "halted" | "finished" | "aborted" | "superseded";
     /** The first wave that has not passed, or the last one. */ readonly wave: number;
     readonly waveCount: number;
