@@ -26,6 +26,11 @@ export function subjectText({ version, comment, by, bolt }: RolloutJson): string
   return `version ${version}${comment === "" ? "" : ` "${comment}"`}, ${typeof by === "string" ? `by ${by}` : `at ${bolt}`}`;
 }
 
+/** For the field `unserved` of the status. */
+export function unservedVersionText(version: number): string {
+  return `Version ${version} was published in waves, and this server does not serve it yet. To see why, run vigocli doctor`;
+}
+
 /** `2 canaries`, `412 in *.west.example.com`, `1204 (25%)`, `3199 (the rest)` */
 export function waveMachinesText({ selects, machines }: Pick<WaveJson, "selects" | "machines">): string {
   if (selects.type === "canaries") return `${machines} ${machines === 1 ? "canary" : "canaries"}`;

@@ -8,6 +8,9 @@ import { publisherText, unknownPublisherText } from "../../adapters/wording/expl
 import { appliedText, unmatchedText } from "../../adapters/wording/applied-text.ts";
 import { changeName, setbackWarning } from "../../adapters/wording/publish-text.ts";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
+import { previewLines } from "../../adapters/status/rollout-text.ts";
+import { noneLiveText } from "../../adapters/status/trouble-text.ts";
+import { versionTroubleLines, versionWord } from "../../adapters/status/version-lines.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { boltPath } from "./attention.ts";
@@ -30,13 +33,15 @@ import { When } from "./when.tsx";
 const statusEveryMs = 10_000;
 
 type Serving = VerbAnswer<"config-status">;
-type Version = VerbAnswer<"config-history">["versions"][number];
+type Versions = VerbAnswer<"config-history">;
+type Version = Versions["versions"][number];
 
 export function Policy(): JSX.Element {
   const serving = useLive(() => ask("config-status", {}), "", statusEveryMs);
   const history = useLive(() => ask("config-history", {}), "");
   const current = serving.value.value;
-  const versions = history.value.value?.versions ?? null;
+  const known = history.value.value;
+  const versions = known?.versions ?? null;
   const chosen = printable(view.value.get("version")) ?? chosenIn(versions ?? []);
   const envoy = chosenMachine();
   const shown = versions?.find((one) => nameOf(one, versions) === chosen);
@@ -44,16 +49,17 @@ export function Policy(): JSX.Element {
     <>
       <Head
         title="Policy"
-        basis={current === null ? "" : <Basis serving={current} />}
+        basis={current === null ? "" : <Basis serving={current} versions={versions ?? []} />}
         cli="vigocli config status"
         about={serving}
         acts={
           <>
-            {shown !== undefined && <Action order={rollBack(shown)} />}
+            {shown !== undefined && known !== null && <Action order={rollBack(shown, known)} />}
             <Action order={freeze} />
           </>
         }
       />
+      {current !== null && versions !== null && <Troubles serving={current} versions={versions} />}
       <AllPauses />
       <Rollout live={versions?.findLast(({ isLive }) => isLive)?.version ?? null} />
       {versions?.length === 0 ? (
@@ -78,9 +84,23 @@ export function Policy(): JSX.Element {
   );
 }
 
-/** The version to show when the URL names none: the live one, else the newest. */
+/** What `vigocli config status` finds wrong with the versions. */
+function Troubles({ serving, versions }: { serving: Serving; versions: readonly Version[] }): JSX.Element | null {
+  const lines = versionTroubleLines(versions, serving.ahead, serving.live?.version ?? null);
+  if (lines.length === 0) return null;
+  return (
+    <Part title="Needs attention">
+      <Facts kind="stack" of={lines} />
+    </Part>
+  );
+}
+
+/** The version to show when the URL names none: the live one if it is stored, else the newest that is kept. */
 function chosenIn(versions: readonly Version[]): string | null {
-  const found = versions.find(({ isLive }) => isLive) ?? versions.at(-1);
+  const found =
+    versions.find((one) => versionWord(one) === "live") ??
+    versions.findLast((one) => versionWord(one) === "kept") ??
+    versions.at(-1);
   return found === undefined ? null : nameOf(found, versions);
 }
 
@@ -90,8 +110,9 @@ function nameOf({ version, row }: Version, versions: readonly Version[]): string
   return isAlone || row === null ? String(version) : row.slice(0, 12);
 }
 
-function Basis({ serving: { live: current, bolts } }: { serving: Serving }): JSX.Element {
-  if (current === null) return <>No policy is published.</>;
+function Basis({ serving, versions }: { serving: Serving; versions: readonly Version[] }): JSX.Element {
+  const { live: current, bolts } = serving;
+  if (current === null) return <>No policy is served: {noneLiveText(versions)}.</>;
   const silent = bolts.filter(({ missing }) => missing !== null);
   const behind = bolts.filter((bolt) => bolt.missing === null && stateOf(bolt, current).word !== "current");
   const count = bolts.length - silent.length - behind.length;
@@ -173,13 +194,24 @@ const pushChoices = [
 
 const stacksNote = "If stacks/ still holds the withdrawn version, correct it or run vigocli config pull.";
 
-function rollBack({ version: number, row, isLive, isHeld }: Version): Order<"config-rollback"> {
+/** While the live version is disputed, a rollback to it settles that. With authors, the dialog names the command. */
+function whyNoRollback(chosen: Version, { versions, isDisputed }: Versions): string | null {
+  const { tree, isLive, isHeld, refusedFor, signatures } = chosen;
+  if (isLive && isDisputed !== true) return "Choose an older version";
+  if (!isHeld) return "This version is not kept here";
+  if (refusedFor !== null && signatures === undefined) return "No bolt may serve this version";
+  const newest = versions.at(-1);
+  return newest?.isLive === true && newest.tree === tree && isDisputed !== true ? "Its content is live already" : null;
+}
+
+function rollBack(chosen: Version, known: Versions): Order<"config-rollback"> {
+  const { version: number, row } = chosen;
   const version = row?.slice(0, 12) ?? String(number);
   return {
     verb: "config-rollback",
     label: "Roll back",
     subject: `version ${number}`,
-    off: isLive ? "Choose an older version" : isHeld ? null : "This version is not kept here",
+    off: whyNoRollback(chosen, known),
     fields: [
       { name: "message", label: "Message", initial: `back to version ${number}` },
       { name: "push", label: "Machines apply it", choices: pushChoices },
@@ -192,9 +224,10 @@ function rollBack({ version: number, row, isLive, isHeld }: Version): Order<"con
     preview: (answer) => <RollbackPreview of={answer} />,
     done: (answer) => {
       const isPushed = answer.rollback?.push === true;
-      const when = isPushed
+      const atOnce = isPushed
         ? "The machines that it changes are being pushed."
         : "Machines get it at their next check-in.";
+      const when = answer.rollout === undefined ? atOnce : "Machines get it wave by wave.";
       return `Published as version ${answer.version}. ${when} ${stacksNote}`;
     },
   };
@@ -212,6 +245,7 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
         </b>
       </p>
       {warning !== null && <p class="state warn">{warning}</p>}
+      {of.rollout !== undefined && <Facts kind="stack" of={previewLines(of.rollout)} />}
       <KeptBack by={of.pauses} />
       {of.unseen !== null && <State shape="warn">Version {of.unseen} has not arrived here, and is not compared.</State>}
       <ChangeTable changes={of.changes} more={of.more} />
@@ -239,7 +273,7 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
   );
 }
 
-function History(props: { history: Live<VerbAnswer<"config-history">>; chosen: string | null }): JSX.Element {
+function History(props: { history: Live<Versions>; chosen: string | null }): JSX.Element {
   const { history, chosen } = props;
   const current = history.value.value;
   return (
@@ -263,7 +297,8 @@ function History(props: { history: Live<VerbAnswer<"config-history">>; chosen: s
 }
 
 function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: string | null }): JSX.Element {
-  const { version, wallMs, comment, isLive, isMissing, refusedFor, setbacks } = props.of;
+  const { version, wallMs, comment, isMissing, refusedFor, setbacks } = props.of;
+  const word = versionWord(props.of);
   const name = nameOf(props.of, props.all);
   const isChosen = name === props.chosen;
   return (
@@ -272,7 +307,7 @@ function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: strin
         <a href={linkOf("/policy", view.value, "version", name)} aria-current={isChosen || undefined}>
           {version}
         </a>{" "}
-        {isLive && <span class="tag">current</span>}
+        {word === "live" ? <span class="tag">current</span> : <span class="muted">{word}</span>}
       </th>
       <td class="mid">
         <When ms={wallMs} />

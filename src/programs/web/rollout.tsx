@@ -5,9 +5,11 @@ import type { RolloutJson, WaveJson } from "../../adapters/status/rollout-json.t
 import {
   isUnderWay,
   leftOutText,
+  nextStepOf,
   progressText,
   remarksOf,
   subjectText,
+  unservedVersionText,
   waveMachinesText,
   waveStateText,
 } from "../../adapters/status/rollout-text.ts";
@@ -39,18 +41,32 @@ const canaryShapes: Readonly<Record<RolloutJson["canaries"][number]["state"], Sh
 /** A rollout that has ended stays until a second version has come after it. `live` is the number of the newest. */
 export function Rollout({ live }: { live: number | null }): JSX.Element | null {
   const answer = useLive(() => ask("rollout-status", {}), "");
-  const rollout = answer.value.value?.rollout ?? null;
-  if (rollout === null || (!isUnderWay(rollout) && rollout.version + 1 < (live ?? 0))) return null;
+  const { rollout = null, unserved } = answer.value.value ?? {};
+  const newer = unserved !== undefined && (
+    <p>
+      <State shape="warn">{unservedVersionText(unserved)}.</State>
+    </p>
+  );
+  if (rollout === null || (!isUnderWay(rollout) && rollout.version + 1 < (live ?? 0)))
+    return newer === false ? null : <Part title="Rollout">{newer}</Part>;
+  const halt = rollout.state === "halted" ? rollout.halts[0] : undefined;
+  const next = nextStepOf(rollout);
   const [troubled] = rollout.halts.flatMap(({ hostnames }) => hostnames);
   const progress = progressText(rollout);
   return (
     <Part title="Rollout" note={subjectText(rollout)}>
+      {newer}
       <div class="rollout-head">
         <p>
           <span role="status">
             <State shape={shapes[rollout.state]}>{progress.charAt(0).toUpperCase() + progress.slice(1)}</State>
           </span>{" "}
           <span class="muted">
+            {halt !== undefined && (
+              <>
+                <When ms={halt.wallMs} />{" "}
+              </>
+            )}
             · begun <When ms={rollout.startedMs} />
           </span>{" "}
           <Trouble about={answer} />
@@ -61,6 +77,7 @@ export function Rollout({ live }: { live: number | null }): JSX.Element | null {
         {remarksOf(rollout).map((text, at) => (
           <li key={at}>{text}</li>
         ))}
+        {next !== null && <li>Next: {next}.</li>}
         {troubled !== undefined && (
           <li>
             <a href={envoyPath(troubled)}>View {troubled}</a>
@@ -115,9 +132,9 @@ function Wave({ wave, number, rollout }: { wave: WaveJson; number: number; rollo
 
 /** The machines that the wave waits for, each in one part. */
 function partsOf(wave: WaveJson): readonly (Share & { readonly word: string })[] {
-  const { machines, given, healthy, failed, silent, off, failingBefore } = wave;
+  const { machines, given, healthy, failed, silent, off, failingBefore, paused = 0 } = wave;
   const judged = healthy + failed + silent;
-  const waiting = wave.state === "passed" ? 0 : machines - Math.max(given, judged) - off - failingBefore;
+  const waiting = wave.state === "passed" ? 0 : machines - Math.max(given, judged) - off - failingBefore - paused;
   return [
     { shape: "good", word: "healthy", count: healthy },
     { shape: "fail", word: "failed", count: failed },

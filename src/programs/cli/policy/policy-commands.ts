@@ -23,21 +23,8 @@ import { addPull } from "./pull-command.ts";
 import { changesOf } from "./publish-output.ts";
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
 import { isUnderWay, progressText } from "../../../adapters/status/rollout-text.ts";
-import {
-  baseLackText,
-  lackText,
-  missingAdvice,
-  missingText,
-  noneLiveText,
-  refusedAbove,
-} from "../../../adapters/status/trouble-text.ts";
-import {
-  aheadAdvice,
-  aheadText,
-  rivalsAdvice,
-  rivalsText,
-  type NamedVersion,
-} from "../../../adapters/wording/version-text.ts";
+import { noneLiveText, refusedAbove } from "../../../adapters/status/trouble-text.ts";
+import { rivalLines, versionTroubleLines, versionWord } from "../../../adapters/status/version-lines.ts";
 import { addFreezeCommands } from "../pauses/pause-commands.ts";
 
 export interface Outputs {
@@ -116,19 +103,7 @@ async function showStatus(session: Session): Promise<void> {
     ["live", live === null ? noneLiveText(versions) : `version ${live.version}, tree ${shortId(live.tree)}`],
     ...(rollout === undefined ? [] : [["rollout", `${progressText(rollout)} (vigocli rollout status)`] as const]),
     ...appliedLines(counts),
-    ...versions.flatMap(({ lacks }): HeadingLine[] => (lacks === undefined ? [] : [["files", lackText(lacks)]])),
-    ...versions.flatMap(({ baseLack }): HeadingLine[] =>
-      baseLack === undefined ? [] : [["base", baseLackText(baseLack)]],
-    ),
-    ...missingLines(versions),
-    ...rivalLines(versions),
-    ...aheadLines(ahead, live?.version ?? null),
-    ...refused.map(({ version, authorName, refusedFor }): HeadingLine => {
-      return [
-        "refused",
-        `version ${version} by ${authorName ?? "this server"}: no bolt may serve it, ${refusedFor ?? ""}`,
-      ];
-    }),
+    ...versionTroubleLines(versions, ahead, live?.version ?? null),
   ];
   session.show({ rows: bolts, columns, nameOf: ({ name }) => name, json, heading });
   if (!complete) throw unanswered(bolts.filter((one) => one.missing !== null).map(({ name }) => name));
@@ -140,56 +115,7 @@ async function rolloutUnderWay(session: Session): Promise<RolloutJson | undefine
   return "rollout" in answer && answer.rollout !== null && isUnderWay(answer.rollout) ? answer.rollout : undefined;
 }
 
-function missingLines(versions: readonly Version[]): readonly HeadingLine[] {
-  const missing = versions.find(({ isMissing }) => isMissing === true);
-  return missing === undefined
-    ? []
-    : [
-        ["missing", missingText(missing.version)],
-        ["next", missingAdvice],
-      ];
-}
-
-/** What the check `policy conflict` says, from the history. */
-function rivalLines(versions: readonly Version[]): readonly HeadingLine[] {
-  const named = ({ version, row, authorName }: Version): NamedVersion => {
-    return { version, row, bolt: authorName ?? "this server" };
-  };
-  const all = versions.filter(({ isRival }) => isRival === true).map(named);
-  const live = versions.findLast(({ isLive }) => isLive);
-  const newest = all.at(-1);
-  if (live === undefined || newest === undefined) return [];
-  const rivals = { live: named(live), newest, count: all.length };
-  return [
-    ["conflict", rivalsText(rivals)],
-    ["next", rivalsAdvice(rivals)],
-  ];
-}
-
-function aheadLines(ahead: Answer<"config-status">["ahead"], served: number | null): readonly HeadingLine[] {
-  if (ahead === undefined) return [];
-  return [
-    ["machines", aheadText(ahead, served)],
-    ["next", aheadAdvice],
-  ];
-}
-
 const signedBy: Column<Version> = { name: "SIGNED BY", of: ({ signatures }) => signatures?.by.join(", ") || "-" };
-
-/** A version that lacks only files is stored. One that is not stored cannot be served. */
-function liveStateOf({ isMissing, isHeld, lacks }: Version): string {
-  if (isMissing === true) return "missing";
-  return isHeld || lacks !== undefined ? "live" : "not stored";
-}
-
-function stateOf(version: Version): string {
-  const { isLive, isRival, isHeld, refusedFor, signatures } = version;
-  if (isLive) return liveStateOf(version);
-  if (refusedFor !== null) return "refused";
-  if (signatures !== undefined && signatures.missing > 0) return signatures.state;
-  if (isRival === true) return "rival";
-  return isHeld ? "kept" : "gone";
-}
 
 async function showHistory(session: Session): Promise<void> {
   const { versions, older } = await session.ask("config-history", {});
@@ -201,10 +127,10 @@ async function showHistory(session: Session): Promise<void> {
     { name: "ROW", of: ({ row }) => shortId(row), wide: true },
     {
       name: "STATE",
-      of: stateOf,
-      brief: (one) => [stateOf(one), ...(one.setbacks ?? [])].join(", "),
+      of: versionWord,
+      brief: (one) => [versionWord(one), ...(one.setbacks ?? [])].join(", "),
       tone: (one) => {
-        if (one.setbacks === undefined && stateOf(one) === "live") return "good";
+        if (one.setbacks === undefined && versionWord(one) === "live") return "good";
         const isOdd = one.isLive || one.setbacks !== undefined || one.refusedFor !== null || one.isRival === true;
         return isOdd ? "warning" : undefined;
       },

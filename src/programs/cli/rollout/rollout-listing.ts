@@ -7,6 +7,7 @@ import {
   progressText,
   remarksOf,
   subjectText,
+  unservedVersionText,
   waveMachinesText,
   waveStateText,
 } from "../../../adapters/status/rollout-text.ts";
@@ -29,7 +30,7 @@ const tones: Readonly<Record<WaveJson["state"], Tone | undefined>> = {
 
 export function showRollout(session: Session, rollout: RolloutJson | null, unserved?: number): void {
   const nowMs = session.host.nowMs();
-  const newer = unserved === undefined ? null : unservedText(unserved);
+  const newer = unserved === undefined ? null : unservedVersionText(unserved);
   if (rollout === null) {
     session.show({ rows: [], columns: [], nameOf: String, json: () => ({ rollout, unserved }) });
     return session.showLines([
@@ -51,10 +52,6 @@ export function showRollout(session: Session, rollout: RolloutJson | null, unser
     json: (shown) => ({ rollout: { ...rollout, waves: shown.map(({ wave }) => wave) }, unserved }),
   });
   if (below.length > 0) session.showLines(["", ...below]);
-}
-
-function unservedText(version: number): string {
-  return `Version ${version} was published in waves, and this server does not serve it yet. To see why, run vigocli doctor`;
 }
 
 function headline(rollout: RolloutJson, nowMs: number): string {

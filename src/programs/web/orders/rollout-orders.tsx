@@ -10,9 +10,12 @@ import { Action } from "./action.tsx";
 import type { Order } from "./use-order.ts";
 
 export function RolloutActions({ of }: { of: RolloutJson }): JSX.Element {
+  // A halt for silence ends by itself when the machine is back, and an operator's does not.
+  const mayGoOn = of.halts.every(({ why }) => why === "silent");
   return (
     <div class="acts">
-      {of.state === "halted" ? <Action order={resume(of)} /> : <Action order={halt(of)} />}
+      {of.state === "halted" && <Action order={resume(of)} />}
+      {mayGoOn && <Action order={halt(of)} />}
       {of.heldBy.length > 0 && <Action order={skip(of)} />}
       <Action order={abort(of)} />
     </div>
@@ -65,12 +68,17 @@ function skip({ version, heldBy }: RolloutJson): Order<"rollout-skip"> {
   };
 }
 
-function abort({ version, base }: RolloutJson): Order<"rollout-abort"> {
+function abort({ version, base, lacksBase }: RolloutJson): Order<"rollout-abort"> {
   return {
     verb: "rollout-abort",
     label: "Abort",
     subject: `version ${version}`,
-    off: base === null ? "No earlier version" : null,
+    off:
+      base === null
+        ? "No earlier version"
+        : lacksBase === true
+          ? `This server lacks all or part of version ${base}`
+          : null,
     input: () => ({ version }),
     command: () => `vigocli rollout abort ${version}`,
     preview: (answer) => (

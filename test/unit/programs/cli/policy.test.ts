@@ -145,6 +145,7 @@ test("status and history say that the newest version or the base of its rollout 
     /missing: +version 5 was published[^]*next: +start the bolt[^]*--force/u,
   );
   expect((await runAt("config history", answersWith({}))).out).toMatch(/\n5 .* not stored +motd\n/u);
+  expect((await runAt("config status", answersWith({}))).out).toMatch(/not stored: +this bolt is still fetching/u);
   const baseless = answersWith({ baseLack: { version: 3, file: "files/motd" } });
   expect((await runAt("config status", baseless)).out).toMatch(/base: +this bolt lacks files\/motd of version 3/u);
 });

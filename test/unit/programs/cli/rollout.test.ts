@@ -45,6 +45,14 @@ test.each([[null], [haltedRollout]])(
   },
 );
 
+test.each([
+  [{}, /This server lacks the base, version 11.*\nNext: run `vigocli config rollback`/u],
+  [{ isFetchingBase: true }, /still fetching the base, version 11.*\nNext: run `vigocli rollout abort` once/u],
+])("the status names a base that is not here, although no machine waits (%j)", async (fetching, text) => {
+  const rollout = { ...haltedRollout, keeping: 0, lacksBase: true, ...fetching };
+  expect((await runAt("rollout status", () => json({ type: "rollout", rollout }))).out).toMatch(text);
+});
+
 test("--wait does not take an older rollout for a newer one that is not served yet", async () => {
   const answers = [{ rollout: null, unserved: 12 }];
   const { code } = await runAt("rollout status --wait", () =>

@@ -1,0 +1,78 @@
+/** The state of each version of the policy, and what is wrong with them, in the words of the terminal and the pages. */
+import { aheadAdvice, aheadText, rivalsAdvice, rivalsText, type NamedVersion } from "../wording/version-text.ts";
+import { baseLackText, lackText, missingAdvice, missingText, refusedAbove, type VersionState } from "./trouble-text.ts";
+
+interface Listed extends VersionState {
+  readonly row: string | null;
+  readonly authorName: string | null;
+  readonly isHeld: boolean;
+  readonly isRival?: boolean;
+}
+
+type Line = readonly [label: string, text: string];
+
+/** A version that lacks only files is stored. One that is not stored cannot be served. */
+function liveWord({ isMissing, isHeld, lacks }: Listed): string {
+  if (isMissing === true) return "missing";
+  return isHeld || lacks !== undefined ? "live" : "not stored";
+}
+
+/** The state of a version in the history, such as `live`, `missing` or `kept`. */
+export function versionWord(version: Listed): string {
+  const { isLive, isRival, isHeld, refusedFor, signatures } = version;
+  if (isLive) return liveWord(version);
+  if (refusedFor !== null) return "refused";
+  if (signatures !== undefined && signatures.missing > 0) return signatures.state;
+  if (isRival === true) return "rival";
+  return isHeld ? "kept" : "gone";
+}
+
+/** Lines of a label and a text; none if all is well. `served` is the number of the version that this bolt serves. */
+export function versionTroubleLines(
+  versions: readonly Listed[],
+  ahead: Parameters<typeof aheadText>[0] | undefined,
+  served: number | null,
+): readonly Line[] {
+  const live = versions.findLast(({ isLive }) => isLive);
+  return [
+    ...(live === undefined ? [] : lackLines(live)),
+    ...rivalLines(versions),
+    ...(ahead === undefined ? [] : advised("machines", aheadText(ahead, served), aheadAdvice)),
+    ...refusedAbove(versions, served ?? 0).map(({ version, authorName, refusedFor }): Line => [
+      "refused",
+      `version ${version} by ${authorName ?? "this server"}: no bolt may serve it, ${refusedFor ?? ""}`,
+    ]),
+  ];
+}
+
+function lackLines(live: Listed): readonly Line[] {
+  const { version, lacks, baseLack } = live;
+  const word = liveWord(live);
+  const unstored = `this bolt is still fetching version ${version}, or cannot store it. If this lasts, run vigocli doctor`;
+  return [
+    ...(lacks === undefined ? [] : [["files", lackText(lacks)] as const]),
+    ...(baseLack === undefined ? [] : [["base", baseLackText(baseLack)] as const]),
+    ...(word === "missing" ? advised(word, missingText(version), missingAdvice) : []),
+    ...(word === "not stored" ? [[word, unstored] as const] : []),
+  ];
+}
+
+/** What the check `policy conflict` says, from the history. */
+export function rivalLines(versions: readonly Listed[]): readonly Line[] {
+  const named = ({ version, row, authorName }: Listed): NamedVersion => {
+    return { version, row, bolt: authorName ?? "this server" };
+  };
+  const all = versions.filter(({ isRival }) => isRival === true).map(named);
+  const live = versions.findLast(({ isLive }) => isLive);
+  const newest = all.at(-1);
+  if (live === undefined || newest === undefined) return [];
+  const rivals = { live: named(live), newest, count: all.length };
+  return advised("conflict", rivalsText(rivals), rivalsAdvice(rivals));
+}
+
+function advised(label: string, text: string, advice: string): readonly Line[] {
+  return [
+    [label, text],
+    ["next", advice],
+  ];
+}
