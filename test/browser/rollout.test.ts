@@ -29,6 +29,7 @@ test("a halt shows with its cause, and the rollout is resumed, halted, freed of 
   writeFileSync(join(stacks, "rollout.vgo"), "waves: [{canaries: 1}, {share: 50%}, rest]\nbake: 1h\n");
   expectAnswer(await east.ask("config-publish", { message: "a greeting" }), "published");
   await ann.sees("Halted in wave 1 of 3");
+  await ann.sees("or publish a fix with --staged");
   await ann.sees(/failed: .*greeting\.sh.*CHECK_FAILED/u);
   expect(await ann.page.locator(".waves > li").first().innerText()).toMatch(
     /1 canary.*halted by \w+\.west.*1 failed/su,
@@ -56,9 +57,11 @@ test("a halt shows with its cause, and the rollout is resumed, halted, freed of 
 
   await ann.begin("Freeze", { Reason: "<b>sale</b>", For: "3d" });
   await ann.sees("west cannot be reached");
+  await ann.sees("The pattern matches 2 machines.");
   await ann.confirm("Frozen:");
+  await ann.sees("Machines served there may still get new versions.");
   await ann.close();
-  await ann.sees(/<b>sale<\/b> by ann/u);
+  await ann.sees(/<b>sale<\/b> by ann, id \w+/u);
   await ann.expectSound();
   await ann.order("Unfreeze", "Ended:");
 });

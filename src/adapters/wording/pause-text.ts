@@ -2,6 +2,7 @@
 import { wallText } from "../../core/kernel/time.ts";
 import type { HoldState, Unheard } from "../../core/protocol/pauses.ts";
 import type { Pause } from "../../core/roster/pause-rows.ts";
+import { countText } from "./amount-text.ts";
 
 type Listed = Pause & { readonly machines: string; readonly state?: HoldState };
 
@@ -55,6 +56,22 @@ const unheardTexts: Readonly<Record<Unheard["why"], string>> = {
   behind: "has not got it yet",
   clock: "considers it expired, so its clock or that of this server is wrong",
 };
+
+/** By order, what it means that a bolt has not confirmed it. */
+export const unheardConsequences = {
+  freeze: "Machines served there may still get new versions.",
+  unfreeze: "Machines served there stay frozen until the order arrives.",
+  release: "A machine served there stays held until the order arrives.",
+} as const;
+
+export const ownHoldText = "The machine stays held until you run `vigo release` on it.";
+
+/** How many machines the pattern of a freeze matches. A mistyped one would protect nothing. */
+export function matchesText(total: number): string {
+  return total === 0
+    ? "Warning: the pattern matches no machine that this bolt knows."
+    : `The pattern matches ${countText(total, "machine")}.`;
+}
 
 /** `west-1 cannot be reached` */
 export function unheardText({ name, why }: Pick<Unheard, "name" | "why">): string {

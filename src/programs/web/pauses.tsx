@@ -2,7 +2,15 @@
 import type { JSX } from "preact";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
 import type { PauseJson } from "../../adapters/status/pause-json.ts";
-import { machinesText, pauseText, pauseWord, unheardText } from "../../adapters/wording/pause-text.ts";
+import {
+  machinesText,
+  matchesText,
+  ownHoldText,
+  pauseText,
+  pauseWord,
+  unheardConsequences,
+  unheardText,
+} from "../../adapters/wording/pause-text.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor, optionText } from "./command.ts";
@@ -12,7 +20,7 @@ import type { Field, Order } from "./orders/use-order.ts";
 import { Headings, Name, Part, State } from "./parts.tsx";
 import { When } from "./when.tsx";
 
-/** The page lists so many; the commands list all. */
+/** The page lists so many; the commands list more. */
 const listedMax = 100;
 
 export function AllPauses(): JSX.Element | null {
@@ -25,7 +33,7 @@ export function Pauses({ of }: { of: readonly PauseJson[] }): JSX.Element | null
   return (
     <Part
       title="Freezes and holds"
-      note={of.length > listedMax && `the first ${listedMax}; vigocli envoys holds lists all`}
+      note={of.length > listedMax && `the first ${listedMax}; see vigocli config freezes and vigocli envoys holds`}
     >
       <table>
         <Headings of={{ Machines: "", Reason: "", Ends: "", Order: "" }} />
@@ -49,7 +57,11 @@ function Row({ of }: { of: PauseJson }): JSX.Element {
         {envoy === undefined ? name : <a href={`/envoys/${envoy}`}>{name}</a>}
       </th>
       <td class="text">
-        {reason} <span class="muted">by {by}</span>
+        {reason}{" "}
+        <span class="muted">
+          by {by}
+          {kind === "freeze" && `, id ${of.id}`}
+        </span>
       </td>
       <td>
         <When ms={untilMs} none="by an order" />
@@ -67,7 +79,9 @@ function Row({ of }: { of: PauseJson }): JSX.Element {
   );
 }
 
-function Outcome({ of, says }: { of: VerbAnswer<"config-freeze">; says: string }): JSX.Element {
+/** `unheard` says what it means that a bolt has not confirmed the order. */
+function Outcome(props: { of: VerbAnswer<"config-freeze">; says: string; unheard?: string }): JSX.Element {
+  const { of, says, unheard } = props;
   return (
     <>
       <p>
@@ -80,7 +94,7 @@ function Outcome({ of, says }: { of: VerbAnswer<"config-freeze">; says: string }
       ))}
       {of.missing.length > 0 && (
         <p>
-          <State shape="warn">Not heard:</State> {of.missing.map(unheardText).join("; ")}.
+          <State shape="warn">Not heard:</State> {of.missing.map(unheardText).join("; ")}. {unheard}
         </p>
       )}
     </>
@@ -90,11 +104,19 @@ function Outcome({ of, says }: { of: VerbAnswer<"config-freeze">; says: string }
 /** The warning of a publish, a rollback or an abort that some machines will not get for now. */
 export function KeptBack({ by }: { by: VerbAnswer<"config-rollback">["pauses"] }): JSX.Element | null {
   if (by === undefined) return null;
+  const more = by.freezes + by.holds - by.first.length;
   return (
     <p>
       <State shape="warn">Frozen and held machines keep their version:</State> {by.first.map(pauseText).join("; ")}
+      {more > 0 && `; and ${more} more`}
     </p>
   );
+}
+
+function Matches({ pattern }: { pattern: string }): JSX.Element | null {
+  const total = useLive(() => ask("envoy-counts", { hostname: pattern }), pattern).value.value?.total;
+  if (total === undefined) return null;
+  return <p class={total === 0 ? "state warn" : ""}>{matchesText(total)}</p>;
 }
 
 const reasonField: Field = { name: "reason", label: "Reason" };
@@ -110,8 +132,13 @@ export const freeze: Order<"config-freeze"> = {
   input: (value) => ({ pattern: value("pattern"), reason: value("reason"), for: value("for") || null }),
   command: (value) =>
     `vigocli config freeze${["pattern", "reason", "for"].map((name) => optionText(name, value(name) || null)).join("")}`,
-  preview: (answer) => <Outcome of={answer} says="These will get no new version, not even a rollback:" />,
-  done: (answer) => <Outcome of={answer} says="Frozen:" />,
+  preview: (answer, value) => (
+    <>
+      <Outcome of={answer} says="These will get no new version, not even a rollback:" />
+      <Matches pattern={value("pattern")} />
+    </>
+  ),
+  done: (answer) => <Outcome of={answer} says="Frozen:" unheard={unheardConsequences.freeze} />,
 };
 
 export function hold({ envoy, hostname }: EnvoyJson): Order<"envoy-hold"> {
@@ -135,7 +162,6 @@ export function hold({ envoy, hostname }: EnvoyJson): Order<"envoy-hold"> {
 
 const ending = {
   objection: ({ pauses }: VerbAnswer<"config-freeze">) => (pauses.length === 0 ? "It has ended already." : null),
-  done: (answer: VerbAnswer<"config-freeze">) => <Outcome of={answer} says="Ended:" />,
 };
 
 function unfreeze(pause: PauseJson): Order<"config-unfreeze"> {
@@ -149,6 +175,7 @@ function unfreeze(pause: PauseJson): Order<"config-unfreeze"> {
     preview: (answer) => (
       <Outcome of={answer} says="These will get the live version, unless another freeze has them:" />
     ),
+    done: (answer) => <Outcome of={answer} says="Ended:" unheard={unheardConsequences.unfreeze} />,
   };
 }
 
@@ -160,6 +187,16 @@ function release({ machines: hostname }: PauseJson, envoy: string): Order<"envoy
     subject: hostname,
     input: () => ({ envoy }),
     command: () => commandFor("vigocli envoys release", hostname),
-    preview: (answer) => <Outcome of={answer} says="Its runs will go on, and undo what differs from its policy:" />,
+    preview: (answer) => (
+      <Outcome
+        of={answer}
+        says={
+          answer.left.length > 0
+            ? `${ownHoldText} Only this will end:`
+            : "Its runs will go on, and undo what differs from its policy:"
+        }
+      />
+    ),
+    done: (answer) => <Outcome of={answer} says="Ended:" unheard={unheardConsequences.release} />,
   };
 }

@@ -5,7 +5,15 @@ import type { PauseJson } from "../../../adapters/status/pause-json.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { endColumn } from "../../../adapters/terminal/moments.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
-import { machinesText, pauseText, pauseWord, unheardText } from "../../../adapters/wording/pause-text.ts";
+import {
+  machinesText,
+  matchesText,
+  ownHoldText,
+  pauseText,
+  pauseWord,
+  unheardConsequences,
+  unheardText,
+} from "../../../adapters/wording/pause-text.ts";
 import { attachList, attachMutation, showOutcome, withExample, type DryRunFields } from "../actions.ts";
 import { envoyNames, nameForOrder } from "../envoys/envoy-names.ts";
 import type { CliHost } from "../host.ts";
@@ -41,7 +49,7 @@ export function addFreezeCommands(config: Command, host: CliHost): void {
     const machines = machinesText({ machines: pattern });
     show(session, ordered, "frozen", `freeze ${machines}`, `Frozen: ${machines}. To undo, run vigocli config unfreeze`);
     await noteIfNoneMatches(session, pattern);
-    throwIfUnheard(ordered, "Machines served there may still get new versions.");
+    throwIfUnheard(ordered, unheardConsequences.freeze);
   });
   const unfreeze = config
     .command("unfreeze")
@@ -54,7 +62,7 @@ export function addFreezeCommands(config: Command, host: CliHost): void {
     if (all && which !== undefined) throw badUsage("Specify a freeze or --all, not both.", which, "remove one");
     const ordered = await session.ask("config-unfreeze", { freeze: which ?? null, all, dryRun });
     showEnd(session, ordered, "freeze", "No freeze is in force here");
-    throwIfUnheard(ordered, "Machines served there stay frozen until the order arrives.");
+    throwIfUnheard(ordered, unheardConsequences.unfreeze);
   });
   const list = config.command("freezes").description("The freezes in force: by whom, why and until when.");
   withExample(list, "vigocli config freezes");
@@ -88,8 +96,8 @@ export function addHoldCommands(envoys: Command, host: CliHost): void {
   attachMutation(release, host, async (session, { dryRun }, [name = ""]) => {
     const ordered = await session.ask("envoy-release", { envoy: await nameForOrder(session, name), dryRun });
     showEnd(session, ordered, "hold", "No hold was placed on this machine through a server");
-    if (ordered.left.length > 0) session.note("The machine stays held until you run `vigo release` on it.");
-    throwIfUnheard(ordered, "A machine served there stays held until the order arrives.");
+    if (ordered.left.length > 0) session.note(ownHoldText);
+    throwIfUnheard(ordered, unheardConsequences.release);
   });
   const list = envoys.command("holds").description("The machines that are held: by whom, why and until when.");
   withExample(list, "vigocli envoys holds");
@@ -132,12 +140,12 @@ function throwIfUnheard({ missing, dryRun }: Ordered, consequence: string): void
   });
 }
 
-/** A mistyped pattern would protect nothing. The freeze stands all the same, since machines may come. */
+/** The freeze stands even if nothing matches, since machines may come. */
 async function noteIfNoneMatches(session: Session, hostname: string): Promise<void> {
   const counts = await session.ask("envoy-counts", { hostname }).catch(refusalIn);
   if (!("total" in counts)) return;
-  if (counts.total === 0) session.complain("Warning: the pattern matches no machine that this bolt knows.");
-  else session.note(`The pattern matches ${countText(counts.total, "machine")}.`);
+  if (counts.total === 0) session.complain(matchesText(0));
+  else session.note(matchesText(counts.total));
 }
 
 /** The holds with what their machine says of them within a few seconds. */
