@@ -12,7 +12,7 @@ steps:
   - {at: 40s, do: publish-crates, on: b2, says: old, lines: [{match: "db*", crates: [base]}, {match: "*", crates: [base, assets]}]}
   - {at: 60s, fault: keep-image, bolt: b2, as: before}
   - {at: 63s, fault: delay, by: 2s..2001ms, from: b2, until: 85s}
-  - {at: 73s, do: publish-crates, on: b2, says: lost, lines: [{match: "db*", crates: [base]}, {match: "*", crates: [base, assets]}]}
+  - {at: 73s, do: publish-crates, on: b2, says: old, lines: [{match: "db*", crates: [base]}, {match: "*", crates: [base, assets]}], edition: 3}
   - {at: 79500ms, fault: old-image, bolt: b2, image: before}
   - {at: 200s, do: publish-crates, on: b1, says: old, lines: [{match: "db*", crates: [base]}, {match: "*", crates: [base, assets]}], edition: 2, plan: {waves: [{canaries: 1}, rest], bake: 1m}}
   - {at: 230s, do: rollout-status, on: b1}

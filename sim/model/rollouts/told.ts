@@ -128,6 +128,8 @@ export class Told implements RolloutJudge {
     const fail = (promise: "P2" | "R3", text: string): void =>
       this.#scene.fail(promise, sent.to, `the preview of ${rollout.name} ${text}`);
     if (preview.waves.length !== rollout.lastWave) return fail("P2", "has other waves than the plan");
+    // A bolt cannot compare with a base that it lacks, and warns of that.
+    if (preview.lacksBase === true) return;
     for (const hostname of rollout.canaries) {
       const course = this.#courses.named(hostname);
       if (course !== undefined && rollout.changes(course) === false)
