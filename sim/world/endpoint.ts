@@ -1,4 +1,5 @@
 /** A machine as the simulated network sees it. */
+import type { PeerLinks } from "../../src/adapters/checks/peer-links.ts";
 import type { Driver } from "../../src/core/driver/driver.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 
@@ -14,6 +15,8 @@ export interface Endpoint {
   epoch(): number;
   /** Called before the running process sends an answer, because it may crash there. */
   beforeAnswer(): void;
+  /** Tells the health checks of the running process about its streams. `nowMs` is its monotonic time. */
+  noteLinks(note: (links: PeerLinks, nowMs: number) => void): void;
   /** Runs an action on the process: later while it is paused, never while it is down. */
   run(action: (driver: Driver) => void): void;
 }

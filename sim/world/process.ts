@@ -16,6 +16,8 @@ import { toMs, type Micros } from "../../src/core/kernel/time.ts";
 import { diskReportOf } from "../../src/adapters/checks/disk-facts.ts";
 import { boltFacts, TimedStore } from "../../src/adapters/checks/bolt-facts.ts";
 import type { CheckFacts } from "../../src/adapters/checks/checks.ts";
+import { PeerLinks } from "../../src/adapters/checks/peer-links.ts";
+import { drainsSeen, type SeenDrains } from "../../src/adapters/checks/spanner-checks.ts";
 import { recoveryEveryMs, recoveryRestMs } from "../../src/adapters/store/recovery-pace.ts";
 import type { Received } from "../../src/core/driver/codec.ts";
 import type { Driver, DriverParts, Observer } from "../../src/core/driver/driver.ts";
@@ -114,6 +116,10 @@ export class SimProcess implements Endpoint {
   #armings = 0;
   /** The store of the last process. */
   #timedStore: TimedStore | null = null;
+  /** What the checks of the last process know of its streams. */
+  #links = new PeerLinks();
+  /** As in last-seen.json. A drain is noted when the checks first run during it, which here may be late. */
+  #drains: SeenDrains = {};
   /** Counts actions on the process, to know whether `#lastStatus` is current. */
   #actions = 0;
   #lastStatus: { readonly atUs: number; readonly actions: number; readonly status: StatusReport | null } | null = null;
@@ -181,15 +187,25 @@ export class SimProcess implements Endpoint {
     return this.bolt()?.outline() ?? null;
   }
 
-  /** What vigosrv would gather from its bolt for the checks of `doctor`. */
+  /** What vigosrv would gather from its bolt, its disk and its streams for the checks of `doctor`. */
   checkFacts(): CheckFacts {
     const bolt = this.bolt();
-    if (bolt === null || this.#timedStore === null) return {};
+    const status = this.status();
+    if (bolt === null || status === null || this.#timedStore === null) return {};
+    const nowMs = this.wallMs();
+    this.#drains = drainsSeen(this.#drains, status, nowMs);
     const disk = this.diskWatch.facts();
     return extended(boltFacts(bolt, this.#timedStore), {
+      ...this.#links.facts(status, toMs(this.#now())),
       ...(disk && { disk }),
       hasDamagedRuns: this.disk.runs.hasLeftOut,
+      nowMs,
+      drains: this.#drains,
     });
+  }
+
+  noteLinks(note: (links: PeerLinks, nowMs: number) => void): void {
+    note(this.#links, toMs(this.#now()));
   }
 
   /** The time on its wall clock. */
@@ -232,6 +248,7 @@ export class SimProcess implements Endpoint {
     if (this.config.peers !== undefined) this.copies.openDatabase(this.id);
     this.disk.release = this.config.softwareVersion;
     this.build = this.installed;
+    this.#links = new PeerLinks();
     const saved = this.build.readDatabase(this.diskWatch.open(loop.nowUs, this.wallMs()));
     const boot: Boot = {
       seed: random.word(randomStreams.machine, this.index),

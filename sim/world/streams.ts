@@ -11,7 +11,13 @@ import type { Keyring, PeerAddress } from "../../src/core/bolt/machine.ts";
 import type { Packet, Received } from "../../src/core/driver/codec.ts";
 import type { Frame } from "../../src/core/wire/frame.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
-import { EndedStreams, redialTimes, waitAfterFailure } from "../../src/core/driver/redial.ts";
+import {
+  EndedStreams,
+  hangs,
+  redialTimes,
+  unreportedFailures,
+  waitAfterFailure,
+} from "../../src/core/driver/redial.ts";
 import { millisecondUs, type Micros } from "../../src/core/kernel/time.ts";
 import { randomStreams } from "./sim-random.ts";
 import { Connection, connectTimeoutUs, keepaliveUs, type Delivery, type NetworkContext } from "./connection.ts";
@@ -21,9 +27,10 @@ import { boltsMax } from "./link-conditions.ts";
 import { breaksTls, throughMemory } from "./flipped-bits.ts";
 
 const noSuchHostUs = 50_000;
+const noAnswer = "it does not answer";
 
 /** The streams of one machine, and the peers it has to reach. */
-interface PeerLinks {
+interface OwnStreams {
   keyring: Keyring;
   /** The peers that the keyring names, with their addresses. */
   readonly peers: Map<BoltId, PeerAddress>;
@@ -48,7 +55,7 @@ export interface Directory {
 export class Streams {
   readonly #network: NetworkContext;
   readonly #directory: Directory;
-  readonly #links = new Map<number, PeerLinks>();
+  readonly #links = new Map<number, OwnStreams>();
   readonly #open = new Set<Connection>();
 
   constructor(network: NetworkContext, directory: Directory) {
@@ -65,6 +72,7 @@ export class Streams {
     links.keyring = keyring;
     links.peers.clear();
     for (const peer of keyring.peers) links.peers.set(peer.bolt, peer);
+    endpoint.noteLinks((noted, nowMs) => keyring.peers.forEach(({ bolt }) => noted.onKnown(bolt, nowMs)));
     for (const [peer, connection] of links.current) {
       const end = connection.ends[connection.sideOf(endpoint.index)];
       if (!links.peers.has(peer) && end.isAnnounced)
@@ -132,7 +140,7 @@ export class Streams {
     this.#links.delete(endpoint.index);
     for (const connection of links?.current.values() ?? []) {
       if (!withPower) this.#close(connection, connection.sideOf(endpoint.index), "connection reset");
-      else this.#after(keepaliveUs, endpoint.index, () => this.#close(connection, null, "no answer to keepalive"));
+      else this.#after(keepaliveUs, endpoint.index, () => this.#close(connection, null, hangs.stream));
     }
   }
 
@@ -144,7 +152,7 @@ export class Streams {
       if (connection.cutSinceUs === null || before !== null) continue;
       const sinceUs = connection.cutSinceUs;
       this.#after(keepaliveUs, connection.ends[0].endpoint.index, () => {
-        if (connection.cutSinceUs === sinceUs) this.#close(connection, null, "no answer to keepalive");
+        if (connection.cutSinceUs === sinceUs) this.#close(connection, null, hangs.stream);
       });
     }
   }
@@ -166,7 +174,7 @@ export class Streams {
     return connection?.ends[connection.sideOf(from.index)].isUp === true ? connection : undefined;
   }
 
-  #linksOf(endpoint: Endpoint, keyring: Keyring): PeerLinks {
+  #linksOf(endpoint: Endpoint, keyring: Keyring): OwnStreams {
     const held = this.#links.get(endpoint.index);
     if (held !== undefined) return held;
     const made = {
@@ -193,40 +201,44 @@ export class Streams {
   /**
    * Tries the peer's address with the index `at`, and then the following ones. Each kind of failure takes the time that
    * it would on a real network. A process that has ended stops dialling, because its `links` are discarded.
+   * `why` is the failure of the first address.
    */
-  #dial(endpoint: Endpoint, peer: BoltId, links: PeerLinks, at: number): void {
+  #dial(endpoint: Endpoint, peer: BoltId, links: OwnStreams, at: number, why?: string): void {
     if (this.#links.get(endpoint.index) !== links) return;
     if (endpoint.isPaused())
-      return this.#after(connectTimeoutUs, endpoint.index, () => this.#dial(endpoint, peer, links, at));
+      return this.#after(connectTimeoutUs, endpoint.index, () => this.#dial(endpoint, peer, links, at, why));
     const address = links.peers.get(peer)?.grpc[at];
     if (links.current.has(peer)) return void links.dialling.delete(peer);
-    if (address === undefined) return this.#failed(endpoint, peer, links);
+    if (address === undefined) return this.#failed(endpoint, peer, links, why ?? "it has no address");
     const target = this.#directory.byAddress(address);
-    const next = (): void => this.#dial(endpoint, peer, links, at + 1);
-    if (target === undefined || target.index === endpoint.index) return this.#after(noSuchHostUs, endpoint.index, next);
-    if (this.#isCut(endpoint, target)) return this.#after(connectTimeoutUs, endpoint.index, next);
+    const next = (failure: string) => (): void =>
+      this.#dial(endpoint, peer, links, at + 1, why ?? `${address}: ${failure}`);
+    if (target === undefined || target.index === endpoint.index)
+      return this.#after(noSuchHostUs, endpoint.index, next("no such host"));
+    if (this.#isCut(endpoint, target)) return this.#after(connectTimeoutUs, endpoint.index, next(noAnswer));
     const roundTripUs = this.#delayUs(endpoint, target) + this.#delayUs(target, endpoint);
-    if (!target.isUp()) return this.#after(roundTripUs, endpoint.index, next);
+    if (!target.isUp()) return this.#after(roundTripUs, endpoint.index, next("connection refused"));
     this.#after(roundTripUs * 1.5, endpoint.index, () => {
       if (this.#links.get(endpoint.index) !== links) return;
       if (endpoint.isPaused() || target.isPaused() || this.#isCut(endpoint, target))
-        return this.#after(connectTimeoutUs, endpoint.index, next);
+        return this.#after(connectTimeoutUs, endpoint.index, next(target.isPaused() ? hangs.tls : noAnswer));
       const isOpen = this.#handshake(endpoint, target, peer, links);
       if (isOpen) links.dialling.delete(peer);
-      else next();
+      else next("it refuses this bolt")();
     });
   }
 
-  #failed(endpoint: Endpoint, peer: BoltId, links: PeerLinks): void {
+  #failed(endpoint: Endpoint, peer: BoltId, links: OwnStreams, why: string): void {
     links.dialling.delete(peer);
     if (!links.peers.has(peer)) return;
     const failures = links.failures.get(peer) ?? 0;
+    if (failures >= unreportedFailures) endpoint.noteLinks((noted, nowMs) => noted.onTrouble(peer, why, nowMs));
     links.failures.set(peer, failures + 1);
     this.#dialSoon(endpoint, peer, waitAfterFailure(redialTimes, failures));
   }
 
   /** Performs the handshake and opens the stream, unless one side refuses. Returns whether a stream is open then. */
-  #handshake(dialler: Endpoint, acceptor: Endpoint, peer: BoltId, links: PeerLinks): boolean {
+  #handshake(dialler: Endpoint, acceptor: Endpoint, peer: BoltId, links: OwnStreams): boolean {
     const theirs = this.#links.get(acceptor.index);
     if (acceptor.id !== peer || theirs === undefined || !acceptor.isUp()) return false;
     if (theirs.keyring.genesis === null || theirs.keyring.genesis !== links.keyring.genesis) return false;
@@ -264,7 +276,7 @@ export class Streams {
     end.isAnnounced = true;
     const peer = connection.peerOf(endpoint.index).id;
     this.#after(0, endpoint.index, () => {
-      if (end.isUp && end.epoch === endpoint.epoch()) endpoint.run((driver) => driver.onLink(peer, true, why));
+      if (end.isUp && end.epoch === endpoint.epoch()) tellLink(endpoint, peer, true, why);
     });
   }
 
@@ -283,7 +295,7 @@ export class Streams {
       const links = this.#links.get(endpoint.index);
       if (links === undefined || end.epoch !== endpoint.epoch()) return;
       if (links.current.get(peer) === connection) links.current.delete(peer);
-      if (end.isAnnounced) endpoint.run((driver) => driver.onLink(peer, false, why));
+      if (end.isAnnounced) tellLink(endpoint, peer, false, why);
       if (!links.peers.has(peer) || links.current.has(peer)) return;
       const ended = links.ended.get(peer) ?? new EndedStreams();
       links.ended.set(peer, ended);
@@ -307,4 +319,12 @@ export class Streams {
     const { loop } = this.#network;
     loop.schedule(loop.nowUs + Math.round(delayUs), events.stream, bolt, nobody, action);
   }
+}
+
+/** Tells the health checks and the bolt of a process that a stream has come up or gone down. */
+function tellLink(endpoint: Endpoint, peer: BoltId, isUp: boolean, why: string): void {
+  endpoint.run((driver) => {
+    endpoint.noteLinks((noted, nowMs) => noted.onLink(peer, isUp, why, nowMs));
+    driver.onLink(peer, isUp, why);
+  });
 }

@@ -10,7 +10,8 @@ import { addressesMax, addressesOf, split } from "./addresses.ts";
 import { faultOf, pinOf } from "./certificate.ts";
 import { VerifyingCredentials } from "./verifying-credentials.ts";
 import { Pipe } from "./pipe.ts";
-import { decode, dialOptions, encode, hangs, streamPath } from "./service.ts";
+import { hangs } from "../../src/core/driver/redial.ts";
+import { decode, dialOptions, encode, streamPath } from "./service.ts";
 
 /** A stream whose hello has not begun, and the pin of the certificate at its other end. */
 export interface DialledStream {

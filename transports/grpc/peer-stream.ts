@@ -21,7 +21,8 @@ import { servedCallsMax } from "../../src/core/wire/stream-refusals.ts";
 import { Calls, failSoon } from "./calls.ts";
 import { Outbox, type OutboxLimits } from "./outbox.ts";
 import type { Pipe, Reader } from "./pipe.ts";
-import { hangs, keepalive } from "./service.ts";
+import { hangs } from "../../src/core/driver/redial.ts";
+import { keepalive } from "./service.ts";
 
 export interface StreamEvents {
   onMessage(peer: BoltId, frame: Uint8Array): void;

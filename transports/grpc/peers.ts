@@ -13,7 +13,7 @@ import type { Micros } from "../../src/core/kernel/time.ts";
 import type { Keyring, PeerAddress } from "../../src/core/bolt/machine.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
-import { EndedStreams, waitAfterFailure } from "../../src/core/driver/redial.ts";
+import { EndedStreams, hangs, unreportedFailures, waitAfterFailure } from "../../src/core/driver/redial.ts";
 import type { PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
 import { failSoon } from "./calls.ts";
 import { dial } from "./dial.ts";
@@ -42,7 +42,7 @@ import { Greetings, refuseGreeting } from "./greetings.ts";
 import { Pipe } from "./pipe.ts";
 import { GrpcPort, type ServerTls } from "./port.ts";
 import { reflectionDefinition, reflectionService } from "./reflection.ts";
-import { serviceDefinition, hangs } from "./service.ts";
+import { serviceDefinition } from "./service.ts";
 
 /** The most streams of strangers. Beyond that, the oldest is ended. */
 const strangersMax = 64;
@@ -242,7 +242,7 @@ export class Peers {
     slot.isDialling = false;
     if (slot.current !== null || this.#isClosed) return;
     if (slot.address === null) return this.#forgetIfUnused(slot);
-    if (slot.failures >= 2) this.#options.on.onTrouble(slot.peer, why ?? "it has no address");
+    if (slot.failures >= unreportedFailures) this.#options.on.onTrouble(slot.peer, why ?? "it has no address");
     this.#dialAfter(slot, waitAfterFailure(this.#times, slot.failures++));
   }
 

@@ -77,10 +77,3 @@ export const dialOptions: ChannelOptions = {
   "grpc.service_config_disable_resolution": 1,
   "grpc.client_idle_timeout_ms": 2_147_483_647,
 };
-
-/** The reasons for ending a connection that was accepted and then hung, as when large packets are lost on the way. */
-export const hangs = {
-  tls: "the TLS handshake took too long",
-  hello: "the hello took too long",
-  stream: "no answer to keepalive",
-} as const;

@@ -1,4 +1,5 @@
 /** P10 for what a server shows of the bolts: their marks, ages and clocks, and the checks that follow from these. */
+import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { BoltReport, Mark } from "../../../src/core/protocol/status.ts";
 import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
 import { declareExcuse } from "../../check/excuse.ts";
@@ -25,6 +26,7 @@ const driftMax = 0.11;
 /** A server reads its clock so often. */
 const clockReadUs = 31_000_000;
 const skewMaxMs = 5_000;
+const drainMaxUs = 3_600_000_000;
 
 export function judgeBolts(look: Look, scene: Scene): void {
   const { world, scenario } = scene;
@@ -69,7 +71,8 @@ function judgeSilence(look: Look, peer: BoltReport, { conditions }: SimWorld): v
   const mayBeLate = around.hasHad("replay", "pause", "slow") && around.steadyUs() < goneUs;
   if (!mayBeLate && (Math.min(goneUs, awakeUs) - lateUs) * (1 - driftMax) > 1_000 * dueMs)
     look.expect(isSilent, () => `does not mark ${name} as stale, which has been gone for ${goneUs / 1e6} s`);
-  if (isSilent && status.mode === "spanner") expectCheck(look, `peer ${name}`, `${name} is silent`);
+  if (isSilent && status.mode === "spanner" && !around.isNewTo(server, peer.id))
+    expectCheck(look, `peer ${name}`, `${name} is silent`);
   if (marks.includes("disk failed")) expectCheck(look, `peer ${name}`, `the disk of ${name} has failed`, "failed");
 }
 
@@ -128,7 +131,19 @@ function judgeStanding(look: Look, { id, name, marks, patterns }: BoltReport, sc
   if (marks.includes("duplicate")) expectCheck(look, `bolt ${name}`, `${name} runs twice`);
   if (status.mode !== "spanner") return;
   if (marks.includes("fenced")) expectCheck(look, `bolt ${name}`, `${name} is fenced`);
+  judgeDrain(look, id, name);
   if (isContested || marks.includes("forked")) expectCheck(look, "roster", `${name} is [${marks.join()}]`);
+}
+
+/** A drain is no problem until it is an hour old, or its bolt has restarted. */
+function judgeDrain(look: Look, id: BoltId, name: string): void {
+  const { around, history, problems } = look;
+  if (!problems.has(`drain of ${name}`) || around.hasHad("clock-jump", "clock-freeze") || around.mayHaveTwoHistories())
+    return;
+  const first = history.requests.find(({ request }) => request.type === "drain" && !isDryRun(request));
+  const agoUs = around.nowUs - (first?.sentUs ?? around.nowUs);
+  const hasRunSince = around.withKey(id).every((one) => around.unchangedUs(one) > agoUs + around.heartbeatUs());
+  if (hasRunSince && agoUs * (1 + driftMax) < drainMaxUs) expectNoCheck(look, `drain of ${name}`);
 }
 
 function judgeReach(look: Look, peers: readonly BoltReport[], segments: readonly number[]): void {
@@ -136,7 +151,8 @@ function judgeReach(look: Look, peers: readonly BoltReport[], segments: readonly
   const isAlone =
     peers.length > 0 && peers.every(({ marks }) => marks.includes("stale") || marks.includes("never heard"));
   look.expect(status.isolated === isAlone, () => `says isolated: ${status.isolated}, against its marks of the others`);
-  if (isAlone) expectCheck(look, "isolation", "no other bolt is heard", "failed");
+  if (isAlone && !peers.some(({ id }) => around.isNewTo(server, id)))
+    expectCheck(look, "isolation", "no other bolt is heard", "failed");
   const isUsed = server.config.multicast && peers.length > 0;
   look.expect((status.multicastWorks !== null) === isUsed, () => `says multicastWorks: ${status.multicastWorks}`);
   if (!isUsed || !around.isAtRest()) return;

@@ -62,7 +62,8 @@ function judgePair(look: Look, world: SimWorld): void {
   for (const [role, { name, bolt, state }] of partners) {
     const check = `${role} ${name}`;
     const isLinked = status.bolts.some(({ id, linkUp }) => id === bolt && linkUp === true);
-    if (!isLinked) expectCheck(look, check, `${name} cannot be reached`);
+    if (!isLinked && (bolt === null || !around.isNewTo(server, bolt)))
+      expectCheck(look, check, `${name} cannot be reached`);
     const fellow = bolt === null || !around.isAtRest() ? null : around.fellowOf(server, bolt);
     if (fellow === null || state !== "paired") continue;
     expectNoCheck(look, check);

@@ -2,6 +2,7 @@
  * What is really the case around the servers, and since when. It is sampled, so a "since" is never earlier than the
  * truth. The judges of P10 ask it whether a check has had the time that the manual gives it.
  */
+import type { Keyring } from "../../../src/core/bolt/machine.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import type { Fault } from "../../scenario/fault-forms.ts";
@@ -14,6 +15,15 @@ import type { Scene } from "../judge.ts";
 const restless: ReadonlySet<Fault["fault"]> = new Set(["flapping", "swizzle", "crash-loop", "agent-crash-loop"]);
 /** A bolt whose disk has failed twice waits a minute before it restarts, and streams are dialled every 15 s. */
 const recoveryUs = 90_000_000;
+/** The manual gives a peer this long to connect after a start or an admission. */
+const connectingUs = 10_000_000;
+
+/** Since when one process has known each of its peers. */
+interface Acquaintances {
+  readonly epoch: number;
+  readonly sinceUs: Map<BoltId, number>;
+  keyring: Keyring | null;
+}
 
 export class Surroundings {
   readonly #scene: Scene;
@@ -28,6 +38,7 @@ export class Surroundings {
   /** The interval of heartbeats that each server last started with, and the reloads of its last process. */
   readonly #startIntervalsUs: number[] = [];
   readonly #reloads: { readonly sent: SentRequest; readonly intervalUs: number }[][] = [];
+  readonly #acquaintances: Acquaintances[] = [];
   readonly #faults = new Set<Fault["fault"]>();
   /** The moments at which begun faults begin or end; some lie ahead. */
   #changesUs: number[] = [];
@@ -103,12 +114,31 @@ export class Surroundings {
         this.#changedUs = Math.max(this.#changedUs, nowUs);
         isTroubled = true;
       }
+      this.#acquaintancesOf(server);
       if (server.processor?.isSlowed() === true) this.#slowedUs[server.index] = nowUs;
       // A processor that is behind without a fault is as good as one with it.
       if (!isPaused && server.isSlow()) this.#faults.add("slow");
       isTroubled ||= server.isSlow() || server.disk.fault !== "none" || server.disk.slowUs > 0 || server.copies.isFull;
     }
     if (isTroubled) this.#linksTroubledUs = Math.max(this.#linksTroubledUs, nowUs);
+  }
+
+  /** Whether the server has just started or just learned of this peer, and need not complain of its silence yet. */
+  isNewTo(server: SimProcess, peer: BoltId): boolean {
+    const { sinceUs } = this.#acquaintancesOf(server);
+    if (!sinceUs.has(peer)) sinceUs.set(peer, this.nowUs);
+    return (this.nowUs - (sinceUs.get(peer) ?? 0)) * (1 - server.clock.slowness) <= connectingUs;
+  }
+
+  #acquaintancesOf(server: SimProcess): Acquaintances {
+    let known = this.#acquaintances[server.index];
+    if (known?.epoch !== server.epoch())
+      known = this.#acquaintances[server.index] = { epoch: server.epoch(), sinceUs: new Map(), keyring: null };
+    const keyring = server.keyring();
+    if (keyring === known.keyring) return known;
+    known.keyring = keyring;
+    for (const { bolt } of keyring?.peers ?? []) if (!known.sinceUs.has(bolt)) known.sinceUs.set(bolt, this.nowUs);
+    return known;
   }
 
   /** Whether one of these faults has begun so far. */

@@ -24,6 +24,9 @@ export interface SeenDrain {
   readonly incarnation: number | null;
 }
 
+/** By the key of the draining bolt. */
+export type SeenDrains = Readonly<Record<string, SeenDrain>>;
+
 /** Facts about other bolts, which are identified by their keys. */
 export interface SpannerFacts {
   readonly nowMs?: number;
@@ -32,7 +35,7 @@ export interface SpannerFacts {
   /** True until a stream has been up long enough that a heartbeat should have come by multicast. */
   readonly isMulticastAwaited?: boolean;
   readonly troubles?: ReadonlyMap<string, LinkTrouble>;
-  readonly drains?: Readonly<Record<string, SeenDrain>>;
+  readonly drains?: SeenDrains;
 }
 
 /** The largest difference between two clocks that passes. With more, beacons look old or from the future. */
@@ -182,6 +185,17 @@ function standingFindings({ id, name, marks }: BoltJson): Finding[] {
   if (found === undefined) return [];
   const [, state, says, next] = found;
   return [{ check: `bolt ${name}`, result: "warning", title: `${name} ${state}`, says, next, bolt: id }];
+}
+
+/** The drains of this status, each with what was noted of it `before`. A server keeps them over restarts. */
+export function drainsSeen(before: SeenDrains, { bolts }: StatusJson, nowMs: number): SeenDrains {
+  const drains: Record<string, SeenDrain> = {};
+  for (const { id, marks, incarnation } of bolts) {
+    if (!marks.includes("draining")) continue;
+    const sinceMs = Math.min(before[id]?.sinceMs ?? Infinity, nowMs);
+    drains[id] = { sinceMs, incarnation: before[id]?.incarnation ?? incarnation };
+  }
+  return drains;
 }
 
 /**

@@ -273,9 +273,18 @@ export class Rooms {
     return sooner(soonest, this.journal.deadline());
   }
 
-  checkFacts(world: World): { versions: readonly VersionReport[]; time: LicenseReport; brokenJournals: string[] } {
-    const brokenJournals = this.journal.broken(world);
-    return { versions: this.policy.versions(world), time: world.license.report(), brokenJournals };
+  checkFacts(world: World): {
+    versions: readonly VersionReport[];
+    time: LicenseReport;
+    brokenJournals: string[];
+    accept: readonly string[] | null;
+  } {
+    return {
+      brokenJournals: this.journal.broken(world),
+      versions: this.policy.versions(world),
+      time: world.license.report(),
+      accept: world.config.policyAccept,
+    };
   }
 
   image(): RoomStates {

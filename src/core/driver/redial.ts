@@ -1,5 +1,6 @@
 /**
- * How long a carrier waits before it dials a peer again (RW-101). Each carrier adds up to half of that as jitter.
+ * How long a carrier waits before it dials a peer again (RW-101), and which failures it reports to the health checks.
+ * Each carrier adds up to half of the wait as jitter.
  *
  * The wait grows while dialling fails, and also while streams keep ending. The latter happens when two servers have one
  * key: a peer holds one stream for that key, so each of them ends the other's by dialling.
@@ -12,6 +13,16 @@ export interface RedialTimes {
 }
 
 export const redialTimes: RedialTimes = { firstWait: 200, longestWait: 15_000 };
+
+/** The reasons for ending a connection that was accepted and then hung, as when large packets are lost on the way. */
+export const hangs = {
+  tls: "the TLS handshake took too long",
+  hello: "the hello took too long",
+  stream: "no answer to keepalive",
+} as const;
+
+/** A failed round of dialling is reported once so many have failed before it, because a peer may just be restarting. */
+export const unreportedFailures = 2;
 
 /** Streams that end within this time of each other count as a series. It is longer than the waits of two rivals. */
 const seriesGapMs = 15_000;

@@ -12,7 +12,7 @@ import type { AccessTokens } from "../admin-api/access/access-tokens.ts";
 import { datedTokens } from "../admin-api/access/token-ends.ts";
 import { Monitor, type MonitorOptions } from "./monitor.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
-import type { PeerLinks } from "./peer-links.ts";
+import type { PeerLinks } from "../../adapters/checks/peer-links.ts";
 import type { ServerContext } from "./server-context.ts";
 import type { BoltId } from "../../core/kernel/id.ts";
 import type { DiskWatch } from "./disk-watch.ts";
@@ -45,7 +45,6 @@ export function monitorOf(
       disk: disk.facts(),
       accessTokens: datedTokens(tokens()?.list() ?? []),
       hasDamagedRuns: database.stats().hasDamagedRuns,
-      accept: config.acceptPolicyOf === "all" ? null : config.acceptPolicyOf,
     }),
     hasInherited: (self) => hasInheritedPatterns({ self: self as BoltId, roster: bolt.roster }),
   });

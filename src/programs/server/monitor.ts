@@ -21,6 +21,7 @@ import { secretFileMode } from "../../adapters/os/files.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { systemCode } from "../../adapters/os/refused.ts";
 import { runChecks, type CheckFacts } from "../../adapters/checks/checks.ts";
+import { drainsSeen } from "../../adapters/checks/spanner-checks.ts";
 import { failedBy, reloadCommand, type Finding } from "../../adapters/status/finding.ts";
 import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { isDead } from "../../adapters/status/trouble-text.ts";
@@ -204,20 +205,8 @@ export class Monitor {
 
   /** Saves claims, drains and open warnings about envoys to last-seen.json, if they have changed. */
   remember(status: StatusJson): void {
-    const { clockMs } = this.#options;
-    const drains = status.bolts
-      .filter(({ marks }) => marks.includes("draining"))
-      .map(({ id, incarnation }) => {
-        const before = this.#seen.drains[id];
-        return [
-          id,
-          {
-            sinceMs: Math.min(before?.sinceMs ?? Infinity, clockMs()),
-            incarnation: before?.incarnation ?? incarnation,
-          },
-        ] as const;
-      });
-    const seen = { claims: claimsOf(status), drains: Object.fromEntries(drains), unended: this.#log.fleet.unended() };
+    const drains = drainsSeen(this.#seen.drains, status, this.#options.clockMs());
+    const seen = { claims: claimsOf(status), drains, unended: this.#log.fleet.unended() };
     const text = JSON.stringify(seen);
     if (text === JSON.stringify(this.#seen)) return;
     this.#seen = seen;

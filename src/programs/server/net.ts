@@ -20,7 +20,7 @@ import { hasInterface, interfaceAddress } from "../../../transports/udp-multicas
 import { hostOf } from "./listening.ts";
 import type { DropLabel } from "./metrics.ts";
 import { duplicateAdvice } from "../../adapters/wording/duplicate-text.ts";
-import { PeerLinks } from "./peer-links.ts";
+import { PeerLinks } from "../../adapters/checks/peer-links.ts";
 
 /** The driver's methods that the network calls. */
 export type Arrivals = Pick<

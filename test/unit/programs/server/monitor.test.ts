@@ -16,12 +16,12 @@ import type { BoltId } from "../../../../src/core/kernel/id.ts";
 import { FindingLog } from "../../../../src/programs/server/finding-log.ts";
 import { Metrics } from "../../../../src/programs/server/metrics.ts";
 import { Monitor } from "../../../../src/programs/server/monitor.ts";
-import { PeerLinks } from "../../../../src/programs/server/peer-links.ts";
+import { PeerLinks } from "../../../../src/adapters/checks/peer-links.ts";
 import { renewTls } from "../../../../src/programs/server/reload.ts";
 import { openConfiguredTls } from "../../../../src/programs/server/server-context.ts";
 import { readConfig } from "../../../../src/programs/trial/trial.ts";
 import { noticesOf } from "../../../../src/programs/web/attention.ts";
-import { hangs } from "../../../../transports/grpc/service.ts";
+import { hangs } from "../../../../src/core/driver/redial.ts";
 import { boltReport, east, run, runAt, standingBy, statusReport, west } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 

@@ -2,9 +2,9 @@
  * Tracks the streams to peers for the health checks: which peers cannot be reached and why, and which have not had time
  * to connect yet.
  */
-import type { LinkTrouble, SpannerFacts } from "../../adapters/checks/spanner-checks.ts";
-import type { StatusJson } from "../../adapters/status/status-json.ts";
-import { hangs } from "../../../transports/grpc/service.ts";
+import { hangs } from "../../core/driver/redial.ts";
+import type { StatusJson } from "../status/status-json.ts";
+import type { LinkTrouble, SpannerFacts } from "./spanner-checks.ts";
 
 interface Link {
   /** When the peer became known, or its stream last came up. */
@@ -22,6 +22,11 @@ const provenMs = 60_000;
 /** Every `nowMs` must come from a monotonic clock. */
 export class PeerLinks {
   readonly #links = new Map<string, Link>();
+
+  /** Starts the time that a peer gets. Otherwise it starts with the first call that names the peer. */
+  onKnown(peer: string, nowMs: number): void {
+    this.#linkOf(peer, nowMs);
+  }
 
   /** Called when a stream to a peer comes up, or goes down for the reason `why`. */
   onLink(peer: string, isUp: boolean, why: string, nowMs: number): void {
