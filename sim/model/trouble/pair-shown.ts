@@ -86,7 +86,9 @@ function mayHaveOverrunLog({ server, status }: Look): boolean {
 function judgeLag(look: Look, standby: SimProcess): void {
   const { server, around, history } = look;
   const offUs = standby.isUp() && !standby.isPaused() ? 0 : around.unchangedUs(standby);
-  const spanUs = Math.min(offUs, around.unchangedUs(server), around.clocksSteadyUs() - 31_000_000);
+  // The earlier release takes the lag from its wall clock.
+  const steadyUs = server.build.isEarlier ? around.clocksSteadyUs() - 31_000_000 : Infinity;
+  const spanUs = Math.min(offUs, around.unchangedUs(server), steadyUs);
   if (spanUs < lagUs) return;
   const isBehind = history.requests.some((sent) => {
     const agoUs = around.nowUs - (sent.answeredUs ?? Infinity);
@@ -125,15 +127,19 @@ function judgeSending(look: Look): void {
 function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void {
   const { server, around } = look;
   const ageMs = copy?.ageMs ?? null;
-  if (bolt === null || ageMs === null || around.hasHad("clock-jump", "clock-freeze", "clock-drift")) return;
+  const hasOddClock = around.hasHad("clock-jump", "clock-freeze", "clock-drift");
+  if (bolt === null || ageMs === null || (hasOddClock && server.build.isEarlier)) return;
   const [primary, ...twins] = around.withKey(bolt);
   if (primary === undefined || twins.length > 0) return;
   const skewMs = Math.abs(primary.clock.wallMs(around.nowUs) - server.clock.wallMs(around.nowUs));
-  const slackUs = 1_000 * skewMs + 4 * around.delayUs + confirmedUs;
+  const lateUs = 4 * around.delayUs + confirmedUs;
+  const slackUs = 1_000 * skewMs + lateUs;
   // The last word of the primary may have been held up by a cut, a pause or a slow disk.
   const offUs = primary.isUp() || around.hasHad("disk-slow", "slow") ? 0 : around.steadyUs();
   const isHealthy =
     state === "paired" && around.isAtRest() && !around.mayHaveTwoHistories() && around.fellowOf(server, bolt) !== null;
-  const isTrue = 1_000 * ageMs >= offUs - slackUs && (!isHealthy || 1_000 * ageMs <= slackUs);
+  // A stamp of the primary makes the copy look older if the clocks differed, but no setting of a clock makes it younger.
+  const leastUs = offUs * (1 - server.clock.slowness) - (server.build.isEarlier ? slackUs : lateUs);
+  const isTrue = 1_000 * ageMs >= leastUs && (!isHealthy || hasOddClock || 1_000 * ageMs <= slackUs);
   look.expect(isTrue, () => `shows the copy of ${name}, which has been off for ${offUs / 1e6} s, as ${ageMs} ms old`);
 }

@@ -119,13 +119,7 @@ function sentFinding({ problem, stalledSinceMs, state, lagMs, behindSinceMs }: S
   }
   if (state === "seeding")
     return warning(check, "The copy at the standby is not whole", "the copy is still being made", look);
-  if (lagMs === null) {
-    const says =
-      behindSinceMs === null
-        ? "the standby has not answered"
-        : "the standby is lagging, and for how long is not known, because the clock of this server was set back";
-    return warning(check, "The state of the copy is unknown", says, look);
-  }
+  if (lagMs === null) return warning(check, "The state of the copy is unknown", "the standby has not answered", look);
   if (lagMs < lagMaxMs) return ok(check, "complete, and less than a minute behind");
   return warning(
     check,

@@ -10,6 +10,7 @@ import { assertNever } from "../kernel/assert.ts";
 import { concat, Malformed } from "../kernel/bytes.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Refusal } from "../kernel/refusal.ts";
+import { micros, ofMs, type Micros } from "../kernel/time.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { CopiedEnvoysQuery, KeptStatus } from "../protocol/copy.ts";
 import type { CopyOperation, CopyOutcome, SavedState, Write } from "../protocol/durable.ts";
@@ -26,6 +27,8 @@ export interface Keeper {
   head: CopyHead | null;
   /** The wall time up to which the copy is known to have everything that the primary wrote. */
   upToMs: number;
+  /** The same moment by the monotonic clock, from which the age of the copy is taken. */
+  upToAt: Micros;
   isSeeding: boolean;
   bytes: number;
   problem: Refusal | null;
@@ -39,6 +42,12 @@ export interface Keeper {
   tokens: string;
 }
 
+/** What both clocks show at one moment. */
+export interface Reading {
+  readonly now: Micros;
+  readonly wallMs: number;
+}
+
 export type KeeperAction = { readonly reply: CopyMessage } | { readonly operation: CopyOperation };
 
 /** A primary greets again after each failure, and does not say what it was. So many greetings take it about 4 s. */
@@ -47,7 +56,7 @@ const greetingsMax = 5;
 const synced = { type: "synced" } as const;
 
 export function newKeeper(): Keeper {
-  const nothing = { head: null, upToMs: 0, bytes: 0, records: new Map(), holders: new Map() };
+  const nothing = { head: null, upToMs: 0, upToAt: micros(0), bytes: 0, records: new Map(), holders: new Map() };
   return { ...nothing, isOpen: false, isSeeding: false, problem: null, greetings: 0, tokens: "[]" };
 }
 
@@ -56,7 +65,7 @@ export function onCopyMessage(
   keeper: Keeper,
   message: CopyMessage | Malformed,
   verifier: Verifier,
-  wallMs: number,
+  time: Reading,
 ): KeeperAction {
   if (message instanceof Malformed) return refuse(keeper, copyNewer(message.message));
   keeper.greetings = message.type === "hello" ? keeper.greetings + 1 : 0;
@@ -66,7 +75,7 @@ export function onCopyMessage(
       if (keeper.greetings >= greetingsMax && keeper.head !== null) keeper.problem ??= notContinued;
       return { reply: { type: "head", copy: keeper.head } };
     case "append":
-      return append(keeper, message, verifier, wallMs);
+      return append(keeper, message, verifier, time);
     case "begin-seed":
       return { operation: message };
     case "seed":
@@ -99,11 +108,12 @@ function append(
   keeper: Keeper,
   { after, entries }: Extract<CopyMessage, { type: "append" }>,
   verifier: Verifier,
-  wallMs: number,
+  time: Reading,
 ): KeeperAction {
   if (after.digest !== keeper.head?.position.digest) return refuse(keeper, outOfStep);
   if (entries.length === 0) {
-    [keeper.upToMs, keeper.problem] = [wallMs, null];
+    setUpTo(keeper, time.wallMs, time);
+    keeper.problem = null;
     return { reply: synced };
   }
   let last = keeper.head.position;
@@ -127,7 +137,12 @@ function refuse(keeper: Keeper, refusal: Refusal): { readonly reply: CopyMessage
 }
 
 /** Returns the reply to the message that led to the operation. */
-export function onCopyOutcome(keeper: Keeper, operation: CopyOperation, outcome: CopyOutcome): CopyMessage {
+export function onCopyOutcome(
+  keeper: Keeper,
+  operation: CopyOperation,
+  outcome: CopyOutcome,
+  time: Reading,
+): CopyMessage {
   if (outcome.type === "failed") {
     // After a full disk the copy stays open. After any other failure it has to be opened again.
     keeper.isOpen &&= outcome.why === "full";
@@ -140,24 +155,24 @@ export function onCopyOutcome(keeper: Keeper, operation: CopyOperation, outcome:
     return refuse(keeper, copyPaused("standby", "the copy cannot be read")).reply;
   }
   [keeper.bytes, keeper.problem] = [outcome.bytes, null];
-  if (outcome.type === "opened") onOpened(keeper, outcome.saved);
+  if (outcome.type === "opened") onOpened(keeper, outcome.saved, time);
   else if (operation.type === "begin-seed") keeper.isSeeding = true;
-  else if (operation.type === "commit" && operation.to === "copy") onAppended(keeper, operation.writes);
+  else if (operation.type === "commit" && operation.to === "copy") onAppended(keeper, operation.writes, time);
   return synced;
 }
 
-function onOpened(keeper: Keeper, saved: SavedState | null): void {
+function onOpened(keeper: Keeper, saved: SavedState | null, time: Reading): void {
   [keeper.isOpen, keeper.isSeeding, keeper.head] = [true, false, null];
   keeper.records.clear();
   keeper.holders.clear();
   if (saved?.log === undefined) return;
   keeper.head = { position: saved.log.position, history: saved.settings.get(historySetting) ?? "" };
-  keeper.upToMs = saved.log.position.wallMs;
+  setUpTo(keeper, saved.log.position.wallMs, time);
   keeper.tokens = saved.settings.get(tokensSettingName) ?? "[]";
   for (const { record } of saved.envoys) indexRecord(keeper, record);
 }
 
-function onAppended(keeper: Keeper, writes: readonly Write[]): void {
+function onAppended(keeper: Keeper, writes: readonly Write[], time: Reading): void {
   let history = keeper.head?.history ?? "";
   for (const write of writes) {
     if (write.type === "envoy") indexRecord(keeper, write.record);
@@ -165,7 +180,13 @@ function onAppended(keeper: Keeper, writes: readonly Write[]): void {
     else if (write.type === "setting" && write.name === tokensSettingName) keeper.tokens = write.value;
     else if (write.type === "log") keeper.head = { position: write.entry.position, history };
   }
-  keeper.upToMs = keeper.head?.position.wallMs ?? 0;
+  setUpTo(keeper, keeper.head?.position.wallMs ?? 0, time);
+}
+
+/** A stamp of the primary may lie ahead of this server's clock, but the copy is current at most up to now. */
+function setUpTo(keeper: Keeper, upToMs: number, { now, wallMs }: Reading): void {
+  keeper.upToMs = upToMs;
+  keeper.upToAt = micros(now - ofMs(Math.max(0, wallMs - upToMs)));
 }
 
 function indexRecord({ records, holders }: Keeper, record: EnvoyRecord): void {
@@ -185,8 +206,8 @@ export function copiedRecords(
   return [...keys].flatMap((envoy) => records.get(envoy) ?? []);
 }
 
-export function keptStatus(primary: BoltId, { head, upToMs, isSeeding, bytes, problem }: Keeper): KeptStatus {
+export function keptStatus(primary: BoltId, { head, upToMs, upToAt, isSeeding, bytes, problem }: Keeper): KeptStatus {
   const whole =
     head === null ? null : { position: head.position.number, upToMs, sync: parseHistory(head.history).sync };
-  return { primary, whole, isSeeding, bytes, problem };
+  return { primary, whole, upToAt, isSeeding, bytes, problem };
 }

@@ -20,6 +20,7 @@ import { logPage, loggedBytes, type LogEntry, type LogQuery, type Position } fro
 import { isCopied, type SavedState, type StoreFailure, type Write } from "../protocol/durable.ts";
 import type { PeerSettings } from "../protocol/pair.ts";
 import { encodeWrites } from "../wire/writes.ts";
+import { CommitTimes } from "./commit-times.ts";
 import type { Ports } from "./ports.ts";
 
 type Done = (failure: StoreFailure | null) => void;
@@ -43,6 +44,7 @@ export class CopyingStore {
   /** Unlike `head`, this includes the commits that are still on their way to disk. */
   history: History;
   failure: StoreFailure | null = null;
+  readonly times: CommitTimes;
   readonly #ports: StorePorts;
   readonly #onDurable: () => void;
   readonly #waiting: Waiting[] = [];
@@ -61,6 +63,7 @@ export class CopyingStore {
   /** `onDurable` is called whenever a commit has finished on this disk. The owner must then call `release`. */
   constructor(ports: StorePorts, saved: SavedState | undefined, peers: PeerSettings, onDurable: () => void) {
     this.#ports = ports;
+    this.times = new CommitTimes(ports.clock);
     this.#onDurable = onDurable;
     this.peers = peers;
     this.head = this.#newest = saved?.log?.position ?? null;
@@ -94,6 +97,7 @@ export class CopyingStore {
   /** Reports the outcomes of waiting commits: up to the number `acknowledged` if `isSynchronous`, otherwise of all. */
   release(acknowledged: number, isSynchronous: boolean): void {
     this.#acknowledged = acknowledged;
+    this.times.keepFrom(acknowledged);
     while ((this.#recent[0]?.position.number ?? Infinity) <= acknowledged) this.#recent.shift();
     // SB-6: `stored` comes when both disks have the write.
     const held = isSynchronous ? this.#waiting.findIndex(({ number }) => number > acknowledged) : -1;
@@ -160,6 +164,7 @@ export class CopyingStore {
   #advance(bytes: Uint8Array): Position {
     const wallMs = Math.max(0, Math.floor(this.#ports.clock.wallMs()));
     this.#newest = positionAfter(this.#newest, bytes, this.#timeline ?? "", wallMs);
+    this.times.onCommit(this.#newest);
     return this.#newest;
   }
 }

@@ -2,7 +2,7 @@
  * The standby's end of replication, for one primary. It joins the parts of each incoming message, lets the keeper (the
  * pure logic in `copy/keeper.ts`) decide what to do, and performs one disk operation at a time.
  */
-import { newKeeper, onCopyMessage, onCopyOutcome, type Keeper } from "../copy/keeper.ts";
+import { newKeeper, onCopyMessage, onCopyOutcome, type Keeper, type Reading } from "../copy/keeper.ts";
 import { joinPart, noPart, partsOf } from "../copy/parts.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import type { BoltId } from "../kernel/id.ts";
@@ -69,17 +69,22 @@ export class KeeperDriver {
     };
     if (!this.state.isOpen)
       return this.#perform({ type: "open" }, (why) => (this.state.isOpen ? undefined : reply(why)));
-    const action = onCopyMessage(this.state, waiting.message, this.#ctx.verifier, this.#ctx.ports.clock.wallMs());
+    const action = onCopyMessage(this.state, waiting.message, this.#ctx.verifier, this.#time());
     if ("reply" in action) return reply(action.reply);
     // SB-5: the reply waits for the disk.
     this.#perform(action.operation, reply);
+  }
+
+  #time(): Reading {
+    const { clock } = this.#ctx.ports;
+    return { now: clock.now(), wallMs: clock.wallMs() };
   }
 
   #perform(operation: CopyOperation, then: (reply: CopyMessage) => void): void {
     this.#isBusy = true;
     this.#ctx.copies.perform(this.#primary, operation, (outcome) => {
       this.#isBusy = false;
-      then(onCopyOutcome(this.state, operation, outcome));
+      then(onCopyOutcome(this.state, operation, outcome, this.#time()));
       this.#goOn();
       this.#ctx.onChange();
     });

@@ -232,7 +232,7 @@ export class Replication {
       state: "unknown",
       problem: null,
       acknowledged: null,
-      behindSinceMs: null,
+      behindSince: null,
       ...this.#sender?.status(),
       isSynchronous: this.#isSynchronous(),
       asynchronousSinceMs: this.#asynchronousSinceMs,

@@ -10,8 +10,8 @@ import { assertNever } from "../kernel/assert.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import type { BoltId } from "../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../kernel/refusal.ts";
-import { between, micros, ofMs, type Micros } from "../kernel/time.ts";
-import type { CopyAnswer, CopyRequest, LogQuery, ScanQuery, SendingStatus } from "../protocol/copy.ts";
+import { between, earliest, micros, ofMs, type Micros } from "../kernel/time.ts";
+import type { CopyAnswer, CopyRequest, LogQuery, Position, ScanQuery, SendingStatus } from "../protocol/copy.ts";
 import type { LoadPage } from "../protocol/durable.ts";
 import { decodeCopyMessage, encodeCopyMessage, type CopyMessage } from "../wire/copy-messages.ts";
 import type { Frame } from "../wire/frame.ts";
@@ -37,10 +37,10 @@ export class SenderDriver {
   #session = 0;
   /** An action is under way, and the next one waits for its outcome. */
   #isBusy = false;
-  /** The wall time at which the standby last went from answering to silent. */
-  #unlinkedMs = 0;
+  /** When the standby last went from answering to silent. */
+  #unlinkedAt: Micros | undefined;
   /** The first commit that is not acknowledged, as last seen in memory. */
-  #oldest: { readonly number: number; readonly wallMs: number } | undefined;
+  #oldest: Position | undefined;
   #onChecked: ((outcome: Outcome<CopyAnswer>) => void) | null = null;
 
   constructor(standby: BoltId, ctx: CopyContext, store: CopyingStore, view: () => SenderView) {
@@ -51,7 +51,7 @@ export class SenderDriver {
   }
 
   onLink(isUp: boolean): void {
-    if (this.state.isHeard) this.#unlinkedMs = this.#ctx.ports.clock.wallMs();
+    if (this.state.isHeard) this.#unlinkedAt = this.#ctx.ports.clock.now();
     this.isLinked = isUp;
     this.state.isHeard = false;
     this.state.failures = 0;
@@ -77,19 +77,19 @@ export class SenderDriver {
     }
   }
 
-  status(): Pick<SendingStatus, "standby" | "isLinked" | "state" | "problem" | "acknowledged" | "behindSinceMs"> {
+  status(): Pick<SendingStatus, "standby" | "isLinked" | "state" | "problem" | "acknowledged" | "behindSince"> {
     const { acknowledged, problem, isHeard } = this.state;
     const isBehind = acknowledged !== null && acknowledged.number !== this.#store.head?.number;
     // The copy is behind since the oldest write that it lacks, or since the standby fell silent.
-    const writtenMs = isBehind ? (this.#oldest ?? acknowledged).wallMs : Infinity;
-    const sinceMs = Math.min(writtenMs, isHeard || acknowledged === null ? Infinity : this.#unlinkedMs);
+    const writtenAt = isBehind ? this.#store.times.madeAt(this.#oldest ?? acknowledged) : undefined;
+    const since = earliest(writtenAt, isHeard || acknowledged === null ? undefined : this.#unlinkedAt);
     return {
       standby: this.standby,
       isLinked: this.isLinked,
       state: this.stateName(),
       problem,
       acknowledged: acknowledged?.number ?? null,
-      behindSinceMs: sinceMs === Infinity ? null : sinceMs,
+      behindSince: since ?? null,
     };
   }
 
@@ -235,7 +235,7 @@ export class SenderDriver {
 
   #onSilence(): void {
     const { clock } = this.#ctx.ports;
-    if (this.state.isHeard) this.#unlinkedMs = clock.wallMs();
+    if (this.state.isHeard) this.#unlinkedAt = clock.now();
     onFailure(this.state, null, clock.now());
   }
 }

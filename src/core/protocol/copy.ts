@@ -5,6 +5,7 @@
 import type { EnvoyRecord } from "../fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Refusal } from "../kernel/refusal.ts";
+import { between, toMs, type Micros } from "../kernel/time.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 
 /** A place in a history of commits (SB-3). */
@@ -100,8 +101,8 @@ export interface SendingStatus {
   readonly position: number;
   /** The number of the newest commit in the standby's complete copy; null if that is unknown or there is no copy. */
   readonly acknowledged: number | null;
-  /** Since when the copy lacks something or cannot be reached; see `lagMs`. */
-  readonly behindSinceMs: number | null;
+  /** Since when the copy lacks something or cannot be reached, by the monotonic clock; see `lagMs`. */
+  readonly behindSince: Micros | null;
   readonly waitingWrites: number;
   /**
    * Since when commits have been waiting; null until they have waited five seconds. New ones are then refused (SB-6).
@@ -117,6 +118,8 @@ export interface KeptStatus {
    * primary's setting at that time.
    */
   readonly whole: { readonly position: number; readonly upToMs: number; readonly sync: "none" | "one" } | null;
+  /** The moment of `whole.upToMs` by the monotonic clock. */
+  readonly upToAt: Micros;
   readonly isSeeding: boolean;
   readonly bytes: number;
   readonly problem: Refusal | null;
@@ -130,17 +133,10 @@ export interface CopyStatus {
   readonly isOpening?: boolean;
 }
 
-/** A stamp may be of a slightly later reading of the clock than the status is. */
-const stampAheadMaxMs = 1_000;
-
-/**
- * The age of the oldest write that the standby has not acknowledged; null, never 0, when that is unknown, as after the
- * clock was set back to before that write.
- */
-export function lagMs({ acknowledged, behindSinceMs }: SendingStatus, wallMs: number): number | null {
+/** The age of the oldest write that the standby has not acknowledged; null, never 0, when that is unknown. */
+export function lagMs({ acknowledged, behindSince }: SendingStatus, now: Micros): number | null {
   if (acknowledged === null) return null;
-  if (behindSinceMs === null) return 0;
-  return behindSinceMs > wallMs + stampAheadMaxMs ? null : Math.max(1, wallMs - behindSinceMs);
+  return behindSince === null ? 0 : Math.max(1, Math.round(toMs(between(behindSince, now))));
 }
 
 /** The records, in all copies kept here, with one of these keys or with this hostname. */

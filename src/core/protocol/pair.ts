@@ -31,7 +31,7 @@ export interface PrimaryReport extends PartnerReport {
   /** The number of its agents that have contacted this standby since the primary was last connected. */
   readonly asking: number;
   /** The copy of its database. `ageMs` is the time since the copy was last known to be up to date. */
-  readonly copy: (KeptStatus & { readonly ageMs: number | null }) | null;
+  readonly copy: (Omit<KeptStatus, "upToAt"> & { readonly ageMs: number | null }) | null;
 }
 
 /** Two envoys with one hostname: one here, one at the other bolt of a pair (SB-17). */
@@ -41,10 +41,16 @@ export interface HostnameConflict {
   readonly there: EnvoyId;
 }
 
+export interface SendingReport extends Omit<SendingStatus, "behindSince"> {
+  /** When the lag began, by the clock as it is set now. */
+  readonly behindSinceMs: number | null;
+  readonly lagMs: number | null;
+}
+
 export interface PairReport {
   readonly standby: PartnerReport | null;
   readonly primaries: readonly PrimaryReport[];
-  readonly sending: (SendingStatus & { readonly lagMs: number | null }) | null;
+  readonly sending: SendingReport | null;
   readonly sync: PeerSettings["sync"];
   /** The number of envoys served here that are known to have the standby in their fallback list. */
   readonly informed: number;

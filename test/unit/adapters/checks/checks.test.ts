@@ -4,8 +4,7 @@ import { expect, test } from "vitest";
 import type { Verdict } from "../../../../sim/scenario/play.ts";
 import { checksOf } from "../../../../sim/world/doctor.ts";
 import { fleetFindings } from "../../../../src/adapters/checks/fleet-checks.ts";
-import { slipFindings } from "../../../../src/adapters/checks/slip-checks.ts";
-import type { Finding } from "../../../../src/adapters/status/finding.ts";
+import { type Finding } from "../../../../src/adapters/status/finding.ts";
 import { allEnvoys } from "../../../../src/core/protocol/envoys.ts";
 import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
 import { boltReport, statusReport } from "../../../support/cli-world.ts";
@@ -57,17 +56,30 @@ test("a standby that is cut off says up to when its copy is complete", () => {
   expect(found(cut, "b2", "copy of b1")?.says).toMatch(/^complete up to 2026-01-01T00:00:\d\dZ\. Later changes/u);
 });
 
-test("a clock that is set back does not make a lagging copy current", () => {
+test.each(["-1h", "-200s", "-50s", "1h"])("the lag of a copy stays true when the primary's clock jumps by %s", (by) => {
   const verdict = play(
     pair,
     "b2",
     "at: 50s, fault: crash, bolt: b2",
-    "at: 60s, do: publish, on: b1, says: new",
-    "at: 150s, fault: clock-jump, bolt: b1, by: -1h",
+    `at: 150s, fault: clock-jump, bolt: b1, by: ${by}`,
   );
-  expect(verdict.run.bolt("b1").status()?.pair?.sending?.lagMs).toBeNull();
-  const { result, says } = found(verdict, "b1", "copy") ?? {};
-  expect(`${result}: ${says}`).toMatch(/^warning: .*set back/u);
+  const { world } = verdict.run;
+  const { lagMs, behindSinceMs } = verdict.run.bolt("b1").status()?.pair?.sending ?? expect.unreachable();
+  expect(lagMs).toBeCloseTo(world.loop.nowUs / 1_000 - 50_000, -3);
+  expect(behindSinceMs).toBeCloseTo(verdict.run.bolt("b1").wallMs() - (lagMs ?? 0), -1);
+  expect(found(verdict, "b1", "copy")?.title).toBe("The copy at the standby is behind");
+});
+
+test.each(["-1h", "1h"])("the age of a copy stays true when the standby's clock jumps by %s", (by) => {
+  const { run } = play(
+    pair,
+    "b2",
+    "at: 50s, fault: partition, groups: [[b1], [b2]]",
+    `at: 150s, fault: clock-jump, bolt: b2, by: ${by}`,
+  );
+  const ageMs = run.bolt("b2").status()?.pair?.primaries[0]?.copy?.ageMs ?? 0;
+  // The primary confirms an idle copy every ten seconds.
+  expect(Math.abs(ageMs - (run.world.loop.nowUs / 1_000 - 45_000))).toBeLessThan(6_000);
 });
 
 test("a primary that is down is not said to accept machines", () => {
@@ -136,8 +148,7 @@ test("the advice to drop a former member from policy.accept says what depends on
   const served = (accept: string): Verdict => play(`count: 3, each: {b1: {accept: [${accept}]}}`, "b2, b3", ...steps);
   const kept = served("b2");
   expect([kept, served("b3")].map(({ run }) => run.bolt("b1").status()?.policy?.version)).toEqual([1, undefined]);
-  const [finding] = slipFindings(kept.run.bolt("b1").status() ?? expect.unreachable(), { accept: ["b2"] });
-  expect(finding?.next).toContain("former member");
+  expect(found(kept, "b1", "policy.accept")?.next).toContain("former member");
 });
 
 test.each([

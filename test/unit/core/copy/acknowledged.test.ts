@@ -39,7 +39,7 @@ class BenchPair {
       asynchronousSinceMs: null,
       position: 1,
       acknowledged: 1,
-      behindSinceMs: null,
+      behindSince: null,
       waitingWrites: 0,
       stalledSinceMs: null,
     };

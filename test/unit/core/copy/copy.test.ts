@@ -6,6 +6,7 @@ import { positionAfter, positionWrite } from "../../../../src/core/copy/history.
 import { joinPart, partsOf } from "../../../../src/core/copy/parts.ts";
 import { required } from "../../../../src/core/kernel/assert.ts";
 import { Malformed } from "../../../../src/core/kernel/bytes.ts";
+import { ofMs } from "../../../../src/core/kernel/time.ts";
 import { lagMs } from "../../../../src/core/protocol/copy.ts";
 import type { LoadPage } from "../../../../src/core/protocol/durable.ts";
 import { decodeCopyMessage } from "../../../../src/core/wire/copy-messages.ts";
@@ -169,7 +170,7 @@ test("SB-13 SB-25 a standby refuses a bolt that it does not name, whose writes d
 
 test("lag is the age of the oldest missing write, grows without a stream, and is absent when unknown", () => {
   const ends = new CopyEnds();
-  const lag = (): number | null => lagMs(ends.sending, ends.nowMs);
+  const lag = (): number | null => lagMs(ends.sending, ofMs(ends.nowMs));
   expect(lag()).toBe(0);
   ends.replyMs = 400;
   ends.commit(set("a"));

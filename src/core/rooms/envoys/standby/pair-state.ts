@@ -1,6 +1,6 @@
 /** What the envoys room knows as one bolt of a pair, and its report of that. None of it is on disk. */
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
-import type { Micros } from "../../../kernel/time.ts";
+import { between, toMs, type Micros } from "../../../kernel/time.ts";
 import {
   noPeers,
   type HostnameConflict,
@@ -13,7 +13,7 @@ import { pairingOf } from "../../../roster/pairs.ts";
 import { hasDeparted } from "../../../roster/view.ts";
 import { accepts } from "../../accepted-bolts.ts";
 import type { CallId, World } from "../../context.ts";
-import { lagMs } from "../../../protocol/copy.ts";
+import { lagMs, type KeptStatus, type SendingStatus } from "../../../protocol/copy.ts";
 import type { AgentRequest, CheckIn } from "../../../fleet-model/agent.ts";
 import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
 import type { TokenEnvoys } from "../../../protocol/enrollment-tokens.ts";
@@ -111,7 +111,7 @@ export function pairReport({ informed, asking, conflicts }: PairState, world: Wo
   const primaries = standbyOf.map((text): PrimaryReport => {
     const one = partner(text, (bolt) => (agreed.primaries.includes(bolt) ? "paired" : "one-sided"));
     const kept = world.copy?.kept.find(({ primary }) => primary === one.bolt) ?? null;
-    const copy = kept && { ...kept, ageMs: kept.whole && Math.max(0, world.clockMs - kept.whole.upToMs) };
+    const copy = kept && keptReport(kept, world);
     return { ...one, asking: one.bolt === null ? 0 : (asking.get(one.bolt)?.size ?? 0), copy };
   });
   const sending = world.copy?.sending ?? null;
@@ -119,12 +119,22 @@ export function pairReport({ informed, asking, conflicts }: PairState, world: Wo
   const isWaitEnded = (sending?.asynchronousSinceMs ?? null) !== null;
   return {
     standby: standby === null ? null : partner(standby, ofStandby),
-    sending: sending && { ...sending, lagMs: lagMs(sending, world.clockMs) },
+    sending: sending && sendingReport(sending, world),
     primaries,
     sync: isWaitEnded ? "none" : sync,
     informed: informed.size,
     conflicts,
   };
+}
+
+function keptReport({ upToAt, ...kept }: KeptStatus, { now }: World): PrimaryReport["copy"] {
+  return { ...kept, ageMs: kept.whole && Math.max(0, Math.round(toMs(between(upToAt, now)))) };
+}
+
+function sendingReport(status: SendingStatus, { now, clockMs }: World): PairReport["sending"] {
+  const { behindSince, ...sending } = status;
+  const lag = lagMs(status, now);
+  return { ...sending, behindSinceMs: behindSince === null || lag === null ? null : clockMs - lag, lagMs: lag };
 }
 
 /** An `envoys replace` above `fence` gives this use of a token back. */

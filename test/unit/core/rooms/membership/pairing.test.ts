@@ -191,7 +191,7 @@ test("a standalone pair has two seats and one count of machines, and a fenced se
     asynchronousSinceMs: null,
     position: 1,
     acknowledged: null,
-    behindSinceMs: 1,
+    behindSince: bench.now,
     waitingWrites: 1,
     stalledSinceMs: 1,
   };
