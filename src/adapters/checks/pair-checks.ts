@@ -61,7 +61,8 @@ function linkFinding(
   const isAwaited = facts.awaited?.has(bolt ?? "") === true && facts.troubles?.has(bolt ?? "") !== true;
   // "one-sided" means that only this server has declared the pair. That is not reported as a mistake while the
   // partner's row may still be on its way, or cannot arrive for lack of a link.
-  const isUndecided = state === "one-sided" && (isAwaited || !isLinked || awaitsFirstCopy(status, other));
+  const isOnItsWay = isAwaited || facts.justLinked?.has(bolt ?? "") === true || awaitsFirstCopy(status, other);
+  const isUndecided = state === "one-sided" && (isOnItsWay || !isLinked);
   if (state !== "paired" && !isUndecided) {
     const line = role === "standby" ? `standby_of: [${status.name}]` : `standby: ${status.name}`;
     const next = {

@@ -7,14 +7,16 @@ import type { StatusJson } from "../status/status-json.ts";
 import type { LinkTrouble, SpannerFacts } from "./spanner-checks.ts";
 
 interface Link {
-  /** When the peer became known, or its stream last came up. */
+  /** When the peer became known. */
+  readonly knownMs: number;
+  /** When its stream last came up; until then `knownMs`. */
   sinceMs: number;
   trouble: LinkTrouble | null;
   /** How many streams in a row came up and soon went silent. */
   stalls: number;
 }
 
-/** A new peer or stream gets this long before the checks may complain of it. */
+/** A new peer gets this long to be heard, and a new stream to bring the rows of its peer. */
 const awaitedMs = 10_000;
 /** A stream that has lasted this long has shown that large messages get through, too. */
 const provenMs = 60_000;
@@ -46,27 +48,30 @@ export class PeerLinks {
   }
 
   /**
-   * What the checks need to know: the peers that are still `awaited` and those with `troubles`. Multicast counts as
+   * What the checks need to know: the peers that are still `awaited` or `justLinked`, and those with `troubles`. A
+   * peer is awaited only once, or a stream that keeps breaking would hide its silence for ever. Multicast counts as
    * awaited until some peer has been connected for two of its heartbeat intervals.
    */
   facts({ bolts, self }: StatusJson, nowMs: number): SpannerFacts {
     const awaited = new Set<string>();
+    const justLinked = new Set<string>();
     const troubles = new Map<string, LinkTrouble>();
     let isMulticastAwaited = true;
     for (const { id, linkUp, intervalMs } of bolts) {
       if (id === self) continue;
-      const { sinceMs, trouble, stalls } = this.#linkOf(id, nowMs);
+      const { knownMs, sinceMs, trouble, stalls } = this.#linkOf(id, nowMs);
       const passedMs = nowMs - sinceMs;
       if (trouble !== null) troubles.set(id, trouble);
       else if (stalls >= 2 && passedMs < provenMs) troubles.set(id, { why: hangs.stream, isStalling: true });
-      else if (passedMs < awaitedMs) awaited.add(id);
+      else if (nowMs - knownMs < awaitedMs) awaited.add(id);
+      if (passedMs < awaitedMs) justLinked.add(id);
       if (linkUp === true && intervalMs !== null && passedMs > 2 * intervalMs) isMulticastAwaited = false;
     }
-    return { awaited, troubles, isMulticastAwaited };
+    return { awaited, justLinked, troubles, isMulticastAwaited };
   }
 
   #linkOf(peer: string, nowMs: number): Link {
-    const link = this.#links.get(peer) ?? { sinceMs: nowMs, trouble: null, stalls: 0 };
+    const link = this.#links.get(peer) ?? { knownMs: nowMs, sinceMs: nowMs, trouble: null, stalls: 0 };
     this.#links.set(peer, link);
     return link;
   }

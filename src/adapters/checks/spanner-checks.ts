@@ -32,6 +32,8 @@ export interface SpannerFacts {
   readonly nowMs?: number;
   /** The bolts that have not had time to be heard since a start or an admission. */
   readonly awaited?: ReadonlySet<string>;
+  /** The bolts whose streams are so new that their rows may still be on the way. */
+  readonly justLinked?: ReadonlySet<string>;
   /** True until a stream has been up long enough that a heartbeat should have come by multicast. */
   readonly isMulticastAwaited?: boolean;
   readonly troubles?: ReadonlyMap<string, LinkTrouble>;

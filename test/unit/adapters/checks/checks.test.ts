@@ -4,10 +4,12 @@ import { expect, test } from "vitest";
 import type { Verdict } from "../../../../sim/scenario/play.ts";
 import { checksOf } from "../../../../sim/world/doctor.ts";
 import { fleetFindings } from "../../../../src/adapters/checks/fleet-checks.ts";
-import { type Finding } from "../../../../src/adapters/status/finding.ts";
+import { PeerLinks } from "../../../../src/adapters/checks/peer-links.ts";
+import { spannerFindings } from "../../../../src/adapters/checks/spanner-checks.ts";
+import { problemsOf, type Finding } from "../../../../src/adapters/status/finding.ts";
 import { allEnvoys } from "../../../../src/core/protocol/envoys.ts";
 import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
-import { boltReport, statusReport } from "../../../support/cli-world.ts";
+import { boltReport, statusReport, west } from "../../../support/cli-world.ts";
 import { playLines } from "../../../support/play-lines.ts";
 import { listOf } from "../../../support/sim-fleet.ts";
 
@@ -80,6 +82,34 @@ test.each(["-1h", "1h"])("the age of a copy stays true when the standby's clock 
   const ageMs = run.bolt("b2").status()?.pair?.primaries[0]?.copy?.ageMs ?? 0;
   // The primary confirms an idle copy every ten seconds.
   expect(Math.abs(ageMs - (run.world.loop.nowUs / 1_000 - 45_000))).toBeLessThan(6_000);
+});
+
+test("a link that keeps coming up and breaking is reported whenever it is down", () => {
+  play(pair, "b2", "at: 50s, fault: stream-corrupt, share: 90%, until: 200s");
+});
+
+test("a silent peer gets no more time because its link comes up again", () => {
+  const links = new PeerLinks();
+  const status = statusReport({ bolts: [boltReport({ marks: ["stale"] })], multicastWorks: null });
+  const checksAt = (nowMs: number): string[] => {
+    links.onLink(west, false, "connection reset", nowMs);
+    links.onLink(west, true, "", nowMs);
+    return problemsOf(spannerFindings(status, links.facts(status, nowMs))).map(({ check }) => check);
+  };
+  expect([0, 6_000, 12_000, 18_000].map(checksAt)).toEqual([[], [], ["peer west-1"], ["peer west-1"]]);
+});
+
+test("a simulated server says why a peer cannot be reached, and that a drained bolt is back", () => {
+  const verdict = play(
+    "count: 3",
+    "b2, b3",
+    "at: 30s, do: drain, on: b1, bolt: b2, to: b1",
+    "at: 50s, do: doctor, on: b1",
+    "at: 60s, fault: restart, bolt: b2",
+    "at: 60s, fault: crash, bolt: b3",
+  );
+  expect(found(verdict, "b1", "peer b3")?.says).toBe("its link is down (b3:1530: connection refused)");
+  expect(found(verdict, "b1", "drain of b2")?.title).toBe("b2 is still drained");
 });
 
 test("a primary that is down is not said to accept machines", () => {
