@@ -64,17 +64,6 @@ function certificateFinding(paths: TlsPaths, used: Certificates, isChanged: bool
   const check = "certificate";
   const chain = chainOf(used.certPem, nowMs, used.caPem);
   const dated = dateProblem("The certificate", validityOf([chain[0]]), nowMs);
-  if (isChanged) {
-    const old = dated === null ? "" : `; the one in use ${dated.says}`;
-    const says = `the TLS files were changed on disk but are not in use${old}`;
-    return {
-      check,
-      result: dated?.result ?? "warning",
-      title: "Changed TLS files are not in use",
-      says,
-      next: reloadCommand,
-    };
-  }
   const ends = certificateEnds(used, nowMs);
   const isEndOfCa = chain.slice(1).some(({ validTo }) => validTo === chain[0].validTo);
   const cure = isEndOfCa ? "renew the CA" : `replace ${paths.certFile}, or remove it to have one issued`;
@@ -83,6 +72,13 @@ function certificateFinding(paths: TlsPaths, used: Certificates, isChanged: bool
     refusal(paths, used, chain),
     omission(paths, used, chain),
   ]);
+  if (isChanged) {
+    const subject = problem?.says === dated?.says ? "the one in use" : "as for the one in use,";
+    const old = problem === undefined ? "" : `; ${subject} ${problem.says}`;
+    const says = `the TLS files were changed on disk but are not in use${old}`;
+    const title = "Changed TLS files are not in use";
+    return { check, result: problem?.result ?? "warning", title, says, next: reloadCommand };
+  }
   if (problem !== undefined) return { check, ...problem, next: `${problem.next}; then ${reloadCommand}` };
   return ok(check, `expires at ${wallText(ends.server)}, the CA at ${wallText(ends.ca)}; pin ${pinOf(used.certPem)}`);
 }

@@ -108,6 +108,15 @@ test.each<[string, Order, Order]>([
   expect((await open()).notes).toEqual([]);
 });
 
+test("a chain that clients refuse stays a failure while changed files wait for a reload", async () => {
+  const { paths, shell, issue, open } = site({ extensions: `${isCa},pathlen:0` });
+  const inUse = await open();
+  issue("root", "root", {});
+  shell("cat middle root > ca");
+  const says: unknown = expect.stringMatching(/not in use; .*CN=root allows 0 CAs below it/u);
+  expect(tlsFindings(paths, inUse, Date.now())).toMatchObject([{ check: "certificate", result: "failed", says }]);
+});
+
 test("an intermediate that is too weak to be served is named", async () => {
   const { open, problems } = site({}, { options: "-sha1" });
   // The OpenSSL of Node 24 serves such a chain. Then the check has to fail instead.
