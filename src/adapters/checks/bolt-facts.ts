@@ -2,19 +2,36 @@
 import type { Bolt } from "../../core/bolt/bolt.ts";
 import type { StorePort } from "../../core/driver/ports.ts";
 import { extended } from "../../core/kernel/collections.ts";
+import type { BoltId } from "../../core/kernel/id.ts";
 import { toMs, type Micros } from "../../core/kernel/time.ts";
+import { successorOf } from "../../core/roster/routing.ts";
 import type { CheckFacts } from "./checks.ts";
 
 /** How many offline envoys a finding names. */
 const offlineNamed = 3;
 
 export function boltFacts(bolt: Bolt, store: TimedStore): CheckFacts {
-  return extended(bolt.checkFacts(), {
+  const facts = bolt.checkFacts();
+  return extended(facts, {
+    newKeys: newKeysOf(facts.accept ?? [], bolt),
     policyLines: bolt.policy?.policy.lines,
     offline: bolt.served.lastOffline(offlineNamed),
     enrollmentTokens: bolt.lastingTokens(),
     commitWaitMs: store.waitMs(),
   });
+}
+
+/** A bolt has a new key if it left with a successor, or if a member has joined under its name. */
+function newKeysOf(accept: readonly string[], { roster }: Bolt): ReadonlyMap<string, string> {
+  const newKeys = new Map<string, string>();
+  for (const text of accept) {
+    const { byId, members } = roster.view();
+    const key = text.toLowerCase() as BoltId;
+    const last = byId.get(successorOf(key, byId));
+    const heir = members.find(({ id }) => id === last?.id) ?? members.find(({ name }) => name === last?.name);
+    if (heir !== undefined && heir.id !== key) newKeys.set(key, heir.id);
+  }
+  return newKeys;
 }
 
 /** A store that knows how long its oldest commit has waited. A disk that hangs shows in nothing else. */

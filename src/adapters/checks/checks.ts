@@ -10,7 +10,7 @@ import { diskFinding, diskTroubleFindings, type DiskCheckFacts } from "./disk-ch
 import { duplicateAdvice, duplicateText } from "../wording/duplicate-text.ts";
 import { ok, type Finding } from "../status/finding.ts";
 import { timeAdvice, timeWarning } from "../wording/license-time.ts";
-import { spannerFindings, standaloneFindings, type SpannerFacts } from "./spanner-checks.ts";
+import { spannerFindings, standaloneFindings } from "./spanner-checks.ts";
 import type { StatusJson } from "../status/status-json.ts";
 import {
   baseLackText,
@@ -23,7 +23,7 @@ import {
   type VersionState,
 } from "../status/trouble-text.ts";
 import { slipFindings, type SlipFacts } from "./slip-checks.ts";
-import { pairFindings } from "./pair-checks.ts";
+import { pairFindings, type PairFacts } from "./pair-checks.ts";
 import { versionFindings } from "./version-checks.ts";
 import { unservedFindings } from "./unserved-checks.ts";
 import { removalFindings } from "./removal-checks.ts";
@@ -34,7 +34,7 @@ import { coverageFindings, fleetFindings, type FleetFacts } from "./fleet-checks
 import { tokenFindings, type TokenFacts } from "./token-checks.ts";
 
 /** Facts that a status does not contain. A check whose facts are missing reports less, or nothing. */
-export interface CheckFacts extends SpannerFacts, SlipFacts, DiskCheckFacts, FleetFacts, TokenFacts {
+export interface CheckFacts extends PairFacts, SlipFacts, DiskCheckFacts, FleetFacts, TokenFacts {
   readonly versions?: readonly VersionState[] | undefined;
   readonly time?: Parameters<typeof timeWarning>[0] | undefined;
   /** The names of the bolts whose journals were found broken. */

@@ -13,9 +13,14 @@ import type { StatusJson } from "../status/status-json.ts";
 import type { DatabaseFacts } from "./database-checks.ts";
 import { copyFault, type CopyState } from "./disk-facts.ts";
 
+export interface PairFacts extends SpannerFacts {
+  /** Whether a copy is still being read from disk, so that the status may show none although there is one. */
+  readonly isCopyOpening?: boolean;
+}
+
 const lagMaxMs = 60_000;
 
-export function pairFindings(status: StatusJson, facts: SpannerFacts & DatabaseFacts): Finding[] {
+export function pairFindings(status: StatusJson, facts: PairFacts & DatabaseFacts): Finding[] {
   const { pair, self } = status;
   // A server without its database knows no partner, and the advice for a new pair would mislead.
   if (pair === undefined || status.lostDatabase !== undefined) return [];
@@ -50,9 +55,9 @@ function warning(check: string, title: string, says: string, next: string): Find
  */
 function linkFinding(
   role: "standby" | "primary",
-  other: PartnerJson,
+  other: PartnerJson | PrimaryJson,
   status: StatusJson,
-  facts: SpannerFacts,
+  facts: PairFacts,
 ): Finding {
   const { name, bolt, state } = other;
   const check = `${role} ${name}`;
@@ -79,11 +84,22 @@ function linkFinding(
   const canTakeOver = role === "primary" && state === "paired" && seen?.marks.includes("fenced") !== true;
   const hasElder = status.bolts.some(({ order, linkUp }) => linkUp !== false && order < (seen?.order ?? Infinity));
   const otherwise = canTakeOver
-    ? `To take over its machines instead, run vigocli server promote ${name}`
+    ? takeOverAdvice(other, facts)
     : `If that server is lost, run vigocli peer remove ${name}${hasElder ? "" : " --recovery-key-file FILE"}`;
   const says = `its link is down${why === undefined ? "" : ` (${why})`}`;
   const found = warning(check, `The ${check} cannot be reached`, says, `start vigosrv on ${name}. ${otherwise}`);
   return { ...found, result: "failed" };
+}
+
+/** Without a whole copy, `server promote` is refused with COPY_NONE unless the operator accepts the loss. */
+function takeOverAdvice(primary: PartnerJson | PrimaryJson, { isCopyOpening }: PairFacts): string {
+  const promote = `run vigocli server promote ${primary.name}`;
+  const lacksCopy = isCopyOpening === false && "copy" in primary && (primary.copy?.whole ?? null) === null;
+  if (!lacksCopy) return `To take over its machines instead, ${promote}`;
+  return (
+    "This standby has no complete copy, so after a takeover runs would be missing, and removed machines could come back. " +
+    `To take over anyway, ${promote} --without-copy`
+  );
 }
 
 /** Warns while the standby serves in place of its primary, because the standby has no standby of its own. */

@@ -11,6 +11,8 @@ type Lines = readonly { readonly match: string }[];
 export interface SlipFacts {
   /** The entries of `policy.accept`; null: all. */
   readonly accept?: readonly string[] | null;
+  /** For each old key in `accept`, the key that its bolt has now. */
+  readonly newKeys?: ReadonlyMap<string, string>;
   /** The lines of the live policy. */
   readonly policyLines?: Lines | undefined;
 }
@@ -18,11 +20,14 @@ export interface SlipFacts {
 /** A cache, because a policy may have many thousand lines and checks run every few seconds. */
 const rangesByPolicy = new WeakMap<Lines, readonly string[]>();
 
-export function slipFindings(status: StatusJson, { accept, policyLines = [] }: SlipFacts): Finding[] {
+export function slipFindings(
+  status: StatusJson,
+  { accept, newKeys = new Map<string, string>(), policyLines = [] }: SlipFacts,
+): Finding[] {
   const inPolicy = rangesByPolicy.get(policyLines) ?? rangesIn(policyLines.map(({ match }) => match));
   rangesByPolicy.set(policyLines, inPolicy);
   return [
-    ...acceptFindings(status, accept ?? []),
+    ...acceptFindings(status, accept ?? [], newKeys),
     ...status.bolts.flatMap(({ name, patterns }) =>
       rangeFindings(`patterns of ${name}`, rangesIn(patterns), `correct spanner.patterns in server.yaml of ${name}`),
     ),
@@ -34,15 +39,30 @@ export function slipFindings(status: StatusJson, { accept, policyLines = [] }: S
   ];
 }
 
-/** `policy.accept` in server.yaml lists the bolts whose policies this one takes. Each entry has to name one member. */
-function acceptFindings({ phase, bolts }: StatusJson, accept: readonly string[]): Finding[] {
+/**
+ * `policy.accept` in server.yaml lists the bolts whose policies this one takes. Each entry has to name one member, or be
+ * an old key of a member that is accepted under its new one.
+ */
+function acceptFindings(
+  { phase, bolts, self }: StatusJson,
+  accept: readonly string[],
+  newKeys: ReadonlyMap<string, string>,
+): Finding[] {
   const shared = accept.find((text) => bolts.filter(({ name }) => name === text.toLowerCase()).length > 1);
   if (shared !== undefined) {
     const says = `several members are named ${shared}, so the policy of none of them is accepted`;
     const next = "write the whole key in policy.accept (vigocli spanner bolt list -o json), and restart vigosrv";
     return [{ check: "policy.accept", result: "warning", title: "policy.accept is ambiguous", says, next }];
   }
-  const known = new Set(bolts.flatMap(({ id, name }) => [id, name]));
+  const listed = new Set(accept.map((text) => text.toLowerCase()));
+  const renewed = new Set(newKeys.values());
+  const leftOut = bolts.find(({ id, name }) => renewed.has(id) && id !== self && !listed.has(id) && !listed.has(name));
+  if (leftOut !== undefined) {
+    const says = `it has an old key of ${leftOut.name}, but not the present key ${leftOut.id}`;
+    const next = `if you gave ${leftOut.name} that key, add it to policy.accept, keep the old one, and restart vigosrv`;
+    return [{ check: "policy.accept", result: "warning", title: "policy.accept lacks a new key", says, next }];
+  }
+  const known = new Set([...bolts.flatMap(({ id, name }) => [id, name]), ...newKeys.keys()]);
   const strangers = phase === "member" ? accept.filter((text) => !known.has(text.toLowerCase())) : [];
   if (strangers.length === 0) return [];
   const title = "policy.accept names a bolt that is no member";

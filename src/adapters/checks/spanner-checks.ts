@@ -52,17 +52,18 @@ export function spannerFindings(status: StatusJson, facts: SpannerFacts): Findin
     reachFinding(status, peers, facts),
     rosterFinding(status),
     ...(isOut ? [] : [...clockFindings(peers), ...peers.flatMap((peer) => peerFindings(peer, facts))]),
-    ...status.bolts.flatMap((bolt) => [...standingFindings(bolt), ...drainFindings(bolt, facts)]),
+    ...status.bolts.flatMap((bolt) => [...standingFindings(bolt, status), ...drainFindings(bolt, facts)]),
   ];
 }
 
 /** What the two servers of a standalone pair know of each other, and the checks of a pair do not say. */
-export function standaloneFindings({ bolts }: StatusJson): Finding[] {
+export function standaloneFindings(status: StatusJson): Finding[] {
+  const { bolts } = status;
   const marked = (mark: BoltJson["marks"][number]): BoltJson[] => bolts.filter(({ marks }) => marks.includes(mark));
   return [
     ...clockFindings(bolts),
     ...marked("disk failed").flatMap((peer) => peerFindings(peer, {})),
-    ...marked("duplicate").flatMap(standingFindings),
+    ...marked("duplicate").flatMap((bolt) => standingFindings(bolt, status)),
   ];
 }
 
@@ -166,7 +167,7 @@ export function peerAdvice(name: string): string {
 }
 
 /** Warns of a bolt that is a duplicate, orphaned or fenced. The table has: mark, end of the title, `says`, `next`. */
-function standingFindings({ id, name, marks }: BoltJson): Finding[] {
+function standingFindings({ id, name, marks }: BoltJson, { alarms }: StatusJson): Finding[] {
   const standings = [
     ["duplicate", "runs twice", "two processes use its key", "stop the copy, and never start a copied data directory"],
     [
@@ -183,7 +184,15 @@ function standingFindings({ id, name, marks }: BoltJson): Finding[] {
         `Otherwise run vigocli spanner bolt remove ${name}`,
     ],
   ] as const;
-  const found = standings.find(([mark]) => marks.includes(mark));
+  // Twin rows keep the mark `duplicate` for ever. It then says nothing of the present, and must not hide the others.
+  const hasTwinRows = alarms.some((alarm) => alarm.kind === "twin-rows" && alarm.origin === id);
+  const pastTwin = [
+    "duplicate",
+    "has run twice",
+    "two processes have signed rows with its key, and may or may not both run now",
+    "if a copy still runs, stop it. The warning lasts until that bolt is removed or has a new key",
+  ] as const;
+  const found = (hasTwinRows ? [...standings.slice(1), pastTwin] : standings).find(([mark]) => marks.includes(mark));
   if (found === undefined) return [];
   const [, state, says, next] = found;
   return [{ check: `bolt ${name}`, result: "warning", title: `${name} ${state}`, says, next, bolt: id }];

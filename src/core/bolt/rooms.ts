@@ -278,12 +278,14 @@ export class Rooms {
     time: LicenseReport;
     brokenJournals: string[];
     accept: readonly string[] | null;
+    isCopyOpening: boolean;
   } {
     return {
       brokenJournals: this.journal.broken(world),
       versions: this.policy.versions(world),
       time: world.license.report(),
       accept: world.config.policyAccept,
+      isCopyOpening: world.copy === null || world.copy.isOpening === true,
     };
   }
 

@@ -3,12 +3,16 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { Verdict } from "../../../../sim/scenario/play.ts";
 import { checksOf } from "../../../../sim/world/doctor.ts";
+import { runChecks } from "../../../../src/adapters/checks/checks.ts";
 import { fleetFindings } from "../../../../src/adapters/checks/fleet-checks.ts";
+import { pairFindings } from "../../../../src/adapters/checks/pair-checks.ts";
+import { pauseFindings } from "../../../../src/adapters/checks/pause-checks.ts";
 import { PeerLinks } from "../../../../src/adapters/checks/peer-links.ts";
 import { spannerFindings } from "../../../../src/adapters/checks/spanner-checks.ts";
 import { problemsOf, type Finding } from "../../../../src/adapters/status/finding.ts";
 import { allEnvoys } from "../../../../src/core/protocol/envoys.ts";
 import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
+import type { StatusReport } from "../../../../src/core/protocol/status.ts";
 import { boltReport, statusReport, west } from "../../../support/cli-world.ts";
 import { playLines } from "../../../support/play-lines.ts";
 import { listOf } from "../../../support/sim-fleet.ts";
@@ -110,6 +114,68 @@ test("a simulated server says why a peer cannot be reached, and that a drained b
   );
   expect(found(verdict, "b1", "peer b3")?.says).toBe("its link is down (b3:1530: connection refused)");
   expect(found(verdict, "b1", "drain of b2")?.title).toBe("b2 is still drained");
+});
+
+test("a standby without a whole copy is not advised a promotion that would be refused", () => {
+  const cut = "at: 50s, fault: partition, groups: [[b1], [b2]]";
+  expect(found(play(pair, "b2", cut), "b2", "primary b1")?.next).toMatch(/server promote b1$/u);
+  const verdict = play(pair, "b2", "at: 1500ms, fault: copy-full, bolt: b2, until: 60s", cut);
+  expect(found(verdict, "b2", "primary b1")?.next).toMatch(/could come back.*server promote b1 --without-copy$/u);
+  const standby = verdict.run.bolt("b2");
+  const status = standby.status() ?? expect.unreachable();
+  for (const facts of [{ ...standby.checkFacts(), isCopyOpening: true }, {}])
+    expect(pairFindings(status, facts)[0]?.next).toMatch(/server promote b1$/u);
+});
+
+test("twin rows, which stay for ever, are not given as two processes that run now, and hide no other state", () => {
+  const alarms = [{ kind: "twin-rows", origin: west, rows: [] }] as const;
+  const titleOf = (over: Partial<StatusReport>, ...marks: "fenced"[]): string | undefined => {
+    const status = statusReport({ bolts: [boltReport({ marks: ["duplicate", ...marks] })], ...over });
+    return runChecks(status, {}).find(({ check }) => check === "bolt west-1")?.title;
+  };
+  expect(titleOf({})).toBe("west-1 runs twice");
+  expect(titleOf({ alarms })).toBe("west-1 has run twice");
+  expect(titleOf({ alarms, mode: "standalone" })).toBe("west-1 has run twice");
+  expect(titleOf({ alarms }, "fenced")).toBe("west-1 is fenced");
+});
+
+test("freeze and hold name the bolts whose release ignores them", () => {
+  const steps = [
+    'at: 50s, do: freeze, on: b1, pattern: "web1*"',
+    "at: 50s, do: hold, on: b1, envoy: web2.b1.example.com",
+  ];
+  const status =
+    play("count: 2", "b2", ...steps)
+      .run.bolt("b1")
+      .status() ?? expect.unreachable();
+  const beside = (version: string): string[] =>
+    pauseFindings({ ...status, bolts: [boltReport({ version })] }).map(({ title, says }) => `${title}: ${says}`);
+  for (const version of ["0.1.0", "0.1.0+20261226061655.gab8d57b0"])
+    expect(beside(version)).toEqual([
+      expect.stringMatching(/^Not every bolt enforces freezes: .*; ignored by west-1 \(release 0\.1\.0\)/u),
+      expect.stringMatching(/^Not every bolt enforces holds: .*; ignored by west-1 \(release 0\.1\.0\)/u),
+    ]);
+  expect(beside("0.2.0+20261227120000.g3e3ae24e").join()).not.toContain("ignored");
+});
+
+test("policy.accept may keep the old key of a bolt whose new key it has", () => {
+  const { run } = play(
+    "count: 2, also: [b3]",
+    "b2",
+    "at: 50s, do: leave, bolt: b2, successor: b3",
+    "at: 60s, do: admit, bolts: b3, by: b1",
+  );
+  const [oldKey, newKey] = [run.bolt("b2").id, run.bolt("b3").id];
+  const warned = (on: string, ...accept: string[]): string[] => {
+    const server = run.bolt(on);
+    server.config = { ...server.config, policyAccept: accept };
+    server.restart();
+    return checksOf(server).flatMap(({ check, says }) => (check === "policy.accept" ? says : []));
+  };
+  expect(warned("b1", oldKey, newKey)).toEqual([]);
+  expect(warned("b3", oldKey.toUpperCase())).toEqual([]);
+  expect(warned("b1", oldKey)).toEqual([expect.stringContaining(newKey)]);
+  expect(warned("b1", "ab".repeat(32))).toEqual([expect.stringContaining("no member has")]);
 });
 
 test("a primary that is down is not said to accept machines", () => {
