@@ -138,7 +138,7 @@ function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void 
   const offUs = primary.isUp() || around.hasHad("disk-slow", "slow") ? 0 : around.steadyUs();
   const isHealthy =
     state === "paired" && around.isAtRest() && !around.mayHaveTwoHistories() && around.fellowOf(server, bolt) !== null;
-  // A stamp of the primary makes the copy look older if the clocks differed, but no setting of a clock makes it younger.
+  // A stamp of the primary makes the copy look older if the clocks differed. No clock makes it look younger.
   const leastUs = offUs * (1 - server.clock.slowness) - (server.build.isEarlier ? slackUs : lateUs);
   const isTrue = 1_000 * ageMs >= leastUs && (!isHealthy || hasOddClock || 1_000 * ageMs <= slackUs);
   look.expect(isTrue, () => `shows the copy of ${name}, which has been off for ${offUs / 1e6} s, as ${ageMs} ms old`);

@@ -97,8 +97,8 @@ function takeOverAdvice(primary: PartnerJson | PrimaryJson, { isCopyOpening }: P
   const lacksCopy = isCopyOpening === false && "copy" in primary && (primary.copy?.whole ?? null) === null;
   if (!lacksCopy) return `To take over its machines instead, ${promote}`;
   return (
-    "This standby has no complete copy, so after a takeover runs would be missing, and removed machines could come back. " +
-    `To take over anyway, ${promote} --without-copy`
+    "This standby has no complete copy, so after a takeover runs would be missing, " +
+    `and removed machines could come back. To take over anyway, ${promote} --without-copy`
   );
 }
 

@@ -17,12 +17,13 @@ export function pauseFindings({ pauses, bolts }: StatusJson): Finding[] {
     const says = [...named.map(namedText), ...more].join("; ");
     if (count === 0) return [];
     if (ignoring.length === 0) return [{ check, result: "warning", title, says, next }];
+    const ignored = `ignored by ${namesText(ignoring)} (release ${plainVersion})`;
     return [
       {
         check,
         result: "warning",
         title: `Not every bolt enforces ${check}s`,
-        says: `${says}; ignored by ${namesText(ignoring)} (release ${plainVersion}), whose machines still get new versions`,
+        says: `${says}; ${ignored}, whose machines still get new versions`,
         next: `upgrade vigosrv on ${namesText(ignoring)}; ${next}`,
       },
     ];

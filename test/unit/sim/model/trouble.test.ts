@@ -204,3 +204,8 @@ test("P10 damage that a server does not show is reported", () => {
   expect(found).toContain("P10 its database has rotted, and the check database is ok");
   expect(found).toContain("P10 its disk has lost acknowledged writes, and the check acknowledged writes is ok");
 });
+
+test("SM-9 P10 a warning of a drain that has just begun is reported", () => {
+  const found = violationsOf(["at: 20s, do: drain, on: b1, bolt: b2, to: b1"], checking({ nowMs: Date.UTC(2027, 0) }));
+  expect(found).toContain("P10 nothing is wrong, and the check drain of b2 says");
+});
