@@ -188,3 +188,11 @@ export const undoneRowUnspread = declareExcuse({
   says: "If a cut undoes an order, only the servers that already knew the order list it as `undone`.",
   shownBy: { none: "A server without the row cannot know of it, and the order has no effect." },
 });
+
+export const baseLost = declareExcuse({
+  name: "a machine waits for its wave without a base",
+  of: "P3",
+  page: "concepts/versions.md",
+  says: "a machine keeps the policy that it has, and a new machine gets none",
+  shownBy: ["policy"],
+});

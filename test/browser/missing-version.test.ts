@@ -33,7 +33,8 @@ async function restart(at: TrialServer, config: string): Promise<void> {
 const plan = "waves: [{canaries: 1}, rest]\nbake: 1h\n";
 
 test("a lost version, a rollout that is not served and a lost base are shown, and Abort is off", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   await publish(east, "first");
   // While east accepts only its own versions, it gets the rows of those of west, and not their content.
   const config = readFileSync(east.configFile, "utf8");

@@ -9,7 +9,7 @@ import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
 import { resourceId } from "../../../src/core/policy/resource.ts";
 import type { ServedPolicy, StatusReport } from "../../../src/core/protocol/status.ts";
-import { keptAhead } from "../../check/admitted-limits.ts";
+import { baseLost, keptAhead } from "../../check/admitted-limits.ts";
 import { declareExcuse } from "../../check/excuse.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { authorsOf } from "../../world/authors.ts";
@@ -31,14 +31,6 @@ const fileLost = declareExcuse({
   of: "P3",
   page: "reference/policies.md",
   says: "it serves the version anyway and keeps trying; its machines ask other bolts, and `doctor` names the file",
-  shownBy: ["policy"],
-});
-
-const baseLost = declareExcuse({
-  name: "a machine waits for its wave without a base",
-  of: "P3",
-  page: "concepts/versions.md",
-  says: "a machine keeps the policy that it has, and a new machine gets none",
   shownBy: ["policy"],
 });
 

@@ -8,7 +8,7 @@ import { signingIn } from "../../../src/core/policy/codec.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
-import { keptAhead } from "../../check/admitted-limits.ts";
+import { baseLost, keptAhead } from "../../check/admitted-limits.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { authorsOf, type SignedState, type SimAuthors, type WrittenRelease } from "../../world/authors.ts";
 import type { AgentAct } from "../../world/context.ts";
@@ -18,7 +18,7 @@ import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import type { Ahead } from "./ahead.ts";
 import { isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
-import { Followed, serverOf, signedPauseUs, spareUs, watchedMax } from "./patience.ts";
+import { Followed, serverOf, signedPauseUs, spareUs, watchedMax, peersOf } from "./patience.ts";
 import type { Publications } from "./publications.ts";
 
 interface Watched {
@@ -139,6 +139,7 @@ export class Signatures implements Judge {
       const bases = server.config.policyAccept === null ? null : this.#publications.basesAt(server);
       if (bases?.some((base) => mayRefuse(this.#authors, envoy, base))) continue;
       if (this.#ahead.mayKeep(envoy, server, audit)) this.#scene.excuse(keptAhead);
+      else if (this.#publications.isBaseLost(server, peersOf(server, audit))) this.#scene.excuse(baseLost);
       else this.#scene.fail("P3", server, `${envoy.hostname} ends without the live list and release`);
     }
   }

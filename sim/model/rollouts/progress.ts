@@ -105,7 +105,7 @@ export class Progress implements RolloutJudge {
     const sound = bolts.find(({ id, name }) => {
       const named = id === server.id ? server : this.#around.fellowOf(server, id)?.peer;
       if (named === undefined || !blockedOn.includes(name)) return false;
-      return problemsOf(checksOf(named)).every(({ check }) => check === "rollout");
+      return !problemsOf(checksOf(named)).some(({ check }) => ["disk", "copy", "policy"].includes(check));
     });
     const fit = unfitCanaries.find(isWell);
     const prompt = overdue.find(

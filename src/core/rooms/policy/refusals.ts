@@ -68,7 +68,7 @@ export function versionGone(version: number): Refusal {
     code: "VERSION_GONE",
     message:
       `This bolt does not have version ${version}. ` +
-      "Only the last 20 are kept, and a new bolt may still be fetching them.",
+      "It is older than the last 20, is still being fetched, or was lost with its publisher.",
     value: String(version),
     next: "vigocli config history",
   };

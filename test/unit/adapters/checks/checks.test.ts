@@ -165,7 +165,8 @@ test("policy.accept may keep the old key of a bolt whose new key it has", () => 
     "at: 50s, do: leave, bolt: b2, successor: b3",
     "at: 60s, do: admit, bolts: b3, by: b1",
   );
-  const [oldKey, newKey] = [run.bolt("b2").id, run.bolt("b3").id];
+  const oldKey = run.bolt("b2").id;
+  const newKey = run.bolt("b3").id;
   const warned = (on: string, ...accept: string[]): string[] => {
     const server = run.bolt(on);
     server.config = { ...server.config, policyAccept: accept };
