@@ -51,6 +51,12 @@ export function enrollmentJudges(scene: Scene): Judge[] {
     onAnswer(sent, answer) {
       for (const one of [tokenAnswers, tokens, removals, licenses, strangers]) one.onAnswer(sent, answer);
     },
+    onAgent(envoy, act, message) {
+      if (act !== "asks" || message?.type !== "enroll") return;
+      machines.enter();
+      const machine = machines.get(envoy.id);
+      if (machine !== undefined) tokens.onAsking(machine, message);
+    },
     onBoltReply(envoy, by, request, reply) {
       if (request.type === "enroll") machines.enter();
       const machine = machines.get(envoy.id);

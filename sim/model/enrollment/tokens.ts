@@ -39,6 +39,7 @@ export class Tokens {
   readonly byId = new Map<string, Token>();
   readonly #facts: Facts;
   readonly #revokes: SentRequest[] = [];
+  readonly #unanswered = new Map<Machine, Enroll>();
   /** For each of those orders, the bolts to which its server had no link when it was given. */
   readonly #unlinked = new Map<SentRequest, readonly string[]>();
   /** When each bolt was seen to be out of the spanner, which cancels its tokens. */
@@ -100,9 +101,17 @@ export class Tokens {
     return [to, ...contacts];
   }
 
+  /** A request that is given up for one with another token may have been carried out all the same. */
+  onAsking(machine: Machine, request: Enroll): void {
+    const earlier = this.#unanswered.get(machine);
+    if (earlier !== undefined && idOf(earlier.token) !== idOf(request.token)) this.onAsked(machine, earlier, false);
+    this.#unanswered.set(machine, request);
+  }
+
   /** Notes who may have used a token. `isInVain`: no request of this machine can have succeeded so far. */
   onAsked(machine: Machine, { token, hostname }: Enroll, isInVain: boolean): void {
     const { askers, clonedAskers } = this.byId.get(idOf(token)) ?? {};
+    this.#unanswered.delete(machine);
     if (machine.isCloned) clonedAskers?.add(machine);
     askers?.set(machine, isInVain ? new Set() : (askers.get(machine) ?? new Set()).add(hostname));
   }
@@ -119,7 +128,8 @@ export class Tokens {
     const isFollowed = this.#followsUses && owner !== null && token.signed.message.count <= exactUsesMax;
 
     const news = isFollowed ? grapevine.tell([owner]) : null;
-    token.uses.push({ ...admission, atUs: scene.world.loop.nowUs, news });
+    if (!this.#mayHaveUsedOther(token, admission.machine))
+      token.uses.push({ ...admission, atUs: scene.world.loop.nowUs, news });
     if (!matchesText(pattern, assignment.hostname)) fail("for other hostnames");
     if (deciders.every((one) => clocks.earliestMs(one, sinceUs) >= expiresMs)) fail("that has expired");
     const departure = this.#departures.get(issuer);
@@ -130,6 +140,13 @@ export class Tokens {
       else scene.excuse(ignoranceOf(token.revocations));
     }
     if (owner !== null) this.#judgeCount(token, owner, sinceUs, fail);
+  }
+
+  /** Whether a new machine may have got in with an earlier token, and missed the reply. Then it spends no second one. */
+  #mayHaveUsedOther(token: Token, machine: Machine): boolean {
+    const tokens = [...this.byId.values()];
+    if (tokens.some(({ uses }) => uses.some((use) => use.machine === machine))) return false;
+    return tokens.some((other) => other !== token && (other.askers.get(machine)?.size ?? 0) > 0);
   }
 
   /** A refusal of the token needs a reason. */
