@@ -97,10 +97,12 @@ export const knownFaults: readonly EarlierExcuse[] = [
     { finds: /^P4 has another state of/u, of: "its agent", after: /^agent-old-image/u },
   ),
   // Drains and moves
-  fault("drained too early", "A bolt reports that it is drained before all its machines have reached another bolt.", {
-    finds: /^P7 is drained with/u,
-    of: "its bolt",
-  }),
+  fault(
+    "drained too early",
+    "A bolt reports that it is drained before all its machines have reached another bolt. Its count of the machines that are left lacks those that have not yet confirmed their placement.",
+    { finds: /^P7 is drained with/u, of: "its bolt" },
+    { finds: /^P7 is \w+ with \d+ machines to go/u, of: "its bolt, still" },
+  ),
   fault(
     "a machine that moved twice counts twice",
     "If a machine moves twice in quick succession, a bolt that missed the second move may go on listing it as moving, and count it twice.",
