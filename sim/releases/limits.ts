@@ -249,10 +249,15 @@ export const limits: readonly EarlierExcuse[] = [
   ),
   limit(
     "a failing machine moves and halts a rollout",
-    "If a failing machine moves to another bolt during a rollout, it may therefore halt the rollout.",
+    "If a failing machine moves to another bolt during a rollout, or its bolt is restored from a backup, it may therefore halt the rollout.",
     {
       finds: /^R3 shows a halt .* which was failing before/u,
       of: ["its agent, in that version", "its agent, moved during rollouts"],
+    },
+    {
+      finds: /^R3 shows a halt .* which was failing before/u,
+      of: "its agent, in that version",
+      after: /^(?:old-image|restore)$/u,
     },
   ),
   limit(

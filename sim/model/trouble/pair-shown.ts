@@ -68,7 +68,7 @@ function judgePair(look: Look, world: SimWorld): void {
     if (fellow === null || state !== "paired") continue;
     expectNoCheck(look, check);
     // After a restore the copy may have diverged, which lasts until an operator reseeds it.
-    if (around.mayHaveTwoHistories() || (role === "standby" && mayHaveOverrunLog(look))) continue;
+    if (around.mayHaveTwoHistories() || (role === "standby" && mayHaveOverrunLog(server))) continue;
     expectNoCheck(look, role === "standby" ? "copy" : `copy of ${name}`);
     if (role === "standby") judgeSending(look);
   }
@@ -77,9 +77,14 @@ function judgePair(look: Look, world: SimWorld): void {
   if (keeper !== undefined && around.withKey(keeper.id).length === 1) judgeLag(look, keeper);
 }
 
-/** The writes of one round trip can overrun a tiny replication log, and then a new copy is really being made (SB-8). */
-function mayHaveOverrunLog({ server, status }: Look): boolean {
-  return status.pair?.sending?.state === "seeding" && (server.config.peers?.journalBytes ?? Infinity) <= tinyLogBytes;
+/**
+ * The writes of one round trip can overrun a tiny replication log. Then a new copy is really being made (SB-8), or the
+ * primary says that each attempt is overrun too.
+ */
+function mayHaveOverrunLog(primary: SimProcess): boolean {
+  if ((primary.config.peers?.journalBytes ?? Infinity) > tinyLogBytes) return false;
+  const { state, problem } = primary.status()?.pair?.sending ?? {};
+  return state === "seeding" || problem?.code === "COPY_NOT_READY";
 }
 
 /** A write that the standby has not got for a minute is a warning. */
@@ -137,7 +142,11 @@ function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void 
   // The last word of the primary may have been held up by a cut, a pause or a slow disk.
   const offUs = primary.isUp() || around.hasHad("disk-slow", "slow") ? 0 : around.steadyUs();
   const isHealthy =
-    state === "paired" && around.isAtRest() && !around.mayHaveTwoHistories() && around.fellowOf(server, bolt) !== null;
+    state === "paired" &&
+    around.isAtRest() &&
+    !around.mayHaveTwoHistories() &&
+    around.fellowOf(server, bolt) !== null &&
+    !mayHaveOverrunLog(primary);
   // A stamp of the primary makes the copy look older if the clocks differed. No clock makes it look younger.
   const leastUs = offUs * (1 - server.clock.slowness) - (server.build.isEarlier ? slackUs : lateUs);
   const isTrue = 1_000 * ageMs >= leastUs && (!isHealthy || hasOddClock || 1_000 * ageMs <= slackUs);
