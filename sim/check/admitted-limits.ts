@@ -1,5 +1,5 @@
 /** The excuses of the oracles, and those that several judges share: each is a limit that the manual admits. */
-import { declareExcuse } from "./excuse.ts";
+import { declareExcuse, looksSwitchedOff } from "./excuse.ts";
 
 export const orderUnheard = declareExcuse({
   name: "an order has reached no other bolt",
@@ -62,9 +62,7 @@ export const enrollmentForgotten = declareExcuse({
   of: "I8",
   page: "reference/limits.md",
   says: "If you restore a machine from a backup made before it enrolled, the machine counts as offline until it enrolls again or you remove it.",
-  shownBy: {
-    none: "The machine looks switched off. `envoys list --reachability offline` lists it, and `fleet` warns only above `checks.offline_share`.",
-  },
+  shownBy: looksSwitchedOff,
 });
 
 export const silentMachineForgotten = declareExcuse({
@@ -88,9 +86,7 @@ export const addressesOutdated = declareExcuse({
   of: "I1",
   page: "operating/network.md",
   says: "An agent that knows no present address of any server cannot learn the new one.",
-  shownBy: {
-    none: "The machine looks switched off. `envoys list --reachability offline` lists it, and `fleet` warns only above `checks.offline_share`.",
-  },
+  shownBy: looksSwitchedOff,
 });
 
 export const agentAtClone = declareExcuse({

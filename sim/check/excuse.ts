@@ -24,3 +24,8 @@ export function declareExcuse(excuse: Excuse): Excuse {
 export function declaredExcuses(): readonly Excuse[] {
   return declared;
 }
+
+/** The `shownBy` of a limit after which a machine cannot be told from one that is off. */
+export const looksSwitchedOff = {
+  none: "The machine looks switched off. `envoys list --reachability offline` lists it, and `fleet` warns only above `checks.offline_share`.",
+};

@@ -40,7 +40,7 @@ export function policyFindings(
     const { policies, byId } = bolt.roster.view();
     // `tree` is the digest of a policy's contents. A policy whose contents no member has cannot be served.
     const peers = members.filter(({ id }) => byId.get(id)?.standing.status === "member");
-    const newest = policies.findLast(({ tree }) => peers.some((one) => holds(one, tree)));
+    const newest = policies.findLast(({ tree }) => peers.some((one) => one.holdsPolicy(tree)));
     if (newest !== policies.at(-1)) {
       if (!checksOf(process).some(({ check, result }) => check === "policy" && result === "failed"))
         return [[process, ["I17", "cannot get the newest policy, and no check says so"]]];
@@ -58,11 +58,6 @@ export function policyFindings(
     if (behind.length > 0) onExcuse(keptAhead);
     return [];
   });
-}
-
-function holds({ disk }: SimProcess, digest: string): boolean {
-  const page = disk.load({ type: "policy", digest, from: 0, limit: 1 });
-  return page.type === "policy" && page.bytes !== null;
 }
 
 function isBehind(envoy: SimEnvoy, bolt: Bolt): boolean {

@@ -20,6 +20,8 @@ export interface TimedEvent {
 }
 export type EventGroup = readonly TimedEvent[];
 
+export const at = (atMs: number, event: EventInput): TimedEvent => ({ atMs, event });
+
 /** The input of a generator: the actors, the moment of its first event, and the end of all faults. */
 export interface GeneratorContext {
   readonly random: ScenarioRandom;

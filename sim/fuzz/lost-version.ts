@@ -5,6 +5,7 @@
  */
 import { someBolt } from "./config-events.ts";
 import {
+  at,
   momentText,
   type EventGenerator,
   type EventInput,
@@ -24,8 +25,6 @@ interface Loss extends GeneratorContext {
 
 /** How long a slow disk or link holds a fetch back. The publisher is lost sooner. */
 const lateMs = 3_000;
-
-const at = (atMs: number, event: EventInput): TimedEvent => ({ atMs, event });
 
 /** `nextVersion` gives a version that differs from all earlier ones; the story says where it is published, and how. */
 export function lostVersion(nextVersion: (context: GeneratorContext) => Publish): EventGenerator {

@@ -208,6 +208,12 @@ export class SimProcess implements Endpoint {
     note(this.#links, toMs(this.#now()));
   }
 
+  /** Whether its disk has the content of this version. */
+  holdsPolicy(digest: string): boolean {
+    const page = this.disk.load({ type: "policy", digest, from: 0, limit: 1 });
+    return page.type === "policy" && page.bytes !== null;
+  }
+
   /** The time on its wall clock. */
   wallMs(): number {
     return this.clock.wallMs(this.#context.loop.nowUs);

@@ -4,6 +4,7 @@
  */
 import type { Server } from "../actors.ts";
 import {
+  at,
   marked,
   momentAfter,
   momentText,
@@ -29,7 +30,6 @@ interface PlannedToken {
 const anyBolt = ({ actors, random }: GeneratorContext): string => random.pick(actors.members()).name;
 const anyEnvoy = ({ actors, random }: GeneratorContext): string | undefined =>
   random.pickAny([...actors.envoys.keys()]);
-const at = (atMs: number, event: EventInput): TimedEvent => ({ atMs, event });
 
 /** A pause between two steps of a group: often within one commit or call, sometimes long enough for news to spread. */
 function laterMs({ random }: GeneratorContext, fromMs: number): number {

@@ -1,5 +1,5 @@
 /** The story of a bolt that is lost for good while some of its machines are off. */
-import { momentAfter, type EventGenerator, type EventInput, type TimedEvent } from "../event-group.ts";
+import { at, momentAfter, type EventGenerator } from "../event-group.ts";
 
 /** The bolt is removed or declared dead. Another key asks for the hostname of such a machine, and a bolt restarts. */
 export const lostWithMachines: EventGenerator = (context) => {
@@ -10,7 +10,6 @@ export const lostWithMachines: EventGenerator = (context) => {
   lost.phase = "gone";
   const { name: bolt } = lost;
   const { name: on } = actors.anchor;
-  const at = (atMs: number, event: EventInput): TimedEvent => ({ atMs, event });
   const removal = { do: "remove", on, bolt, recovery: true } as const;
   const goneMs = Math.min(nowMs + world.staleMs + 5_000, faultsEndMs);
   const askedMs = momentAfter({ ...context, nowMs: goneMs }, 1_000, 20_000);

@@ -1,6 +1,6 @@
 /** Stories of the theme `reads` in which copies, counts and reports are hard to get right, each with its questions. */
 import { drifts, statuses } from "../../../src/core/fleet-model/run-codec.ts";
-import { momentAfter, momentText, type EventGenerator, type EventInput, type TimedEvent } from "../event-group.ts";
+import { at, momentAfter, momentText, type EventGenerator, type TimedEvent } from "../event-group.ts";
 
 /** A count and the list that it has to agree with, from the same copies. */
 function countAndList(atMs: number, on: string, filter: object): TimedEvent[] {
@@ -35,7 +35,6 @@ export const partlyAdopted: EventGenerator = ({ actors, random, nowMs, faultsEnd
   const other = (): string => random.pick(actors.others(dead)).name;
   const on = other();
   const third = other();
-  const at = (atMs: number, event: EventInput): TimedEvent => ({ atMs, event });
   return [
     at(nowMs, { fault: "power-cut", bolt, until: momentText(endMs) }),
     at(nowMs, { fault: "agent-crash", envoys: hostname }),

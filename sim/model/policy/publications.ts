@@ -141,11 +141,7 @@ export class Publications implements Judge {
   /** Whether the bolt says that it lacks its rollout's base, and some version of that number is at none of the `peers`. */
   isBaseLost(server: SimProcess, peers: readonly SimProcess[]): boolean {
     const { base = null, lacksBase = false } = server.status()?.rollout ?? {};
-    const isHeld = (digest: string): boolean =>
-      peers.some(({ disk }) => {
-        const page = disk.load({ type: "policy", digest, from: 0, limit: 1 });
-        return page.type === "policy" && page.bytes !== null;
-      });
+    const isHeld = (digest: string): boolean => peers.some((one) => one.holdsPolicy(digest));
     return lacksBase && base !== null && ![...this.treesNumbered(base)].every(isHeld);
   }
 

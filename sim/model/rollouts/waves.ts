@@ -6,7 +6,7 @@
  * last one for a latecomer. A machine that had the catalog from an earlier candidate has its own wave as its turn.
  */
 import { append } from "../../../src/core/kernel/collections.ts";
-import { declareExcuse, type Excuse } from "../../check/excuse.ts";
+import { declareExcuse, looksSwitchedOff, type Excuse } from "../../check/excuse.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { acceptsFrom } from "../policy/last-word.ts";
@@ -21,9 +21,7 @@ const giverRestored = declareExcuse({
   of: "R1",
   page: "policy/rollouts.md",
   says: "A bolt that is restored from a backup has forgotten which machines it gave the version.",
-  shownBy: {
-    none: "The machine looks switched off. `envoys list --reachability offline` lists it, and `fleet` warns only above `checks.offline_share`.",
-  },
+  shownBy: looksSwitchedOff,
 });
 
 const clonePassed = declareExcuse({
