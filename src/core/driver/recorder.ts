@@ -15,7 +15,7 @@ import type { Observer } from "./driver.ts";
  * Raise this when a bolt's state changes shape, or when it reacts differently to the same input. A build replays only
  * recordings of its own version.
  */
-export const recordingVersion = 38;
+export const recordingVersion = 39;
 
 /** For each earlier version, a commit whose build replays it. */
 export const replayedBy: ReadonlyMap<unknown, string> = new Map([
@@ -52,6 +52,7 @@ export const replayedBy: ReadonlyMap<unknown, string> = new Map([
   [35, "7f6e38a"],
   [36, "89dbe05"],
   [37, "1a58399"],
+  [38, "59d266c"],
 ]);
 
 /** Receives the lines of a recording. `begin` starts a segment, and the sink may then drop the oldest one. */

@@ -12,7 +12,7 @@ import { clonePlain } from "../../kernel/collections.ts";
 import { NextDeadline, after, between, type Deadline, type Micros } from "../../kernel/time.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { SavedState } from "../../protocol/durable.ts";
-import type { SignedBeacon } from "../../protocol/fleet.ts";
+import type { Beacon, SignedBeacon } from "../../protocol/fleet.ts";
 import type { PeerNotification } from "../../protocol/peer.ts";
 import type { Room, Handlers, EventHandlers } from "../room.ts";
 import type { Silence, StatusReport } from "../../protocol/status.ts";
@@ -188,6 +188,13 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
   /** The addresses set by `spanner bolt repoint`. The map is replaced whenever one changes. */
   repointed(): ReadonlyMap<BoltId, string> {
     return this.#room.state.repointed;
+  }
+
+  /** Whether the last accepted beacon of this one's incarnation is an earlier one. */
+  hasMissed({ author, incarnation, number }: Beacon): boolean {
+    const peer = this.#room.state.peers.get(author);
+    const last = [peer?.newest, peer?.lastLife].find((one) => one?.message.incarnation === incarnation);
+    return (last?.message.number ?? number) < number;
   }
 
   /** The newest accepted beacon of a bolt; null when none came. */

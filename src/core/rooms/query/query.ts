@@ -14,7 +14,7 @@ import type { EnvoyLocation } from "../../protocol/peer.ts";
 import type { Room, Handlers, RequestHandlers } from "../room.ts";
 import type { Fact, World, UnservedView } from "../context.ts";
 import { isFormerRow } from "../former-names.ts";
-import { findRows, reportFencedBolts, startRecovery, heldFleets, rowsAge } from "./replicas.ts";
+import { findRows, reportFencedBolts, showMissedProof, startRecovery, heldFleets, rowsAge } from "./replicas.ts";
 import { continueAll, hasScans, onParts } from "./pending-queries.ts";
 import { answerPart, showFailures } from "./requests.ts";
 import { onPulled, onPullDue, schedulePulls } from "./pulling.ts";
@@ -285,7 +285,10 @@ export class Query implements Room<QueryContinuations, QueryState> {
         },
         merged: followRoster,
         "own-row": followRoster,
-        linked: seekGone,
+        linked: ({ bolt }) => {
+          showMissedProof(room, bolt, ctx);
+          seekGone();
+        },
         "dead-bolts": seekGone,
         "primary-away": followGone,
         arrived: (fact) => {

@@ -124,6 +124,15 @@ function keepsNewerReplica({ replicas, lastFleets }: QueryRoom, { message }: Sig
   return replicas.has(author);
 }
 
+/**
+ * Gossip shows a newly linked peer its last beacons, in case it was restored. A replica that was refreshed or relayed
+ * may have a later one as its proof, and only that one announces all the rows that the peer can get back (PL-21).
+ */
+export function showMissedProof({ replicas, beacons }: QueryRoom, author: BoltId, ctx: QueryContext): void {
+  const proof = replicas.get(author)?.proof;
+  if (proof !== undefined && beacons.hasMissed(proof.message)) ctx.tell(author, { type: "newest", beacon: proof });
+}
+
 /** How many beacons count as the start of an incarnation, including those sent after a change. */
 const firstBeacons = 8;
 

@@ -12,7 +12,7 @@ import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
 import type { StoredRunQuery } from "../../protocol/durable.ts";
 import type { RunQuery, RunsView, PeerRun, FailureQuery, FailureRow, Publish, TrendSpan } from "../../protocol/runs.ts";
-import type { FleetRequest, SavedFleetCopy, SignedBeacon, TableRequest } from "../../protocol/fleet.ts";
+import type { Beacon, FleetRequest, SavedFleetCopy, SignedBeacon, TableRequest } from "../../protocol/fleet.ts";
 import type {
   EnvoyPage,
   EnvoyDetail,
@@ -39,6 +39,8 @@ export interface PeerBeacons {
   ageOf(bolt: BoltId, now: Micros): Micros | null;
   /** The age from which data of a bolt is stale. */
   staleAfterOf(bolt: BoltId, world: World): Micros;
+  /** Whether this beacon was missed: the last one heard of its author's incarnation is an earlier one. */
+  hasMissed(beacon: Beacon): boolean;
 }
 
 /** The part of the envoys room that this room reads. */
