@@ -93,6 +93,7 @@ function acceptBeacon(
   if (isNewIncarnation) {
     onNewIncarnation(peer, message);
     peer.lastLife = peer.newest;
+    peer.multicastNumber = -1;
   }
   const intervalMs = peer.newest?.message.intervalMs;
   peer.mark.incarnation = message.incarnation;

@@ -117,7 +117,7 @@ export interface Peer {
   path: BeaconSource;
   /** How far the peer's wall clock is ahead of ours, by its newest beacon. */
   skewMs: number | null;
-  /** When the peer's last beacon by multicast came, and in `multicastNumber` the number of that beacon. */
+  /** When the peer's last beacon by multicast came, and in `multicastNumber` its number, which a new incarnation resets. */
   multicastAt: Micros | null;
   multicastNumber: number;
   link: Link | null;

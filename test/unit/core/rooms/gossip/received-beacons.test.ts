@@ -39,6 +39,16 @@ test("GS-4 T19 a new incarnation starts afresh, however high the numbers were", 
   expect(markOf(west, east)).toEqual({ incarnation, number: 0 });
 });
 
+test("multicast from a restarted peer is heard, also if its stream is always faster", () => {
+  const { east, west } = pair();
+  west.receiveBeacon(east.beacon({ number: 500 }));
+  const restarted = east.beacon({ incarnation: east.incarnation + 1, number: 0 });
+  receiveOnStream(west, east, restarted);
+  expect(west.sees(east).heardBy).toBe("stream");
+  west.receiveBeacon(restarted);
+  expect(west.sees(east).heardBy).toBe("multicast");
+});
+
 test("GS-4 the first beacon of an incarnation reaches the disk at once, later ones in batches", () => {
   const { bench, east, west } = pair();
   const kept = (): number | undefined => west.disk.saved().highWater.find(({ author }) => author === east.id)?.number;
