@@ -204,7 +204,8 @@ export function drainsSeen(before: SeenDrains, { bolts }: StatusJson, nowMs: num
   for (const { id, marks, incarnation } of bolts) {
     if (!marks.includes("draining")) continue;
     const sinceMs = Math.min(before[id]?.sinceMs ?? Infinity, nowMs);
-    drains[id] = { sinceMs, incarnation: before[id]?.incarnation ?? incarnation };
+    // A stale heartbeat may be from before a restart that came before the drain.
+    drains[id] = { sinceMs, incarnation: before[id]?.incarnation ?? (marks.includes("stale") ? null : incarnation) };
   }
   return drains;
 }
