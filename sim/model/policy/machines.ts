@@ -106,7 +106,10 @@ export class Machines implements Judge {
     for (const [envoy, watched] of this.#followed.states) {
       const placement = envoy.placement();
       if (placement === null || watched.leaving?.placement === placement) continue;
-      const served = this.#scene.world.byId(placement.owner)?.status()?.policy ?? null;
+      const owner = this.#scene.world.byId(placement.owner);
+      // An earlier order has handed it over already, and only its agent has yet to hear of that.
+      if (owner?.bolt()?.ledger.get(envoy.id)?.record.state.type === "moved") continue;
+      const served = owner?.status()?.policy ?? null;
       watched.leaving = served && { placement, served, atUs: sentUs };
     }
   }
