@@ -17,6 +17,7 @@ import {
   type Topic,
 } from "../fuzz/generated-scenario.ts";
 import { failureKeyOf, shrink } from "../fuzz/shrink.ts";
+import { originOf } from "../releases/origin.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { play } from "../scenario/play.ts";
 import { aim } from "./aim.ts";
@@ -155,12 +156,21 @@ async function judge(
     return Promise.resolve(shrunk === tried);
   });
   const { oracle, text } = required(shrunk.violations[0], "a failed run has no violation");
-  return { failure: newCause({ key, message: `${oracle}: ${text}` }, small), report, shrunk };
+  const failsAlike = (other: Scenario): boolean => failureKeyOf(playOnce(other, order, host).report.violations) === key;
+  const isMixed = order.topic === "releases" && !host.isStopped();
+  const origin = isMixed ? originOf(loadGenerated(small), failsAlike) : undefined;
+  return { failure: newCause({ key, message: `${oracle}: ${text}` }, small, origin), report, shrunk };
 }
 
-function newCause(failure: Pick<Cause, "key" | "message">, generated: GeneratedScenario): Cause {
+function newCause(failure: Pick<Cause, "key" | "message">, generated: GeneratedScenario, remark?: string): Cause {
   const file = `fuzz-${generated.about}-${generated.seed}.yaml`;
-  return { ...failure, needs: kindsOf(generated), file, scenario: scenarioText(generated), ...onceIn(generated) };
+  return {
+    ...failure,
+    needs: kindsOf(generated),
+    file,
+    scenario: scenarioText(generated, remark),
+    ...onceIn(generated),
+  };
 }
 
 /** The counts of a cause that has been seen in this one run. */

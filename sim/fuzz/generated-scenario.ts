@@ -279,11 +279,12 @@ export function fileContent(generated: GeneratedScenario): object {
   };
 }
 
-/** The text of a scenario file that plays the same run. */
-export function scenarioText(generated: GeneratedScenario): string {
+/** The text of a scenario file that plays the same run. `remark` is a further line of its comment. */
+export function scenarioText(generated: GeneratedScenario, remark?: string): string {
   const { about, seed } = generated;
   const aimed = generated.isAimed === true ? ", with one more fault by vigosim campaign" : "";
-  return contentText(fileContent(generated), `Made by: vigosim fuzz --about ${about} --seed ${seed}${aimed}`);
+  const madeBy = `Made by: vigosim fuzz --about ${about} --seed ${seed}${aimed}`;
+  return contentText(fileContent(generated), remark === undefined ? madeBy : `${madeBy}\n ${remark}`);
 }
 
 /** Loads it with all checks of a file. Null when it is invalid: shrinking may remove a step that another refers to. */
