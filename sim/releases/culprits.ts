@@ -1,5 +1,6 @@
 /** Who has to have run the earlier release, and in which state, for an excuse to fit a violation. */
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
+import { successorOf } from "../../src/core/roster/routing.ts";
 import type { Violation } from "../check/violation.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
@@ -59,15 +60,38 @@ function hasPutOff(server: SimProcess | undefined, peer: BoltId): boolean {
   return planned.at > known.backoffUntil && (known.newest?.message.rank ?? 0) > bolt.roster.headRank();
 }
 
+/** Whether the server knows the version that its peer serves, and has put the one that it serves itself above that. */
+function ranksOwnAbove(server: SimProcess, peer: SimProcess | undefined): boolean {
+  const rows = (server.bolt()?.roster.view().policies ?? []).map(({ row }) => row);
+  const placeOf = (one: SimProcess | undefined): number => rows.findIndex((row) => row === one?.status()?.policy?.row);
+  return placeOf(peer) >= 0 && placeOf(server) > placeOf(peer);
+}
+
+/** Whether `policy.accept` of the server has the name of a bolt that has a successor. */
+function listsReplaced(server: SimProcess): boolean {
+  const byId = server.bolt()?.roster.view().byId;
+  const listed = server.config.policyAccept;
+  if (byId === undefined || listed === null) return false;
+  return [...byId.values()].some(({ id, name }) => listed.includes(name) && successorOf(id, byId) !== id);
+}
+
 /** With `still`, the server has the earlier release at the time of the violation. */
 const tests = {
   "its bolt": ({ blamed, hasHadIt }) => hasHadIt(blamed?.id),
   "its bolt, still": ({ blamed }) => hasIt(blamed),
   "its bolt, with open moves": ({ blamed }) => hasIt(blamed) && (blamed?.status()?.moving ?? 0) > 0,
+  "its bolt, listing a replaced bolt": ({ blamed }) => blamed !== undefined && hasIt(blamed) && listsReplaced(blamed),
+  "its bolt, with a multicast number of a former life": ({ blamed }) =>
+    hasIt(blamed) &&
+    [...(blamed?.bolt()?.image().rooms.gossip.peers.values() ?? [])].some(
+      (one) => one.multicastNumber > one.mark.number,
+    ),
   "its bolt, putting off the bolt that it names": ({ blamed, others, words }) =>
     hasIt(blamed) && others.some(({ id, name }) => words.includes(name) && hasPutOff(blamed, id)),
   "the bolt that it names": ({ world, words, hasHadIt }) =>
     world.processes.some(({ id, name }) => words.includes(name) && hasHadIt(id)),
+  "the bolt that it names, with the losing version": ({ blamed, others, words }) =>
+    others.some((one) => words.includes(one.name) && hasIt(one) && ranksOwnAbove(one, blamed)),
   "some bolt": ({ world, hasHadIt }) => world.processes.some(({ id }) => hasHadIt(id)),
   "some bolt, still": ({ world }) => world.processes.some(hasIt),
   "all other bolts, still": ({ others }) => others.length > 0 && others.every(hasIt),

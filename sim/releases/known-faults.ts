@@ -169,7 +169,7 @@ export const knownFaults: readonly EarlierExcuse[] = [
   ),
   fault(
     "a stopped clone hides its original",
-    "After a clone has stopped, other bolts may show its original as stale, and with the clone's machines, for 20 heartbeat intervals.",
+    "After a clone has stopped, other bolts may ignore the heartbeats of its original for 20 heartbeat intervals. They show it as stale and with the clone's machines, and may report that multicast does not work.",
     {
       finds: /^P10 (?:shows (?:the last heartbeat of|incarnation)|nothing is wrong, .* its last heartbeat is old)/u,
       of: "some bolt",
@@ -178,6 +178,12 @@ export const knownFaults: readonly EarlierExcuse[] = [
     { finds: /^I12 still sees \S+ as stale/u, of: "some bolt", after: /^a recent clone there/u },
     { finds: /^P10 shows \d+ envoys, .* which has/u, of: "some bolt", after: /^a recent clone there/u },
     { finds: /^I13 does not hold the fleet of/u, of: "some bolt", after: /^a recent clone there/u },
+    { finds: /^P10 says that multicast does not work/u, of: "its bolt, still", after: /^a recent clone there/u },
+  ),
+  fault(
+    "multicast seems broken after a restart",
+    "After a peer has restarted, a bolt overlooks its multicast heartbeats as long as they arrive on the stream first.",
+    { finds: /^P10 says that multicast does not work/u, of: "its bolt, with a multicast number of a former life" },
   ),
   fault("a clone goes unnoticed", "A clone whose clock differs from that of its original is not noticed.", {
     finds: /^P10 runs twice, and no bolt says so/u,
@@ -252,6 +258,11 @@ export const knownFaults: readonly EarlierExcuse[] = [
     "a signed version is not found",
     "After a network partition, a bolt misses a signed version if newer unsigned versions fill its whole history.",
     { finds: /^P2 ends with another policy than/u, of: "some bolt", after: /^set-authors/u },
+  ),
+  fault(
+    "a new key undoes accepted versions",
+    "If `policy.accept` lists a bolt by name, and a successor takes over that name, the versions of the former key are no longer served.",
+    { finds: /^P2 ends with (?:version|nothing)/u, of: "its bolt, listing a replaced bolt" },
   ),
   fault(
     "a dry run differs",

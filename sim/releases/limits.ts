@@ -172,6 +172,11 @@ export const limits: readonly EarlierExcuse[] = [
     { finds: /^P3 hands \S+ to \S+ which serves an older/u, of: "its bolt, still", after: /^(?:takeover|promote)/u },
   ),
   limit(
+    "a machine moves to the losing version",
+    "Until then, it also accepts machines from bolts that serve the live version, and gives them the losing one.",
+    { finds: /^P3 hands \S+ to \S+ which serves an older/u, of: "the bolt that it names, with the losing version" },
+  ),
+  limit(
     "an agent that is ahead goes back",
     "Unless the agent's version number is higher than every version that the bolt knows, the agent gets the bolt's version.",
     {

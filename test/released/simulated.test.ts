@@ -6,9 +6,11 @@ import { shippedScenario } from "../../sim/cli/files.ts";
 import { tryMutant } from "../../sim/cli/mutant-trial.ts";
 import { generateScenario, loadGenerated } from "../../sim/fuzz/generated-scenario.ts";
 import { readCatalog } from "../../sim/mutants/catalog.ts";
+import { originOf } from "../../sim/releases/origin.ts";
 import type { Scenario } from "../../sim/scenario/grammar.ts";
 import { loadScenario } from "../../sim/scenario/load.ts";
 import { play, type Verdict } from "../../sim/scenario/play.ts";
+import { mixesReleases } from "../../sim/scenario/releases.ts";
 import { playLines } from "../support/play-lines.ts";
 import { advance, askSim } from "../support/sim-fleet.ts";
 
@@ -80,6 +82,17 @@ test("a row that an earlier bolt lacks is excused only while that bolt puts off 
   const text = "lacks a row of the kind pin seconds after b1 wrote it";
   const afterwards = { oracle: "I19", atUs: run.world.loop.nowUs, event: 0, bolt: "b3", text };
   expect([run.bolt("b3").build.isEarlier, run.checker.excuseFor?.(afterwards)]).toEqual([true, null]);
+});
+
+test.each([
+  ["a machine moves to the losing version", "a-machine-moves-to-an-earlier-bolt-with-the-losing-version", "neither"],
+  ["a new key undoes accepted versions", "an-earlier-bolt-drops-the-versions-of-a-replaced-key", "ab8d57b0 alone"],
+])("the origin of what is excused as %s is found", (excuse, file, origin) => {
+  const needsIt = (alone: Scenario): boolean =>
+    [...played(alone).run.checker.excused].some((name) => name.endsWith(excuse));
+  const scenario = shippedScenario(`releases/${file}.yaml`);
+  expect([needsIt(scenario), originOf(scenario, needsIt)]).toEqual([true, expect.stringContaining(`with ${origin}`)]);
+  expect(originOf(scenario, (alone) => !mixesReleases(alone))).toContain("with this build alone");
 });
 
 test("RL-3 RL-4 planted breaks of compatibility are found", async () => {
