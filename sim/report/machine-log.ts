@@ -85,12 +85,17 @@ export class MachineLog {
     };
   }
 
-  /** Enters a step or fault for the machines that it names, by a hostname or by a pattern. */
+  /** Enters a step or fault for the machines that it names: by a hostname, by a pattern or by their site. */
   onScenarioStep(event: ScenarioEvent): void {
     if (this.#followed.size === 0) return;
-    const pattern = "envoys" in event && typeof event.envoys === "string" ? event.envoys : null;
-    const struck = new Set(pattern === null ? [] : agentsOf(this.#run, pattern).map(({ id }) => id));
-    const values: readonly unknown[] = Object.values(event).flat();
+    const pattern = machinePatternOf(event);
+    const values: readonly unknown[] = Object.values(event).flat(2);
+    const { envoys, conditions } = this.#run.world;
+    const atSites =
+      "fault" in event
+        ? envoys.filter(({ site }) => conditions.sites.has(site) && values.includes(conditions.sites.get(site)))
+        : [];
+    const struck = new Set([...atSites, ...(pattern === null ? [] : agentsOf(this.#run, pattern))].map(({ id }) => id));
     for (const [id, { names }] of this.#followed) {
       if (struck.has(id) || names.some((name) => values.includes(name)))
         this.#add(id, "do" in event ? "step" : "fault", "", eventText(event));
@@ -176,6 +181,12 @@ export class MachineLog {
     if (followed.entries.length === recordedMax) followed.dropped++;
     else followed.entries.push({ atUs: this.#run.world.loop.nowUs, type, bolt, text });
   }
+}
+
+/** The pattern by which an event chooses machines. An `unfreeze` without one ends all freezes. */
+function machinePatternOf(event: ScenarioEvent): string | null {
+  if ("do" in event && (event.do === "freeze" || event.do === "unfreeze")) return event.pattern ?? "*";
+  return "envoys" in event && typeof event.envoys === "string" ? event.envoys : null;
 }
 
 const grants = {

@@ -202,3 +202,18 @@ test("a report marks steps, and has the history of the machines that a violation
   ];
   expect(story).toMatch(new RegExp(course.join(".*"), "su"));
 });
+
+test("the history of a machine has the faults of its site and the freezes that match it, and no others", () => {
+  const { verdict } = recorded([
+    "at: 5s, do: enrol, on: b1, hostname: till.b1.example.com, site: shop",
+    "at: 5s, do: enrol, on: b1, hostname: desk.b1.example.com, site: office",
+    "at: 8s, fault: partition, groups: [[b1, b2, b3], [shop]], until: 9s",
+    "at: 10s, fault: isolate, bolts: office, until: 11s",
+    'at: 12s, do: freeze, on: b1, pattern: "till*"',
+    'at: 13s, do: freeze, on: b1, pattern: "desk*"',
+  ]);
+  const own = { oracle: "mine", atUs: 20e6, event: 0, bolt: "", text: "Nobody likes till.b1.example.com." };
+  const [till] = recordHistory(verdict.run.scenario, options, { ...verdict, violations: [own] }).machines;
+  const struck = till?.entries.filter(({ type, atUs }) => ["step", "fault"].includes(type) && atUs > 5e6);
+  expect(struck?.map(({ atUs }) => atUs / 1e6)).toEqual([8, 12]);
+});
