@@ -8,7 +8,10 @@ import { anySpacing } from "../mutants/catalog.ts";
 import { argument, simError } from "./misuse.ts";
 import type { Edit } from "./surface.ts";
 
-const editsSchema = z.array(z.strictObject({ replace: z.string().trim().min(1).max(2_000), with: z.string() })).min(1);
+const editSchema = z
+  .strictObject({ replace: z.string().trim().min(1).max(2_000), with: z.string() })
+  .refine((edit) => edit.replace !== edit.with.trim(), { error: "This edit changes nothing." });
+const editsSchema = z.array(editSchema).min(1);
 
 /** Resolves with the changed counterparts of `functions`. */
 export async function changedLibrary<Functions extends object>(

@@ -12,15 +12,22 @@ import { argument, problemLines, simError } from "./misuse.ts";
 import { unsavedFile, type Script } from "./script.ts";
 import type { Result } from "./surface.ts";
 
-/** `own` are the violations that the user's oracles have found. The result does not keep the world alive. */
-export function resultOf(script: Script, options: PlayOptions, verdict: Verdict, own: readonly Violation[]): Result {
-  const violations = [...own, ...verdict.violations].sort((a, b) => a.atUs - b.atUs);
+/** What the user's own oracles and conditions add to a verdict. */
+interface Own {
+  readonly violations: readonly Violation[];
+  readonly warnings: readonly string[];
+}
+
+/** The result does not keep the world alive. */
+export function resultOf(script: Script, options: PlayOptions, verdict: Verdict, own: Own): Result {
+  const violations = [...own.violations, ...verdict.violations].sort((a, b) => a.atUs - b.atUs);
   const report = reportOf(unsavedFile, { ...verdict, violations, ok: violations.length === 0 }, 0);
   const { ok, fingerprint, simulated_ms: simulatedMs } = report;
+  const warnings = [...problemLines(script.warnings), ...own.warnings];
   const lines = [
     `${ok ? "pass" : "FAIL"}  ${report.scenario}  (seed ${report.seed}, ${spanText(simulatedMs)} simulated)`,
     ...findingLines(report),
-    ...problemLines(script.warnings).map((line) => `Warning: ${line}`),
+    ...warnings.map((line) => `Warning: ${line}`),
   ];
   return {
     ok,
@@ -28,6 +35,7 @@ export function resultOf(script: Script, options: PlayOptions, verdict: Verdict,
       return { oracle, atMs: atUs / 1_000, bolt: bolt === "" ? null : bolt, text };
     }),
     unjudged: report.unjudged ?? null,
+    warnings,
     scenario: script.content,
     simulatedMs,
     fingerprint,

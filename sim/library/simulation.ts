@@ -4,6 +4,7 @@
  */
 import { z } from "zod";
 import { invariant } from "../../src/core/kernel/assert.ts";
+import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { span } from "../scenario/fields.ts";
 import { successOf } from "../scenario/steps.ts";
 import { Course } from "./course.ts";
@@ -125,6 +126,8 @@ class Stepper {
   readonly world: World;
   readonly oracles: OwnOracles;
   readonly triggers = new Set<{ readonly condition: Condition; readonly action: () => void }>();
+  /** The code of the conditions that have come about. */
+  readonly #fired = new Set<string>();
   /** Whether an oracle or a condition is being asked. */
   #isLooking = false;
   #result: Result | null = null;
@@ -163,7 +166,10 @@ class Stepper {
   }
 
   holds(condition: Condition): boolean {
-    return Boolean(this.#look(() => synchronous("A condition", condition(this.world))));
+    const returned: unknown = this.#look(() => synchronous("A condition", condition(this.world)));
+    if (Array.isArray(returned))
+      throw wrongCall("A condition returned a list, which is true even when empty.", "use some, or compare its length");
+    return Boolean(returned);
   }
 
   finish(): Result {
@@ -174,8 +180,17 @@ class Stepper {
     if (this.#result !== null) return this.#result;
     this.#look(() => oracles.ask("end", course.nowUs));
     const verdict = course.finish();
-    this.#result = resultOf(course.script, course.options, verdict, oracles.violations.list());
+    const own = { violations: oracles.violations.list(), warnings: this.#unfired() };
+    this.#result = resultOf(course.script, course.options, verdict, own);
     return this.#result;
+  }
+
+  /** A warning for each condition that never came about. One that an action has added again has done so before. */
+  #unfired(): string[] {
+    return [...this.triggers]
+      .filter(({ condition }) => !this.#fired.has(String(condition)))
+      .map(({ condition }) => String(condition).replaceAll(/\s+/gu, " "))
+      .map((code) => `This condition of when never came about: ${sanitizeForTerminal(code, 200)}`);
   }
 
   #afterEvent(): void {
@@ -184,6 +199,7 @@ class Stepper {
     for (const trigger of Array.from(this.triggers)) {
       if (this.#result !== null || !this.triggers.has(trigger) || !this.holds(trigger.condition)) continue;
       this.triggers.delete(trigger);
+      this.#fired.add(String(trigger.condition));
       synchronous("An action", trigger.action());
     }
   }

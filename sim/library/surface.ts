@@ -154,6 +154,8 @@ export interface Result {
   readonly violations: readonly Violation[];
   /** Why the built-in oracles did not judge the final state, such as a fault that never ends; null if they did. */
   readonly unjudged: string | null;
+  /** Signs that the run may have tested less than was meant, such as a condition of `when` that never came about. */
+  readonly warnings: readonly string[];
   /** What was played, with its seed and all that was injected. */
   readonly scenario: Scenario;
   readonly simulatedMs: number;

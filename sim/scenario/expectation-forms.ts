@@ -36,7 +36,11 @@ export const spannerStates = [
 ] as const;
 
 export const stateForms = [
-  z.strictObject({ that: z.enum(spannerStates).describe("A state of all members that are up.") }),
+  z.strictObject({
+    that: z
+      .enum(spannerStates)
+      .describe("A state of all members that are up. With several servers, it needs two such members."),
+  }),
   z.strictObject({
     members: names("All members, in every member's view."),
     on: name("Only this member's view counts, as when there are several spanners.").optional(),

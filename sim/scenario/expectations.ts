@@ -7,7 +7,7 @@ import type { Expectation, State } from "./expectation-forms.ts";
 import { actualLoadText, isLoadState } from "./load-forms.ts";
 import { isMachineState } from "./machine-state-forms.ts";
 import type { ObservedRun } from "./observed.ts";
-import { holds, envoyText, membersText, policiesText, resultOf, servedBy } from "./state-check.ts";
+import { holds, envoyText, membersText, policiesText, resultOf, servedBy, wholeOf } from "./state-check.ts";
 
 interface TrackedExpectation {
   readonly expectation: Expectation;
@@ -58,7 +58,11 @@ export class Expectations {
       const isTrue = holds(this.#run, state);
       if (isTrue) tracked.wasTrue = true;
       else tracked.wasFalse = true;
-      if ("always" in expectation && !isTrue) this.#fail(`no longer holds: ${text}${actualText(this.#run, state)}`);
+      if ("always" in expectation && !isTrue) {
+        const lapse = tracked.wasTrue ? "no longer holds" : "does not hold at its first check";
+        const advice = nowUs === 0 ? "; add from to begin after the set-up" : "";
+        this.#fail(`${lapse}: ${text}${actualText(this.#run, state)}${advice}`);
+      }
       if ("never" in expectation && isTrue) this.#fail(`came about: ${text}`);
     }
   }
@@ -113,8 +117,7 @@ function reasonText(run: ObservedRun, state: State): string {
 function actualText(run: ObservedRun, state: State): string {
   const reason = reasonText(run, state);
   if (reason !== "" || isMachineState(state)) return reason;
-  if ("that" in state && state.that === "every envoy served") return unservedText(run);
-  if ("that" in state && state.that === "one policy everywhere") return `; ${policiesText(run)}`;
+  if ("that" in state) return spannerText(run, state.that);
   if ("answer" in state) return `; it was ${run.answer(state.answer) ?? "never given"}`;
   if ("envoy" in state && "served_by" in state) return `; it was ${servedBy(run, state.envoy)}`;
   if ("envoy" in state && "refused" in state) return `; it was ${run.refusalOf(state.envoy) ?? "taken"}`;
@@ -155,12 +158,20 @@ function actualOn(run: ObservedRun, state: Extract<State, { on: string }>): stri
   return mint === undefined ? undefined : bolt.inviteState(mint);
 }
 
-function unservedText(run: ObservedRun): string {
-  if (run.hostnames().length === 0) return "; no agent was started";
+function spannerText(run: ObservedRun, what: Extract<State, { that: string }>["that"]): string {
+  const unserved = what === "every envoy served" ? unservedText(run) : null;
+  if (unserved !== null) return `; ${unserved}`;
+  const whole = wholeOf(run);
+  if (typeof whole === "string") return `; ${whole}`;
+  return what === "one policy everywhere" ? `; ${policiesText(run)}` : "";
+}
+
+function unservedText(run: ObservedRun): string | null {
+  if (run.hostnames().length === 0) return "no agent was started";
   const unserved = run.hostnames().filter((hostname) => servedBy(run, hostname) === "nobody");
-  if (unserved.length === 0) return "; fewer than two members are up";
+  if (unserved.length === 0) return null;
   const more = unserved.length > 3 ? ` and ${unserved.length - 3} more` : "";
-  return `; nobody serves ${unserved.slice(0, 3).join(", ")}${more}`;
+  return `nobody serves ${unserved.slice(0, 3).join(", ")}${more}`;
 }
 
 /** Whether further checks cannot change the result. One that failed again and again would crowd out the others. */

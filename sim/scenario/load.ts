@@ -3,6 +3,7 @@
  * once, each with line and column.
  */
 import { parsePattern } from "../../src/core/pattern/glob.ts";
+import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import { validateValue } from "../../src/adapters/yaml/complaints.ts";
 import { createProblem, type Complaint, type Path, type Problem } from "../../src/adapters/yaml/problem.ts";
 import { readYaml, type YamlFile } from "../../src/adapters/yaml/read-yaml.ts";
@@ -88,7 +89,7 @@ function checked(
   }
   if (problems.length === 0) return { ok: true, scenario, warnings };
   // Such a hostname is the cause when later lines name machines that do not exist.
-  return { ok: false, problems: [...warnings.filter(({ message }) => message === unfilled), ...problems] };
+  return { ok: false, problems: [...warnings.filter(({ path }) => path.endsWith(".hostname")), ...problems] };
 }
 
 /** Names of all servers of a scenario, in order. */
@@ -128,8 +129,6 @@ interface DefinedNames {
   readonly ids: ReadonlyMap<string, DefinedAt>;
 }
 
-const unfilled = "Nothing is filled in for this, so no machine can have this hostname.";
-
 const beginning: DefinedAt = { at: 0, step: -1 };
 const end: DefinedAt = { at: Infinity, step: Infinity };
 
@@ -157,7 +156,12 @@ function checkNames(scenario: Scenario, complain: Complain, warn: Complain): voi
   scenario.steps.forEach((event, step) => {
     checkEvent(event, step, "fault" in event && isLinkFault(event) ? withSites : known, complain);
     checkPairUse(scenario, event, ["steps", step], complain);
-    checkPlaceholders(event, ["steps", step], warn);
+    checkHostname(event, ["steps", step], warn);
+    if ("do" in event && event.do === "freeze" && event.pattern !== "*" && !hostnames.hasMatch(event.pattern))
+      warn(["steps", step, "pattern"], {
+        message: "No machine matches this, so none is frozen.",
+        value: event.pattern,
+      });
     if (!("do" in event && expectedToFail.has(event.id))) checkEnvoys(event, ["steps", step], hostnames, complain);
   });
   const names = { bolts: everyBoltName(scenario), policies };
@@ -182,10 +186,14 @@ function stepsExpectedToFail({ expect }: Scenario): ReadonlySet<string | undefin
   return new Set(states.flatMap((state) => ("answer" in state && state.is.some(isCode) ? state.answer : [])));
 }
 
-/** Warns of a hostname such as `web{i}`, which keeps its braces and so is invalid. */
-function checkPlaceholders(event: ScenarioEvent, path: Path, warn: Complain): void {
-  const value = "hostname" in event ? /\{(?!n\}|name\})\w*\}/u.exec(event.hostname ?? "")?.[0] : undefined;
-  if (value !== undefined) warn([...path, "hostname"], { message: unfilled, value, suggestion: "{n}" });
+/** Warns of a hostname that every bolt refuses, such as `web{i}`, which keeps its braces. */
+function checkHostname(event: ScenarioEvent, path: Path, warn: Complain): void {
+  if (!("hostname" in event) || event.hostname === undefined) return;
+  const value = /\{(?!n\}|name\})\w*\}/u.exec(event.hostname)?.[0];
+  const message = "Nothing is filled in for this, so no machine can have this hostname.";
+  if (value !== undefined) return warn([...path, "hostname"], { message, value, suggestion: "{n}" });
+  const parsed = parseHostname(event.hostname.replaceAll(/\{n(?:ame)?\}/gu, "1"));
+  if (!parsed.ok) warn([...path, "hostname"], { message: parsed.refusal.message, value: event.hostname });
 }
 
 function checkEnvoys(holder: ScenarioEvent | State, path: Path, hostnames: Hostnames, complain: Complain): void {

@@ -1,6 +1,7 @@
 /** Checks what a scenario says about policies: the ids of resources, harms, and states of machines. */
 import type { Complaint, Path } from "../../src/adapters/yaml/problem.ts";
 import { parsePattern } from "../../src/core/pattern/glob.ts";
+import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import { fillResource, lineResources } from "../../src/core/policy/live.ts";
 import type { Policy } from "../../src/core/policy/policy.ts";
 import { kinds, resourceId } from "../../src/core/policy/resource.ts";
@@ -70,7 +71,16 @@ export function checkPolicies(scenario: Scenario, hostnames: Hostnames, complain
     if ("has" in state) checkId(state.has, [...path, "has"]);
     if ("lacks" in state) checkId(state.lacks, [...path, "lacks"]);
     checkState(state, scenario, (field, complaint) => complain([...path, ...field], complaint));
+    if ("never" in expectation && isAboutAll(state))
+      warn(path, {
+        message: "This forbids it only on all these machines at once; add at_least: 1 to forbid it on any.",
+      });
   }
+}
+
+/** Whether the state may name several machines, and holds only if it is true of each. */
+function isAboutAll({ envoy, envoys = "*", exactly, at_least: least, at_most: most }: MachineState): boolean {
+  return (envoy ?? exactly ?? least ?? most) === undefined && !parseHostname(envoys).ok;
 }
 
 function checkState(state: MachineState, scenario: Scenario, complain: Complain): void {

@@ -73,10 +73,18 @@ export function resultOf(bolt: ObservedBolt, check: string): string {
   return problemsOf(bolt.findings()).find((one) => checkName(one.check) === checkName(check))?.result ?? "ok";
 }
 
-/** The states of the whole spanner. None of them holds while fewer than two members are up. */
+/** The servers that make up the whole, or why there is none. One member of several would always agree with itself. */
+export function wholeOf(run: ObservedRun): Seen[] | string {
+  const isAlone = run.bolts().length === 1;
+  const members = memberStatuses(run, isAlone ? ["member", "standalone"] : ["member"]);
+  if (members.length >= (isAlone ? 1 : 2)) return members;
+  return isAlone ? "no member is up" : "fewer than two members are up";
+}
+
+/** The states of the whole spanner. */
 function holdsEverywhere(run: ObservedRun, what: (typeof spannerStates)[number]): boolean {
-  const members = memberStatuses(run);
-  if (members.length < 2) return false;
+  const members = wholeOf(run);
+  if (typeof members === "string") return false;
   switch (what) {
     case "all rosters equal":
       return new Set(members.map(({ status }) => status.digest)).size === 1;
@@ -144,10 +152,15 @@ function otherReports(status: StatusJson): StatusJson["bolts"] {
   return status.bolts.filter(({ id }) => id !== status.self);
 }
 
-function memberStatuses(run: ObservedRun): { readonly bolt: ObservedBolt; readonly status: StatusJson }[] {
+interface Seen {
+  readonly bolt: ObservedBolt;
+  readonly status: StatusJson;
+}
+
+function memberStatuses(run: ObservedRun, phases: readonly StatusJson["phase"][] = ["member"]): Seen[] {
   return run.bolts().flatMap((bolt) => {
     const status = bolt.status();
-    return status?.phase === "member" ? [{ bolt, status }] : [];
+    return status !== null && phases.includes(status.phase) ? [{ bolt, status }] : [];
   });
 }
 

@@ -1280,7 +1280,7 @@ export type Expectation = (
 /** Something that is true or false at each moment of a run. */
 export type State = (
   | {
-      /** A state of all members that are up. */ readonly that: "all rosters equal" | "everyone sees everyone fresh" | "every link is up" | "no alarm anywhere" | "nothing contested" | "nothing undone" | "nothing pending" | "every envoy served" | "one policy everywhere";
+      /** A state of all members that are up. With several servers, it needs two such members. */ readonly that: "all rosters equal" | "everyone sees everyone fresh" | "every link is up" | "no alarm anywhere" | "nothing contested" | "nothing undone" | "nothing pending" | "every envoy served" | "one policy everywhere";
     }
   | {
       /** All members, in every member's view. */ readonly members: string | ReadonlyArray<string>;

@@ -55,6 +55,19 @@ test("a wrong placeholder is named at its own line, also when a later line misse
   expect(loadScenario(expecting, "two.yaml")).toMatchObject({ problems: [slip, { path: "expect[0].never.envoy" }] });
 });
 
+test.each([
+  ["  - {at: 30s, do: enrol, on: b1, hostname: “db.b1.example.com”}", ["steps[3].hostname"]],
+  ['  - {at: 30s, do: freeze, on: b1, pattern: "wbe*"}', ["steps[3].pattern"]],
+  ['  - {at: 30s, do: freeze, on: b1, pattern: "web*"}', []],
+  ["expect: [{never: {harmed: true}}]", ["expect[0].never"]],
+  ['expect: [{never: {harmed: true, envoys: "web*"}}]', ["expect[0].never"]],
+  ["expect: [{never: {harmed: true, envoys: web1.b1.example.com}}]", []],
+  ["expect: [{never: {harmed: true, at_least: 1}}]", []],
+])("%s has warnings at %j", (line, paths) => {
+  const warnings = paths.map((path) => ({ path }));
+  expect(loadScenario([...two, line].join("\n"), "two.yaml")).toMatchObject({ warnings });
+});
+
 test("the members of one of two spanners can be expected", () => {
   const passes = (state: string): boolean =>
     playLines([...two, "  - {at: 30s, do: found, on: b3}", `expect: [{finally: ${state}}]`]).violations.length === 0;

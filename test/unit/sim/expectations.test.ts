@@ -37,9 +37,26 @@ test("from and until limit an expectation to a part of the run", () => {
     ),
   ).toEqual([
     "20: came about: bolt b2, up false (until 20s)",
-    "25: no longer holds: bolt b2, up true (from 25s)",
+    "25: does not hold at its first check: bolt b2, up true (from 25s)",
     "50: never came about: bolt b2, up false (from 35s)",
   ]);
+});
+
+test("an always that is false before the first step says how to begin later", () => {
+  expect(failures("{always: {that: no alarm anywhere}}")).toEqual([
+    "0: does not hold at its first check: that no alarm anywhere; fewer than two members are up; add from to begin after the set-up",
+  ]);
+});
+
+test.each(["", ", standalone: true"])("states of the whole spanner can hold for the only server%s", (setting) => {
+  const { violations } = playLines([
+    `name: alone\nbolts: {count: 1, each: {b1: {tier1: 5s${setting}}}}\nsettle: 30s\nsteps:`,
+    ...(setting === "" ? ["  - {at: 0s, do: found, on: b1}"] : []),
+    "  - {at: 5s, do: enrol, on: b1, hostname: web.b1.example.com}",
+    "  - {at: 20s, fault: crash, bolt: b1, until: 25s}",
+    "expect: [{finally: {that: every envoy served}}, {at: 22s, expect: {that: no alarm anywhere}}]",
+  ]);
+  expect(violations.map(({ text }) => text)).toEqual(["does not hold then: that no alarm anywhere; no member is up"]);
 });
 
 test("a part of the run without a check does not pass", () => {

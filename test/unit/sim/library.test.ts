@@ -4,7 +4,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Scenario } from "../../../sim/library/gen/schemas.ts";
-import { fuzz, loadScenario, play, scenarios, scenarioText, start } from "../../../sim/library/main.ts";
+import { fuzz, loadScenario, plantBug, play, scenarios, scenarioText, start } from "../../../sim/library/main.ts";
 import { edited } from "../../../sim/library/planted-bug.ts";
 import type { Simulation, World } from "../../../sim/library/surface.ts";
 import { playLines } from "../../support/play-lines.ts";
@@ -164,10 +164,29 @@ test.each<[() => unknown, RegExp]>([
 test.each<[string, (sim: Simulation) => unknown]>([
   ["Did you mean database?", (sim) => sim.holds({ on: "b1", check: "databse", is: "ok" })],
   ["begins with its kind", (sim) => sim.resource(web, "/etc/scenario")],
+  ["true even when empty", (sim) => sim.runUntil((world) => wrong(world.machines("db*")))],
   ["world.holds(state)", (sim) => sim.runUntil({ that: "every envoy served" } as never)],
   ['"event", "end"', (sim) => sim.oracle("mine", () => null, "events")],
 ])("a slip is answered with: %s", (text, call) => {
   expect(() => call(start(fleet))).toThrow(text);
+});
+
+test("a condition that never comes about is a warning, unless it waits for a repetition", () => {
+  const setup = (sim: Simulation): void => {
+    const atFive = (): void => sim.when((world) => world.nowMs === 5_000, atFive);
+    atFive();
+    sim.when(
+      (world) => !world.bolt("b2").isUp,
+      () => sim.inject({ fault: "crash", bolt: "b1" }),
+    );
+  };
+  const { ok, warnings, summary } = play(fleet, { setup });
+  expect([ok, warnings]).toEqual([true, [expect.stringMatching(/never came about: .*bolt\("b2"\)/u)]]);
+  expect(summary).toContain(`Warning: ${warnings[0]}`);
+});
+
+test("an edit that changes nothing plants no bug", async () => {
+  await expect(plantBug({ replace: "a < b", with: "a < b" })).rejects.toThrow(/CALL_INVALID: .*changes nothing/u);
 });
 
 test("stacks_in is seen from the file, also if only injected steps publish folders", () => {
