@@ -39,6 +39,8 @@ export interface Stint {
   failedUs: number | null;
   /** Whether a service has kept dying in it, or the machine came back from a silence under a hold. */
   wasHarmed: boolean;
+  /** The runs after its first that had to start a service, as after an edit by hand. */
+  starts: number;
 }
 
 export class Course {
@@ -153,20 +155,28 @@ export class Courses implements Judge {
     else course.service = { by, lives: livesOf(envoy, by), sinceUs: nowUs, lastUs: nowUs };
   }
 
-  onRun(envoy: SimEnvoy, { fingerprint, counts, error }: AppliedRun): void {
+  onRun(envoy: SimEnvoy, { fingerprint, counts, outcomes, error }: AppliedRun): void {
     const course = this.#all.get(envoy);
     if (course === undefined) return;
     const { nowUs } = this.#scene.world.loop;
     let stint = course.stints.at(-1);
     if (stint?.fingerprint !== fingerprint) {
       const giving = course.givings.get(fingerprint);
-      stint = { fingerprint, giving, sinceUs: nowUs, failingSinceUs: null, failedUs: null, wasHarmed: false };
+      stint = {
+        fingerprint,
+        giving,
+        sinceUs: nowUs,
+        failingSinceUs: null,
+        failedUs: null,
+        wasHarmed: false,
+        starts: 0,
+      };
       course.stints.push(stint);
-    }
+    } else if (outcomes.some(({ id, result }) => result === "changed" && id.startsWith("service "))) stint.starts++;
     const hasFailed = error !== null || counts.failed > 0;
     stint.failingSinceUs = hasFailed ? (stint.failingSinceUs ?? nowUs) : null;
     if (hasFailed) stint.failedUs = nowUs;
-    stint.wasHarmed ||= envoy.machine.suffers("restarts");
+    stint.wasHarmed ||= stint.starts > 1 || envoy.machine.suffers("restarts");
   }
 
   #confuse(isMeant: (course: Course) => boolean): void {
