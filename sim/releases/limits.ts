@@ -129,6 +129,15 @@ export const limits: readonly EarlierExcuse[] = [
     { finds: /^P6 lists a token as open that was revoked/u, of: "its bolt, still", after: /^(?:remove|leave)/u },
   ),
   limit(
+    "a revocation is confirmed before it has a copy",
+    "A revocation that you order at a 0.1.0 bolt is lost if the bolt that created the token is restored within the next second.",
+    {
+      finds: /^P6 (?:lets \S+ in with a token|lists a token as open) that was revoked/u,
+      of: "some bolt",
+      after: /^a revocation just before a restore there/u,
+    },
+  ),
+  limit(
     "a lost bolt's machines are forgotten",
     "A 0.1.0 bolt does not list the machines of a removed bolt. It also lets machines with other keys take the hostnames of machines whose bolt was removed or declared dead.",
     { finds: /^P6 gives \S+ to a second key while nobody serves the first/u, of: "its bolt" },

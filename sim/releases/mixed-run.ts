@@ -26,6 +26,9 @@ const trialUs = 2_000_000;
 /** For so many heartbeat intervals a stopped clone of the earlier release hides its original. */
 const hiddenIntervals = 20;
 
+/** Within this time, a bolt has told the others of a revocation. */
+const spreadUs = 1_000_000;
+
 const excuses = [...limits, ...knownFaults];
 
 /** Gives each server, and each agent that is yet to come, the release that it begins with. */
@@ -100,7 +103,7 @@ class MixedRun implements Installer {
     return { culprits: this.#culprits.of(violation), happened: () => this.#happened(history) };
   }
 
-  #happened({ events, requests }: History): string[] {
+  #happened({ events, requests, rewinds }: History): string[] {
     const namesOf = (name: string, server: SimProcess | undefined, atUs: number): string[] => {
       const last = this.#installs.findLast((one) => one.id === server?.id && one.atUs <= atUs);
       return last?.isEarlier === true ? [name, `${name} there`] : [name];
@@ -118,10 +121,15 @@ class MixedRun implements Installer {
         ...(isInherited ? ["going back without a database"] : []),
       ];
     });
+    const isRestoredAtOnce = (id: BoltId, sinceUs: number): boolean =>
+      rewinds.some(({ server, atUs }) => server.id === id && atUs >= sinceUs && atUs <= sinceUs + spreadUs);
     const ofRequests = requests.flatMap(({ request, to, sentUs, answer }) => [
       ...namesOf(request.type, to, sentUs),
       ...(answer?.type === "refused" ? namesOf(`refused ${request.type}: ${answer.refusal.code}`, to, sentUs) : []),
       ...(request.type === "config-publish" && isTooNew(request) ? ["a later level"] : []),
+      ...(answer?.type === "token-revoked" && isRestoredAtOnce(answer.token.issuer, sentUs)
+        ? namesOf("a revocation just before a restore", to, sentUs)
+        : []),
       ...(answer?.type === "taken-out"
         ? this.#world.processes
             .filter(({ name }) => answer.missing.includes(name))
