@@ -68,7 +68,7 @@ export class Recoveries {
 
 /**
  * The rows that every running peer has of this bolt, also one that was removed after the backup. There are none unless it can expect them: no server has a
- * clone, it knows where to find a peer, and each peer has a heartbeat and the fleet of its `former` process.
+ * clone, it knows where to find a peer, and each peer has the fleet of its `former` process.
  */
 function knownToPeers(process: SimProcess, bolt: Bolt, former: Bolt, { processes }: SimWorld): FleetRow[] {
   const { id } = process;
@@ -84,7 +84,9 @@ function knownToPeers(process: SimProcess, bolt: Bolt, former: Bolt, { processes
   if (hasTwins || process.host !== process.name || !peers.some(isAtHand)) return [];
   const trees = peers.map((peer) => {
     const isMember = peer.bolt()?.roster.view().byId.get(id)?.standing.status === "member";
-    const copy = isMember && peer.beaconAgeMs(id) !== null ? peer.bolt()?.replicaOf(id) : undefined;
+    // After a restart of its own, the earlier release has no heartbeat to show, and does not show its copy's proof.
+    const canShow = !peer.build.isEarlier || peer.beaconAgeMs(id) !== null;
+    const copy = isMember && canShow ? peer.bolt()?.replicaOf(id) : undefined;
     return copy?.version.incarnation === former.fleetRows?.version.incarnation ? copy?.tree : undefined;
   });
   // The copies may lag, and still have a machine that had left the bolt before the restore.

@@ -190,11 +190,11 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     return this.#room.state.repointed;
   }
 
-  /** Whether the last accepted beacon of this one's incarnation is an earlier one. */
+  /** Whether this room holds neither this beacon nor a later one of its incarnation. */
   hasMissed({ author, incarnation, number }: Beacon): boolean {
     const peer = this.#room.state.peers.get(author);
     const last = [peer?.newest, peer?.lastLife].find((one) => one?.message.incarnation === incarnation);
-    return (last?.message.number ?? number) < number;
+    return (last?.message.number ?? -1) < number;
   }
 
   /** The newest accepted beacon of a bolt; null when none came. */

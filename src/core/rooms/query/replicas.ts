@@ -125,8 +125,8 @@ function keepsNewerReplica({ replicas, lastFleets }: QueryRoom, { message }: Sig
 }
 
 /**
- * Gossip shows a newly linked peer its last beacons, in case it was restored. A replica that was refreshed or relayed
- * may have a later one as its proof, and only that one announces all the rows that the peer can get back (PL-21).
+ * Gossip shows a newly linked peer its last beacons, in case it was restored. A replica that was refreshed, relayed or
+ * read from disk may have another as its proof, and only that one announces the rows that the peer can get back (PL-21).
  */
 export function showMissedProof({ replicas, beacons }: QueryRoom, author: BoltId, ctx: QueryContext): void {
   const proof = replicas.get(author)?.proof;

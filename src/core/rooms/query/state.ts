@@ -39,7 +39,7 @@ export interface PeerBeacons {
   ageOf(bolt: BoltId, now: Micros): Micros | null;
   /** The age from which data of a bolt is stale. */
   staleAfterOf(bolt: BoltId, world: World): Micros;
-  /** Whether this beacon was missed: the last one heard of its author's incarnation is an earlier one. */
+  /** Whether gossip holds neither this beacon nor a later one of its incarnation. */
   hasMissed(beacon: Beacon): boolean;
 }
 
