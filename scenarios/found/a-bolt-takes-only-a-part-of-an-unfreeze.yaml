@@ -11,6 +11,7 @@ steps:
   - {at: 1m33s270ms, do: freeze, on: b3, pattern: web3.b1.example.com, for: 15s}
   - {at: 1m33s313ms, do: freeze, on: b2, pattern: web1.*}
   - {at: 1m34s629ms, do: unfreeze, on: b3}
+  - {at: 3m, do: enrol, on: b1, hostname: web3.b1.example.com}
   - {at: 3m47s, do: repair, activate: false}
   - {at: 4m2s, do: repair, activate: false}
   - {at: 4m17s, do: repair, activate: false}

@@ -1,7 +1,7 @@
 name: a halt for silence ends for one of its two machines
 about: The version has cut the other machine off, so the halt stands with that one.
 bolts: {count: 1, tier1: 5s, checkin: 10s}
-settle: 1m
+settle: 3m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 10s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}

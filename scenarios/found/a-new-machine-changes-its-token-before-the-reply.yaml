@@ -16,6 +16,7 @@ steps:
   - {at: 1m, do: hold, on: b1, envoy: web1.b1.example.com, for: 2m, dry_run: first}
   - {at: 1m1ms, do: take-out, on: b2, envoy: t1x60000-2-1.b1.example.com, replace: false, by_key: false}
   - {at: 1m2ms, do: enrol-again, enrollment_token: t4x60001, envoys: t1x60000-2-1.b1.example.com, via: b1}
+  - {at: 2m, do: enrol, on: b2, hostname: late.b2.example.com}
   - {at: 2m53s, do: repair, activate: false}
   - {at: 3m8s, do: repair, activate: false}
   - {at: 3m23s, do: repair, activate: false}

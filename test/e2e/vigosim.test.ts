@@ -79,6 +79,7 @@ test(
       where,
     ).toEqual(second.map(({ scenario }) => told.get(scenario)));
     expect([one.code, two.code]).toEqual([0, 0]);
+    expect(one.stderr).not.toMatch(/warning/iu);
     for (const run of first) {
       const { scenario, seed, ok, violations, events, simulated_ms, wall_ms, fingerprint } = run;
       expect([typeof scenario, typeof seed, typeof ok, Array.isArray(violations)]).toEqual([
