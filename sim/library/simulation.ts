@@ -104,7 +104,7 @@ function simulationOf(stepper: Stepper): Simulation {
       stepper.requireFree("when");
       argument("condition", anyFunction, condition);
       argument("action", anyFunction, action);
-      stepper.triggers.add({ condition, action });
+      stepper.when(condition, action);
     },
     oracle(name, check, every = "1s") {
       stepper.requireFree("oracle");
@@ -121,13 +121,20 @@ function simulationOf(stepper: Stepper): Simulation {
   };
 }
 
+interface Trigger {
+  readonly condition: Condition;
+  readonly action: () => void;
+  /** Whether the action of another trigger has added it. */
+  readonly isFollowUp: boolean;
+}
+
 class Stepper {
   readonly course: Course;
   readonly world: World;
   readonly oracles: OwnOracles;
-  readonly triggers = new Set<{ readonly condition: Condition; readonly action: () => void }>();
-  /** The code of the conditions that have come about. */
-  readonly #fired = new Set<string>();
+  readonly #triggers = new Set<Trigger>();
+  /** The number of actions that are under way. An action may play on, and so cause another. */
+  #acting = 0;
   /** Whether an oracle or a condition is being asked. */
   #isLooking = false;
   #result: Result | null = null;
@@ -165,6 +172,10 @@ class Stepper {
     return false;
   }
 
+  when(condition: Condition, action: () => void): void {
+    this.#triggers.add({ condition, action, isFollowUp: this.#acting > 0 });
+  }
+
   holds(condition: Condition): boolean {
     const returned: unknown = this.#look(() => synchronous("A condition", condition(this.world)));
     if (Array.isArray(returned))
@@ -185,10 +196,10 @@ class Stepper {
     return this.#result;
   }
 
-  /** A warning for each condition that never came about. One that an action has added again has done so before. */
+  /** A warning for each condition that never came about. One that an action has added may wait for a repetition. */
   #unfired(): string[] {
-    return [...this.triggers]
-      .filter(({ condition }) => !this.#fired.has(String(condition)))
+    return [...this.#triggers]
+      .filter(({ isFollowUp }) => !isFollowUp)
       .map(({ condition }) => String(condition).replaceAll(/\s+/gu, " "))
       .map((code) => `This condition of when never came about: ${sanitizeForTerminal(code, 200)}`);
   }
@@ -196,11 +207,15 @@ class Stepper {
   #afterEvent(): void {
     this.#look(() => this.oracles.ask("event", this.course.nowUs));
     // One that an action adds waits for the next event, and one that an action has fired is gone.
-    for (const trigger of Array.from(this.triggers)) {
-      if (this.#result !== null || !this.triggers.has(trigger) || !this.holds(trigger.condition)) continue;
-      this.triggers.delete(trigger);
-      this.#fired.add(String(trigger.condition));
-      synchronous("An action", trigger.action());
+    for (const trigger of Array.from(this.#triggers)) {
+      if (this.#result !== null || !this.#triggers.has(trigger) || !this.holds(trigger.condition)) continue;
+      this.#triggers.delete(trigger);
+      this.#acting++;
+      try {
+        synchronous("An action", trigger.action());
+      } finally {
+        this.#acting--;
+      }
     }
   }
 

@@ -1,5 +1,5 @@
 /** Tells which release a failure of a mixed run comes from, by playing its scenario with each release alone. */
-import { scenarioSchema, type Scenario, type ScenarioEvent } from "../scenario/grammar.ts";
+import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
 import { earlierRelease, type ReleaseName } from "./names.ts";
 
 /** A sentence for whoever has to look into the failure. `fails` says whether a scenario fails in the same way. */
@@ -16,7 +16,7 @@ function withOnly(release: ReleaseName, scenario: Scenario): Scenario {
   return {
     ...scenario,
     bolts: { ...bolts, release, each },
-    agents: scenarioSchema.shape.agents.parse({ ...agents, release, each: {} }),
+    agents: { ...agents, release, each: {} },
     steps: steps.filter((step) => !isInstall(step)),
   };
 }

@@ -3,7 +3,6 @@
  * once, each with line and column.
  */
 import { parsePattern } from "../../src/core/pattern/glob.ts";
-import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import { validateValue } from "../../src/adapters/yaml/complaints.ts";
 import { createProblem, type Complaint, type Path, type Problem } from "../../src/adapters/yaml/problem.ts";
 import { readYaml, type YamlFile } from "../../src/adapters/yaml/read-yaml.ts";
@@ -186,14 +185,14 @@ function stepsExpectedToFail({ expect }: Scenario): ReadonlySet<string | undefin
   return new Set(states.flatMap((state) => ("answer" in state && state.is.some(isCode) ? state.answer : [])));
 }
 
-/** Warns of a hostname that every bolt refuses, such as `web{i}`, which keeps its braces. */
+/** Warns of a hostname that is invalid by a slip: `web{i}` keeps its braces, and curly quotes stay a part of it. */
 function checkHostname(event: ScenarioEvent, path: Path, warn: Complain): void {
   if (!("hostname" in event) || event.hostname === undefined) return;
   const value = /\{(?!n\}|name\})\w*\}/u.exec(event.hostname)?.[0];
   const message = "Nothing is filled in for this, so no machine can have this hostname.";
   if (value !== undefined) return warn([...path, "hostname"], { message, value, suggestion: "{n}" });
-  const parsed = parseHostname(event.hostname.replaceAll(/\{n(?:ame)?\}/gu, "1"));
-  if (!parsed.ok) warn([...path, "hostname"], { message: parsed.refusal.message, value: event.hostname });
+  if (/^[“„‘]/u.test(event.hostname))
+    warn([...path, "hostname"], { message: "YAML knows only straight quotes.", value: event.hostname });
 }
 
 function checkEnvoys(holder: ScenarioEvent | State, path: Path, hostnames: Hostnames, complain: Complain): void {

@@ -26,7 +26,8 @@ test("SM-2 each seed gives one valid scenario of each topic, and another seed an
     for (const [seed, text] of texts.entries())
       expect(loadScenario(text, "fuzz.yaml")).toEqual({
         ok: true,
-        warnings: [],
+        // A random operator also freezes patterns that match no machine.
+        warnings: expect.toSatisfy((all: { path: string }[]) => all.every(({ path }) => path.endsWith(".pattern"))),
         scenario: loadGenerated(generateScenario(about, seed)),
       });
   }
