@@ -130,7 +130,7 @@ export const limits: readonly EarlierExcuse[] = [
   ),
   limit(
     "a revocation is confirmed before it has a copy",
-    "A revocation that you order at a 0.1.0 bolt is lost if the bolt that created the token is restored within the next second.",
+    "A revocation that you order at a 0.1.0 bolt may be lost if the bolt that created the token is restored within the next second.",
     {
       finds: /^P6 (?:lets \S+ in with a token|lists a token as open) that was revoked/u,
       of: "some bolt",
@@ -182,7 +182,7 @@ export const limits: readonly EarlierExcuse[] = [
   ),
   limit(
     "a machine moves to the losing version",
-    "Until then, it also accepts machines from bolts that serve the live version, and gives them the losing one.",
+    "While an old bolt serves the losing version, it also accepts machines from bolts that serve the live one.",
     { finds: /^P3 hands \S+ to \S+ which serves an older/u, of: "the bolt that it names, with the losing version" },
   ),
   limit(
