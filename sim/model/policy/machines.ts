@@ -3,6 +3,7 @@
  * goes back to a version that a later one has replaced, an agent runs once an interval, and in the end a healthy machine
  * has the content of the live version. During a rollout that may be the base or a candidate, and going back is R4.
  */
+import { memoized } from "../../../src/core/kernel/collections.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
@@ -103,12 +104,16 @@ export class Machines implements Judge {
 
   onRequest({ request, sentUs }: SentRequest): void {
     if (!["reassign", "drain", "rebalance"].includes(request.type)) return;
+    const movedFrom = memoized(
+      ({ disk }: SimProcess) =>
+        new Set(disk.saved().envoys.flatMap(({ record }) => (record.state.type === "moved" ? record.envoy : []))),
+    );
     for (const [envoy, watched] of this.#followed.states) {
       const placement = envoy.placement();
       if (placement === null || watched.leaving?.placement === placement) continue;
       const owner = this.#scene.world.byId(placement.owner);
       // An earlier order has handed it over already, and only its agent has yet to hear of that.
-      if (owner?.bolt()?.ledger.get(envoy.id)?.record.state.type === "moved") continue;
+      if (owner !== undefined && movedFrom(owner).has(envoy.id)) continue;
       const served = owner?.status()?.policy ?? null;
       watched.leaving = served && { placement, served, atUs: sentUs };
     }
