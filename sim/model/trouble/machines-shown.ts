@@ -6,6 +6,7 @@ import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { Counters } from "../../../src/core/protocol/fleet.ts";
+import { declareExcuse } from "../../check/excuse.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
@@ -18,6 +19,14 @@ const comeBackUs = 10_000_000;
 /** For timers that are coarse, and clocks that drift. */
 const slackUs = 3_000_000;
 const slackShare = 0.12;
+
+const movedByClone = declareExcuse({
+  name: "a move that a clone began outlives the clone",
+  of: "P10",
+  page: "reference/limits.md",
+  says: "If a clone of a bolt begins to move machines and is then shut down, other bolts may count these machines as moving and offline for up to 15 minutes, although the original serves them.",
+  shownBy: { none: "It passes by itself." },
+});
 
 /** What a bolt has had of one machine. */
 interface Contact {
@@ -159,7 +168,18 @@ export class MachinesShown {
     const unserved = this.#scene.world.envoys.filter((envoy) => !isServed(envoy)).length;
     const lingering = this.#scene.world.envoys.filter((envoy) => envoy.hasForgottenAdoption).length;
     if (counted > unserved && counted <= unserved + lingering) return this.#scene.excuse(restoredOnItsWay);
+    if (counted > unserved && counted <= unserved + this.#letGoByClones()) return this.#scene.excuse(movedByClone);
     look.expect(counted <= unserved, () => `counts ${counted} machines as moving, and ${unserved} are not served`);
+  }
+
+  /** The number of hand-overs that were under way at servers which are off, and whose key another server still uses. */
+  #letGoByClones(): number {
+    const { processes } = this.#scene.world;
+    const stopped = processes.filter(
+      (one) => !one.isUp() && processes.some((other) => other.id === one.id && other.isUp()),
+    );
+    const states = stopped.flatMap(({ disk }) => disk.saved().envoys.map(({ record }) => record.state));
+    return states.filter((state) => state.type === "moved" && state.agent !== "arrived").length;
   }
 
   /** Other bolts know a bolt's numbers a heartbeat later. */

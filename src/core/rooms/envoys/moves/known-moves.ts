@@ -107,16 +107,21 @@ function compareNotices(a: MoveNotice, b: MoveNotice): number {
 /**
  * Stores a notice and returns true if it is news: about an unknown or expired move, a higher placement or a later
  * stage. A repeated notice only extends the life of a move that is still pending.
+ *
+ * The promise of another bolt does not renew the later stage `moving`, and replaces it before that expires. Otherwise a
+ * move that only a stopped clone of the source has made would be shown for good.
  */
-export function keepMove({ moving }: Room, notice: MoveNotice, { now, config }: World): boolean {
+export function keepMove({ moving }: Room, notice: MoveNotice, { now, config, self }: World): boolean {
   const { envoy, hostname, fence, generation, placedBy } = notice.row;
   const before = moving.known.get(envoy);
   if (before === undefined && moving.known.size >= movingLimits.kept) return false;
   const until = after(now, micros(isPending(notice) ? 3 * renewInterval : copyIntervals * config.tier1Us));
   moving.renewAt ??= after(now, renewInterval);
   const isSame = before?.to === notice.to && compareHeights(before.row, notice.row) === 0;
-  if (before !== undefined && before.until > now && compareNotices(notice, before) <= 0) {
-    if (isSame && isPending(before)) moving.known.set(envoy, { ...before, until });
+  const isUnconfirmed = isSame && before.stage === "moving" && notice.stage === "promised" && notice.to !== self;
+  const keptUntil = isUnconfirmed ? after(now, micros(renewInterval + noticeTimeout)) : now;
+  if (before !== undefined && before.until > keptUntil && compareNotices(notice, before) <= 0) {
+    if (isSame && isPending(before) && !isUnconfirmed) moving.known.set(envoy, { ...before, until });
     return false;
   }
   // A notice from a bolt that knows no run of the envoy keeps the results of the run that was known before.
