@@ -117,6 +117,15 @@ export const knownFaults: readonly EarlierExcuse[] = [
     { finds: /^P10 counts 0 of \d+ moving machines as offline/u, of: "its bolt, still" },
   ),
   fault(
+    "a stopped bolt that was declared dead still warns",
+    "The check `fleet` counts the offline machines of a bolt that was declared dead and has stopped, until its last heartbeat is stale.",
+    {
+      finds: /^P10 nothing is wrong, and the check fleet says: \d+ of \d+ envoys? offline/u,
+      of: "its bolt, still",
+      after: /^(?:takeover|promote)/u,
+    },
+  ),
+  fault(
     "the state of a drain is wrong",
     "If two commands change a drain in quick succession, the second may undo the first. After a crash, a drain that has ended may still be shown.",
     {
