@@ -38,7 +38,7 @@ import type {
 import { lastFleetsOf, onReplicasWritten, restoreReplicas } from "./stored-replicas.ts";
 import type { SavedFleetCopy } from "../../protocol/fleet.ts";
 import { answerTables, onTablesPulled } from "./agent-tables.ts";
-import { onRefreshed, readAfterRefresh, refresh, watch, watchedMax } from "./refreshing.ts";
+import { onRefreshed, readAfterRefresh, refreshAfterOrder, watch, watchedMax } from "./refreshing.ts";
 import { savedTables, storeTables } from "./stored-agent-tables.ts";
 import { continuePreparing, MachineCounter, refuseWhilePreparing, startPreparing } from "./policy-states.ts";
 import type { BoltReport, MachineCounts } from "../../protocol/status.ts";
@@ -269,11 +269,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
           watch(room, bolts, world);
           room.refreshing.hasOpenOrder = true;
         },
-        // An order gets its entry when it is done. The status waits for no refresh, so it needs this one.
-        journaled: () => {
-          if (room.refreshing.hasOpenOrder) refresh(room, ctx);
-          room.refreshing.hasOpenOrder = false;
-        },
+        journaled: () => refreshAfterOrder(room, ctx),
         published: ({ call, outcome }) => {
           if (call !== null && outcome.ok && world.links.size <= watchedMax)
             watch(room, [...world.links].sort(), world);

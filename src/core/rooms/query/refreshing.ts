@@ -45,8 +45,14 @@ export function readAfterRefresh(room: QueryRoom, read: WaitingRead, ctx: QueryC
   refresh(room, ctx);
 }
 
+/** An order gets its entry in the journal when it is done. The status waits for no refresh, so it needs this one. */
+export function refreshAfterOrder(room: QueryRoom, ctx: QueryContext): void {
+  if (room.refreshing.hasOpenOrder) refresh(room, ctx);
+  room.refreshing.hasOpenOrder = false;
+}
+
 /** Starts a refresh, unless one is under way. */
-export function refresh(room: QueryRoom, ctx: QueryContext): void {
+function refresh(room: QueryRoom, ctx: QueryContext): void {
   const { refreshing } = room;
   const { watched, awaited } = refreshing;
   if (awaited.size > 0) return;
