@@ -23,13 +23,12 @@ test("SM-2 each seed gives one valid scenario of each topic, and another seed an
     const texts = seeds.map((seed) => scenarioText(generateScenario(about, seed)));
     expect(seeds.map((seed) => scenarioText(generateScenario(about, seed)))).toEqual(texts);
     expect(new Set(texts).size).toBe(seeds.length);
-    for (const [seed, text] of texts.entries())
-      expect(loadScenario(text, "fuzz.yaml")).toEqual({
-        ok: true,
-        // A random operator also freezes patterns that match no machine.
-        warnings: expect.toSatisfy((all: { path: string }[]) => all.every(({ path }) => path.endsWith(".pattern"))),
-        scenario: loadGenerated(generateScenario(about, seed)),
-      });
+    for (const [seed, text] of texts.entries()) {
+      const loaded = loadScenario(text, "fuzz.yaml");
+      // A random operator also freezes patterns that match no machine.
+      const warnings = loaded.ok ? loaded.warnings.filter(({ message }) => message.endsWith("none is frozen.")) : [];
+      expect(loaded).toEqual({ ok: true, warnings, scenario: loadGenerated(generateScenario(about, seed)) });
+    }
   }
 });
 
