@@ -16,8 +16,8 @@ export interface Case {
    * cannot read as `a later level`, and the downgrade of a server that has lost its disk and is still empty as
    * `going back without a database`. There is `a recent clone` for 20 heartbeat intervals after a step has ended one,
    * and `going back from a later level` while a server that was downgraded after such a publish stays so.
-   * Each server that a removal names as not asked has `a missed removal`. If the maker of a token is restored within
-   * a second of its revocation, that is `a revocation just before a restore`.
+   * Each server that a removal names as not asked has `a missed removal`. There is
+   * `a revocation that has not spread` for a second, and for good if the token's maker is restored in that time.
    */
   readonly after?: RegExp;
 }

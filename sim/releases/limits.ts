@@ -130,11 +130,11 @@ export const limits: readonly EarlierExcuse[] = [
   ),
   limit(
     "a revocation is confirmed before it has a copy",
-    "A revocation that you order at a 0.1.0 bolt may be lost if the bolt that created the token is restored within the next second.",
+    "A 0.1.0 bolt confirms a revocation up to a second before the other bolts have it. They accept the token until then, and the revocation may be lost if the bolt that created the token is restored in that time.",
     {
       finds: /^P6 (?:lets \S+ in with a token|lists a token as open) that was revoked/u,
       of: "some bolt",
-      after: /^a revocation just before a restore there/u,
+      after: /^a revocation that has not spread there/u,
     },
   ),
   limit(

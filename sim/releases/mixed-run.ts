@@ -121,14 +121,15 @@ class MixedRun implements Installer {
         ...(isInherited ? ["going back without a database"] : []),
       ];
     });
-    const isRestoredAtOnce = (id: BoltId, sinceUs: number): boolean =>
+    const isUnspread = (id: BoltId, sinceUs: number): boolean =>
+      this.#world.loop.nowUs <= sinceUs + spreadUs ||
       rewinds.some(({ server, atUs }) => server.id === id && atUs >= sinceUs && atUs <= sinceUs + spreadUs);
     const ofRequests = requests.flatMap(({ request, to, sentUs, answer }) => [
       ...namesOf(request.type, to, sentUs),
       ...(answer?.type === "refused" ? namesOf(`refused ${request.type}: ${answer.refusal.code}`, to, sentUs) : []),
       ...(request.type === "config-publish" && isTooNew(request) ? ["a later level"] : []),
-      ...(answer?.type === "token-revoked" && isRestoredAtOnce(answer.token.issuer, sentUs)
-        ? namesOf("a revocation just before a restore", to, sentUs)
+      ...(answer?.type === "token-revoked" && isUnspread(answer.token.issuer, sentUs)
+        ? namesOf("a revocation that has not spread", to, sentUs)
         : []),
       ...(answer?.type === "taken-out"
         ? this.#world.processes
