@@ -174,9 +174,12 @@ export function issuedTokens(room: EnvoysRoom, id: string, world: World): PeerRe
   return { type: "enrollment-tokens", tokens: listed, more: fitting.length > listed.length };
 }
 
-/** Whether a token is revoked: the removal log or the PROFILE of some member names its id (EN-7). */
-export function isRevoked({ ledger }: EnvoysRoom, token: string, { roster }: World): boolean {
-  if (ledger.log.isRevoked(token)) return true;
+/**
+ * Whether a token is revoked: the removal log or the PROFILE of some member names its id (EN-7). Just after an upgrade,
+ * only this bolt's own list may.
+ */
+export function isRevoked({ ledger, tokens }: EnvoysRoom, token: string, { roster }: World): boolean {
+  if (ledger.log.isRevoked(token) || tokens.some((one) => one.isRevoked && one.id === token)) return true;
   const { byId } = roster.view();
   return roster.profiles().some(({ message: { origin, revoked } }) => {
     return revoked.includes(token) && byId.get(origin)?.standing.status === "member";
