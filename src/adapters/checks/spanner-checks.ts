@@ -201,11 +201,12 @@ function standingFindings({ id, name, marks }: BoltJson, { alarms }: StatusJson)
 /** The drains of this status, each with what was noted of it `before`. A server keeps them over restarts. */
 export function drainsSeen(before: SeenDrains, { bolts }: StatusJson, nowMs: number): SeenDrains {
   const drains: Record<string, SeenDrain> = {};
-  for (const { id, marks, incarnation } of bolts) {
+  for (const { id, marks, incarnation, linkUp } of bolts) {
     if (!marks.includes("draining")) continue;
     const sinceMs = Math.min(before[id]?.sinceMs ?? Infinity, nowMs);
-    // A stale heartbeat may be from before a restart that came before the drain.
-    drains[id] = { sinceMs, incarnation: before[id]?.incarnation ?? (marks.includes("stale") ? null : incarnation) };
+    // Without a link, the last heartbeat may be from before a restart that came before the drain.
+    const isCurrent = linkUp !== false && !marks.includes("stale");
+    drains[id] = { sinceMs, incarnation: before[id]?.incarnation ?? (isCurrent ? incarnation : null) };
   }
   return drains;
 }
