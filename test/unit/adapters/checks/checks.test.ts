@@ -258,7 +258,8 @@ test.each([
   const verdict = playLines([text], { seed: Number(/^seed: (\d+)/mu.exec(text)?.[1] ?? 1) });
   const status = verdict.run.bolt("b1").status() ?? expect.unreachable();
   const { envoys } = listOf(verdict, "b1", { filter: { ...allEnvoys, reachability: "offline" } });
-  const resultOf = (bolts: typeof status.bolts): unknown => fleetFindings({ ...status, bolts }, {})[0];
+  const resultOf = (bolts: typeof status.bolts): unknown =>
+    fleetFindings({ ...status, bolts }, { offlineShare: 0.02 })[0];
   const large = boltReport({ counters: { ...noEnvoys, envoys: 1_000 } });
   expect(resultOf(status.bolts)).toMatchObject({ result: "warning", count: envoys.length });
   expect(resultOf([...status.bolts, large])).toMatchObject({ result: "ok", count: envoys.length });
