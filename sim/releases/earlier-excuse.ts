@@ -18,6 +18,7 @@ export interface Case {
    * and `going back from a later level` while a server that was downgraded after such a publish stays so.
    * Each server that a removal names as not asked has `a missed removal`. There is
    * `a revocation that has not spread` for a second, and for good if the token's maker is restored in that time.
+   * It is `a restore among earlier bolts` if all other servers had the earlier release then.
    */
   readonly after?: RegExp;
 }

@@ -124,6 +124,15 @@ export const limits: readonly EarlierExcuse[] = [
     },
   ),
   limit(
+    "a lost revocation stays lost",
+    "An upgrade does not bring back a revocation that a restore has undone while all other bolts ran 0.1.0.",
+    {
+      finds: /^P6 (?:lets \S+ in with a token|lists a token as open) that was revoked/u,
+      of: "its bolt",
+      after: /^a restore among earlier bolts/u,
+    },
+  ),
+  limit(
     "a revocation goes with its bolt",
     "If a token was revoked while the bolt that created it was down, a 0.1.0 bolt lists and accepts the token again once the revoking bolt has left the spanner.",
     { finds: /^P6 lists a token as open that was revoked/u, of: "its bolt, still", after: /^(?:remove|leave)/u },

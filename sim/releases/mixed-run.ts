@@ -104,10 +104,13 @@ class MixedRun implements Installer {
   }
 
   #happened({ events, requests, rewinds }: History): string[] {
-    const namesOf = (name: string, server: SimProcess | undefined, atUs: number): string[] => {
-      const last = this.#installs.findLast((one) => one.id === server?.id && one.atUs <= atUs);
-      return last?.isEarlier === true ? [name, `${name} there`] : [name];
-    };
+    const wasEarlier = (server: SimProcess | undefined, atUs: number): boolean =>
+      this.#installs.findLast((one) => one.id === server?.id && one.atUs <= atUs)?.isEarlier === true;
+    const namesOf = (name: string, server: SimProcess | undefined, atUs: number): string[] =>
+      wasEarlier(server, atUs) ? [name, `${name} there`] : [name];
+    const ofRewinds = rewinds
+      .filter(({ server, atUs }) => this.#world.processes.every((one) => one.id === server.id || wasEarlier(one, atUs)))
+      .map(() => "a restore among earlier bolts");
     const ofEvents = events.flatMap((event) => {
       const server = this.#world.processes.find(({ name }) => "bolt" in event && name === event.bolt);
       const name = "do" in event ? event.do : event.fault;
@@ -142,7 +145,7 @@ class MixedRun implements Installer {
       const last = this.#installs.findLast((one) => one.id === id);
       return last?.isEarlier === true && last.atUs > (laterUs ?? Infinity);
     });
-    return [...ofEvents, ...ofRequests, ...(hasGoneBack ? ["going back from a later level"] : [])];
+    return [...ofEvents, ...ofRequests, ...ofRewinds, ...(hasGoneBack ? ["going back from a later level"] : [])];
   }
 
   /** Whether a step has ended a clone of this server within the time for which peers hold on to its heartbeat. */
