@@ -94,7 +94,7 @@ export const limits: readonly EarlierExcuse[] = [
   ),
   limit(
     "a removed machine is served",
-    "If a 0.1.0 bolt was not asked, or is restored from a backup, it may still serve the removed machine. It also accepts a revoked token if the bolt that created the token has lost its record of the revocation.",
+    "If a 0.1.0 bolt was not asked, or is restored from a backup, it may still serve the removed machine. It also accepts a revoked token if the bolt that created the token has lost its record of the revocation. A standalone 0.1.0 server accepts every revoked token until it expires.",
     { finds: /^P2 serves \S+ (?:which an operator has taken out|without any news)/u, of: "its bolt" },
     { finds: /^P6 lets \S+ in with a token that was revoked/u, of: "its bolt, still" },
     {
