@@ -2,7 +2,7 @@
  * The version of this build, such as 0.2.0+20261227120000.g3e3ae24e, which the build writes here once the
  * programs are joined. The core gets the version from its host, so no simulation depends on the commit.
  */
-export const softwareVersion: string = "0.2.0+0.unknown";
+export const softwareVersion: string = "0.3.0+0.unknown";
 
 /** The version without a commit, which the releases 91571c5 and 3e3ae24 and simulated agents report. */
 export const plainVersion = "0.1.0";
@@ -19,7 +19,7 @@ export function isOlderVersion(version: string, than: string): boolean {
  * sent data it would have to refuse. It rises by one with each version that adds a field or a kind to one of these. A
  * new field of a message, which older builds ignore, does not raise it.
  */
-export const softwareLevel = 5;
+export const softwareLevel = 6;
 
 /** The first version that reads `softwareLevel`. People know versions, so a message that names a level names this too. */
-export const versionOfLevel = "0.2.0";
+export const versionOfLevel = "0.3.0";
