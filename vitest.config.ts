@@ -5,7 +5,7 @@
  */
 import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { defineConfig } from "vitest/config";
+import { defineConfig, type Plugin } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { tuneEngine } from "./sim/cli/engine-flags.ts";
 import { patienceMs } from "./test/support/patience.ts";
@@ -19,13 +19,14 @@ const shared = {
   isolate: false,
   testTimeout: patienceMs + 60_000,
   hookTimeout: patienceMs + 60_000,
-  server: { deps: { external: [/\/\.build\/src\/core\//u] } },
+  server: { deps: { external: [/\/\.build\/(src|sim|transports)\//u] } },
   expect: { poll: { timeout: patienceMs } },
+  globalSetup: [".ci/ready-to-test.mjs"],
   setupFiles: [fileURLToPath(new URL("./test/support/property-seeds.ts", import.meta.url))],
 };
 /** There are more workers than cores, since tests also wait for sockets, disks and processes. */
 const inProcess = { ...shared, maxWorkers: 3, sequence: { groupOrder: 0 } };
-const withProcesses = { ...inProcess, globalSetup: [".ci/ready-to-test.mjs"], sequence: { groupOrder: 1 } };
+const withProcesses = { ...inProcess, sequence: { groupOrder: 1 } };
 /** These projects share their workers when they run together, so that one computes while another waits. */
 const slow = { ...withProcesses, maxWorkers: 4, sequence: { groupOrder: 2 }, testTimeout: patienceMs + 480_000 };
 
@@ -69,18 +70,22 @@ class LongestFirst extends BaseSequencer {
 }
 
 /**
- * Gives tests the core as the compiler wrote it. Node then loads it directly, which saves an eighth of the processor
- * time of simulations. `npm test` asks for this once it has compiled; `npx vitest` by itself reads the sources.
+ * Gives tests the product as compiled modules. Node loads these directly, which is several times as quick as through
+ * vitest, and saves an eighth of the time of simulations. A run that watches for edits reads the sources instead.
  */
-const compiledCore = {
-  name: "compiled-core",
-  enforce: "pre" as const,
-  resolveId(id: string, importer: string | undefined): string | null {
-    if (process.env["VIGO_CORE_IS_COMPILED"] !== "1" || importer === undefined || !id.startsWith(".")) return null;
-    const path = relative(top, resolve(dirname(importer), id));
-    return /^src\/core\/.*\.ts$/u.test(path) ? join(top, ".build", path.replace(/ts$/u, "js")) : null;
-  },
-};
+function compiledProduct(): Plugin {
+  let isWatching = false;
+  return {
+    name: "compiled-product",
+    enforce: "pre",
+    configureVitest: ({ vitest }) => void (isWatching = vitest.config.watch),
+    resolveId(id, importer) {
+      if (isWatching || importer === undefined || !id.startsWith(".")) return null;
+      const path = relative(top, resolve(dirname(importer), id));
+      return /^(src|sim|transports)\/.*\.ts$/u.test(path) ? join(top, ".build", path.replace(/ts$/u, "js")) : null;
+    },
+  };
+}
 
 export default defineConfig({
   test: {
@@ -123,6 +128,6 @@ export default defineConfig({
           sequence: { groupOrder: 3 },
         },
       },
-    ].map((project) => ({ ...project, plugins: [compiledCore] })),
+    ].map((project) => ({ ...project, plugins: [compiledProduct()] })),
   },
 });

@@ -1,6 +1,9 @@
-/** Before the first end-to-end test of a run: the programs they start are those of the sources that lie here now. */
+/** Before the first test of a project: what it loads or starts is built from the sources that lie here now. */
 import { ready } from "./ready.mjs";
 
-export function setup() {
-  return ready();
+/** The projects that start no built program. */
+const inProcess = ["fast", "tidy"];
+
+export function setup({ name }) {
+  return ready(inProcess.includes(name) ? ["scripts"] : undefined);
 }

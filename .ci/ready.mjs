@@ -1,17 +1,16 @@
 /**
- * Makes a checkout ready to run: packages installed as package-lock.json says, sources compiled into .build, programs
- * joined into .build/run.
+ * Makes a checkout ready to run: packages installed as package-lock.json says, and what is about to be started built
+ * into .build. Types are left to `npm run check`.
  *
  * Does nothing, in a few milliseconds, when nothing changed; says what it does on stderr when it does something.
- * Works before anything is installed, so it uses what Node has built in and nothing else; all that follows the
- * compiler is typed source in src/packaging/bundle. Programs started at once take turns through a lock file, and a
- * lock whose owner died is broken.
+ * Works before anything is installed, so it uses what Node has built in and nothing else; the build itself is typed
+ * source in src/packaging/bundle. Programs started at once take turns through a lock file, and a lock whose owner died
+ * is broken.
  *
- *   node .ci/ready.mjs              packages and .build
+ *   node .ci/ready.mjs              packages and all of .build
+ *   node .ci/ready.mjs TARGET...    packages and what these need, such as vigosim
  *   node .ci/ready.mjs --modules    packages only
  *   node .ci/ready.mjs --types      packages, then the types of all sources, pages and tests
- *
- * READY_DESPITE_TYPE_ERRORS=1 runs what the compiler emitted although types do not fit; for work in progress only.
  */
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
@@ -31,10 +30,20 @@ export const root = dirname(dirname(realpathSync(fileURLToPath(import.meta.url))
 /** As in `engines` of package.json. */
 const oldestNode = { major: 20, minor: 19 };
 const sourceFolders = ["src", "sim", "transports"];
-const project = "src/tsconfig.json";
+/** What can be started, with the parts of src/packaging/bundle that it needs. */
+const targets = {
+  // A server hands out the agent, and its trial starts vigocli too.
+  vigosrv: ["server", "database", "pages", "agent", "cli"],
+  vigo: ["agent"],
+  vigocli: ["cli", "database"],
+  vigolicense: ["server"],
+  vigosim: ["simulator", "viewer", "switch"],
+  library: ["library", "declarations", "viewer"],
+  scripts: ["modules"],
+};
+const bundlerFolder = "src/packaging/bundle";
 const buildDir = join(root, ".build");
 const buildStamp = join(buildDir, ".stamp");
-const commitStamp = join(buildDir, ".commit");
 const modulesDir = join(root, "node_modules");
 const modulesStamp = join(modulesDir, ".stamp");
 const lockDir = join(root, ".ready");
@@ -46,9 +55,12 @@ const installing = "VIGO_READY_INSTALLS";
 /** Whether npm runs this because a checkout that is made ready installs its packages. */
 export const isInstalling = process.env[installing] === "1";
 
-/** Brings packages and, unless `modulesOnly`, .build up to date. Ends the process with a message when it cannot. */
-export async function ready({ modulesOnly = false } = {}) {
+/** Brings packages and the named targets up to date. Ends the process with a message when it cannot. */
+export async function ready(names = Object.keys(targets)) {
+  const parts = names.flatMap((name) => targets[name]);
   try {
+    const unknown = names.find((name) => !Object.hasOwn(targets, name));
+    if (unknown !== undefined) throw new NotReady(`${unknown} is none of ${Object.keys(targets).join(", ")}.`);
     const [major, minor] = process.versions.node.split(".").map(Number);
     if (major < oldestNode.major || (major === oldestNode.major && minor < oldestNode.minor)) {
       const wanted = `${oldestNode.major}.${oldestNode.minor}`;
@@ -58,17 +70,16 @@ export async function ready({ modulesOnly = false } = {}) {
     if (!("getBuiltinModule" in process)) {
       throw new NotReady(`The programs do not run on Node ${process.versions.node}; install Node 24.`);
     }
-    if (isModulesReady() && (modulesOnly || (isBuildReady() && isVersionReady()))) return;
+    if (isModulesReady() && isBuilt(parts, commitSignature())) return;
     await locked(async () => {
       if (!isModulesReady()) await install();
-      if (!modulesOnly && !isBuildReady()) compile();
-      if (!modulesOnly && !isVersionReady()) nameVersion();
+      if (!isBuilt(parts, commitSignature())) build(parts);
     });
   } catch (error) {
     const isForbidden = ["EACCES", "EPERM", "EROFS"].includes(error.code);
     if (!(error instanceof NotReady) && !isForbidden) throw error;
     // The programs are those of the sources, and only named after an earlier commit.
-    if (isForbidden && isBuildReady() && read(commitStamp) !== null && error.path.startsWith(lockDir)) return;
+    if (isForbidden && isBuilt(parts) && error.path.startsWith(lockDir)) return;
     const owner = "run node .ci/ready.mjs as the user to whom the checkout belongs, then start again";
     say(isForbidden ? `not up to date, and this user cannot write ${error.path}; ${owner}.` : error.message);
     process.exit(1);
@@ -100,11 +111,15 @@ function read(path) {
   }
 }
 
+function hash(content) {
+  return createHash("sha256").update(content).digest("hex");
+}
+
 // ---- packages
 
 function isModulesReady() {
   const lock = readFileSync(join(root, "package-lock.json"));
-  const wanted = createHash("sha256").update(lock).digest("hex");
+  const wanted = hash(lock);
   if (read(modulesStamp) === wanted) return true;
   if (!isInstalledAsLocked(JSON.parse(lock.toString("utf8")))) return false;
   writeWhole(modulesStamp, wanted); // not into a file that another checkout may share by a hard link
@@ -191,18 +206,29 @@ function installEnvironment() {
 
 // ---- .build
 
-function isBuildReady() {
-  return read(buildStamp) === sourceSignature();
+/** Whether these parts were built from today's sources, and named after `commit` if that is given. */
+function isBuilt(parts, commit) {
+  if (parts.length === 0) return true;
+  const built = builtParts(describeSources(), commit);
+  return parts.every((part) => built.includes(part));
 }
 
-/** Changes whenever a source, its place, or what compiles it changes. */
-function sourceSignature() {
-  const lines = [read(modulesStamp) ?? ""];
-  for (const path of ["tsconfig.base.json", ...sourceFiles()]) {
+/** The lines of the stamp are the signature of the sources, that of the commit, and the parts that fit both. */
+function builtParts({ signature }, commit) {
+  const [builtFrom, namedAfter, ...parts] = (read(buildStamp) ?? "").split("\n");
+  return builtFrom === signature && (commit === undefined || namedAfter === commit) ? parts : [];
+}
+
+/** The `signature` changes whenever a source, its place, or what compiles it changes. */
+function describeSources() {
+  const sources = {};
+  const tools = [read(modulesStamp)];
+  for (const path of ["package.json", "tsconfig.base.json", ...sourceFiles()]) {
     const { mtimeMs, size } = statSync(`${root}/${path}`);
-    lines.push(`${path} ${mtimeMs} ${size}`);
+    sources[path] = `${mtimeMs} ${size}`;
+    if (path.startsWith(bundlerFolder) || path.includes("tsconfig")) tools.push(sources[path]);
   }
-  return createHash("sha256").update(lines.join("\n")).digest("hex");
+  return { sources, tools: hash(tools.join()), signature: hash(JSON.stringify([tools, sources])) };
 }
 
 function sourceFiles() {
@@ -220,42 +246,35 @@ function sourceFiles() {
   return found.sort();
 }
 
-function compile() {
-  const started = Date.now();
-  const signature = sourceSignature();
-  say("compiling into .build");
-  rmSync(commitStamp, { force: true });
-  const isSound = runCompiler(project);
-  if (!isSound && process.env.READY_DESPITE_TYPE_ERRORS !== "1") {
-    throw new NotReady("the sources do not compile; what the compiler said is above.");
-  }
-  runBundler("programs");
-  if (isSound) writeFileSync(buildStamp, signature);
-  say(`compiled in ${seconds(started)}`);
+function build(parts) {
+  const described = describeSources();
+  const commit = commitSignature();
+  // Parts that fit the sources already are not built again, but get the name of a new commit too.
+  const fitting = builtParts(described);
+  const names = [...new Set([...fitting, ...parts])];
+  // A build that is cut off must not leave the stamp of sources to which the checkout may return.
+  if (fitting.length === 0) rmSync(buildStamp, { force: true });
+  const bundler = join(buildDir, "bundler.mjs");
+  const joining = ["--bundle", "--packages=external", "--platform=node", "--format=esm", "--log-level=error"];
+  // esbuild spends a third of its time on collecting garbage, and ends before that is needed.
+  const env = { GOGC: "off", GOMEMLIMIT: "1GiB", ...process.env };
+  const input = JSON.stringify({ names, sourceFolders, ...described });
+  const isDone =
+    succeeds(join(modulesDir, "esbuild/bin/esbuild"), [
+      `${bundlerFolder}/main.ts`,
+      `--outfile=${bundler}`,
+      ...joining,
+    ]) && succeeds(process.execPath, [bundler], { env, input });
+  if (!isDone) throw new NotReady("the sources do not compile; what the compiler said is above.");
+  writeWhole(buildStamp, [described.signature, commit, ...names].join("\n"));
 }
 
-/** Returns whether all types fit. */
-function runCompiler(tsconfig) {
-  return runNode([join(modulesDir, "typescript-native", "bin", "tsc"), "-b", tsconfig]);
-}
-
-function runBundler(step) {
-  if (runNode([join(buildDir, "src", "packaging", "bundle", "main.js"), step, ...sourceFolders])) return;
-  throw new NotReady("the programs cannot be built; what the bundler said is above.");
-}
-
-function runNode(words) {
-  return spawnSync(process.execPath, words, { cwd: root, stdio: ["ignore", 2, 2] }).status === 0;
+function succeeds(program, words, options = {}) {
+  return spawnSync(program, words, { cwd: root, stdio: ["pipe", 2, 2], ...options }).status === 0;
 }
 
 function seconds(startedMs) {
   return `${((Date.now() - startedMs) / 1000).toFixed(1)} s`;
-}
-
-// ---- the version
-
-function isVersionReady() {
-  return read(commitStamp) === commitSignature();
 }
 
 /** Changes with the commit; starting git would take longer than most commands do. */
@@ -264,13 +283,7 @@ function commitSignature() {
   const shared = resolve(own, read(join(own, "commondir"))?.trim() ?? ".");
   const head = read(join(own, "HEAD")) ?? "";
   const places = [head.replace("ref:", "").trim(), "packed-refs", "reftable/tables.list"];
-  return head + places.map((place) => read(join(shared, place))).join();
-}
-
-function nameVersion() {
-  const signature = commitSignature();
-  runBundler("version");
-  writeFileSync(commitStamp, signature);
+  return hash(head + places.map((place) => read(join(shared, place))).join());
 }
 
 // ---- the lock
@@ -358,8 +371,8 @@ function startOf(pid) {
 }
 
 if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === realpathSync(fileURLToPath(import.meta.url))) {
-  const checksTypes = process.argv.includes("--types");
-  await ready({ modulesOnly: checksTypes || process.argv.includes("--modules") });
-  // The compiler writes .build, so it takes its turn with programs that are being started.
-  if (checksTypes && !(await locked(() => runCompiler("tsconfig.json")))) process.exitCode = 1;
+  const words = process.argv.slice(2);
+  await ready(words.length === 0 ? undefined : words.filter((word) => word !== "--modules" && word !== "--types"));
+  const compiler = join(modulesDir, "typescript-native/bin/tsc");
+  if (words.includes("--types") && !succeeds(process.execPath, [compiler, "-b"])) process.exitCode = 1;
 }

@@ -19,6 +19,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, afterEach, beforeEach, expect, test } from "vitest";
+import { entryPoints } from "../../src/packaging/bundle/programs.ts";
 
 const top = fileURLToPath(new URL("../../", import.meta.url));
 const program = `process.stdout.write("program " + process.pid + "\\n");\n`;
@@ -43,13 +44,14 @@ beforeEach(() => {
   put("package.json", '{"name":"tiny","version":"1.0.0","type":"module"}');
   putLock("1.0.0");
   put(
-    "src/tsconfig.json",
-    '{"extends":"../tsconfig.base.json","compilerOptions":{"types":["node"]},"include":["**/*"]}',
+    "tsconfig.json",
+    '{"extends":"./tsconfig.base.json","compilerOptions":{"types":["node"]},"include":["src/programs"]}',
   );
+  for (const path of entryPoints.server) put(path, "");
   put("src/programs/server/main.ts", program);
   put(
     ".ci/tiny.mjs",
-    'import { run } from "../src/programs/bin/run.mjs";\nawait run("src/programs/server/main.js");\n',
+    'import { run } from "../src/programs/bin/run.mjs";\nawait run("src/programs/server/main.js", ["vigolicense", "scripts"]);\n',
   );
   put(
     "bin/npm",
@@ -63,7 +65,7 @@ if (existsSync("npm-fails")) {
 }
 rmSync("node_modules", { recursive: true, force: true });
 mkdirSync("node_modules/@types", { recursive: true });
-for (const name of ["typescript-native", "@types/node", "undici-types", "esbuild", "vite"]) {
+for (const name of ["typescript-native", "@types/node", "undici-types", "esbuild", "rolldown"]) {
   symlinkSync(${JSON.stringify(join(top, "node_modules"))} + "/" + name, "node_modules/" + name);
 }
 cpSync("package-lock.json", "node_modules/.package-lock.json");
@@ -121,7 +123,7 @@ function begin(
   env: Record<string, string> = {},
   uid?: number,
 ): { pid: number; kill: () => void; ended: Promise<Ended> } {
-  const child = spawn(process.execPath, [join(folder, script)], {
+  const child = spawn(process.execPath, script.split(" "), {
     cwd: folder,
     env: { ...process.env, PATH: `${join(folder, "bin")}:${process.env["PATH"] ?? ""}`, ...env },
     stdio: ["ignore", "pipe", "pipe"],
@@ -204,7 +206,7 @@ test("TI-19 a changed lock file installs again, and npm ci that left what is loc
   expect(again.code).toBe(0);
   expect(installs()).toBe(2);
   rmSync(join(folder, "node_modules", ".stamp"));
-  expect((await start(".ci/ready.mjs")).err).not.toContain("installing");
+  expect((await start(".ci/ready.mjs vigolicense")).err).not.toContain("installing");
   expect(installs()).toBe(2);
 });
 
@@ -235,19 +237,50 @@ test("TI-19 a changed source is compiled, what a removed one left is taken away"
   put("src/programs/server/main.ts", 'console.log("another");\n');
   expect((await start()).out).toBe("another\n");
   expect(existsSync(join(folder, ".build/src/gone.js"))).toBe(false);
-  expect(existsSync(join(folder, ".build/src/gone.d.ts"))).toBe(false);
+  expect(existsSync(join(folder, ".build/src/gone.js.map"))).toBe(false);
 });
 
-test("TI-19 sources whose types do not fit are not run, not the second time either", async () => {
+test("TI-19 sources that do not compile are not run, not the second time either", async () => {
   await startedBefore();
-  put("src/programs/server/main.ts", 'const n: number = "x";\nconsole.log(n);\n');
+  put("src/programs/server/main.ts", 'import { gone } from "./gone.ts";\nconsole.log(gone);\n');
   for (let time = 0; time < 2; time += 1) {
     const ended = await start();
     expect(ended).toMatchObject({ code: 1, out: "" });
+    expect(ended.err).toContain('main.ts:1:21: ERROR: Could not resolve "./gone.ts"');
+  }
+  put("src/programs/server/gone.ts", 'export const gone = "back";\n');
+  expect(await start()).toMatchObject({ code: 0, out: "back\n" });
+});
+
+test("sources whose types do not fit are run, and fail every check of the types", async () => {
+  await startedBefore();
+  put("src/programs/server/main.ts", 'const n: number = "x";\nconsole.log(n);\n');
+  expect(await start()).toMatchObject({ code: 0, out: "x\n" });
+  for (let time = 0; time < 2; time += 1) {
+    const ended = await start(".ci/ready.mjs --types");
+    expect(ended).toMatchObject({ code: 1, out: "" });
     expect(ended.err).toContain("TS2322");
   }
-  const despite = await start(".ci/tiny.mjs", { READY_DESPITE_TYPE_ERRORS: "1" });
-  expect(despite).toMatchObject({ code: 0, out: "x\n" });
+});
+
+test("TI-19 only what is started is built, and only after a change of what it imports", async () => {
+  await startedBefore();
+  const builtFor = async (target: string) =>
+    /into \.build: (.*)/u.exec((await start(`.ci/ready.mjs ${target}`)).err)?.[1];
+  put("src/word.ts", 'console.log("first");\n');
+  put("src/programs/agent/launcher.ts", "");
+  put("src/programs/agent/main.ts", 'import "../../word.ts";\n');
+  expect(await builtFor("vigolicense")).toBeUndefined();
+  expect(await builtFor("vigo")).toBe("agent");
+  put("src/word.ts", 'console.log("second");\n');
+  put("src/programs/server/main.ts", 'import "../../word.ts";\n');
+  expect(await builtFor("vigolicense")).toBe("server");
+  expect(await builtFor("vigo")).toBe("agent");
+  expect(readFileSync(join(folder, ".build/run/src/programs/agent/program.cjs"), "utf8")).toContain("second");
+  expect(await start(".ci/ready.mjs vigosvr")).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("is none of vigosrv") as string,
+  });
 });
 
 test("TI-19 the program is the process that was started, so a signal reaches it", async () => {
@@ -278,7 +311,7 @@ test("TI-19 the program that had itself compiled keeps nothing of what compiled 
 test("TI-19 a program started by npx stops when npx, and with it the shell between them, is ended", async () => {
   await startedBefore();
   put("src/programs/server/main.ts", `${stubbornProgram}export {};\n`);
-  await start(".ci/ready.mjs");
+  await start(".ci/ready.mjs vigolicense");
   const shell = spawn("sh", ["-c", `"${process.execPath}" .ci/tiny.mjs; true`], {
     cwd: folder,
     env: { ...process.env, npm_lifecycle_event: "npx" },

@@ -1,12 +1,12 @@
 /** What the imports say together: files that nothing reaches (TI-15), and circles (TI-16). */
 import ts from "typescript";
-import { programs, scriptFolders } from "../../src/packaging/bundle/programs.ts";
+import { entryPoints, scriptFolders } from "../../src/packaging/bundle/programs.ts";
 import { importsOf, loadText, resolve, walk, type Source } from "./source.ts";
 
 /** Where processes, workers and pages begin. */
 export const mains: readonly string[] = [
-  ...programs.map((path) => path.replace(/js$/u, "ts")),
-  ...scriptFolders.flatMap((folder) => [`${folder}/main.ts`, `${folder}/launcher.ts`]),
+  ...Object.values(entryPoints).flat(),
+  ...Object.values(scriptFolders).flatMap((folder) => [`${folder}/main.ts`, `${folder}/launcher.ts`]),
   ...Array.from(
     loadText("package.json").matchAll(/((?:src\/packaging|sim\/cli)\/\S+)\.[jt]s\b/gu),
     ([, path]) => `${path}.ts`,

@@ -1,24 +1,29 @@
 /** Lists the packages that were joined into the programs, with their terms, which must go wherever their code goes. */
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { replaceFile, runDir } from "./part.ts";
 
 interface Manifest {
   readonly license?: string;
   readonly repository?: string | { readonly url: string };
 }
 
-/** Writes LIBRARIES and LICENSES into .build/run. `inputs` are all joined files, relative to `root`. */
-export function writeLibraries(root: string, inputs: readonly string[]): void {
-  const found = inputs.flatMap((path) => /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//u.exec(path)?.[1] ?? []);
-  const folders = [...new Set(found)].sort();
-  const terms = folders.flatMap((folder) => termsOf(root, folder));
-  writeFileSync(join(root, ".build", "run", "LIBRARIES"), folders.join("\n"));
-  writeFileSync(join(root, ".build", "run", "LICENSES"), terms.join(`\n${"-".repeat(80)}\n\n`));
+/** The folders of the packages that these files belong to. */
+export function packagesIn(files: readonly string[]): string[] {
+  return [...new Set(files.flatMap((path) => /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//u.exec(path)?.[1] ?? []))];
 }
 
-function termsOf(root: string, folder: string): string[] {
-  const read = (name: string): string => readFileSync(join(root, folder, name), "utf8");
-  const names = readdirSync(join(root, folder)).filter((name) => /^(licen[cs]e|notice|copying)/iu.test(name));
+/** Writes LIBRARIES and LICENSES into .build/run. */
+export function writeLibraries(packages: readonly string[]): void {
+  const folders = [...new Set(packages)].sort();
+  const terms = folders.flatMap(termsOf);
+  replaceFile(join(runDir, "LIBRARIES"), folders.join("\n"));
+  replaceFile(join(runDir, "LICENSES"), terms.join(`\n${"-".repeat(80)}\n\n`));
+}
+
+function termsOf(folder: string): string[] {
+  const read = (name: string): string => readFileSync(join(folder, name), "utf8");
+  const names = readdirSync(folder).filter((name) => /^(licen[cs]e|notice|copying)/iu.test(name));
   if (names.length > 0) return names.map((name) => `${folder}/${name}\n\n${read(name).trim()}\n`);
   const { license = "none", repository = "" } = JSON.parse(read("package.json")) as Manifest;
   const where = typeof repository === "string" ? repository : repository.url;

@@ -1,62 +1,92 @@
 /**
- * The part of a build that follows the compiler: it joins programs and pages into .build/run and writes their version
- * into them. .ci/ready.mjs starts it in the checkout, as a process of its own, because the bundlers keep hundreds of
- * MiB and the process that asked for the build may become a server.
- *
- *   programs    everything but the version
- *   version     the version alone, which is all that a new commit of the same sources needs
+ * Builds the named parts into .build, each only if one of its own sources has changed, and writes the version into
+ * them. .ci/ready.mjs starts it in the checkout, as a process of its own, because the bundlers keep hundreds of MiB and
+ * the process that asked for the build may become a server. Nothing here checks types.
  */
-import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
-import { dirname, extname, join } from "node:path";
-import { joinDeclarations } from "./declarations.ts";
-import { writeLibraries } from "./libraries.ts";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { declarations } from "./declarations.ts";
+import { packagesIn, writeLibraries } from "./libraries.ts";
+import { modules } from "./modules.ts";
+import { pages } from "./pages.ts";
+import { buildDir, replaceFile, runDir, type Part } from "./part.ts";
+import { programParts } from "./programs.ts";
 import { stampVersion } from "./version.ts";
 
-const assetExtensions = new Set([".html", ".css", ".svg", ".js", ".sql", ".proto", ".webmanifest", ".png", ".ico"]);
-const root = process.cwd();
-const buildDir = join(root, ".build");
-const [step, ...sourceFolders] = process.argv.slice(2);
+/** What .ci/ready.mjs writes to standard input. */
+interface Request {
+  readonly names: readonly string[];
+  readonly sourceFolders: readonly string[];
+  /** The time and size of each source, taken before the build, so that an edit during it shows the next time. */
+  readonly sources: Readonly<Record<string, string>>;
+  /** Changes with the packages, the compiler's options and the code of this folder. */
+  readonly tools: string;
+}
+
+/** What a part was last made of. */
+interface Made {
+  readonly sources: Request["sources"];
+  readonly packages: readonly string[];
+  readonly outputs: readonly string[];
+}
+
+const parts: Readonly<Record<string, Part>> = { ...programParts, declarations, modules, pages };
+const recordFile = join(buildDir, "parts.json");
 
 // The lock on .build is the parent's. Once the parent is gone, another build may begin, and this one must not write.
 const parent = process.ppid;
 setInterval(() => process.ppid === parent || process.exit(1), 50).unref();
 
-if (step === "version") stampVersion(root, [...sourceFolders, "package-lock.json"]);
-else await joinAll();
+const { names, sourceFolders, sources, tools } = JSON.parse(await text(process.stdin)) as Request;
+const paths = Object.keys(sources);
+const made = loadRecord();
+const stale = Object.entries(parts).filter(([name, part]) => names.includes(name) && isStale(part, made[name]));
+if (stale.length > 0) await buildStale();
+const programFiles = names.flatMap((name) => made[name]?.outputs ?? []).filter((path) => path.startsWith(runDir));
+if (programFiles.length > 0) stampVersion(programFiles, [...sourceFolders, "package-lock.json"]);
 
-async function joinAll(): Promise<void> {
-  const sources = filesIn(root);
-  for (const path of sources) if (assetExtensions.has(extname(path))) copyAsset(path);
-  dropOrphans(new Set(sources));
-  rmSync(join(buildDir, "run"), { recursive: true, force: true });
-  const { joinPrograms } = await import("./programs.ts");
-  const { buildPages } = await import("./pages.ts");
-  const inputs = await Promise.all([joinPrograms(root), buildPages(root)]);
-  writeLibraries(root, inputs.flat());
-  joinDeclarations(root);
+/** What other tools have built is thrown away. */
+function loadRecord(): Record<string, Made> {
+  if (existsSync(recordFile)) {
+    const record = JSON.parse(readFileSync(recordFile, "utf8")) as { tools: string; made: Record<string, Made> };
+    if (record.tools === tools) return record.made;
+  }
+  for (const folder of ["run", ...sourceFolders]) rmSync(join(buildDir, folder), { recursive: true, force: true });
+  return {};
+}
+
+function isStale(part: Part, last: Made | undefined): boolean {
+  if (last === undefined || !last.outputs.every((path) => existsSync(path))) return true;
+  return [...Object.keys(last.sources), ...readBy(part)].some((path) => last.sources[path] !== sources[path]);
+}
+
+function readBy({ reads }: Part): string[] {
+  return paths.filter((path) => reads?.test(path));
+}
+
+async function buildStale(): Promise<void> {
+  process.stderr.write(`ready: compiling into .build: ${stale.map(([name]) => name).join(", ")}\n`);
+  mkdirSync(runDir, { recursive: true });
+  const results = await Promise.allSettled(stale.map(([name, part]) => buildPart(name, part)));
+  writeLibraries(Object.values(made).flatMap(({ packages }) => packages));
   // Node's cache of compiled modules never forgets files that are gone.
   rmSync(join(buildDir, "compiled"), { recursive: true, force: true });
+  replaceFile(recordFile, JSON.stringify({ tools, made }));
+  // A mistake in the core fails most parts with the same words.
+  const errors = new Set(results.flatMap((result) => (result.status === "rejected" ? String(result.reason) : [])));
+  for (const error of errors) process.stderr.write(`${error}\n`);
+  if (errors.size > 0) process.exit(1);
+  process.stderr.write(`ready: compiled in ${process.uptime().toFixed(1)} s\n`);
 }
 
-/** All paths below the source folders of `top`, relative to it. Folders are among them. */
-function filesIn(top: string): string[] {
-  return sourceFolders
-    .filter((folder) => existsSync(join(top, folder)))
-    .flatMap((folder) =>
-      readdirSync(join(top, folder), { recursive: true, encoding: "utf8" }).map((path) => join(folder, path)),
-    );
-}
-
-function copyAsset(path: string): void {
-  const target = join(buildDir, path);
-  mkdirSync(dirname(target), { recursive: true });
-  copyFileSync(join(root, path), target);
-}
-
-/** Deletes compiled files whose source is gone, because an import would still find them. */
-function dropOrphans(sources: ReadonlySet<string>): void {
-  for (const path of filesIn(buildDir)) {
-    const source = path.replace(/(\.d\.ts|\.js)(\.map)?$/u, ".ts");
-    if (!sources.has(source) && !sources.has(path)) rmSync(join(buildDir, path), { recursive: true, force: true });
-  }
+async function buildPart(name: string, part: Part): Promise<void> {
+  const last = made[name];
+  const { inputs, outputs } = await part.build(paths, (path) => last?.sources[path] !== sources[path]);
+  // A file whose source is gone would still be found by an import, and be packed.
+  const kept = new Set(outputs);
+  for (const path of last?.outputs ?? []) if (!kept.has(path)) rmSync(path, { force: true });
+  const used = new Set([...inputs, ...readBy(part)]);
+  const usedSources = Object.entries(sources).filter(([path]) => used.has(path));
+  made[name] = { sources: Object.fromEntries(usedSources), packages: packagesIn(inputs), outputs };
 }

@@ -2,24 +2,27 @@
  * Builds the pages of the web console into .build/run/web: few files with hashes in their names, each compressed beside
  * itself, so that a server only reads them.
  */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
 import { brotliCompressSync, gzipSync } from "node:zlib";
-import { build } from "vite";
+import { runDir, type Built, type Part } from "./part.ts";
 
-/** Resolves with the files that were joined, relative to `root`. */
-export async function buildPages(root: string): Promise<string[]> {
-  const sources = join(root, "src", "programs", "web");
-  const outDir = join(root, ".build", "run", "web");
-  if (!existsSync(sources)) return [];
-  const built = await build({
-    root: sources,
+export const pages: Part = { reads: /^src\/programs\/web\//u, build: buildPages };
+
+async function buildPages(): Promise<Built> {
+  const { build } = await import("vite");
+  const outDir = join(runDir, "web");
+  const inputs: string[] = [];
+  await build({
+    root: resolve("src/programs/web"),
+    // The output does not name a module whose constants were all inlined.
+    plugins: [{ name: "list-inputs", moduleParsed: ({ id }) => void inputs.push(relative(".", id)) }],
     configFile: false,
     publicDir: false,
     logLevel: "error",
     oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
     build: {
-      outDir,
+      outDir: resolve(outDir),
       emptyOutDir: true,
       assetsInlineLimit: 0,
       target: "es2022",
@@ -28,13 +31,13 @@ export async function buildPages(root: string): Promise<string[]> {
       rolldownOptions: { output: { codeSplitting: { groups: [{ name: "common", tags: ["$initial"] }] } } },
     },
   });
-  for (const entry of readdirSync(outDir, { recursive: true, withFileTypes: true })) {
-    if (!entry.isFile() || /\.(br|gz)$/u.test(entry.name)) continue;
-    const path = join(entry.parentPath, entry.name);
+  const files = readdirSync(outDir, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name));
+  for (const path of files) {
     const bytes = readFileSync(path);
     writeFileSync(`${path}.br`, brotliCompressSync(bytes));
     writeFileSync(`${path}.gz`, gzipSync(bytes, { level: 9 }));
   }
-  if (!("output" in built)) throw new Error("the builder of the pages gave no single output");
-  return built.output.flatMap((file) => (file.type === "chunk" ? file.moduleIds : [])).map((id) => relative(root, id));
+  return { inputs, outputs: files.flatMap((path) => [path, `${path}.br`, `${path}.gz`]) };
 }

@@ -1,40 +1,42 @@
 /**
- * Bundles the compiler's output and the packages it needs into a few files under .build/run, with esbuild. Without
- * that, Node takes longer to find and read hundreds of files than to do what most commands ask. Each entry point has
- * the same path under .build/run as under .build. Code that several of them need goes into shared chunks, and a dynamic
- * import is still loaded on demand.
+ * Bundles the sources and the packages they need into a few files under .build/run, with esbuild. Without that, Node
+ * takes longer to find and read hundreds of files than to do what most commands ask. Each entry point has the same path
+ * under .build/run as in the checkout. Code that several entry points of a part need goes into shared chunks, and a
+ * dynamic import is still loaded on demand.
  */
-import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, realpathSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { join, relative } from "node:path";
-import { build, type BuildOptions, type Plugin } from "esbuild";
+import { basename, dirname, join } from "node:path";
+import type { BuildOptions, Plugin } from "esbuild";
+import { replaceFile, runDir, type Part } from "./part.ts";
 
-/** Where processes and threads begin. */
-export const programs: readonly string[] = [
-  "sim/main.js",
-  "src/programs/server/main.js",
-  "src/programs/trial/main.js",
-  "src/programs/vigolicense/main.js",
-  "src/programs/server/stacks-worker.js",
-  "src/adapters/sqlite/worker.js",
-  "sim/cli/play-worker.js",
-  "sim/cli/rehearse-worker.js",
-  "sim/cli/campaign-worker.js",
-  "sim/cli/compare-process.js",
-  "sim/cli/nightly/main.js",
-  "sim/real/bench/main.js",
-  "sim/real/bench/part-process.js",
-  "sim/real/bench/bare-server.js",
-  "sim/real/bench/herd-process.js",
-  "sim/real/testbed/main.js",
-  "sim/real/testbed/preload.js",
-];
+/** Where processes and threads begin, by their part. */
+export const entryPoints = {
+  server: [
+    "src/programs/server/main.ts",
+    "src/programs/server/stacks-worker.ts",
+    "src/programs/trial/main.ts",
+    "src/programs/vigolicense/main.ts",
+  ],
+  database: ["src/adapters/sqlite/worker.ts"],
+  simulator: [
+    "sim/main.ts",
+    "sim/cli/play-worker.ts",
+    "sim/cli/rehearse-worker.ts",
+    "sim/cli/campaign-worker.ts",
+    "sim/cli/compare-process.ts",
+    "sim/cli/nightly/main.ts",
+    "sim/real/bench/main.ts",
+    "sim/real/bench/part-process.ts",
+    "sim/real/bench/bare-server.ts",
+    "sim/real/bench/herd-process.ts",
+    "sim/real/testbed/main.ts",
+    "sim/real/testbed/preload.ts",
+  ],
+} as const;
 
 /** The programs that have to start quickly, vigo and vigocli. Each is bundled alone, by `scriptBuilds`. */
-export const scriptFolders: readonly string[] = ["src/programs/agent", "src/programs/cli"];
-
-/** Where `vigo-spanner/sim` begins. */
-const library = "sim/library/main.js";
+export const scriptFolders = { agent: "src/programs/agent", cli: "src/programs/cli" } as const;
 
 /** Packages with native code, which cannot be bundled. */
 export const apart: readonly string[] = ["@photostructure/sqlite"];
@@ -43,38 +45,70 @@ export const apart: readonly string[] = ["@photostructure/sqlite"];
 const banner = `import { createRequire as requireFrom } from "node:module";
 const require = requireFrom(import.meta.url);`;
 
-/** Resolves with the files that were joined, relative to `root`. Rejects when an imported file is not there. */
-export async function joinPrograms(root: string): Promise<string[]> {
-  const buildDir = join(root, ".build");
-  const outdir = join(buildDir, "run");
-  const entryPoints = programs.map((path) => join(buildDir, path)).filter((path) => existsSync(path));
-  const common = {
-    absWorkingDir: root,
-    bundle: true,
-    platform: "node",
-    target: "node20",
-    logLevel: "error",
-  } as const;
-  const together: BuildOptions = {
-    entryPoints,
-    outbase: buildDir,
-    outdir,
-    chunkNames: "shared/[hash]",
+const switchFiles = /^sim\/real\/network\/.*\.py$/u;
+
+export const programParts: Readonly<Record<string, Part>> = {
+  server: bundled((places) => [chunkedBuild("server", places)]),
+  database: bundled((places) => [chunkedBuild("database", places)]),
+  simulator: bundled((places) => [chunkedBuild("simulator", places)]),
+  agent: bundled((places) => [...scriptBuilds(scriptFolders.agent, places), servedLauncherBuild]),
+  cli: bundled((places) => scriptBuilds(scriptFolders.cli, places)),
+  library: bundled((places) => [libraryBuild(places)]),
+  viewer: bundled(() => [viewerBuild]),
+  // The network switch of `vigosim real` is written in Python, so its files are only copied.
+  switch: {
+    reads: switchFiles,
+    build(sources) {
+      const inputs = sources.filter((path) => switchFiles.test(path));
+      for (const path of inputs) cpSync(path, join(runDir, path));
+      return Promise.resolve({ inputs, outputs: inputs.map((path) => join(runDir, path)) });
+    },
+  },
+};
+
+const common: BuildOptions = {
+  bundle: true,
+  platform: "node",
+  target: "node20",
+  tsconfig: "tsconfig.base.json",
+  logLevel: "silent",
+};
+
+/** One plugin serves all parts, since making it reads every source. */
+let sharedPlaces: Plugin | undefined;
+
+function bundled(buildsWith: (places: Plugin) => BuildOptions[]): Part {
+  return {
+    async build(sources) {
+      const { build } = await import("esbuild");
+      sharedPlaces ??= keepPlaces(sources);
+      const built = await Promise.all(
+        buildsWith(sharedPlaces).map((options) => build({ ...common, ...options, metafile: true, write: false })),
+      );
+      for (const file of built.flatMap(({ outputFiles }) => outputFiles)) {
+        mkdirSync(dirname(file.path), { recursive: true });
+        replaceFile(file.path, file.path.endsWith("program.cjs") ? inAscii(file.text) : file.contents);
+      }
+      return {
+        inputs: built.flatMap(({ metafile }) => Object.keys(metafile.inputs)),
+        outputs: built.flatMap(({ metafile }) => Object.keys(metafile.outputs)),
+      };
+    },
+  };
+}
+
+function chunkedBuild(part: keyof typeof entryPoints, places: Plugin): BuildOptions {
+  return {
+    entryPoints: [...entryPoints[part]],
+    outbase: ".",
+    outdir: runDir,
+    chunkNames: `shared/${part}-[hash]`,
     splitting: true,
     format: "esm",
     external: [...apart],
     banner: { js: banner },
-    plugins: [keepPlaces(buildDir)],
+    plugins: [places],
   };
-  const scripts = scriptFolders.flatMap((folder) => scriptBuilds(buildDir, outdir, folder));
-  scripts.push(...servedLauncherBuilds(buildDir, outdir));
-  const builds = [together, ...scripts, ...libraryBuilds(buildDir, outdir), ...viewerBuilds(root, outdir)].map(
-    (options) => build({ ...common, ...options, metafile: true }),
-  );
-  const built = await Promise.all(builds);
-  for (const folder of scriptFolders) keepToAscii(join(outdir, folder, "program.cjs"));
-  copySwitch(root, outdir);
-  return built.flatMap(({ metafile }) => Object.keys(metafile.inputs));
 }
 
 /**
@@ -82,10 +116,8 @@ export async function joinPrograms(root: string): Promise<string[]> {
  * can cache the compiled code of scripts but not of ES modules. It shares no chunks, so it loads only what it uses. The
  * script is one function, which takes `require` and the launcher's URL. The launcher becomes main.js, and calls it.
  */
-function scriptBuilds(buildDir: string, outdir: string, folder: string): BuildOptions[] {
-  const from = join(buildDir, folder);
-  const to = join(outdir, folder);
-  if (!existsSync(from)) return [];
+function scriptBuilds(from: string, places: Plugin): BuildOptions[] {
+  const to = join(runDir, from);
   const script: BuildOptions = {
     format: "cjs",
     banner: { js: '(function (require, launcherUrl) {"use strict";' },
@@ -93,28 +125,31 @@ function scriptBuilds(buildDir: string, outdir: string, folder: string): BuildOp
     supported: { "dynamic-import": false },
     logOverride: { "empty-import-meta": "error" },
     define: { "import.meta.url": "launcherUrl" },
-    plugins: [keepPlaces(buildDir)],
+    plugins: [places],
   };
   return [
-    { entryPoints: [join(from, "launcher.js")], outfile: join(to, "main.js"), format: "esm" },
-    { entryPoints: [join(from, "main.js")], outfile: join(to, "program.cjs"), ...script },
+    { entryPoints: [join(from, "launcher.ts")], outfile: join(to, "main.js"), format: "esm" },
+    { entryPoints: [join(from, "main.ts")], outfile: join(to, "program.cjs"), ...script },
   ];
 }
 
 /** The launcher of the agent that servers hand out. As CommonJS it spares each start Node's loader of ES modules. */
-function servedLauncherBuilds(buildDir: string, outdir: string): BuildOptions[] {
-  const entry = join(buildDir, "src/programs/agent/launcher.js");
-  const outfile = join(outdir, "src/programs/agent/launcher.cjs");
-  if (!existsSync(entry)) return [];
-  return [{ entryPoints: [entry], outfile, format: "cjs", define: { "import.meta.url": "__filename" } }];
-}
+const servedLauncherBuild: BuildOptions = {
+  entryPoints: [join(scriptFolders.agent, "launcher.ts")],
+  outfile: join(runDir, scriptFolders.agent, "launcher.cjs"),
+  format: "cjs",
+  define: { "import.meta.url": "__filename" },
+};
 
-/** The library is one file that shares no chunk, so that it can load a changed copy of itself. */
-function libraryBuilds(buildDir: string, outdir: string): BuildOptions[] {
-  const entry = join(buildDir, library);
-  if (!existsSync(entry)) return [];
-  const plugins = [keepPlaces(buildDir), privateZod];
-  return [{ entryPoints: [entry], outfile: join(outdir, library), format: "esm", banner: { js: banner }, plugins }];
+/** `vigo-spanner/sim` is one file that shares no chunk, so that it can load a changed copy of itself. */
+function libraryBuild(places: Plugin): BuildOptions {
+  return {
+    entryPoints: ["sim/library/main.ts"],
+    outfile: join(runDir, "sim/library/main.js"),
+    format: "esm",
+    banner: { js: banner },
+    plugins: [places, privateZod],
+  };
 }
 
 /** All copies of zod in a process share settings and schemas through `globalThis`. This keeps ours from its user's. */
@@ -128,28 +163,23 @@ const privateZod: Plugin = {
 };
 
 /** The script that vigosim puts into each report. */
-function viewerBuilds(root: string, outdir: string): BuildOptions[] {
-  const entry = join(root, "sim/report/viewer/main.tsx");
-  const outfile = join(outdir, "sim/report/viewer.js");
-  if (!existsSync(entry)) return [];
-  return [{ entryPoints: [entry], outfile, platform: "browser", target: "es2022", format: "iife", minify: true }];
-}
-
-/** The network switch of `vigosim real` is written in Python, so its files are only copied. */
-function copySwitch(root: string, outdir: string): void {
-  const from = join(root, "sim/real/network");
-  const to = join(outdir, "sim/real/network");
-  if (existsSync(from)) cpSync(from, to, { recursive: true, filter: (path) => path === from || path.endsWith(".py") });
-}
+const viewerBuild: BuildOptions = {
+  entryPoints: ["sim/report/viewer/main.tsx"],
+  outfile: join(runDir, "sim/report/viewer.js"),
+  tsconfig: "sim/report/viewer/tsconfig.json",
+  platform: "browser",
+  target: "es2022",
+  format: "iife",
+  minify: true,
+};
 
 /**
  * Escapes all characters beyond ASCII, which esbuild leaves in comments and regular expressions. A single one can make
  * Node keep the whole script at two bytes a character.
  */
-function keepToAscii(path: string): void {
-  if (!existsSync(path)) return;
+function inAscii(text: string): string {
   const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  writeFileSync(path, readFileSync(path, "utf8").replace(/[\u0080-\uffff]/g, escaped));
+  return text.replace(/[\u0080-\uffff]/g, escaped);
 }
 
 /** With a namespace import esbuild sees which parts of zod are used, and drops zod's messages in fifty languages. */
@@ -161,14 +191,24 @@ function withZodNamespace(text: string): string {
  * Bundling moves code into other files, which breaks paths that are relative to `import.meta.url`. This plugin rewrites
  * that URL in each source to the path that the source would have under .build/run if it were not bundled.
  */
-function keepPlaces(buildDir: string): Plugin {
+function keepPlaces(sources: readonly string[]): Plugin {
+  const rewritten = new Map<string, string>();
+  for (const path of sources.filter((source) => source.endsWith(".ts"))) {
+    const text = readFileSync(path, "utf8");
+    const place = JSON.stringify(`$1${path.replace(/ts$/u, "js")}`);
+    const url = `import.meta.url.replace(/(.*\\/run\\/).*/, ${place})`;
+    const changed = withZodNamespace(text).replaceAll("import.meta.url", () => url);
+    if (changed !== text) rewritten.set(realpathSync.native(path), changed);
+  }
+  // esbuild waits for each call of a plugin, so the filter lets little more than these files through.
+  const names = new Set(Array.from(rewritten.keys(), (path) => basename(path).replaceAll(/\W/gu, ".")));
+  const filter = new RegExp(`/(${[...names].join("|")})$`);
   return {
     name: "keep-places",
     setup(plugin) {
-      plugin.onLoad({ filter: /[\\/]\.build[\\/](src|sim|transports)[\\/].*\.js$/ }, async ({ path }) => {
-        const text = withZodNamespace(await readFile(path, "utf8"));
-        const place = JSON.stringify(`$1${relative(buildDir, path)}`);
-        return { contents: text.replaceAll("import.meta.url", `import.meta.url.replace(/(.*\\/run\\/).*/, ${place})`) };
+      plugin.onLoad({ filter }, ({ path }) => {
+        const contents = rewritten.get(path);
+        return contents === undefined ? undefined : { contents, loader: "ts" };
       });
     },
   };

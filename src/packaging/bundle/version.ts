@@ -3,34 +3,30 @@
  * commit of the same sources needs this alone, and no compiler.
  */
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { replaceFile, runDir } from "./part.ts";
 
 /** The constant of src/core/kernel/software-version.ts, as the bundler writes it. */
 const constant = /^(\s*(?:var )?softwareVersion\d* = )"[^"]*"/m;
 
-/** An uncommitted change below one of the paths `sources` marks the version as dirty. */
-export function stampVersion(root: string, sources: readonly string[]): void {
-  const version = versionOf(root, sources);
-  const run = join(root, ".build", "run");
-  for (const name of readdirSync(run, { recursive: true, encoding: "utf8" }).filter((one) => /\.c?js$/.test(one))) {
-    const path = join(run, name);
+/** Stamps the scripts among `files`. An uncommitted change below one of the paths `sources` marks the version as dirty. */
+export function stampVersion(files: readonly string[], sources: readonly string[]): void {
+  const version = versionOf(sources);
+  for (const path of files.filter((file) => /\.c?js$/.test(file))) {
     const text = readFileSync(path, "latin1");
     const stamped = text.includes("softwareVersion") ? text.replace(constant, `$1"${version}"`) : text;
-    if (stamped === text) continue;
-    // The file is replaced by a rename, because other processes may be loading it.
-    writeFileSync(`${path}.new`, stamped, "latin1");
-    renameSync(`${path}.new`, path);
+    if (stamped !== text) replaceFile(path, Buffer.from(stamped, "latin1"));
   }
-  writeFileSync(join(run, "VERSION"), `${version}\n`);
+  replaceFile(join(runDir, "VERSION"), `${version}\n`);
 }
 
 /** Versions are ordered by the time of the commit, because a shallow clone cannot count commits. */
-function versionOf(root: string, sources: readonly string[]): string {
-  const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { version: string };
+function versionOf(sources: readonly string[]): string {
+  const { version } = JSON.parse(readFileSync("package.json", "utf8")) as { version: string };
   const git = (...words: string[]): string =>
-    spawnSync("git", ["--no-optional-locks", ...words], { cwd: root, encoding: "utf8" }).stdout ?? "";
-  const isClone = existsSync(join(root, ".git"));
+    spawnSync("git", ["--no-optional-locks", ...words], { encoding: "utf8" }).stdout ?? "";
+  const isClone = existsSync(".git");
   // Outside of a clone, `git archive` has filled the placeholder in.
   const head = isClone ? git("log", "-1", "--format=%ct %H") : "$Format:%ct %H$";
   const [, seconds, commit] = /^(\d+) ([0-9a-f]{8})/m.exec(head) ?? [];

@@ -12,7 +12,7 @@ await runSteps("check", [
   step("types", [".ci/ready.mjs", "--types"]),
   step("lint", ["node_modules/oxlint/bin/oxlint", ...lint]),
   step("format", ["node_modules/prettier/bin/prettier.cjs", "--check", "--log-level=warn", ".", ...cache]),
-  step("tidy", ["--import=tsx", "src/packaging/ci/test.ts", "--project=tidy"]),
+  step("tidy", [".build/src/packaging/ci/test.js", "--project=tidy"]),
 ]);
 
 function step(name: string, words: readonly string[]): Step {

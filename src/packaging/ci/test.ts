@@ -12,13 +12,10 @@ const report = ".build/test-report.json";
 const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${report}`];
 const given = process.argv.slice(2);
 const chosen = given.length > 0 ? given : ["--project=fast", "--project=e2e"];
-// The rules of the house are checked while the compiler runs, so they read the sources.
-const isCompiled = chosen.join(" ") !== "--project=tidy";
 
 rmSync(report, { force: true });
 // Simulations make much short-lived garbage, which a larger young generation collects less often.
 const { status } = spawnSync(process.execPath, ["--max-semi-space-size=64", vitest, "run", ...reporters, ...chosen], {
-  env: { ...process.env, VIGO_CORE_IS_COMPILED: isCompiled ? "1" : "0" },
   stdio: ["ignore", "inherit", "inherit"],
 });
 const { lines, isGood } = verdictOf(readReport(), { status, words: given, env: process.env });

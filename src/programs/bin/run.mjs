@@ -10,11 +10,11 @@ const { existsSync, readFileSync } = module.createRequire(import.meta.url)("node
 const top = new URL("../../../", import.meta.url);
 const parentPollMs = 200;
 
-/** `main`: a file below .build/run. */
-export async function run(main) {
+/** `main` is a file below .build/run, and `targets` are what .ci/ready.mjs builds for it. */
+export async function run(main, targets) {
   requireNode();
   const ready = new URL(".ci/ready.mjs", top);
-  if (existsSync(ready)) await (await import(ready.href)).ready();
+  if (existsSync(ready)) await (await import(ready.href)).ready(targets);
   if (process.env.npm_lifecycle_event === "npx") endWithParent();
   // From Node 22.1 on; the older ones compile at every start.
   module.enableCompileCache?.(fileURLToPath(new URL(".build/compiled", top)));

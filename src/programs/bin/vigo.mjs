@@ -2,4 +2,4 @@
 /** The agent. */
 import { run } from "./run.mjs";
 
-await run("src/programs/agent/main.js");
+await run("src/programs/agent/main.js", ["vigo"]);

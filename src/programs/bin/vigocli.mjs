@@ -2,4 +2,4 @@
 /** The operators' command line. */
 import { run } from "./run.mjs";
 
-await run("src/programs/cli/main.js");
+await run("src/programs/cli/main.js", ["vigocli"]);

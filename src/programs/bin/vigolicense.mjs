@@ -2,4 +2,4 @@
 /** Issues licenses. */
 import { run } from "./run.mjs";
 
-await run("src/programs/vigolicense/main.js");
+await run("src/programs/vigolicense/main.js", ["vigolicense"]);

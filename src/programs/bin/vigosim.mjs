@@ -2,4 +2,7 @@
 /** The simulator. */
 import { run } from "./run.mjs";
 
-await run("sim/main.js");
+// These commands start the other programs.
+const needsAll = ["real", "bench", "import"].includes(process.argv[2]);
+
+await run("sim/main.js", needsAll ? undefined : ["vigosim"]);

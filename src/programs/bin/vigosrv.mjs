@@ -2,4 +2,4 @@
 /** The server. */
 import { run } from "./run.mjs";
 
-await run("src/programs/server/main.js");
+await run("src/programs/server/main.js", ["vigosrv"]);

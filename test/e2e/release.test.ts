@@ -4,16 +4,16 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { isOlderVersion, softwareVersion } from "../../../src/core/kernel/software-version.ts";
-import { makeAptRepository } from "../../../src/packaging/apt-repository.ts";
-import { put, runTool, type Build } from "../../../src/packaging/build.ts";
-import { completionScript } from "../../../src/packaging/completion-scripts.ts";
-import { makeSbom } from "../../../src/packaging/contents.ts";
-import { helpTree } from "../../../src/packaging/help-tree.ts";
-import { manPage } from "../../../src/packaging/man-page.ts";
-import { findSigningKey, keyringName, putKeyring } from "../../../src/packaging/signing.ts";
-import { buildRelease, trialKey } from "../../support/built-release.ts";
-import { tempFolder } from "../../support/temp-folder.ts";
+import { isOlderVersion, softwareVersion } from "../../src/core/kernel/software-version.ts";
+import { makeAptRepository } from "../../src/packaging/apt-repository.ts";
+import { put, runTool, type Build } from "../../src/packaging/build.ts";
+import { completionScript } from "../../src/packaging/completion-scripts.ts";
+import { makeSbom } from "../../src/packaging/contents.ts";
+import { helpTree } from "../../src/packaging/help-tree.ts";
+import { manPage } from "../../src/packaging/man-page.ts";
+import { findSigningKey, keyringName, putKeyring } from "../../src/packaging/signing.ts";
+import { buildRelease, trialKey } from "../support/built-release.ts";
+import { tempFolder } from "../support/temp-folder.ts";
 
 test("a release replaces no other files, and one that fails leaves nothing", async () => {
   const folder = tempFolder();
