@@ -24,6 +24,9 @@ export interface Import {
 }
 
 const top = fileURLToPath(new URL("../../", import.meta.url));
+/** Each file is one object for all checkers, so that it is parsed once. */
+const loaded = new Map<string, Source>();
+const imported = new WeakMap<Source, readonly Import[]>();
 const parsed = new WeakMap<Source, ts.SourceFile>();
 
 /** Every file below these folders whose name ends so, sorted by path; folders that do not exist are empty. */
@@ -34,7 +37,9 @@ export function loadSources(folders: readonly string[], endings: readonly string
       const path = `${folder}/${entry.name}`;
       if (entry.isDirectory()) visit(path);
       else if (endings.some((ending) => entry.name.endsWith(ending))) {
-        found.push({ path, text: readFileSync(join(top, path), "utf8") });
+        const source = loaded.get(path) ?? { path, text: loadText(path) };
+        loaded.set(path, source);
+        found.push(source);
       }
     }
   };
@@ -86,8 +91,11 @@ export function lineOf(source: Source, node: ts.Node): number {
 }
 
 /** Everything a source imports or re-exports, types and dynamic imports too, in order. */
-export function importsOf(source: Source): Import[] {
+export function importsOf(source: Source): readonly Import[] {
+  const known = imported.get(source);
+  if (known !== undefined) return known;
   const found: Import[] = [];
+  imported.set(source, found);
   const add = (specifier: ts.Node | undefined, isTypeOnly: boolean): void => {
     if (specifier === undefined || !ts.isStringLiteralLike(specifier)) return;
     const isRelative = specifier.text.startsWith(".");

@@ -2,15 +2,19 @@
  * `npm run check`: all that can be said about the sources without running the product. Types, lint, format and the
  * rules of the house (test/tidy) all run, whichever of them fails.
  */
+import { lint } from "./lint.ts";
 import { outcomeOf, runSteps, type Step } from "./steps.ts";
 
-const lint = ["--type-aware", "--report-unused-disable-directives-severity=error"];
 /** Files that did not change are not looked at again. */
 const cache = ["--cache", "--cache-strategy", "content", "--cache-location", ".build/format-cache"];
 
+// The compiler and the linter are written in Go, which by default collects garbage far more often than they need.
+process.env["GOGC"] ??= "400";
+process.env["GOMEMLIMIT"] ??= "3GiB";
+
 await runSteps("check", [
   step("types", [".ci/ready.mjs", "--types"]),
-  step("lint", ["node_modules/oxlint/bin/oxlint", ...lint]),
+  { name: "lint", run: lint },
   step("format", ["node_modules/prettier/bin/prettier.cjs", "--check", "--log-level=warn", ".", ...cache]),
   step("tidy", [".build/src/packaging/ci/test.js", "--project=tidy"]),
 ]);

@@ -44,7 +44,7 @@ export function verdictOf(report: Report | null, { status, words, env }: Run): {
   // A choice by name skips all the other tests on purpose.
   const isChosen = words.some((word) => /^(?:-t|--testNamePattern)(?:=|$)/u.test(word));
   // Skipped tests are judged only in CI. `reason` is undefined for one that `allowedSkips` does not list.
-  const judged = ["", "0", "false"].includes(env["CI"] ?? "") || isChosen ? [] : skips;
+  const judged = isCi(env) && !isChosen ? skips : [];
   const unlisted = judged.filter(({ reason }) => reason === undefined).length;
   const lines = judged.map(({ name, reason }) =>
     reason === undefined
@@ -56,6 +56,10 @@ export function verdictOf(report: Report | null, { status, words, env }: Run): {
   if (status !== 0 && failed === 0) lines.push("vitest failed outside of a test; its message is above.");
   lines.push(`${report.numPassedTests} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`);
   return { lines, isGood: status === 0 && failed === 0 && report.numPassedTests > 0 };
+}
+
+export function isCi(env: NodeJS.ProcessEnv): boolean {
+  return !["", "0", "false"].includes(env["CI"] ?? "");
 }
 
 function skipsOf({ testResults }: Report): { name: string; reason: string | undefined }[] {
