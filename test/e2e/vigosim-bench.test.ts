@@ -9,7 +9,7 @@ function bench(args: string, env = process.env): SpawnSyncReturns<string> {
 
 test("a part that fails says so, the parts before and after it print, and the exit code is 1", () => {
   const { status, stdout, stderr } = bench(
-    "loop power-cut checkin --size runs=1 --size agents=200001 --size envoys=10 -o json",
+    "loop power-cut checkin --size runs=1 --size agents=200001 --size envoys=10 --size rounds=2 -o json",
   );
   expect(stderr).toMatch(/^BENCH_FAILED: The part power-cut failed: it takes at most 200000 agents\. Next: .*\n$/u);
   const figure = { value: expect.any(Number) as number, unit: expect.any(String) as string };

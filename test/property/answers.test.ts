@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { allEnvoys, envoySorts } from "../../src/core/protocol/envoys.ts";
 import { fanOut, listOf, local, threeBolts, type ListOrder } from "../support/sim-fleet.ts";
 import { playLines } from "../support/play-lines.ts";
+import { sampled } from "../support/sampling.ts";
 
 const names = ["b1", "b2", "b3"];
 const fleet = [
@@ -49,6 +50,6 @@ test("QU-2 QU-5 any question at one vector has one answer, byte for byte, and so
       const { told, next } = answers(question);
       if (next !== null) expect(answers({ ...question, cursor: next }).told).not.toBe(told);
     }),
-    { numRuns: 100 },
+    { numRuns: sampled(100) },
   );
 });

@@ -8,6 +8,7 @@ import { expect, test } from "vitest";
 import { sortResources } from "../../src/core/policy/order.ts";
 import { resourceId, type Resource } from "../../src/core/policy/resource.ts";
 import { a, applyIn } from "../support/apply-catalog.ts";
+import { sampled } from "../support/sampling.ts";
 
 const name = fc.constantFrom("a", "b", "c", "ü");
 /** Few paths, so that resources meet: a file where a folder is meant, a link on the way. */
@@ -51,7 +52,7 @@ test("RS-1 a second run finds ok what the first made, and a third what the secon
         for (const [id, result] of third) if (second.get(id) === "ok") expect([id, result]).toEqual([id, "ok"]);
       });
     }),
-    { numRuns: 100 },
+    { numRuns: sampled(100) },
   );
 });
 
@@ -66,7 +67,7 @@ test("RS-4 DY-1 a dry run leaves the tree as it is, and foresees what the run th
         expect([...foreseen]).toEqual([...(await resultsById(root, resources))]);
       });
     }),
-    { numRuns: 40 },
+    { numRuns: sampled(40) },
   );
 });
 

@@ -6,6 +6,7 @@ import { stringify } from "yaml";
 import { readCommonYaml } from "../../src/adapters/yaml/common-yaml.ts";
 import type { Path } from "../../src/adapters/yaml/problem.ts";
 import { parseWithLibrary, parseYaml } from "../../src/adapters/yaml/yaml-source.ts";
+import { sampled } from "../support/sampling.ts";
 
 const written = `---
 # A crate.
@@ -76,7 +77,7 @@ const isText = (path: Path): boolean => path.includes("variables") || path.inclu
 const mayBeEmpty = (path: Path): boolean => path.at(-1) === "empty" || path.at(-1) === "a";
 
 test("RD-3 what the fast reader reads, the library reads as the same value", () => {
-  const numRuns = Number(process.env["VIGO_YAML_TEXTS"] ?? 5_000);
+  const numRuns = Number(process.env["VIGO_YAML_TEXTS"] ?? sampled(5_000));
   let read = 0;
   fc.assert(
     fc.property(anyText, anyLimits, (text, limits) => {

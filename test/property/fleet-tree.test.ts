@@ -10,6 +10,7 @@ import { micros } from "../../src/core/kernel/time.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { envoyRow } from "../support/fleet-arbitraries.ts";
+import { sampled } from "../support/sampling.ts";
 
 /** The last byte of a key says whether a stretch begins; here one in eight does, so that chunks come and go. */
 function rowOf(number: number, lastRun: number): FleetRow {
@@ -226,6 +227,6 @@ test("patches of any bytes are read or refused, and one for a place that is none
       if (told instanceof Malformed) return;
       expect(told.map((patch) => applyPatch(FleetTree.empty, patch))).toEqual(told.map(() => null));
     }),
-    { numRuns: 20_000 },
+    { numRuns: sampled(20_000) },
   );
 });

@@ -25,9 +25,10 @@ import {
   spanner,
   type Invite,
 } from "../support/bench-membership.ts";
+import { sampled } from "../support/sampling.ts";
 
 declare const process: { readonly env: Readonly<Record<string, string | undefined>> };
-const schedules = Number(process.env["JOIN_SCHEDULES"] ?? "500");
+const schedules = Number(process.env["JOIN_SCHEDULES"] ?? sampled(500));
 
 /** Answers that settle an attempt for good, as far as this server's key and this invite go. */
 const settled: ReadonlySet<string> = new Set([

@@ -8,6 +8,7 @@ import { growingCodec, type GrowingCodec, type Layout } from "../../src/core/pol
 import type { Policy } from "../../src/core/policy/policy.ts";
 import type { FileResource } from "../../src/core/policy/resource.ts";
 import { a } from "../support/apply-catalog.ts";
+import { sampled } from "../support/sampling.ts";
 
 const text = textOf(100);
 type Thing = Readonly<Record<string, string>> & { readonly kind: string };
@@ -68,9 +69,9 @@ test("SK-2 PO-1 any bytes are a value with these bytes alone, or refused", () =>
       values++;
       expect(written(newest, read)).toEqual(bytes);
     }),
-    { numRuns: 20_000 },
+    { numRuns: sampled(20_000) },
   );
-  expect(values).toBeGreaterThan(100);
+  expect(values).toBeGreaterThan(sampled(100));
 });
 
 const plain = a("file", { content: "x" });
@@ -117,7 +118,7 @@ test("SK-6 a policy that uses something new stands in an envelope, and whatever 
       const read = decodePolicy(other);
       if (!(read instanceof Malformed)) expect(encodePolicy(read)).toEqual(other);
     }),
-    { numRuns: 2_000 },
+    { numRuns: sampled(2_000) },
   );
 });
 

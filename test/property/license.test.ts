@@ -5,6 +5,7 @@ import { isPrintable } from "../../src/core/kernel/text.ts";
 import { parseLicense, termsFault, type LicenseTerms } from "../../src/core/rooms/license/terms.ts";
 import { machineFingerprint } from "../../src/core/rooms/license/machine.ts";
 import { authorityKey, licenseSignatures, signedFile } from "../support/licenses.ts";
+import { sampled } from "../support/sampling.ts";
 
 const second = fc.integer({ min: 0, max: 4_000_000_000 }).map((at) => at * 1_000);
 const terms: fc.Arbitrary<LicenseTerms> = fc
@@ -31,7 +32,7 @@ test("all terms without fault come back the same", () => {
       expect(termsFault(made)).toBeUndefined();
       expect(parseLicense(signedFile(made))).toMatchObject({ ok: true, value: made });
     }),
-    { numRuns: 300 },
+    { numRuns: sampled(300) },
   );
 });
 
@@ -51,6 +52,6 @@ test("LI-2 T56 any bytes give a license or a refusal; nothing that was changed k
       const isSame = Buffer.compare(bytes, file) === 0;
       return licenseSignatures.verify(authorityKey.publicKey, signedBytes, signature) === isSame;
     }),
-    { numRuns: 2_000 },
+    { numRuns: sampled(2_000) },
   );
 });

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { a, resultsIn } from "../support/apply-catalog.ts";
+import { sampled } from "../support/sampling.ts";
 
 const content = fc.string({ unit: fc.constantFrom("x", "y", "x y", "[", "\n", "\n", "\r\n", "\ufeff"), maxLength: 14 });
 const words = fc.string({ unit: fc.constantFrom("x", "y", " ", "["), minLength: 1, maxLength: 3 });
@@ -43,6 +44,6 @@ test("RS-13 a line that was changed is as it should be, and the file ends as it 
         rmSync(root, { recursive: true, force: true });
       }
     }),
-    { numRuns: 300 },
+    { numRuns: sampled(300) },
   );
 });

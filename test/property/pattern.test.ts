@@ -17,6 +17,7 @@ import {
   regexOf,
   smallPattern,
 } from "../support/patterns.ts";
+import { sampled } from "../support/sampling.ts";
 
 const lengthMax = 7;
 const names = allHostnames("ab-.", lengthMax);
@@ -31,7 +32,7 @@ test("PA-1 what parses is what the grammar of RFC 1123 generates", () => {
       if (parsed.ok) expect(parsed.value).toBe(text.toLowerCase());
       else expect(parsed.refusal.message).toMatch(/^[\x20-\x7e]+$/);
     }),
-    { numRuns: 2_000 },
+    { numRuns: sampled(2_000) },
   );
 });
 
@@ -43,7 +44,7 @@ test("any text gives a pattern or a refusal, and its normal form parses to itsel
       if (parsed.ok) expect(pattern(parsed.value.text)).toEqual(parsed.value);
       else expect(parsed.refusal).toMatchObject({ code: "PATTERN_INVALID", value: text });
     }),
-    { numRuns: 2_000 },
+    { numRuns: sampled(2_000) },
   );
 });
 
@@ -56,7 +57,7 @@ test("a pattern is refused as dead exactly when no hostname matches it", () => {
       // Whatever four parts match, they match within seven characters, or not at all.
       expect(parsePattern(text).ok).toBe(names.some((name) => regex.test(name)));
     }),
-    { numRuns: 500 },
+    { numRuns: sampled(500) },
   );
 });
 
@@ -74,7 +75,7 @@ test("PA-5 matching agrees with a regular expression", () => {
       asked++;
       if (expected) hits++;
     }),
-    { numRuns: 5_000 },
+    { numRuns: sampled(5_000) },
   );
   expect(hits / asked).toBeGreaterThan(0.03);
   expect(hits / asked).toBeLessThan(0.97);
@@ -98,7 +99,7 @@ test("PA-6 overlap agrees with brute force over all short names, and the witness
       const isBeyond = witness !== undefined && witness.length > lengthMax;
       expect(isBeyond ? undefined : witness?.length).toBe(shortest?.length);
     }),
-    { numRuns: 2_000 },
+    { numRuns: sampled(2_000) },
   );
   expect(overlapping / asked).toBeGreaterThan(0.2);
   expect(overlapping / asked).toBeLessThan(0.8);
@@ -130,7 +131,7 @@ test("PA-6 overlap agrees with the automata of refa on patterns as people write 
         if (witness !== undefined) overlapping++;
       },
     ),
-    { numRuns: 1_000 },
+    { numRuns: sampled(1_000) },
   );
   expect(overlapping / asked).toBeGreaterThan(0.1);
   expect(overlapping / asked).toBeLessThan(0.9);
@@ -199,7 +200,7 @@ test("PA-6 the limits of 63 and 253 agree with a search that forgets nothing", (
         expect(regexOf(one.text).test(witness) && regexOf(other.text).test(witness)).toBe(true);
       splits[witness === undefined ? "none" : witness.length > 63 ? "long" : "short"]++;
     }),
-    { numRuns: 100 },
+    { numRuns: sampled(100) },
   );
   // Some of each kind were met; how many is chance.
   expect(Math.min(splits.none, splits.long)).toBeGreaterThan(0);
@@ -211,7 +212,7 @@ test("PA-6 overlap is symmetric and reflexive", () => {
       expect(overlap(one, other)).toBe(overlap(other, one));
       expect(overlap(one, one)).toBeDefined();
     }),
-    { numRuns: 1_000 },
+    { numRuns: sampled(1_000) },
   );
 });
 
@@ -233,7 +234,7 @@ test("a table agrees with a plain scan", () => {
         seen[all.length > 0 ? "found" : "none"]++;
       }
     }),
-    { numRuns: 400 },
+    { numRuns: sampled(400) },
   );
   expect(Math.min(seen.found, seen.none) / (seen.found + seen.none)).toBeGreaterThan(0.1);
 });
@@ -253,7 +254,7 @@ test("the first overlap agrees with a plain scan", () => {
       expect(odd?.index).toBe(all.find((index) => index % 2 === 1));
       seen[found === undefined ? "none" : "found"]++;
     }),
-    { numRuns: 1_000 },
+    { numRuns: sampled(1_000) },
   );
   expect(Math.min(seen.found, seen.none) / (seen.found + seen.none)).toBeGreaterThan(0.1);
 });

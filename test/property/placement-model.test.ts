@@ -25,6 +25,7 @@ import {
 import type { BoltId, EnvoyId, RowId } from "../../src/core/kernel/id.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { unsigned } from "../support/verified.ts";
+import { sampled } from "../support/sampling.ts";
 
 const spanners = ["0", "1", "2"].map((digit) => digit.repeat(64) as RowId);
 const first = spanners[0] as RowId;
@@ -304,7 +305,7 @@ test("GR-5 PL-3 PL-6 PL-7 PL-8 PL-9 PL-10 PL-19 served by its owner alone, or ou
       for (let round = 0; round < 2; round++) model.checkIn(owner, false);
       expect(model.taken?.genesis).toBe(model.disk(owner).genesis);
     }),
-    { numRuns: 20_000 },
+    { numRuns: sampled(20_000) },
   );
-  expect(Math.min(seen.adopted, seen.handed, seen.restored, seen.followed, seen.out)).toBeGreaterThan(1_000);
+  expect(Math.min(seen.adopted, seen.handed, seen.restored, seen.followed, seen.out)).toBeGreaterThan(sampled(1_000));
 });

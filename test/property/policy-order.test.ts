@@ -14,6 +14,7 @@ import { Roster } from "../../src/core/roster/roster.ts";
 import type { RowDraft } from "../../src/core/roster/row.ts";
 import { makeRow, RosterScript } from "../support/roster-builder.ts";
 import { keyOf } from "../support/toy-signatures.ts";
+import { sampled } from "../support/sampling.ts";
 
 const names = ["a", "b", "c", "d"];
 
@@ -125,7 +126,7 @@ function orderAt([first]: readonly ModelBolt[]): RowId[] {
   return first?.roster.view().policies.map(({ row }) => row) ?? [];
 }
 
-const numRuns = 300;
+const numRuns = sampled(300);
 
 test("PO-104 older and newer bolts end on the same bytes, and restatements are no versions", () => {
   fc.assert(

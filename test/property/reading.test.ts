@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { readServerConfig } from "../../src/adapters/config/server-config.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { parseYaml } from "../../src/adapters/yaml/yaml-source.ts";
+import { sampled } from "../support/sampling.ts";
 
 const good = [
   "server:\n  grpc_listen: \":1530\"\n  tls: {cert_file: tls/cert}\n  tls_sans: [a.example.com, 'b']\n",
@@ -51,7 +52,7 @@ test("RD-2 T47 any text gives a config or problems that can be shown", () => {
       // eslint-disable-next-line no-control-regex -- control characters are what this looks for
       for (const problem of answer.problems) expect(problemText(problem)).not.toMatch(/[\u0000-\u001f\u007f-\u009f]/);
     }),
-    { numRuns: 3_000 },
+    { numRuns: sampled(3_000) },
   );
 });
 
@@ -70,6 +71,6 @@ test("RD-1 JSON means the same as YAML", () => {
       const parsed = parseYaml(JSON.stringify(value));
       expect(parsed.ok ? parsed.source.value : parsed.complaints).toEqual(value);
     }),
-    { numRuns: 1_000 },
+    { numRuns: sampled(1_000) },
   );
 });

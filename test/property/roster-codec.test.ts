@@ -8,6 +8,7 @@ import { decodeProfile, encodeProfile } from "../../src/core/roster/profile.ts";
 import { decodeRow, encodeRow, rowIdOfPayload } from "../../src/core/roster/row-codec.ts";
 import type { Body, Inert, RowHeader } from "../../src/core/roster/row.ts";
 import { makeProfile, RosterScript } from "../support/roster-builder.ts";
+import { sampled } from "../support/sampling.ts";
 
 const bytesOf = (length: number): fc.Arbitrary<Uint8Array> => fc.uint8Array({ minLength: length, maxLength: length });
 const rowId = bytesOf(32).map((bytes) => toHex(bytes) as RowId);
@@ -59,7 +60,7 @@ test("RO-3 a row comes back from its bytes, and encodes to the same bytes", () =
       const row = decodeRow(payload);
       expect(row).toEqual({ ...head, id: rowIdOfPayload(payload), body });
     }),
-    { numRuns: 500 },
+    { numRuns: sampled(500) },
   );
 });
 
@@ -76,7 +77,7 @@ test("RO-3 any bytes give a row or a refusal, and whatever is read encodes to th
       if (row instanceof Malformed || row.body.kind === "inert") return;
       expect(encodeRow(row, row.body)).toEqual(payload);
     }),
-    { numRuns: 3_000 },
+    { numRuns: sampled(3_000) },
   );
 });
 
@@ -93,6 +94,6 @@ test("any bytes give a profile or a refusal, and whatever is read encodes to tho
         if (!(profile instanceof Malformed)) expect(encodeProfile(profile)).toEqual(each);
       }
     }),
-    { numRuns: 1_000 },
+    { numRuns: sampled(1_000) },
   );
 });

@@ -8,6 +8,7 @@ import { headsBytes, vectorOf } from "../../src/core/roster/vector.ts";
 import { exchange } from "../support/exchange-runner.ts";
 import { makeProfile } from "../support/roster-builder.ts";
 import { closedPart, grownRosters, type GrownRoster } from "../support/roster-growth.ts";
+import { sampled } from "../support/sampling.ts";
 
 /** Two bolts that hold parts of one world and some profiles each. */
 const pairs = grownRosters(90).chain((grown) => {
@@ -66,7 +67,7 @@ test("RO-11 any two rosters agree after few exchanges, whoever asks, within smal
       expect([...one.view().countingHeads]).toEqual([...two.view().countingHeads]);
       expect(exchange(one, two)).toMatchObject({ rows: 0, content: 0 });
     }),
-    { numRuns: 300 },
+    { numRuns: sampled(300) },
   );
 });
 
@@ -79,6 +80,6 @@ test("an exchange moves at most twice what differs, plus the heads of each autho
       const moved = exchange(one, two);
       expect(moved.naming + moved.content).toBeLessThanOrEqual(bound);
     }),
-    { numRuns: 300 },
+    { numRuns: sampled(300) },
   );
 });

@@ -5,6 +5,7 @@ import { Roster } from "../../src/core/roster/roster.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import { grownRosters } from "../support/roster-growth.ts";
 import { rowIds, viewText } from "../support/roster-text.ts";
+import { sampled } from "../support/sampling.ts";
 
 function rosterOf(rows: Iterable<SignedRow>): Roster {
   const roster = Roster.create();
@@ -32,7 +33,7 @@ test("RO-1 any order and any repetition, row by row, gives the same roster", () 
       for (const row of [...order, ...repeats]) expect(roster.merge([row]).refused).toEqual([]);
       expectSame(roster, rosterOf(rows));
     }),
-    { numRuns: 150 },
+    { numRuns: sampled(150) },
   );
 });
 
@@ -52,7 +53,7 @@ test("RO-1 any partition into parts that merge in any order gives the same roste
       const reference = rosterOf(rows);
       for (const part of parts) expectSame(part, reference);
     }),
-    { numRuns: 100 },
+    { numRuns: sampled(100) },
   );
 });
 
@@ -84,7 +85,7 @@ test("RO-1 what a merge reports is what was news, once each", () => {
       const reported = [...roster.merge(first).merged, ...roster.merge(rows).merged].map((row) => row.message.id);
       expect([...reported].sort()).toEqual([...rowIds(roster)].sort());
     }),
-    { numRuns: 100 },
+    { numRuns: sampled(100) },
   );
 });
 
@@ -101,7 +102,7 @@ test("BO-6 a roster restored from its image goes on as the roster itself", () =>
       expect(restored.image()).toEqual(roster.image());
       expectSame(restored.merge(rows).refused.length === 0 ? restored : Roster.create(), rosterOf(rows));
     }),
-    { numRuns: 60 },
+    { numRuns: sampled(60) },
   );
 });
 

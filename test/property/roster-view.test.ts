@@ -13,6 +13,7 @@ import { keyOf } from "../support/toy-signatures.ts";
 import { grow, type GrownRoster } from "../support/roster-growth.ts";
 import { mergeable } from "../support/mergeable.ts";
 import { ReferenceView } from "../support/reference-view.ts";
+import { sampled } from "../support/sampling.ts";
 
 type Step = Parameters<typeof grow>[0][number];
 
@@ -138,7 +139,7 @@ test("VI-1 VI-2 VI-3 VI-4 VI-5 VI-6 VI-7 VI-8 VI-20 VI-22 in any order the view 
       for (const row of rows) roster.merge([row]);
       expect(meaningOf(roster)).toEqual(slowMeaningOf(messagesOf(rows)));
     }),
-    { numRuns: 1_000 },
+    { numRuns: sampled(1_000) },
   );
 });
 
@@ -152,7 +153,7 @@ test("VI-19 a view that is read after every row is that of the twin every time",
         expect(meaningOf(roster)).toEqual(slowMeaningOf(messagesOf(roster.index.all())));
       }
     }),
-    { numRuns: 500 },
+    { numRuns: sampled(500) },
   );
 });
 
@@ -168,7 +169,7 @@ test("VI-13 the view of a set with gaps is that of the rows whose ancestry is wh
         if (end > 0) expect(meaningOf(roster)).toEqual(slowMeaningOf(mergeable(messagesOf(rows.slice(0, end)))));
       });
     }),
-    { numRuns: 600 },
+    { numRuns: sampled(600) },
   );
 });
 
@@ -256,7 +257,7 @@ test("VI-15 VI-16 VI-22 owners, contests and overlaps are what a scan of all cla
       const overlap = routing.overlapping(wanted, keyOf("a"));
       expect([overlap?.pattern, overlap?.bolt]).toEqual([pattern, others.find((one) => one.pattern === pattern)?.bolt]);
     }),
-    { numRuns: 400 },
+    { numRuns: sampled(400) },
   );
-  expect(seen.pinned).toBeGreaterThan(20);
+  expect(seen.pinned).toBeGreaterThan(sampled(20));
 });

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { createEd25519, isValidByNode, isValidByZip215 } from "../../src/adapters/crypto/ed25519.ts";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
 import { buildEdge } from "../support/edge-signatures.ts";
+import { sampled } from "../support/sampling.ts";
 
 const shapes = fc.record({
   seed: fc.integer({ min: 1, max: 255 }),
@@ -25,7 +26,7 @@ test("SE-3 a yes of node:crypto is a yes of ZIP 215, and a bolt's verdict is the
       expect(signatures.acceptsKey(publicKey)).toBe(!shape.smallKey && shape.keyTorsion === 0);
       expect(signatures.verify(publicKey, judged, signature)).toBe(rule && signatures.acceptsKey(publicKey));
     }),
-    { numRuns: 300 },
+    { numRuns: sampled(300) },
   );
 });
 
@@ -39,7 +40,7 @@ test("any bytes as key, message and signature give a verdict, never an exception
       fc.property(anyKey, anyBytes(50), anySignature, (publicKey, bytes, signature) => {
         expect(signatures.verify(publicKey, bytes, signature)).toBe(false);
       }),
-      { numRuns: 300 },
+      { numRuns: sampled(300) },
     );
   }
 });

@@ -26,6 +26,7 @@ import { fromRecordedText, recordedText } from "../../src/core/wire/recorded.ts"
 import type { SignedBytes } from "../../src/core/wire/rows.ts";
 import * as statements from "../../src/core/wire/statements.ts";
 import { boltOf, envoyWrites, genesisOf, signatures } from "../support/durable-writes.ts";
+import { sampled } from "../support/sampling.ts";
 
 const bolt = fc.constantFrom("x", "y", "z").map((name) => boltOf(name).id);
 const placement: fc.Arbitrary<Placement> = fc.record({
@@ -50,7 +51,7 @@ test("PL-1 placements are totally ordered, and hand-over and adoption give a hig
       expect(comparePlacements(handedTo(a, owner), a)).toBeGreaterThan(0);
       expect(comparePlacements(adoptedBy(a, owner), handedTo(a, owner))).toBeGreaterThan(0);
     }),
-    { numRuns: 20_000 },
+    { numRuns: sampled(20_000) },
   );
 });
 
@@ -83,7 +84,7 @@ test("PL-2 statements come back from their bytes, under their own key and in the
         expect(statements.checkAdoptionRequest(asPlea, signatures)).toBeInstanceOf(Malformed);
       },
     ),
-    { numRuns: 500 },
+    { numRuns: sampled(500) },
   );
 });
 
@@ -107,7 +108,7 @@ test("PL-2 WI-6 any bytes are read or refused, and nothing throws", () => {
         decodeAgentReply(payload, signatures);
       },
     ),
-    { numRuns: 5_000 },
+    { numRuns: sampled(5_000) },
   );
 });
 

@@ -40,6 +40,7 @@ import {
   toldRun,
 } from "../support/fleet-arbitraries.ts";
 import { keyOf, signerOf, toySignatures } from "../support/toy-signatures.ts";
+import { sampled } from "../support/sampling.ts";
 
 const bytesOf = (length: number): fc.Arbitrary<Uint8Array> => fc.uint8Array({ minLength: length, maxLength: length });
 const hexOf = (length: number): fc.Arbitrary<string> => bytesOf(length).map(toHex);
@@ -288,7 +289,7 @@ test("WI-5 a frame of any kind with anything in it is decoded as it was encoded,
     fc.property(frame, (given) => {
       expect(decodeFrame(encodeFrame(given), toySignatures)).toEqual(given);
     }),
-    { numRuns: 2_000 },
+    { numRuns: sampled(2_000) },
   );
 });
 
@@ -310,10 +311,10 @@ test("WI-6 WI-2 T13 a cut or flipped frame gives Malformed or a frame whose sign
       }
       expect(decodeFrame(encodeFrame(decoded), toySignatures)).toEqual(decoded);
     }),
-    { numRuns: 4_000 },
+    { numRuns: sampled(4_000) },
   );
   // Flips that do no harm (a flag, a number) are read: the property is not about nothing.
-  expect(read).toBeGreaterThan(50);
+  expect(read).toBeGreaterThan(sampled(50));
 });
 
 test("WI-5 a beacon or row goes through a datagram as it was, and through none of another spanner", () => {
@@ -337,7 +338,7 @@ test("WI-5 a beacon or row goes through a datagram as it was, and through none o
       expect(judged).toEqual({ ok: true, message: said });
       expect(unframeDatagram(bytes, datagramKeys(keys.genesis, "other"))).toBe("foreign");
     }),
-    { numRuns: 1_000 },
+    { numRuns: sampled(1_000) },
   );
 });
 
@@ -358,7 +359,7 @@ test("WI-1 WI-2 T15 T23 a cut or flipped datagram is dropped for a reason, whate
         expect(new DatagramGate().readDatagram(wrong, keys, marks, toySignatures, micros(0)).ok).toBe(false);
       }
     }),
-    { numRuns: 2_000 },
+    { numRuns: sampled(2_000) },
   );
 });
 
@@ -383,7 +384,7 @@ test("WI-8 a bundle comes back from its text, and any text gives a bundle or BUN
       expect(decodeBundle(code)).toEqual({ ok: true, value: given });
       expect(decodeBundle(code.slice(0, at % code.length))).toMatchObject({ refusal: { code: "BUNDLE_CORRUPT" } });
     }),
-    { numRuns: 500 },
+    { numRuns: sampled(500) },
   );
   const near = fc.string({ unit: "binary", maxLength: 300 }).map((rest) => `vigo1-${rest}`);
   const alphabet = fc.stringMatching(/^[\w-]*$/u).map((rest) => `vigo1-${rest}`);
@@ -391,7 +392,7 @@ test("WI-8 a bundle comes back from its text, and any text gives a bundle or BUN
     fc.property(fc.oneof(fc.string({ unit: "binary" }), near, alphabet), (given) => {
       expect(decodeBundle(given)).toMatchObject({ ok: false, refusal: { code: "BUNDLE_CORRUPT" } });
     }),
-    { numRuns: 3_000 },
+    { numRuns: sampled(3_000) },
   );
 });
 
@@ -422,7 +423,7 @@ test("WI-5 what is recorded is read back as it was, maps, sets, bytes and signed
       expect(line).not.toContain("\n");
       expect(fromRecordedText(line, toySignatures, box)).toEqual(given);
     }),
-    { numRuns: 500 },
+    { numRuns: sampled(500) },
   );
 });
 
@@ -463,6 +464,6 @@ test("WI-6 a damaged line of a recording is read as something or is Malformed, n
         }
       },
     ),
-    { numRuns: 3_000 },
+    { numRuns: sampled(3_000) },
   );
 });

@@ -19,6 +19,7 @@ import { checkJoin, signJoin } from "../../src/core/wire/join.ts";
 import { micros } from "../../src/core/kernel/time.ts";
 import { asking, presenting, removal } from "../support/peer-ends.ts";
 import { keyOf, signerOf, toySignatures } from "../support/toy-signatures.ts";
+import { sampled } from "../support/sampling.ts";
 
 const id = (name: string): RowId => toHex(sha256(encodeUtf8(name))) as RowId;
 const east = signerOf(keyOf("east"));
@@ -120,7 +121,7 @@ test("WI-6 T23 any bytes give a frame or Malformed, and what a changed frame giv
       if (frame instanceof Malformed || frame.type !== "notification" || frame.message.type !== "row") return;
       expect(frame.message.row.bytes).toEqual(row.bytes);
     }),
-    { numRuns: 20_000 },
+    { numRuns: sampled(20_000) },
   );
   expect(decodeFrame(new Uint8Array(frameBytesMax + 1), toySignatures)).toBeInstanceOf(Malformed);
 });
@@ -136,7 +137,7 @@ test("WI-1 T15 T16 any datagram is dropped for a reason or is the very one that 
       const judged = new DatagramGate().readDatagram(bytes, keys, marks, toySignatures, micros(now++));
       if (judged.ok) expect(judged.message).toEqual({ type: "beacon", beacon });
     }),
-    { numRuns: 20_000 },
+    { numRuns: sampled(20_000) },
   );
 });
 
@@ -200,7 +201,7 @@ test("WI-8 T5 a bundle survives white space, and a changed text is the same bund
       if (text === code || read.ok) expect(read).toEqual(decodeBundle(code));
       else expect(read).toMatchObject({ ok: false, refusal: { code: "BUNDLE_CORRUPT" } });
     }),
-    { numRuns: 5_000 },
+    { numRuns: sampled(5_000) },
   );
 });
 
