@@ -12,7 +12,7 @@ import { contentOf } from "../support/copy-ends.ts";
 import { idOf, settingWrite, signatures, writesOfAllKinds } from "../support/durable-writes.ts";
 import { memoryDisk, simulatedDisk, sqliteDisk } from "../support/store-disks.ts";
 import { tempFolder } from "../support/temp-folder.ts";
-import { startTypescriptThread } from "../support/typescript-thread.ts";
+import { startJoinedThread } from "../support/joined-code.ts";
 
 function entryOf(number: number): LogEntry {
   const position = { number, digest: "ab".repeat(16), timeline: "cd".repeat(8), wallMs: number };
@@ -83,7 +83,7 @@ test("SB-9 in memory a seed replaces the copy only when it is finished", async (
 });
 
 function inSqlite(folder: string, more: Partial<CopiesOptions> = {}): Perform {
-  const options = { verifier: signatures, startThread: startTypescriptThread, ...more };
+  const options = { verifier: signatures, startThread: startJoinedThread, ...more };
   const copies = new SqliteCopies({ folder, self: idOf("two"), databaseFile: join(folder, "vigo.db"), ...options });
   onTestFinished(() => copies.close());
   return (operation) => new Promise((done) => copies.perform(bolt, operation, done));
@@ -116,7 +116,7 @@ test("SB-9 in SQLite too; its files are the owner's alone, and a damaged copy is
 
 test("ST-19 a copy that lacks acknowledged commits says so until its primary sends more", async () => {
   const folder = tempFolder();
-  const options = { verifier: signatures, startThread: startTypescriptThread };
+  const options = { verifier: signatures, startThread: startJoinedThread };
   const copies = new SqliteCopies({ folder, self: idOf("two"), databaseFile: join(folder, "vigo.db"), ...options });
   onTestFinished(() => copies.close());
   const lostAfter = async (operation: CopyOperation): Promise<number | undefined> => {

@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, chownSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { scriptArguments } from "../support/joined-code.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 
 const user = 65_533;
@@ -12,7 +13,7 @@ function refusalAsUser(module: string, statements: string): unknown {
   const script = `const own = await import("${new URL(`../../src/${module}`, import.meta.url).href}");
     process.setgid(${user}); process.setuid(${user});
     try { ${statements} } catch (caught) { console.log(JSON.stringify(caught.refusal ?? String(caught))); }`;
-  const args = ["--import", "tsx", "--input-type=module", "-e", script];
+  const args = scriptArguments(script);
   return JSON.parse(execFileSync(process.execPath, args, { encoding: "utf8" }));
 }
 

@@ -2,12 +2,11 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { expect, onTestFinished } from "vitest";
 import type { Resource } from "../../src/core/policy/resource.ts";
 import type { Order, Told } from "./accounts-child.ts";
 import { tempFolder } from "./temp-folder.ts";
-import { joinedFile } from "./typescript-thread.ts";
+import { joinedFile } from "./joined-code.ts";
 
 export interface AccountsMachine {
   readonly folder: string;
@@ -37,7 +36,7 @@ export async function accountsMachine(...own: readonly "--net"[]): Promise<Accou
   const script = `mount -t tmpfs tmpfs "$0"; cd "$0"; mkdir up work
     mount -t overlay overlay -o lowerdir=/etc,upperdir=up,workdir=work /etc
     for own in /var/log /usr/local/sbin; do mount -t tmpfs -o mode=755 tmpfs $own; done; exec "$@"`;
-  const program = joinedFile(fileURLToPath(new URL("./accounts-child.ts", import.meta.url)));
+  const program = joinedFile(new URL("./accounts-child.ts", import.meta.url));
   const words = ["--mount", ...own, "--propagation=private", "sh", "-ec", script, layers, process.execPath, program];
   const agent = spawn("unshare", words, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
   onTestFinished(() => void agent.kill());

@@ -1,19 +1,21 @@
 /**
  * A process that uses a database until it is killed or told to end, and says on stdout what happened, line by line.
- * Arguments: the path; what to type: "hold" opens and waits for the end of stdin, "write" commits pairs for ever,
- * "swell" commits large settings until that fails, "throw" has a bug in its first outcome.
+ * Its arguments are the script of the database's thread, the path, and a task: "hold" opens and waits for the end of
+ * stdin, "write" commits pairs for ever, "swell" commits large settings until that fails, and "throw" has a bug in its
+ * first outcome.
  */
 import { writeSync } from "node:fs";
+import { Worker } from "node:worker_threads";
 import { Refused } from "../../src/adapters/os/refused.ts";
 import type { StoreFailure } from "../../src/core/protocol/durable.ts";
-import type { SqliteStore } from "../../src/adapters/sqlite/store.ts";
-import { rowWrite, settingWrite, someRows } from "./durable-writes.ts";
-import { openDatabaseAt } from "./store-disks.ts";
+import { openSqliteStore, type SqliteStore } from "../../src/adapters/sqlite/store.ts";
+import { rowWrite, settingWrite, signatures, someRows } from "./durable-writes.ts";
 
-const [path = "", task = ""] = process.argv.slice(2);
+const [thread = "", path = "", task = ""] = process.argv.slice(2);
 
 try {
-  const opened = await openDatabaseAt(path, { busyMs: 0 });
+  const startThread = (_: URL, workerData: unknown): Worker => new Worker(thread, { workerData });
+  const opened = await openSqliteStore(path, { verifier: signatures, startThread, busyMs: 0 });
   say("open");
   if (task === "write") writeForEver(opened);
   else if (task === "swell") swell(opened);

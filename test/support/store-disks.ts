@@ -8,11 +8,10 @@ import { openSqliteStore, type SqliteOptions, type SqliteStore } from "../../src
 import type { OpenedStore, StoreDisk } from "../contract/store.contract.ts";
 import { signatures } from "./durable-writes.ts";
 import { tempFolder } from "./temp-folder.ts";
-import { startTypescriptThread } from "./typescript-thread.ts";
+import { startJoinedThread } from "./joined-code.ts";
 
-/** Opens a database from sources that are not compiled. */
 export function openDatabaseAt(path: string, options: Partial<SqliteOptions> = {}): Promise<SqliteStore> {
-  return openSqliteStore(path, { verifier: signatures, startThread: startTypescriptThread, ...options });
+  return openSqliteStore(path, { verifier: signatures, startThread: startJoinedThread, ...options });
 }
 
 export function memoryDisk(): StoreDisk {

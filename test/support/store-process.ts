@@ -2,11 +2,11 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
 import { onTestFinished } from "vitest";
-import { typescriptArguments } from "./typescript-thread.ts";
+import { joinedFile } from "./joined-code.ts";
 
-const program = fileURLToPath(new URL("./store-child.ts", import.meta.url));
+const program = new URL("./store-child.ts", import.meta.url);
+const thread = new URL("../../src/adapters/sqlite/worker.ts", import.meta.url);
 
 export interface StoreProcess {
   /** Lines it said so far, in order. */
@@ -25,7 +25,7 @@ export function startStoreProcess(
   task: "hold" | "write" | "swell" | "throw",
   limitKib?: number,
 ): StoreProcess {
-  const words = [process.execPath, ...typescriptArguments, program, path, task];
+  const words = [process.execPath, joinedFile(program), joinedFile(thread), path, task];
   const limited = `trap "" XFSZ; ulimit -f ${limitKib ?? "unlimited"}; exec "$@"`;
   const child = spawn("bash", ["-c", limited, "bash", ...words], { stdio: ["pipe", "pipe", "inherit"] });
   const lines: string[] = [];

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import type { Resource } from "../../src/core/policy/resource.ts";
 import { patienceMs } from "./patience.ts";
-import { typescriptArguments } from "./typescript-thread.ts";
+import { scriptArguments } from "./joined-code.ts";
 
 const systemd = "/lib/systemd/systemd";
 
@@ -79,7 +79,7 @@ export class SystemdMachine {
       const guarded = type && { stateFolder: "/run/vigo-state", guard: { type, key: "k", before: () => [] } };
       const { error } = await applyIn(null, resources, { dryRun, onResult, run, ...guarded });
       console.log(JSON.stringify(error === null ? told : [...told, error]));`;
-    const node = [process.execPath, ...typescriptArguments, "--input-type=module", "-e", program];
+    const node = [process.execPath, ...scriptArguments(program)];
     return JSON.parse(this.ask(...node, JSON.stringify([resources, dryRun]))) as string[];
   }
 }

@@ -42,7 +42,7 @@ export const scriptFolders = { agent: "src/programs/agent", cli: "src/programs/c
 export const apart: readonly string[] = ["@photostructure/sqlite"];
 
 /** Put before each ES module: bundled CommonJS packages still call `require` for Node's built-in modules. */
-const banner = `import { createRequire as requireFrom } from "node:module";
+export const banner = `import { createRequire as requireFrom } from "node:module";
 const require = requireFrom(import.meta.url);`;
 
 const switchFiles = /^sim\/real\/network\/.*\.py$/u;

@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { connectionShares } from "../../../../src/adapters/os/descriptors.ts";
+import { scriptArguments } from "../../../support/joined-code.ts";
 
 const limits = (soft: string): string => `Limit                     Soft Limit           Hard Limit           Units
 Max processes             95964                95964                processes
@@ -28,6 +29,6 @@ test("SV-18 few descriptors leave a few connections; without a limit the ports h
 test("SV-18 the limit is that of the process", () => {
   const module = new URL("../../../../src/adapters/os/descriptors.ts", import.meta.url).href;
   const script = `console.log((await import(${JSON.stringify(module)})).connectionShares().grpc + "")`;
-  const node = [process.execPath, "--import", "tsx", "--input-type=module", "-e", script];
+  const node = [process.execPath, ...scriptArguments(script)];
   expect(execFileSync("sh", ["-c", 'ulimit -n 1024 && exec "$@"', "sh", ...node], { encoding: "utf8" })).toBe("720\n");
 });

@@ -13,6 +13,7 @@ import {
   saveFile,
   writeAll,
 } from "../../../../src/adapters/os/files.ts";
+import { scriptArguments } from "../../../support/joined-code.ts";
 import { refusalOf } from "../../../support/refusal-of.ts";
 import { canMount, smallDisk, tempFolder } from "../../../support/temp-folder.ts";
 
@@ -55,7 +56,7 @@ test("SY-1 T51 a process killed while it saves over and over leaves one whole ve
       if (n === 3) process.stdout.write("writing\\n");
     }`;
   for (let round = 0; round < 4; round++) {
-    const child = spawn(process.execPath, ["--import", "tsx", "--input-type=module", "-e", script]);
+    const child = spawn(process.execPath, scriptArguments(script));
     await once(child.stdout, "data");
     child.kill("SIGKILL");
     await once(child, "exit");

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { eventually } from "../../../../src/programs/trial/trial.ts";
 import { lockDataDir, lockDataDirSoon, lockHolder, lockStopped } from "../../../../src/adapters/os/lockfile.ts";
+import { scriptArguments } from "../../../support/joined-code.ts";
 import { patienceMs } from "../../../support/patience.ts";
 import { refusalOf } from "../../../support/refusal-of.ts";
 import { canMount, smallDisk, tempFolder } from "../../../support/temp-folder.ts";
@@ -18,7 +19,7 @@ async function contender(folder: string, around: readonly string[] = []): Promis
     await new Promise((resolve) => process.stdin.once("data", resolve));
     try { lockDataDir(${JSON.stringify(folder)}); process.stdout.write("locked\\n"); }
     catch (caught) { process.stdout.write((caught.refusal?.code ?? String(caught)) + "\\n"); }`;
-  const command = [...around, process.execPath, "--import", "tsx", "--input-type=module", "-e", script];
+  const command = [...around, process.execPath, ...scriptArguments(script)];
   const child = spawn(command[0] ?? "", command.slice(1));
   onTestFinished(() => void child.kill("SIGKILL"));
   await once(child.stdout, "data");

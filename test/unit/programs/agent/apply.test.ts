@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { refreshesInFile } from "../../../../src/programs/agent/resources/pending-refreshes.ts";
 import { a, applyIn, outcomeIn, refreshesInMemory, resultsIn } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
-import { typescriptArguments } from "../../../support/typescript-thread.ts";
+import { scriptArguments } from "../../../support/joined-code.ts";
 
 const support = new URL("../../../support/apply-catalog.ts", import.meta.url).href;
 const refreshesModule = new URL("../../../../src/programs/agent/resources/pending-refreshes.ts", import.meta.url).href;
@@ -107,7 +107,7 @@ test("RS-3 T51 an agent killed between a change and what it notifies refreshes i
     const [root, path, resources] = JSON.parse(process.argv[1]);
     await applyIn(root, resources, { refreshes: refreshesInFile(path) });`;
   const given = JSON.stringify([root, path, catalog("kill -KILL $PPID")]);
-  const node = [...typescriptArguments, "--input-type=module", "-e", program, given];
+  const node = [...scriptArguments(program), given];
   expect(spawnSync(process.execPath, node).signal).toBe("SIGKILL");
   expect(statSync(join(root, "a")).isFile()).toBe(true);
   expect(await resultsIn(root, catalog("touch reloaded"), { refreshes: refreshesInFile(path) })).toEqual([

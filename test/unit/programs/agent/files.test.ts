@@ -20,7 +20,7 @@ import { expect, test } from "vitest";
 import type { FileResource } from "../../../../src/core/policy/resource.ts";
 import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
 import { canMount, smallDisk, tempFolder } from "../../../support/temp-folder.ts";
-import { typescriptArguments } from "../../../support/typescript-thread.ts";
+import { scriptArguments } from "../../../support/joined-code.ts";
 
 const isRoot = process.geteuid?.() === 0;
 if (!isRoot) process.stderr.write("\n*** SKIPPED: not root, owners of files were NOT tested ***\n\n");
@@ -258,7 +258,7 @@ test("RS-8 T51 an agent killed at any moment leaves all old or new, and the next
       if (n === 3) process.stdout.write("applying\\n");
     }`;
   for (let round = 0; round < 5; round++) {
-    const child = spawn(process.execPath, [...typescriptArguments, "--input-type=module", "-e", program]);
+    const child = spawn(process.execPath, scriptArguments(program));
     await once(child.stdout, "data");
     // A few more rounds, so that it dies at another point each time.
     await new Promise((resolve) => setTimeout(resolve, 7 * round));
@@ -310,7 +310,7 @@ test("RS-5 a defect of vigo itself fails one resource, and the run goes on", asy
 const support = new URL("../../../support/apply-catalog.ts", import.meta.url).href;
 
 async function resultsOf(program: string): Promise<unknown> {
-  const child = spawn(process.execPath, [...typescriptArguments, "--input-type=module", "-e", program], {
+  const child = spawn(process.execPath, scriptArguments(program), {
     stdio: ["ignore", "pipe", "inherit"],
   });
   let output = "";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { a, applyIn, refreshesInMemory, resultsIn } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
-import { typescriptArguments } from "../../../support/typescript-thread.ts";
+import { scriptArguments } from "../../../support/joined-code.ts";
 
 /** A folder with a package manager that begins, waits for `go`, and dies by what it then prints if nobody reads it. */
 function withPackages(): string {
@@ -43,13 +43,7 @@ test("RS-27 packages that change when the agent is killed go on", async () => {
   const support = new URL("../../../support/apply-catalog.ts", import.meta.url).href;
   const program = `const { applyIn } = await import(${JSON.stringify(support)});
     await applyIn(...JSON.parse(process.argv[1]));`;
-  const words = [
-    ...typescriptArguments,
-    "--input-type=module",
-    "-e",
-    program,
-    JSON.stringify([root, [upgrade, reload]]),
-  ];
+  const words = [...scriptArguments(program), JSON.stringify([root, [upgrade, reload]])];
   const agent = spawn(process.execPath, words, { stdio: "ignore" });
   await comes(root, "begun");
   agent.kill("SIGKILL");

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import type { Resource } from "../../../../src/core/policy/resource.ts";
 import { a } from "../../../support/apply-catalog.ts";
 import { canMount, tempFolder } from "../../../support/temp-folder.ts";
-import { typescriptArguments } from "../../../support/typescript-thread.ts";
+import { scriptArguments } from "../../../support/joined-code.ts";
 
 /** A script for the shell with its output, or one run with its results. */
 type Step = readonly [action: string | Resource | readonly Resource[], result: string];
@@ -23,7 +23,7 @@ function play(steps: readonly Step[]): void {
     for (const [one] of JSON.parse(process.argv[1]))
       told.push([one, String(typeof one === "string" ? execSync(one) : await resultsIn(null, [one].flat())).trim()]);
     console.log(JSON.stringify(told));`;
-  const node = [process.execPath, ...typescriptArguments, "--input-type=module", "-e", program, JSON.stringify(steps)];
+  const node = [process.execPath, ...scriptArguments(program), JSON.stringify(steps)];
   const words = ["--mount", "--propagation=private", "sh", "-ec", copy, tempFolder(), ...node];
   expect(JSON.parse(execFileSync("unshare", words, { encoding: "utf8" }))).toEqual(steps);
 }

@@ -13,6 +13,7 @@ import { authorityText } from "../../../../src/core/rooms/license/authority.ts";
 import { gatherFingerprint } from "../../../../src/adapters/license/fingerprint.ts";
 import { pinOf } from "../../../../src/adapters/crypto/pin.ts";
 import { lockDataDir, lockStopped } from "../../../../src/adapters/os/lockfile.ts";
+import { scriptArguments } from "../../../support/joined-code.ts";
 import { boltReport, east, json, run, statusAnswer, type Answers } from "../../../support/cli-world.ts";
 import { authorityKey, signedFile } from "../../../support/licenses.ts";
 import { commandsOf } from "../../../support/command-tree.ts";
@@ -226,7 +227,7 @@ test("license update signals nobody if the server has stopped while its question
     lockDataDir(${JSON.stringify(dataDir)});
     process.stdout.write("locked");
     process.stdin.resume();`;
-  const server = spawn(process.execPath, ["--import", "tsx", "--input-type=module", "-e", script]);
+  const server = spawn(process.execPath, scriptArguments(script));
   onTestFinished(() => void server.kill("SIGKILL"));
   await once(server.stdout, "data");
   const before = readdirSync(dataDir);
