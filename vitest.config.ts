@@ -1,71 +1,70 @@
 /**
- * How tests run: in threads that share their modules, because a process per file costs ten times the wall time.
- * Tests that start real processes form projects of their own and run after the fast ones. The time limits only end
- * what hangs; a test that is long by nature names its own.
+ * How tests run: in a few workers that share their modules, because a process per file costs ten times the wall time.
+ * The time limits only end what hangs; a test that is long by nature names its own.
  */
+import { readdirSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { defineConfig, type Plugin } from "vitest/config";
+import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
-import { tuneEngine } from "./sim/cli/engine-flags.ts";
+import { chosenSizes, folderSizes, sizeOf } from "./src/packaging/ci/test-sizes.ts";
 import { patienceMs } from "./test/support/patience.ts";
 
-// Most tests play scenarios, and the flags hold for every thread.
-tuneEngine();
+// Node parses these certificates at every start, which then takes five times as long. Only npm downloads with them.
+const systemCertificates = "/etc/ssl/certs/ca-certificates.crt";
+if (process.env["NODE_EXTRA_CA_CERTS"] === systemCertificates) {
+  delete process.env["NODE_EXTRA_CA_CERTS"];
+  process.env["npm_config_cafile"] ??= systemCertificates;
+}
 
 const top = fileURLToPath(new URL(".", import.meta.url));
-const shared = {
-  pool: "threads" as const,
+const sizes = chosenSizes(process.env);
+const isSmall = sizes.join() === "small";
+const folders = Object.keys(folderSizes);
+const otherSizes = readdirSync(join(top, "test"), { recursive: true, encoding: "utf8" })
+  .map((name) => `test/${name}`)
+  .filter((path) => path.endsWith(".test.ts") && !sizes.includes(sizeOf(path)));
+
+type Options = NonNullable<TestProjectInlineConfiguration["test"]>;
+
+const shared: Options = {
+  // Each start of a program copies the page tables of its parent, and would hold up all threads of one process.
+  pool: "forks",
   isolate: false,
-  testTimeout: patienceMs + 60_000,
+  // Simulations make much short-lived garbage, which a larger young generation collects less often.
+  execArgv: ["--max-semi-space-size=32"],
+  // There are more workers than cores, since tests also wait for sockets, disks and processes.
+  maxWorkers: isSmall ? 3 : 4,
+  testTimeout: patienceMs + (isSmall ? 60_000 : 480_000),
   hookTimeout: patienceMs + 60_000,
   server: { deps: { external: [/\/\.build\/(src|sim|transports)\//u] } },
   expect: { poll: { timeout: patienceMs } },
   globalSetup: [".ci/ready-to-test.mjs"],
-  setupFiles: [fileURLToPath(new URL("./test/support/property-seeds.ts", import.meta.url))],
+  setupFiles: [
+    fileURLToPath(new URL("./test/support/property-seeds.ts", import.meta.url)),
+    fileURLToPath(new URL("./test/support/tuned-engine.ts", import.meta.url)),
+  ],
 };
-/** There are more workers than cores, since tests also wait for sockets, disks and processes. */
-const inProcess = { ...shared, maxWorkers: 3, sequence: { groupOrder: 0 } };
-const withProcesses = { ...inProcess, sequence: { groupOrder: 1 } };
-/** These projects share their workers when they run together, so that one computes while another waits. */
-const slow = { ...withProcesses, maxWorkers: 4, sequence: { groupOrder: 2 }, testTimeout: patienceMs + 480_000 };
 
-/** Those with real apt, systemd or useradd, which wait for long. */
-const machines = [
-  "test/machines/**/*.test.ts",
-  "test/unit/programs/agent/{package-batches,package-sources,package-removal,service-systemd,system-files,users}.test.ts",
-];
-/** Those for which the six minutes of `npm test` have no room. */
-const long = [
-  "test/e2e/{bad-*,completion,fuzz,new-identity,npm-start,placement,ready}.test.ts",
-  "test/e2e/{growing,namespaces,own-service,rollout,server-refusals,vigolicense}.test.ts",
-  "test/e2e/{vigosim,vigosim-{jobs,campaign,mutants,replay}}.test.ts",
-];
-/** The longest tests of the testbed itself, for which the time of `.ci/run` has no room. */
-const testbed = ["test/e2e/planted-bugs.test.ts", "test/machines/{testbed,two-worlds}.test.ts"];
-/** These begin first, in this order. They are long, and would run alone at the end. */
-const longest = [
-  "machines/packages",
-  "e2e/vigosim",
-  "agent/service-systemd",
-  "agent/package-sources",
-  "machines/power-cut",
-  "machines/pair",
-  "machines/copy",
-  "e2e/vigosim-mutants",
-  "browser/orders",
-  "released/released",
-  "machines/failover",
-  "browser/pages",
-  "e2e/fuzz",
-  "released/neighbors",
-];
+const special: Readonly<Record<string, Options>> = {
+  // All tests that start no built program.
+  fast: { include: ["test/**/*.test.ts"], exclude: [`test/{tidy,${folders.join()}}/**`, ...otherSizes] },
+  // One worker parses each source once for all checkers.
+  tidy: { maxWorkers: 1, sequence: { groupOrder: 1 } },
+  // These two judge what happens within some seconds, so nothing computes beside them.
+  monitoring: { sequence: { groupOrder: 2 } },
+  rollout: { sequence: { groupOrder: 3 } },
+  // They build the packages and install whole machines.
+  bare: { maxWorkers: 1, sequence: { groupOrder: 4 }, testTimeout: 1_800_000, hookTimeout: 1_800_000 },
+};
 
-class LongestFirst extends BaseSequencer {
+const projects = [...folders, "fast", "tidy"];
+
+/** Projects with long tests begin first, so that short ones fill the workers at the end. */
+class InProjectOrder extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rankOf = ({ moduleId }: TestSpecification): number =>
-      longest.toReversed().findIndex((name) => moduleId.endsWith(`/${name}.test.ts`));
-    return (await super.sort(files)).toSorted((a, b) => rankOf(b) - rankOf(a));
+    const rankOf = ({ project }: TestSpecification): number => projects.indexOf(project.name);
+    return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b));
   }
 }
 
@@ -89,45 +88,10 @@ function compiledProduct(): Plugin {
 
 export default defineConfig({
   test: {
-    sequence: { sequencer: LongestFirst },
-    projects: [
-      {
-        test: {
-          ...inProcess,
-          maxWorkers: 2,
-          sequence: { groupOrder: 4 },
-          name: "tidy",
-          include: ["test/tidy/*.test.ts"],
-        },
-      },
-      {
-        test: {
-          ...inProcess,
-          name: "fast",
-          include: ["test/**/*.test.ts"],
-          exclude: ["test/{tidy,e2e,browser,bare,released,monitoring,rollout}/**", ...machines],
-        },
-      },
-      { test: { ...withProcesses, name: "e2e", include: ["test/e2e/**/*.test.ts"], exclude: [...long, ...testbed] } },
-      { test: { ...slow, name: "long", include: long } },
-      { test: { ...slow, name: "machines", include: machines, exclude: testbed } },
-      { test: { ...slow, name: "testbed", include: testbed } },
-      { test: { ...slow, name: "browser", include: ["test/browser/**/*.test.ts"] } },
-      { test: { ...slow, name: "monitoring", include: ["test/monitoring/*.test.ts"] } },
-      { test: { ...slow, name: "rollout", include: ["test/rollout/*.test.ts"] } },
-      { test: { ...slow, name: "released", include: ["test/released/**/*.test.ts"] } },
-      {
-        test: {
-          ...shared,
-          name: "bare",
-          include: ["test/bare/*.test.ts"],
-          // They build the packages and install whole machines.
-          testTimeout: 1_800_000,
-          hookTimeout: 1_800_000,
-          maxWorkers: 1,
-          sequence: { groupOrder: 3 },
-        },
-      },
-    ].map((project) => ({ ...project, plugins: [compiledProduct()] })),
+    sequence: { sequencer: InProjectOrder },
+    projects: projects.map((name) => ({
+      plugins: [compiledProduct()],
+      test: { ...shared, name, include: [`test/${name}/**/*.test.ts`], exclude: otherSizes, ...special[name] },
+    })),
   },
 });

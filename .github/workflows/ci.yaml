@@ -11,12 +11,6 @@ jobs:
   ci:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        command:
-          - .ci/run
-          - apt-get update && apt-get install -y iproute2 python3 && npm run testbed
     # The tests use Debian's packages, and boot systemd in namespaces of their own.
     container:
       image: node:24-bookworm
@@ -27,4 +21,4 @@ jobs:
         with: { fetch-depth: 0, persist-credentials: false }
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: chown -R root:root .
-      - run: ${{ matrix.command }}
+      - run: .ci/run

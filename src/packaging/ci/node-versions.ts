@@ -3,6 +3,7 @@
  * `engines` in package.json promises. SQLite comes with Node, so both differ from release to release.
  *
  *   npm run nodes                   all of them but the one that runs this, which the other tests try
+ *   npm run nodes -- --ends         the oldest and the newest of them
  *   npm run nodes -- 22.13.0 ...    these
  *
  * The releases are pinned, so that a commit that passed goes on passing. To move a pin, try the new release as an
@@ -12,14 +13,16 @@ import { delimiter, join, resolve } from "node:path";
 import { cached, runTool } from "../build.ts";
 import { outcomeOf, runSteps, vitest, type Outcome } from "./steps.ts";
 
-/** Lines of odd numbers end before the next one begins, and are promised to nobody. */
+/** The lines 21, 23 and 25 had no long-term support, and are not tried. */
 const pinned = ["20.19.0", "20.20.2", "22.13.0", "22.24.0", "24.0.0", "24.24.0", "26.0.0", "26.15.1"];
 /** Holds the binary of one release for this machine, and runs nothing when it is installed. */
 const packageName = `node-${process.platform}-${process.arch}`;
 const folder = resolve(".build", "nodes");
 const storeTests = ["run", "--project=fast", "test/unit/adapters/store", "test/contract/store"];
 
-const named = process.argv.slice(2);
+const named = process.argv
+  .slice(2)
+  .flatMap((word) => (word === "--ends" ? pinned.toSpliced(1, pinned.length - 2) : word));
 const versions = named.length > 0 ? named : pinned.filter((version) => version !== process.versions.node);
 const steps = versions.map((version) => {
   const bin = fetchRelease(version);

@@ -1,21 +1,35 @@
 /**
  * `npm test`: runs the tests and ends with one plain line, `N passed, N failed`, counted from vitest's own report.
- * Arguments are handed on to vitest; without any it is everything but what takes long, is held against a release, or
- * needs a browser or real apt and systemd; those have commands of their own.
+ *
+ *   npm test                              the small tests
+ *   npm test -- --size=medium,large       those of these sizes (test-sizes.ts)
+ *   npm test -- FILE, --project=NAME      those, of any size
+ *
+ * All other arguments are handed on to vitest.
  */
 import { spawnSync } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
 import { vitest } from "./steps.ts";
+import { sizes } from "./test-sizes.ts";
 import { verdictOf, type Report } from "./test-verdict.ts";
 
 const report = ".build/test-report.json";
 const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${report}`];
-const given = process.argv.slice(2);
-const chosen = given.length > 0 ? given : ["--project=fast", "--project=e2e"];
+const sizeOption = "--size=";
+const given = process.argv.slice(2).filter((word) => !word.startsWith(sizeOption));
+const asked = process.argv.findLast((word) => word.startsWith(sizeOption))?.slice(sizeOption.length);
+const isChoice = given.some((word) => /^(?:[^-]|--project|--testNamePattern)/u.test(word));
+const chosen = asked ?? (isChoice ? sizes.join() : "small");
+if (given.includes("--size") || !chosen.split(",").every((word) => sizes.some((size) => size === word))) {
+  process.stderr.write(`test: the sizes are ${sizes.join(", ")}, as in --size=small,medium.\n`);
+  process.exit(2);
+}
+// The rules of the house belong to `npm run check`.
+const projects = isChoice ? [] : ["--project=!tidy"];
 
 rmSync(report, { force: true });
-// Simulations make much short-lived garbage, which a larger young generation collects less often.
-const { status } = spawnSync(process.execPath, ["--max-semi-space-size=64", vitest, "run", ...reporters, ...chosen], {
+const { status } = spawnSync(process.execPath, [vitest, "run", ...reporters, ...projects, ...given], {
+  env: { ...process.env, VIGO_TEST_SIZES: chosen },
   stdio: ["ignore", "inherit", "inherit"],
 });
 const { lines, isGood } = verdictOf(readReport(), { status, words: given, env: process.env });
