@@ -187,7 +187,7 @@ interface Placing {
 
 /** Returns the number of files. */
 async function install(resource: ArchiveResource, placing: Placing, ctx: ResourceContext): Promise<number> {
-  const deadline = new Deadline(resource.timeoutS, ctx.downloads.cancel);
+  const deadline = new Deadline(resource.timeoutS, ctx.downloads.cancel, ctx.withdrawn);
   const temporary = join(ctx.downloads.folder ?? tmpdir(), `download-${randomUUID()}`);
   const download = openSync(temporary, "wx+", 0o600);
   try {

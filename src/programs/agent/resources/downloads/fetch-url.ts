@@ -4,18 +4,24 @@
  */
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { request as plainRequest, type ClientRequest, type IncomingMessage, type RequestOptions } from "node:http";
-import { request as secureRequest } from "node:https";
+import { request as httpRequest, type ClientRequest, type IncomingMessage, type RequestOptions } from "node:http";
 import { isIP, type Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "node:tls";
+import { connectByName } from "../../../../adapters/os/first-connection.ts";
 import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
 import { textOf } from "../accounts/accounts.ts";
-import { StillRunning } from "../commands/program-result.ts";
+import { rolledBackText, StillRunning } from "../commands/program-result.ts";
 import { hostOf, machineSettings, portOf, proxyFor } from "./proxy.ts";
 
 const redirectsMax = 10;
 const silenceMs = 60_000;
 const redirects: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
+/** The answers that curl's --retry takes for passing trouble. */
+const transient: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504]);
+const retriesMax = 3;
+/** The rest of the run waits too, so a longer pause is left to the next run. */
+const pauseMsMax = 60_000;
 
 /** Ends the work on one resource after its time, or when the run is canceled. */
 export class Deadline {
@@ -24,8 +30,12 @@ export class Deadline {
   readonly #cancel: AbortSignal | null;
   /** `AbortSignal.any` holds its sources weakly, and the timer of a collected one never fires. */
   readonly #late: AbortSignal;
+  readonly #withdrawn: AbortSignal;
+  readonly #endMs: number;
 
-  constructor(seconds: number, cancel: AbortSignal | null) {
+  constructor(seconds: number, cancel: AbortSignal | null, withdrawn = new AbortController().signal) {
+    this.#withdrawn = withdrawn;
+    this.#endMs = performance.now() + seconds * 1_000;
     this.seconds = seconds;
     this.#cancel = cancel;
     this.#late = AbortSignal.timeout(seconds * 1_000);
@@ -36,6 +46,19 @@ export class Deadline {
   hasPassed(): boolean {
     if (this.#cancel?.aborted === true) throw new StillRunning("the agent stops");
     return this.#late.aborted;
+  }
+
+  leftMs(): number {
+    return this.#endMs - performance.now();
+  }
+
+  /** Waits. Throws as soon as `signal` aborts, and `StillRunning` if a rollback withdraws the version. */
+  async pause(ms: number): Promise<void> {
+    try {
+      await sleep(ms, undefined, { signal: AbortSignal.any([this.signal, this.#withdrawn]) });
+    } catch (caught) {
+      throw this.#withdrawn.aborted ? new StillRunning(rolledBackText) : caught;
+    }
   }
 }
 
@@ -79,14 +102,14 @@ async function* chunksOf(first: URL, bytesMax: number, deadline: Deadline): Asyn
   let response: IncomingMessage | undefined;
   try {
     for (let left = redirectsMax; ; left--) {
-      response = await get(url, url.origin === first.origin && url.username === "" ? first : url, deadline.signal);
+      response = await getWithRetries(url, url.origin === first.origin && url.username === "" ? first : url, deadline);
       const { statusCode = 0, headers } = response;
       if (statusCode === 200) break;
       response.destroy();
       if (!redirects.has(statusCode) || headers.location === undefined)
         throw failure(url, `the server answers with status ${statusCode}`);
       if (left === 0) throw failure(first, `it is redirected more than ${redirectsMax} times`);
-      const next = parsed(headers.location, url);
+      const next = parsed(percentEncoded(headers.location), url);
       if (url.protocol === "https:" && next.protocol === "http:") throw failure(url, "it is redirected to plain http");
       url = next;
     }
@@ -94,7 +117,7 @@ async function* chunksOf(first: URL, bytesMax: number, deadline: Deadline): Asyn
     yield* response;
   } catch (caught) {
     if (deadline.hasPassed()) throw failure(url, `it takes longer than ${deadline.seconds} s`);
-    if (caught instanceof Refused || !(caught instanceof Error)) throw caught;
+    if (caught instanceof Refused || caught instanceof StillRunning || !(caught instanceof Error)) throw caught;
     const code = systemCode(caught);
     throw failure(
       url,
@@ -103,6 +126,34 @@ async function* chunksOf(first: URL, bytesMax: number, deadline: Deadline): Asyn
   } finally {
     response?.destroy();
   }
+}
+
+/** Node gives each byte of a header as one character, which a URL would encode as UTF-8 once more. */
+function percentEncoded(header: string): string {
+  return header.replace(/[\u0080-\u00ff]/gu, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase()}`);
+}
+
+/** Asks a server that is in passing trouble again: when it says, or else after 1, 2 and 4 seconds. */
+async function getWithRetries(url: URL, account: URL, deadline: Deadline): Promise<IncomingMessage> {
+  for (let retries = 0; ; retries++) {
+    const response = await get(url, account, deadline.signal);
+    const { statusCode = 0 } = response;
+    if (!transient.has(statusCode) || retries === retriesMax) return response;
+    response.destroy();
+    const pauseMs = retryAfterMs(response) ?? 1_000 * 2 ** retries;
+    if (pauseMs > Math.min(pauseMsMax, deadline.leftMs()))
+      throw failure(
+        url,
+        `the server answers with status ${statusCode}, and this run cannot wait ${Math.ceil(pauseMs / 1_000)} s for it`,
+      );
+    await deadline.pause(pauseMs);
+  }
+}
+
+/** `Retry-After` has seconds, or a date by the server's clock (RFC 9110). Null if it has neither. */
+function retryAfterMs({ headers: { "retry-after": after = "", date = "" } }: IncomingMessage): number | null {
+  const ms = /^\d+$/u.test(after) ? Number(after) * 1_000 : Date.parse(after) - (Date.parse(date) || Date.now());
+  return ms >= 0 ? ms : null;
 }
 
 /** One request. `account` is the URL whose user and password go with it. */
@@ -114,14 +165,11 @@ async function get(url: URL, account: URL, signal: AbortSignal): Promise<Incomin
   const path = `${url.pathname}${url.search}`;
   const headers = { host: url.host, "user-agent": "vigo", accept: "*/*", ...basic("authorization", account) };
   let request: ClientRequest;
-  if (proxy === null) request = send(url, { path, headers, signal });
+  if (proxy === null) request = send(url, await dial(url, signal), { path, headers, signal });
   else if (url.protocol === "http:") {
     const all = { ...headers, ...basic("proxy-authorization", proxy) };
-    request = send(proxy, { path: `${url.origin}${path}`, headers: all, signal });
-  } else {
-    const socket = await tunnel(proxy, url, signal);
-    request = send(url, { path, headers, signal, createConnection: () => connect({ ...trustOf(url), socket }) });
-  }
+    request = send(proxy, await dial(proxy, signal), { path: `${url.origin}${path}`, headers: all, signal });
+  } else request = send(url, await tunnel(proxy, url, signal), { path, headers, signal });
   const [response] = (await once(request, "response")) as [IncomingMessage];
   return response;
 }
@@ -129,28 +177,45 @@ async function get(url: URL, account: URL, signal: AbortSignal): Promise<Incomin
 async function tunnel(proxy: URL, url: URL, signal: AbortSignal): Promise<Socket> {
   const path = `${url.hostname}:${portOf(url)}`;
   const headers = { host: path, ...basic("proxy-authorization", proxy) };
-  const request = send(proxy, { method: "CONNECT", path, headers, signal });
+  const request = send(proxy, await dial(proxy, signal), { method: "CONNECT", path, headers, signal });
   const [{ statusCode }, socket] = (await once(request, "connect")) as [IncomingMessage, Socket];
   if (statusCode === 200) return socket;
   socket.destroy();
   throw failure(url, `the proxy ${proxy.host} answers with status ${statusCode ?? 0}`);
 }
 
-function send(to: URL, options: RequestOptions): ClientRequest {
-  const agent = options.createConnection === undefined ? { agent: false } : {};
-  const all = { host: hostOf(to), port: portOf(to), timeout: silenceMs, ...agent, ...options };
-  const request = to.protocol === "https:" ? secureRequest({ ...all, ...trustOf(to) }) : plainRequest(all);
-  request.on("timeout", () => request.destroy(new Error(`${to.host} is silent for ${silenceMs / 1_000} s`)));
+async function dial(to: URL, signal: AbortSignal): Promise<Socket> {
+  const patience = AbortSignal.timeout(silenceMs);
+  try {
+    return await connectByName(hostOf(to), portOf(to), AbortSignal.any([signal, patience]));
+  } catch (caught) {
+    throw patience.aborted ? silence(to) : caught;
+  }
+}
+
+function silence({ host }: URL): Error {
+  return new Error(`${host} is silent for ${silenceMs / 1_000} s`);
+}
+
+/** Sends a request over a connection to `to`, which ends with it. */
+function send(to: URL, socket: Socket, options: RequestOptions): ClientRequest {
+  const createConnection = (): Socket => (to.protocol === "https:" ? secured(to, socket) : socket);
+  const request = httpRequest({ ...options, createConnection });
+  request.setTimeout(silenceMs, () => request.destroy(silence(to)));
   // An error after the response has begun reaches the reader of the response too.
   request.on("error", () => undefined);
   return request.end();
 }
 
-/** The authorities are those of the machine, as for apt and curl, and Node's own where it has none. */
-function trustOf(url: URL): { host: string; servername: string; ca?: string } {
+/**
+ * The authorities are those of the machine, and Node's own where it has none. As for apt and curl, one of them is enough
+ * even if it is no root.
+ */
+function secured(url: URL, socket: Socket): Socket {
   const host = hostOf(url);
   const ca = textOf(process.env["SSL_CERT_FILE"] ?? "/etc/ssl/certs/ca-certificates.crt");
-  return { host, servername: isIP(host) === 0 ? host : "", ...(ca !== "" && { ca }) };
+  const servername = isIP(host) === 0 ? host : "";
+  return connect({ socket, host, servername, ...(ca !== "" && { ca, allowPartialTrustChain: true }) });
 }
 
 function basic(header: string, { username, password }: URL): Record<string, string> {

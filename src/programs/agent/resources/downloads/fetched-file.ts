@@ -47,9 +47,9 @@ export async function checkFetchedFile(resource: FileResource, ctx: ResourceCont
   };
 }
 
-async function contentOf(resource: FileResource, { downloads }: ResourceContext): Promise<Buffer> {
+async function contentOf(resource: FileResource, { downloads, withdrawn }: ResourceContext): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  const deadline = new Deadline(resourceLimits.downloadS, downloads.cancel);
+  const deadline = new Deadline(resourceLimits.downloadS, downloads.cancel, withdrawn);
   await fetchUrl(resource, { bytesMax, deadline }, (chunk) => void chunks.push(chunk));
   return Buffer.concat(chunks);
 }
