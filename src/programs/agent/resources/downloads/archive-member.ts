@@ -11,12 +11,15 @@ export const archiveLimits = {
   namesBytes: 33_554_432,
 } as const;
 
+/** Bytes of a file, or a hole in it, which reads as zeros and takes no room. */
+export type Piece = Buffer | { readonly holeBytes: number };
+
 /** One entry of an archive. Nothing in it is checked yet. */
 export type Member = { readonly name: string; readonly mode: number; readonly modifiedS: number } & (
   | { readonly type: "directory" | "special" }
   | { readonly type: "symlink" | "hardlink"; readonly target: string }
   /** `content` gives exactly `size` bytes or throws, and is valid until the next member is asked for. */
-  | { readonly type: "file"; readonly size: number; readonly content: AsyncIterable<Buffer> }
+  | { readonly type: "file"; readonly size: number; readonly content: AsyncIterable<Piece> }
 );
 
 export function badArchive(why: string): Refused {

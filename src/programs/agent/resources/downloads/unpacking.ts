@@ -7,6 +7,8 @@ import {
   closeSync,
   fchmodSync,
   fchownSync,
+  fstatSync,
+  ftruncateSync,
   futimesSync,
   lchownSync,
   linkSync,
@@ -144,10 +146,12 @@ class Unpacking {
   }
 
   async #write(at: string, { content, mode, modifiedS }: Member & { type: "file" }): Promise<void> {
-    const descriptor = openSync(at, "wx", 0o600);
+    // Appending puts each piece behind the hole before it.
+    const descriptor = openSync(at, "ax", 0o600);
     try {
       for await (const piece of content) {
-        writeAll(descriptor, piece);
+        if ("holeBytes" in piece) ftruncateSync(descriptor, fstatSync(descriptor).size + piece.holeBytes);
+        else writeAll(descriptor, piece);
         await this.#pause();
       }
       fchownSync(descriptor, this.#options.uid ?? -1, this.#options.gid ?? -1);

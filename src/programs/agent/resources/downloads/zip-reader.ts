@@ -1,106 +1,103 @@
-/** Reads a zip file by its central directory: entries that are stored or deflated, also with the numbers of Zip64. */
-import { readSync } from "node:fs";
-import { pipeline, Readable } from "node:stream";
-import { createInflateRaw } from "node:zlib";
+/** Reads a zip file with yauzl: entries that are stored or deflated, with the times that unzip gives them. */
+import { isUtf8 } from "node:buffer";
+import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
+import {
+  fromRandomAccessReaderPromise,
+  getFileNameLowLevel,
+  RandomAccessReader,
+  type Entry,
+  type ExtraField,
+  type ZipFile,
+} from "yauzl";
+import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
+import { piecesOf, readAt, type Span } from "./archive-bytes.ts";
 import { archiveLimits, badArchive, type Member } from "./archive-member.ts";
 
-const marks = { end: "PK\u0005\u0006", locator: 0x07064b50, central: 0x02014b50, local: 0x04034b50 } as const;
-const endBytes = 22;
-const unknown32 = 0xffffffff;
 const madeOnUnix = 3;
+const utf8Flag = 0x800;
+/** The extra field in which older programs, such as the Finder of macOS, keep the times of access and change. */
+const oldUnixField = 0x5855;
 const types = { mask: 0o170000, file: 0o100000, directory: 0o040000, symlink: 0o120000 } as const;
-const damaged = "its list of entries is damaged";
 
-/** The bytes of an open file between two positions. */
-export function* piecesOf(descriptor: number, start: number, end: number): Generator<Buffer> {
-  for (let at = start; at < end; at += 262_144) yield readAt(descriptor, at, Math.min(262_144, end - at));
-}
+/** Shows yauzl an open file from one position on, and leaves it open. */
+class ShiftedReader extends RandomAccessReader {
+  readonly #descriptor: number;
+  readonly #shift: number;
 
-export async function* zipMembers(descriptor: number, fileBytes: number): AsyncGenerator<Member, void> {
-  const { count, start } = directoryOf(descriptor, fileBytes);
-  for (let left = count, at = start; left > 0; left--) {
-    const header = readAt(descriptor, at, 46);
-    if (header.readUInt32LE(0) !== marks.central) throw badArchive(damaged);
-    const nameBytes = header.readUInt16LE(28);
-    const rest = readAt(descriptor, at + 46, nameBytes + header.readUInt16LE(30));
-    at += 46 + rest.length + header.readUInt16LE(32);
-    const isUnix = header[5] === madeOnUnix;
-    const written = rest.toString("utf8", 0, nameBytes);
-    const name = isUnix ? written : written.replaceAll("\\", "/");
-    const mode = isUnix ? header.readUInt16LE(40) : 0;
-    const type = name.endsWith("/") ? types.directory : mode & types.mask || types.file;
-    const entry = { name, mode: mode || (type === types.directory ? 0o755 : 0o644), modifiedS: timeOf(header) };
-    const place = placeOf(header, rest.subarray(nameBytes));
-    const content = contentOf(descriptor, header, place);
-    if (type === types.file) yield { ...entry, type: "file", size: place.size, content };
-    else if (type !== types.symlink) yield { ...entry, type: type === types.directory ? "directory" : "special" };
-    else if (place.size > archiveLimits.nameBytes) throw badArchive("the target of a link is too long");
-    else yield { ...entry, type: "symlink", target: Buffer.concat(await Readable.from(content).toArray()).toString() };
+  constructor(descriptor: number, shift: number) {
+    super();
+    this.#descriptor = descriptor;
+    this.#shift = shift;
+  }
+
+  override createReadStream({ start, end }: Span): Readable {
+    return Readable.from(piecesOf(this.#descriptor, this.#shift + start, this.#shift + end), { objectMode: false });
+  }
+
+  override read(to: Buffer, offset: number, length: number, at: number, done: (error: Error | null) => void): void {
+    try {
+      readAt(this.#descriptor, this.#shift + at, length).copy(to, offset);
+    } catch (caught) {
+      return done(caught as Error);
+    }
+    done(null);
   }
 }
 
-function directoryOf(descriptor: number, fileBytes: number): { readonly count: number; readonly start: number } {
-  // A comment of up to 65,535 bytes may follow the last record, and 20 bytes of Zip64 may precede it.
-  const length = Math.min(fileBytes, 65_535 + endBytes + 20);
-  const tail = readAt(descriptor, fileBytes - length, length);
-  const at = length < endBytes ? -1 : tail.lastIndexOf(marks.end, length - endBytes);
-  if (at < 0) throw badArchive("it is cut off");
-  if (at < 20 || tail.readUInt32LE(at - 20) !== marks.locator)
-    return { count: tail.readUInt16LE(at + 10), start: tail.readUInt32LE(at + 16) };
-  const end = readAt(descriptor, Number(tail.readBigUInt64LE(at - 12)), 56);
-  return { count: Number(end.readBigUInt64LE(32)), start: Number(end.readBigUInt64LE(48)) };
+/** The members of the zip that lies in this span of an open file. Throws `Refused` (ARCHIVE_BAD). */
+export async function* zipMembers(descriptor: number, { start, end }: Span): AsyncGenerator<Member, void> {
+  try {
+    // Yauzl would judge the names that it decodes, and unpacking.ts does that for all formats.
+    const options = { decodeStrings: false };
+    const zip = await fromRandomAccessReaderPromise(new ShiftedReader(descriptor, start), end - start, options);
+    for await (const entry of zip.eachEntry()) yield await memberOf(zip, entry);
+  } catch (caught) {
+    throw explained(caught, "its list of entries is damaged");
+  }
 }
 
-type Place = Readonly<Record<"size" | "packedBytes" | "offset", number>>;
+async function memberOf(zip: ZipFile, entry: Entry): Promise<Member> {
+  const isUnix = entry.versionMadeBy >> 8 === madeOnUnix;
+  const written = decoded(entry, entry.fileNameRaw, entry.extraFields);
+  const name = isUnix ? written : written.replaceAll("\\", "/");
+  const mode = isUnix ? entry.externalFileAttributes >>> 16 : 0;
+  const type = name.endsWith("/") ? types.directory : mode & types.mask || types.file;
+  const member = { name, mode: mode || (type === types.directory ? 0o755 : 0o644), modifiedS: timeOf(entry) };
+  const size = entry.uncompressedSize;
+  if (type === types.file) return { ...member, type: "file", size, content: contentOf(zip, entry) };
+  if (type !== types.symlink) return { ...member, type: type === types.directory ? "directory" : "special" };
+  if (size > archiveLimits.nameBytes) throw badArchive("the target of a link is too long");
+  return { ...member, type: "symlink", target: decoded(entry, await buffer(contentOf(zip, entry)), []) };
+}
 
-/** A number that is too large for its field stands in the extra field 1, in the order in which they are read here. */
-function placeOf(header: Buffer, extra: Buffer): Place {
-  let at = 0;
-  while (at + 4 <= extra.length && extra.readUInt16LE(at) !== 1) at += 4 + extra.readUInt16LE(at + 2);
-  const numberAt = (field: number): number => {
-    if (header.readUInt32LE(field) !== unknown32) return header.readUInt32LE(field);
-    if ((at += 8) + 4 > extra.length) throw badArchive(damaged);
-    return Number(extra.readBigUInt64LE(at - 4));
-  };
-  return { size: numberAt(24), packedBytes: numberAt(20), offset: numberAt(42) };
+/** Many programs write UTF-8 without setting its flag, so only other bytes are taken as code page 437. */
+function decoded({ generalPurposeBitFlag }: Entry, name: Buffer, fields: ExtraField[]): string {
+  return getFileNameLowLevel(isUtf8(name) ? utf8Flag : generalPurposeBitFlag, name, fields, true);
+}
+
+/** The exact time of an extra field; without one the time of DOS, which is taken in the machine's zone. */
+function timeOf(entry: Entry): number {
+  const old = entry.extraFields.find(({ id, data }) => id === oldUnixField && data.length >= 8);
+  const seconds = old?.data.readInt32LE(4) ?? entry.getLastModDate().getTime() / 1_000;
+  // The fields of Unix have 32 bits, so only the date of DOS tells a time after 2038 from one before 1970.
+  const hasWrapped = seconds < 0 && entry.getLastModDate({ forceDosFormat: true }).getFullYear() >= 2038;
+  return hasWrapped ? seconds + 2 ** 32 : seconds;
 }
 
 /** The checksum of the entry is not compared, since that of the whole file was. */
-async function* contentOf(
-  descriptor: number,
-  header: Buffer,
-  { size, packedBytes, offset }: Place,
-): AsyncGenerator<Buffer> {
-  const method = header.readUInt16LE(10);
-  if ((header.readUInt16LE(8) & 1) !== 0) throw badArchive("it is encrypted");
-  if (method !== 0 && method !== 8) throw badArchive("it is packed by another method than deflate");
-  const local = readAt(descriptor, offset, 30);
-  if (local.readUInt32LE(0) !== marks.local) throw badArchive(damaged);
-  const start = offset + 30 + local.readUInt16LE(26) + local.readUInt16LE(28);
-  const packed = piecesOf(descriptor, start, start + packedBytes);
-  const pieces: AsyncIterable<Buffer> | Iterable<Buffer> =
-    method === 0 || packedBytes === 0 ? packed : pipeline(Readable.from(packed), createInflateRaw(), () => undefined);
-  let left = size;
-  for await (const piece of pieces) {
-    if ((left -= piece.length) < 0) break;
-    yield piece;
+async function* contentOf(zip: ZipFile, entry: Entry): AsyncGenerator<Buffer> {
+  if (entry.isEncrypted()) throw badArchive("it is encrypted");
+  if (!entry.canDecodeFileData()) throw badArchive("it is packed by another method than deflate");
+  if (entry.compressedSize === 0 && entry.uncompressedSize === 0) return;
+  try {
+    yield* await zip.openReadStreamPromise(entry);
+  } catch (caught) {
+    throw explained(caught, "an entry is damaged, or has another size than it says");
   }
-  if (left !== 0) throw badArchive("an entry has another size than it says");
 }
 
-/** The date and time of DOS have no zone, and are taken as UTC. */
-function timeOf(header: Buffer): number {
-  const time = header.readUInt16LE(12);
-  const date = header.readUInt16LE(14);
-  return (
-    Date.UTC(1980 + (date >> 9), ((date >> 5) & 15) - 1, date & 31, time >> 11, (time >> 5) & 63, (time & 31) * 2) /
-    1_000
-  );
-}
-
-function readAt(descriptor: number, position: number, length: number): Buffer {
-  const bytes = Buffer.allocUnsafe(length);
-  if (position > archiveLimits.downloadBytes || readSync(descriptor, bytes, 0, length, position) < length)
-    throw badArchive("it is cut off");
-  return bytes;
+/** The errors of yauzl are those without a code. */
+function explained(caught: unknown, why: string): unknown {
+  return caught instanceof Refused || systemCode(caught) !== undefined ? caught : badArchive(why);
 }
