@@ -36,6 +36,7 @@ const keySynonyms: Synonyms = {
   run: ["cmd", "job"],
   cwd: ["chdir"],
   env: ["environment"],
+  except: ["exclude"],
   sha256: ["checksum"],
   variables: ["vars", "defaults"],
   resources: ["tasks"],

@@ -33,7 +33,7 @@ import { Accounts } from "./resources/accounts/accounts.ts";
 import { Apt } from "./resources/packages/apt.ts";
 import { PackageBatches } from "./resources/packages/package-batches.ts";
 import { LongJob, rolledBackText, StillRunning } from "./resources/commands/program-result.ts";
-import { checkResource, isRefreshable } from "./resources/behaviors.ts";
+import { changeResource, checkResource, isRefreshable } from "./resources/behaviors.ts";
 import { PendingRefreshes, type RefreshStore } from "./resources/pending-refreshes.ts";
 import { FileTree } from "./resources/files/file-tree.ts";
 import { createProgramRunner, type RunProgram } from "./resources/commands/program.ts";
@@ -291,7 +291,8 @@ class ApplyRun {
     check: CheckResult & { type: "differs" },
     mayRefresh: boolean,
   ): Promise<Verdict> {
-    const { summary, apply: change, deferred, finalSummary } = check;
+    const { summary, deferred, finalSummary } = check;
+    const change = (): Promise<void> => changeResource(resource, check.apply, this.#ctx);
     const remark = this.#keeping?.keep(id, resource, check) ?? null;
     const added = this.#refreshes.add(this.#muted(id, resource).notify);
     // Dpkg may have work left when the package already looks as wanted, so the change is recorded until it ends

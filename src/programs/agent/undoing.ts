@@ -224,5 +224,8 @@ function indexOf(catalog: readonly Resource[]): CatalogIndex {
 
 function faultText(id: string, by: string): string {
   const message = `The policy contradicts itself on this machine: ${id} is undone by ${by} whenever both are applied.`;
-  return refusalLine({ code: "POLICY_CONFLICT", message, next: "change one of them, then run vigocli config publish" });
+  const remedy = id.startsWith("archive ")
+    ? "leave those paths out of the archive with `except`"
+    : "change one of them";
+  return refusalLine({ code: "POLICY_CONFLICT", message, next: `${remedy}, then run vigocli config publish` });
 }

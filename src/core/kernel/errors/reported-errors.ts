@@ -16,7 +16,7 @@ export const reportedErrors = {
   ARCHIVE_UNSAFE: [
     "failed",
     "The archive holds a device, or a name or link that leads out of its folder.",
-    "use another archive",
+    "use another archive, or give except or allow_outside_links",
     "lasting",
   ],
   ATTRIBUTES_LOST: ["failed", "The file's ACL or extended attributes cannot be kept.", "getfattr -d -m - FILE"],

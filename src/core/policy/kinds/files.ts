@@ -6,13 +6,16 @@ import { escapeBraces } from "../fill.ts";
 import { resourceLimits } from "../resource-limits.ts";
 import { computed, computedFrom, optIn, optional, orEmpty, orNull, required, withDefault } from "./field.ts";
 import { kind } from "./kind.ts";
+import { belowFolder, wildcardTests } from "./paths.ts";
 import { account, common, ensure, perVariable, secrets } from "./shared-fields.ts";
 import {
   absolutePath,
   bareText,
   choice,
   flag,
+  hasAllNames,
   integer,
+  list,
   longText,
   nameMatching,
   nonEmpty,
@@ -338,6 +341,12 @@ const line = kind("line", {
   }),
 });
 
+const hasNames = (pattern: string): boolean => hasAllNames.accepts(`/${pattern.replace(/^\//u, "")}/*`);
+const exception = text(...wildcardTests, {
+  accepts: hasNames,
+  message: "This is a path in the folder, such as webapps/examples, with no / at its end and no `..`, `.` or `//`.",
+});
+
 const archive = kind("archive", {
   number: 11,
   level: 5,
@@ -359,6 +368,19 @@ const archive = kind("archive", {
       key: "timeout",
       about: "Seconds for fetching and unpacking it.",
     }),
+    except: optional(list(exception, resourceLimits.exceptions), {
+      number: 13,
+      level: 6,
+      merge: "exact",
+      about: "Patterns of paths in the folder that are left out, with all below them, such as webapps/examples.",
+      whenFilled: { ...hasAllNames, accepts: hasNames },
+    }),
+    allowOutsideLinks: optIn({
+      number: 14,
+      level: 6,
+      merge: "exact",
+      about: "Allows symbolic links that lead out of the folder, as in a virtual environment of Python.",
+    }),
     ...common,
     secrets,
   },
@@ -367,6 +389,12 @@ const archive = kind("archive", {
       at: "path",
       holds: (one) => one.ensure === "absent" || (one.url !== undefined && one.sha256 !== undefined),
       message: "This archive needs a `url` and a `sha256`.",
+    },
+    {
+      at: "except",
+      holds: ({ path, except = [] }) =>
+        except.every((one) => `${path}${one}`.includes("{{") || belowFolder(path, one) !== null),
+      message: "A path of `except` lies in the archive's folder; write it from there on, without a / at its beginning.",
     },
   ],
   isFolder: true,

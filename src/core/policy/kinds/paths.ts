@@ -3,9 +3,9 @@ import { resourceLimits } from "../resource-limits.ts";
 import { optional, required } from "./field.ts";
 import { kind } from "./kind.ts";
 import { account, common, ensure } from "./shared-fields.ts";
-import { absolutePath, choice, hasAllNames, list, text } from "./value.ts";
+import { absolutePath, choice, hasAllNames, list, text, type TextTest } from "./value.ts";
 
-const pattern = absolutePath(
+export const wildcardTests: readonly TextTest[] = [
   {
     accepts: (path) => path !== "/" && path.split("/").every((name) => name === "**" || !name.includes("**")),
     message:
@@ -16,7 +16,15 @@ const pattern = absolutePath(
     accepts: (path) => !/\?|\[[^[\]]+\]|\{[^{},]*,[^{}]*\}/u.test(path),
     message: "A pattern has no other wildcards than * and **; write * for ? and [ab], and use `each` for {a,b}.",
   },
-);
+];
+
+const pattern = absolutePath(...wildcardTests);
+
+/** A pattern from the folder on, which may be written so or as a whole path; null for a whole path elsewhere. */
+export function belowFolder(folder: string, written: string): string | null {
+  if (!written.startsWith("/")) return written;
+  return written.startsWith(`${folder}/`) ? written.slice(folder.length + 1) : null;
+}
 
 /** Octal, or changes as chmod writes them. Each change says whom it is for, so no umask has a part in it. */
 export const modeChange = /^(?:[0-7]{3,4}|[ugoa]+[-+=][rwxXst]*(?:,[ugoa]+[-+=][rwxXst]*)*)$/u;

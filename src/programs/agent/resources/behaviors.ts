@@ -80,6 +80,16 @@ export async function checkResource(
   return behaviorOf(resource).check(resource, ctx, isRefreshed);
 }
 
+/** Makes the change that a check has returned. A command or service may set modes in an archive, which must not undo that. */
+export async function changeResource(
+  { kind }: Resource,
+  change: () => void | Promise<void>,
+  ctx: ResourceContext,
+): Promise<void> {
+  if ((kind !== "command" && kind !== "service") || !ctx.catalog.some((one) => one.kind === "archive")) return change();
+  return (await import("./downloads/archive-drift.ts")).yieldingTo(change, ctx);
+}
+
 export function isRefreshable(resource: Resource): boolean {
   return behaviorOf(resource).isRefreshable?.(resource) ?? false;
 }

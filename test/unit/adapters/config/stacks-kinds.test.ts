@@ -91,6 +91,10 @@ test.for([
   [`{file: /x, content: x, ${fetched}}`, "has no `content`"],
   ["{archive: /x, url: 'https://example.com/x'}", "a `sha256`"],
   [`{archive: /x, url: 'ftp://example.com/x', ${sha}}`, "begins with https://"],
+  [`{archive: /x, ${fetched}, except: [/y/docs]}`, "lies in the archive's folder"],
+  [`{archive: /x, ${fetched}, except: [../docs]}`, "a path in the folder"],
+  [`{archive: /x, ${fetched}, except: ["doc?"]}`, "no other wildcards"],
+  [`{archive: /x, ${fetched}, exclude: [docs]}`, "except"],
   ["{archive: /x, url: 'https://example.com/x', sha256: abc}", "64 hex digits"],
   ["{service: s, masked: true, enabled: true}", "neither run nor be enabled"],
   ["{package: aa, purge: true}", "ensure: absent"],
@@ -105,6 +109,14 @@ test("a password in a URL has to be a secret", () => {
   expect(told(read(archive("me:{{ word }}"), "secrets: {word: sesame}"))).toBe("");
   for (const result of [read(archive("me:sesame")), read(archive("{{ word }}"), "variables: {word: sesame}")])
     expect(told(result)).toMatch(/^(?![^]*sesame).*write it below `secrets`/u);
+});
+
+test.for([
+  ["except: [docs, /x/*.bat]", 6],
+  ["allow_outside_links: true", 6],
+  ["allow_outside_links: false", 5],
+] as const)("an archive with %s needs an agent of level %d", ([field, level]) => {
+  expect(served(`{archive: /x, ${fetched}, ${field}}`).levelFor(host)).toBe(level);
 });
 
 test("what leaves the policy is named with its removal, and an archive as irreversible", () => {

@@ -1,6 +1,6 @@
 /** Archives that real tools have packed, fetched from a server on loopback. */
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { ArchiveResource, Resource } from "../../../../src/core/policy/resource.ts";
@@ -44,6 +44,12 @@ test.for([
   "tar cf out v1 v1",
   "zip -qry out.zip v1; mv out.zip out",
   "zip -qry0 -fz out.zip v1; mv out.zip out",
+  "tar c v1 | pzstd -q > out",
+  "zip -qry z v1; echo '#!/bin/sh' | cat - z.zip > out",
+  "zip -qry -fz z v1; echo '#!/bin/sh' | cat - z.zip > out",
+  "zip -qry z v1; echo '#!/bin/sh' | cat - z.zip > out.zip; zip -qA out.zip; mv out.zip out",
+  "zip -qry z v1; head -c 999 /dev/zero | cat z.zip - > out",
+  "zip -q z v1/twin; tar cf out v1 z.zip",
 ])("%s is unpacked once, without set-user-id or writing for others", async (pack) => {
   const { root, sh, asked, archive, apply } = await machine();
   const one = archive(packed(`${app}${pack}`), { path: "/opt/app", strip: 1, mode: "0750" });
@@ -114,6 +120,10 @@ test.for([
   ["BAD", "seq 99999 > x; tar cJ x | head -c 9000 > out"],
   ["BAD", "seq 99999 > x; zip -q - x | head -c 9000 > out"],
   ["BAD", "seq 99 > x; zip -qP word out.zip x; mv out.zip out"],
+  ["BAD", "seq 9999 > x; zip -qZ bzip2 out.zip x; mv out.zip out"],
+  ["BAD", "seq 9999 > x; zip -q z x; mv z.zip out; dd if=/dev/zero of=out bs=60 seek=1 count=9 conv=notrunc"],
+  ["BAD", "truncate -s 1M x; tar cS --format=pax x | sed s/^1048576$/9048576/ > out"],
+  ["TOO_LARGE", "truncate -s 9G x; tar cSf out x"],
   ["BAD", "tar czf out -T /dev/null"],
   ["TOO_LARGE", "truncate -s 9G x; tar c x | head -c 9000 > out"],
 ] as const)("ARCHIVE_%s leaves the old folder: %s", async ([code, script]) => {
@@ -149,8 +159,175 @@ test.skipIf(process.geteuid?.() !== 0)("a folder with a mount in it is neither r
   const { folder, sh, run } = await accountsMachine();
   const { offer } = await fileServer();
   const path = `${folder}/my app`;
-  expect(await run(a("archive", { path, ...offer(first()) }))).toEqual(["changed"]);
-  sh("mount -t tmpfs none 'my app/lib'");
+  const bytes = first();
+  expect(await run(a("archive", { path, ...offer(bytes) }))).toEqual(["changed"]);
+  sh("cp -p 'my app/lib/old' .; mount -t tmpfs none 'my app/lib'; cp -p old 'my app/lib'");
+  expect(await run(a("archive", { path, ...offer(bytes) }))).toEqual(["ok"]);
   for (const says of [offer(second()), { ensure: "absent" } as const])
     expect(await run(a("archive", { path, ...says }))).toEqual(["failed PATH_REFUSED"]);
+});
+
+test.for([1_700_000_001, 2_200_000_001])("a file of a zip from another zone gets its exact time %d", async (time) => {
+  const { sh, archive, apply } = await machine();
+  await apply(archive(packed(`touch -d @${time} x; TZ=JST-9 zip -q z x; mv z.zip out`)));
+  expect(sh("stat -c %Y app/x")).toBe(String(time));
+});
+
+test("names and targets in a zip are UTF-8 where they can be, and else code page 437", async () => {
+  const { sh, archive, apply, list } = await machine();
+  const files = "n=$(printf 'M\\201nze'); echo 1 > $n; ln -s $n link; echo 2 > Öl";
+  await apply(archive(packed(`${files}; LC_ALL=C zip -qy z *; mv z.zip out`)));
+  expect([...list(), sh("cat app/link")]).toEqual(["./app/Münze:1", "./app/Öl:2", "1"]);
+});
+
+test.for(["gnu", "pax --sparse-version=0.0", "pax --sparse-version=0.1", "pax --sparse-version=1.0"])(
+  "sparse files of the format %s keep their content and their holes",
+  async (format) => {
+    const { sh, archive, apply } = await machine();
+    const files = `for n in $(seq 50); do truncate -s +64K ${long}; echo $n >> ${long}; done; echo x > y; truncate -s 1M y z`;
+    await apply(archive(packed(`${files}; sha256sum * > .sums; tar cSf out --format=${format} * .sums`)));
+    expect(Number(sh("cd app; sha256sum --quiet -c .sums; du -sk | cut -f1"))).toBeLessThan(1_024);
+  },
+);
+
+test("Python may write its caches anew", async () => {
+  const { sh, archive, apply } = await machine();
+  const one = archive(packed("mkdir __pycache__; touch __pycache__/a.pyc; tar cf out __pycache__"));
+  await apply(one);
+  sh("echo compiled > app/__pycache__/a.pyc");
+  expect(await apply(one)).toEqual(["ok"]);
+});
+
+test("what `except` names is left out, and comes back without it", async () => {
+  const { sh, archive, apply, list } = await machine();
+  const files =
+    "mkdir -p v/demo v/lib; cd v; echo 1 > demo/a; ln demo/a lib/a; echo 2 > lib/b.bat; mkfifo pipe; ln -s /etc etc";
+  const bytes = packed(`${files}; cd ..; tar cf out --sort=name v`);
+  const without = (...more: string[]) => archive(bytes, { strip: 1, except: ["pipe", "etc", ...more] });
+  await apply(without());
+  expect([await apply(without("demo", "**/*.bat")), sh("ls app"), list()]).toEqual([
+    ["changed"],
+    "lib",
+    ["./app/lib/a:1"],
+  ]);
+  expect(await apply(without("**/*.bat", "/app/demo"))).toEqual(["ok"]);
+  expect([await apply(without("*")), await apply(without("/demo"))]).toEqual([
+    ["failed ARCHIVE_BAD"],
+    ["failed PATH_BAD"],
+  ]);
+  expect([await apply(without()), list().length]).toEqual([["changed"], 3]);
+});
+
+test("links that lead out can be allowed, and nothing is written or removed through them", async () => {
+  const { root, sh, archive, apply } = await machine();
+  const allowed = (script: string) => archive(packed(script), { allowOutsideLinks: true });
+  sh("mkdir other; touch other/old");
+  const link = `ln -s ${root}/other lib; tar cf out lib`;
+  for (const more of [
+    "rm lib; mkdir lib; touch lib/new; tar rf out lib/new",
+    "rm lib; mkdir lib; tar rf out lib",
+    "ln -s x x; tar rf out x",
+  ])
+    expect(await apply(allowed(`${link}; ${more}`))).toEqual(["failed ARCHIVE_UNSAFE"]);
+  await apply(archive(first()));
+  sh("touch app/lib/theirs");
+  const bytes = packed(link);
+  const one = archive(bytes, { allowOutsideLinks: true });
+  expect([await apply(one), await apply(one), sh("ls app/lib/")]).toEqual([["changed"], ["ok"], "old"]);
+  expect(await apply(archive(bytes))).toEqual(["failed ARCHIVE_UNSAFE"]);
+  expect([await apply(archive(first())), sh("find other -type f -empty")]).toEqual([["changed"], "other/old"]);
+});
+
+const linked = () => packed("mkdir -p lib/deep; touch tool lib/deep/a; ln tool twin; ln -s tool run; tar cf out *");
+const attributes = "find app -printf '%p %m %U:%G %l\\n' | sort";
+
+test.for(["ln -sfn /etc app/run", "chmod 777 app/tool", "chmod u+s app/tool", "chmod -R go= app"])(
+  "%s is repaired without a download",
+  async (harm) => {
+    const { root, sh, asked, archive, apply } = await machine();
+    const one = archive(linked(), { mode: "0755" });
+    await apply(one);
+    const before = sh(attributes);
+    const harmed = sh(`${harm}; ${attributes}`);
+    expect([await resultsIn(root, [one], { dryRun: true }), sh(attributes)]).toEqual([["changed"], harmed]);
+    expect([await apply(one), await apply(one), sh(attributes), asked.length]).toEqual([
+      ["changed"],
+      ["ok"],
+      before,
+      1,
+    ]);
+  },
+);
+
+test.for<readonly [string, readonly Resource[]]>([
+  ["a pattern of modes", [a("paths", { name: "/app/lib/**", mode: "g+w,o-r" })]],
+  ["a pattern with an exception", [a("paths", { name: "/app/**", mode: "0750", except: ["/app/t*"] })]],
+  ["a pattern behind a link", [a("symlink", { target: "app/lib" }), a("paths", { name: "/link/**", mode: "o=" })]],
+  [
+    "a pattern that removes",
+    [
+      a("paths", { name: "/app/**/.*", ensure: "absent" }),
+      a("paths", { name: "/app/lib/**", ensure: "absent" }),
+      a("directory", { path: "/app/lib/deep", ensure: "absent" }),
+    ],
+  ],
+  ["the mode of a file with two names", [a("file", { path: "/app/tool", rightsOnly: true, mode: "0700" })]],
+  ["a directory and a link", [a("directory", { path: "/app/lib", mode: "0700" }), a("symlink", { path: "/app/run" })]],
+  ["a command", [a("command", { run: "chmod 700 app/lib; ln -sf twin app/run; touch done", creates: "/done" })]],
+])("an archive does not undo %s, and still repairs the rest", async ([, others]) => {
+  const { sh, asked, archive, apply } = await machine();
+  const all = [archive(linked()), ...others];
+  const quiet = all.map(() => "ok");
+  await apply(...all);
+  const before = sh(attributes);
+  expect(await apply(...all)).toEqual(quiet);
+  sh("find app -type f ! -name '.*' -exec chmod 777 {} +");
+  await apply(...all);
+  expect([sh(attributes), await apply(...all), asked.length]).toEqual([before, quiet, 1]);
+});
+
+test.skipIf(process.geteuid?.() !== 0)(
+  "a pattern gives the folder away but not its record, also after a new archive",
+  async () => {
+    const { sh, archive, apply } = await machine();
+    const given = a("paths", { name: "/app/**", owner: "4242" });
+    for (const one of [archive(first()), archive(linked())]) {
+      await apply(one, given);
+      expect([await apply(one, given), sh("find app ! -type l ! -uid 4242")]).toEqual([
+        ["ok", "ok"],
+        "app/.vigo-archive",
+      ]);
+    }
+  },
+);
+
+test.skipIf(process.geteuid?.() !== 0)(
+  "the archive's owner is restored, by unpacking where others could gain",
+  async () => {
+    const { sh, asked, archive, apply } = await machine();
+    const one = archive(linked(), { owner: "4242" });
+    await apply(one);
+    const before = sh(attributes);
+    for (const [harm, downloads] of [
+      ["chown 7 app/lib/deep/a; ln -sf x app/run", 1],
+      ["chown 7 app/twin", 2],
+    ] as const) {
+      sh(harm);
+      expect([await apply(one), sh(attributes), asked.length]).toEqual([["changed"], before, downloads]);
+    }
+  },
+);
+
+test("a record of release 0.2.0 is judged by type, size and time alone", async () => {
+  const { root, sh, archive, apply } = await machine();
+  const one = archive(linked());
+  sh("mkdir app; touch -d @7 app/tool; chmod 777 app/tool; ln -s elsewhere app/run");
+  const entries = [
+    { path: "tool", type: "file", size: 0, modifiedS: 7 },
+    { path: "run", type: "symlink" },
+  ];
+  writeFileSync(join(root, "app/.vigo-archive"), JSON.stringify({ wanted: `${one.sha256} 0  `, entries }));
+  expect(await apply(one)).toEqual(["ok"]);
+  sh("touch app/tool");
+  expect(await apply(one)).toEqual(["changed"]);
 });

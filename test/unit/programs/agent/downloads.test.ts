@@ -116,6 +116,63 @@ test("https is checked against the machine's authorities, also through a proxy",
   expect(await told(`https://${secure}/down`)).toContain("redirected to plain http");
 });
 
+test("an issuing authority that the machine trusts is enough, for the names that it has signed", async () => {
+  const cwd = tempFolder();
+  const script = `make() { n=$1; shift; openssl req -x509 -newkey ed25519 -nodes -keyout $n.key -out $n -subj /CN=$n "$@"; }
+    make root; for ca in issuer other; do make $ca -CA root -CAkey root.key; done
+    make leaf -CA issuer -CAkey issuer.key -addext subjectAltName=IP:127.0.0.1; cat issuer >> leaf`;
+  execFileSync("sh", ["-ec", script], { cwd, stdio: "pipe" });
+  const [key, cert] = ["leaf.key", "leaf"].map((name) => readFileSync(join(cwd, name)));
+  const address = await listening(createServer({ key, cert }, (_, response) => response.end("tool")));
+  withEnvironment({ no_proxy: "*", SSL_CERT_FILE: join(cwd, "issuer") });
+  expect(await told(`https://${address}/`)).toMatch(/^new file/u);
+  expect(await told(`https://${address.replace("127.0.0.1", "localhost")}/`)).toContain("does not match");
+  withEnvironment({ SSL_CERT_FILE: join(cwd, "other") });
+  expect(await told(`https://${address}/`)).toContain("issuer certificate");
+});
+
+const date = "Sun, 06 Nov 1994 08:49:37 GMT";
+
+test.for([
+  [503, "0", 3, 4, "new file"],
+  [429, date, 1, 2, "new file"],
+  [502, "soon", 1, 2, "new file"],
+  [503, "0", 9, 4, "status 503"],
+  [503, date.replace("08:", "09:"), 1, 1, "cannot wait 3600 s"],
+  [404, "0", 1, 1, "status 404"],
+] as const)(
+  "status %d with Retry-After: %s, %d times, takes %d requests",
+  async ([status, after, times, requests, text]) => {
+    let asked = 0;
+    const address = await serving((_, response) =>
+      response.writeHead(++asked > times ? 200 : status, { date, "retry-after": after }).end("tool"),
+    );
+    expect(await told(`http://${address}/`)).toContain(text);
+    expect(asked).toBe(requests);
+  },
+);
+
+test.for(["cancel", "withdrawn"])("the signal `%s` ends the wait for a busy server", async (name) => {
+  const end = new AbortController();
+  const address = await serving(({ socket }, response) => {
+    socket.on("close", () => end.abort());
+    response.writeHead(503, { "retry-after": "60" }).write("busy");
+  });
+  const file = a("file", { url: `http://${address}/`, sha256 });
+  expect(await resultsIn(tempFolder(), [file], { [name]: end.signal })).toEqual(["skipped"]);
+});
+
+test.for([
+  ["utf8", "/%C3%A4%20"],
+  ["latin1", "/%E4%20"],
+] as const)("a redirect in raw %s keeps its bytes", async ([encoding, path]) => {
+  const address = await serving(({ url, socket }, response) => {
+    if (url === "/") socket.end("HTTP/1.1 302 Found\r\nLocation: /ä%20\r\n\r\n", encoding);
+    else response.writeHead(url === path ? 200 : 404).end("tool");
+  });
+  expect(await told(`http://${address}/`)).toMatch(/^new file/u);
+});
+
 test.for([
   ["example.com", "a.example.com", true],
   [".example.com, other", "example.com", true],

@@ -41,6 +41,11 @@ export function workName(name: string): string {
   return `.vigo-${sha256Hex(name, 16)}.archive`;
 }
 
+/** Whether a path is a record, a work folder or in one. These are trusted only while they are the agent's alone. */
+export function isBookkeeping(path: string): boolean {
+  return path.endsWith(`/${recordName}`) || /\/\.vigo-[0-9a-f]+\.archive(?:\/|$)/u.test(path);
+}
+
 /** Opens the work folder of the entry, which is made if it is missing. Throws `Refused` (PATH_UNSAFE) for another's. */
 export function openWork(location: EntryLocation): OpenFolder {
   const at = location.systemPath(workName(location.name));
@@ -53,9 +58,9 @@ export function openWork(location: EntryLocation): OpenFolder {
   throw new Refused({ code: "PATH_UNSAFE", message, value: location.path, next: `ls -ld ${quoted(location.path)}` });
 }
 
-/** Throws `Refused` (PATH_REFUSED) if a file system is mounted at the entry or below it, which no rename can carry over. */
-export function requireNoMount(location: EntryLocation): void {
-  if (location.planned?.hidesDisk === true) return;
+/** The paths at which a file system is mounted, at the entry or below it. */
+export function mountsIn(location: EntryLocation): string[] {
+  if (location.planned?.hidesDisk === true) return [];
   const top = join(realpathSync.native(location.systemPath(".")), location.name);
   // The fifth field is the mount point, with octal escapes for blanks.
   const mounts = textOf("/proc/self/mountinfo")
@@ -65,7 +70,12 @@ export function requireNoMount(location: EntryLocation): void {
         String.fromCharCode(Number.parseInt(code, 8)),
       ),
     );
-  const mount = mounts.find((one) => `${one}/`.startsWith(`${top}/`));
+  return mounts.filter((one) => `${one}/`.startsWith(`${top}/`)).map((one) => location.path + one.slice(top.length));
+}
+
+/** Throws `Refused` (PATH_REFUSED) if a file system is mounted at the entry or below it, which no rename can carry over. */
+export function requireNoMount(location: EntryLocation): void {
+  const [mount] = mountsIn(location);
   if (mount === undefined) return;
   const message =
     "The folder of an archive is replaced as a whole, so nothing may be mounted at it or in it; name another.";

@@ -1,26 +1,57 @@
 /**
  * The record of an unpacked archive: a hidden file in its folder that says which archive it was and what it brought. It
- * arrives with the folder in one rename, so the two always agree.
+ * arrives with the folder in one rename, so the two always agree. Records of release 0.2.0 lack all that is optional
+ * here, and that release ignores it.
  */
-import { closeSync, constants, fstatSync, lstatSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  lstatSync,
+  openSync,
+  readFileSync,
+  readlinkSync,
+  writeFileSync,
+  type Stats,
+} from "node:fs";
 import { systemCode } from "../../../../adapters/os/refused.ts";
+import { modeBits } from "../files/attributes.ts";
+import { writeEntry } from "../files/entry.ts";
+import type { EntryLocation } from "../files/file-tree.ts";
 import { archiveLimits } from "./archive-member.ts";
 
 export const recordName = ".vigo-archive";
 
-export type Unpacked = { readonly path: string } & (
-  | { readonly type: "directory" | "symlink" }
-  | { readonly type: "file"; readonly size: number; readonly modifiedS: number }
-);
+/** What can be repaired without the archive. One that a record leaves out is not compared. */
+interface Attributes {
+  readonly mode?: number;
+  readonly uid?: number;
+  readonly gid?: number;
+  readonly target?: string;
+}
+
+export const attributeNames = ["mode", "uid", "gid", "target"] as const;
+
+export type Unpacked = { readonly path: string } & Attributes &
+  (
+    | { readonly type: "directory" | "symlink" }
+    /** `isCache`: a program writes it anew as it sees fit, so it is not compared at all. */
+    | { readonly type: "file"; readonly size: number; readonly modifiedS: number; readonly isCache?: true }
+  );
 
 export interface ArchiveRecord {
-  /** All that decides what is unpacked: checksum, `strip`, owner and group. */
+  /** All that decides what is unpacked: checksum, `strip`, owner, group and `except`. */
   readonly wanted: string;
   readonly entries: readonly Unpacked[];
+  readonly hasOutsideLinks?: boolean;
 }
 
 export function saveRecord(folder: string, record: ArchiveRecord): void {
   writeFileSync(`${folder}/${recordName}`, JSON.stringify(record), { flag: "wx", mode: 0o600 });
+}
+
+export function replaceRecord(location: EntryLocation, record: ArchiveRecord): void {
+  writeEntry(location, Buffer.from(JSON.stringify(record)), { mode: 0o600, uid: null, gid: null });
 }
 
 /** Null if the folder has none. One that is damaged or another user's lists nothing, so nothing is removed by it. */
@@ -42,14 +73,39 @@ export function loadRecord(folder: string): ArchiveRecord | null {
   }
 }
 
-/** Whether an entry is there, and a file with the size and time that it was given. */
-export function isIntact(folder: string, entry: Unpacked): boolean {
+/** An entry that is not as it is recorded. */
+export interface Deviation {
+  readonly entry: Unpacked;
+  /** Null if it is missing, of another type, or a file with another size or time. */
+  readonly status: Stats | null;
+  /** Those that differ, as they are now. */
+  readonly attributes: Attributes;
+}
+
+export function deviationsIn(folder: string, { entries }: ArchiveRecord): Deviation[] {
+  return entries.flatMap((entry): Deviation[] => {
+    if ("isCache" in entry) return [];
+    const at = `${folder}/${entry.path}`;
+    const status = statusUnlessGone(at);
+    if (status === null || !isIntact(entry, status)) return [{ entry, status: null, attributes: {} }];
+    const { uid, gid } = status;
+    const now = { mode: status.mode & modeBits, uid, gid, target: entry.target && readlinkSync(at) };
+    const names = attributeNames.filter((name) => entry[name] !== undefined && entry[name] !== now[name]);
+    if (names.length === 0) return [];
+    return [{ entry, status, attributes: Object.fromEntries(names.map((name) => [name, now[name]])) }];
+  });
+}
+
+function isIntact(entry: Unpacked, status: Stats): boolean {
+  if (entry.type !== "file") return entry.type === "directory" ? status.isDirectory() : status.isSymbolicLink();
+  return status.isFile() && status.size === entry.size && Math.floor(status.mtimeMs / 1_000) === entry.modifiedS;
+}
+
+function statusUnlessGone(path: string): Stats | null {
   try {
-    const status = lstatSync(`${folder}/${entry.path}`);
-    if (entry.type !== "file") return entry.type === "directory" ? status.isDirectory() : status.isSymbolicLink();
-    return status.isFile() && status.size === entry.size && Math.floor(status.mtimeMs / 1_000) === entry.modifiedS;
+    return lstatSync(path);
   } catch (caught) {
-    if (["ENOENT", "ENOTDIR", "ELOOP"].includes(systemCode(caught) ?? "")) return false;
+    if (["ENOENT", "ENOTDIR", "ELOOP"].includes(systemCode(caught) ?? "")) return null;
     throw caught;
   }
 }

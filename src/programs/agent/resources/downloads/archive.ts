@@ -1,6 +1,6 @@
 /**
  * The `archive` resource: a folder with the content of an archive. A check reads only the folder's record and the status
- * of what that lists, so neither a quiet run nor a dry run fetches anything.
+ * of what that lists (archive-drift.ts), so neither a quiet run nor a dry run fetches anything.
  *
  *   fetch to a file without a name -> compare the checksum -> unpack beside the folder -> sync -> swap (archive-folder.ts)
  */
@@ -9,6 +9,7 @@ import {
   chmodSync,
   chownSync,
   closeSync,
+  lstatSync,
   mkdirSync,
   openSync,
   readdirSync,
@@ -18,20 +19,26 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setImmediate as turn } from "node:timers/promises";
 import { writeAll } from "../../../../adapters/os/files.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { countText } from "../../../../adapters/wording/amount-text.ts";
 import { escapeUnsafe, quoted } from "../../../../core/kernel/text.ts";
-import { isRightsOnly, type ArchiveResource } from "../../../../core/policy/resource.ts";
-import { pathOf } from "../../../../core/policy/subject.ts";
+import { belowFolder } from "../../../../core/policy/kinds/paths.ts";
+import { hasAllNames } from "../../../../core/policy/kinds/value.ts";
+import type { ArchiveResource } from "../../../../core/policy/resource.ts";
 import { requireSuccess } from "../commands/program-result.ts";
 import { checkPath, ok, type CheckResult, type ResourceContext } from "../context.ts";
+import { modeBits } from "../files/attributes.ts";
 import { checkDirectory } from "../files/directory.ts";
-import { statusOfKind, type Rights } from "../files/entry.ts";
+import { setIdBits, statusOfKind, type Rights } from "../files/entry.ts";
 import type { EntryLocation } from "../files/file-tree.ts";
+import { isExposed } from "../files/link-scope.ts";
 import { requireSettableRights, rightsFor, wantedRights, type WantedRights } from "../files/ownership.ts";
 import { makeParents, missingParents, parentRights } from "../files/parent-folders.ts";
 import { Unforeseeable } from "../resource-refusal.ts";
+import { claimsFinder } from "./archive-claims.ts";
+import { driftOf, type Repair } from "./archive-drift.ts";
 import {
   inside,
   openWork,
@@ -45,7 +52,7 @@ import {
 } from "./archive-folder.ts";
 import { membersOf } from "./archive-formats.ts";
 import { archiveLimits } from "./archive-member.ts";
-import { isIntact, loadRecord, recordName, saveRecord, type ArchiveRecord } from "./archive-record.ts";
+import { loadRecord, recordName, saveRecord, type ArchiveRecord, type Unpacked } from "./archive-record.ts";
 import { Deadline, fetchUrl, shownUrl } from "./fetch-url.ts";
 import { unpack } from "./unpacking.ts";
 
@@ -56,6 +63,8 @@ interface Found {
 }
 
 const nothing: Found = { status: null, record: null, isEmpty: true };
+/** The agent's timers and signals get their turn after so many changed entries. */
+const entriesPerTurn = 100;
 
 export async function checkArchive(resource: ArchiveResource, ctx: ResourceContext): Promise<CheckResult> {
   const { path, ensure } = resource;
@@ -64,11 +73,14 @@ export async function checkArchive(resource: ArchiveResource, ctx: ResourceConte
   if (ensure === "absent") return found.record === null ? ok : removal(resource, ctx);
   requireOwnFolder(path, found);
   const wanted = await wantedRights(resource, ctx);
-  const reason = reasonToUnpack(resource, wanted, found, ctx);
-  if (reason === null) {
-    const { mode, owner, group, dependsOn, notify } = resource;
-    return checkDirectory({ kind: "directory", path, ensure, mode, owner, group, dependsOn, notify }, ctx);
-  }
+  const except = exceptionsOf(resource, ctx);
+  const { record } = found;
+  const isCurrent =
+    record?.wanted === identityOf(resource, wanted, except) &&
+    (record.hasOutsideLinks !== true || resource.allowOutsideLinks === true);
+  const drift = isCurrent ? driftOf(ctx.tree.shown(path), record, ctx) : null;
+  if (drift?.lost.length === 0) return repairing(resource, drift.repairs, ctx);
+  const reason = record === null ? "" : reasonToUnpack(drift?.lost ?? []);
   if (found.status !== null) ctx.tree.within(path, requireNoMount);
   const parents = missingParents(path, ctx);
   const rights = rightsFor(wanted, found.status, 0o755);
@@ -82,7 +94,8 @@ export async function checkArchive(resource: ArchiveResource, ctx: ResourceConte
     leaves: [...parents.map((one) => ({ path: one, rights: parentRights })), { path, rights }].map(
       (folder) => ({ kind: "directory", ...folder }) as const,
     ),
-    apply: async () => void (count = await install(resource, { wanted, rights, parents }, ctx)),
+    apply: async () =>
+      void (count = await install(resource, { wanted, rights, parents, except, former: found.status }, ctx)),
   };
 }
 
@@ -139,29 +152,57 @@ function requireOwnFolder(path: string, { record, isEmpty }: Found): void {
   throw new Refused({ code: "FOLDER_NOT_EMPTY", message, value: path, next: `ls -A ${quoted(path)}` });
 }
 
-function identityOf({ sha256 = "", strip }: ArchiveResource, { uid, gid }: WantedRights): string {
-  return [sha256.toLowerCase(), strip, uid, gid].join(" ");
+/** The patterns of `except` from the folder on, sorted. Throws `Refused` (PATH_BAD) for one that variables have spoiled. */
+function exceptionsOf({ path, except = [] }: ArchiveResource, { tree }: ResourceContext): readonly string[] {
+  const patterns = except.map((written) => {
+    const pattern = belowFolder(tree.shown(path), written);
+    if (pattern !== null && hasAllNames.accepts(`/${pattern}/*`)) return pattern;
+    const message =
+      "On this machine a pattern of `except` names nothing below the folder; correct it, or its variables.";
+    throw new Refused({ code: "PATH_BAD", message, value: written });
+  });
+  return [...new Set(patterns)].sort();
 }
 
-/** The words before "unpacked" in the summary; null if the folder is as wanted. */
-function reasonToUnpack(
-  resource: ArchiveResource,
-  wanted: WantedRights,
-  { record }: Found,
-  ctx: ResourceContext,
-): string | null {
-  if (record === null) return "";
-  if (record.wanted !== identityOf(resource, wanted)) return "replaced, ";
-  const changed = ctx.tree.within(resource.path, (location) =>
-    inside(location.systemPath(location.name), (folder) => record.entries.filter((one) => !isIntact(folder, one))),
-  );
-  if (changed.length === 0) return null;
-  // What another resource manages is that one's, or the two would undo each other.
-  const top = pathOf(resource);
-  const others = new Set(ctx.catalog.filter((one) => !isRightsOnly(one)).map(pathOf));
-  const [first, ...more] = changed.map(({ path }) => `${top}/${path}`).filter((path) => !others.has(path));
-  if (first === undefined) return null;
+/** Without `except` it has to stay the text that release 0.2.0 writes and compares. */
+function identityOf(
+  { sha256 = "", strip }: ArchiveResource,
+  { uid, gid }: WantedRights,
+  except: readonly string[],
+): string {
+  return [sha256.toLowerCase(), strip, uid, gid, ...except.map((one) => JSON.stringify(one))].join(" ");
+}
+
+/** The words before "unpacked" in the summary, for a folder that has a record. */
+function reasonToUnpack([first, ...more]: readonly string[]): string {
+  if (first === undefined) return "replaced, ";
   return `${first}${more.length === 0 ? " was" : ` and ${more.length} more were`} changed or missing; `;
+}
+
+/** The result for a folder that needs no unpacking: its own rights, and the repairs of its entries. */
+async function repairing(
+  resource: ArchiveResource,
+  repairs: readonly Repair[],
+  ctx: ResourceContext,
+): Promise<CheckResult> {
+  const { path, ensure, mode, owner, group, dependsOn, notify } = resource;
+  const folder = await checkDirectory({ kind: "directory", path, ensure, mode, owner, group, dependsOn, notify }, ctx);
+  const [first, ...more] = repairs;
+  if (first === undefined) return folder;
+  const own = folder.type === "ok" ? [] : [folder];
+  const andMore = more.length === 0 ? [] : [`and ${countText(more.length, "more path")}`];
+  return {
+    type: "differs",
+    summary: [...own.map(({ summary }) => summary), first.summary, ...andMore].join("; "),
+    leaves: own.flatMap(({ leaves = [] }) => leaves),
+    apply: async () => {
+      // Content comes before its folder, whose new owner would make the change of that content unsafe.
+      for (const [at, { apply }] of [...own, ...repairs].reverse().entries()) {
+        if (at % entriesPerTurn === 0) await turn();
+        await apply();
+      }
+    },
+  };
 }
 
 function removal({ path }: ArchiveResource, ctx: ResourceContext): CheckResult {
@@ -183,6 +224,9 @@ interface Placing {
   /** Of the folder itself. */
   readonly rights: Rights;
   readonly parents: readonly string[];
+  readonly except: readonly string[];
+  /** The folder that is replaced. */
+  readonly former: Stats | null;
 }
 
 /** Returns the number of files. */
@@ -202,16 +246,25 @@ async function install(resource: ArchiveResource, placing: Placing, ctx: Resourc
 
 async function replaceFolder(
   resource: ArchiveResource,
-  { wanted, rights, download, deadline }: Placing & { readonly download: number; readonly deadline: Deadline },
+  {
+    wanted,
+    rights,
+    except,
+    former,
+    download,
+    deadline,
+  }: Placing & { readonly download: number; readonly deadline: Deadline },
   ctx: ResourceContext,
 ): Promise<number> {
-  const { path, strip, timeoutS } = resource;
+  const { path, strip, timeoutS, allowOutsideLinks = false } = resource;
   const work = ctx.tree.within(path, openWork);
   try {
     const folder = `${work.path}/new`;
     mkdirSync(folder, 0o700);
-    const entries = await unpack(membersOf(download, deadline.signal), folder, { ...wanted, strip, deadline });
-    saveRecord(folder, { wanted: identityOf(resource, wanted), entries });
+    const options = { ...wanted, strip, except, allowOutsideLinks, deadline };
+    const written = await unpack(membersOf(download, deadline.signal), folder, options);
+    saveRecord(folder, { wanted: identityOf(resource, wanted, except), ...written });
+    if (former !== null && isExposed(former)) await giveClaimedRights(path, folder, written.entries, ctx);
     chownSync(folder, rights.uid ?? -1, rights.gid ?? -1);
     chmodSync(folder, rights.mode);
     // One sync of the file system takes far less than one for each file.
@@ -221,9 +274,39 @@ async function replaceFolder(
       requireOwnFolder(path, lookAt(location));
       swap(location, work);
     });
-    return entries.filter(({ type }) => type === "file").length;
+    return written.entries.filter(({ type }) => type === "file").length;
   } finally {
     closeSync(work.descriptor);
     ctx.tree.within(path, settle);
+  }
+}
+
+/**
+ * Gives new entries the rights that other resources want, while only the agent can reach them. In a folder that others
+ * can write in, those resources would refuse to give away what is root's.
+ */
+async function giveClaimedRights(
+  top: string,
+  folder: string,
+  entries: readonly Unpacked[],
+  ctx: ResourceContext,
+): Promise<void> {
+  const claimsOf = claimsFinder(ctx.tree.shown(top), ctx);
+  for (const [index, entry] of entries.entries()) {
+    if (index % entriesPerTurn === 0) await turn();
+    if (entry.type === "symlink") continue;
+    const at = `${folder}/${entry.path}`;
+    const { owner, group, modeFrom } = claimsOf(entry);
+    try {
+      const { uid, gid } = await wantedRights({ mode: null, owner, group }, ctx);
+      const status = lstatSync(at);
+      const mode = modeFrom(status.mode & modeBits) & ~(entry.type === "file" ? setIdBits : 0);
+      requireSettableRights(top, { mode, uid, gid }, status);
+      chownSync(at, uid ?? -1, gid ?? -1);
+      chmodSync(at, mode);
+    } catch (caught) {
+      // The other resource tells its own failure.
+      if (!(caught instanceof Refused)) throw caught;
+    }
   }
 }

@@ -1,6 +1,7 @@
 /**
  * Writes the members of an archive into a new folder that nobody else can reach. Nothing is written through a link, since
  * an entry may lie only in folders that were made here. Where links lead is judged at the end, when all are known.
+ * What `except` names is removed only then too, because a hard link that stays may have its content there.
  */
 import {
   chmodSync,
@@ -15,34 +16,40 @@ import {
   lstatSync,
   mkdirSync,
   openSync,
+  rmdirSync,
   symlinkSync,
   unlinkSync,
 } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import { writeAll } from "../../../../adapters/os/files.ts";
 import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
+import { modeBits } from "../files/attributes.ts";
 import type { Rights } from "../files/entry.ts";
 import { linksMax } from "../files/file-tree.ts";
+import { coverage } from "../files/path-search.ts";
 import { archiveLimits, badArchive, pastLimit, type Member } from "./archive-member.ts";
-import { recordName, type Unpacked } from "./archive-record.ts";
+import { recordName, type ArchiveRecord, type Unpacked } from "./archive-record.ts";
 import type { Deadline } from "./fetch-url.ts";
 
 /** No entry runs as its owner, and nobody but its owner may write to it. */
 const allowedBits = 0o755;
 /** The rest of the agent gets its turn after this long. */
 const sliceMs = 20;
+/** Python writes these anew unless their source has its time to the second, which many archives do not keep. */
+const cacheName = /(?:^|\/)__pycache__\/[^/]+\.pyc$/u;
 
 export interface UnpackOptions extends Pick<Rights, "uid" | "gid"> {
   readonly strip: number;
+  /** Patterns of paths from the folder on. */
+  readonly except: readonly string[];
+  readonly allowOutsideLinks: boolean;
   readonly deadline: Deadline;
 }
 
+type Written = Omit<ArchiveRecord, "wanted">;
+
 /** Returns what it has written. Throws `Refused`: ARCHIVE_BAD, ARCHIVE_TOO_LARGE, ARCHIVE_UNSAFE. */
-export async function unpack(
-  members: AsyncIterable<Member>,
-  folder: string,
-  options: UnpackOptions,
-): Promise<readonly Unpacked[]> {
+export async function unpack(members: AsyncIterable<Member>, folder: string, options: UnpackOptions): Promise<Written> {
   const unpacking = new Unpacking(folder, options);
   try {
     for await (const member of members) await unpacking.add(member);
@@ -57,20 +64,21 @@ class Unpacking {
   readonly #folder: string;
   readonly #options: UnpackOptions;
   readonly #made = new Map<string, Unpacked>();
-  /** The targets of the symbolic links, by their paths. */
-  readonly #links = new Map<string, string>();
+  readonly #isExcepted: (path: string) => boolean;
   readonly #used = { entries: 0, unpackedBytes: 0, namesBytes: 0 };
   #sliceEnd = 0;
 
   constructor(folder: string, options: UnpackOptions) {
     this.#folder = folder;
     this.#options = options;
+    this.#isExcepted = coverage(options.except);
   }
 
   async add(member: Member): Promise<void> {
     await this.#pause();
     this.#use("entries", 1, "entries");
     const path = this.#pathOf(member.name);
+    if (member.type === "special" && this.#isExcepted(path)) return;
     if (member.type === "special") throw unsafe(member.name, "is a device, a pipe or of an unknown type");
     if (member.type === "file") this.#use("unpackedBytes", member.size, "bytes");
     if (path === "") return;
@@ -85,8 +93,7 @@ class Unpacking {
       requireText(member.target);
       symlinkSync(member.target, at);
       this.#own(at);
-      this.#links.set(path, member.target);
-      this.#note({ path, type: "symlink" }, member.target);
+      this.#note({ path, type: "symlink", target: member.target });
     } else if (member.type === "hardlink") {
       const original = this.#made.get(this.#pathOf(member.target));
       if (original?.type !== "file") throw unsafe(member.name, "is a hard link to what is no file of the archive");
@@ -98,15 +105,46 @@ class Unpacking {
     }
   }
 
-  async finish(): Promise<readonly Unpacked[]> {
+  async finish(): Promise<Written> {
     const { strip } = this.#options;
     if (this.#made.size === 0)
       throw badArchive(strip === 0 ? "it is empty" : `\`strip: ${strip}\` leaves nothing of it`);
-    for (const path of this.#links.keys()) {
+    await this.#removeExcepted();
+    const entries: Unpacked[] = [];
+    let hasOutsideLinks = false;
+    for (const entry of this.#made.values()) {
       await this.#pause();
-      if (!this.#staysInside(path)) throw unsafe(path, "is a link that leads out of the folder, or forms a loop");
+      entries.push(this.#recorded(entry));
+      if (entry.type !== "symlink" || this.#staysInside(entry.path)) continue;
+      hasOutsideLinks = true;
+      if (!this.#options.allowOutsideLinks)
+        throw unsafe(entry.path, "is a link that leads out of the folder; `allow_outside_links: true` allows that");
     }
-    return [...this.#made.values()];
+    return { entries, hasOutsideLinks };
+  }
+
+  async #removeExcepted(): Promise<void> {
+    // Each folder was made before its content.
+    for (const { path, type } of [...this.#made.values()].reverse()) {
+      await this.#pause();
+      if (!this.#isExcepted(path)) continue;
+      if (type === "directory") rmdirSync(`${this.#folder}/${path}`);
+      else unlinkSync(`${this.#folder}/${path}`);
+      this.#made.delete(path);
+    }
+    if (this.#made.size === 0) throw badArchive("`except` leaves nothing of it");
+  }
+
+  /** Attributes are read back, since not every file system keeps what it is given. */
+  #recorded(entry: Unpacked): Unpacked {
+    if (entry.type === "file" && cacheName.test(entry.path)) return { ...entry, isCache: true };
+    const { mode, uid, gid } = lstatSync(`${this.#folder}/${entry.path}`);
+    return {
+      ...entry,
+      ...(entry.type !== "symlink" && { mode: mode & modeBits }),
+      ...(this.#options.uid !== null && { uid }),
+      ...(this.#options.gid !== null && { gid }),
+    };
   }
 
   /** The name below the folder; empty if `strip` takes all of it. A leading dot counts as a folder, as it does for tar. */
@@ -134,7 +172,6 @@ class Unpacking {
     if (type === "directory") return;
     unlinkSync(`${this.#folder}/${path}`);
     this.#made.delete(path);
-    this.#links.delete(path);
   }
 
   #makeFolder(path: string): void {
@@ -166,8 +203,8 @@ class Unpacking {
     lchownSync(at, this.#options.uid ?? -1, this.#options.gid ?? -1);
   }
 
-  #note(entry: Unpacked, target = ""): void {
-    this.#use("namesBytes", Buffer.byteLength(entry.path + target), "bytes of names");
+  #note(entry: Unpacked): void {
+    this.#use("namesBytes", Buffer.byteLength(entry.path + (entry.target ?? "")), "bytes of names");
     this.#made.set(entry.path, entry);
   }
 
@@ -182,9 +219,10 @@ class Unpacking {
         if (reached.pop() === undefined) return false;
         continue;
       }
-      const target = this.#links.get([...reached, step].join("/"));
+      const target = this.#made.get([...reached, step].join("/"))?.target;
       if (target === undefined) reached.push(step);
-      else if (target.startsWith("/") || ++followed > linksMax) return false;
+      else if (target.startsWith("/")) return false;
+      else if (++followed > linksMax) throw unsafe(link, "is a link that forms a loop");
       else steps.push(...target.split("/").reverse());
     }
     return true;

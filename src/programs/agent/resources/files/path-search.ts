@@ -3,9 +3,10 @@
  * none. Links are followed only before the first wildcard, `**` stays on its file system, and a search is bounded.
  */
 import type { Stats } from "node:fs";
-import { dirname, join } from "node:path/posix";
+import { basename, dirname, join } from "node:path/posix";
 import { setImmediate as turn } from "node:timers/promises";
 import { Refused } from "../../../../adapters/os/refused.ts";
+import { memoizedByText } from "../../../../core/kernel/collections.ts";
 import { unlessRefused } from "../../dry-run/planned-tree.ts";
 import type { Tree } from "../context.ts";
 import { statusOf } from "./entry.ts";
@@ -15,6 +16,7 @@ import { entryId } from "./state-entries.ts";
 export const searchLimits = { names: 1_000_000, depth: 100 } as const;
 /** The agent's timers and signals get their turn after so many names. */
 const namesPerTurn = 5_000;
+const foldersCachedMax = 1_000;
 
 /** The ways in which a pattern can go on below a folder: each is the list of the names that are still to be matched. */
 type Rests = readonly (readonly string[])[];
@@ -86,7 +88,7 @@ export async function search(tree: Tree, { pattern, except, onMatch, onFailure }
   if (itself !== null) onMatch(start, itself);
 }
 
-/** Tells, without a search, whether one would report the entry at a path. */
+/** Tells, without a search, whether one would report the entry at a path, if that were there. */
 export function matcher(
   tree: Tree,
   pattern: string,
@@ -94,14 +96,27 @@ export function matcher(
 ): (path: string, isFolder: boolean) => boolean {
   const exceptions = new Exceptions(tree, except);
   const rests = closed([namesOf(pattern)]);
-  const deviceOf = (folder: string): number | undefined => folderAt(tree, folder)?.dev;
+  const deviceOf: (folder: string) => number = memoizedByText(
+    foldersCachedMax,
+    (folder) => folderAt(tree, folder)?.dev ?? (folder === "/" ? 0 : deviceOf(dirname(folder))),
+  );
+  const sparedIn = memoizedByText(foldersCachedMax, (folder) => exceptions.below(folder));
   const fixed = namesOf(pattern).indexOf("**");
   return (path, isFolder) => {
     const names = namesOf(path);
-    if (!isMatched(names.reduce(after, rests)) || isMatched(exceptions.below(path))) return false;
+    if (!isMatched(names.reduce(after, rests))) return false;
+    const folder = isFolder ? path : dirname(path);
+    const spared = sparedIn(folder);
+    if (isMatched(spared) || (!isFolder && isMatched(after(spared, basename(path))))) return false;
     if (fixed < 0 || fixed === names.length) return true;
-    return deviceOf(`/${names.slice(0, fixed).join("/")}`) === deviceOf(isFolder ? path : dirname(path));
+    return deviceOf(`/${names.slice(0, fixed).join("/")}`) === deviceOf(folder);
   };
+}
+
+/** Tells by names alone whether one of the patterns matches a path, or a folder above it. */
+export function coverage(patterns: readonly string[]): (path: string) => boolean {
+  const rests = closed(patterns.map((pattern) => [...namesOf(pattern), "**"]));
+  return (path) => isMatched(namesOf(path).reduce(after, rests));
 }
 
 /** An exception also holds where links give its folder another name: /bin/sudo spares /usr/bin/sudo. */

@@ -15,7 +15,9 @@ import { hasAllNames } from "../../../../core/policy/kinds/value.ts";
 import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
 import { fieldOf, type PathsResource, type Resource } from "../../../../core/policy/resource.ts";
 import { pathOf } from "../../../../core/policy/subject.ts";
+import { unlessRefused } from "../../dry-run/planned-tree.ts";
 import { checkPath, ok, type CheckResult, type EntryChange, type ResourceContext } from "../context.ts";
+import { isBookkeeping } from "../downloads/archive-folder.ts";
 import { refusalOf } from "../resource-refusal.ts";
 import { modeBits } from "./attributes.ts";
 import {
@@ -54,7 +56,7 @@ export async function checkPaths(resource: PathsResource, ctx: ResourceContext):
   const onMatch = (path: string, status: Stats | null): void => {
     if (status === null) return objections.add(unreadable(path));
     const need = needOf(path, status);
-    if (need === null) return;
+    if (need === null || isBookkeeping(path)) return;
     if (changes.length === changesMax) return void waiting++;
     objections.attempt(path, () => {
       const left = ctx.tree.within(path, (at) => planned(at, status, need, namedAs(path) !== undefined, ctx));
@@ -106,7 +108,7 @@ const namedIn = memoized((catalog: readonly Resource[]): ReadonlyMap<string, rea
 });
 
 /** Finds the resources that name an entry, also through a link: /bin/su is /usr/bin/su. */
-function namedFinder({ tree, catalog }: ResourceContext): (path: string) => readonly Resource[] | undefined {
+export function namedFinder({ tree, catalog }: ResourceContext): (path: string) => readonly Resource[] | undefined {
   const realOf = (path: string): string => join(realFolder(tree, dirname(path)), basename(path));
   const byRealPath = memoized((namesakes: readonly Resource[]) => {
     const named = new Map<string, Resource[]>();
@@ -119,6 +121,32 @@ function namedFinder({ tree, catalog }: ResourceContext): (path: string) => read
   };
 }
 
+interface Pattern {
+  readonly resource: PathsResource;
+  /** The path by which the pattern finds an entry of the folder; null if it does not. */
+  readonly match: (path: string, isFolder: boolean) => string | null;
+}
+
+/** The sound `paths` among these resources that may reach into the folder `start`, also by another name of it. */
+export function patternsInto(start: string, resources: readonly Resource[], { tree }: ResourceContext): Pattern[] {
+  const real = realFolder(tree, start);
+  return resources.flatMap((resource) => {
+    if (resource.kind !== "paths" || unlessRefused(() => requireSound(resource)) === null) return [];
+    const otherStart = startOf(resource.name);
+    const otherReal = realFolder(tree, otherStart);
+    if (!real.startsWith(otherReal) && !otherReal.startsWith(real)) return [];
+    const matches = matcher(tree, resource.name, resource.except ?? []);
+    const match: Pattern["match"] = (path, isFolder) => {
+      const theirs = rebased(rebased(path, start, real) ?? path, otherReal, otherStart);
+      if (theirs === null || !matches(theirs, isFolder)) return null;
+      // A pattern that starts at a link reaches what is in the folder, but not the folder itself.
+      const isLink = theirs === otherStart && unlessRefused(() => tree.within(theirs, statusOf))?.isSymbolicLink();
+      return isLink === true ? null : theirs;
+    };
+    return [{ resource, match }];
+  });
+}
+
 /**
  * An entry that needs a change gets at once what later patterns would make of it. So two patterns do not undo each other
  * in every run, and what the later one closes is never open in between.
@@ -126,24 +154,14 @@ function namedFinder({ tree, catalog }: ResourceContext): (path: string) => read
 async function withLaterPatterns(resource: PathsResource, ctx: ResourceContext): Promise<Need> {
   const own = await needsOf(resource, ctx);
   const later: Need[] = [];
-  const start = startOf(resource.name);
-  const real = realFolder(ctx.tree, start);
-  for (const other of ctx.catalog.slice(ctx.catalog.indexOf(resource) + 1)) {
-    if (other.kind !== "paths" || other.ensure === "absent") continue;
-    const otherStart = startOf(other.name);
-    const otherReal = realFolder(ctx.tree, otherStart);
-    if (!real.startsWith(otherReal) && !otherReal.startsWith(real)) continue;
+  const following = ctx.catalog.slice(ctx.catalog.indexOf(resource) + 1);
+  for (const { resource: other, match } of patternsInto(startOf(resource.name), following, ctx)) {
+    if (other.ensure === "absent") continue;
     try {
-      requireSound(other);
       const needOf = await needsOf(other, ctx);
-      const matches = matcher(ctx.tree, other.name, other.except ?? []);
       later.push((path, status) => {
-        const theirs = rebased(rebased(path, start, real) ?? path, otherReal, otherStart);
-        if (theirs === null || !matches(theirs, status.isDirectory())) return null;
-        // A pattern that starts at a link reaches what is in the folder, but not the folder itself.
-        const isLink =
-          theirs === otherStart && theirs !== "/" && ctx.tree.within(theirs, statusOf)?.isSymbolicLink() === true;
-        return isLink ? null : needOf(theirs, status);
+        const theirs = match(path, status.isDirectory());
+        return theirs === null ? null : needOf(theirs, status);
       });
     } catch (caught) {
       // That resource tells its own failure.
