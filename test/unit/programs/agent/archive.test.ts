@@ -318,6 +318,13 @@ test.skipIf(process.geteuid?.() !== 0)(
   },
 );
 
+test("a pattern spares the work folder of a run that was cut off", async () => {
+  const { sh, archive, apply } = await machine();
+  sh(`mkdir opt; mkdir -m 700 opt/${workName("app")}`);
+  const all = [a("paths", { name: "/opt/**", mode: "a+rX" }), archive(first(), { path: "/opt/app" })];
+  expect((await apply(...all)).at(-1)).toBe("changed");
+});
+
 test("a record of release 0.2.0 is judged by type, size and time alone", async () => {
   const { root, sh, archive, apply } = await machine();
   const one = archive(linked());

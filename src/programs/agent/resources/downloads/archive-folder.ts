@@ -41,9 +41,10 @@ export function workName(name: string): string {
   return `.vigo-${sha256Hex(name, 16)}.archive`;
 }
 
-/** Whether a path is a record, a work folder or in one. These are trusted only while they are the agent's alone. */
-export function isBookkeeping(path: string): boolean {
-  return path.endsWith(`/${recordName}`) || /\/\.vigo-[0-9a-f]+\.archive(?:\/|$)/u.test(path);
+/** The record or work folder that a path is or lies in, by its name; null if there is none. */
+export function bookkeepingOf(path: string): string | null {
+  const work = /^.*?\/\.vigo-[0-9a-f]+\.archive(?=\/|$)/su.exec(path)?.[0];
+  return work ?? (path.endsWith(`/${recordName}`) ? path : null);
 }
 
 /** Opens the work folder of the entry, which is made if it is missing. Throws `Refused` (PATH_UNSAFE) for another's. */

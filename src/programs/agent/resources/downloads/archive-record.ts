@@ -35,7 +35,7 @@ export const attributeNames = ["mode", "uid", "gid", "target"] as const;
 export type Unpacked = { readonly path: string } & Attributes &
   (
     | { readonly type: "directory" | "symlink" }
-    /** `isCache`: a program writes it anew as it sees fit, so it is not compared at all. */
+    /** `isCache`: a program may write it anew or remove it, which is no deviation. */
     | { readonly type: "file"; readonly size: number; readonly modifiedS: number; readonly isCache?: true }
   );
 
@@ -84,10 +84,10 @@ export interface Deviation {
 
 export function deviationsIn(folder: string, { entries }: ArchiveRecord): Deviation[] {
   return entries.flatMap((entry): Deviation[] => {
-    if ("isCache" in entry) return [];
     const at = `${folder}/${entry.path}`;
     const status = statusUnlessGone(at);
-    if (status === null || !isIntact(entry, status)) return [{ entry, status: null, attributes: {} }];
+    if (status === null || !isIntact(entry, status))
+      return "isCache" in entry ? [] : [{ entry, status: null, attributes: {} }];
     const { uid, gid } = status;
     const now = { mode: status.mode & modeBits, uid, gid, target: entry.target && readlinkSync(at) };
     const names = attributeNames.filter((name) => entry[name] !== undefined && entry[name] !== now[name]);

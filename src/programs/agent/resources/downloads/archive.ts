@@ -292,13 +292,18 @@ async function giveClaimedRights(
   ctx: ResourceContext,
 ): Promise<void> {
   const claimsOf = claimsFinder(ctx.tree.shown(top), ctx);
+  // Each search for an account that is missing would start a program.
+  const accounts = new Map<string, Promise<WantedRights>>();
   for (const [index, entry] of entries.entries()) {
     if (index % entriesPerTurn === 0) await turn();
     if (entry.type === "symlink") continue;
     const at = `${folder}/${entry.path}`;
     const { owner, group, modeFrom } = claimsOf(entry);
+    const key = [owner, group].join(":");
+    const wanted = accounts.get(key) ?? wantedRights({ mode: null, owner, group }, ctx);
+    accounts.set(key, wanted);
     try {
-      const { uid, gid } = await wantedRights({ mode: null, owner, group }, ctx);
+      const { uid, gid } = await wanted;
       const status = lstatSync(at);
       const mode = modeFrom(status.mode & modeBits) & ~(entry.type === "file" ? setIdBits : 0);
       requireSettableRights(top, { mode, uid, gid }, status);

@@ -137,10 +137,10 @@ class Unpacking {
 
   /** Attributes are read back, since not every file system keeps what it is given. */
   #recorded(entry: Unpacked): Unpacked {
-    if (entry.type === "file" && cacheName.test(entry.path)) return { ...entry, isCache: true };
     const { mode, uid, gid } = lstatSync(`${this.#folder}/${entry.path}`);
     return {
       ...entry,
+      ...(entry.type === "file" && cacheName.test(entry.path) && { isCache: true }),
       ...(entry.type !== "symlink" && { mode: mode & modeBits }),
       ...(this.#options.uid !== null && { uid }),
       ...(this.#options.gid !== null && { gid }),

@@ -17,7 +17,7 @@ import { fieldOf, type PathsResource, type Resource } from "../../../../core/pol
 import { pathOf } from "../../../../core/policy/subject.ts";
 import { unlessRefused } from "../../dry-run/planned-tree.ts";
 import { checkPath, ok, type CheckResult, type EntryChange, type ResourceContext } from "../context.ts";
-import { isBookkeeping } from "../downloads/archive-folder.ts";
+import { bookkeepingOf } from "../downloads/archive-folder.ts";
 import { refusalOf } from "../resource-refusal.ts";
 import { modeBits } from "./attributes.ts";
 import {
@@ -56,7 +56,7 @@ export async function checkPaths(resource: PathsResource, ctx: ResourceContext):
   const onMatch = (path: string, status: Stats | null): void => {
     if (status === null) return objections.add(unreadable(path));
     const need = needOf(path, status);
-    if (need === null || isBookkeeping(path)) return;
+    if (need === null || isBookkeeping(path, ctx)) return;
     if (changes.length === changesMax) return void waiting++;
     objections.attempt(path, () => {
       const left = ctx.tree.within(path, (at) => planned(at, status, need, namedAs(path) !== undefined, ctx));
@@ -87,6 +87,12 @@ export async function checkPaths(resource: PathsResource, ctx: ResourceContext):
     leaves: changes.map(({ left }) => left),
     apply,
   };
+}
+
+/** An archive trusts its record and work folder only while they are the agent's alone. A user's namesake is not spared. */
+function isBookkeeping(path: string, { tree }: ResourceContext): boolean {
+  const own = bookkeepingOf(path);
+  return own !== null && unlessRefused(() => tree.within(own, statusOf))?.uid === process.geteuid?.();
 }
 
 /** Variables that were filled in after the publish may have made the fields invalid. */
