@@ -33,7 +33,7 @@ export class Deadline {
   readonly #withdrawn: AbortSignal;
   readonly #endMs: number;
 
-  constructor(seconds: number, cancel: AbortSignal | null, withdrawn = new AbortController().signal) {
+  constructor(seconds: number, cancel: AbortSignal | null, withdrawn: AbortSignal = new AbortController().signal) {
     this.#withdrawn = withdrawn;
     this.#endMs = performance.now() + seconds * 1_000;
     this.seconds = seconds;
