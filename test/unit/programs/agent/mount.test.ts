@@ -152,3 +152,20 @@ test.skipIf(!isRoot)("the guard does not unmount what its version has failed to 
   await machine.guarded("undo");
   expect(machine.state()).toBe("/mnt/a rw,relatime");
 });
+
+test.skipIf(!isRoot)("a type whose helper mounts another one is found right, and gets its flags", async () => {
+  const machine = await machineWithMnt();
+  machine.sh(`cd /mnt; mkdir up work; echo '#!/bin/sh' > up/mount.cloud; chmod +x up/mount.cloud
+    echo '! /bin/mountpoint -q "$2" && /bin/mount -t tmpfs 127.0.0.1:/ "$2"' >> up/mount.cloud; cp up/mount.cloud up/mount.nfs
+    mount -t overlay -o lowerdir=/sbin/,upperdir=up,workdir=work overlay /sbin/`);
+  const share = a("mount", { name: "/mnt/a", device: "one:/", type: "cloud", options: ["tls", "nodev"] });
+  expect([await machine.run(share), await machine.run(share)]).toEqual([["changed"], ["ok"]]);
+  expect(await machine.run({ ...share, options: ["tls", "noexec"] })).toEqual(["changed"]);
+  expect(machine.state()).toBe("/mnt/a rw,noexec,relatime\none:/ /mnt/a cloud tls,noexec 0 0");
+  for (const other of [{ device: "two:/" }, { type: "nfs" }])
+    expect(await machine.run({ ...share, ...other })).toEqual(["failed MOUNT_CONFLICT"]);
+  expect([await machine.run(a("mount", { name: "/mnt/a", ensure: "absent" })), machine.state()]).toEqual([
+    ["changed"],
+    "",
+  ]);
+});

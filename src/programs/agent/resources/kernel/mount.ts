@@ -16,10 +16,18 @@ import { hasEntries } from "../files/entry.ts";
 import { isOpen } from "../files/link-scope.ts";
 import { missingParents } from "../files/parent-folders.ts";
 import { fstabEntry, isSameMount } from "./fstab.ts";
-import { announceFstab, changeMount, isBind, mountAt, type Mount, type MountChange } from "./mounting.ts";
+import {
+  announceFstab,
+  changeMount,
+  familyOf,
+  isBind,
+  isByHelper,
+  mountAt,
+  shownFlags,
+  type Mount,
+  type MountChange,
+} from "./mounting.ts";
 
-/** The options that the kernel shows as they are written, for every file system. */
-const shownFlags = ["ro", "rw", "nosuid", "nodev", "noexec", "noatime", "nodiratime"];
 const restrictions = ["ro", "nosuid", "nodev", "noexec"];
 const plainFolder = { ensure: "present", mode: null, owner: null, group: null, dependsOn: [], notify: [] } as const;
 
@@ -105,7 +113,7 @@ function liveChange(
     return { at, from: null, to: wanted };
   }
   const meant = wanted ?? stored ?? live;
-  if (!isOf(live, meant, at)) throw otherMount(at, live, meant);
+  if (!isOf(live, meant, stored, at)) throw otherMount(at, live, meant);
   if (wanted === null) return { at, from: stored, to: null };
   const has = (option: string): boolean => live.options.includes(option);
   const hasFlags = options.every((one) =>
@@ -146,15 +154,17 @@ function otherMount(at: string, live: Mount, meant: Mount): Refused {
 }
 
 /** False only where the mount is certainly another one; a device has many names. */
-function isOf(live: Mount, meant: Mount, at: string): boolean {
+function isOf(live: Mount, meant: Mount, stored: Mount | null, at: string): boolean {
   if (isBind(meant)) {
     const [from, to] = [meant.device, at].map((path) => statSync(path, { throwIfNoEntry: false }));
     return from?.dev === to?.dev && from?.ino === to?.ino;
   }
-  const family = (type: string): string => type.replace(/(?<=^nfs)4$|(?<=^fuse)\..*/u, "").replace("smb3", "cifs");
-  if (meant.type !== "auto" && live.type !== "fuseblk" && family(meant.type) !== family(live.type)) return false;
   const [one, other] = [live, meant].map(({ device }) => identityOf(device));
-  return one === null || other === null || one === other;
+  const showsType = live.type === `fuse.${meant.type}` || familyOf(meant.type) === familyOf(live.type);
+  if (showsType || meant.type === "auto" || live.type === "fuseblk")
+    return one === null || other === null || one === other;
+  // A helper chooses the device too, as efs shows as nfs4 from 127.0.0.1. So only fstab tells what was mounted there.
+  return isByHelper(meant, live) && (stored === null || (stored.device === meant.device && stored.type === meant.type));
 }
 
 /** A share on a server, or a block device by its real name; null for anything else. */
