@@ -44,6 +44,7 @@ const shellTexts: Reviewer = {
 function shellTextsOf(resource: Resource): readonly (readonly [string, string])[] {
   const guards = resource.kind === "command" ? { unless: resource.unless, only_if: resource.onlyIf } : {};
   if (resource.kind === "health") return [["run", resource.run]];
+  if (resource.kind === "symlink") return resource.check === undefined ? [] : [["check", resource.check]];
   const isChecked = resource.kind === "file" || resource.kind === "line";
   const texts = { ...guards, check: isChecked ? (resource.check ?? resource.wholeCheck) : null };
   return Object.entries(texts).flatMap(([key, text]) => (typeof text === "string" ? [[key, text] as const] : []));

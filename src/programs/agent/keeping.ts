@@ -122,6 +122,7 @@ export class Keeping {
   #isAsNoted(at: EntryLocation, { path, old, setting }: EntryNote): boolean {
     if (setting !== undefined && liveValue(setting.key) !== setting.value) return false;
     const status = statusOf(at);
+    if (old.kind === "symlink") return status?.isSymbolicLink() === true && linkTarget(at) === old.target;
     if (status === null || !("rights" in old)) return status === null && old.kind === "absent";
     if (old.kind === "directory") return false;
     const { mode, uid, gid } = old.rights;
@@ -235,10 +236,11 @@ export class Keeping {
   }
 }
 
-/** Tells whether an entry has changed; null if there is none. A failed check writes a file anew, so its content counts. */
+/** Tells whether an entry has changed; null if there is none. A failed check writes it anew, so its content counts. */
 function stampAt(at: EntryLocation): string | null {
   const status = statusOf(at);
   if (status === null) return null;
+  if (status.isSymbolicLink()) return [status.mode, status.uid, status.gid, linkTarget(at)].join();
   const content = status.isFile() && status.size <= fileLimits.bytes ? digestAt(at) : status.ctimeMs;
   return [status.mode, status.uid, status.gid, content].join();
 }

@@ -28,12 +28,12 @@ export const reportedErrors = {
   CATALOG_BAD: ["failed", "The resources cannot be put in order, as with a cycle.", "vigocli config validate"],
   CHECK_FAILED: [
     "failed",
-    "The file's check rejected the new content or could not run, so the old file stays.",
+    "The check of a file or link rejected the change or could not run, so the old one stays.",
     "correct the content or the check",
   ],
   CHECK_UNFINISHED: [
     "failed",
-    "A file that no check has accepted could not be put back.",
+    "A file or link that no check has accepted could not be put back.",
     "mend the disk, or correct the file by hand",
   ],
   COMMAND_FAILED: ["failed", "The command failed.", "read its output in the run"],

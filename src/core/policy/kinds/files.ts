@@ -243,6 +243,11 @@ const symlink = kind("symlink", {
     target: withDefault(text(), "", { about: "Where it leads." }),
     ensure,
     ...common,
+    check: optional(nonEmpty(), {
+      number: 1,
+      level: 6,
+      about: "A command that runs with the link changed; the link is put back as it was if it fails. %s is its path.",
+    }),
   },
   positional: ["path", "ensure", "target", "dependsOn", "notify"],
   rules: [

@@ -1,6 +1,17 @@
 /** Checks of files: the name of the new file, and changes that are checked in their place and taken back. */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readStacks } from "../../../../src/adapters/config/stacks.ts";
@@ -122,6 +133,8 @@ test.each([
   ['{file: /a, content: "", check: nginx -t}', 5],
   ["{file: /a, ensure: absent, check: nginx -t}", 5],
   ["{line: a, in: /a, check: nginx -t}", 5],
+  ["{symlink: /a, target: b, check: nginx -t}", 6],
+  ["{symlink: /a, target: b}", 1],
   ["{line: a, in: /a, continued: false}", 5],
   ['{file: /a, content: "", check: nginx -t -c %s}', 2],
 ])("SK-3 %s reaches agents from level %i on", (resource, level) => {
@@ -136,4 +149,44 @@ test("RS-28 the new file is checked beside the old one, with its extension, and 
   const check = 'case %s in "$PWD"/conf.d/.*.conf) test "$(echo conf.d/*.conf)" = conf.d/a.conf;; *) false;; esac';
   expect(await outcomeIn(root, a("file", { path, check }))).toMatchObject({ result: "changed" });
   expect(readdirSync(join(root, "conf.d"))).toEqual(["a.conf"]);
+});
+
+test.each([
+  ["a new link", { path: "/on/b", target: "new" }, "old\nnew\n"],
+  ["another target", { path: "/on/a", target: "new" }, "new\n"],
+  ["a removed link", { path: "/on/a", ensure: "absent" }, ""],
+] as const)(
+  "RS-92 %s is checked in its place, and taken back after a failure or a crash",
+  async (_name, says, seen) => {
+    const { root, stateFolder } = machine();
+    mkdirSync(join(root, "on"));
+    symlinkSync("old", join(root, "on/a"));
+    const links = (): string[] => readdirSync(join(root, "on")).map((name) => readlinkSync(join(root, "on", name)));
+    const catalog = (check: string) => [
+      a("symlink", { ...says, check, notify: ["command command"] }),
+      a("command", { refreshOnly: true }),
+    ];
+    const guard = { type: "keep", key: "k", before: () => [] } as const;
+    expect(await resultsIn(root, catalog("readlink on/* > seen; false"), { stateFolder, guard })).toEqual([
+      "failed CHECK_FAILED",
+      "ok",
+    ]);
+    expect([readFileSync(join(root, "seen"), "utf8"), links()]).toEqual([seen, ["old"]]);
+    expect(await resultsIn(root, [], { stateFolder, guard: { type: "undo", key: "k" } })).toEqual([]);
+
+    const crashed = tempFolder();
+    expect(await resultsIn(root, catalog(`cp -a ${stateFolder}/. ${crashed}`), { stateFolder })).toEqual([
+      "changed",
+      "changed",
+    ]);
+    expect(await resultsIn(root, catalog("false"), { stateFolder })).toEqual(["ok", "ok"]);
+    for (const dryRun of [true, false])
+      expect(await resultsIn(root, [], { stateFolder: crashed, dryRun })).toEqual(["changed"]);
+    expect(links()).toEqual(["old"]);
+  },
+);
+
+test("a link with a check comes after the file that it leads to", async () => {
+  const catalog = [a("symlink", { check: "grep -q site %s" }), a("file", { content: "site" })];
+  expect(await resultsIn(tempFolder(), catalog)).toEqual(["changed", "changed"]);
 });

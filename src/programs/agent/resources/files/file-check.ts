@@ -14,6 +14,7 @@ import type { ResourceContext } from "../context.ts";
 import { removeCandidate, writeCandidate, type Rights } from "./entry.ts";
 import { foreignWordIn, type Shell } from "../commands/guard.ts";
 import { requireSuccess } from "../commands/program-result.ts";
+import type { NewContent } from "./unchecked-files.ts";
 
 const timeoutS = 60;
 
@@ -34,18 +35,17 @@ export async function requireAccepted(
 }
 
 /**
- * Makes the change, and takes it back unless the whole check of the resource, if it has one, accepts it. `content`:
- * what `change` writes; null: it removes the file.
+ * Makes the change, and takes it back unless the whole check of the resource, if it has one, accepts it.
  */
 export async function changeChecked(
   resource: Pick<FileResource, "path" | "wholeCheck" | "inPlace">,
-  content: Uint8Array | null,
+  content: NewContent,
   change: () => void,
   ctx: ResourceContext,
 ): Promise<void> {
   const { path, wholeCheck } = resource;
   if (wholeCheck === undefined) return change();
-  // A whole check has no `%s` when it is published, but a variable may have brought one.
+  // The check of a link may have a `%s`, and a variable may bring one into that of a file.
   const command = wholeCheck.replaceAll("%s", () => quoted(`${ctx.tree.root ?? ""}${path}`));
   const message = "Its check does not accept the change, so that was taken back";
   await ctx.unchecked.attempt(resource, content, change, () => runCheck(command, message, path, ctx));

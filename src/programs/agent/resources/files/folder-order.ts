@@ -61,6 +61,11 @@ function earlierOf(resources: readonly Resource[]): Earlier {
   );
   for (const one of resources) {
     const id = resourceId(one);
+    // The check of a link reads the file that it leads to.
+    if (one.kind === "symlink" && one.check !== undefined && one.ensure === "present") {
+      const target = neededFolderOf(one);
+      for (const entry of entries) if (entry.path === target) add(id, resourceId(entry));
+    }
     // A `directory` at a mount point is about the file system that is mounted there.
     for (const path of mounts.size === 0 ? [] : neededFolders(one))
       for (const mount of nearest(mounts, "path" in one ? [...path, one.path] : path)) add(id, mount);

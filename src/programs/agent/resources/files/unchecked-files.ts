@@ -8,6 +8,7 @@
  *                                                                        -> put back, at once or by the next run
  *
  * The old file does not wait beside the new one, where a program that reads the whole folder would find it.
+ * The check of a `symlink` goes the same way, with the old target in the note.
  */
 import { join } from "node:path";
 import { removeFile, saveFile, secretFileMode } from "../../../../adapters/os/files.ts";
@@ -15,13 +16,13 @@ import { Refused } from "../../../../adapters/os/refused.ts";
 import type { ResourceOutcome } from "../../../../core/fleet-model/run.ts";
 import { sha256Hex } from "../../../../core/kernel/digest.ts";
 import { RunNotes } from "../../run-notes.ts";
-import { digestOfEntry, removeEntry, statusOf, statusOfKind, type Rights } from "./entry.ts";
+import { digestOfEntry, linkTarget, removeEntry, statusOf, statusOfKind, writeLink, type Rights } from "./entry.ts";
 import { loadCopy, putCopyBack, saveCopy, type OldFile } from "./file-copy.ts";
 import { MissingFolder, type FileTree } from "./file-tree.ts";
 import { refusalLine, refusalOf } from "../resource-refusal.ts";
 
 /** What is saved about an unchecked file, so that a later run can recognize the change and undo it. */
-interface Note {
+interface FileNote {
   readonly path: string;
   /** SHA-256 of the new content; null: the file is removed. */
   readonly digest: string | null;
@@ -31,8 +32,24 @@ interface Note {
   readonly old: OldFile | null;
 }
 
+/** It has no `digest`, so an agent of 0.2.0 ignores it, and does not take it for the note of a file. */
+interface LinkNote {
+  readonly path: string;
+  /** Null: the link is removed. */
+  readonly target: string | null;
+  /** Null: there was no link. */
+  readonly old: { readonly target: string; readonly uid: number; readonly gid: number } | null;
+}
+
+type Note = FileNote | LinkNote;
+
+/** What a change writes: the bytes of a file, or the target of a link. Null stands for a removal. */
+export type NewContent = Uint8Array | null | Pick<LinkNote, "target">;
+
 type PutBack = { readonly path: string } & (
-  { readonly kind: "absent" } | { readonly kind: "file"; readonly rights: Rights; readonly bytes: Uint8Array | null }
+  | { readonly kind: "absent" }
+  | { readonly kind: "file"; readonly rights: Rights; readonly bytes: Uint8Array | null }
+  | { readonly kind: "symlink"; readonly bytes: Buffer }
 );
 
 const notesName = "unchecked";
@@ -58,15 +75,15 @@ export class UncheckedFiles {
   putBackAll(plan?: (change: PutBack) => void): readonly ResourceOutcome[] {
     return [...this.#notes.values()].flatMap((note): ResourceOutcome[] => {
       const { path, old } = note;
-      const id = `file ${path}`;
+      const id = `${"target" in note ? "symlink" : "file"} ${path}`;
       try {
         const isLeft = this.#isLeft(note);
-        const bytes = isLeft && old !== null ? loadCopy(path, this.#copyPath(path)) : null;
+        const bytes = isLeft && old !== null && "rights" in old ? loadCopy(path, this.#copyPath(path)) : null;
         if (plan === undefined) {
           if (isLeft) this.#putBack(note, bytes);
           this.#drop(path);
         } else {
-          if (isLeft) plan(old === null ? { kind: "absent", path } : { kind: "file", path, rights: old.rights, bytes });
+          if (isLeft) plan(oldEntryOf(note, bytes));
           this.#notes.delete(path);
         }
         return isLeft ? [{ id, result: "changed", detail: putBackText }] : [];
@@ -84,19 +101,16 @@ export class UncheckedFiles {
   }
 
   /**
-   * Makes a change that lasts only if `check` does not throw. `content`: what the change writes; null: it removes the
-   * file. Throws what those two throw, and `Refused` when the old file cannot be saved or put back.
+   * Makes a change that lasts only if `check` does not throw. Throws what those two throw, and
+   * `Refused` when the old file cannot be saved or put back.
    */
   async attempt(
     { path, inPlace }: { readonly path: string; readonly inPlace?: true },
-    content: Uint8Array | null,
+    content: NewContent,
     change: () => void,
     check: () => Promise<void>,
   ): Promise<void> {
-    const { old, bytes } = this.#tree.within(path, (at) =>
-      statusOfKind(at, "file") === null ? { old: null, bytes: null } : saveCopy(at, this.#copyPath(path)),
-    );
-    const note = { path, digest: content === null ? null : sha256Hex(content), inPlace: inPlace === true, old };
+    const { note, bytes } = this.#keep(path, inPlace === true, content);
     try {
       this.#saveNotes([...this.#notes.values(), note]);
     } catch (caught) {
@@ -119,11 +133,28 @@ export class UncheckedFiles {
     this.#drop(path);
   }
 
+  /** The note for a change that is about to be made, and the bytes of the old file, whose copy is saved. */
+  #keep(path: string, inPlace: boolean, content: NewContent): { note: Note; bytes: Uint8Array | null } {
+    return this.#tree.within(path, (at) => {
+      if (content !== null && "target" in content) {
+        const status = statusOfKind(at, "symlink");
+        const old = status && { target: linkTarget(at), uid: status.uid, gid: status.gid };
+        return { note: { path, target: content.target, old }, bytes: null };
+      }
+      const { old, bytes } =
+        statusOfKind(at, "file") === null ? { old: null, bytes: null } : saveCopy(at, this.#copyPath(path));
+      return { note: { path, digest: content === null ? null : sha256Hex(content), inPlace, old }, bytes };
+    });
+  }
+
   /** Whether the unchecked change is still on the disk. False if it was never made, or the file was mended since. */
-  #isLeft({ path, digest, inPlace }: Note): boolean {
+  #isLeft(note: Note): boolean {
     try {
-      return this.#tree.within(path, (at) => {
+      return this.#tree.within(note.path, (at) => {
         const status = statusOf(at);
+        if ("target" in note)
+          return status === null ? note.target === null : status.isSymbolicLink() && linkTarget(at) === note.target;
+        const { digest, inPlace } = note;
         if (status === null) return digest === null;
         return status.isFile() && digest !== null && (inPlace || digestOfEntry(at, status.size) === digest);
       });
@@ -133,8 +164,11 @@ export class UncheckedFiles {
     }
   }
 
-  #putBack({ path, old, inPlace }: Note, bytes: Uint8Array | null): void {
-    this.#tree.within(path, (at) => {
+  #putBack(note: Note, bytes: Uint8Array | null): void {
+    this.#tree.within(note.path, (at) => {
+      if ("target" in note)
+        return note.old === null ? removeEntry(at, "symlink") : writeLink(at, note.old.target, note.old);
+      const { path, old, inPlace } = note;
       if (old === null || bytes === null) removeEntry(at, "file");
       else putCopyBack(at, { old, bytes, copy: this.#copyPath(path), inPlace });
     });
@@ -172,7 +206,15 @@ export class UncheckedFiles {
   }
 }
 
-function isNote({ path, digest, old }: Partial<Record<keyof Note, unknown>>): boolean {
-  const isOld = old === null || (typeof old === "object" && "rights" in old && "modifiedMs" in old);
-  return typeof path === "string" && (digest === null || typeof digest === "string") && isOld;
+function oldEntryOf({ path, old }: Note, bytes: Uint8Array | null): PutBack {
+  if (old === null) return { kind: "absent", path };
+  if ("target" in old) return { kind: "symlink", path, bytes: Buffer.from(old.target) };
+  return { kind: "file", path, rights: old.rights, bytes };
+}
+
+function isNote({ path, digest, target, old }: Partial<Record<keyof FileNote | keyof LinkNote, unknown>>): boolean {
+  const [content, fields] =
+    target === undefined ? [digest, ["rights", "modifiedMs"]] : [target, ["target", "uid", "gid"]];
+  const isOld = old === null || (typeof old === "object" && fields.every((field) => field in old));
+  return typeof path === "string" && (content === null || typeof content === "string") && isOld;
 }
