@@ -11,6 +11,7 @@
  *     check -> as wanted                  -> ok
  *           -> differs                    -> save its notifications as pending -> change it -> changed
  *           -> an error                   -> failed, and the run goes on
+ *   -> load changed unit files, and store the order of the kernel's settings (follow-ups.ts)
  */
 import { existsSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
@@ -23,6 +24,7 @@ import { resourceId, pathOrName, type Resource } from "../../core/policy/resourc
 import { ApplyReport, cutBytes, type Verdict } from "./apply-report.ts";
 import { fillCatalog } from "./apply-values.ts";
 import { Forecast } from "./dry-run/forecast.ts";
+import { FollowUps } from "./follow-ups.ts";
 import { Keeping, type KeepingOptions } from "./keeping.ts";
 import { KeptState } from "./kept-state.ts";
 import { sweepJobs, type JobOptions } from "./left-jobs.ts";
@@ -37,7 +39,8 @@ import { changeResource, checkResource, isRefreshable } from "./resources/behavi
 import { PendingRefreshes, type RefreshStore } from "./resources/pending-refreshes.ts";
 import { FileTree } from "./resources/files/file-tree.ts";
 import { createProgramRunner, type RunProgram } from "./resources/commands/program.ts";
-import type { CheckResult, ResourceContext } from "./resources/context.ts";
+import { daemonReloadId, UnitFiles } from "./resources/services/unit-files.ts";
+import { isInEffect, type CheckResult, type ResourceContext } from "./resources/context.ts";
 import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
 import { SourceCache, type Download } from "./resources/files/source-cache.ts";
 import { UncheckedFiles } from "./resources/files/unchecked-files.ts";
@@ -125,8 +128,9 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
       await setImmediate();
       sliceEnd = performance.now() + sliceMs;
     }
+    for (const outcome of await run.followUp()) tell(outcome.id, outcome);
     run.finish(report);
-    if (isWhole) refreshes.keepOnly(ordered.map(resourceId));
+    if (isWhole) refreshes.keepOnly([...ordered.map(resourceId), daemonReloadId]);
     return { counts: report.counts(), outcomes: report.outcomes(), error: null };
   } catch (caught) {
     const error = cutBytes(refusalLine(refusalOf(options.root ?? "/", caught)), runLimits.errorBytes);
@@ -152,6 +156,7 @@ class ApplyRun {
   readonly #unready = new Map<string, string>();
   readonly #undoing: Undoing | null;
   readonly #batches: PackageBatches;
+  readonly #followUps: FollowUps;
   #keeping: Keeping | null = null;
 
   constructor(options: ApplyOptions, tree: FileTree, refreshes: PendingRefreshes, catalog: readonly Resource[]) {
@@ -169,7 +174,9 @@ class ApplyRun {
     const downloads = { folder: options.stateFolder, cancel: options.cancel };
     const { hasSystemd = existsSync("/run/systemd/system"), withdrawn } = options;
     const apt = new Apt(run, { withdrawn });
-    this.#ctx = { tree, run, hasSystemd, accounts, apt, catalog, sources, downloads, secrets, unchecked, withdrawn };
+    const machine = { tree, run, hasSystemd, catalog };
+    const units = new UnitFiles(machine, refreshes);
+    this.#ctx = { ...machine, units, accounts, apt, sources, downloads, secrets, unchecked, withdrawn };
     this.#batches = new PackageBatches(this.#ctx, {
       mayGoEarly: async (one) =>
         one.dependsOn.every((id) => this.#results.has(id)) &&
@@ -177,6 +184,7 @@ class ApplyRun {
       owe: (one) => void refreshes.add([resourceId(one), ...this.#muted(resourceId(one), one).notify]),
     });
     this.#forecast = options.dryRun ? new Forecast(this.#ctx, refreshes, options.isRemote === true) : null;
+    this.#followUps = new FollowUps(this.#forecast?.ctx ?? this.#ctx, options.dryRun);
     this.#undoing = options.undoing === undefined ? null : new Undoing(options.undoing, this.#ctx);
   }
 
@@ -197,12 +205,19 @@ class ApplyRun {
     if (isOrdered || (key !== null && kept.isUndoing())) {
       const apply: UndoingRun["apply"] = (one, mayRefresh) => this.apply(resourceId(one), one, mayRefresh);
       const isGuarded = guard?.type === "keep";
+      if ([...kept.notes().values()].some(({ id }) => id.startsWith("sysctl "))) this.#followUps.onSettingsChanged();
       await takeBack(kept, { ctx: this.#ctx, refreshes: this.#refreshes, isGuarded, apply, report, isCanceled });
       // What has failed there does not keep the resources of this catalog from being applied.
       this.#results.clear();
       this.#unready.clear();
     } else if (key !== null && key !== guard?.key) kept.discard();
     if (guard?.type === "keep") this.#keeping = new Keeping(kept, guard, this.#ctx);
+  }
+
+  /** A run that the agent's end has cut off leaves these steps to the next. */
+  async followUp(): Promise<readonly ResourceOutcome[]> {
+    this.#tree.release();
+    return this.#options.cancel?.aborted === true ? [] : this.#followUps.finish();
   }
 
   finish(report: ApplyReport): void {
@@ -222,6 +237,7 @@ class ApplyRun {
     // A held resource is reported as failed, but does not make the resources that depend on it be skipped.
     const result = verdict.isHeld === true ? "ok" : verdict.result;
     this.#results.set(id, result);
+    if (resource.kind === "sysctl" && result === "changed") this.#followUps.onSettingsChanged();
     // A command whose refresh is delayed delays those that it notifies, as in unit file -> daemon-reload -> service.
     const passed = resource.kind === "command" ? unready : undefined;
     const cause = passed ?? (result === "failed" ? `${id} failed` : result === "skipped" ? `${id} was skipped` : null);
@@ -268,11 +284,14 @@ class ApplyRun {
     // A folder stays open only between resources with a path, because other kinds run programs even for a check.
     if ("path" in resource) this.#tree.hold();
     else this.#tree.release();
+    await this.#followUps.before(resource);
     try {
       if ("path" in resource) this.#ctx.unchecked.requireSettled(resource.path);
       const alone = await checkResource(resource, this.#ctx, mayRefresh && this.#refreshes.has(id));
       const check = resource.kind === "package" ? this.#batches.checkOf(resource, alone) : alone;
       if (check.type === "ok") {
+        // A command or package that has notified an idle service may have changed its unit.
+        if (resource.kind === "service" && mayRefresh && this.#refreshes.has(id)) this.#ctx.units.oweLoad();
         if (mayRefresh) this.#refreshes.remove(id);
         return { result: "ok", detail: check.remark ?? "" };
       }
@@ -294,7 +313,8 @@ class ApplyRun {
     const { summary, deferred, finalSummary } = check;
     const change = (): Promise<void> => changeResource(resource, check.apply, this.#ctx);
     const remark = this.#keeping?.keep(id, resource, check) ?? null;
-    const added = this.#refreshes.add(this.#muted(id, resource).notify);
+    const notified = isInEffect(check) ? [] : this.#muted(id, resource).notify;
+    const added = this.#refreshes.add([...notified, ...this.#ctx.units.owedBy(check.leaves ?? [])]);
     // Dpkg may have work left when the package already looks as wanted, so the change is recorded until it ends
     // (AG-22).
     if (resource.kind === "package") this.#refreshes.add([id]);
@@ -309,7 +329,7 @@ class ApplyRun {
       const verdict = this.#failed(resource, caught);
       // It may have changed before it failed. Its notifications are dropped only if it still differs.
       if (this.#options.cancel?.aborted !== true && !(await this.#isAsWanted(id, resource)))
-        for (const other of added) this.#refreshes.remove(other);
+        this.#refreshes.withdraw(added);
       return verdict;
     }
     if (deferred !== undefined) this.#options.defer(() => this.#runDeferred(id, deferred));
@@ -338,7 +358,7 @@ class ApplyRun {
     // A package counts as changed even if dpkg has work left (RS-3).
     const isOwed = resource.kind !== "package" && this.#refreshes.has(id);
     try {
-      return (await checkResource(resource, this.#ctx, isOwed)).type === "ok";
+      return isInEffect(await checkResource(resource, this.#ctx, isOwed));
     } catch (caught) {
       this.#failed(resource, caught);
       return false;

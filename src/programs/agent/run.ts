@@ -18,6 +18,7 @@ import { ContactRecorder, observeConnections } from "./contact.ts";
 import { sweepJobs } from "./left-jobs.ts";
 import { DryRunJobs } from "./dry-run/jobs.ts";
 import { FileTree } from "./resources/files/file-tree.ts";
+import { rivalText } from "./resources/kernel/sysctl-lines.ts";
 import { notFoundText } from "./resources/commands/guard.ts";
 import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
 import { UncheckedFiles } from "./resources/files/unchecked-files.ts";
@@ -195,7 +196,7 @@ export function placeIn(state: StateDir): SavedEnrollment {
 function logRun(log: Log, { trigger, counts, outcomes, error, tookMs, policyVersion }: AppliedRun): void {
   for (const { id, result, detail } of outcomes) {
     if (result === "failed") logFailure(log, id, detail);
-    else if (detail.includes(notFoundText)) log.warn(detail, { resource: id });
+    else if (detail.includes(notFoundText) || detail.includes(rivalText)) log.warn(detail, { resource: id });
   }
   const { ok, changed, failed, skipped } = counts;
   const why: { readonly trigger: "interval" | "policy" | "push" | "operator" } = { trigger };

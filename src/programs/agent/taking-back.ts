@@ -78,7 +78,7 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
   const notified = new Map(entries.flatMap((note) => note.notified).map(withId));
   // The unit of a service that did not run may be gone in a moment.
   for (const { id, running } of services) if (running === false && !own.has(id)) notified.delete(id);
-  run.refreshes.add([...notified.keys()]);
+  run.refreshes.add([...notified.keys(), ...run.ctx.units.owedBy(entries, [...notified.values()])]);
   if (!isGivenUp) await oweOwnRefreshes(kept, run);
   await restoreTree(left, kept, run, isGivenUp);
   if (run.ctx.tree.root === null && entries.flatMap(namesOf).includes(fstabPath)) await announceFstab(run.ctx);

@@ -14,7 +14,7 @@ import { pathOf } from "../../core/policy/subject.ts";
 import { escapeUnsafe } from "../../core/kernel/text.ts";
 import type { ApplyReport } from "./apply-report.ts";
 import { checkResource } from "./resources/behaviors.ts";
-import type { ResourceContext } from "./resources/context.ts";
+import { isInEffect, type ResourceContext } from "./resources/context.ts";
 import { refusalLine } from "./resources/resource-refusal.ts";
 import { entryId } from "./resources/files/state-entries.ts";
 import { RunNotes } from "./run-notes.ts";
@@ -187,7 +187,7 @@ export class Undoing {
   /** Whether the machine is as the resource wants it. */
   async #holds({ resource }: Entry): Promise<boolean> {
     try {
-      return (await checkResource(resource, this.#ctx, false)).type === "ok";
+      return isInEffect(await checkResource(resource, this.#ctx, false));
     } catch {
       // A resource whose check fails does not match the machine.
       return false;

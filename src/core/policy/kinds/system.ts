@@ -138,7 +138,7 @@ const service = kind("service", {
     reload: optional(flag, {
       number: 1,
       level: 5,
-      about: "When it is notified it reloads instead of restarting, if its unit can.",
+      about: "When it is notified it reloads instead of restarting, if its unit can and has not changed.",
     }),
     masked: optional(flag, {
       number: 2,
@@ -238,6 +238,7 @@ const health = kind("health", {
 });
 
 export const sysctlFolder = "/etc/sysctl.d";
+export const sysctlPrefix = "99-vigo-";
 
 /** No part of a key is empty, so no key leads out of /proc/sys. */
 export const sysctlKey = /^(?=.{1,200}$)[a-z][\w-]*(?:[./][\w:@-]+)+$/u;
@@ -247,9 +248,9 @@ export function dottedKey(key: string): string {
   return /^[^.]*\//u.test(key) ? key.replace(/[./]/gu, (mark) => (mark === "." ? "/" : ".")) : key;
 }
 
-/** The file of a setting. Its name sorts after 99-sysctl.conf, which stands for /etc/sysctl.conf, and so wins. */
+/** The file of a setting. Its name sorts after 99-sysctl.conf, which stands for /etc/sysctl.conf, and so wins at boot. */
 export function sysctlPath({ name }: { readonly name: string }): string {
-  return `${sysctlFolder}/99-vigo-${dottedKey(name).replaceAll("/", "+")}.conf`;
+  return `${sysctlFolder}/${sysctlPrefix}${dottedKey(name).replaceAll("/", "+")}.conf`;
 }
 
 const sysctl = kind("sysctl", {

@@ -10,9 +10,10 @@ import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import { pathOrName, type Resource } from "../../../core/policy/resource.ts";
 import type { Verdict } from "../apply-report.ts";
 import { checkResource } from "../resources/behaviors.ts";
-import { ok, type CheckResult, type EntryChange, type ResourceContext } from "../resources/context.ts";
+import { isInEffect, type CheckResult, type EntryChange, type ResourceContext } from "../resources/context.ts";
 import { MissingFolder } from "../resources/files/file-tree.ts";
 import { parentRights } from "../resources/files/parent-folders.ts";
+import { checkSettledPackage } from "../resources/packages/package.ts";
 import type { PendingRefreshes } from "../resources/pending-refreshes.ts";
 import { StillRunning } from "../resources/commands/program-result.ts";
 import { Unforeseeable, refusalLine, refusalOf } from "../resources/resource-refusal.ts";
@@ -25,7 +26,8 @@ const withheld = "its lines are shown on the machine only, as not everybody ther
 const secret = "its lines are not shown, as a secret may be among them";
 
 export class Forecast {
-  readonly #ctx: ResourceContext;
+  /** The machine as the resources so far would have left it. */
+  readonly ctx: ResourceContext;
   readonly #tree: PlannedTree;
   readonly #doubts: Doubts;
   readonly #packages = new PlannedPackages();
@@ -40,7 +42,7 @@ export class Forecast {
   /** `isRemote`: the verdicts leave the machine. */
   constructor(ctx: ResourceContext, refreshes: PendingRefreshes, isRemote: boolean) {
     this.#tree = new PlannedTree(ctx.tree);
-    this.#ctx = { ...ctx, tree: this.#tree };
+    this.ctx = { ...ctx, tree: this.#tree };
     this.#doubts = new Doubts(this.#tree);
     this.#refreshes = refreshes;
     this.#isRemote = isRemote;
@@ -76,20 +78,23 @@ export class Forecast {
     const check = await this.#check(resource, isRefreshed);
     let doubt = this.#tree.takeDoubt() ?? this.#doubts.ofCheck(resource, check.type === "differs");
     if (check.type === "ok") {
+      if (check.lacksUnit === true) doubt ??= this.#doubts.ofFailure(resource, "SERVICE_UNKNOWN");
       if (doubt === null) return { result: "ok", detail: check.remark ?? "" };
       return this.#unknown(id, resource, doubt, check.remark ?? "nothing to do");
     }
     const { summary, preview = "", leaves = [], packages } = check;
+    check.pretend?.();
+    if (isInEffect(check) && doubt === null) return { result: "changed", detail: summary };
     if (waitsForRefresh || (resource.kind === "service" && /restart|reload/u.test(summary))) {
       doubt ??= mayDo(notifier, "notify it");
     }
     if (resource.kind === "package" && packages !== undefined) {
-      doubt ??= await this.#packages.plan(resource, packages, this.#ctx.run);
+      doubt ??= await this.#packages.plan(resource, packages, this.ctx.run);
     }
     const isWithheld = this.#isRemote && leaves.some(({ path }) => this.#tree.isPrivate(path));
-    const lines = this.#ctx.secrets.areInFileOf(resource) ? secret : isWithheld ? withheld : preview;
+    const lines = this.ctx.secrets.areInFileOf(resource) ? secret : isWithheld ? withheld : preview;
     const detail = preview === "" ? summary : `${summary}\n${lines}`;
-    check.pretend?.();
+    this.#refreshes.add(this.ctx.units.owedBy(leaves));
     for (const change of leaves) this.#tree.plan(change, doubt);
     this.#doubts.add(resource, check);
     if (doubt !== null) return this.#unknown(id, resource, doubt, detail);
@@ -102,11 +107,11 @@ export class Forecast {
    * shown.
    */
   async #check(resource: Resource, isRefreshed: boolean): Promise<CheckResult> {
-    if (resource.kind === "package" && resource.hold !== true && this.#packages.isSettled(resource, this.#ctx.catalog))
-      return ok;
+    if (resource.kind === "package" && resource.hold !== true && this.#packages.isSettled(resource, this.ctx.catalog))
+      return checkSettledPackage(resource, this.ctx);
     for (const assumed = new Set<string>(); ;) {
       try {
-        const check = await checkResource(resource, this.#ctx, isRefreshed);
+        const check = await checkResource(resource, this.ctx, isRefreshed);
         if (resource.kind === "command" && check.type === "differs") this.#tree.requireFolder(resource.cwd ?? "/");
         return check;
       } catch (caught) {

@@ -16,6 +16,7 @@ import type { Download, SourceCache } from "./files/source-cache.ts";
 import type { UncheckedFiles } from "./files/unchecked-files.ts";
 import type { KernelSetting } from "./kernel/kernel-setting.ts";
 import type { MountChange } from "./kernel/mounting.ts";
+import type { UnitFiles } from "./services/unit-files.ts";
 import type { RunSecrets } from "../run-secrets.ts";
 import type { Ensure } from "../../../core/policy/kinds/shared-fields.ts";
 
@@ -33,6 +34,7 @@ export interface ResourceContext {
   readonly apt: Apt;
   readonly secrets: RunSecrets;
   readonly unchecked: UncheckedFiles;
+  readonly units: UnitFiles;
   /** Aborts when a rollback has withdrawn the version. A resource that only waits then stops waiting. */
   readonly withdrawn?: AbortSignal | undefined;
   /** Where files with a `source` come from. Without `download`, as in a dry run, the cache is only read. */
@@ -57,12 +59,14 @@ export type PackageEffects = Readonly<
 export type ServiceState = Readonly<Record<"running" | "enabled" | "masked", boolean | null>>;
 
 export type CheckResult =
-  /** `remark` says why the resource may only seem to be as wanted. */
-  | { readonly type: "ok"; readonly remark?: string }
+  /** `remark` says why the resource may only seem to be as wanted. `lacksUnit`: a service is off since it is missing. */
+  | { readonly type: "ok"; readonly remark?: string; readonly lacksUnit?: true }
   | {
       readonly type: "differs";
       /** The difference on one line; never the content of a file. */
       readonly summary: string;
+      /** The change only corrects the records of apt or systemd, and so notifies nothing. */
+      readonly isQuiet?: boolean;
       /** Details for a dry run, in lines. Throws `Refused` for a failure, `Unforeseeable` where only a run tells. */
       readonly preview?: string;
       /** What the change does to files and packages, for the rest of a dry run. */
@@ -75,7 +79,7 @@ export type CheckResult =
       /** What the change does to the mounts of the running machine. */
       readonly mountChange?: MountChange | undefined;
       readonly apply: () => void | Promise<void>;
-      /** A dry run calls this instead of `apply`, so that later resources see the accounts as they would be. */
+      /** A dry run calls this instead of `apply`, so that later resources see accounts and units as they would be. */
       readonly pretend?: () => void;
       /** Replaces `summary` after the change, where more is known then. */
       readonly finalSummary?: () => string;
@@ -84,6 +88,11 @@ export type CheckResult =
     };
 
 export const ok: CheckResult = { type: "ok" };
+
+/** Whether the machine works as the resource wants it, so that there is nothing to notify of. */
+export function isInEffect(check: CheckResult): boolean {
+  return check.type === "ok" || check.isQuiet === true;
+}
 
 /** Checks a path. `check` gets null when the entry should be absent and its folder is missing. */
 export function checkPath<T = CheckResult>(

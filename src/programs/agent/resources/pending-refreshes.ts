@@ -65,6 +65,15 @@ function saveMarkers(path: string, ids: readonly string[]): boolean {
   }
 }
 
+/** An entry that notes a cause of a refresh, and ends with that refresh. It notifies nothing by itself. */
+export function withCause(id: string, cause: string): string {
+  return `${id}\0${cause}`;
+}
+
+function ownerOf(entry: string): string {
+  return entry.split("\0", 1)[0] ?? entry;
+}
+
 export class PendingRefreshes {
   readonly #save: (ids: readonly string[]) => void;
   #ids: ReadonlySet<string>;
@@ -82,6 +91,11 @@ export class PendingRefreshes {
     return this.#ids.has(id);
   }
 
+  causesOf(id: string): readonly string[] {
+    const prefix = withCause(id, "");
+    return [...this.#ids].filter((entry) => entry.startsWith(prefix)).map((entry) => entry.slice(prefix.length));
+  }
+
   /** Adds refreshes, on disk; returns those that were not pending before. */
   add(ids: readonly string[]): readonly string[] {
     const fresh = ids.filter((id) => !this.#ids.has(id));
@@ -89,15 +103,25 @@ export class PendingRefreshes {
     return fresh;
   }
 
+  /** Takes back what `add` has returned. */
+  withdraw(added: readonly string[]): void {
+    this.#keep((entry) => !added.includes(entry));
+  }
+
   /** The resource was refreshed, or needs no refresh after all. */
   remove(id: string): void {
-    if (this.#ids.has(id)) this.#replace(new Set([...this.#ids].filter((other) => other !== id)));
+    const prefix = withCause(id, "");
+    this.#keep((entry) => entry !== id && !entry.startsWith(prefix));
   }
 
   /** Forgets resources that left the catalog. */
   keepOnly(ids: readonly string[]): void {
     const known = new Set(ids);
-    const rest = [...this.#ids].filter((id) => known.has(id));
+    this.#keep((entry) => known.has(ownerOf(entry)));
+  }
+
+  #keep(stays: (entry: string) => boolean): void {
+    const rest = [...this.#ids].filter(stays);
     if (rest.length < this.#ids.size) this.#replace(new Set(rest));
   }
 

@@ -74,7 +74,8 @@ test.skipIf(!hasApt)("packages are seen together, and what they bring is not gue
     [...packages, a("file", { path: machine.path("etc/shop/a"), ensure: "absent" })],
     true,
   );
-  expect(told.map((one) => one.split(":")[0])).toEqual(["changed", "ok", "unknown", "unknown", "unknown"]);
+  expect(told.map((one) => one.split(":")[0])).toEqual(["changed", "changed", "unknown", "unknown", "unknown"]);
+  expect(told[1]).toBe("changed: marked as manually installed");
   expect(machine.installed()).toBe("");
 });
 

@@ -32,15 +32,47 @@ test("packages are not touched inside a root", async () => {
   expect(told?.detail).toMatch(/^PACKAGE_IN_ROOT: Packages belong to the whole machine; .*\(hello\)/);
 });
 
-test.skipIf(!isDebian)("what is there in any version, and what is absent, is ok", async () => {
-  const version = execFileSync("dpkg-query", ["-W", "-f", "$" + "{Version}", "dpkg"]).toString();
-  const catalog = [a("package", { name: "dpkg" }), a("package", { name: "no-such-package", ensure: "absent" })];
-  expect(await resultsIn(null, catalog)).toEqual(["ok", "ok"]);
-  expect(await resultsIn(null, [a("package", { name: "dpkg", version })])).toEqual(["ok"]);
+test.skipIf(!hasApt)("what is there in any version, and what is absent, is ok", async () => {
+  const machine = new AptMachine({ "hello 2.10": "" });
+  machine.apt("install", "hello");
+  const catalog = [a("package", { name: "hello" }), a("package", { name: "no-such-package", ensure: "absent" })];
+  expect(await machine.apply(catalog)).toEqual(["ok", "ok"]);
+  expect(await machine.apply([a("package", { name: "hello", version: "2.10" })])).toEqual(["ok"]);
+});
+
+test.skipIf(!isDebian)("a dry run says that another version needs new lists, or root", async () => {
   const other = await outcomeIn(null, a("package", { name: "dpkg", version: "9.9" }), { dryRun: true });
   if (process.geteuid?.() === 0) expect(other?.detail).toContain("no list of packages has it yet");
   else expect(other?.detail).toMatch(/^NEEDS_ROOT/);
 });
+
+test.skipIf(!hasApt)(
+  "a listed package that came as a dependency outlasts autoremove, and notifies nothing",
+  async () => {
+    const machine = new AptMachine({
+      "shop 1": "Depends: lib, tool, old, rest",
+      "lib 1": "",
+      "tool 1": "",
+      "old 1": "",
+      "rest 1": "",
+    });
+    const listed = (name: string) => a("package", { name, together: true, notify: ["command command"] });
+    const restart = a("command", { refreshOnly: true });
+    const marked = "changed: marked as manually installed";
+    for (const dryRun of [true, false])
+      expect(await machine.apply([a("package", { name: "shop" }), listed("lib"), restart], dryRun)).toEqual([
+        "changed: installed",
+        marked,
+        "ok",
+      ]);
+    for (const dryRun of [true, false])
+      expect(await machine.apply([listed("tool"), listed("lib"), restart], dryRun)).toEqual([marked, "ok", "ok"]);
+    machine.offer("old 2", "");
+    await machine.apply([a("package", { name: "old", version: "2" })]);
+    machine.apt("remove", "--autoremove", "shop");
+    expect(machine.installed()).toBe("lib 1, old 2, tool 1");
+  },
+);
 
 test.skipIf(!hasApt)("a package is installed, found so, removed, and refused in a version nobody has", async () => {
   const machine = new AptMachine({ "hello 2.10": "" });

@@ -68,7 +68,7 @@ test.skipIf(!canRunSystemd)("what systemd cannot do is told with a code, and the
     a("service", { name: "indirect.service", enabled: false }),
     a("service", { name: "masked", running: true }),
     a("service", { name: "masked.service", running: false }),
-    a("service", { name: "nowhere", running: false }),
+    a("service", { name: "nowhere", running: true }),
     a("service", { name: "static.service", running: true }),
   ]);
   expect(told.slice(4).map((one) => one.split(":").slice(0, 2).join(":"))).toEqual([
@@ -212,7 +212,7 @@ test.skipIf(!canRunSystemd)("another name of a service means the service, also w
   expect([...machine.apply([other({ enabled: true, running: true })]), isEnabled()]).toEqual(["ok", "enabled"]);
   expect(machine.apply([other({ enabled: false, running: false })])).toEqual(["changed: disable; stop"]);
   expect([...machine.apply([other({ enabled: false, running: false })]), isEnabled()]).toEqual(["ok", "disabled"]);
-  expect(machine.apply([a("service", { name: "othe.", enabled: false })])[0]).toMatch(/^failed: SERVICE_UNKNOWN/);
+  expect(machine.apply([a("service", { name: "othe.", enabled: true })])[0]).toMatch(/^failed: SERVICE_UNKNOWN/);
 });
 
 test.skipIf(!canRunSystemd)("a long job goes on, once, and what depends on it waits", async () => {

@@ -22,6 +22,8 @@ class Machine {
   /** The starts, reloads and commands of the last run. */
   log: string[] = [];
   #enablement = "enabled";
+  /** As on Debian 13, only `reset-failed` lets a service start again after a loop of crashes. */
+  #isAtStartLimit = false;
   readonly #path = join(tempFolder(), "conf");
   readonly #options = { stateFolder: tempFolder(), refreshes: refreshesInMemory() };
 
@@ -54,9 +56,11 @@ class Machine {
     if (program === "/bin/sh") this.log.push("command");
     this.#enablement = enablements[verb] ?? this.#enablement;
     if (verb === "stop") this.state = "inactive";
-    if (!["start", "restart", "reload"].includes(verb)) return "";
+    if (verb === "reset-failed") this.#isAtStartLimit = false;
+    if (!["start", "restart", "reload"].includes(verb) || this.#isAtStartLimit) return "";
     this.log.push(verb);
     this.state = readFileSync(this.#path, "utf8") === "bad" ? "failed" : "active";
+    this.#isAtStartLimit = this.state === "failed";
     return "";
   }
 }

@@ -18,6 +18,7 @@ import { pathOf } from "../../../../core/policy/subject.ts";
 import { unlessRefused } from "../../dry-run/planned-tree.ts";
 import { checkPath, ok, type CheckResult, type EntryChange, type ResourceContext } from "../context.ts";
 import { bookkeepingOf } from "../downloads/archive-folder.ts";
+import { keepsSysctlOrder } from "../kernel/sysctl-order.ts";
 import { refusalOf } from "../resource-refusal.ts";
 import { modeBits } from "./attributes.ts";
 import {
@@ -199,7 +200,9 @@ async function needsOf(resource: PathsResource, ctx: ResourceContext): Promise<N
     const own = namedAs(path);
     const isFolder = status.isDirectory();
     if (ensure === "absent")
-      return (status.isFile() || status.isSymbolicLink()) && own === undefined ? "removal" : null;
+      return (status.isFile() || status.isSymbolicLink()) && own === undefined && !keepsSysctlOrder(path)
+        ? "removal"
+        : null;
     if (isFolder ? only === "files" : only === "directories" || !status.isFile()) return null;
     // The files of cron jobs and kernel settings have fixed rights.
     const isFree = (field: string): boolean =>

@@ -1,7 +1,7 @@
 /**
  * The `sysctl` resource: a value in the running kernel, and a file of its own in /etc/sysctl.d for the next start. The
  * kernel comes first, so a value that it refuses is never stored. In a root only the file is written, whatever is
- * mounted there: the kernel belongs to the whole machine.
+ * mounted there: the kernel belongs to the whole machine. sysctl-order.ts keeps the order of the files.
  */
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
@@ -12,6 +12,7 @@ import { checkDirectory } from "../files/directory.ts";
 import { MissingFolder } from "../files/file-tree.ts";
 import { checkAbsentFile, checkFile, newFileMode, writingOf } from "../files/file.ts";
 import { isWritable, liveValue, plainValue, setLiveValue, type KernelSetting } from "./kernel-setting.ts";
+import { rivalOf } from "./sysctl-lines.ts";
 
 const unrelated = { ensure: "present", owner: null, group: null, dependsOn: [], notify: [] } as const;
 
@@ -24,12 +25,15 @@ export async function checkSysctl(resource: SysctlResource, ctx: ResourceContext
   const path = sysctlPath(resource);
   if (ensure === "absent") return checkAbsentFile(path, ctx);
   const key = dottedKey(name);
-  const { before, remark } = ctx.tree.root === null ? lookAtKernel(resource, key) : {};
+  const { before, remark: unset } = ctx.tree.root === null ? lookAtKernel(resource, key) : {};
+  const remark =
+    [unset, rivalOf({ key, value }, ctx.tree)].filter((part) => part !== undefined).join("; ") || undefined;
   // With a minus before the key, a failure to set it at the start of the machine is none.
   const line = `${resource.optional === true ? "-" : ""}${key} = ${value}`;
   const content = `# Kept by vigo (sysctl ${key}); changes made here are undone.\n${line}\n`;
   const stored = await checkStored({ kind: "file", path, content, mode: "0644", ...unrelated }, ctx);
-  if (stored.type === "ok" && before === undefined) return remark === undefined ? stored : { type: "ok", remark };
+  if (stored.type === "ok" && before === undefined)
+    return remark === undefined ? stored : { type: "ok", remark: escapeUnsafe(remark) };
   const parts = [
     before && `${before.value} -> ${plainValue(value)}`,
     stored.type === "ok" ? undefined : `${value} stored in ${path}`,
@@ -61,7 +65,7 @@ function lookAtKernel(
     throw new Refused({ code: "NEEDS_ROOT", message, value: key });
   }
   const why = live === null ? "the kernel has no such setting" : `it is ${live} and read-only here, as in a container`;
-  if (optional === true) return { remark: escapeUnsafe(`not set, since ${why}`) };
+  if (optional === true) return { remark: `not set, since ${why}` };
   const advice = live === null ? "correct the key, load its module first" : "set it on the host";
   const message = `Nothing was changed, since ${why}; ${advice}, or say \`optional: true\`.`;
   throw new Refused({ code: live === null ? "SYSCTL_UNKNOWN" : "SYSCTL_READONLY", message, value: key });

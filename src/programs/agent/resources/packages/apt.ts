@@ -2,7 +2,7 @@
  * Apt and dpkg of the machine for the time of one run: waits for other programs that change packages,
  * finishes what dpkg left half done, and fetches the lists of packages again where that may help.
  */
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
@@ -62,6 +62,7 @@ export class Apt {
   #fetchedWith: string | null = null;
   #fetchFailure: ProgramResult | null = null;
   #architecture: string | null = null;
+  #marksFile: string | undefined;
 
   constructor(run: RunProgram, { waitS = lockWaitS, withdrawn }: LockWait = {}) {
     this.#run = run;
@@ -94,8 +95,7 @@ export class Apt {
   /** Whether a package is half installed, a trigger has not run, or dpkg has not processed its journal. */
   async hasOldWork(): Promise<boolean> {
     if ((await this.#states()).some(({ state }) => /^(?:half-|unpacked|triggers-)/u.test(state))) return true;
-    const setting = await this.#ask(["apt-config", "shell", "file", "Dir::State::status/f"]);
-    const status = /^file='(.*)'$/mu.exec(setting)?.[1];
+    const status = await this.#path("Dir::State::status/f");
     return status !== undefined && namesIn(join(dirname(status), "updates")).some((name) => /^\d+$/u.test(name));
   }
 
@@ -164,8 +164,7 @@ export class Apt {
 
   /** Whether the machine has no list of some source yet, as after the source was added. */
   async lacksLists(): Promise<boolean> {
-    const setting = await this.#ask(["apt-config", "shell", "folder", "Dir::State::Lists/d"]);
-    const names = namesIn(/^folder='(.*)'$/mu.exec(setting)?.[1] ?? "");
+    const names = namesIn((await this.#path("Dir::State::Lists/d")) ?? "");
     // 'http://...' deb.debian.org_debian_dists_bookworm_InRelease 0
     const sources = (await this.#ask(["apt-get", "--print-uris", "update"])).matchAll(/^'.*' (\S+_)InRelease /gmu);
     return [...sources].some(([, source = ""]) => !names.some((name) => name.startsWith(source)));
@@ -184,6 +183,24 @@ export class Apt {
     const next = "dpkg --audit; dmesg | tail";
     this.#architecture = requireSuccess(result, "PACKAGE_FAILED", message, "dpkg", next).trim();
     return this.#architecture;
+  }
+
+  /**
+   * Those of these installed packages that are marked as automatically installed. Apt's file is read, because
+   * `apt-mark showauto` would load all lists of packages for each resource of each run.
+   */
+  async automaticAmong(names: readonly string[]): Promise<readonly string[]> {
+    this.#marksFile ??= await this.#path("Dir::State::extended_states/f");
+    const file = this.#marksFile ?? "";
+    const marks = existsSync(file) ? readFileSync(file, "utf8").split("\n\n") : [];
+    const automatic: string[] = [];
+    for (const name of names) {
+      // Apt records a package for all architectures under the native one.
+      const [plainName, architecture = await this.architecture()] = name.split(":");
+      const lines = [`Package: ${plainName}`, `Architecture: ${architecture}`, "Auto-Installed: 1"];
+      if (marks.some((mark) => lines.every((line) => `\n${mark}\n`.includes(`\n${line}\n`)))) automatic.push(name);
+    }
+    return automatic;
   }
 
   /** The packages that provide a virtual one. */
@@ -224,6 +241,10 @@ export class Apt {
   #settings(): Promise<string> {
     const files = `find -L "$etc" /usr/share/keyrings -type f -printf '%p %i %s %T@\\n'`;
     return this.#ask(["sh", "-c", `eval "$(apt-config shell etc Dir::Etc/d)"; ${files} 2>/dev/null | sort`]);
+  }
+
+  async #path(setting: string): Promise<string | undefined> {
+    return /^path='(.*)'$/mu.exec(await this.#ask(["apt-config", "shell", "path", setting]))?.[1];
   }
 
   async #ask(words: Words): Promise<string> {

@@ -46,10 +46,11 @@ export class PackageBatches {
       return made === undefined ? alone : { type: "differs", summary: made, apply: () => undefined };
     if (resource.together !== true) return alone;
     if (made !== undefined) {
-      // A hold is set after the call that installed the package.
-      const isMade = resource.hold === true && alone.finalSummary === undefined;
-      return isMade ? { ...alone, summary: `${made}; ${alone.summary}` } : alone;
+      // Marks are set after the call that installed the package.
+      const isMade = alone.finalSummary === undefined;
+      return isMade ? { ...alone, summary: `${made}; ${alone.summary}`, isQuiet: false } : alone;
     }
+    if (alone.isQuiet === true) return alone;
     let summary = alone.summary;
     const apply = async (): Promise<void> => {
       const shared = await this.#changeFrom(resource);

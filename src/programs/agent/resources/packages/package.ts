@@ -7,7 +7,7 @@ import type { PackageResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { isWhole, keepFiles } from "./apt.ts";
 import { requireSuccess, resultText, withOutput } from "../commands/program-result.ts";
-import { withHold } from "./package-hold.ts";
+import { withMarks } from "./package-marks.ts";
 import {
   guardOptions,
   otherRemovals,
@@ -70,7 +70,25 @@ export async function checkPackage(
   const current = await installed(resource, ctx);
   const isVirtual = current.state === "absent" && (await isProvided(resource, ctx));
   const check = await (isVirtual ? checkVirtual : checkVersion)(resource, current, ctx);
-  return withHold(check.type === "ok" && isOwed ? await checkRest(name, ctx) : check, resource, current.isHeld, ctx);
+  const marks = { isHeld: current.isHeld, automatic: await automaticOf(resource, current, ctx) };
+  return withMarks(check.type === "ok" && isOwed ? await checkRest(name, ctx) : check, resource, marks, ctx);
+}
+
+/** For a dry run: what is left to do for a package that an earlier change installs or removes along with another. */
+export async function checkSettledPackage(resource: PackageResource, ctx: ResourceContext): Promise<CheckResult> {
+  if (resource.ensure === "absent") return ok;
+  const current = await installed(resource, ctx);
+  const automatic = current.state === "absent" ? [resource.name] : await automaticOf(resource, current, ctx);
+  return withMarks(ok, resource, { isHeld: false, automatic }, ctx);
+}
+
+/** An agent that is not root can still find a package as wanted, so it leaves the mark alone. */
+async function automaticOf(
+  { ensure }: PackageResource,
+  { names }: InstalledPackage,
+  ctx: ResourceContext,
+): Promise<readonly string[]> {
+  return ensure === "present" && names.length > 0 && process.geteuid?.() === 0 ? ctx.apt.automaticAmong(names) : [];
 }
 
 /**

@@ -1,24 +1,18 @@
 /**
  * The `service` resource: masks, enables, starts, stops, reloads or restarts a unit with `systemctl`. After a start it
  * watches the unit for a few seconds, to catch a crash. A restart or stop of the agent's own unit is deferred until the
- * run is reported. systemd-unit.ts reads the state of units.
+ * run is reported. systemd-unit.ts reads the state of units, and unit-files.ts follows changes of their files.
  */
 import { setTimeout } from "node:timers/promises";
 import type { ErrorCode } from "../../../../core/kernel/errors/catalog.ts";
 import type { ServiceResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
-import { LongJob, requireSuccess, StillRunning } from "../commands/program-result.ts";
-import type { ProgramResult } from "../commands/program.ts";
+import { LongJob, StillRunning } from "../commands/program-result.ts";
+import { askSystemctl, journalOf, requireDone, runSystemctl, systemctl } from "./systemctl.ts";
 import { explainingFailure } from "./service-failure.ts";
-import { isMaskedByName, loadUnit, rememberDone, type Unit } from "./systemd-unit.ts";
+import { isMaskedByName, loadUnit, rememberDone, runningInstances, type Unit } from "./systemd-unit.ts";
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { serviceName } from "../../../../core/policy/kinds/system.ts";
-
-const queryTimeoutS = 30;
-/**
- * Bounds the wait for one-shot units and for a systemd that does not answer. Other units have timeouts of their own.
- */
-const changeTimeoutS = 600;
 
 /**
  * How long a service has to stay up before its start counts as a success. `told`: its type tells systemd when it is
@@ -46,11 +40,17 @@ export async function checkService(
   const unmasking = resource.masked === false && enablement.startsWith("masked") ? ["unmask"] : [];
   // The mask comes last, since a masked unit has no `ExecStop` and no links to disable.
   const masking = resource.masked === true && enablement !== "masked" ? ["mask"] : [];
-  const enablementChanges = [...unmasking, ...enablementVerbs(resource, enablement)];
-  const runningChanges = runningVerbs(resource, unit, isRefreshed);
+  const endsAtBoot = resource.enabled === true && enablement === "enabled-runtime" && (await isInstallable(unit, ctx));
+  const enablementChanges = [...unmasking, ...(endsAtBoot ? ["enable"] : enablementVerbs(resource, enablement))];
+  const mayReload = isRefreshed && resource.reload === true && !(await ctx.units.hasChanged(resource, unit));
+  const runningChanges = runningVerbs(resource, unit, isRefreshed, mayReload);
   const verbs = [...enablementChanges, ...runningChanges, ...masking];
-  if (verbs.length === 0) return ok;
-  const summary = verbs.join("; ");
+  const remark = resource.running === false || isRefreshed ? await instancesRemark(resource, ctx) : [];
+  if (verbs.length === 0 && !(await ctx.units.needsLoad(unit))) {
+    if (unit.isMissing) return { type: "ok", lacksUnit: true };
+    return remark.length === 0 ? ok : { type: "ok", remark: remark.join("; ") };
+  }
+  const summary = [...(verbs.length === 0 ? ["daemon-reload"] : verbs), ...remark].join("; ");
   const stateBefore = (on: string, off: string): boolean | null =>
     verbs.includes(on) ? false : verbs.includes(off) ? true : null;
   const serviceBefore = {
@@ -59,16 +59,24 @@ export async function checkService(
     masked: stateBefore("mask", "unmask"),
   };
   const change = (): Promise<void> => runVerbs(resource, unit, verbs, ctx);
-  if (runningChanges.length === 0) return { type: "differs", summary, serviceBefore, apply: change };
-  if (!unit.isOwn)
-    return { type: "differs", summary, serviceBefore, apply: () => explainingFailure(unit.id, ctx, change) };
+  const differs = { type: "differs", summary, serviceBefore, pretend: () => ctx.units.oweLoad() } as const;
+  if (runningChanges.length === 0) return { ...differs, isQuiet: endsAtBoot || verbs.length === 0, apply: change };
+  if (!unit.isOwn) return { ...differs, apply: () => explainingFailure(unit.id, ctx, change) };
   return {
-    type: "differs",
+    ...differs,
     summary: `${summary} after this run`,
-    serviceBefore,
     apply: () => runVerbs(resource, unit, [...enablementChanges, ...masking], ctx),
-    deferred: () => systemctl([...runningChanges, "--no-block", "--", unit.id], resource.name, ctx),
+    deferred: async () => {
+      await resetStartLimits(unit, ctx);
+      await systemctl([...runningChanges, "--no-block", "--", unit.id], resource.name, ctx);
+    },
   };
+}
+
+async function instancesRemark({ name }: ServiceResource, ctx: ResourceContext): Promise<readonly string[]> {
+  const instances = await runningInstances(name, ctx);
+  if (instances.length === 0) return [];
+  return [`its instances are neither stopped nor restarted unless the policy names them: ${instances.join(", ")}`];
 }
 
 /** A restart or reload may kill a service. Null for a finished job, and for a failure, which may be the version's doing. */
@@ -77,17 +85,18 @@ function ranBeforeRestart({ isActive, isDone, hasFailed }: Unit): boolean | null
 }
 
 function runningVerbs(
-  { running, reload, masked }: ServiceResource,
+  { running, masked }: ServiceResource,
   unit: Unit,
   isRefreshed: boolean,
+  mayReload: boolean,
 ): readonly string[] {
   // For a failed unit, `start` would wait for systemd's own next try.
   if (running === true && unit.hasFailed) return ["restart"];
   const isAsWanted = unit.isActive || (running === true && unit.isDone);
   if (running === true && !isAsWanted) return ["start"];
   if (running === false && unit.isActive) return ["stop"];
-  if (!isRefreshed || !isAsWanted || masked === true) return [];
-  return [reload === true && unit.canReload && unit.isActive && !unit.awaitsRestart ? "reload" : "restart"];
+  if (!isRefreshed || !isAsWanted || masked === true || unit.isMissing) return [];
+  return [mayReload && unit.canReload && unit.isActive && !unit.awaitsRestart ? "reload" : "restart"];
 }
 
 async function runVerbs(
@@ -99,11 +108,14 @@ async function runVerbs(
   const { id } = before;
   const { name, running } = resource;
   // This run may have just written unit files.
-  await systemctl(["daemon-reload"], name, ctx);
+  await ctx.units.load(name);
   for (const verb of verbs) {
     // The link of an enabled alias stands where its mask belongs. Systemctl replaces only links, never a unit file.
     const force = verb === "mask" && isMaskedByName(resource) ? ["--force"] : [];
+    if (verb === "start" || verb === "restart") await resetStartLimits(before, ctx);
+    const paused = verb === "restart" ? await stopSocketService(resource, before, ctx) : null;
     const result = await runSystemctl([verb, ...force, "--", id], ctx);
+    if (paused !== null) await systemctl(["start", "--", paused], paused, ctx);
     // A timeout ends only the wait. Systemd goes on, and keeps a failure for the next run to see.
     const late = result.type === "timed-out" ? await loadUnit(resource, ctx) : null;
     if (late?.isAtWork === true) {
@@ -112,6 +124,8 @@ async function runVerbs(
     }
     requireDone(result, verb, name);
     if (verb === "unmask") await finishUnmasking(before, name, ctx);
+    if (verb === "disable" && (await enablementOf(before, ctx)) === "enabled-runtime")
+      await systemctl(["disable", "--runtime", "--", id], name, ctx);
   }
   if (verbs.includes("reload")) return requireAlive(resource, before, ctx);
   if (!verbs.includes("start") && !verbs.includes("restart")) return;
@@ -130,12 +144,39 @@ async function runVerbs(
   );
 }
 
+/**
+ * Systemd refuses a unit that was started too often, as after a loop of crashes, and with it those that need it. A
+ * socket or path fails with its service. The result does not matter: a unit that is not loaded has no count.
+ */
+async function resetStartLimits({ id, needs, triggers }: Unit, ctx: ResourceContext): Promise<void> {
+  // The failure of a timer's last job is for operators to see, and does not hinder the timer.
+  await runSystemctl(["reset-failed", "--", id, ...needs, ...(id.endsWith(".timer") ? [] : triggers)], ctx);
+}
+
+/** Systemd does not open a socket again while its service runs. Returns the service that was stopped for that. */
+async function stopSocketService(
+  resource: ServiceResource,
+  socket: Unit,
+  ctx: ResourceContext,
+): Promise<string | null> {
+  const [name] = socket.triggers;
+  if (name === undefined || !socket.id.endsWith(".socket") || !socket.isActive) return null;
+  // With `Accept=yes`, each connection has an instance of its own, and those may go on.
+  if ((await askSystemctl(["show", "--property=Accept", "--", socket.id], ctx)) !== "Accept=no") return null;
+  const service = await loadUnit({ ...resource, name, running: false, enabled: null }, ctx);
+  if (!service.isActive || service.isOwn) return null;
+  await systemctl(["stop", "--", socket.id, name], resource.name, ctx);
+  return name;
+}
+
 /** A mask may also be one until the next start of the machine, or one that a package has brought. */
 async function finishUnmasking(unit: Unit, name: string, ctx: ResourceContext): Promise<void> {
   if ((await enablementOf(unit, ctx)) === "masked-runtime")
     await systemctl(["unmask", "--runtime", "--", unit.id], name, ctx);
   if (!(await enablementOf(unit, ctx)).startsWith("masked")) return;
-  const message = "The service is masked by its package, which systemctl cannot lift; leave it out of the policy.";
+  const message = /@[^.]/u.test(name)
+    ? "The service is masked by its template; unmask that, or leave the service out of the policy."
+    : "The service is masked by its package, which systemctl cannot lift; leave it out of the policy.";
   throw new Refused({ code: "SERVICE_MASKED", message, value: name, next: `systemctl status ${name}` });
 }
 
@@ -170,28 +211,14 @@ async function watch(resource: ServiceResource, before: Unit | null, ctx: Resour
   }
 }
 
-async function systemctl(args: readonly string[], name: string, ctx: ResourceContext): Promise<void> {
-  requireDone(await runSystemctl(args, ctx), args[0] ?? "", name);
-}
-
-function runSystemctl(args: readonly string[], ctx: ResourceContext): Promise<ProgramResult> {
-  return ctx.run(["systemctl", "--no-ask-password", ...args], { timeoutS: changeTimeoutS, isChange: true });
-}
-
-function requireDone(result: ProgramResult, verb: string, name: string): void {
-  // The change stops this very agent too; systemd finishes it alone.
-  if (result.type === "awaits-agent") return;
-  requireSuccess(result, "SERVICE_FAILED", `systemctl ${verb} failed`, name, journalOf(name));
-}
-
-function journalOf(name: string): string {
-  return `journalctl -n 30 -u ${name}`;
-}
-
 /** The word of `systemctl is-enabled`, which reads the disk and not what systemd has loaded. */
 async function enablementOf({ id }: Unit, ctx: ResourceContext): Promise<string> {
-  const result = await ctx.run(["systemctl", "is-enabled", "--", id], { timeoutS: queryTimeoutS });
-  return (result.type === "exit" ? result.output.trimEnd().split("\n").at(-1)?.trim() : undefined) ?? "";
+  return (await askSystemctl(["is-enabled", "--", id], ctx)).split("\n").at(-1) ?? "";
+}
+
+/** A unit without an [Install] section cannot be enabled. A generator may link it at each boot instead. */
+async function isInstallable({ id }: Unit, ctx: ResourceContext): Promise<boolean> {
+  return /^\s*(?:WantedBy|RequiredBy|UpheldBy|Alias)\s*=/mu.test(await askSystemctl(["cat", "--", id], ctx));
 }
 
 /**

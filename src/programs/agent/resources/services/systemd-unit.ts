@@ -5,9 +5,7 @@ import type { ServiceResource } from "../../../../core/policy/resource.ts";
 import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
 import { requireSuccess } from "../commands/program-result.ts";
 import { isOwnGroup } from "./own-unit.ts";
-import type { ResourceContext } from "../context.ts";
-
-const queryTimeoutS = 30;
+import { askSystemctl, queryTimeoutS, type Runner } from "./systemctl.ts";
 
 /**
  * Records the one-shot units that a run has started and that succeeded. Systemd forgets that when it unloads a unit
@@ -15,6 +13,7 @@ const queryTimeoutS = 30;
  */
 const doneFolder = "/run/vigo/done-units";
 
+const needs = ["Requires", "BindsTo", "Wants"];
 const properties = [
   "Id",
   "LoadState",
@@ -30,11 +29,28 @@ const properties = [
   "ActiveEnterTimestampMonotonic",
   "CanReload",
   "StatusText",
+  "Names",
+  "FragmentPath",
+  "NeedDaemonReload",
+  "Triggers",
+  ...needs,
 ];
 
 export interface Unit {
   /** The unit's real name, unless `isMaskedByName`; the resource may use an alias. */
   readonly id: string;
+  /** Its real name and its aliases. */
+  readonly names: readonly string[];
+  /** The path of its unit file. */
+  readonly file: string;
+  /** It has no unit file, though it may still run by one that was removed. */
+  readonly isMissing: boolean;
+  /** Systemd has noticed that its files are not the ones that it has loaded. */
+  readonly isStale: boolean;
+  /** The units that this timer, socket or path starts. */
+  readonly triggers: readonly string[];
+  /** The units that are started with it. */
+  readonly needs: readonly string[];
   /** Whether it is the unit of this agent. */
   readonly isOwn: boolean;
   /** Running, or on its way to that. */
@@ -61,14 +77,26 @@ export interface Unit {
   readonly ageMs: number;
 }
 
-/** Throws `Refused` for a unit that is missing, or masked and wanted. A mask needs no unit: its package may come later. */
-export async function loadUnit(resource: ServiceResource, ctx: ResourceContext): Promise<Unit> {
+/** A template, such as getty@.service. */
+const template = /^([^@]+@)(\.(?:service|socket|timer|path|target))?$/u;
+
+/**
+ * Throws `Refused` for a unit that is missing, or masked and wanted. One that is to be off or masked may be missing: its
+ * package may come later, or never.
+ */
+export async function loadUnit(resource: ServiceResource, ctx: Runner): Promise<Unit> {
   const { name, running, enabled, masked } = resource;
   const isWanted = running === true || enabled === true;
+  if (template.test(name)) {
+    // Systemd loads only the instances of a template, so it shows nothing of that.
+    if (running !== true) return unitOf(() => "", name);
+    const message = `A template cannot run; name one of its instances, as in ${name.replace("@", "@main")}.`;
+    throw new Refused({ code: "SERVICE_NAME", message, value: name });
+  }
   let value = await show(name, name, ctx);
   if (value("LoadState") === "not-found") {
     const id = await unitWithAlias(name, ctx);
-    if (id === null && (isWanted || masked === undefined)) {
+    if (id === null && (isWanted || (running ?? enabled ?? masked) === undefined)) {
       const message = "This machine has no such service; install it by a package or unit file first.";
       throw new Refused({ code: "SERVICE_UNKNOWN", message, value: name });
     }
@@ -81,6 +109,14 @@ export async function loadUnit(resource: ServiceResource, ctx: ResourceContext):
   }
   const unit = unitOf(value, name);
   return isMaskedByName(resource) ? { ...unit, id: name } : unit;
+}
+
+/** The instances of a template that run; none for any other name. */
+export async function runningInstances(name: string, ctx: Runner): Promise<readonly string[]> {
+  const [, prefix, suffix = ".service"] = template.exec(name) ?? [];
+  if (prefix === undefined) return [];
+  const words = ["list-units", "--state=active", "--plain", "--no-legend", "--", `${prefix}*${suffix}`];
+  return (await askSystemctl(words, ctx)).match(/^\S+@\S+/gmu) ?? [];
 }
 
 /**
@@ -104,7 +140,7 @@ export function rememberDone({ id }: Unit): void {
 
 type Value = (property: string) => string;
 
-async function show(unit: string, name: string, ctx: ResourceContext): Promise<Value> {
+async function show(unit: string, name: string, ctx: Runner): Promise<Value> {
   const words = ["systemctl", "show", ...properties.map((one) => `--property=${one}`), "--", unit] as const;
   const result = await ctx.run(words, { timeoutS: queryTimeoutS });
   const next = `systemctl status ${name}`;
@@ -120,10 +156,16 @@ function unitOf(value: Value, name: string): Unit {
   const isWell = value("Result") === "success";
   const isOneShot = type === "oneshot" && value("RemainAfterExit") === "no";
   const hasEnded = value("ExecMainCode") === "1" || existsSync(join(doneFolder, id));
-  const awaitsRestart = value("SubState") === "auto-restart";
+  const awaitsRestart = value("SubState").startsWith("auto-restart");
   const startedMs = Number(value("ActiveEnterTimestampMonotonic")) / 1_000;
   return {
     id,
+    names: namesIn(value("Names")),
+    file: value("FragmentPath"),
+    isMissing: value("LoadState") === "not-found",
+    isStale: value("NeedDaemonReload") === "yes",
+    triggers: namesIn(value("Triggers")),
+    needs: needs.map(value).flatMap(namesIn),
     isOwn,
     isOneShot,
     awaitsRestart,
@@ -140,11 +182,16 @@ function unitOf(value: Value, name: string): Unit {
   };
 }
 
+/** Systemctl quotes a name with a backslash as a shell would need it. */
+function namesIn(list: string): readonly string[] {
+  return list.replaceAll("\\\\", "\\").match(/[^\s"]+/gu) ?? [];
+}
+
 /**
  * Finds the unit that has this alias. The links of aliases go when a unit is disabled, but its file still names them:
  * `Alias=sshd.service`.
  */
-async function unitWithAlias(name: string, ctx: ResourceContext): Promise<string | null> {
+async function unitWithAlias(name: string, ctx: Runner): Promise<string | null> {
   const options = { timeoutS: queryTimeoutS };
   const paths = await ctx.run(["systemctl", "show", "--property=UnitPath", "--value"], options);
   if (paths.type !== "exit" || paths.code !== 0) return null;
