@@ -39,7 +39,7 @@ import {
 
 export interface Repair {
   readonly summary: string;
-  readonly apply: () => void;
+  readonly apply: () => void | Promise<void>;
 }
 
 export interface Drift {
