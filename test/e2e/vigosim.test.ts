@@ -1,98 +1,10 @@
 /** vigosim as its users run it: the compiled program in processes of its own. */
 import { expect, test } from "vitest";
-import { execFile } from "node:child_process";
-import { existsSync, readdirSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { longTest } from "../support/patience.ts";
+import { root, runsOf, vigosim } from "../support/run-vigosim.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
-
-const root = join(import.meta.dirname, "..", "..");
-const program = join(root, ".build", "run", "sim", "main.js");
-
-interface Ended {
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-interface Run {
-  readonly file: string;
-  readonly scenario: string;
-  readonly seed: number;
-  readonly ok: boolean;
-  readonly violations: readonly { readonly oracle: string; readonly text: string }[];
-  readonly events: number;
-  readonly simulated_ms: number;
-  readonly wall_ms: number;
-  readonly fingerprint: string;
-}
-
-function vigosim(
-  args: readonly string[],
-  node: readonly string[] = [],
-  env: Record<string, string> = {},
-): Promise<Ended> {
-  if (!existsSync(program)) throw new Error("the programs are not compiled; run node .ci/ready.mjs");
-  return new Promise((resolve) => {
-    const options = { cwd: root, env: { ...process.env, ...env }, maxBuffer: 64 * 1_024 * 1_024 };
-    const child = execFile(process.execPath, [...node, program, ...args], options, (_error, stdout, stderr) => {
-      resolve({ code: child.exitCode ?? -1, stdout, stderr });
-    });
-  });
-}
-
-function runsOf({ stdout }: Ended): readonly Run[] {
-  return (JSON.parse(stdout) as { readonly runs: readonly Run[] }).runs;
-}
-
-/** Every eighth scenario: all would take minutes more, and find what differs between engines no sooner. */
-function everyEighthScenario(): string[] {
-  const files = readdirSync(join(root, "scenarios"), { recursive: true, encoding: "utf8" });
-  const paths = files.filter((name) => name.endsWith(".yaml") && !name.endsWith("half-a-million-envoys.yaml"));
-  return paths.sort().flatMap((name, at) => (at % 8 === 0 ? [join("scenarios", name)] : []));
-}
-
-test(
-  "SM-1 SM-2 every scenario passes, and equally in two processes that differ in everything else",
-  // One thread computes for several minutes, and shares the cores with all other slow tests.
-  { timeout: 3 * longTest.timeout },
-  async () => {
-    const [one, two] = await Promise.all([
-      vigosim(["run", "scenarios", "-o", "json"], ["--random-seed=1", "--hash-seed=1"], { TZ: "UTC", LC_ALL: "C" }),
-      vigosim(["run", ...everyEighthScenario(), "-o", "json"], ["--random-seed=987654", "--hash-seed=4711"], {
-        TZ: "Asia/Kathmandu",
-        LC_ALL: "tr_TR.UTF-8",
-        LANG: "tr_TR.UTF-8",
-      }),
-    ]);
-    const first = runsOf(one);
-    const second = runsOf(two);
-    expect(first.filter(({ ok }) => !ok)).toEqual([]);
-    expect(first.length).toBeGreaterThanOrEqual(20);
-    expect(second.length).toBeGreaterThanOrEqual(40);
-    const told = new Map(first.map(({ scenario, fingerprint }) => [scenario, fingerprint]));
-    const odd = second.find(({ scenario, fingerprint }) => told.get(scenario) !== fingerprint);
-    const where = odd === undefined ? "" : (await vigosim(["compare", odd.file])).stdout;
-    expect(
-      second.map(({ fingerprint }) => fingerprint),
-      where,
-    ).toEqual(second.map(({ scenario }) => told.get(scenario)));
-    expect([one.code, two.code]).toEqual([0, 0]);
-    expect(one.stderr).not.toMatch(/warning/iu);
-    for (const run of first) {
-      const { scenario, seed, ok, violations, events, simulated_ms, wall_ms, fingerprint } = run;
-      expect([typeof scenario, typeof seed, typeof ok, Array.isArray(violations)]).toEqual([
-        "string",
-        "number",
-        "boolean",
-        true,
-      ]);
-      expect([typeof events, typeof simulated_ms, typeof wall_ms]).toEqual(["number", "number", "number"]);
-      expect(fingerprint).toMatch(/^[0-9a-f]{16}$/u);
-    }
-  },
-);
 
 test("compare names the first event that differs, with the inputs of both runs", async () => {
   const log = join(tempFolder(), "log.jsonl");

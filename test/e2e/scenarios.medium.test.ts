@@ -1,0 +1,55 @@
+/** Every scenario that ships. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { longTest } from "../support/patience.ts";
+import { root, runsOf, vigosim } from "../support/run-vigosim.ts";
+
+/** Every eighth scenario: all would take minutes more, and find what differs between engines no sooner. */
+function everyEighthScenario(): string[] {
+  const files = readdirSync(join(root, "scenarios"), { recursive: true, encoding: "utf8" });
+  const paths = files.filter((name) => name.endsWith(".yaml") && !name.endsWith("half-a-million-envoys.yaml"));
+  return paths.sort().flatMap((name, at) => (at % 8 === 0 ? [join("scenarios", name)] : []));
+}
+
+test(
+  "SM-1 SM-2 every scenario passes, and equally in two processes that differ in everything else",
+  // It computes for several minutes, and shares the cores with all other slow tests.
+  { timeout: 3 * longTest.timeout },
+  async () => {
+    const [one, two] = await Promise.all([
+      vigosim(["run", "scenarios", "--jobs", "2", "-o", "json"], ["--random-seed=1", "--hash-seed=1"], { TZ: "UTC", LC_ALL: "C" }),
+      vigosim(["run", ...everyEighthScenario(), "-o", "json"], ["--random-seed=987654", "--hash-seed=4711"], {
+        TZ: "Asia/Kathmandu",
+        LC_ALL: "tr_TR.UTF-8",
+        LANG: "tr_TR.UTF-8",
+      }),
+    ]);
+    const first = runsOf(one);
+    const second = runsOf(two);
+    expect(first.filter(({ ok }) => !ok)).toEqual([]);
+    expect(first.length).toBeGreaterThanOrEqual(20);
+    expect(second.length).toBeGreaterThanOrEqual(40);
+    const told = new Map(first.map(({ scenario, fingerprint }) => [scenario, fingerprint]));
+    const odd = second.find(({ scenario, fingerprint }) => told.get(scenario) !== fingerprint);
+    const where = odd === undefined ? "" : (await vigosim(["compare", odd.file])).stdout;
+    expect(
+      second.map(({ fingerprint }) => fingerprint),
+      where,
+    ).toEqual(second.map(({ scenario }) => told.get(scenario)));
+    expect([one.code, two.code]).toEqual([0, 0]);
+    expect(one.stderr).not.toMatch(/warning/iu);
+    for (const run of first) {
+      const { scenario, seed, ok, violations, events, simulated_ms, wall_ms, fingerprint } = run;
+      expect([typeof scenario, typeof seed, typeof ok, Array.isArray(violations)]).toEqual([
+        "string",
+        "number",
+        "boolean",
+        true,
+      ]);
+      expect([typeof events, typeof simulated_ms, typeof wall_ms]).toEqual(["number", "number", "number"]);
+      expect(fingerprint).toMatch(/^[0-9a-f]{16}$/u);
+    }
+  },
+);
+
