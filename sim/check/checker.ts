@@ -1,5 +1,5 @@
 /**
- * Runs the oracles, the invariants I1 to I22 that every simulated run must keep (docs/testbed/scenarios.md lists them). After
+ * Runs the oracles, the invariants I1 to I23 that every simulated run must keep (docs/testbed/scenarios.md lists them). After
  * every step it runs those whose inputs changed, periodically those that compare bolts, and at the end those that
  * expect a settled spanner.
  */
@@ -25,6 +25,7 @@ import {
   undoneRowUnspread,
 } from "./admitted-limits.ts";
 import { Ages } from "./ages.ts";
+import { leaverFindings } from "./leavers.ts";
 import { Calm } from "./calm.ts";
 import { Counts } from "./counts.ts";
 import type { Excuse } from "./excuse.ts";
@@ -442,6 +443,7 @@ export class Checker {
     for (const what of pending) this.fail("I12", "", `${what} never ended`);
     const members = healthy.filter((process) => process.status()?.phase === "member");
     for (const process of healthy) this.#checkPhase(process, members);
+    for (const process of healthy) this.#report(process, leaverFindings(process, members));
     const groups = new Map<string, { readonly process: SimProcess; readonly digest: string }>();
     for (const process of members) {
       const roster = required(process.bolt(), "a member is not running").roster;

@@ -1,6 +1,6 @@
 /** A violated oracle or expectation. */
 export interface Violation {
-  /** `I1` to `I22`, `P1` to `P10`, `R1` to `R5`, `bug`, `expect`, `strict` or `differs`. */
+  /** `I1` to `I23`, `P1` to `P10`, `R1` to `R5`, `bug`, `expect`, `strict` or `differs`. */
   readonly oracle: string;
   readonly atUs: number;
   /** The event in which it was found; 0 for a periodic check between two events. */

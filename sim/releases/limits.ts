@@ -8,6 +8,11 @@ const laterLevel = /^a later level/u;
 
 export const limits: readonly EarlierExcuse[] = [
   limit(
+    "a bolt that has left dials on",
+    "A bolt that has left goes on dialling the others if it runs 0.2.0 or an earlier release.",
+    { finds: /^I23 has left/u, of: "its bolt, still" },
+  ),
+  limit(
     "checks see less",
     "The `convergence` check warns about failing machines, and other checks detect more problems than before.",
     {

@@ -7,7 +7,8 @@ import type { BoltId } from "../kernel/id.ts";
 import { required } from "../kernel/assert.ts";
 import type { SignedRow } from "../roster/row.ts";
 import { isLost, type Member } from "../roster/view.ts";
-import type { Phase } from "../protocol/status.ts";
+import { provesLeave } from "../rooms/gone-bolts.ts";
+import { exitRow } from "../rooms/gossip/serving.ts";
 import type { Fact } from "../rooms/context.ts";
 import { noPeers } from "../protocol/pair.ts";
 import type { CopyPlan, Keyring, PeerAddress } from "./machine.ts";
@@ -49,7 +50,7 @@ export class KeyringCache {
     this.#admitted = world.roster.view().admitted;
     this.#repointed = source.repointed();
     this.#isLeavePending = source.isLeavePending();
-    const listens = (hasPeers(world) && holdsStreams(world.phase)) || this.#isLeavePending;
+    const listens = (hasPeers(world) && holdsStreams(world)) || this.#isLeavePending;
     return keyringOf(world, source, listens, this.#version);
   }
 }
@@ -112,7 +113,10 @@ function keyringOf(world: SharedWorld, source: KeyringSource, listens: boolean, 
   }
 }
 
-/** A removed bolt goes on connecting, and is refused each time, until its removal is undone. */
-function holdsStreams(phase: Phase): boolean {
+/** A removed bolt goes on connecting, and is refused each time, until its removal is undone, unless it had left. */
+function holdsStreams(world: SharedWorld): boolean {
+  const { phase, self, roster } = world;
+  const exit = self === null ? null : exitRow(self, roster);
+  if (exit !== null && provesLeave(exit, world)) return false;
   return phase === "member" || phase === "leaving" || phase === "orphaned" || phase === "removed";
 }

@@ -15,7 +15,7 @@ import type { Observer } from "./driver.ts";
  * Raise this when a bolt's state changes shape, or when it reacts differently to the same input. A build replays only
  * recordings of its own version.
  */
-export const recordingVersion = 39;
+export const recordingVersion = 40;
 
 /** For each earlier version, a commit whose build replays it. */
 export const replayedBy: ReadonlyMap<unknown, string> = new Map([

@@ -2,6 +2,7 @@
 import { sorted } from "../kernel/collections.ts";
 import type { BoltId } from "../kernel/id.ts";
 import type { Gone } from "../protocol/unserved.ts";
+import type { SignedRow } from "../roster/row.ts";
 import type { World } from "./context.ts";
 
 /** Null for a bolt that may serve. A fenced bolt that is linked does: it keeps the agents that never left it. */
@@ -34,4 +35,11 @@ export function lastDeparted({ roster, self }: World): readonly BoltId[] {
   return sorted(departed, (a, b) => a.rank - b.rank)
     .slice(-departedMax)
     .map(({ id }) => id);
+}
+
+/** Whether the row is the LEAVE of this bolt, or a later removal of its key, whose cut names that LEAVE. */
+export function provesLeave({ message }: SignedRow, { self, roster }: World): boolean {
+  const { body } = message;
+  const rows = body.kind === "remove" ? body.cut.flatMap((id) => roster.get(id)?.message ?? []) : [message];
+  return rows.some((row) => row.origin === self && row.body.kind === "leave");
 }

@@ -1,5 +1,6 @@
 /** The oracles of the spreading of rows and of recordings report what is wrong. */
 import { expect, test } from "vitest";
+import { leaverFindings } from "../../../sim/check/leavers.ts";
 import { replayFindings } from "../../../sim/check/replays.ts";
 import { Spreading } from "../../../sim/check/spreading.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
@@ -44,4 +45,15 @@ test("SM-9 I20 a recording that lacks steps is reported", () => {
   const lines = required(run.world.recordings.linesOf("b2"), "b2 has not recorded");
   expect(replayFindings(lines, run.world.signatures)).toEqual([]);
   expect(replayFindings(lines.toSpliced(2, 10), run.world.signatures)).toEqual([["I20", expect.any(String)]]);
+});
+
+test("SM-9 I23 a bolt that has left is reported for as long as it dials a member that knows", () => {
+  const { run } = playLines(calmPair);
+  const { world } = run;
+  const [b1, b2] = [run.bolt("b1"), run.bolt("b2")];
+  world.ask(b2, { type: "leave", successor: null, dryRun: false }, () => undefined);
+  while (b1.bolt()?.roster.view().members.length === 2) world.loop.next(Infinity);
+  expect(leaverFindings(b2, [b1])).toEqual([["I23", "has left, and still dials b1, which knows that"]]);
+  world.run(world.loop.nowUs + 2_000_000);
+  expect(leaverFindings(b2, [b1])).toEqual([]);
 });

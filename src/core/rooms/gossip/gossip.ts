@@ -38,6 +38,7 @@ import {
   onLinkWhileLeaving,
   onPushesDue,
   onRowMessage,
+  onRowShown,
   relayRows,
   pushOwn,
 } from "./hot-push.ts";
@@ -130,6 +131,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
         if (message.beacon.message.author === ctx.world.self) onOwnBeacon(room, message.beacon, ctx);
         return;
       case "row":
+        if (from !== null) onRowShown(room, from, message.row, ctx);
         return onRowMessage(room, message.row, via, ctx);
       case "profile":
         return onProfileMessage(room, message.profile, ctx);

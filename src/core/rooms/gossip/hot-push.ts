@@ -12,6 +12,9 @@
  * was restored, or we joined and left during a split) is sent our admission and offered the LEAVE again. A peer that
  * lacks rows which the LEAVE refers to fetches them while the stream is open.
  *
+ * A peer that has stored the LEAVE ends the stream, usually before its reply is out. It refuses the next connection
+ * with the row, and that counts as its reply.
+ *
  *   none --own LEAVE on disk, or found at start--> pending --a peer has it--> none
  *
  * A REMOVE by the recovery key that puts this bolt out is offered in the same way, since it may have been ordered here.
@@ -23,9 +26,10 @@ import { ancestryOf } from "../../roster/exchange.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import type { RosterView } from "../../roster/view.ts";
 import type { CallOutcome, World } from "../context.ts";
+import { provesLeave } from "../gone-bolts.ts";
 import { streamReceivers } from "./own-beacons.ts";
 import { firstPage } from "./exchange.ts";
-import { sendsBeacons } from "./peer.ts";
+import { isSeated, sendsBeacons } from "./peer.ts";
 import { exitRow, undoingRow } from "./serving.ts";
 import {
   gossipLimits,
@@ -129,12 +133,16 @@ function enqueue({ state }: GossipRoom, push: Push): void {
 
 type Farewell = Extract<GossipContinuation, { type: "farewell" }>;
 
-/** The row by which this bolt is out, unless another bolt wrote it and so spreads it. */
-function farewellRow({ self, roster }: World): SignedRow | undefined {
+/** The row by which this bolt is out, unless another bolt has put it out and so spreads the row. */
+function farewellRow(world: World): SignedRow | undefined {
+  const { self, roster } = world;
   if (self === null) return undefined;
   const { recoveryKey, recoveryKeys } = roster.view();
   const row = exitRow(self, roster) ?? undoingRow(self, roster);
-  if (row !== null) return row.message.origin === self || recoveryKeys.has(row.message.origin) ? row : undefined;
+  if (row !== null) {
+    const { origin } = row.message;
+    return origin === self || recoveryKeys.has(origin) || provesLeave(row, world) ? row : undefined;
+  }
   return roster
     .waitingRows()
     .find(({ message: { origin, body } }) => origin === recoveryKey && body.kind === "remove" && body.target === self);
@@ -152,6 +160,15 @@ export function startFarewell({ state }: GossipRoom, ctx: GossipContext): void {
 /** A stream has opened: its peer may not have the row yet. */
 export function onLinkWhileLeaving({ state }: GossipRoom, id: BoltId, ctx: GossipContext): void {
   if (state.isLeavePending) offerLeave(id, "to show", ctx);
+}
+
+/**
+ * Ends the farewell if a peer has refused a connection with proof of the LEAVE. The word of a peer that is leaving too
+ * does not count, or both could fall silent. While its stream is open, its own LEAVE may still be on the way to our disk.
+ */
+export function onRowShown({ state }: GossipRoom, from: BoltId, row: SignedRow, { world }: GossipContext): void {
+  if (!state.isLeavePending || world.links.has(from) || !isSeated(world.roster.view(), from)) return;
+  if (provesLeave(row, world)) state.isLeavePending = false;
 }
 
 function offerLeave(to: BoltId, admission: "to show" | "shown", ctx: GossipContext): void {

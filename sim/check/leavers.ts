@@ -1,0 +1,24 @@
+/** I23: in the end, a bolt that has left dials nobody if one of the members that it dials can confirm its leaving. */
+import type { SimProcess } from "../world/process.ts";
+import type { Finding } from "./roster-checks.ts";
+
+export function leaverFindings(process: SimProcess, members: readonly SimProcess[]): Finding[] {
+  const dialled = process.keyring()?.peers ?? [];
+  const witness = members.find(
+    (member) =>
+      knowsOfLeave(member, process) &&
+      dialled.some(({ bolt, grpc }) => bolt === member.id && grpc.some((one) => one.startsWith(`${member.host}:`))),
+  );
+  return witness === undefined ? [] : [["I23", `has left, and still dials ${witness.name}, which knows that`]];
+}
+
+/** Whether the member has the other as out by a LEAVE that both hold, or by a removal that came after it. */
+function knowsOfLeave(member: SimProcess, leaver: SimProcess): boolean {
+  const roster = member.bolt()?.roster;
+  const standing = roster?.view().byId.get(leaver.id)?.standing;
+  if (standing === undefined || !("row" in standing)) return false;
+  const body = roster?.get(standing.row)?.message.body;
+  const rows = body?.kind === "remove" ? body.cut : [standing.row];
+  const own = leaver.bolt()?.roster.ofAuthor(leaver.id) ?? [];
+  return own.some(({ message }) => message.body.kind === "leave" && rows.includes(message.id));
+}
