@@ -14,12 +14,19 @@ import type { LoadedCrate } from "./stacks-check.ts";
 import type { StacksFiles } from "./stacks-files.ts";
 import { accessReviewers } from "./stacks-review-access.ts";
 import { lineReviewer } from "./stacks-review-lines.ts";
+import { packageVersionReviewer } from "./stacks-review-packages.ts";
 import { runReviewers } from "./stacks-review-runs.ts";
 import { templateReviewers } from "./stacks-review-templates.ts";
 import type { Reviewer } from "./stacks-reviewer.ts";
 import { isWanted } from "../../core/policy/conditions/selection.ts";
 
-const reviewers: readonly Reviewer[] = [...accessReviewers, ...runReviewers, ...templateReviewers, lineReviewer];
+const reviewers: readonly Reviewer[] = [
+  ...accessReviewers,
+  ...runReviewers,
+  ...templateReviewers,
+  lineReviewer,
+  packageVersionReviewer,
+];
 
 export interface Review {
   readonly refusals: readonly Problem[];
