@@ -10,6 +10,7 @@ import { policyLimits, type Policy, type SourceFile } from "../../core/policy/po
 import type { FileSource } from "../../core/policy/resource.ts";
 import { cratesFolder, linesPath, policyFolders } from "../../core/policy/validity.ts";
 import { createProblem, type Problem } from "../yaml/problem.ts";
+import { isPolicyPath, misnamedFile, misplacedFolder } from "./stacks-layout.ts";
 import { readWithDigest } from "./stacks-pull.ts";
 import { decodeText, notUtf8 } from "../input/text.ts";
 import { filesFolder } from "../../core/policy/kinds/files.ts";
@@ -42,14 +43,15 @@ function digestOf(sources: readonly SourceFile[]): string {
 interface FoundFiles {
   readonly files: SourceFile[];
   readonly problems: Problem[];
+  readonly warnings: Problem[];
 }
 
 export function findFiles(folder: string, shownAs: string): FoundFiles {
-  const found: FoundFiles = { files: [], problems: [] };
-  const addProblem = (path: string, message: string, line = 1): void =>
-    void found.problems.push(
-      createProblem("CONFIG_INVALID", join(shownAs, path), { line, column: 1 }, [], { message }),
-    );
+  const found: FoundFiles = { files: [], problems: [], warnings: [] };
+  const problemOf = (path: string, message: string, line = 1): Problem =>
+    createProblem("CONFIG_INVALID", join(shownAs, path), { line, column: 1 }, [], { message });
+  const addProblem = (path: string, message: string, line?: number): void =>
+    void found.problems.push(problemOf(path, message, line));
   let left: number = policyLimits.bytes;
   const take = (path: string): void => {
     if (found.files.length >= policyLimits.sources)
@@ -59,16 +61,22 @@ export function findFiles(folder: string, shownAs: string): FoundFiles {
     left -= read.size;
     found.files.push({ path, text: read.text });
   };
+  const skip = (path: string, entry: Entry, beside: readonly string[]): void => {
+    const inside = (): string[] => entriesOf(join(folder, path), () => undefined).map(({ name }) => name);
+    const miss = entry.isFile() ? misnamedFile(path, beside) : misplacedFolder(path, beside, inside);
+    if (miss !== null) (miss.refuses ? found.problems : found.warnings).push(problemOf(path, miss.message));
+  };
   const walk = (inner: string): void => {
-    for (const entry of entriesOf(join(folder, inner), addProblem)) {
+    const entries = entriesOf(join(folder, inner), addProblem);
+    const names = entries.map(({ name }) => name);
+    for (const entry of entries) {
       const path = inner === "" ? entry.name : `${inner}/${entry.name}`;
-      // Files of editors and version control are skipped.
-      if (entry.name.startsWith(".") || entry.name.endsWith("~")) continue;
       // A file in there is read only when a resource names it as its `source`.
       if (entry.isDirectory() && path === filesFolder) continue;
-      if (entry.isFile()) take(path);
+      if (!isPolicyPath(path)) skip(path, entry, names);
+      else if (entry.isFile()) take(path);
       else if (entry.isDirectory() && policyFolders.includes(path)) walk(path);
-      else addProblem(path, "Neither links nor further folders are read here.");
+      else addProblem(path, "Neither links nor further folders are read here; copy the files to this place.");
       if (found.problems.length > 20) return;
     }
   };

@@ -1,15 +1,16 @@
 /** Checks who can write in stacks/, because those users decide what runs as root on every machine (PO-29). */
 import { lstatSync, readdirSync, statSync, type Stats } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { quoted } from "../../core/kernel/text.ts";
 import { membersOf } from "../os/group-members.ts";
 import { systemCode, Refused } from "../os/refused.ts";
+import { isPolicyPath } from "./stacks-layout.ts";
 
 /** The user that publishes the folder, with its group. */
 export type Publisher = Pick<Stats, "uid" | "gid">;
 
-/** The first file or folder that others than root, the publisher and its group can write; null without one. */
+/** The first part of the policy that others than root, the publisher and its group can write; null without one. */
 export function unsafeStacks(folder: string, { uid, gid }: Publisher): Refusal | null {
   const users = new Set([0, uid, ...(membersOf(gid) ?? [])]);
   const othersOf = (status: Stats): string | null => {
@@ -30,8 +31,8 @@ export function unsafeStacks(folder: string, { uid, gid }: Publisher): Refusal |
         return { code: "STACKS_UNSAFE", message, value: path, next };
       }
       for (const name of status.isDirectory() ? readdirSync(path) : []) {
-        // Hidden entries at the top, such as .git, are never read.
-        if (path !== folder || !name.startsWith(".")) paths.push(join(path, name));
+        const inner = join(path, name);
+        if (isPolicyPath(relative(folder, inner))) paths.push(inner);
       }
     } catch (caught) {
       // The reader of stacks/ reports an unreadable file, if a policy needs it.

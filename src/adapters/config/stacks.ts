@@ -45,6 +45,7 @@ import {
 } from "./stacks-check.ts";
 import { closedResources, readCrate } from "./stacks-entries.ts";
 import { expandCrates, type MadeFrom, type UnexpandedCrate } from "./stacks-expand.ts";
+import { layoutText } from "./stacks-layout.ts";
 import { StacksNotations } from "./stacks-notations.ts";
 import { envoysFile, variablesOf, type EnvoysFile } from "./stacks-schema.ts";
 import { StacksFiles } from "./stacks-files.ts";
@@ -245,11 +246,8 @@ function readFiles(
       files.warnings.push(...warnings);
       found.add(problems);
     } else {
-      const folder = [variablesFolder, secretsFolder].find((one) => path.startsWith(`${one}/`));
-      const usual = `${linesPath}, ${planPath}, ${linesFolder}/NAME.vgo and ${cratesFolder}/NAME.vgo`;
-      const places = folder === undefined ? usual : `files ${folder}/NAME.vgo`;
-      files.shared.areAllRead &&= folder === undefined;
-      found.add([fileProblem(options.file, `Only ${places} belong here; NAME has a-z, 0-9, - and _.`)]);
+      files.shared.areAllRead &&= ![variablesFolder, secretsFolder].some((one) => path.startsWith(`${one}/`));
+      found.add([fileProblem(options.file, `This file is misnamed or misplaced. ${layoutText}`)]);
     }
   }
   return files;

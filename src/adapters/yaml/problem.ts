@@ -75,7 +75,7 @@ export function problemText(problem: Problem): string {
 
 /** A problem that stops nothing, on one line and without a code. */
 export function warningText({ file, line, column, path, message, value }: Problem): string {
-  return `${file}:${line}:${column} ${path}: ${message}${value === undefined ? "" : ` Value: ${value}.`}`;
+  return `${file}:${line}:${column} ${path === "" ? "" : `${path}: `}${message}${value === undefined ? "" : ` Value: ${value}.`}`;
 }
 
 /** The last line after a list of problems: how many, in which file, and what to do next. */
