@@ -124,14 +124,22 @@ async function invitePeer(session: Session, options: PeerInviteOptions): Promise
 
 const pairingLoses = "earlier versions of the policy are discarded, and existing enrollment tokens become invalid";
 
-/** Founds the pair. That cannot be undone, so it first checks that the invite and its file can be made. */
+/** Founds the pair. That cannot be undone, so it first checks the invite and the files, and says what is lost. */
 async function beginPair(session: Session, options: PeerInviteOptions): Promise<void> {
-  const { ttl, out, dryRun } = options;
+  const { ttl, out, recoveryOut, dryRun } = options;
   // This checks --ttl. That there is no spanner yet is the expected refusal.
   await session.ask("invite", { ttl, dryRun: true }).catch((caught: unknown) => {
     if (refusalIn(caught).code !== "NOT_IN_SPANNER_MODE") throw caught;
   });
-  if (out !== undefined && !dryRun) openSecretOutput(out, session.host).discard();
+  if (!dryRun) {
+    for (const file of [out, recoveryOut]) if (file !== undefined) openSecretOutput(file, session.host).discard();
+    const effect = `Enrolled machines and the live policy are kept, but ${pairingLoses}.`;
+    // Scripts run this command without --yes, so only a terminal is asked.
+    if (session.host.canConfirm && session.options.yes !== true) {
+      session.complain(effect);
+      await session.confirm("Discard them, and begin the pair?", dryRun);
+    } else session.note(effect);
+  }
   const { key } = await foundSpanner(session, options);
   if (dryRun) return;
   session.complain(sanitizeForTerminal(`recovery key: ${key}`));
@@ -139,7 +147,6 @@ async function beginPair(session: Session, options: PeerInviteOptions): Promise<
     "Store the recovery key somewhere other than these two servers; it is never shown again. " +
       "If this server is lost, you need the key to remove the server from the pair.",
   );
-  session.note(`Enrolled machines and the live policy are kept, but ${pairingLoses}.`);
 }
 
 function addJoin(peer: Command, host: CliHost): void {
