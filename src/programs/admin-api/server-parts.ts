@@ -35,6 +35,8 @@ export interface RequestTools {
   readonly policyFiles: PolicyFiles;
   /** Whether `policy.remote_publish` is on; it is off unless this is given. */
   readonly allowsRemotePublish?: () => boolean;
+  /** Why the patterns that server.yaml has now cannot be claimed; null if they can. A simulated server has no file. */
+  readonly patternOverlap?: () => Refusal | null;
 }
 
 /** Where the pages are served: beside the REST API, at an address of their own, or nowhere. */

@@ -135,6 +135,7 @@ async function runOnce(config: ServerConfig, shared: SharedContext, isRestart: b
   const ends = Promise.race([signals.stop, once(restored.signal, "abort").then(() => undefined)]);
   const running = await startOrClose({
     onRestored: () => restored.abort(),
+    writtenPatterns: () => writtenPatterns(options),
     ctx,
     signatures,
     verifier,
@@ -211,9 +212,8 @@ async function startOrClose(options: ServerOptions): Promise<RunningServer> {
   }
 }
 
-/** The config, or null after printing its problems. */
-function readConfig(options: Options, warn: (text: string) => void): ServerConfig | null {
-  const sources: ConfigSources = {
+function configSources(options: Options): ConfigSources {
+  return {
     option: options.config,
     environment: process.env,
     workingFolder: workingFolder(),
@@ -221,6 +221,21 @@ function readConfig(options: Options, warn: (text: string) => void): ServerConfi
     fullHostname: () => (nameAtStart ??= fullHostname()),
     readText: (path) => loadText(path, configBytes),
   };
+}
+
+function writtenPatterns(options: Options): readonly string[] | null {
+  try {
+    const read = loadServerConfig(configSources(options));
+    return read.ok ? read.config.patterns : null;
+  } catch (caught) {
+    if (caught instanceof Refused) return null;
+    throw caught;
+  }
+}
+
+/** The config, or null after printing its problems. */
+function readConfig(options: Options, warn: (text: string) => void): ServerConfig | null {
+  const sources = configSources(options);
   try {
     const read = loadServerConfig(sources);
     if (read.ok) {

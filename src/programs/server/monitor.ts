@@ -129,6 +129,14 @@ export class Monitor {
     return this.#overlap.refusal;
   }
 
+  /** As `overlap`, for patterns that no reload has read yet. */
+  overlapOf(patterns: readonly string[], status: StatusJson): Refusal | null {
+    const claims = claimsOf(status);
+    return claims === null || this.#options.hasInherited(status.self)
+      ? null
+      : (overlapsOf(patterns, claims)[0] ?? null);
+  }
+
   /** The patterns that stay in use while those of server.yaml are refused; otherwise null. */
   standingPatterns(): readonly string[] | null {
     return this.#werePatternsRefused ? (this.#seen.claims?.own ?? null) : null;

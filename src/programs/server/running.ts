@@ -57,6 +57,7 @@ import { policyFilesOf } from "./policy-files.ts";
 import { diskReportOf } from "../../adapters/checks/disk-facts.ts";
 import { copiedTables } from "../../core/protocol/copy.ts";
 import type { DiskFigures } from "./disk-metrics.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
 import { DiskWatch } from "./disk-watch.ts";
 
 const joinTimeout = ofMs(20_000);
@@ -78,6 +79,8 @@ export interface ServerOptions {
   readonly connections: ConnectionShares;
   /** Called when the database was restored from the standby, so that the server has to start anew. */
   readonly onRestored?: () => void;
+  /** Reads the patterns that server.yaml has now; null if the file is invalid or unreadable. */
+  readonly writtenPatterns?: () => readonly string[] | null;
 }
 
 export class RunningServer {
@@ -344,6 +347,7 @@ export class RunningServer {
       readStacks: (isDryRun) => this.#stacks.read(isDryRun),
       policyFiles: policyFilesOf(config.dataDir),
       allowsRemotePublish: () => (this.reloaded ?? config).remotePublish,
+      patternOverlap: () => this.#patternOverlap(),
     });
     this.#admin = await opening.catch((caught: unknown) => {
       throw bindRefused(apiListen, "api_listen", caught);
@@ -356,6 +360,13 @@ export class RunningServer {
     this.#webPort = await this.#admin.openPages(at).catch((caught: unknown) => {
       throw bindRefused(webListen, "web_listen", caught);
     });
+  }
+
+  #patternOverlap(): Refusal | null {
+    if (this.#options.ctx.config.mode !== "spanner" || !this.#driver.isStarted()) return null;
+    const patterns = this.#options.writtenPatterns?.() ?? null;
+    const status = this.#bolt.view(monotonicUs());
+    return patterns === null ? this.monitor.overlap(status) : this.monitor.overlapOf(patterns, status);
   }
 
   #backup(): ReturnType<typeof backupOf> {

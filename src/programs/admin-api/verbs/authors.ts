@@ -15,6 +15,7 @@ import {
   after,
   bodyBytes,
   hasAuthors,
+  overlapRefusal,
   leaveBehind,
   message,
   on,
@@ -118,6 +119,8 @@ export const authorVerbs = {
       { policy, message: comment, on: machine, onSigning: signed, isProposal, aborts: _, ...rest },
       tools,
     ) => {
+      const overlap = rest.stacks === undefined ? null : overlapRefusal(tools);
+      if (overlap !== null) return refused(overlap);
       const target = await targetOf(machine, rest.dryRun, tools);
       if (!target.ok) return target;
       const onSigning = signed === undefined ? undefined : decodeSigning(bytesOfHex(signed));

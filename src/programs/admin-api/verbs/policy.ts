@@ -382,6 +382,8 @@ export const policyVerbs = {
     bodyBytes,
     output: publishedSchema,
     request: async ({ message: comment, on: machine, force, policy: sent, folder: _, ...rest }, tools) => {
+      const overlap = overlapRefusal(tools);
+      if (overlap !== null) return refused(overlap);
       const target = await targetOf(machine, rest.dryRun, tools);
       if (!target.ok) return target;
       const read = await policyToPublish(sent, rest.dryRun, tools);
@@ -560,6 +562,12 @@ export const remotePublishOff: Refusal = {
     "set policy.remote_publish: true in the server's server.yaml, and reload vigosrv. " +
     "To publish the server's own stacks/ instead, omit --stacks",
 };
+
+/** Stops the publish of a folder. Rollbacks, aborts and changes of authors may be urgent, so they do not ask this. */
+export function overlapRefusal({ patternOverlap }: RequestTools): Refusal | null {
+  const overlap = patternOverlap?.() ?? null;
+  return overlap && { ...overlap, message: `${overlap.message} Nothing is published until server.yaml is corrected.` };
+}
 
 /** The policy that the caller has sent, or else that of this server's stacks/. */
 async function policyToPublish(
