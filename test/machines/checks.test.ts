@@ -1,6 +1,6 @@
 /** Real servers whose patterns overlap, and whose metrics promtool reads, with the alert rules and the dashboard. */
 import { spawnSync } from "node:child_process";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
@@ -64,6 +64,41 @@ test("rules and dashboard name only metrics, labels and checks that exist, and t
   expect(Math.min(names.length, series.length, checks.length)).toBeGreaterThan(5);
   const documented = readFileSync("docs/reference/alerts.md", "utf8").match(/(?<=^\| `)Vigo\w+/gmu);
   expect(documented).toEqual([...new Set(alertRules.map(({ alert }) => alert))]);
+});
+
+test("a reload fails for an invalid server.yaml, and finds a server whose data_dir waits for a restart", async () => {
+  const west = server("west");
+  const text = readFileSync(west.configFile, "utf8");
+  // The process decides which server is meant, whichever server.yaml vigocli would find.
+  const reload = (pid = west.pid) => vigocli(server("east"), ["config", "reload", "--pid", String(pid)]);
+  writeFileSync(west.configFile, `${text}\nnonsense: 1\n`);
+  expect(await reload()).toMatchObject({ code: 2, err: expect.stringMatching(/^CONFIG_INVALID: .* nonsense/u) });
+  await expect.poll(() => west.log()).toContain("nothing was changed");
+  writeFileSync(west.configFile, text.replace(/data_dir: .*/u, "data_dir: elsewhere"));
+  expect((await reload()).err).toContain("has reloaded");
+  await expect.poll(() => west.log()).toContain("wait for a restart");
+  writeFileSync(west.configFile, text);
+  expect((await reload(process.pid)).err).toContain("NO_LOCAL_SERVER");
+});
+
+test("patterns that overlap stop a publish and a reload, and no rollback", async () => {
+  const west = server("west");
+  const stacks = join(west.dataDir, "stacks");
+  mkdirSync(stacks, { recursive: true });
+  const publish = (match: string) => {
+    writeFileSync(join(stacks, "envoys.vgo"), JSON.stringify([{ match, crates: [] }]));
+    return vigocli(west, ["config", "publish", "--yes", "--force"]);
+  };
+  for (const match of ["a.test", "b.test"]) expect(await publish(match)).toMatchObject({ code: 0 });
+  setPatterns(west, "db*.east.example.com");
+  expectRefused(await publish("c.test"), "PATTERN_OVERLAP", 6);
+  const overlap = { refusal: { code: "PATTERN_OVERLAP" } };
+  expect(await west.ask("config-release", { policy: "00", stacks: "checked" })).toMatchObject(overlap);
+  expect(await west.ask("config-release", { policy: "00", rollback: { to: 1 } })).not.toMatchObject(overlap);
+  expectRefused(await vigocli(west, ["config", "reload"]), "RELOAD_REFUSED", 4);
+  expect(await vigocli(west, ["config", "rollback", "1", "--yes"])).toMatchObject({ code: 0 });
+  setPatterns(west, "*.west.example.com");
+  expect(await publish("c.test")).toMatchObject({ code: 0 });
 });
 
 test("with patterns that overlap a bolt serves on, or does not start if it has nobody", async () => {

@@ -35,6 +35,9 @@ test.skipIf(!canRunSystemd)("packages install, and take an agent over", async ()
   install("vigosrv");
   expect(sh("vigocli config validate")).toContain("/etc/vigo/server.yaml: valid");
   expect(sh("stat -c '%U:%G %a' /srv/vigo /etc/vigo/server.yaml")).toBe("vigosrv:vigosrv 700\nroot:root 644");
+  const reload = "systemctl reload vigosrv 2>/dev/null && echo done || echo failed; systemctl is-active vigosrv";
+  expect(sh(`echo 'nonsense: 1' >> /etc/vigo/server.yaml; ${reload}`)).toBe("failed\nactive");
+  expect(sh(`sed -i /^nonsense/d /etc/vigo/server.yaml; ${reload}`)).toBe("done\nactive");
   expect(sh("ls /usr/share/vigosrv")).toBe("alerts.yml\ndashboard.json\nserver.yaml");
   expect(sh("systemctl is-enabled vigosrv-backup.timer; systemctl is-active vigosrv-backup.timer")).toBe(
     "enabled\nactive",

@@ -36,6 +36,7 @@ adopt_units() {
   for file in $(unit_files "$start"); do
     if grep -Eq "^ExecStart=/usr/bin/$name( |\$)" "$file"; then continue; fi
     sed -E -i.before-package -e "s#$start#ExecStart=/usr/bin/$name #" \
+      -e 's#^ExecReload=[^;'\''"]* config reload #ExecReload=/usr/bin/vigocli config reload #' \
       -e "/^\\[Unit\\]/a ConditionFileIsExecutable=/usr/bin/$name" "$file"
     echo "$name: $file now starts /usr/bin/$name; the former text is in $file.before-package"
   done

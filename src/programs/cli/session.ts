@@ -71,9 +71,10 @@ export class Session {
   #sink: Sink | null = null;
   #hasNotedTokenEnd = false;
 
-  constructor(host: CliHost, command: Command) {
+  /** `files` name a local server as if they had been typed. */
+  constructor(host: CliHost, command: Command, files: Pick<GlobalOptions, "config" | "dataDir"> = {}) {
     this.host = host;
-    const typed = command.optsWithGlobals<GlobalOptions>();
+    const typed = { ...command.optsWithGlobals<GlobalOptions>(), ...files };
     this.namedServer = typed.server;
     this.options = { ...typed, server: chosenServer(typed, host) };
     this.format = formatOf(this.options.output);

@@ -5,13 +5,13 @@ import { basename, dirname, join, resolve } from "node:path";
 import { findServerConfig, loadServerConfig } from "../../../adapters/config/find-config.ts";
 import type { StacksRead } from "../../../adapters/config/stacks.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { namesIn } from "../../../adapters/os/secrets.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { problemText, summaryOfProblems, warningText, type Problem } from "../../../adapters/yaml/problem.ts";
 import { toMs } from "../../../core/kernel/time.ts";
 import { policyFolders } from "../../../core/policy/validity.ts";
 import { attachShow, withExample } from "../actions.ts";
 import { configSources, localConfig, requireLocalServer } from "../server/local-server.ts";
+import { addReloadCommand } from "../server/reload-command.ts";
 import type { CliHost } from "../host.ts";
 import type { Session } from "../session.ts";
 import { addPolicyCommands } from "./policy-commands.ts";
@@ -69,9 +69,10 @@ export function addConfigCommands(root: Command, host: CliHost): void {
       return showValidation(session, [await validateStacks(session, resolve(host.workingFolder, stacks), stacks)]);
     const server = await validateServerConfig(path, session, host);
     const folder = server.stacks;
-    const isThere = path === undefined && folder !== null && existsSync(folder) && !isEmptyFolder(folder);
+    const isThere = path === undefined && folder !== null && existsSync(folder) && !(await holdsNoPolicy(folder));
     showValidation(session, isThere ? [server, await validateStacks(session, folder)] : [server]);
   });
+  addReloadCommand(group, host);
   addPolicyCommands(group, host);
 }
 
@@ -179,6 +180,8 @@ function isFolder(path: string): boolean {
 }
 
 /** The Debian package installs an empty stacks/, which is no mistake on a server that has no policy yet. */
-function isEmptyFolder(path: string): boolean {
-  return isFolder(path) && namesIn(path).length === 0;
+async function holdsNoPolicy(path: string): Promise<boolean> {
+  const { findFiles } = await import("../../../adapters/config/stacks-sources.ts");
+  const { files, problems, warnings } = findFiles(path, path);
+  return files.length + problems.length + warnings.length === 0;
 }

@@ -20,8 +20,8 @@ import {
 import { readAuthority } from "../../../adapters/license/license-work.ts";
 import { requestClockTrust } from "../../../adapters/os/clock-trust.ts";
 import { loadFile, loadText, makeFolder, secretFolderMode } from "../../../adapters/os/files.ts";
-import { runningServer } from "../../../adapters/os/lockfile.ts";
 import { requireDisk } from "../../../adapters/os/data-disk.ts";
+import { runningServer } from "../../../adapters/os/lockfile.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { ageText, countText } from "../../../adapters/wording/amount-text.ts";
 import { timeAdvice, timeWarning } from "../../../adapters/wording/license-time.ts";
@@ -46,7 +46,7 @@ import {
 import { isForLocalServer, localConfig } from "./local-server.ts";
 import type { CliHost } from "../host.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
-import { reloadServer } from "./reload-server.ts";
+import { reloadServer, requireServer, unreported } from "./reload-server.ts";
 
 export interface Outputs {
   readonly "license status": {
@@ -373,7 +373,7 @@ async function updateLocal(session: Session, { dryRun, trustClock }: UpdateOptio
     pid = requireServer(dataDir);
     if (!dryRun) requestClockTrust(dataDir);
   }
-  const outcome = dryRun ? "" : await reloadServer(session, pid);
+  const outcome = dryRun ? "" : await reloadLicense(session, pid);
   const taking = trustClock ? ` and take ${clock} for the time` : "";
   const takes = trustClock ? ` and takes ${clock} for the time` : "";
   showOutcome(session, {
@@ -385,15 +385,9 @@ async function updateLocal(session: Session, { dryRun, trustClock }: UpdateOptio
   });
 }
 
-/** The process of the server. Throws `Refused` (NO_LOCAL_SERVER). */
-function requireServer(dataDir: string): number {
-  const pid = runningServer(dataDir);
-  if (pid !== null) return pid;
-  const next = "start vigosrv, which loads its licenses and settings at startup";
-  throw new Refused({
-    code: "NO_LOCAL_SERVER",
-    message: "No server runs on this data directory.",
-    value: dataDir,
-    next,
-  });
+async function reloadLicense(session: Session, pid: number): Promise<string> {
+  if (!(await reloadServer(session, pid))) return unreported;
+  const { id, nodes, stage, why } = (await session.ask("licence", {})).licence;
+  const inForce = `${id === null ? "The free tier" : `License ${id}`} is in force: ${countText(nodes, "node")}.`;
+  return stage === "within" ? inForce : `${inForce} ${why}`;
 }

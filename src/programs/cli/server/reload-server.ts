@@ -1,24 +1,24 @@
 /** Makes the local server reload its files, and waits for the result. */
 import { Refused } from "../../../adapters/os/refused.ts";
-import { countText } from "../../../adapters/wording/amount-text.ts";
+import { runningServer } from "../../../adapters/os/lockfile.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
 
 const lookEveryMs = 100;
 const waitMs = 20_000;
-const seeLog = "The server has not reported the result. Check its log.";
+export const unreported = "The server has not reported the result. Check its log.";
 
 /**
- * Sends SIGHUP and returns a sentence about the result. Throws `Refused` (RELOAD_REFUSED). A server that is older or
+ * Sends SIGHUP and returns whether success was reported. Throws `Refused` (RELOAD_REFUSED). A server that is older or
  * still starting reports the result only in its log.
  */
-export async function reloadServer(session: Session, pid: number): Promise<string> {
+export async function reloadServer(session: Session, pid: number): Promise<boolean> {
   const { host } = session;
   // The status counts the server's reloads, so a changed count shows that the signal has been handled.
   const before = await reloadsOf(session);
   process.kill(pid, "SIGHUP");
-  if (before === undefined) return seeLog;
+  if (before === undefined) return false;
   const untilMs = performance.now() + waitMs;
   while (performance.now() < untilMs && (await host.pause(lookEveryMs))) {
     const { count, refusal } = (await reloadsOf(session)) ?? before;
@@ -27,14 +27,25 @@ export async function reloadServer(session: Session, pid: number): Promise<strin
       const message = `The server changed nothing, because of ${refusal.code}: ${refusal.message}`;
       throw new Refused({ ...refusal, code: "RELOAD_REFUSED", message });
     }
-    const { id, nodes, stage, why } = (await session.ask("licence", {})).licence;
-    const inForce = `${id === null ? "The free tier" : `License ${id}`} is in force: ${countText(nodes, "node")}.`;
-    return stage === "within" ? inForce : `${inForce} ${why}`;
+    return true;
   }
-  return seeLog;
+  return false;
 }
 
 async function reloadsOf(session: Session): Promise<StatusJson["reloads"]> {
   const status = await askStatus(session).catch(refusalIn);
   return "code" in status ? undefined : status.reloads;
+}
+
+/** The process of the server. Throws `Refused` (NO_LOCAL_SERVER). */
+export function requireServer(dataDir: string): number {
+  const pid = runningServer(dataDir);
+  if (pid !== null) return pid;
+  const next = "start vigosrv, which loads its licenses and settings at startup";
+  throw new Refused({
+    code: "NO_LOCAL_SERVER",
+    message: "No server runs on this data directory.",
+    value: dataDir,
+    next,
+  });
 }

@@ -249,6 +249,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
     "spanner identity --new --lost",
     "give this server a new key, and keep the old one with its member list in .*",
   ],
+  "config reload": ["config reload", `have process ${process.pid} read its files again`],
   "license update": ["license update", `have process ${process.pid} read its files again`],
   "config publish": ["config publish", "publish version 4"],
   "config pull": ["config pull", "fill /stacks from version 4"],
@@ -294,9 +295,9 @@ test.each(outputFormats)("a dry run as %s says what it would do, and nothing as 
   const yaml = "server: {data_dir: data, hostname: east-1.example.com}\nspanner: {mode: spanner, spanner_id: prod}\n";
   writeFileSync(join(folder, "server.yaml"), yaml);
   for (const [line, would] of Object.values(lines)) {
-    const go = /identity|prepare|^license|^login/u.test(line) ? run : runAt;
+    const go = /identity|prepare|^license|^login|reload/u.test(line) ? run : runAt;
     writeFileSync(join(folder, "token"), "t0ken");
-    const lock = line === "license update" ? lockDataDir(join(folder, "data")) : null;
+    const lock = line === "license update" || line === "config reload" ? lockDataDir(join(folder, "data")) : null;
     const { code, out, err } = await go(`${line} --dry-run -o ${format}`, answers, { workingFolder: folder });
     lock?.release();
     expect([line, code]).toEqual([line, 0]);
