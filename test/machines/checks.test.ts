@@ -72,7 +72,9 @@ test("a reload fails for an invalid server.yaml, and finds a server whose data_d
   // The process decides which server is meant, whichever server.yaml vigocli would find.
   const reload = (pid = west.pid) => vigocli(server("east"), ["config", "reload", "--pid", String(pid)]);
   writeFileSync(west.configFile, `${text}\nnonsense: 1\n`);
-  expect(await reload()).toMatchObject({ code: 2, err: expect.stringMatching(/^CONFIG_INVALID: .* nonsense/u) });
+  const { code, err } = await reload();
+  expect(code).toBe(2);
+  expect(err).toMatch(/^CONFIG_INVALID: .* nonsense/u);
   await expect.poll(() => west.log()).toContain("nothing was changed");
   writeFileSync(west.configFile, text.replace(/data_dir: .*/u, "data_dir: elsewhere"));
   expect((await reload()).err).toContain("has reloaded");

@@ -50,7 +50,8 @@ test("SM-9 I20 a recording that lacks steps is reported", () => {
 test("SM-9 I23 a bolt that has left is reported for as long as it dials a member that knows", () => {
   const { run } = playLines(calmPair);
   const { world } = run;
-  const [b1, b2] = [run.bolt("b1"), run.bolt("b2")];
+  const b1 = run.bolt("b1");
+  const b2 = run.bolt("b2");
   world.ask(b2, { type: "leave", successor: null, dryRun: false }, () => undefined);
   while (b1.bolt()?.roster.view().members.length === 2) world.loop.next(Infinity);
   expect(leaverFindings(b2, [b1])).toEqual([["I23", "has left, and still dials b1, which knows that"]]);

@@ -12,9 +12,6 @@
  * was restored, or we joined and left during a split) is sent our admission and offered the LEAVE again. A peer that
  * lacks rows which the LEAVE refers to fetches them while the stream is open.
  *
- * A peer that has stored the LEAVE ends the stream, usually before its reply is out. It refuses the next connection
- * with the row, and that counts as its reply.
- *
  *   none --own LEAVE on disk, or found at start--> pending --a peer has it--> none
  *
  * A REMOVE by the recovery key that puts this bolt out is offered in the same way, since it may have been ordered here.
@@ -163,8 +160,11 @@ export function onLinkWhileLeaving({ state }: GossipRoom, id: BoltId, ctx: Gossi
 }
 
 /**
- * Ends the farewell if a peer has refused a connection with proof of the LEAVE. The word of a peer that is leaving too
- * does not count, or both could fall silent. While its stream is open, its own LEAVE may still be on the way to our disk.
+ * A peer that has stored the LEAVE ends the stream, usually before its reply is out. It refuses the next connection
+ * with the row, and that counts as its reply.
+ *
+ * The word of a peer that is leaving too does not count, or both could fall silent. While its stream is open, its own
+ * LEAVE may still be on the way to our disk.
  */
 export function onRowShown({ state }: GossipRoom, from: BoltId, row: SignedRow, { world }: GossipContext): void {
   if (!state.isLeavePending || world.links.has(from) || !isSeated(world.roster.view(), from)) return;
