@@ -1,6 +1,7 @@
 /**
  * Makes the folder of a release a signed apt repository of the flat kind: the indexes lie beside the packages, and a
- * source names the folder with the suite `./`. The signature of InRelease covers the indexes, and they the packages.
+ * source names the folder with the suite `/`. The signature of InRelease covers the indexes, and they the packages.
+ * No path begins with `./`, because apt would send that as it is, and an object store takes it for part of the name.
  */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +16,7 @@ export function makeAptRepository({ out, time }: Build, key: SigningKey): void {
   const packages = readdirSync(out).filter((name) => name.endsWith(".deb"));
   const entries = packages.sort().map((name) => {
     const control = runTool(["dpkg-deb", "--field", name], out);
-    return `${control}Filename: ./${name}\nSize: ${sizeOf(name)}\nSHA256: ${hashOf(name)}\n`;
+    return `${control}Filename: ${name}\nSize: ${sizeOf(name)}\nSHA256: ${hashOf(name)}\n`;
   });
   const index = entries.join("\n");
   put(join(out, "Packages"), index);

@@ -10,7 +10,7 @@ beforeEach(requireReleases);
 /** The lines of docs/start/install.md, for the repository at /mnt/NAME. */
 function addSource(name: string): string {
   return `install -m 0644 /mnt/${name}/vigo-archive-keyring.gpg /etc/apt/keyrings/
-    echo 'deb [signed-by=/etc/apt/keyrings/vigo-archive-keyring.gpg] file:/mnt/${name} ./' > /etc/apt/sources.list.d/vigo.list
+    echo 'deb [signed-by=/etc/apt/keyrings/vigo-archive-keyring.gpg] file:/mnt/${name} /' > /etc/apt/sources.list.d/vigo.list
     rm -f /etc/apt/sources.list; apt-get update`;
 }
 

@@ -1,8 +1,12 @@
 /** The parts of a release that need no download. */
-import { execFileSync } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
+import { once } from "node:events";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { promisify } from "node:util";
+import { expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { isOlderVersion, softwareVersion } from "../../src/core/kernel/software-version.ts";
 import { makeAptRepository } from "../../src/packaging/apt-repository.ts";
@@ -31,7 +35,19 @@ test("a key that is missing or ambiguous is refused before anything is built", a
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test("apt finds the packages of a signed repository, and refuses an index that was changed", () => {
+/** Serves the folder as S3 does, where a path is a key in which dots mean nothing and `+` is a space. Returns its URL. */
+async function objectStore(folder: string): Promise<string> {
+  const objects = new Map(readdirSync(folder).map((name) => [`/vigo/${name}`, readFileSync(join(folder, name))]));
+  const server = createServer(({ url = "" }, response) => {
+    const bytes = objects.get(decodeURIComponent(url.replaceAll("+", " ")));
+    response.writeHead(bytes === undefined ? 404 : 200, { "content-length": bytes?.length ?? 0 }).end(bytes);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/vigo`;
+}
+
+test("apt finds the packages of a signed repository, also in an object store, and refuses a changed index", async () => {
   const key = findSigningKey(trialKey());
   const out = tempFolder();
   const apt = tempFolder();
@@ -40,15 +56,22 @@ test("apt finds the packages of a signed repository, and refuses an index that w
   runTool(["dpkg-deb", "--build", join(apt, "one"), out]);
   putKeyring(build, key);
   makeAptRepository(build, key);
-  put(join(apt, "sources.list"), `deb [signed-by=${join(out, keyringName)}] copy:${out} ./\n`);
   const settings = `Dir "${apt}"; Dir::Etc "."; Dir::State "."; Dir::Cache "."; APT::Sandbox::User "root";`;
   put(join(apt, "own.conf"), settings);
-  const fetch =
-    "export APT_CONFIG=own.conf; rm -rf lists; mkdir -p lists/partial; apt-get update; apt-get download one";
-  runTool(["sh", "-ec", fetch], apt);
-  expect(readdirSync(apt)).toContain("one_0.2.0+1.gabc_all.deb");
+  const fetchFrom = (source: string): Promise<unknown> => {
+    put(join(apt, "sources.list"), `deb [signed-by=${join(out, keyringName)}] ${source}\n`);
+    const script = "rm -rf lists *.deb; mkdir -p lists/partial; apt-get update; apt-get download one";
+    const env = { PATH: process.env["PATH"], APT_CONFIG: "own.conf" };
+    return promisify(execFile)("sh", ["-ec", script], { cwd: apt, env });
+  };
+  const [, suite] = /example\.com\/vigo (\S+)'/u.exec(readFileSync("docs/start/install.md", "utf8")) ?? [];
+  // Machines that were set up for 0.2.0 have the suite `./`.
+  for (const source of [`${await objectStore(out)} ${suite}`, `copy:${out} ${suite}`, `copy:${out} ./`]) {
+    await fetchFrom(source);
+    expect(readdirSync(apt)).toContain("one_0.2.0+1.gabc_all.deb");
+  }
   runTool(["sh", "-ec", "sed -i s/0.2.0/0.3.0/ Packages; gzip -c Packages > Packages.gz"], out);
-  expect(() => runTool(["sh", "-ec", fetch], apt)).toThrow(/Hash Sum mismatch|unexpected size/u);
+  await expect(fetchFrom(`copy:${out} ${suite}`)).rejects.toThrow(/Hash Sum mismatch|unexpected size/u);
 });
 
 test("the changelog begins with this version, and no release is above it for Debian or for agents", () => {
