@@ -18,10 +18,17 @@ spec:
   template:
     spec:
       restartPolicy: Never
-      securityContext: { runAsUser: 1530, runAsNonRoot: true, fsGroup: 1530 }
+      securityContext:
+        runAsUser: 1530
+        runAsNonRoot: true
+        fsGroup: 1530
+        seccompProfile: { type: RuntimeDefault }
       containers:
         - name: vigosim
           image: vigosrv
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
           workingDir: /results
           env: [{ name: SEEDS, value: 1..200000 }]
           command:

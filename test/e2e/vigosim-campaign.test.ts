@@ -108,6 +108,15 @@ test("the Job fits the API of Kubernetes, which one with a misspelled field does
   expect(stdout).toMatch(/^misspelled\.ts.*onExitCode.*\n$/u);
 });
 
+test("the pods of the Job have what the pod security level restricted demands", () => {
+  const spec = {
+    securityContext: { runAsNonRoot: true, seccompProfile: { type: "RuntimeDefault" } },
+    containers: [{ securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } } }],
+    volumes: [{ persistentVolumeClaim: {} }],
+  };
+  expect(shipped("kubernetes-job.yaml")).toMatchObject({ spec: { template: { spec } } });
+});
+
 test("the pods of the Job play one whole campaign", () => {
   const { spec } = shipped("kubernetes-job.yaml") as {
     spec: { completions: number; template: { spec: { containers: { command: string[] }[] } } };
