@@ -16,7 +16,7 @@ jobs:
       image: node:24-bookworm
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         # Earlier releases are built from the history.
         with: { fetch-depth: 0, persist-credentials: false }
       # The checkout belongs to the runner's user, and the container runs as root.

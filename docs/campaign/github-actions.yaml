@@ -14,12 +14,12 @@ jobs:
       SEEDS: ${{ github.run_number }}00000..${{ github.run_number }}99999
       SHARD: ${{ matrix.shard }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with: { node-version: 24 }
       - run: npm ci
       - run: npx vigosim campaign --seeds "$SEEDS" --shard "$SHARD/4"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with: { name: "shard-${{ matrix.shard }}", path: campaign }
   merge:
@@ -27,10 +27,10 @@ jobs:
     if: always()
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with: { node-version: 24 }
       - run: npm ci
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with: { path: shards }
       - run: npx vigosim merge shards --coverage
