@@ -127,5 +127,5 @@ test("SK-6 a policy of a later level is refused in words that say what to do", (
   const later = text.replace("\u0005level\u00012", "\u0005level\u00019");
   const read = decodePolicy(new Uint8Array(Buffer.from(later, "latin1")));
   expect(read).toBeInstanceOf(Malformed);
-  expect((read as Malformed).message).toBe("it uses what came after 0.2.0, with level 9: upgrade this vigosrv");
+  expect((read as Malformed).message).toBe("it uses what came after 0.3.0, with level 9: upgrade this vigosrv");
 });

@@ -185,6 +185,7 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   fc.record({ type: as("expected") }),
   fleetKey.map((key) => ({ type: "duplicate" as const, ...key, addresses: ["192.0.2.1:1", "[::1]:2"], lastsMs: 900 })),
   fc.record({ type: as("old-agents"), from: small }),
+  fc.record({ type: as("agents-below"), level: small, from: small }),
   fc.record({
     type: as("held-versions"),
     versions: few(

@@ -164,7 +164,7 @@ export class Rooms {
     world.locationsFrom = (by, envoy): readonly EnvoyLocation[] =>
       this.envoys.withRemovals(this.query.lastKnownLocations(by, envoy), world);
     world.standingOf = (key): AgentStanding => standingOf(this.envoys, key, world);
-    world.oldAgents = (from): OldAgentsPage => this.envoys.served.old.page(from);
+    world.oldAgents = (level, from): OldAgentsPage => this.envoys.served.old.page(level, from);
     world.ahead = (): Ahead => this.envoys.ahead(world);
     world.offerFor = (machine, details, isAhead, paused): Offer =>
       this.rollouts.offerFor(machine, details, isAhead, paused, world);

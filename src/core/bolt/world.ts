@@ -4,7 +4,6 @@
  */
 import type { FleetTree } from "../fleet-model/fleet-tree.ts";
 import type { ServedRollout, Staged } from "../fleet-model/rollout.ts";
-import type { OldAgentsPage } from "../protocol/policy.ts";
 import type { FleetKey } from "../fleet-model/fleet-row.ts";
 import { takeFromLimit, rateLimitWait, type RateLimit, type RateLimits } from "../kernel/rate-limit.ts";
 import { Bug } from "../kernel/assert.ts";
@@ -81,7 +80,7 @@ export class SharedWorld implements World {
   standingOf: World["standingOf"] = () => {
     throw new Bug("an envoy was looked up before the rooms were there");
   };
-  oldAgents: (from: number) => OldAgentsPage = () => ({ agents: [], more: false });
+  oldAgents: World["oldAgents"] = () => ({ agents: [], more: false });
   ahead: World["ahead"] = () => ({ machines: [], versions: [] });
   offerFor: World["offerFor"] = () => {
     throw new Bug("a check-in was answered before the rooms were there");

@@ -53,6 +53,7 @@ export const replayedBy: ReadonlyMap<unknown, string> = new Map([
   [36, "89dbe05"],
   [37, "1a58399"],
   [38, "59d266c"],
+  [39, "b6c7d85"],
 ]);
 
 /** Receives the lines of a recording. `begin` starts a segment, and the sink may then drop the oldest one. */

@@ -21,5 +21,13 @@ export function isOlderVersion(version: string, than: string): boolean {
  */
 export const softwareLevel = 6;
 
-/** The first version that reads `softwareLevel`. People know versions, so a message that names a level names this too. */
-export const versionOfLevel = "0.3.0";
+/** The version that each level from 6 on came with. */
+const laterVersions: Readonly<Record<number, string> & Record<typeof softwareLevel, string>> = { 6: "0.3.0" };
+
+/**
+ * The first version that is certain to read a level up to `softwareLevel`; the releases of 0.1.0 differ in theirs. People
+ * know versions, so a message that is about a level names this.
+ */
+export function versionOfLevel(level: number): string {
+  return laterVersions[level] ?? "0.2.0";
+}

@@ -43,7 +43,8 @@ export function fromEnvelope({ sources }: Policy): { readonly body: Uint8Array; 
   const level = Number(first?.text);
   if (first?.path !== "level" || !Number.isSafeInteger(level)) throw new Malformed("an envelope that tells no level");
   if (level > softwareLevel) {
-    throw new Malformed(`it uses what came after ${versionOfLevel}, with level ${level}: upgrade this vigosrv`);
+    const own = versionOfLevel(softwareLevel);
+    throw new Malformed(`it uses what came after ${own}, with level ${level}: upgrade this vigosrv`);
   }
   if (second?.path !== "body") throw new Malformed("an envelope without a policy");
   return { body: bytesOf(second.text), level };

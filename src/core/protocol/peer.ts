@@ -194,7 +194,9 @@ type BareRequest =
   | { readonly type: "revoke-enrollment-token"; readonly id: string; readonly dryRun: boolean }
   /** Requests a page of the envoys of the called bolt. */
   | { readonly type: "envoys"; readonly query: EnvoyQuery }
-  /** Requests the called bolt's agents that are older than the bolt, skipping the first `from`. */
+  /** Requests the called bolt's agents below a level, skipping the first `from`. The reply is `old-agents`. */
+  | { readonly type: "agents-below"; readonly level: number; readonly from: number }
+  /** The same for `oldAgentsLevel`. Bolts up to that level know only this form. */
   | { readonly type: "old-agents"; readonly from: number }
   /** Tells of versions that machines of the caller hold, and that it cannot serve. The reply is `accepted`. */
   | { readonly type: "held-versions"; readonly versions: readonly HeldVersion[] }

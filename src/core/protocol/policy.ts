@@ -141,9 +141,10 @@ export interface LeavingReport extends Leaving {
   readonly uncounted: readonly string[];
 }
 
-/**
- * Agents that are older than their bolt, as of their last check-in. `level` is null if there was none since its start.
- */
+/** The request `old-agents` names no level, and means this one. */
+export const oldAgentsLevel = 5;
+
+/** Agents below some level, as of their last check-in. `level` is null if there was none since their bolt's start. */
 export interface OldAgentsPage {
   readonly agents: readonly { readonly hostname: Hostname; readonly level: number | null }[];
   readonly more: boolean;

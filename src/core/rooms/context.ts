@@ -177,8 +177,8 @@ export interface World {
   /** The envoys that match a key, a hostname or the beginning of one, in the copy held here of another bolt's fleet. */
   locationsFrom(by: BoltId, envoy: FleetKey | string): readonly EnvoyLocation[];
   standingOf(envoy: FleetKey): AgentStanding;
-  /** One page of this bolt's envoys whose agents are older than this build, skipping the first `from`. */
-  oldAgents(from: number): OldAgentsPage;
+  /** One page of this bolt's envoys whose agents may be below this level, skipping the first `from`. */
+  oldAgents(level: number, from: number): OldAgentsPage;
   ahead(): Ahead;
   /** The number of served envoys that are not offline, and have not checked in at this process. */
   unheardEnvoys(): number;

@@ -1,4 +1,5 @@
 /** The requests that the envoys room answers, and where the replies of other bolts go. */
+import { oldAgentsLevel } from "../../protocol/policy.ts";
 import type { OutcomeHandlers, RequestHandlers } from "../room.ts";
 import { takeHeldVersions } from "./check-in/ahead.ts";
 import { keepDuplicate } from "./check-in/duplicates.ts";
@@ -87,7 +88,10 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       "noted-tokens": (request, call) => ctx.respond(call, notesReply(room, request, world)),
       "enrollment-token-uses": (request, call) => ctx.respond(call, tokens.tokenUses(room, request, world)),
       "held-versions": ({ versions }, call, from) => takeHeldVersions(room, call, from, versions, ctx),
-      "old-agents": ({ from }, call) => ctx.respond(call, { type: "old-agents", ...room.served.old.page(from) }),
+      "agents-below": ({ level, from }, call) =>
+        ctx.respond(call, { type: "old-agents", ...room.served.old.page(level, from) }),
+      "old-agents": ({ from }, call) =>
+        ctx.respond(call, { type: "old-agents", ...room.served.old.page(oldAgentsLevel, from) }),
       expected: (_, call) => ctx.respond(call, enrollment.expectedReply(room, world)),
       "revoke-enrollment-token": (request, call) =>
         tokens.revokeHere(room, { type: "peer", call }, request, request.dryRun, ctx),

@@ -102,7 +102,7 @@ export function fleetsOf(census: Census | undefined, world: World): Fleets {
 function oldAgentsOf(world: World): ReadonlyMap<Hostname, number> {
   const levels = new Map<Hostname, number>();
   for (let from = 0; ;) {
-    const page = world.oldAgents(from);
+    const page = world.oldAgents(composedLevel, from);
     for (const { hostname, level } of page.agents) if (level !== null) levels.set(hostname, level);
     // Agents of unknown level come last, and are not needed here.
     if (!page.more || page.agents.at(-1)?.level === null) return levels;

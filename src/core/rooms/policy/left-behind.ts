@@ -13,7 +13,8 @@ import type { BoltId } from "../../kernel/id.ts";
 import { policyLevel } from "../../policy/codec.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import type { Policy } from "../../policy/policy.ts";
-import { oldAgentsLimits, type LeftBehind } from "../../protocol/policy.ts";
+import type { PeerRequest } from "../../protocol/peer.ts";
+import { oldAgentsLevel, oldAgentsLimits, type LeftBehind } from "../../protocol/policy.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { CallId } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
@@ -40,7 +41,7 @@ export function askReaders(
     more: false,
   };
   for (let more = true; more && pending.agents.length < oldAgentsLimits.asked;) {
-    const page = world.oldAgents(pending.agents.length);
+    const page = world.oldAgents(pending.level, pending.agents.length);
     pending.agents.push(...page.agents);
     more = pending.more = page.more;
   }
@@ -67,12 +68,17 @@ export function takeReader(
   const next = takeAnswer(pending, reply, nameOf(ctx.world, bolt), from.get(bolt) ?? 0);
   if (next !== null) {
     from.set(bolt, next);
-    ctx.askAgain(call, bolt, { type: "old-agents", from: next });
+    ctx.askAgain(call, bolt, agentsBelow(pending.level, next));
     return true;
   }
   if (reply?.type !== "old-agents" || pending.takers === null) return false;
   ctx.askAgain(call, bolt, { type: "rollout-reports", reports: [], wanted: [] });
   return true;
+}
+
+/** Only so many agents are examined, so those that read the policy are not asked for. The asked bolt has this level. */
+function agentsBelow(level: number, from: number): PeerRequest {
+  return level > oldAgentsLevel ? { type: "agents-below", level, from } : { type: "old-agents", from };
 }
 
 /**

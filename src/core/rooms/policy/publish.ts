@@ -133,13 +133,13 @@ export function publish(
   if (census === null) return;
   const unseen = stored === null ? unseenVersion(room, world) : stored.unseen;
   // A policy above level 1 uses features that older software cannot read, so the bolts are asked for their levels.
-  const isPlain = policyLevel(validated.value) === 1;
-  const known = readers ?? (isLive || isPlain ? undefined : askReaders(room, call, request, validated.value, ctx));
+  const level = policyLevel(validated.value);
+  const known = readers ?? (isLive || level === 1 ? undefined : askReaders(room, call, request, validated.value, ctx));
   // Other bolts are being asked for their levels.
   if (known === null) return;
   const behind = known === undefined ? null : leftBehind(known, validated.value);
   if (behind !== null && behind.bolts.length > 0 && request.leaveBehind !== true) {
-    return refuse(call, whyOutdated() ?? refusals.boltsBehind(behind.bolts), ctx);
+    return refuse(call, whyOutdated() ?? refusals.boltsBehind(behind.bolts, level), ctx);
   }
   const answers = { census, takers: known?.takers ?? [], behind };
   const isLarge = isLargeWithServed(world, bytes) || hasLargeFleet(world);

@@ -19,14 +19,14 @@ export function policyInvalid(why: string): Refusal {
   };
 }
 
-export function boltsBehind(names: readonly string[]): Refusal {
+export function boltsBehind(names: readonly string[], level: number): Refusal {
   return {
     code: "BOLTS_BEHIND",
     message:
       "Some bolts are too old for the features in this policy, " +
       "so they and their machines would keep the previous version.",
     value: names.join(", "),
-    next: `upgrade those bolts to ${versionOfLevel} first. To publish without them, add --leave-behind`,
+    next: `upgrade those bolts to ${versionOfLevel(level)} first. To publish without them, add --leave-behind`,
   };
 }
 

@@ -17,12 +17,24 @@ import {
 import { heldLimits, oldAgentsLimits, type HeldVersion, type Publication } from "../../protocol/policy.ts";
 import { leftBoltsMax, type PeerRun, type RunQuery } from "../../protocol/runs.ts";
 import { codec, group, inline, named, type Codec, type Context } from "../codec.ts";
-import { absentIfEmpty, between, count, flag, hex, list, nullable, oneOf, optional, trueOrAbsent } from "../fields.ts";
+import {
+  absentIfEmpty,
+  between,
+  count,
+  flag,
+  hex,
+  list,
+  nullable,
+  oneOf,
+  optional,
+  trueOrAbsent,
+  uint32,
+} from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, envoyId, facts, hostname, rowId, run } from "./parts.ts";
 import { runFailures } from "./failures.ts";
 import { fleetVersion } from "./fleets.ts";
-import { envoyName, fleetRow, fleetRows, idPrefix, type Reply } from "./peer-parts.ts";
+import { envoyName, fleetRow, fleetRows, idPrefix, type Reply, type Request } from "./peer-parts.ts";
 
 const status = nullable(oneOf(wire.EnvoyStatus));
 
@@ -162,6 +174,11 @@ const envoyDetail: Codec<Omit<EnvoyDetail, "isRoughlySeen">, wire.EnvoyFound> = 
 export const envoyReply: Codec<Reply<"envoy">, wire.EnvoyReply> = codec(wire.EnvoyReplySchema, {
   version: named("stand", fleetVersion),
   found: list(envoyDetail),
+});
+
+export const agentsBelow: Codec<Request<"agents-below">, wire.AgentsBelow> = codec(wire.AgentsBelowSchema, {
+  level: uint32,
+  from: uint32,
 });
 
 const hostnames = list(hostname, oldAgentsLimits.page);

@@ -31,12 +31,16 @@ export class OldAgents {
     this.#unheard.delete(envoy);
   }
 
-  /** The page at offset `from`; unheard agents come last. Agents may be missed when the lists change between pages. */
-  page(from: number): OldAgentsPage {
+  /**
+   * The page at offset `from` of the agents below `level`; unheard agents come last. Agents may be missed when the lists
+   * change between pages.
+   */
+  page(level: number, from: number): OldAgentsPage {
     const agents: OldAgentsPage["agents"][number][] = [];
     let at = 0;
     for (const known of [this.#old, this.#unheard]) {
       for (const { hostname, software } of known.values()) {
+        if (software !== undefined && software.level >= level) continue;
         if (at++ < from) continue;
         if (agents.length === oldAgentsLimits.page) return { agents, more: true };
         agents.push({ hostname, level: software?.level ?? null });

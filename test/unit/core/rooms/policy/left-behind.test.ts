@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { softwareLevel } from "../../../../../src/core/kernel/software-version.ts";
 import type { Hostname } from "../../../../../src/core/pattern/hostname.ts";
-import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
+import { asComposed, encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import type { AdminAnswer } from "../../../../../src/core/protocol/admin.ts";
 import type { PeerReply, PeerRequest } from "../../../../../src/core/protocol/peer.ts";
 import { oldAgentsLimits } from "../../../../../src/core/protocol/policy.ts";
@@ -25,6 +25,7 @@ const policy = encodePolicy({
   sources: [],
 });
 const plain = encodePolicy({ lines: [], crates: [], sources: [] });
+const ofLevel = (level: number): Uint8Array => encodePolicy(asComposed({ lines: [], crates: [], sources: [] }, level));
 const old = { software: { version: "0.1.0", level: 1 } };
 
 interface Other {
@@ -38,7 +39,7 @@ function beside(others: Readonly<Record<string, Other | null>>): { bolt: BenchBo
   const asked: PeerRequest["type"][] = [];
   for (const [name, other] of Object.entries(others)) {
     bench.responders.set(keyOf(name), ({ request, end }) => {
-      if (request.type === "peer-view" || request.type === "old-agents") asked.push(request.type);
+      if (["peer-view", "old-agents", "agents-below"].includes(request.type)) asked.push(request.type);
       const reply = other === null ? null : replyOf(request, other);
       end(reply === null ? { ok: false, why: "unreachable", perhapsDone: false } : { ok: true, reply });
     });
@@ -51,7 +52,7 @@ function replyOf(request: PeerRequest, { level, agents }: Other): PeerReply | nu
     const view = { phase: "member", digest: null, rows: 1, isolated: false, policy: null, bolts: [] } as const;
     return { type: "peer-view", view: { ...view, level } };
   }
-  if (request.type !== "old-agents") return null;
+  if (request.type !== "old-agents" && request.type !== "agents-below") return null;
   const page = agents.slice(request.from, request.from + oldAgentsLimits.page);
   const more = request.from + page.length < agents.length;
   return { type: "old-agents", agents: page.map((hostname) => ({ hostname: hostname as Hostname, level: 1 })), more };
@@ -70,6 +71,34 @@ test("SK-7 bolts that cannot read it keep it from being published, also in a dry
   const behind = { bolts: ["c"], machines: [], more: false, unknown: ["e"] };
   expect(publish(bolt, policy, { leaveBehind: true })).toMatchObject({ type: "published", version: 1, behind });
   expect(bolt.machine.policy?.version).toBe(1);
+});
+
+test.each([
+  [4, "0.2.0", "old-agents"],
+  [5, "0.2.0", "old-agents"],
+  [6, "0.3.0", "agents-below"],
+])("SK-7 a policy of level %i needs %s, and a bolt of that level is asked with %s", (level, version, request) => {
+  const { bolt, asked } = beside({ c: { level: level - 1, agents: [] }, d: { level, agents: [] } });
+  const refusal = { value: "c", next: expect.stringContaining(`to ${version} first`) as string };
+  expect(publish(bolt, ofLevel(level))).toMatchObject({ refusal });
+  expect(asked.filter((type) => type !== "peer-view")).toEqual([request]);
+});
+
+test("however many agents of 0.2.0 read the policy, they raise no alarm and hide no older agent", () => {
+  const { bolt } = beside({ c: { level: 5, agents: [] } });
+  for (let at = 0; at < oldAgentsLimits.asked; at++)
+    checkIn(bolt, `db${at}`, { software: { version: "0.2.0", level: 5 } });
+  checkIn(bolt, "web1", old);
+  expect(publish(bolt, policy, { dryRun: true })).toMatchObject({
+    behind: { machines: ["web1.example.com"], more: false },
+  });
+  const caller = { type: "bolt", bolt: keyOf("c") } as const;
+  expect(bolt.askAsPeer(caller, { type: "old-agents", from: 0 })).toMatchObject({
+    agents: [{ level: 1 }],
+    more: false,
+  });
+  const lastTwo = { type: "agents-below", level: 6, from: oldAgentsLimits.asked - 1 } as const;
+  expect(bolt.askAsPeer(caller, lastTwo)).toMatchObject({ agents: [{ level: 5 }, { level: 1 }], more: false });
 });
 
 test("machines are named whose own line uses something that their agents do not know", () => {
