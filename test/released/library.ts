@@ -4,16 +4,21 @@ import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "nod
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { tempFolder } from "../support/temp-folder.ts";
+import { git, lastRelease } from "./releases.ts";
 
 const top = join(import.meta.dirname, "..", "..");
 const page = readFileSync(join(top, "docs/testbed/library.md"), "utf8");
-/** The blocks of the page that begin with the name of a file. */
-const examples = Object.fromEntries(
-  Array.from(page.matchAll(/^```\w+\n((?:\/\/|#) (\S+\.\w+)\n.*?)^```/gmsu), ([, text = "", name = ""]) => [
-    name,
-    text,
-  ]),
-);
+const examples = examplesIn(page);
+
+/** The blocks of a page that begin with the name of a file. */
+function examplesIn(markdown: string): Record<string, string> {
+  return Object.fromEntries(
+    Array.from(markdown.matchAll(/^```\w+\n((?:\/\/|#) (\S+\.\w+)\n.*?)^```/gmsu), ([, text = "", name = ""]) => [
+      name,
+      text,
+    ]),
+  );
+}
 
 /** Runs Node in the project, and returns what it has printed. */
 type Node = (...words: string[]) => string;
@@ -88,15 +93,6 @@ export function libraryTests(installed: string): void {
     expect(node("imports.mjs")).toBe("fuzz loadScenario plantBug play scenarioText scenarios start\n");
   });
 
-  test("the declarations of the library are the promised ones; add to library.d.txt, and change nothing in it", () => {
-    const declarations = readFileSync(join(installed, ".build/run/sim/library/main.d.ts"), "utf8");
-    const bare = declarations.replaceAll(/^ *(?:\/\*.*?\*\/|\/\/[^\n]*)\s*?\n/gmsu, "");
-    // The types of scenarios and of a status follow their schemas, which have tests of their own.
-    const [own = "", generated = ""] = bare.split(/(?=^export type Scenario =)/mu);
-    const promised = readFileSync(join(import.meta.dirname, "library.d.txt"), "utf8");
-    expect(`${own}${generated.match(/^export \w+ \w+/gmu)?.join("\n")}\n`).toBe(promised);
-  });
-
   test("the types of the library compile in a strict project that has no other package", () => {
     const node = project(installed, { "typed.mts": typed });
     node(...strictly, "--module", "nodenext", "typed.mts");
@@ -113,6 +109,16 @@ export function libraryTests(installed: string): void {
     const rewritten = Object.entries(examples).map(([name, text]) => [name, text.replace('"node:test"', '"vitest"')]);
     const withVitest = project(installed, Object.fromEntries(rewritten) as typeof examples, ["fast-check", "vitest"]);
     expect(withVitest("node_modules/vitest/vitest.mjs", "run", "--no-isolate", "--maxWorkers=1")).toMatch(/4 passed/u);
+  });
+
+  test("the examples of the last release's manual are today's, or still have the right types and pass", () => {
+    const released = examplesIn(git("show", `${lastRelease()}:docs/testbed/library.md`));
+    const tests = Object.keys(released).filter((name) => name.endsWith(".test.mjs"));
+    expect(tests).not.toEqual([]);
+    if (Object.entries(released).every(([name, text]) => examples[name] === text)) return;
+    const node = project(installed, released, ["fast-check", "@types/node"]);
+    node(...strictly, "--module", "nodenext", "--types", "node", "--allowJs", "--checkJs", ...tests);
+    node("--test", ...tests);
   });
 
   test("each bug that the manual lists can be planted", () => {

@@ -1,4 +1,4 @@
-/** The code of ab8d57b0 beside today's in the simulator. `npm run long` plays the scenarios of scenarios/releases. */
+/** The code of ab8d57b0 beside today's in the simulator. scenarios/releases is played with all other scenarios. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

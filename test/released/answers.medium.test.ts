@@ -1,28 +1,16 @@
-/** What was released goes on working: its data, its commands and programs written for it, its bolts and agents. */
+/** What was released goes on working: its commands, answers and paths. No release has to be built for this. */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, expect, onTestFinished, test } from "vitest";
-import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
-import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
-import { managedFile, writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
+import { expect, onTestFinished, test } from "vitest";
 import { lost } from "./keeps.ts";
 import { releases } from "./releases.ts";
 import { Workshop, type Answer } from "./spanner.ts";
 import { story } from "./story.mjs";
 import { commandsOf } from "../support/command-tree.ts";
 import { programs, runProgram } from "../support/run-program.ts";
-import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
-
-const waitMs = 60_000;
-
-let fleet: TrialFleet | null = null;
-afterEach(async () => {
-  await fleet?.end();
-  fleet = null;
-});
 
 function read(commit: string, name: string): string {
   return readFileSync(join(import.meta.dirname, commit, name), "utf8");
@@ -126,62 +114,13 @@ function wordsOf({ parameters = [], requestBody }: Operation): { known: string[]
   };
 }
 
-test.each(["the release", "today"] as const)(
-  "RL-4 a bolt and an agent of a release live beside today's, in a spanner that a bolt of %s founded",
-  async (founderIs) => {
-    using workshop = new Workshop();
-    const then = workshop.releasedPrograms();
-    const vigo = { east: then.vigo, west: programs.vigo };
-    fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "1s" });
-    const east = fleet.server("east");
-    const west = fleet.server("west");
-    east.start([], then.vigosrv);
-    west.start([], programs.vigosrv);
-    await Promise.all([east.ready(), west.ready()]);
-    const [founder, joiner] = founderIs === "today" ? [west, east] : [east, west];
-    expectAnswer(await founder.ask("init", {}), "founded");
-    const { code } = expectAnswer(await founder.ask("invite", {}), "invited");
-    expectAnswer(await joiner.ask("join", { code: code ?? "" }), "joined");
-    writeTrialStacks(founder.dataDir);
-    expectAnswer(await founder.ask("config-publish", {}), "published");
-
-    const agents = ["db1.east", "db2.east", "db1.west", "db2.west"].map((name, at) => {
-      return { machine: new TrialAgent(`${name}.example.com`), program: at % 2 === 0 ? vigo.east : vigo.west };
-    });
-    for (const [at, { machine, program }] of agents.entries()) {
-      const token = await tokenOf(at < 2 ? west : east, machine.hostname);
-      const words = ["enrol", "--token", token, "--hostname", machine.hostname, "--root", machine.root];
-      execFileSync(process.execPath, [program, ...words], { stdio: "pipe" });
-      TrialMachine.prototype.start.call(machine, ["run"], program);
-      onTestFinished(() => machine.signal("SIGKILL"));
-    }
-    await isConverged([east, west], "east east west west");
-
-    for (const { machine } of agents) {
-      const [from, to] = machine.hostname.includes("east") ? ["east", "west"] : ["west", "east"];
-      const order = { envoy: machine.hostname, from, to };
-      expectAnswer(await fleet.server(to).ask("reassign", order), "reassigned");
-    }
-    await isConverged([east, west], "west west east east");
-    for (const { machine } of agents) {
-      expect(readFileSync(join(machine.root, managedFile), "utf8")).toContain(machine.hostname);
-    }
-    for (const server of [east, west]) {
-      const machinesWithRuns = async (): Promise<number> => {
-        const { runs } = expectAnswer(await server.ask("runs", {}), "runs");
-        return new Set(runs.map(({ hostname }) => hostname)).size;
-      };
-      await expect.poll(machinesWithRuns).toBe(agents.length);
-    }
-  },
-);
-
 test("RL-5 a server and its commands start through links to where a release had the programs", async () => {
   const top = join(import.meta.dirname, "..", "..");
   const links = mkdtempSync(join(tmpdir(), "vigo-links-"));
   onTestFinished(() => rmSync(links, { recursive: true, force: true }));
   for (const name of Object.keys(programs)) symlinkSync(join(top, `.ci/bin/${name}.mjs`), join(links, name));
-  fleet = await TrialFleet.prepare({ names: ["east"], checkin: "1s" });
+  const fleet = await TrialFleet.prepare({ names: ["east"], checkin: "1s" });
+  onTestFinished(() => fleet.end());
   const east = fleet.server("east");
   east.start([], join(links, "vigosrv"));
   await east.ready();
@@ -191,21 +130,3 @@ test("RL-5 a server and its commands start through links to where a release had 
     expect(String(execFileSync(join(links, name), ["--help"]))).toContain(`Usage: ${name}`);
   }
 });
-
-/** Every bolt tells that each envoy, by hostname, is served by the bolt named, and as its policy says. */
-async function isConverged(servers: readonly TrialServer[], bolts: string): Promise<void> {
-  for (const server of servers) {
-    const told = async (): Promise<string> => {
-      const { envoys } = expectAnswer(await server.ask("envoys", { source: "fanout" }), "envoys");
-      const sorted = envoys.toSorted((a, b) => byHome(a.hostname).localeCompare(byHome(b.hostname)));
-      const fit = sorted.filter(({ status, reachability }) => status === "converged" && reachability === "online");
-      return fit.map(({ boltName }) => boltName).join(" ");
-    };
-    await expect.poll(told, { timeout: waitMs }).toBe(bolts);
-  }
-}
-
-/** db1.east.example.com comes before all of west. */
-function byHome(hostname: string): string {
-  return hostname.split(".").slice(0, 2).reverse().join(".");
-}

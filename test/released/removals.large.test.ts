@@ -1,18 +1,13 @@
 /** Removals beside a bolt of the last release without a removal log, as docs/operating/upgrading.md says it. */
 import { spawnSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
-import { foundTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
+import { foundTrial } from "../../src/programs/trial/trial.ts";
 import { programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
+import { restart } from "./neighbors.ts";
 import { programsOf } from "./releases.ts";
-
-async function restart(server: TrialServer, vigosrv: string): Promise<void> {
-  await server.end();
-  server.start([], vigosrv);
-  await server.ready();
-}
 
 test("RL-4 UP-9 PL-102 an older bolt obeys a removal, enrolls above it, and that holds when it is upgraded", async () => {
   const before = programsOf("ab8d57b");
@@ -20,7 +15,7 @@ test("RL-4 UP-9 PL-102 an older bolt obeys a removal, enrolls above it, and that
   onTestFinished(() => fleet.end());
   const east = fleet.server("east");
   const west = fleet.server("west");
-  await Promise.all([restart(east, programs.vigosrv), restart(west, before.vigosrv)]);
+  await Promise.all([restart(east, programs), restart(west, before)]);
   await foundTrial(fleet.servers);
   const root = tempFolder();
   const envoy = "web.west.example.com";
@@ -36,10 +31,10 @@ test("RL-4 UP-9 PL-102 an older bolt obeys a removal, enrolls above it, and that
   expect(await east.ask("envoy-remove", { envoy })).toMatchObject({ answer: "taken-out", missing: [] });
   expect(checkIn()).toContain("ENVOY_REMOVED");
   expect([agent("enroll", "--token", token, "--again"), checkIn()]).toEqual(["done", "done"]);
-  await restart(west, programs.vigosrv);
+  await restart(west, programs);
   await expect.poll(() => west.ask("status", {})).toMatchObject({ status: { bolts: [{ linkUp: true }, {}] } });
   await expect.poll(checkIn).toBe("done");
   expect(await west.ask("envoy-remove", { envoy })).toMatchObject({ answer: "taken-out" });
-  await restart(west, before.vigosrv);
+  await restart(west, before);
   expect(checkIn()).toContain("ENVOY_REMOVED");
 });

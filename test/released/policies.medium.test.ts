@@ -1,0 +1,64 @@
+/** The policies that the last release shipped and showed in its manual, as its own code reads them and as today's does. */
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { readStacksFolder } from "../../src/adapters/config/stacks-folder.ts";
+import { sha256Hex } from "../../src/core/kernel/digest.ts";
+import type { Hostname } from "../../src/core/pattern/hostname.ts";
+import { policyLevel } from "../../src/core/policy/codec.ts";
+import { LivePolicy } from "../../src/core/policy/live.ts";
+import { tempFolder } from "../support/temp-folder.ts";
+import { checkoutOf, lastRelease } from "./releases.ts";
+
+const checkout = checkoutOf(lastRelease());
+const load = (path: string): object => createRequire(import.meta.url)(join(checkout, ".build/src", path)) as object;
+const today = { readStacksFolder, policyLevel, LivePolicy };
+const released = {
+  ...load("adapters/config/stacks-folder.js"),
+  ...load("core/policy/codec.js"),
+  ...load("core/policy/live.js"),
+} as typeof today;
+
+const hostnames = ["web1", "db1", "build1"].map((name) => `${name}.example.com` as Hostname);
+const adminKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB admin";
+
+function readBy(build: typeof today, folder: string): object {
+  const read = build.readStacksFolder(folder);
+  if (!read.ok) return read;
+  const live = new build.LivePolicy(read.policy, 1, "");
+  const catalogs = hostnames.map((hostname) => [live.fingerprintFor(hostname), live.levelFor(hostname)]);
+  return { digest: sha256Hex(read.bytes), level: build.policyLevel(read.policy), catalogs };
+}
+
+test("SK-2 the policies that the last release shipped keep their bytes, levels and catalogs", () => {
+  const examples = tempFolder();
+  cpSync(join(checkout, "docs/examples"), examples, { recursive: true });
+  const envoys = join(examples, "envoys.vgo");
+  writeFileSync(envoys, readFileSync(envoys, "utf8").replace(/# admin_key: .*/u, `admin_key: ${adminKey}`));
+  writeFileSync(join(examples, "rollout.vgo"), "waves: [{canaries: 1}, rest]\n");
+  const stacks = join(checkout, "scenarios/stacks");
+  const others = readdirSync(stacks).filter((name) => !name.endsWith(".yaml"));
+  for (const folder of [examples, ...others.map((name) => join(stacks, name))]) {
+    const then = readBy(released, folder);
+    expect(then, folder).toHaveProperty("digest");
+    expect(readBy(today, folder), folder).toEqual(then);
+  }
+});
+
+test("SK-2 so does each resource in its reference", () => {
+  const page = readFileSync(join(checkout, "docs/reference/resources.md"), "utf8");
+  const blocks = page.match(/(?<=^```yaml\n).*?(?=^```)/gmsu) ?? [];
+  expect(blocks.length).toBeGreaterThan(15);
+  const folder = tempFolder();
+  mkdirSync(join(folder, "configcrates"));
+  writeFileSync(join(folder, "envoys.vgo"), '- {match: "*", crates: [a]}\n');
+  for (const block of blocks) {
+    // The examples refer to resources and files that they do not show.
+    const alone = block.replaceAll(/^ *(?:resources|notify|depends_on):.*\n/gmu, "").replaceAll("source:", "content:");
+    writeFileSync(join(folder, "configcrates/a.vgo"), `resources:\n${alone}`);
+    const then = readBy(released, folder);
+    expect(then, block).toHaveProperty("digest");
+    expect(readBy(today, folder), block).toEqual(then);
+  }
+});
