@@ -71,7 +71,8 @@ function filled(text) {
 }
 
 function run(name, { program, words }) {
-  const env = { PATH: process.env.PATH, HOME: dir, VIGO_CONFIG_FILE: join(dir, name, "server.yaml") };
+  const { PATH, NODE_OPTIONS } = process.env;
+  const env = { PATH, NODE_OPTIONS, HOME: dir, VIGO_CONFIG_FILE: join(dir, name, "server.yaml") };
   return new Promise((resolve) => {
     const args = [mains[program], ...words.map(filled)];
     const child = execFile(process.execPath, args, { env, maxBuffer: 1 << 26 }, (_error, out, err) => {

@@ -13,6 +13,11 @@ const here = import.meta.dirname;
 const root = join(here, "..", "..");
 const maxBuffer = 1 << 26;
 
+/** The stored tokens, invites and licences expire, so the clock of the programs is set back to when they were valid. */
+const storyMs = Date.parse("2026-12-27T00:00:00Z");
+const clock = `const { now } = Date; Date.now = () => now() + ${storyMs - Date.now()};`;
+const env = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(clock)}` };
+
 /** The folder that holds what the first release gave. */
 export const released: string = join(here, "91571c5");
 
@@ -125,5 +130,5 @@ function unpack(archive: string, folder: string): void {
 }
 
 function run(...[program = "", ...args]: readonly string[]): string {
-  return execFileSync(program, args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"], maxBuffer });
+  return execFileSync(program, args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"], maxBuffer, env });
 }
