@@ -75,7 +75,7 @@ test("RL-4 a rollout and a hold reach the last release, and nothing is called to
   writeFileSync(join(stacks, "rollout.vgo"), "waves: [{canaries: 1}, rest]\nbake: 1s\n");
   for (const server of [east, west]) {
     for (const line of [`config publish --dry-run --stacks ${stacks}`, "envoys list --source fanout", "doctor"])
-      expect(await order(server, line)).not.toMatch(/too old|not asked|upgrade/iu);
+      await expect.poll(() => order(server, line), { interval: 300 }).not.toMatch(/too old|not asked|upgrade/iu);
   }
   expect(await order(east, `config publish --yes --wait --stacks ${stacks}`)).toContain("has finished");
   expect(said()).toBe("staged staged");

@@ -82,14 +82,14 @@ async function untilLinked(): Promise<void> {
     await until("the bolts are linked", async () => (await statusOf(server(name))).bolts.some(({ linkUp }) => linkUp));
 }
 
-/** Of the fields that depend on the moment of asking, only the type is kept. */
+/** Of the fields that depend on the moment of asking, as the state of cached lists does, only the type is kept. */
 async function answersOf(build: Programs): Promise<object> {
   await until("west has reported on the rollout", async () => {
     const { rollout } = expectAnswer(await server("east").ask("rollout-status", {}), "rollout");
     return rollout?.waitingFor.join() === "east" && rollout.waves[1]?.machines === 1;
   });
   const lasting = (key: string, value: unknown): unknown =>
-    ["follow", "lastUsedAt", "source"].includes(key) ? typeof value : value;
+    ["follow", "lastUsedAt", "bolts", "complete"].includes(key) ? typeof value : value;
   return Object.fromEntries(questions.map((line) => [line, JSON.parse(vigocli(build, `${line} -o json`), lasting)]));
 }
 
