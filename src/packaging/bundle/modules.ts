@@ -6,7 +6,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from
 import { basename, dirname, join, relative } from "node:path";
 import { buildDir, type Part } from "./part.ts";
 
-const reads = /\.(ts|html|css|svg|proto)$/u;
+const reads = /\.(ts|html|css|svg|proto|py)$/u;
 
 export const modules: Part = {
   reads,
