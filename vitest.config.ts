@@ -49,8 +49,8 @@ const shared: Options = {
 const special: Readonly<Record<string, Options>> = {
   // All tests that start no built program.
   fast: { include: ["test/**/*.test.ts"], exclude: [`test/{tidy,${folders.join()}}/**`, ...otherSizes] },
-  // One worker parses each source once for all checkers.
-  tidy: { maxWorkers: 1, sequence: { groupOrder: 1 } },
+  // One worker parses each source once for all checkers. Interop would put a proxy before each use of the parser.
+  tidy: { maxWorkers: 1, deps: { interopDefault: false }, sequence: { groupOrder: 1 } },
   // These two judge what happens within some seconds, so nothing computes beside them.
   monitoring: { sequence: { groupOrder: 2 } },
   rollout: { sequence: { groupOrder: 3 } },

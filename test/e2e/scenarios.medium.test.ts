@@ -18,7 +18,10 @@ test(
   { timeout: 3 * longTest.timeout },
   async () => {
     const [one, two] = await Promise.all([
-      vigosim(["run", "scenarios", "--jobs", "2", "-o", "json"], ["--random-seed=1", "--hash-seed=1"], { TZ: "UTC", LC_ALL: "C" }),
+      vigosim(["run", "scenarios", "--jobs", "2", "-o", "json"], ["--random-seed=1", "--hash-seed=1"], {
+        TZ: "UTC",
+        LC_ALL: "C",
+      }),
       vigosim(["run", ...everyEighthScenario(), "-o", "json"], ["--random-seed=987654", "--hash-seed=4711"], {
         TZ: "Asia/Kathmandu",
         LC_ALL: "tr_TR.UTF-8",
@@ -52,4 +55,3 @@ test(
     }
   },
 );
-

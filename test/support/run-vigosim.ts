@@ -39,4 +39,3 @@ export function vigosim(
 export function runsOf({ stdout }: Ended): readonly Run[] {
   return (JSON.parse(stdout) as { readonly runs: readonly Run[] }).runs;
 }
-

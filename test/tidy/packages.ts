@@ -58,7 +58,7 @@ function namedIn(source: Source, pinned: readonly string[]): string[] {
   if (!isScript && source.path.startsWith("test/tidy/")) return [];
   const found: string[] = [];
   walk(source, (node) => {
-    if (!ts.isStringLiteralLike(node)) return;
+    if (!ts.isStringLiteralLike(node) || (!isScript && !node.text.includes("@"))) return;
     for (const name of pinned) {
       const isNamed = node.text === name || node.text.replace("node_modules/", "").startsWith(`${name}/`);
       const isProgram = isScript && (isNamed || node.text === name.split("/").at(-1));

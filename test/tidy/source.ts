@@ -27,6 +27,7 @@ const top = fileURLToPath(new URL("../../", import.meta.url));
 /** Each file is one object for all checkers, so that it is parsed once. */
 const loaded = new Map<string, Source>();
 const imported = new WeakMap<Source, readonly Import[]>();
+const flattened = new WeakMap<Source, ts.Node[]>();
 const parsed = new WeakMap<Source, ts.SourceFile>();
 
 /** Every file below these folders whose name ends so, sorted by path; folders that do not exist are empty. */
@@ -77,11 +78,14 @@ export function parse(source: Source): ts.SourceFile {
 
 /** Calls `visit` for every node of a source, parents before children. */
 export function walk(source: Source, visit: (node: ts.Node) => void): void {
-  const go = (node: ts.Node): void => {
-    visit(node);
-    ts.forEachChild(node, go);
+  const nodes = flattened.get(source) ?? [];
+  const collect = (node: ts.Node): void => {
+    nodes.push(node);
+    node.forEachChild(collect);
   };
-  go(parse(source));
+  if (nodes.length === 0) collect(parse(source));
+  flattened.set(source, nodes);
+  for (const node of nodes) visit(node);
 }
 
 /** The line, counted from 1, on which a node begins. */
