@@ -121,3 +121,26 @@ test.skipIf(!canRunSystemd)("a socket gets its new address while its service run
   );
   expect(sh("echo $(ls /run/new; systemctl is-active app.socket app)")).toBe("/run/new active active");
 });
+
+test.skipIf(!canRunSystemd)("units that systemd calls changed after every reload come to rest", async () => {
+  const { machine, sh } = await machineWith(
+    { "app.service": daemon(1000), "off.service": job("") },
+    `cd ${folder}; mkdir app.service.d off.service.d; echo [Unit] > off.service.d/a.conf
+    ln -s /nowhere app.service.d/a.conf; systemctl start app`,
+  );
+  const kept = [service("app", { reload: true }), service("off", { masked: true })];
+  machine.apply(kept);
+  expect(machine.apply(kept)).toEqual(["ok", "ok"]);
+  const after = (run: string) => machine.apply([a("command", { run, notify: ["service app"] }), ...kept])[1];
+  expect(after("true")).toBe("changed: reload");
+  expect(after("sed -i s/1000/1001/ /lib/systemd/system/app.service")).toBe("changed: restart");
+  sh(`echo [Unit] > ${folder}/app.service.d/b.conf`);
+  expect(machine.apply(kept)).toEqual(["changed: daemon-reload", "ok"]);
+});
+
+test.skipIf(!canRunSystemd)("a unit that is enabled behind its mask is unmasked and disabled in one run", async () => {
+  const units = { "app.service": job("") + install };
+  const { machine, sh } = await machineWith(units, "systemctl enable app; systemctl mask app");
+  machine.apply([service("app", { masked: false, enabled: false })]);
+  expect(sh("systemctl is-enabled app || true")).toBe("disabled");
+});

@@ -41,12 +41,16 @@ export async function checkService(
   // The mask comes last, since a masked unit has no `ExecStop` and no links to disable.
   const masking = resource.masked === true && enablement !== "masked" ? ["mask"] : [];
   const endsAtBoot = resource.enabled === true && enablement === "enabled-runtime" && (await isInstallable(unit, ctx));
-  const enablementChanges = [...unmasking, ...(endsAtBoot ? ["enable"] : enablementVerbs(resource, enablement))];
+  // A mask hides whether the unit is enabled.
+  const mayBeEnabled = resource.enabled === false && unmasking.length > 0;
+  const linking = endsAtBoot ? ["enable"] : mayBeEnabled ? ["disable"] : enablementVerbs(resource, enablement);
+  const enablementChanges = [...unmasking, ...linking];
   const mayReload = isRefreshed && resource.reload === true && !(await ctx.units.hasChanged(resource, unit));
   const runningChanges = runningVerbs(resource, unit, isRefreshed, mayReload);
   const verbs = [...enablementChanges, ...runningChanges, ...masking];
   const remark = resource.running === false || isRefreshed ? await instancesRemark(resource, ctx) : [];
-  if (verbs.length === 0 && !(await ctx.units.needsLoad(unit))) {
+  const needsLoad = await ctx.units.needsLoad(unit);
+  if (verbs.length === 0 && !needsLoad) {
     if (unit.isMissing) return { type: "ok", lacksUnit: true };
     return remark.length === 0 ? ok : { type: "ok", remark: remark.join("; ") };
   }
@@ -55,7 +59,7 @@ export async function checkService(
     verbs.includes(on) ? false : verbs.includes(off) ? true : null;
   const serviceBefore = {
     running: stateBefore("start", "stop") ?? (runningChanges.length === 0 ? null : ranBeforeRestart(unit)),
-    enabled: stateBefore("enable", "disable"),
+    enabled: mayBeEnabled ? null : stateBefore("enable", "disable"),
     masked: stateBefore("mask", "unmask"),
   };
   const change = (): Promise<void> => runVerbs(resource, unit, verbs, ctx);
@@ -110,6 +114,8 @@ async function runVerbs(
   // This run may have just written unit files.
   await ctx.units.load(name);
   for (const verb of verbs) {
+    const wasHidden = verb === "disable" && verbs.includes("unmask");
+    if (wasHidden && enablementVerbs(resource, await enablementOf(before, ctx)).length === 0) continue;
     // The link of an enabled alias stands where its mask belongs. Systemctl replaces only links, never a unit file.
     const force = verb === "mask" && isMaskedByName(resource) ? ["--force"] : [];
     if (verb === "start" || verb === "restart") await resetStartLimits(before, ctx);

@@ -144,7 +144,11 @@ async function show(unit: string, name: string, ctx: Runner): Promise<Value> {
   const words = ["systemctl", "show", ...properties.map((one) => `--property=${one}`), "--", unit] as const;
   const result = await ctx.run(words, { timeoutS: queryTimeoutS });
   const next = `systemctl status ${name}`;
-  const output = requireSuccess(result, "SERVICE_FAILED", "systemctl did not answer", name, next);
+  return valuesIn(requireSuccess(result, "SERVICE_FAILED", "systemctl did not answer", name, next));
+}
+
+/** Reads what `systemctl show` prints of one unit. */
+export function valuesIn(output: string): Value {
   return (property) => new RegExp(`^${property}=(.*)$`, "mu").exec(output)?.[1] ?? "";
 }
 
@@ -183,7 +187,7 @@ function unitOf(value: Value, name: string): Unit {
 }
 
 /** Systemctl quotes a name with a backslash as a shell would need it. */
-function namesIn(list: string): readonly string[] {
+export function namesIn(list: string): readonly string[] {
   return list.replaceAll("\\\\", "\\").match(/[^\s"]+/gu) ?? [];
 }
 

@@ -8,7 +8,8 @@
 import { existsSync, realpathSync } from "node:fs";
 import { resourceId, type Resource, type ServiceResource } from "../../../../core/policy/resource.ts";
 import { withCause, type PendingRefreshes } from "../pending-refreshes.ts";
-import { askSystemctl, systemctl, type Runner } from "./systemctl.ts";
+import { isAnyStale, noteStillStale } from "./stale-units.ts";
+import { systemctl, type Runner } from "./systemctl.ts";
 import type { Unit } from "./systemd-unit.ts";
 
 /** The id of the pending `daemon-reload`. No resource has it. */
@@ -31,6 +32,8 @@ export class UnitFiles {
   readonly #refreshes: PendingRefreshes;
   /** Whether this run may give orders to systemd. */
   readonly #isInCharge: boolean;
+  /** The units that were found stale since the last `daemon-reload`. */
+  readonly #stale = new Set<string>();
 
   constructor(machine: Machine, refreshes: PendingRefreshes) {
     this.#machine = machine;
@@ -58,9 +61,8 @@ export class UnitFiles {
   }
 
   /** Whether the unit, or the job that it starts, has changed on the disk, and nothing is going to load it. */
-  async needsLoad({ isStale, triggers }: Unit): Promise<boolean> {
-    if (!this.#isInCharge || this.isLoadOwed) return false;
-    return isStale || (triggers.length > 0 && (await this.#isStale(triggers)));
+  async needsLoad({ id, isStale, triggers }: Unit): Promise<boolean> {
+    return this.#isInCharge && (await this.#isStale(isStale ? [id, ...triggers] : triggers)) && !this.isLoadOwed;
   }
 
   /** Whether the unit's own file or one of its drop-ins is among the changes that its pending refresh is for. */
@@ -80,6 +82,8 @@ export class UnitFiles {
     }
     await systemctl(["daemon-reload"], name, this.#machine);
     this.#refreshes.remove(daemonReloadId);
+    await noteStillStale([...this.#stale], this.#machine);
+    this.#stale.clear();
   }
 
   /** On Debian 13, systemd calls all units stale once any was enabled without a reload. */
@@ -88,8 +92,9 @@ export class UnitFiles {
   }
 
   async #isStale(names: readonly string[]): Promise<boolean> {
-    const shown = await askSystemctl(["show", "--property=NeedDaemonReload", "--", ...names], this.#machine);
-    return shown.includes("NeedDaemonReload=yes");
+    const isStale = await isAnyStale(names, this.#machine);
+    if (isStale) for (const name of names) this.#stale.add(name);
+    return isStale;
   }
 }
 
