@@ -65,7 +65,7 @@ export type CheckResult =
       readonly type: "differs";
       /** The difference on one line; never the content of a file. */
       readonly summary: string;
-      /** The change only corrects the records of apt or systemd, and so notifies nothing. */
+      /** The change corrects only records, such as apt's, or rights in an archive, and so notifies nothing. */
       readonly isQuiet?: boolean;
       /** Details for a dry run, in lines. Throws `Refused` for a failure, `Unforeseeable` where only a run tells. */
       readonly preview?: string;

@@ -338,3 +338,51 @@ test("a record of release 0.2.0 is judged by type, size and time alone", async (
   sh("touch app/tool");
   expect(await apply(one)).toEqual(["changed"]);
 });
+
+test("the repair of a mode notifies nothing, since a restarted program may set that mode again", async () => {
+  const { sh, archive, apply } = await machine();
+  const all = [archive(linked(), { notify: ["command command"] }), a("command", { run: "true", refreshOnly: true })];
+  await apply(...all);
+  sh("chmod 700 app/lib");
+  expect(await apply(...all)).toEqual(["changed", "ok"]);
+  sh("chmod 700 app/lib; ln -sf twin app/run");
+  expect(await apply(...all)).toEqual(["changed", "changed"]);
+});
+
+test("a record that others can write to decides no mode", async () => {
+  const { sh, asked, archive, apply } = await machine();
+  const one = archive(first());
+  await apply(one);
+  sh("chmod g+w app/.vigo-archive");
+  expect([await apply(one), asked.length]).toEqual([["ok"], 1]);
+  sh(`sed -i 's/"mode":${0o644}/"mode":${0o666}/g' app/.vigo-archive`);
+  expect([await apply(one), sh("stat -c %a app/tool app/.vigo-archive")]).toEqual([["changed"], "644\n600"]);
+});
+
+test.skipIf(process.geteuid?.() !== 0).for(["chown -R 4242 app", "chmod -R g+w app"])(
+  "the record stays the agent's own after the command %s",
+  async (run) => {
+    const { sh, archive, apply } = await machine();
+    const all = [archive(first()), a("command", { run: `${run}; touch done`, creates: "/done" })];
+    await apply(...all);
+    expect([await apply(...all), sh("stat -c %u:%a app/.vigo-archive")]).toEqual([["ok", "ok"], "0:600"]);
+  },
+);
+
+test.skipIf(process.geteuid?.() !== 0)("a record that a pattern gave away under 0.2.0 is taken back", async () => {
+  const { root, sh, asked, archive, apply, list } = await machine();
+  const given = a("paths", { name: "/app/**", owner: "4242", except: ["/app/kept"] });
+  const restart = a("command", { run: "true", refreshOnly: true });
+  const all = [archive(first(), { notify: ["command command"] }), given, restart];
+  await apply(...all);
+  const wrong = '{"path":"kept","type":"symlink"},{"path":"../x","type":"directory"},null,';
+  sh(`echo 0 > app/kept; sed -i 's|\\[|[${wrong}|; s/"mode":[0-9]*/"mode":0/g' app/.vigo-archive`);
+  sh("chown 7 app/.vigo-archive");
+  expect(await resultsIn(root, all, { dryRun: true })).toContain("failed PATH_UNSAFE");
+  sh("chown 4242 app/.vigo-archive");
+  for (const dryRun of [true, false]) expect(await resultsIn(root, all, { dryRun })).toEqual(["changed", "ok", "ok"]);
+  expect([await apply(...all), asked.length, sh("stat -c %a app/tool")]).toEqual([["ok", "ok", "ok"], 1, "644"]);
+  sh("chown 4242 app/.vigo-archive");
+  await apply(archive(second()), given);
+  expect(list()).toEqual(["./app/extra:2", "./app/kept:0", "./app/tool:2"]);
+});

@@ -1,9 +1,11 @@
 /** What the other resources of a policy say about the entries of an archive. They win, or each would undo the other. */
+import { hasAllNames } from "../../../../core/policy/kinds/value.ts";
 import { isRightsOnly, type PathsResource, type Resource } from "../../../../core/policy/resource.ts";
 import type { ResourceContext } from "../context.ts";
 import { changedMode } from "../files/mode-change.ts";
+import { wantedRights } from "../files/ownership.ts";
 import { namedFinder, patternsInto } from "../files/paths.ts";
-import type { Unpacked } from "./archive-record.ts";
+import { recordName, type ArchiveRecord, type Unpacked } from "./archive-record.ts";
 
 export interface Claims {
   /** A resource names the entry, and decides whether it is there and what is in it. */
@@ -40,6 +42,31 @@ export function claimsFinder(top: string, ctx: ResourceContext): (entry: Unpacke
       modeFrom: (mode) => afterRun(afterRun(mode)),
     };
   };
+}
+
+/**
+ * Under release 0.2.0, a `paths` resource gave the record away with the rest. Returns what can be believed of a record
+ * that `uid` may have written: no attributes, and only entries that are that user's anyway. Null if the policy does not
+ * explain this owner.
+ */
+export async function believedPart(
+  top: string,
+  { wanted, entries }: ArchiveRecord,
+  uid: number,
+  ctx: ResourceContext,
+): Promise<ArchiveRecord | null> {
+  const claimsOf = claimsFinder(top, ctx);
+  const ownerOf = (path: string): string | null => claimsOf({ path, type: "file", size: 0, modifiedS: 0 }).owner;
+  const owner = ownerOf(recordName);
+  if ((await wantedRights({ mode: null, owner, group: null }, ctx)).uid !== uid) return null;
+  const believed = entries.flatMap((entry: Unpacked | null): Unpacked[] => {
+    if (typeof entry?.path !== "string" || !hasAllNames.accepts(`/${entry.path}/*`)) return [];
+    const { path } = entry;
+    if (path === recordName || ownerOf(path) !== owner) return [];
+    if (entry.type !== "file") return [{ path, type: entry.type }];
+    return [{ path, type: "file", size: entry.size, modifiedS: entry.modifiedS }];
+  });
+  return { wanted, entries: believed };
 }
 
 function concerns({ ensure, only }: PathsResource, { type }: Unpacked): boolean {

@@ -25,10 +25,11 @@ import type { EntryLocation } from "../files/file-tree.ts";
 import { requireSettableRights, rightsDifferences } from "../files/ownership.ts";
 import { entryId } from "../files/state-entries.ts";
 import { claimsFinder, type Claims } from "./archive-claims.ts";
-import { inside, mountsIn } from "./archive-folder.ts";
+import { inside, mountsIn, statusAt } from "./archive-folder.ts";
 import {
   attributeNames,
   deviationsIn,
+  isPrivate,
   loadRecord,
   recordName,
   replaceRecord,
@@ -39,6 +40,8 @@ import {
 
 export interface Repair {
   readonly summary: string;
+  /** Rights notify nothing: a program that sets them while it runs would be restarted in every run. */
+  readonly isQuiet: boolean;
   readonly apply: () => void | Promise<void>;
 }
 
@@ -68,10 +71,12 @@ export function driftOf(top: string, record: ArchiveRecord, ctx: ResourceContext
   const repairs: Repair[] = [];
   for (const { path, status, need } of needs) {
     if (need === null || accepted.has(entryId(status))) continue;
-    if (unlessRefused(() => ctx.tree.within(path, need.requireSafe)) === null) lost.push(path);
+    if (record.isOpen === true || unlessRefused(() => ctx.tree.within(path, need.requireSafe)) === null)
+      lost.push(path);
     else
       repairs.push({
         summary: escapeUnsafe(`${path}: ${need.summary}`),
+        isQuiet: !status.isSymbolicLink(),
         apply: () => ctx.tree.within(path, need.apply),
       });
   }
@@ -118,44 +123,55 @@ function rightsNeed(entry: Unpacked, status: Stats, { modeFrom, owner, group }: 
 /** Makes the change of a command or service, and strikes the attributes that it changes from the records of archives. */
 export async function yieldingTo(change: () => void | Promise<void>, ctx: ResourceContext): Promise<void> {
   const tops = ctx.catalog.flatMap((one) => (one.kind === "archive" && one.ensure === "present" ? [one.path] : []));
-  const before = tops.map((top) => ({ top, seen: survey(top, ctx) }));
+  // The archive itself reports a folder that cannot be read, and a full disk must not fail a command that has worked.
+  const surveys = tops.flatMap((top) => unlessRefused(() => survey(top, ctx)) ?? []);
   try {
     await change();
   } finally {
-    for (const { top, seen } of before) if (seen !== null) strikeChanges(top, seen, ctx);
+    for (const before of surveys) unlessRefused(() => strikeChanges(before, ctx));
   }
 }
 
 interface Survey {
+  readonly top: string;
   readonly record: ArchiveRecord;
-  /** By the path of the entry. */
-  readonly deviations: ReadonlyMap<string, Deviation>;
+  readonly recordId: string;
+  readonly deviations: ReadonlyMap<Unpacked, Deviation>;
 }
 
-/** Null for a folder without a record, or one that cannot be read, which its own resource reports. */
+/** Null for a folder without a record that can be trusted. */
 function survey(top: string, ctx: ResourceContext): Survey | null {
-  return unlessRefused(() =>
-    inFolder(top, ctx, (folder) => {
-      const record = loadRecord(folder);
-      return (
-        record && { record, deviations: new Map(deviationsIn(folder, record).map((one) => [one.entry.path, one])) }
-      );
-    }),
-  );
+  return inFolder(top, ctx, (folder) => {
+    const status = recordStatus(folder);
+    const record = loadRecord(folder);
+    if (status === undefined || record === null || record.isOpen === true) return null;
+    return { top, record, recordId: entryId(status), deviations: deviationsByEntry(folder, record) };
+  });
 }
 
-function strikeChanges(top: string, before: Survey, ctx: ResourceContext): void {
-  const after = survey(top, ctx);
-  if (after === null) return;
-  const entries = after.record.entries.map((entry) => {
-    const was = before.deviations.get(entry.path)?.attributes;
-    const is = after.deviations.get(entry.path)?.attributes;
+/** Also writes the record anew if the change has reached that, as `chown -R` does. */
+function strikeChanges({ top, record, recordId, deviations }: Survey, ctx: ResourceContext): void {
+  const status = inFolder(top, ctx, recordStatus);
+  if (status === undefined || entryId(status) !== recordId) return;
+  const after = inFolder(top, ctx, (folder) => deviationsByEntry(folder, record));
+  const entries = record.entries.map((entry) => {
+    const was = deviations.get(entry)?.attributes;
+    const is = after.get(entry)?.attributes;
     const changed = attributeNames.filter((name) => is?.[name] !== undefined && is[name] !== was?.[name]);
     return changed.length === 0 ? entry : { ...entry, ...Object.fromEntries(changed.map((name) => [name, undefined])) };
   });
-  if (entries.every((entry, at) => entry === after.record.entries[at])) return;
-  // A full disk must not fail a command that has done its work.
-  unlessRefused(() => ctx.tree.within(`${top}/${recordName}`, (at) => replaceRecord(at, { ...after.record, entries })));
+  if (!isPrivate(status) || entries.some((entry, at) => entry !== record.entries[at]))
+    replaceRecord(top, { ...record, entries }, ctx.tree);
+}
+
+/** Looks only at entries that have an attribute to strike, and so at none of a record of release 0.2.0. */
+function deviationsByEntry(folder: string, record: ArchiveRecord): ReadonlyMap<Unpacked, Deviation> {
+  const entries = record.entries.filter((entry) => attributeNames.some((name) => name in entry));
+  return new Map(deviationsIn(folder, { ...record, entries }).map((one) => [one.entry, one]));
+}
+
+function recordStatus(folder: string): Stats | undefined {
+  return statusAt(`${folder}/${recordName}`);
 }
 
 function inFolder<T>(top: string, { tree }: ResourceContext, use: (folder: string) => T): T {

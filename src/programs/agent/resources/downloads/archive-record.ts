@@ -15,9 +15,9 @@ import {
   type Stats,
 } from "node:fs";
 import { systemCode } from "../../../../adapters/os/refused.ts";
+import type { Tree } from "../context.ts";
 import { modeBits } from "../files/attributes.ts";
 import { writeEntry } from "../files/entry.ts";
-import type { EntryLocation } from "../files/file-tree.ts";
 import { archiveLimits } from "./archive-member.ts";
 
 export const recordName = ".vigo-archive";
@@ -44,27 +44,37 @@ export interface ArchiveRecord {
   readonly wanted: string;
   readonly entries: readonly Unpacked[];
   readonly hasOutsideLinks?: boolean;
+  /** Set at loading: others can write to it, and could have any mode, owner or target set by it. */
+  readonly isOpen?: true;
 }
 
 export function saveRecord(folder: string, record: ArchiveRecord): void {
   writeFileSync(`${folder}/${recordName}`, JSON.stringify(record), { flag: "wx", mode: 0o600 });
 }
 
-export function replaceRecord(location: EntryLocation, record: ArchiveRecord): void {
-  writeEntry(location, Buffer.from(JSON.stringify(record)), { mode: 0o600, uid: null, gid: null });
+export function replaceRecord(top: string, record: ArchiveRecord, tree: Tree): void {
+  const bytes = Buffer.from(JSON.stringify(record));
+  const rights = { mode: 0o600, uid: process.geteuid?.() ?? null, gid: null };
+  tree.within(`${top}/${recordName}`, (at) => writeEntry(at, bytes, rights));
 }
 
-/** Null if the folder has none. One that is damaged or another user's lists nothing, so nothing is removed by it. */
-export function loadRecord(folder: string): ArchiveRecord | null {
+/** Whether only the agent can have written the record with this status. */
+export function isPrivate({ uid, mode }: Stats): boolean {
+  return uid === process.geteuid?.() && (mode & 0o022) === 0;
+}
+
+/** Null if the folder has none. One that is damaged or not `owner`'s lists nothing, so nothing is removed by it. */
+export function loadRecord(folder: string, owner: number | undefined = process.geteuid?.()): ArchiveRecord | null {
   const path = `${folder}/${recordName}`;
   if (lstatSync(path, { throwIfNoEntry: false })?.isFile() !== true) return null;
   const descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   const blank = { wanted: "", entries: [] };
   try {
-    const { uid, size } = fstatSync(descriptor);
-    if (uid !== process.geteuid?.() || size > 4 * archiveLimits.namesBytes) return blank;
+    const status = fstatSync(descriptor);
+    if (status.uid !== owner || status.size > 4 * archiveLimits.namesBytes) return blank;
     const read = JSON.parse(readFileSync(descriptor, "utf8")) as Partial<ArchiveRecord> | null;
-    return typeof read?.wanted === "string" && Array.isArray(read.entries) ? (read as ArchiveRecord) : blank;
+    if (typeof read?.wanted !== "string" || !Array.isArray(read.entries)) return blank;
+    return { ...(read as ArchiveRecord), ...(!isPrivate(status) && { isOpen: true }) };
   } catch (caught) {
     if (caught instanceof SyntaxError) return blank;
     throw caught;

@@ -28,7 +28,7 @@ import { belowFolder } from "../../../../core/policy/kinds/paths.ts";
 import { hasAllNames } from "../../../../core/policy/kinds/value.ts";
 import type { ArchiveResource } from "../../../../core/policy/resource.ts";
 import { requireSuccess } from "../commands/program-result.ts";
-import { checkPath, ok, type CheckResult, type ResourceContext } from "../context.ts";
+import { checkPath, isInEffect, ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { modeBits } from "../files/attributes.ts";
 import { checkDirectory } from "../files/directory.ts";
 import { setIdBits, statusOfKind, type Rights } from "../files/entry.ts";
@@ -37,7 +37,7 @@ import { isExposed } from "../files/link-scope.ts";
 import { requireSettableRights, rightsFor, wantedRights, type WantedRights } from "../files/ownership.ts";
 import { makeParents, missingParents, parentRights } from "../files/parent-folders.ts";
 import { Unforeseeable } from "../resource-refusal.ts";
-import { claimsFinder } from "./archive-claims.ts";
+import { believedPart, claimsFinder } from "./archive-claims.ts";
 import { driftOf, type Repair } from "./archive-drift.ts";
 import {
   inside,
@@ -52,13 +52,22 @@ import {
 } from "./archive-folder.ts";
 import { membersOf } from "./archive-formats.ts";
 import { archiveLimits } from "./archive-member.ts";
-import { loadRecord, recordName, saveRecord, type ArchiveRecord, type Unpacked } from "./archive-record.ts";
+import {
+  loadRecord,
+  recordName,
+  replaceRecord,
+  saveRecord,
+  type ArchiveRecord,
+  type Unpacked,
+} from "./archive-record.ts";
 import { Deadline, fetchUrl, shownUrl } from "./fetch-url.ts";
 import { unpack } from "./unpacking.ts";
 
 interface Found {
   readonly status: Stats | null;
   readonly record: ArchiveRecord | null;
+  /** The owner of the record, if that is not the agent. */
+  readonly stranger?: number;
   readonly isEmpty: boolean;
 }
 
@@ -67,9 +76,23 @@ const nothing: Found = { status: null, record: null, isEmpty: true };
 const entriesPerTurn = 100;
 
 export async function checkArchive(resource: ArchiveResource, ctx: ResourceContext): Promise<CheckResult> {
-  const { path, ensure } = resource;
+  const { path } = resource;
   if (checkPath(ctx, path, "absent", isCutOff)) return resuming(resource, ctx);
   const found = checkPath(ctx, path, "absent", lookAt);
+  if (found.record === null || found.stranger === undefined) return checkFolder(resource, found, ctx);
+  const top = ctx.tree.shown(path);
+  const record = await believedPart(top, found.record, found.stranger, ctx);
+  if (record === null) throw givenAway(top);
+  const rest = await checkFolder(resource, { status: found.status, record, isEmpty: false }, ctx);
+  const apply = async (): Promise<void> => {
+    replaceRecord(top, record, ctx.tree);
+    if (rest.type === "differs") await rest.apply();
+  };
+  return { summary: `took back ${recordName}`, ...rest, type: "differs", isQuiet: isInEffect(rest), apply };
+}
+
+async function checkFolder(resource: ArchiveResource, found: Found, ctx: ResourceContext): Promise<CheckResult> {
+  const { path, ensure } = resource;
   if (ensure === "absent") return found.record === null ? ok : removal(resource, ctx);
   requireOwnFolder(path, found);
   const wanted = await wantedRights(resource, ctx);
@@ -128,9 +151,10 @@ function lookAt(location: EntryLocation | null): Found {
   const status = location && statusOfKind(location, "directory");
   if (location === null || status === null || location.planned?.hidesDisk === true) return { ...nothing, status };
   return inside(location.systemPath(location.name), (folder) => {
-    const record = loadRecord(folder);
-    if (record !== null && statusAt(`${folder}/${recordName}`)?.uid !== process.geteuid?.())
-      throw givenAway(location.path);
+    const uid = statusAt(`${folder}/${recordName}`)?.uid;
+    const record = loadRecord(folder, uid);
+    if (record !== null && uid !== undefined && uid !== process.geteuid?.())
+      return { status, record, stranger: uid, isEmpty: false };
     return { status, record, isEmpty: record === null && readdirSync(folder).length === 0 };
   });
 }
@@ -144,7 +168,8 @@ function givenAway(path: string): Refused {
   return new Refused({ code: "PATH_UNSAFE", message, value: path, next });
 }
 
-function requireOwnFolder(path: string, { record, isEmpty }: Found): void {
+function requireOwnFolder(path: string, { record, stranger, isEmpty }: Found): void {
+  if (stranger !== undefined) throw givenAway(path);
   if (record !== null || isEmpty) return;
   const message =
     "The folder has content that no archive of the policy has brought; give the archive a folder of its own, and " +
@@ -194,6 +219,7 @@ async function repairing(
   return {
     type: "differs",
     summary: [...own.map(({ summary }) => summary), first.summary, ...andMore].join("; "),
+    isQuiet: own.length === 0 && repairs.every(({ isQuiet }) => isQuiet),
     leaves: own.flatMap(({ leaves = [] }) => leaves),
     apply: async () => {
       // Content comes before its folder, whose new owner would make the change of that content unsafe.
