@@ -22,7 +22,7 @@ import type { Programs } from "./spanner.ts";
 const before = programsOf(lastRelease());
 
 /** east runs today's build, and west the release. Each serves an agent of the other kind. */
-async function mixedFleet(): Promise<{ east: TrialServer; west: TrialServer; said: () => string }> {
+async function mixedFleet(): Promise<{ east: TrialServer; west: TrialServer; old: TrialMachine; said: () => string }> {
   const fleet = await TrialFleet.prepare({
     names: ["east", "west"],
     interval: "1s",
@@ -35,25 +35,26 @@ async function mixedFleet(): Promise<{ east: TrialServer; west: TrialServer; sai
   await Promise.all([restart(east, programs), restart(west, before)]);
   await foundTrial(fleet.servers);
   await order(east, `config publish --yes --stacks ${stacksSaying("first")}`);
-  const roots = [await startAgent(east, before), await startAgent(west, programs)];
-  const said = (): string => roots.map((root) => loadText(join(root, "says"), 100)).join(" ");
+  const old = await startAgent(east, before);
+  const machines = [old, await startAgent(west, programs)];
+  const said = (): string => machines.map(({ root }) => loadText(join(root, "says"), 100)).join(" ");
   await isApplied(east, 1);
-  return { east, west, said };
+  return { east, west, old, said };
 }
 
-async function startAgent(server: TrialServer, { vigo }: Programs): Promise<string> {
+async function startAgent(server: TrialServer, { vigo }: Programs): Promise<TrialMachine> {
   const machine = new TrialMachine(`db1.${server.name}.example.com`, tempFolder());
   const { hostname, root } = machine;
   node(vigo, "enroll", "--token", await tokenOf(server, hostname), "--hostname", hostname, "--root", root);
   machine.start(["run"], vigo);
   onTestFinished(() => machine.signal("SIGKILL"));
-  return root;
+  return machine;
 }
 
 /** Its `health` resource needs level 5. */
-function stacksSaying(word: string): string {
+function stacksSaying(word: string, more = ""): string {
   const stacks = writeTrialStacks(tempFolder());
-  const resources = `[{directory: /etc}, {file: /says, content: ${word}}, {health: well, run: "true"}]`;
+  const resources = `[{directory: /etc}, {file: /says, content: ${word}}, {health: well, run: "true"}, ${more}]`;
   writeFileSync(join(stacks, "configcrates", "welcome.vgo"), `resources: ${resources}\n`);
   return stacks;
 }
@@ -102,6 +103,20 @@ test("SK-6 SK-7 PO-103 the last release is left by a policy of today's level, an
   expect(said()).toBe("new new");
   await order(east, `config publish --yes --stacks ${stacksSaying("plain")}`);
   await expect.poll(said).toBe("plain plain");
+});
+
+test("SK-4 an agent of the last release keeps its policy beside a new field, and follows once upgraded", async () => {
+  const { east, west, old, said } = await mixedFleet();
+  await restart(west, programs);
+  const stacks = stacksSaying("new", '{symlink: /link, target: says, check: "true"}');
+  expect(await order(east, `config publish --yes --leave-behind --stacks ${stacks}`)).toContain(old.hostname);
+  await expect.poll(said).toBe("first new");
+  writeFileSync(join(old.root, "says"), "broken");
+  await expect.poll(said).toBe("first new");
+  await old.end();
+  old.start(["run"], programs.vigo);
+  await isApplied(east, 2);
+  expect(loadText(join(old.root, "link"), 100)).toBe("new");
 });
 
 test("RL-4 UP-9 a pair goes up from the last release and back, and its copy stays whole", async () => {
