@@ -236,8 +236,10 @@ function sourceFiles() {
   const visit = (folder) => {
     for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
       const path = `${folder}/${entry.name}`;
-      const isLinked = entry.isSymbolicLink() && statSync(join(root, path)).isDirectory();
-      if (entry.isDirectory() || isLinked) visit(path);
+      const target = entry.isSymbolicLink() ? statSync(join(root, path), { throwIfNoEntry: false }) : entry;
+      // Editors keep their locks and unsaved text in hidden files.
+      if (target === undefined || entry.name.startsWith(".")) continue;
+      if (target.isDirectory()) visit(path);
       // Scripts that start the programs are run as they are.
       else if (!path.endsWith(".mjs")) found.push(path);
     }

@@ -12,7 +12,9 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -250,6 +252,32 @@ test("TI-19 sources that do not compile are not run, not the second time either"
   }
   put("src/programs/server/gone.ts", 'export const gone = "back";\n');
   expect(await start()).toMatchObject({ code: 0, out: "back\n" });
+});
+
+test("TI-19 leftovers of a failed build are not used when the former source is moved back", async () => {
+  await startedBefore();
+  const source = "src/programs/server/main.ts";
+  renameSync(join(folder, source), join(folder, "kept"));
+  put(source, 'console.log("tried");\n');
+  put("src/wrong.ts", "const = ;\n");
+  expect((await start(".ci/ready.mjs scripts")).code).toBe(1);
+  renameSync(join(folder, "kept"), join(folder, source));
+  rmSync(join(folder, "src/wrong.ts"));
+  await start(".ci/ready.mjs scripts");
+  expect((await start(".build/src/programs/server/main.js")).out).toMatch(/^program/u);
+});
+
+test("leftovers of editors, and links to nothing, are no sources", async () => {
+  await startedBefore();
+  for (const name of [".#main.ts", "gone.ts"]) symlinkSync("nowhere", join(folder, "src", name));
+  put("src/._main.ts", "\0");
+  expect(await start()).toMatchObject({ code: 0, err: "" });
+});
+
+test("leftovers of release 0.2.0 do not tell its compiler that removed files are built", async () => {
+  put(".build/core.tsbuildinfo", "");
+  expect((await start(".ci/ready.mjs scripts")).code).toBe(0);
+  expect(existsSync(join(folder, ".build/core.tsbuildinfo"))).toBe(false);
 });
 
 test("sources whose types do not fit are run, and fail every check of the types", async () => {

@@ -3,7 +3,7 @@
  * them. .ci/ready.mjs starts it in the checkout, as a process of its own, because the bundlers keep hundreds of MiB and
  * the process that asked for the build may become a server. Nothing here checks types.
  */
-import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { declarations } from "./declarations.ts";
@@ -52,7 +52,10 @@ function loadRecord(): Record<string, Made> {
     const record = JSON.parse(readFileSync(recordFile, "utf8")) as { tools: string; made: Record<string, Made> };
     if (record.tools === tools) return record.made;
   }
-  for (const folder of ["run", ...sourceFolders]) rmSync(join(buildDir, folder), { recursive: true, force: true });
+  // After a checkout of 0.2.0 or earlier, these would tell the compiler that its files are still there.
+  const compilerRecords = readdirSync(buildDir).filter((name) => name.endsWith(".tsbuildinfo"));
+  for (const name of [...compilerRecords, "run", ...sourceFolders])
+    rmSync(join(buildDir, name), { recursive: true, force: true });
   return {};
 }
 
@@ -68,6 +71,8 @@ function readBy({ reads }: Part): string[] {
 async function buildStale(): Promise<void> {
   process.stderr.write(`ready: compiling into .build: ${stale.map(([name]) => name).join(", ")}\n`);
   mkdirSync(runDir, { recursive: true });
+  for (const [name] of stale) forgetChanged(name);
+  replaceFile(recordFile, JSON.stringify({ tools, made }));
   const results = await Promise.allSettled(stale.map(([name, part]) => buildPart(name, part)));
   writeLibraries(Object.values(made).flatMap(({ packages }) => packages));
   // Node's cache of compiled modules never forgets files that are gone.
@@ -78,6 +83,14 @@ async function buildStale(): Promise<void> {
   for (const error of errors) process.stderr.write(`${error}\n`);
   if (errors.size > 0) process.exit(1);
   process.stderr.write(`ready: compiled in ${process.uptime().toFixed(1)} s\n`);
+}
+
+/** A build that fails or is killed has replaced some outputs, so a source that is then moved back is not built yet. */
+function forgetChanged(name: string): void {
+  const last = made[name];
+  if (last === undefined) return;
+  const known = Object.entries(last.sources).map(([path, was]) => [path, was === sources[path] ? was : ""] as const);
+  made[name] = { ...last, sources: Object.fromEntries(known) };
 }
 
 async function buildPart(name: string, part: Part): Promise<void> {
