@@ -1,4 +1,5 @@
 /** Reads a policy from its folder. */
+import { parse } from "node:path";
 import { StacksFiles } from "./stacks-files.ts";
 import { findFiles } from "./stacks-sources.ts";
 import { readStacks, type StacksReadResult } from "./stacks.ts";
@@ -8,5 +9,8 @@ export function readStacksFolder(folder: string, shownAs: string = folder): Stac
   const found = findFiles(folder, shownAs);
   if (found.problems.length > 0) return { ok: false, problems: found.problems };
   const read = readStacks(found.files, shownAs, new StacksFiles(folder));
-  return read.ok ? { ...read, warnings: [...found.warnings, ...read.warnings] } : read;
+  if (read.ok) return { ...read, warnings: [...found.warnings, ...read.warnings] };
+  // A skipped file may be the reason why a crate of its name is missing.
+  const reasons = found.warnings.filter(({ file }) => read.problems.some(({ value }) => value === parse(file).name));
+  return { ...read, problems: [...read.problems, ...reasons] };
 }

@@ -7,7 +7,7 @@ import { posix } from "node:path";
 import { closestWord } from "../../core/kernel/text.ts";
 import { filesFolder } from "../../core/policy/kinds/files.ts";
 import { planPath } from "../../core/policy/plan.ts";
-import { crateName, cratesFolder, linesPath, policyFolders } from "../../core/policy/validity.ts";
+import { cratesFolder, linesPath, policyFolders } from "../../core/policy/validity.ts";
 
 export const layoutText =
   `A policy consists of ${linesPath}, ${planPath}, ${policyFolders.map((one) => `${one}/NAME.vgo`).join(", ")} ` +
@@ -21,7 +21,7 @@ export function isPolicyPath(path: string): boolean {
   return policyFolders.includes(first) && deeper.length === 0 && isVgoName(name);
 }
 
-function isVgoName(name: string): boolean {
+export function isVgoName(name: string): boolean {
   return !name.startsWith(".") && name.endsWith(".vgo");
 }
 
@@ -31,30 +31,44 @@ export interface NearMiss {
   readonly refuses: boolean;
 }
 
-const wrongEndings = /^\.(?:(?:vgo\.)?ya?ml|vgo\s*|vigo|vog|gvo|vg.?|vo|vgo[a-z])$/iu;
-const doubtfulEndings = ["", ".json", ".vgo.txt"];
+const wrongEndings = /^\.(?:(?:vgo\.)?ya?ml|vgo\.txt|vgo\s*|vigo|vog|gvo|vg.?|vo|vgo[a-z])$/iu;
+
+/** Names that explain themselves: hidden files, what repositories and desktops have, copies, and encrypted files. */
+const ordinaryNames = [
+  /^[.#]|~$/u,
+  /^(?:readme|licen[cs]e|copying|notice|changelog|(?:code)?owners|makefile|thumbs\.db|desktop\.ini)(?:\.|$)/iu,
+  /\.(?:md|rst|adoc|png|svg|sh|py|log)$/iu,
+  /\.(?:example|sample|dist|orig|rej|bak|old|save|swp|tmp|disabled|off)$/iu,
+  /\.(?:age|asc|gpg|enc|(?:sops|enc)\.\w+)$/iu,
+];
+const ordinaryFolders = /^(?:tests?|testdata|fixtures|examples?|docs?|vendor)$/iu;
+
+const isOrdinary = (name: string): boolean => ordinaryNames.some((names) => names.test(name));
+
+/** A crate does nothing until the policy names it, and a policy that names a missing crate is refused. */
+export function notPlain(path: string): NearMiss {
+  const message = "Neither links nor further folders are read here; copy the files to this place.";
+  return { message, refuses: posix.dirname(path) !== cratesFolder };
+}
 
 /** For a skipped file; `beside` are the names in its folder. One beside NAME.vgo is taken for a copy or the source. */
 export function misnamedFile(path: string, beside: readonly string[]): NearMiss | null {
   const { dir, base } = posix.parse(path);
   const [stem = ""] = base.split(".");
-  const ending = base.slice(stem.length);
-  const meant = `${stem.toLowerCase()}.vgo`;
-  if (stem === "" || beside.includes(meant) || (dir === "" && meant !== linesPath && meant !== planPath)) return null;
-  const refuses = wrongEndings.test(ending);
-  if (!refuses && !(crateName.test(stem) && doubtfulEndings.includes(ending))) return null;
-  return { message: `Only files that end in .vgo are read. Rename this one to ${meant}, or move it away.`, refuses };
+  const renamed = `${stem.toLowerCase().replace(/.vgo$/u, "")}.vgo`;
+  const atTop = [linesPath, planPath];
+  const meant = dir !== "" || atTop.includes(renamed) ? renamed : closestWord(renamed, atTop);
+  if (meant === undefined || beside.includes(meant) || isOrdinary(base)) return null;
+  const message = `Only files that end in .vgo are read. Rename this one to ${meant}, or move it away.`;
+  return { message, refuses: meant === renamed && wrongEndings.test(base.slice(stem.length)) };
 }
 
 /** For a skipped folder. One among the crates needs no remark: a line that names a crate in there is refused. */
-export function misplacedFolder(
-  path: string,
-  beside: readonly string[],
-  inside: () => readonly string[],
-): NearMiss | null {
+export function misplacedFolder(path: string, beside: readonly string[], hasVgoFiles: () => boolean): NearMiss | null {
   const { dir, base } = posix.parse(path);
+  if (dir === cratesFolder || isOrdinary(base) || ordinaryFolders.test(path) || !hasVgoFiles()) return null;
   const meant = dir === "" ? closestWord(base, policyFolders) : dir;
-  if (meant === undefined || dir === cratesFolder || /^\.|~$/u.test(base) || !inside().some(isVgoName)) return null;
-  const message = `The .vgo files in this folder are not read. Move them to ${meant}/, or move the folder away.`;
-  return { message, refuses: dir === "" && !beside.includes(meant) && !base.startsWith(`${meant}.`) };
+  const place = meant === undefined ? `one of ${policyFolders.join("/, ")}` : meant;
+  const message = `The .vgo files in this folder are not read. Move them to ${place}/, or move the folder away.`;
+  return { message, refuses: dir === "" && meant !== undefined && !beside.includes(meant) };
 }

@@ -2,7 +2,7 @@
  * Reads the files of stacks/ from disk: plain files in fixed places, no links, with limits on number and size (T42,
  * T47). Nothing here parses YAML, so `isUnchanged` does not pay for loading the parser and the schemas.
  */
-import { lstatSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { sha256Hex } from "../../core/kernel/digest.ts";
 import { filesOf } from "../../core/policy/file-source.ts";
@@ -10,7 +10,7 @@ import { policyLimits, type Policy, type SourceFile } from "../../core/policy/po
 import type { FileSource } from "../../core/policy/resource.ts";
 import { cratesFolder, linesPath, policyFolders } from "../../core/policy/validity.ts";
 import { createProblem, type Problem } from "../yaml/problem.ts";
-import { isPolicyPath, misnamedFile, misplacedFolder } from "./stacks-layout.ts";
+import { isPolicyPath, isVgoName, misnamedFile, misplacedFolder, notPlain, type NearMiss } from "./stacks-layout.ts";
 import { readWithDigest } from "./stacks-pull.ts";
 import { decodeText, notUtf8 } from "../input/text.ts";
 import { filesFolder } from "../../core/policy/kinds/files.ts";
@@ -32,7 +32,7 @@ export function printOf(policy: Policy): StacksPrint {
 /** Whether the folder still gives the policy of this print. That takes a fraction of the time of reading it. */
 export function isUnchanged(folder: string, { sources, files }: StacksPrint): boolean {
   const found = findFiles(folder, folder);
-  if (found.problems.length > 0 || digestOf(found.files) !== sources) return false;
+  if (found.problems.length + found.warnings.length > 0 || digestOf(found.files) !== sources) return false;
   return files.every(({ path, digest }) => readWithDigest(folder, path, digest) !== null);
 }
 
@@ -61,9 +61,7 @@ export function findFiles(folder: string, shownAs: string): FoundFiles {
     left -= read.size;
     found.files.push({ path, text: read.text });
   };
-  const skip = (path: string, entry: Entry, beside: readonly string[]): void => {
-    const inside = (): string[] => entriesOf(join(folder, path), () => undefined).map(({ name }) => name);
-    const miss = entry.isFile() ? misnamedFile(path, beside) : misplacedFolder(path, beside, inside);
+  const pointOut = (path: string, miss: NearMiss | null): void => {
     if (miss !== null) (miss.refuses ? found.problems : found.warnings).push(problemOf(path, miss.message));
   };
   const walk = (inner: string): void => {
@@ -73,15 +71,29 @@ export function findFiles(folder: string, shownAs: string): FoundFiles {
       const path = inner === "" ? entry.name : `${inner}/${entry.name}`;
       // A file in there is read only when a resource names it as its `source`.
       if (entry.isDirectory() && path === filesFolder) continue;
-      if (!isPolicyPath(path)) skip(path, entry, names);
+      if (!isPolicyPath(path)) pointOut(path, nearMissAt(folder, path, names));
       else if (entry.isFile()) take(path);
       else if (entry.isDirectory() && policyFolders.includes(path)) walk(path);
-      else addProblem(path, "Neither links nor further folders are read here; copy the files to this place.");
+      else pointOut(path, notPlain(path));
       if (found.problems.length > 20) return;
     }
   };
   walk("");
   return found;
+}
+
+function nearMissAt(folder: string, path: string, beside: readonly string[]): NearMiss | null {
+  const place = join(folder, path);
+  // With the slash, only a folder or a link to one is found.
+  if (!existsSync(`${place}/`)) return misnamedFile(path, beside);
+  // A folder at the top may be as large as node_modules, so its subfolders are not searched.
+  return misplacedFolder(path, beside, () => hasVgoFiles(place, path.includes("/") ? 3 : 0));
+}
+
+function hasVgoFiles(folder: string, depth: number): boolean {
+  return entriesOf(folder, () => undefined).some((entry) =>
+    entry.isDirectory() ? depth > 0 && hasVgoFiles(join(folder, entry.name), depth - 1) : isVgoName(entry.name),
+  );
 }
 
 interface Entry {

@@ -1,8 +1,9 @@
 /** What else may lie in the folder of a policy, and what is taken for a slip. */
 import { chmodSync, mkdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { expect, test } from "vitest";
+import { assert, expect, test } from "vitest";
 import { readStacksFolder } from "../../../../src/adapters/config/stacks-folder.ts";
+import { isUnchanged, printOf } from "../../../../src/adapters/config/stacks-sources.ts";
 import { unsafeStacks } from "../../../../src/adapters/config/stacks-writers.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
@@ -28,7 +29,10 @@ function remarksOn(folder: string): string[] {
 test("what cannot be policy is not read, whoever may write it, and changes no byte", () => {
   const others = `README.md LICENSE Makefile compose.yaml envoys.vgo.orig tests/envoys.vgo configcrates/Thumbs.db
     configcrates/README configcrates/#web.vgo# configcrates/web.yaml configcrates/old.vgo~ configcrates/vendor/db.vgo
-    configcrates/._web.vgo secrets/db.vgo.example secrets/db.sops.yaml variables/README.md`.split(/\s+/u);
+    configcrates/._web.vgo secrets/db.vgo.example secrets/db.sops.yaml variables/README.md
+    rollout.sh configcrates/Makefile configcrates/LICENSE.txt envoys.d/desktop.ini configcrates/gone.vgo.orig`.split(
+    /\s+/u,
+  );
   const folder = stacksWith(others, Uint8Array.of(0xff, 0xfe, 0));
   for (const path of others) chmodSync(join(folder, path), 0o666);
   symlinkSync("nowhere", join(folder, "result"));
@@ -47,7 +51,13 @@ test.each([
   ["refused", "db.vgo"],
   ["refused", "rollout.yml"],
   ["warned", "configcrates/db"],
-  ["warned", "variables/db.vgo.txt"],
+  ["refused", "rollout.vgo.txt"],
+  ["warned", "rollouts.yaml"],
+  ["warned", "rollout_vgo"],
+  ["warned", "configcrates/Db"],
+  ["warned", "envoys.d/db.conf"],
+  ["warned", "envoys.d/db.example.com.yaml"],
+  ["warned", "variables/db.vgo.j2"],
 ])("a misnamed file is pointed out: %s %s", (verdict, path) => {
   expect(remarksOn(stacksWith([path]))).toEqual([`${verdict} s/${path}`]);
 });
@@ -55,7 +65,38 @@ test.each([
 test.each([
   ["refused", "envoy.d"],
   ["warned", "configcrate"],
+  ["warned", "vars"],
   ["warned", "envoys.d/east"],
 ])("a misplaced folder is pointed out: %s %s", (verdict, path) => {
   expect(remarksOn(stacksWith([`${path}/db.vgo`]))).toEqual([`${verdict} s/${path}`]);
+});
+
+test("lines that lie several folders too deep are pointed out", () => {
+  expect(remarksOn(stacksWith(["envoys.d/east/prod/db.vgo"]))).toEqual(["warned s/envoys.d/east"]);
+});
+
+test.each(["rollout.yaml", "rollout.vgo", "envoys.d/db.vgo"])("a link named %s is refused", (path) => {
+  const folder = stacksWith(["envoys.d/README"]);
+  symlinkSync(join(folder, "envoys.vgo"), join(folder, path));
+  expect(remarksOn(folder)).toEqual([`refused s/${path}`]);
+});
+
+test("T42 a linked crate is never read, and stops only a policy that uses it", () => {
+  const folder = stacksWith([]);
+  const alone = readStacksFolder(folder);
+  symlinkSync("web.vgo", join(folder, "configcrates/db.vgo"));
+  expect(remarksOn(folder)).toEqual(["warned s/configcrates/db.vgo"]);
+  expect({ ...readStacksFolder(folder), warnings: [] }).toEqual(alone);
+  expect(unsafeStacks(folder, statSync(folder))).toBeNull();
+  writeFileSync(join(folder, "envoys.vgo"), '[{match: "*", crates: [web, db]}]');
+  expect(remarksOn(folder)).toEqual(["refused s/envoys.vgo", "refused s/configcrates/db.vgo"]);
+});
+
+test("a misnamed file that appears after a dry run has the folder read again", () => {
+  const folder = stacksWith([]);
+  const read = readStacksFolder(folder);
+  assert(read.ok);
+  expect(isUnchanged(folder, printOf(read.policy))).toBe(true);
+  writeFileSync(join(folder, "rollout"), "");
+  expect(isUnchanged(folder, printOf(read.policy))).toBe(false);
 });

@@ -269,14 +269,14 @@ test("PO-6 T42 only plain files in their two places are read", () => {
   writeFileSync(join(folder, "configcrates", "motd.vgo"), "resources: [{file: /etc/motd, content: hi}]\n");
   writeFileSync(join(folder, ".gitignore"), "*");
   expect(readStacksFolder(folder).ok).toBe(true);
-  symlinkSync("/etc/passwd", join(folder, "configcrates", "evil.vgo"));
+  symlinkSync("/etc/passwd", join(folder, "rollout.vgo"));
   symlinkSync("configcrates", join(folder, "variables"));
   writeFileSync(join(folder, "configcrates", "raw.vgo"), Buffer.from([0xff, 0xfe, 0x00]));
   writeFileSync(join(folder, "configcrates", "Loud.vgo"), "");
   const refused = readStacksFolder(folder, "stacks");
   expect(refused.ok ? [] : refused.problems.map(({ file, message }) => `${file}: ${message}`)).toEqual([
-    expect.stringContaining("stacks/configcrates/evil.vgo: Neither links"),
     expect.stringContaining("stacks/configcrates/raw.vgo: This is not text"),
+    expect.stringContaining("stacks/rollout.vgo: Neither links"),
     expect.stringContaining("stacks/variables: Neither links"),
   ]);
 });
