@@ -1,4 +1,5 @@
 /** `peer`: making a pair, looking at it, and taking a server out of it. */
+import { resolve } from "node:path";
 import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
@@ -127,12 +128,16 @@ const pairingLoses = "earlier versions of the policy are discarded, and existing
 /** Founds the pair. That cannot be undone, so it first checks the invite and the files, and says what is lost. */
 async function beginPair(session: Session, options: PeerInviteOptions): Promise<void> {
   const { ttl, out, recoveryOut, dryRun } = options;
+  const files = [out, recoveryOut].filter((file) => file !== undefined);
+  const [first, second] = files.map((file) => resolve(session.host.workingFolder, file));
+  if (first !== undefined && first === second)
+    throw badUsage("--out and --recovery-out name the same file.", first, "name two different files");
   // This checks --ttl. That there is no spanner yet is the expected refusal.
   await session.ask("invite", { ttl, dryRun: true }).catch((caught: unknown) => {
     if (refusalIn(caught).code !== "NOT_IN_SPANNER_MODE") throw caught;
   });
   if (!dryRun) {
-    for (const file of [out, recoveryOut]) if (file !== undefined) openSecretOutput(file, session.host).discard();
+    for (const file of files) openSecretOutput(file, session.host).discard();
     const effect = `Enrolled machines and the live policy are kept, but ${pairingLoses}.`;
     // Scripts run this command without --yes, so only a terminal is asked.
     if (session.host.canConfirm && session.options.yes !== true) {

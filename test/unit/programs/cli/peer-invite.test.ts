@@ -1,7 +1,9 @@
 /** The first `peer invite` discards history and tokens, and says so before it does. */
+import { readdirSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { CliHost } from "../../../../src/programs/cli/host.ts";
 import { json, runAt, standingBy, statusAnswer } from "../../../support/cli-world.ts";
+import { tempFolder } from "../../../support/temp-folder.ts";
 
 const standby = { name: "west-1", bolt: null, state: "unknown" } as const;
 const primary = statusAnswer({
@@ -46,4 +48,10 @@ test.each([
   ["peer invite --yes", false, ["said", "ordered"]],
 ])("CL-3 %s, with the reply %s", async (line, reply, steps) => {
   expect(await stepsOf(line, reply)).toEqual(steps);
+});
+
+test("one file for both the invite and the recovery key is refused before the pair begins", async () => {
+  const folder = tempFolder();
+  expect(await stepsOf(`peer invite --out ${folder}/a --recovery-out ${folder}/./a`, null)).toEqual([]);
+  expect(readdirSync(folder)).toEqual([]);
 });
