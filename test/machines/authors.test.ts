@@ -188,8 +188,12 @@ test("a server that has lost its database gets its authors back, and machines go
   await east.ready();
   await east.ask("init", {});
   expect(await cli("config publish")).toMatch(/^6 AUTHORS_DIFFER.*authors restore/u);
-  expect(await cli("authors restore --dry-run")).toContain("would publish version 1");
-  expect(await cli("authors restore --key new -o json")).toMatch(/^0 /u);
+  writeFileSync(home("stacks", "rollouts.yaml"), "");
+  const planned = await cli("authors restore --dry-run");
+  expect(planned).toContain("would publish version 1");
+  expect(planned).toContain("rollouts.yaml");
+  expect(await cli("authors restore --key new -o json")).toMatch(/^0 .*rollouts\.yaml/su);
+  rmSync(home("stacks", "rollouts.yaml"));
   expect((await machine().vigo("enroll", "--again", "--token", await tokenOf(east, "*"))).code).toBe(0);
   expect([(await machine().vigo("run", "--once")).code, motd()]).toEqual([0, "five"]);
   expect(machine().status().authors).toMatchObject({ list: { number: 3 } });

@@ -11,6 +11,8 @@ export function readStacksFolder(folder: string, shownAs: string = folder): Stac
   const read = readStacks(found.files, shownAs, new StacksFiles(folder));
   if (read.ok) return { ...read, warnings: [...found.warnings, ...read.warnings] };
   // A skipped file may be the reason why a crate of its name is missing.
-  const reasons = found.warnings.filter(({ file }) => read.problems.some(({ value }) => value === parse(file).name));
+  const reasons = found.warnings.filter(({ file }) =>
+    read.problems.some(({ value }) => value === `"${parse(file).name}"`),
+  );
   return { ...read, problems: [...read.problems, ...reasons] };
 }

@@ -33,6 +33,7 @@ import { linesPath, policyFolders, secretsFolder } from "../../core/policy/valid
 import type { PullReport } from "../../core/protocol/policy.ts";
 import { NotPlain, openPlainFile } from "../os/plain-file.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
+import { isPolicyPath, notPlain } from "./stacks-layout.ts";
 import { isSourcePath } from "../../core/policy/kinds/files.ts";
 
 /** The bytes with this digest; null when they cannot be had. */
@@ -153,9 +154,11 @@ function policyFilesIn(folder: string): string[] {
       ? readdirSync(join(folder, inner)).map((name) => `${inner}/${name}`)
       : [],
   );
-  return [linesPath, planPath, ...below].filter(
-    (path) => /(^|\/)[^./][^/]*\.vgo$/u.test(path) && statusOf(join(folder, path)) !== undefined,
-  );
+  return [linesPath, planPath, ...below].filter(isPolicyPath).filter((path) => {
+    const status = statusOf(join(folder, path));
+    // What a publish skips stays.
+    return status !== undefined && (status.isFile() || notPlain(path).refuses);
+  });
 }
 
 async function makeWorkFolder(folder: string): Promise<string> {

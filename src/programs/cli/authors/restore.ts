@@ -3,6 +3,7 @@
  * the user's stacks/ under them. Machines need no reset, because they follow those lists already.
  */
 import { stacksReader } from "../../../adapters/config/stacks-pull.ts";
+import { withWarnings } from "../../../adapters/config/stacks-rollout.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { pinText } from "../../../core/authors/release.ts";
 import { relationOf } from "../../../core/authors/standing.ts";
@@ -34,10 +35,11 @@ export async function restore(session: Session, options: PublishOptions): Promis
     throw new Refused({ code: "AUTHORS_ON", message, next: "vigocli authors" });
   }
   const { folder } = ownStacks(session, options.stacks);
-  const draft = draftOf(readOwnStacks(folder).policy, lists, Math.max(session.host.nowMs(), known.number + 1));
+  const { policy, warned } = readOwnStacks(folder);
+  const draft = draftOf(policy, lists, Math.max(session.host.nowMs(), known.number + 1));
   if (options.dryRun) {
     const planned = await session.ask("authors-init", { policy: hexOfBytes(encodePolicy(draft)), dryRun: true });
-    return void showPublished(session, planned);
+    return void showPublished(session, withWarnings(planned, warned));
   }
   const duties = dutiesOf(draft.signing);
   if (missingSignatures(duties, signersFor(session.host, options.key, duties)) > 0)
@@ -48,7 +50,13 @@ export async function restore(session: Session, options: PublishOptions): Promis
     live = await liveAfterReset(session);
   }
   const message = options.message || "authors: restore";
-  await release(session, { live, draft, options: { ...options, message, force: true }, folder: stacksReader(folder) });
+  await release(session, {
+    live,
+    draft,
+    options: { ...options, message, force: true },
+    folder: stacksReader(folder),
+    warned,
+  });
 }
 
 /** If a cut has undone a release that vigocli never saw, the reset lets the bolt load and serve an earlier one. */

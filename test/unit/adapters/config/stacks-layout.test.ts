@@ -3,6 +3,7 @@ import { chmodSync, mkdirSync, statSync, symlinkSync, writeFileSync } from "node
 import { dirname, join } from "node:path";
 import { assert, expect, test } from "vitest";
 import { readStacksFolder } from "../../../../src/adapters/config/stacks-folder.ts";
+import { fillStacks, stacksReader } from "../../../../src/adapters/config/stacks-pull.ts";
 import { isUnchanged, printOf } from "../../../../src/adapters/config/stacks-sources.ts";
 import { unsafeStacks } from "../../../../src/adapters/config/stacks-writers.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
@@ -81,12 +82,14 @@ test.each(["rollout.yaml", "rollout.vgo", "envoys.d/db.vgo"])("a link named %s i
   expect(remarksOn(folder)).toEqual([`refused s/${path}`]);
 });
 
-test("T42 a linked crate is never read, and stops only a policy that uses it", () => {
+test("T42 a linked crate is never read, and stops only a policy that uses it", async () => {
   const folder = stacksWith([]);
   const alone = readStacksFolder(folder);
   symlinkSync("web.vgo", join(folder, "configcrates/db.vgo"));
   expect(remarksOn(folder)).toEqual(["warned s/configcrates/db.vgo"]);
   expect({ ...readStacksFolder(folder), warnings: [] }).toEqual(alone);
+  assert(alone.ok);
+  expect((await fillStacks(folder, alone.policy, stacksReader(folder), true)).removed).toEqual([]);
   expect(unsafeStacks(folder, statSync(folder))).toBeNull();
   writeFileSync(join(folder, "envoys.vgo"), '[{match: "*", crates: [web, db]}]');
   expect(remarksOn(folder)).toEqual(["refused s/envoys.vgo", "refused s/configcrates/db.vgo"]);
