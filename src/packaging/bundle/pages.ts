@@ -10,6 +10,8 @@ import { runDir, type Built, type Part } from "./part.ts";
 export const pages: Part = { reads: /^src\/programs\/web\//u, build: buildPages };
 
 async function buildPages(): Promise<Built> {
+  // Under any other value, such as the one that vitest sets, vite builds the larger pages of development.
+  process.env["NODE_ENV"] = "production";
   const { build } = await import("vite");
   const outDir = join(runDir, "web");
   const inputs: string[] = [];
