@@ -23,6 +23,23 @@ export function sizeOf(path: string): Size {
   return sizes.find((size) => path.endsWith(`.${size}.test.ts`)) ?? folderSizes[path.split("/")[1] ?? ""] ?? "small";
 }
 
+/** Splits the arguments of `npm test` into sizes and the arguments of vitest. Null if they name an unknown size. */
+export function choiceOf(given: readonly string[]): { sizes: readonly string[]; words: readonly string[] } | null {
+  const words = given.filter((word) => !word.startsWith("--size"));
+  const asked = given
+    .findLast((word) => word.startsWith("--size"))
+    ?.slice("--size=".length)
+    .split(",");
+  if (asked?.some((word) => !sizes.some((size) => size === word)) === true) return null;
+  // A word after an option may be its value, as in `--bail 1`.
+  const isFile = (word: string, at: number): boolean =>
+    !word.startsWith("-") && (word.includes("test/") || !/^-[^=]*$/u.test(words[at - 1] ?? ""));
+  if (words.some((word, at) => isFile(word, at) || /^(?:--project|-t|--testNamePattern)\b/u.test(word)))
+    return { sizes: asked ?? sizes, words };
+  // The rules of the house belong to `npm run check`.
+  return { sizes: asked ?? ["small"], words: ["--project=!tidy", ...words] };
+}
+
 /** The sizes that `npm test` has passed on to vitest. Vitest by itself runs all. */
 export function chosenSizes(env: NodeJS.ProcessEnv): readonly string[] {
   return env["VIGO_TEST_SIZES"]?.split(",") ?? sizes;
