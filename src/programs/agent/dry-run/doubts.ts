@@ -13,8 +13,9 @@ import { isRightsOnly, resourceId, type CommandResource, type Resource } from ".
 import type { CheckResult } from "../resources/context.ts";
 import { startOf } from "../resources/files/path-search.ts";
 import { foldersAbove, pathOf } from "../../../core/policy/subject.ts";
-import { unlessRefused, type PlannedTree } from "./planned-tree.ts";
+import type { PlannedTree } from "./planned-tree.ts";
 import { isConstant, pathsIn, readsOnlyNamed, wordsIn } from "./shell-text.ts";
+import { unlessRefused } from "../resources/resource-refusal.ts";
 
 const unitFolders = ["/etc/systemd", "/run/systemd", "/lib/systemd", "/usr/lib/systemd", "/usr/local/lib/systemd"];
 /** For each trait of an error code, the configuration paths whose change may make that error go away. */

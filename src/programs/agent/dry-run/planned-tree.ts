@@ -5,8 +5,7 @@
  */
 import { accessSync, constants, lstatSync, readlinkSync, type Stats } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { Refused, systemCode } from "../../../adapters/os/refused.ts";
-import { Unforeseeable } from "../resources/resource-refusal.ts";
+import { Unforeseeable, unlessRefused } from "../resources/resource-refusal.ts";
 import type { EntryChange, Tree } from "../resources/context.ts";
 import {
   MissingFolder,
@@ -228,15 +227,5 @@ export class PlannedTree implements Tree {
       nlink: 1,
       size: "bytes" in change ? (change.bytes?.length ?? 0) : 0,
     });
-  }
-}
-
-/** The result of `look`; null if the machine refuses the access. */
-export function unlessRefused<T>(look: () => T): T | null {
-  try {
-    return look();
-  } catch (caught) {
-    if (caught instanceof Refused || systemCode(caught) !== undefined) return null;
-    throw caught;
   }
 }

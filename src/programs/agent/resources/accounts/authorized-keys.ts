@@ -23,11 +23,11 @@ import {
   writeEntry,
   type Rights,
 } from "../files/entry.ts";
-import { unlessRefused } from "../../dry-run/planned-tree.ts";
 import { editedFileBytesMax, requireText } from "../lines/line.ts";
 import { homeFault, passedOverFor } from "./sshd-refusals.ts";
 import { bytesWith, inBytes, readLines, type TextFile, type TextLine } from "../lines/text-lines.ts";
 import { homeStatus, noHome } from "./user-home.ts";
+import { unlessRefused } from "../resource-refusal.ts";
 
 const mark = "# Kept by vigo: ";
 /** Sshd ignores keys that others could have written. */

@@ -3,7 +3,6 @@
  * keys of the policy are removed, and those that others added are moved to where sshd does not look.
  */
 import { lstatSync, renameSync, statfsSync } from "node:fs";
-import { unlessRefused } from "../../dry-run/planned-tree.ts";
 import { inTurn } from "./account-tools.ts";
 import type { User } from "./accounts.ts";
 import {
@@ -18,6 +17,7 @@ import {
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { statusOf, writeEntry } from "../files/entry.ts";
 import { homeStatus } from "./user-home.ts";
+import { unlessRefused } from "../resource-refusal.ts";
 
 type Holder = Pick<User, "name" | "uid" | "home">;
 

@@ -8,9 +8,9 @@ import { readKey } from "../../../../adapters/os/authorized-key.ts";
 import { optionsFault, optionsKnownUpTo } from "../../../../adapters/os/key-faults.ts";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
 import type { UserResource } from "../../../../core/policy/resource.ts";
-import { unlessRefused } from "../../dry-run/planned-tree.ts";
 import { textOf, type User } from "./accounts.ts";
 import type { ResourceContext } from "../context.ts";
+import { unlessRefused } from "../resource-refusal.ts";
 
 const settings = "/etc/ssh/sshd_config";
 

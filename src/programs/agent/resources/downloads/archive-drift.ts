@@ -10,7 +10,6 @@
 import type { Stats } from "node:fs";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
 import { foldersAbove } from "../../../../core/policy/subject.ts";
-import { unlessRefused } from "../../dry-run/planned-tree.ts";
 import type { ResourceContext } from "../context.ts";
 import { modeBits } from "../files/attributes.ts";
 import {
@@ -37,6 +36,7 @@ import {
   type Deviation,
   type Unpacked,
 } from "./archive-record.ts";
+import { unlessRefused } from "../resource-refusal.ts";
 
 export interface Repair {
   readonly summary: string;

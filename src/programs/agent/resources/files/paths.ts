@@ -15,11 +15,10 @@ import { hasAllNames } from "../../../../core/policy/kinds/value.ts";
 import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
 import { fieldOf, type PathsResource, type Resource } from "../../../../core/policy/resource.ts";
 import { pathOf } from "../../../../core/policy/subject.ts";
-import { unlessRefused } from "../../dry-run/planned-tree.ts";
 import { checkPath, ok, type CheckResult, type EntryChange, type ResourceContext } from "../context.ts";
 import { bookkeepingOf } from "../downloads/archive-folder.ts";
 import { keepsSysctlOrder } from "../kernel/sysctl-order.ts";
-import { refusalOf } from "../resource-refusal.ts";
+import { refusalOf, unlessRefused } from "../resource-refusal.ts";
 import { modeBits } from "./attributes.ts";
 import {
   readEntry,

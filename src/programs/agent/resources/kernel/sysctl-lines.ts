@@ -5,8 +5,8 @@ import { dottedKey, sysctlFolder, sysctlPath, sysctlPrefix } from "../../../../c
 import type { Tree } from "../context.ts";
 import { linkTarget, readEntry, statusOf } from "../files/entry.ts";
 import { linksMax } from "../files/file-tree.ts";
-import { unlessRefused } from "../../dry-run/planned-tree.ts";
 import { plainValue, type KernelSetting } from "./kernel-setting.ts";
+import { unlessRefused } from "../resource-refusal.ts";
 
 /** A file hides those of the same name in the folders after its own. */
 const folders = [sysctlFolder, "/run/sysctl.d", "/usr/local/lib/sysctl.d", "/usr/lib/sysctl.d", "/lib/sysctl.d"];

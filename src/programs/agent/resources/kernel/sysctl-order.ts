@@ -17,8 +17,8 @@ import { ok, type CheckResult, type ResourceContext, type Tree } from "../contex
 import { linkTarget } from "../files/entry.ts";
 import { checkAbsentFile, checkFile } from "../files/file.ts";
 import { checkSymlink } from "../files/symlink.ts";
-import { unlessRefused } from "../../dry-run/planned-tree.ts";
 import { earlierValues, settingsIn } from "./sysctl-lines.ts";
+import { unlessRefused } from "../resource-refusal.ts";
 
 /** The id under which runs report the order. No key is a single word. */
 export const sysctlOrderId = "sysctl order";

@@ -5,9 +5,9 @@
  */
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { unlessRefused } from "../../dry-run/planned-tree.ts";
 import { askSystemctl, type Runner } from "./systemctl.ts";
 import { namesIn, valuesIn } from "./systemd-unit.ts";
+import { unlessRefused } from "../resource-refusal.ts";
 
 const notesFolder = "/run/vigo/stale-units";
 const properties = "--property=Id,LoadState,NeedDaemonReload,FragmentPath,DropInPaths";
