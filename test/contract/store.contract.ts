@@ -1,5 +1,5 @@
 /**
- * What every store must do, whatever stands behind it (ST-1 to ST-6). Run by test/contract/store.test.ts over memory,
+ * What every store must do, whatever stands behind it (ST-1 to ST-6). Run by store.medium.test.ts over memory,
  * SQLite in real files and the simulated disk.
  */
 import fc from "fast-check";

@@ -18,7 +18,8 @@ const stacksOf = (name: string): string => join(server(name).dataDir, "stacks");
 const machine = (): TrialAgent => new TrialAgent("web1.west.example.com", home("machine"));
 const soon = <T>(look: () => T) => expect.poll(look, { timeout: patienceMs });
 const motd = (): string => readFileSync(home("machine", "motd"), "utf8");
-const environment = { PATH: process.env["PATH"], USER: "anna" };
+/** ssh-keygen gets an empty passphrase from `true`, instead of waiting for one from whoever runs the test. */
+const environment = { PATH: process.env["PATH"], USER: "anna", SSH_ASKPASS: "true", SSH_ASKPASS_REQUIRE: "force" };
 
 /** Exit code, stdout and stderr as one text. Questions are answered with yes. */
 async function cli(line: string, at: string | TrialServer = "east", changes: Partial<CliHost> = {}): Promise<string> {

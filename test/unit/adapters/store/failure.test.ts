@@ -1,4 +1,4 @@
-/** What SQLite's numbers mean, and which binding is taken; the disks that cause them are in database-file.test.ts. */
+/** What SQLite's numbers mean, and which binding is taken; the disks that cause them are in database-file.medium.test.ts. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { hasBuiltIn } from "../../../../src/adapters/sqlite/binding.ts";

@@ -1,4 +1,4 @@
-/** Services where there is no systemd, or a root: what is refused. With systemd: service-systemd.test.ts. */
+/** Services where there is no systemd, or a root: what is refused. With systemd: service-systemd.medium.test.ts. */
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
 import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
