@@ -8,7 +8,8 @@ export function plantViolation(folder: string): void {
   const shared = join(folder, ".build", "run", "shared");
   const found = readdirSync(shared).filter((name) => {
     const text = readFileSync(join(shared, name), "utf8");
-    const broken = text.replace("waiting > rowsWaitingMax", "waiting >= 0");
+    // The bundler numbers a name that two files use.
+    const broken = text.replace(/(waiting\d*) > rowsWaitingMax/u, "$1 >= 0");
     if (broken !== text) writeFileSync(join(shared, name), broken);
     return broken !== text;
   });

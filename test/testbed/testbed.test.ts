@@ -47,10 +47,10 @@ function withBug(text: RegExp, replacement: string): string {
   cpSync(built, join(copy, "run"), { recursive: true });
   for (const name of ["node_modules", "package.json"]) symlinkSync(join(built, "..", "..", name), join(copy, name));
   const shared = join(copy, "run", "shared");
-  const files = readdirSync(shared).map((name) => join(shared, name));
-  const [file = "", ...others] = files.filter((one) => text.test(readFileSync(one, "utf8")));
-  expect(others).toEqual([]);
-  writeFileSync(file, readFileSync(file, "utf8").replace(text, replacement));
+  const names = readdirSync(shared).filter((name) => text.test(readFileSync(join(shared, name), "utf8")));
+  expect(names.map((name) => name.split("-")[0]).sort()).toEqual(["server", "simulator"]);
+  for (const file of names.map((name) => join(shared, name)))
+    writeFileSync(file, readFileSync(file, "utf8").replace(text, replacement));
   return join(copy, "run", "sim", "main.js");
 }
 
