@@ -1,15 +1,16 @@
-/** I23: in the end, a bolt that has left dials nobody if one of the members that it dials can confirm its leaving. */
+/** I23: in the end, a bolt that has left dials nobody if two of the members that it dials, or all, can confirm its leaving. */
 import type { SimProcess } from "../world/process.ts";
 import type { Finding } from "./roster-checks.ts";
 
 export function leaverFindings(process: SimProcess, members: readonly SimProcess[]): Finding[] {
   const dialled = process.keyring()?.peers ?? [];
-  const witness = members.find(
+  const [witness, second] = members.filter(
     (member) =>
       knowsOfLeave(member, process) &&
       dialled.some(({ bolt, grpc }) => bolt === member.id && grpc.some((one) => one.startsWith(`${member.host}:`))),
   );
-  return witness === undefined ? [] : [["I23", `has left, and still dials ${witness.name}, which knows that`]];
+  if (witness === undefined || (second === undefined && dialled.length > 1)) return [];
+  return [["I23", `has left, and still dials ${witness.name}, which knows that`]];
 }
 
 /** Whether the member has the other as out by a LEAVE that both hold, or by a removal that came after it. */

@@ -8,7 +8,7 @@ import { required } from "../kernel/assert.ts";
 import type { SignedRow } from "../roster/row.ts";
 import { isLost, type Member } from "../roster/view.ts";
 import { provesLeave } from "../rooms/gone-bolts.ts";
-import { exitRow, undoingRow } from "../rooms/gossip/serving.ts";
+import { exitRow } from "../rooms/gossip/serving.ts";
 import type { Fact } from "../rooms/context.ts";
 import { noPeers } from "../protocol/pair.ts";
 import type { CopyPlan, Keyring, PeerAddress } from "./machine.ts";
@@ -83,14 +83,13 @@ export function copyPlanOf(world: SharedWorld, source: KeyringSource): CopyPlan 
 function keyringOf(world: SharedWorld, source: KeyringSource, listens: boolean, version: number): Keyring {
   const view = world.roster.view();
   const repointed = source.repointed();
-  const { self, roster } = world;
-  // A leaver falls silent when it is shown its LEAVE. A bolt that is out cannot pass that on, and shows why instead.
-  const ownExit = self === null ? null : (exitRow(self, roster) ?? undoingRow(self, roster));
   const departed = new Map<BoltId, SignedRow>();
-  for (const { id, standing } of view.admitted) {
-    if (standing.status !== "removed" && standing.status !== "left") continue;
-    const row = required(roster.get(standing.row), "a counting row is missing from the roster");
-    departed.set(id, standing.status === "left" ? (ownExit ?? row) : row);
+  for (const member of view.admitted) {
+    if (member.standing.status !== "removed" && member.standing.status !== "left") continue;
+    departed.set(
+      member.id,
+      required(world.roster.get(member.standing.row), "a counting row is missing from the roster"),
+    );
   }
   return {
     self: world.self,

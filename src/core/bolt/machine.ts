@@ -172,10 +172,7 @@ export interface Keyring {
   readonly authors: ReadonlyMap<BoltId, { readonly incarnation: number; readonly number: number }>;
   /** The members to keep streams with; the list follows the roster. */
   readonly peers: readonly PeerAddress[];
-  /**
-   * Members that left or were removed, each with the row that it is shown when it connects: its LEAVE or REMOVE. A bolt
-   * that is out itself shows a leaver its own such row.
-   */
+  /** Members that left or were removed, each with its LEAVE or REMOVE row, which is shown to bolts that lack it. */
   readonly departed: ReadonlyMap<BoltId, SignedRow>;
   /** Changes whenever a field above changes, except for the high-water marks. */
   readonly version: number;

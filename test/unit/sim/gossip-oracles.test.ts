@@ -58,3 +58,21 @@ test("SM-9 I23 a bolt that has left is reported for as long as it dials a member
   world.run(world.loop.nowUs + 2_000_000);
   expect(leaverFindings(b2, [b1])).toEqual([]);
 });
+
+test("GS-21 a leaver that reaches one of two members dials for five minutes, and no longer", () => {
+  const dialledAfter = (settle: string): number | undefined => {
+    const { run } = playLines([
+      "name: one member is dead",
+      "bolts: {count: 3, tier1: 5s}",
+      `settle: ${settle}`,
+      "steps:",
+      "  - {at: 0s, do: found, on: b1}",
+      "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
+      "  - {at: 30s, fault: crash, bolt: b2}",
+      "  - {at: 60s, do: leave, bolt: b3}",
+    ]);
+    return run.bolt("b3").keyring()?.peers.length;
+  };
+  expect(dialledAfter("4m")).toBe(2);
+  expect(dialledAfter("7m")).toBe(0);
+});

@@ -159,16 +159,23 @@ export function onLinkWhileLeaving({ state }: GossipRoom, id: BoltId, ctx: Gossi
   if (state.isLeavePending) offerLeave(id, "to show", ctx);
 }
 
+/** How long a leaver looks for a second member that has its LEAVE. */
+const secondMemberWait = ofMs(300_000);
+
 /**
  * A peer that has stored the LEAVE ends the stream, usually before its reply is out. It refuses the next connection
- * with the row, and that counts as its reply.
+ * with the row, and that counts as its reply. The leaver's roster may be stale, and that peer removed or cut off, so a
+ * second member has to show the row too, unless there is none or it stays away.
  *
  * The word of a peer that is leaving too does not count, or both could fall silent. While its stream is open, its own
  * LEAVE may still be on the way to our disk.
  */
 export function onRowShown({ state }: GossipRoom, from: BoltId, row: SignedRow, { world }: GossipContext): void {
   if (!state.isLeavePending || world.links.has(from) || !isSeated(world.roster.view(), from)) return;
-  if (provesLeave(row, world)) state.isLeavePending = false;
+  if (!provesLeave(row, world)) return;
+  const first = (state.leaveShown ??= { by: from, at: world.now });
+  const isOnlyMember = world.roster.view().members.every(({ id }) => id === from);
+  if (first.by !== from || isOnlyMember || world.now - first.at >= secondMemberWait) state.isLeavePending = false;
 }
 
 function offerLeave(to: BoltId, admission: "to show" | "shown", ctx: GossipContext): void {

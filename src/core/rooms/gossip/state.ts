@@ -254,6 +254,8 @@ export interface GossipState {
   /** This bolt is out by `farewellRow`, and no peer has that row yet (hot-push.ts). */
   isLeavePending: boolean;
   farewellRow: RowId | null;
+  /** The first member that has shown this bolt its own LEAVE, and when. */
+  leaveShown: { readonly by: BoltId; readonly at: Micros } | null;
 }
 
 /** The continuations of this room, by operation. */
@@ -325,6 +327,7 @@ export function emptyGossip(highWater: SavedState["highWater"], settings: Readon
     presenters: new Map(),
     checkedAt: null,
     isLeavePending: false,
+    leaveShown: null,
     farewellRow: null,
   };
 }
