@@ -61,3 +61,13 @@ export function storageRefusal(path: string, caught: unknown): Refused {
 function nearestExisting(path: string): string {
   return existsSync(path) || dirname(path) === path ? path : nearestExisting(dirname(path));
 }
+
+/** The result of `look`; null if the machine refuses the access. */
+export function unlessRefused<T>(look: () => T): T | null {
+  try {
+    return look();
+  } catch (caught) {
+    if (caught instanceof Refused || systemCode(caught) !== undefined) return null;
+    throw caught;
+  }
+}

@@ -15,7 +15,7 @@ import { startOf } from "../resources/files/path-search.ts";
 import { foldersAbove, pathOf } from "../../../core/policy/subject.ts";
 import type { PlannedTree } from "./planned-tree.ts";
 import { isConstant, pathsIn, readsOnlyNamed, wordsIn } from "./shell-text.ts";
-import { unlessRefused } from "../resources/resource-refusal.ts";
+import { unlessRefused } from "../../../adapters/os/refused.ts";
 
 const unitFolders = ["/etc/systemd", "/run/systemd", "/lib/systemd", "/usr/lib/systemd", "/usr/local/lib/systemd"];
 /** For each trait of an error code, the configuration paths whose change may make that error go away. */

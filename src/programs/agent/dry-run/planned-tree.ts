@@ -5,7 +5,7 @@
  */
 import { accessSync, constants, lstatSync, readlinkSync, type Stats } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { Unforeseeable, unlessRefused } from "../resources/resource-refusal.ts";
+import { Unforeseeable } from "../resources/resource-refusal.ts";
 import type { EntryChange, Tree } from "../resources/context.ts";
 import {
   MissingFolder,
@@ -16,6 +16,7 @@ import {
 } from "../resources/files/file-tree.ts";
 import { isExposed, linkScopeOf, type LinkScope } from "../resources/files/link-scope.ts";
 import { foldersAbove } from "../../../core/policy/subject.ts";
+import { unlessRefused } from "../../../adapters/os/refused.ts";
 
 interface Planned extends PlannedEntry {
   /** Why it may turn out otherwise; null: it is certain. */

@@ -66,13 +66,3 @@ export function refusalLine(refusal: ResourceRefusal, inLines = false): string {
   const text = escapeUnsafe(`${code}: ${message}${inside}${about}${next === undefined ? "" : `; next: ${next}`}`);
   return [text, ...(inLines ? lines : []), ...output.map(escapeUnsafe)].join("\n");
 }
-
-/** The result of `look`; null if the machine refuses the access. */
-export function unlessRefused<T>(look: () => T): T | null {
-  try {
-    return look();
-  } catch (caught) {
-    if (caught instanceof Refused || systemCode(caught) !== undefined) return null;
-    throw caught;
-  }
-}

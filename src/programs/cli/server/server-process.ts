@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { findServerConfig } from "../../../adapters/config/find-config.ts";
 import { runningServer } from "../../../adapters/os/lockfile.ts";
-import { Refused, systemCode } from "../../../adapters/os/refused.ts";
+import { unlessRefused } from "../../../adapters/os/refused.ts";
 
 export interface ServerFiles {
   readonly dataDir: string;
@@ -17,12 +17,12 @@ export interface ServerFiles {
 /** Null unless the process is a server that this user may look at. */
 export function filesOfServer(pid: number): ServerFiles | null {
   const folder = `/proc/${pid}`;
-  return unlessUnreadable(() => {
+  return unlessRefused(() => {
     // A server keeps its data directory open (`HeldFolder`).
     const dataDir = readdirSync(`${folder}/fd`)
-      .flatMap((name) => unlessUnreadable(() => readlinkSync(`${folder}/fd/${name}`)) ?? [])
+      .flatMap((name) => unlessRefused(() => readlinkSync(`${folder}/fd/${name}`)) ?? [])
       .filter((path) => path.startsWith("/"))
-      .find((path) => unlessUnreadable(() => statSync(path).isDirectory() && runningServer(path) === pid) === true);
+      .find((path) => unlessRefused(() => statSync(path).isDirectory() && runningServer(path) === pid) === true);
     if (dataDir === undefined) return null;
     const words = (name: string): string[] => readFileSync(`${folder}/${name}`, "utf8").split("\0");
     const { values } = parseArgs({ args: words("cmdline"), options: { config: { type: "string" } }, strict: false });
@@ -35,13 +35,4 @@ export function filesOfServer(pid: number): ServerFiles | null {
     const hasFile = by !== "default" || statSync(path, { throwIfNoEntry: false }) !== undefined;
     return hasFile ? { dataDir, config: path } : { dataDir };
   });
-}
-
-function unlessUnreadable<Result>(read: () => Result): Result | null {
-  try {
-    return read();
-  } catch (caught) {
-    if (caught instanceof Refused || systemCode(caught) !== undefined) return null;
-    throw caught;
-  }
 }

@@ -8,7 +8,7 @@ import { resolve } from "node:path/posix";
 import { quoted } from "../../../../core/kernel/text.ts";
 import type { UserResource } from "../../../../core/policy/resource.ts";
 import { keyFingerprint, keyForm } from "../../../../adapters/os/authorized-key.ts";
-import { Refused } from "../../../../adapters/os/refused.ts";
+import { Refused, unlessRefused } from "../../../../adapters/os/refused.ts";
 import { inTurn } from "./account-tools.ts";
 import type { User } from "./accounts.ts";
 import { checkPath, ok, type CheckResult, type ResourceContext } from "../context.ts";
@@ -27,7 +27,6 @@ import { editedFileBytesMax, requireText } from "../lines/line.ts";
 import { homeFault, passedOverFor } from "./sshd-refusals.ts";
 import { bytesWith, inBytes, readLines, type TextFile, type TextLine } from "../lines/text-lines.ts";
 import { homeStatus, noHome } from "./user-home.ts";
-import { unlessRefused } from "../resource-refusal.ts";
 
 const mark = "# Kept by vigo: ";
 /** Sshd ignores keys that others could have written. */

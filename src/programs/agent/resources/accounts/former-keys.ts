@@ -17,7 +17,7 @@ import {
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { statusOf, writeEntry } from "../files/entry.ts";
 import { homeStatus } from "./user-home.ts";
-import { unlessRefused } from "../resource-refusal.ts";
+import { unlessRefused } from "../../../../adapters/os/refused.ts";
 
 type Holder = Pick<User, "name" | "uid" | "home">;
 

@@ -10,7 +10,7 @@ import { escapeUnsafe } from "../../../../core/kernel/text.ts";
 import type { UserResource } from "../../../../core/policy/resource.ts";
 import { textOf, type User } from "./accounts.ts";
 import type { ResourceContext } from "../context.ts";
-import { unlessRefused } from "../resource-refusal.ts";
+import { unlessRefused } from "../../../../adapters/os/refused.ts";
 
 const settings = "/etc/ssh/sshd_config";
 

@@ -10,7 +10,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { escapeUnsafe, quoted } from "../../../../core/kernel/text.ts";
 import type { UserResource } from "../../../../core/policy/resource.ts";
-import { Refused } from "../../../../adapters/os/refused.ts";
+import { Refused, unlessRefused } from "../../../../adapters/os/refused.ts";
 import { checkNoGroups, checkRemovalRest, localGroupsOf } from "./account-repair.ts";
 import { changeBy, conflict, inTurn, settle } from "./account-tools.ts";
 import { shadowOf, type User } from "./accounts.ts";
@@ -18,7 +18,6 @@ import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { checkAllKeysGone, checkPolicyKeysGone } from "./former-keys.ts";
 import { entryId } from "../files/state-entries.ts";
 import { homeStatus, newHome, noHome } from "./user-home.ts";
-import { unlessRefused } from "../resource-refusal.ts";
 
 /**
  * The expiry date (in days since 1970) of a closed account. Administrators expire an account with day 0 or 1, so day 2

@@ -36,7 +36,7 @@ import {
   type Deviation,
   type Unpacked,
 } from "./archive-record.ts";
-import { unlessRefused } from "../resource-refusal.ts";
+import { unlessRefused } from "../../../../adapters/os/refused.ts";
 
 export interface Repair {
   readonly summary: string;

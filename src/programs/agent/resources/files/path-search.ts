@@ -5,13 +5,12 @@
 import type { Stats } from "node:fs";
 import { basename, dirname, join } from "node:path/posix";
 import { setImmediate as turn } from "node:timers/promises";
-import { Refused } from "../../../../adapters/os/refused.ts";
+import { Refused, unlessRefused } from "../../../../adapters/os/refused.ts";
 import { memoizedByText } from "../../../../core/kernel/collections.ts";
 import type { Tree } from "../context.ts";
 import { statusOf } from "./entry.ts";
 import { MissingFolder } from "./file-tree.ts";
 import { entryId } from "./state-entries.ts";
-import { unlessRefused } from "../resource-refusal.ts";
 
 export const searchLimits = { names: 1_000_000, depth: 100 } as const;
 /** The agent's timers and signals get their turn after so many names. */

@@ -6,7 +6,7 @@
 import type { Stats } from "node:fs";
 import { basename, dirname, join } from "node:path/posix";
 import { setImmediate as turn } from "node:timers/promises";
-import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
+import { Refused, systemCode, unlessRefused } from "../../../../adapters/os/refused.ts";
 import { countText } from "../../../../adapters/wording/amount-text.ts";
 import { append, memoized } from "../../../../core/kernel/collections.ts";
 import { escapeUnsafe, quoted } from "../../../../core/kernel/text.ts";
@@ -18,7 +18,7 @@ import { pathOf } from "../../../../core/policy/subject.ts";
 import { checkPath, ok, type CheckResult, type EntryChange, type ResourceContext } from "../context.ts";
 import { bookkeepingOf } from "../downloads/archive-folder.ts";
 import { keepsSysctlOrder } from "../kernel/sysctl-order.ts";
-import { refusalOf, unlessRefused } from "../resource-refusal.ts";
+import { refusalOf } from "../resource-refusal.ts";
 import { modeBits } from "./attributes.ts";
 import {
   readEntry,

@@ -6,7 +6,7 @@ import type { Tree } from "../context.ts";
 import { linkTarget, readEntry, statusOf } from "../files/entry.ts";
 import { linksMax } from "../files/file-tree.ts";
 import { plainValue, type KernelSetting } from "./kernel-setting.ts";
-import { unlessRefused } from "../resource-refusal.ts";
+import { unlessRefused } from "../../../../adapters/os/refused.ts";
 
 /** A file hides those of the same name in the folders after its own. */
 const folders = [sysctlFolder, "/run/sysctl.d", "/usr/local/lib/sysctl.d", "/usr/lib/sysctl.d", "/lib/sysctl.d"];

@@ -18,7 +18,7 @@ import { linkTarget } from "../files/entry.ts";
 import { checkAbsentFile, checkFile } from "../files/file.ts";
 import { checkSymlink } from "../files/symlink.ts";
 import { earlierValues, settingsIn } from "./sysctl-lines.ts";
-import { unlessRefused } from "../resource-refusal.ts";
+import { unlessRefused } from "../../../../adapters/os/refused.ts";
 
 /** The id under which runs report the order. No key is a single word. */
 export const sysctlOrderId = "sysctl order";

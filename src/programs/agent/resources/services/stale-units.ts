@@ -7,7 +7,7 @@ import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { askSystemctl, type Runner } from "./systemctl.ts";
 import { namesIn, valuesIn } from "./systemd-unit.ts";
-import { unlessRefused } from "../resource-refusal.ts";
+import { unlessRefused } from "../../../../adapters/os/refused.ts";
 
 const notesFolder = "/run/vigo/stale-units";
 const properties = "--property=Id,LoadState,NeedDaemonReload,FragmentPath,DropInPaths";
