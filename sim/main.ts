@@ -12,7 +12,7 @@ import { readTypedValues } from "../src/adapters/input/command-line.ts";
 import { addBench } from "./cli/bench-command.ts";
 import { addCampaign } from "./cli/campaign-command.ts";
 import { addCompare } from "./cli/compare-command.ts";
-import { refuse } from "./cli/failures.ts";
+import { refuse } from "./host/failures.ts";
 import { addMerge } from "./cli/merge-command.ts";
 import { addFuzz } from "./cli/fuzz-command.ts";
 import { addImport } from "./cli/import-command.ts";
@@ -22,7 +22,7 @@ import { addReal } from "./cli/real-command.ts";
 import { addRehearse } from "./cli/rehearse-command.ts";
 import { addReplay } from "./cli/replay-command.ts";
 import { addRun } from "./cli/run-command.ts";
-import { outOfMemory } from "./cli/heap.ts";
+import { outOfMemory } from "./host/heap.ts";
 import { LostOrder } from "./cli/threads.ts";
 import { addAuthoring } from "./cli/authoring-commands.ts";
 

@@ -3,7 +3,7 @@ import { required } from "../../src/core/kernel/assert.ts";
 import { secondUs } from "../../src/core/kernel/time.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { loadScenario } from "../scenario/load.ts";
-import { play, type PlayOptions, type Verdict } from "../scenario/play.ts";
+import { play, type PlayOptions, type Verdict } from "../play/play.ts";
 import { medianOf, repeated, timed, type Report } from "./figure.ts";
 
 /** Simulated time divided by real time, for eight bolts: idle, with 800 agents, and with encoding and Ed25519. */

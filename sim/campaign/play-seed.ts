@@ -7,7 +7,7 @@
 import { inspect } from "node:util";
 import { required } from "../../src/core/kernel/assert.ts";
 import { listenToMarks } from "../../src/core/kernel/mark.ts";
-import { reportOf, type RunReport } from "../cli/report.ts";
+import { reportOf, type RunReport } from "../report/verdict-text.ts";
 import {
   generateScenario,
   loadGenerated,
@@ -19,7 +19,7 @@ import {
 import { failureKeyOf, shrink } from "../fuzz/shrink.ts";
 import { originOf } from "../releases/origin.ts";
 import type { Scenario } from "../scenario/grammar.ts";
-import { play } from "../scenario/play.ts";
+import { play } from "../play/play.ts";
 import { aim } from "./aim.ts";
 import { findCause, kindsOf, type Cause } from "./causes.ts";
 import { cellsMet, type Coverage } from "./coverage.ts";

@@ -2,10 +2,10 @@
  * What the runs of a campaign have reached: the kinds of steps, of successful answers and of faults, the marks in rare
  * branches of the core, and the excuses of oracles. A campaign proves nothing about the rest, so it names that.
  */
-import type { Reach } from "../model/judge.ts";
+import type { Reach } from "../promises/judge.ts";
 import { faultForms } from "../scenario/fault-forms.ts";
 import { wordOf } from "../world/order-words.ts";
-import type { ScenarioRun } from "../scenario/scenario-run.ts";
+import type { ScenarioRun } from "../play/scenario-run.ts";
 import { stepForms } from "../scenario/steps.ts";
 import type { Coverage } from "./coverage.ts";
 import { marks } from "./gen/marks.ts";

@@ -2,10 +2,10 @@
 import { writeFileSync } from "node:fs";
 import type { Command } from "commander";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
-import { openScenarios, shippedFolder, warningsOf } from "./files.ts";
+import { openScenarios, shippedFolder, warningsOf } from "../host/files.ts";
 import { firstScenario } from "./first-scenario.ts";
 import { formsText } from "./forms-text.ts";
-import { notWrittenText } from "./out-file.ts";
+import { notWrittenText } from "../host/out-file.ts";
 
 export function addAuthoring(root: Command): void {
   root

@@ -19,10 +19,10 @@ import { isAimed, newShard, optionsOf, seedsOf, shardsMax, topicOf, type Shard }
 import { allTopics, topics, type Topic } from "../fuzz/generated-scenario.ts";
 import { causeText } from "./campaign-text.ts";
 import { canPlayTopics } from "./earlier-release.ts";
-import { refuse } from "./failures.ts";
+import { refuse } from "../host/failures.ts";
 import { reportShards, withReportOptions, type ReportOptions } from "./merge-command.ts";
 import { interval, workers, type Interval } from "./option-values.ts";
-import { canWrite, unwrittenText, writePieces } from "./out-file.ts";
+import { canWrite, unwrittenText, writePieces } from "../host/out-file.ts";
 import { playSeeds } from "./play-seeds.ts";
 import { withProgress } from "./progress.ts";
 import { readShard, shardPath, writeShard } from "./shard-files.ts";

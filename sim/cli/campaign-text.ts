@@ -6,7 +6,7 @@ import { cellOf, faultKinds, type Coverage } from "../campaign/coverage.ts";
 import { phases } from "../campaign/phases.ts";
 import type { Summary } from "../campaign/summary.ts";
 import { junitText } from "./junit.ts";
-import { spanText } from "./report.ts";
+import { spanText } from "../report/verdict-text.ts";
 
 const unfinishedMax = 10;
 /** The most names in one line; JSON has all. */

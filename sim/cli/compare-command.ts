@@ -13,12 +13,12 @@ import { refusalText } from "../../src/adapters/terminal/refusal-text.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { differenceLines, lineProbe, parseEventLine } from "../report/event-lines.ts";
-import { play } from "../scenario/play.ts";
-import { openScenarios } from "./files.ts";
-import { fittingFiles } from "./heap.ts";
+import { play } from "../play/play.ts";
+import { openScenarios } from "../host/files.ts";
+import { fittingFiles } from "../host/heap.ts";
 import { whole } from "./option-values.ts";
-import { unwrittenText, writeThrough } from "./out-file.ts";
-import type { RunMode } from "./report.ts";
+import { unwrittenText, writeThrough } from "../host/out-file.ts";
+import type { RunMode } from "../report/verdict-text.ts";
 
 interface CompareOptions extends RunMode {
   readonly seed?: number;

@@ -6,10 +6,10 @@ import { Option, type Command } from "commander";
 import { allTopics } from "../fuzz/generated-scenario.ts";
 import { canPlayTopics } from "./earlier-release.ts";
 import { format, interval, whole, workers, type Interval } from "./option-values.ts";
-import { canWrite } from "./out-file.ts";
+import { canWrite } from "../host/out-file.ts";
 import { fuzzRuns, type FuzzOrder } from "./play-seeds.ts";
 import { withProgress } from "./progress.ts";
-import { linesOf } from "./report.ts";
+import { linesOf } from "../report/verdict-text.ts";
 import { RunOutput, type OutputOptions } from "./run-output.ts";
 import { dieOfSignal, watchSignals } from "./signals.ts";
 

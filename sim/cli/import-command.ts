@@ -8,7 +8,7 @@ import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { importedScenario, readEnvoys, readStatus, type LiveEnvoys } from "../scenario/imported.ts";
 import { decodeText } from "../../src/adapters/input/text.ts";
 import { ordinaryLimits, parseYaml } from "../../src/adapters/yaml/yaml-source.ts";
-import { notWrittenText } from "./out-file.ts";
+import { notWrittenText } from "../host/out-file.ts";
 
 interface ImportOptions {
   readonly server?: string;

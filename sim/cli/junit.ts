@@ -1,5 +1,5 @@
 /** Writes JUnit reports, the XML form of test results that CI systems read. */
-import type { RunReport } from "./report.ts";
+import type { RunReport } from "../report/verdict-text.ts";
 
 export interface JunitFailure {
   readonly type?: string;

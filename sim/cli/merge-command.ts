@@ -4,9 +4,9 @@ import type { Command } from "commander";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
 import { allShards, summaryOf, type LocatedShard } from "../campaign/summary.ts";
 import { campaignJunit, causeText, coverageText, reachText, summaryText } from "./campaign-text.ts";
-import { refuse } from "./failures.ts";
+import { refuse } from "../host/failures.ts";
 import { format, type OutputFormat } from "./option-values.ts";
-import { canWrite, unwrittenText, writePieces } from "./out-file.ts";
+import { canWrite, unwrittenText, writePieces } from "../host/out-file.ts";
 import { readShard, shardPaths } from "./shard-files.ts";
 
 export interface ReportOptions {

@@ -7,7 +7,7 @@ import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { closestWord, quoted, sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { isCheckout } from "../mutants/build.ts";
 import { aboutWords, readCatalog, shippedCatalog, type Mutant } from "../mutants/catalog.ts";
-import { topFolder } from "./files.ts";
+import { topFolder } from "../host/files.ts";
 import { topicFor, tryMutant, type MutantReport } from "./mutant-trial.ts";
 import { tryTogether } from "./mutants-together.ts";
 import { format, interval, workers, type Interval, type OutputFormat } from "./option-values.ts";

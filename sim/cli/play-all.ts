@@ -3,9 +3,9 @@
  * on its scenario and seed alone, so any thread may play it. Threads end with their process.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { ScenarioFile } from "./files.ts";
-import { isLarge } from "./heap.ts";
-import type { RunMode } from "./report.ts";
+import type { ScenarioFile } from "../host/files.ts";
+import { isLarge } from "../host/heap.ts";
+import type { RunMode } from "../report/verdict-text.ts";
 import { playOrder, type PlayOrder, type PlayResult } from "./play-order.ts";
 import { inThreads } from "./threads.ts";
 

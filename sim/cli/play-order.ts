@@ -4,9 +4,9 @@ import { required } from "../../src/core/kernel/assert.ts";
 import { generateScenario, loadGenerated, type Topic } from "../fuzz/generated-scenario.ts";
 import { replayedTimeline, tracedMax } from "../report/record-history.ts";
 import type { RunTimeline } from "../report/timeline.ts";
-import { play } from "../scenario/play.ts";
-import type { ScenarioFile } from "./files.ts";
-import { reportOf, type RunReport, type RunMode } from "./report.ts";
+import { play } from "../play/play.ts";
+import type { ScenarioFile } from "../host/files.ts";
+import { reportOf, type RunReport, type RunMode } from "../report/verdict-text.ts";
 import { writeTrace } from "./trace-text.ts";
 
 /** One run to be played. */

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import type { Cause } from "../campaign/causes.ts";
 import { lostSeed, type SeedOrder, type SeedResult } from "../campaign/play-seed.ts";
 import type { Topic } from "../fuzz/generated-scenario.ts";
-import { unwrittenText, writePieces } from "./out-file.ts";
-import { repeatCommand, type RunReport, type RunMode } from "./report.ts";
+import { unwrittenText, writePieces } from "../host/out-file.ts";
+import { repeatCommand, type RunReport, type RunMode } from "../report/verdict-text.ts";
 import { hangMs, inThreads } from "./threads.ts";
 
 interface SeedsOptions {

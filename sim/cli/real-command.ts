@@ -1,7 +1,7 @@
 /** The options of `vigosim real`. Playing needs sockets and disks, so that code is loaded from sim/real/testbed. */
 import { Option, type Command } from "commander";
 import { format, moment, whole, workers, type OutputFormat } from "./option-values.ts";
-import { realNetworks, type RealNetwork } from "./report.ts";
+import { realNetworks, type RealNetwork } from "../report/verdict-text.ts";
 
 export interface RealOptions {
   readonly on?: RealNetwork;

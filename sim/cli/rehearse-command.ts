@@ -27,11 +27,11 @@ import { readFolder } from "../scenario/folders.ts";
 import { Hostnames } from "../scenario/hostnames.ts";
 import { boltNames } from "../scenario/load.ts";
 import { harmKinds, type HarmKind } from "../world/harms.ts";
-import { refuse } from "./failures.ts";
-import { openScenarios } from "./files.ts";
-import { fittingFiles } from "./heap.ts";
+import { refuse } from "../host/failures.ts";
+import { openScenarios } from "../host/files.ts";
+import { fittingFiles } from "../host/heap.ts";
 import { moment, whole, workers } from "./option-values.ts";
-import { canWrite, unwrittenText, writePieces } from "./out-file.ts";
+import { canWrite, unwrittenText, writePieces } from "../host/out-file.ts";
 import { withProgress } from "./progress.ts";
 import { inThreads } from "./threads.ts";
 

@@ -1,9 +1,9 @@
 /** `vigosim run`: plays scenarios and prints their verdicts. */
 import type { Command } from "commander";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
-import { openScenarios, warningsOf, type ScenarioFile } from "./files.ts";
+import { openScenarios, warningsOf, type ScenarioFile } from "../host/files.ts";
 import { tuneEngineForFleets } from "./engine-flags.ts";
-import { fittingFiles, isLarge } from "./heap.ts";
+import { fittingFiles, isLarge } from "../host/heap.ts";
 import { format, interval, moment, whole, workers, type Interval, type OutputFormat } from "./option-values.ts";
 import { showStatus } from "./show-status.ts";
 import { playAll } from "./play-all.ts";

@@ -3,8 +3,8 @@ import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.t
 import { reportPage, viewerScript, type ReportedRun } from "../report/page.ts";
 import { junitOfRuns } from "./junit.ts";
 import type { OutputFormat } from "./option-values.ts";
-import { unwrittenText, whyUnwritable, writePieces } from "./out-file.ts";
-import { linesOf, repeatCommand, summaryOf, type RunMode } from "./report.ts";
+import { unwrittenText, whyUnwritable, writePieces } from "../host/out-file.ts";
+import { linesOf, repeatCommand, summaryOf, type RunMode } from "../report/verdict-text.ts";
 
 export interface OutputOptions extends RunMode {
   readonly junit?: string;

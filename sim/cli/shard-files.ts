@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { quoted } from "../../src/core/kernel/text.ts";
 import { seedsOf, shardSchema, type Shard } from "../campaign/shard.ts";
-import { whyNot } from "./out-file.ts";
+import { whyNot } from "../host/out-file.ts";
 
 const bytesMax = 64 * 1_048_576;
 

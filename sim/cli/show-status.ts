@@ -4,9 +4,9 @@ import { listingText } from "../../src/adapters/terminal/output-formats.ts";
 import type { Paint } from "../../src/adapters/terminal/colors.ts";
 import { statusListing } from "../../src/adapters/terminal/status-listing.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
-import { playUntil } from "../scenario/play.ts";
+import { playUntil } from "../play/play.ts";
 import { boltNames } from "../scenario/load.ts";
-import type { ScenarioFile } from "./files.ts";
+import type { ScenarioFile } from "../host/files.ts";
 
 /** The options of `run` that are used here; `until` in µs. */
 export interface ShowOptions {

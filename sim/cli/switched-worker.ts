@@ -1,5 +1,5 @@
 /** A thread of a build with switches (sim/mutants/switches.ts). It plays each seed with the bugs that it is told. */
-import type { Violation } from "../check/violation.ts";
+import type { Violation } from "../invariants/violation.ts";
 import type { Topic } from "../fuzz/generated-scenario.ts";
 import { playOrder } from "./play-order.ts";
 import { serveOrders } from "./threads.ts";

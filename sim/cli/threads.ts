@@ -5,7 +5,7 @@
 import { once } from "node:events";
 import { parentPort, Worker, type ResourceLimits } from "node:worker_threads";
 import { required } from "../../src/core/kernel/assert.ts";
-import { errorCode } from "./failures.ts";
+import { errorCode } from "../host/failures.ts";
 
 /**
  * A thread that plays gets a young generation four times as large as V8's own choice: a check-in leaves little behind,

@@ -1,7 +1,7 @@
 /** Writes the trace of a run as JSON lines, each with one event and the event that caused it. */
-import type { Verdict } from "../scenario/play.ts";
+import type { Verdict } from "../play/play.ts";
 import { kindNames } from "../world/kinds.ts";
-import { writePieces } from "./out-file.ts";
+import { writePieces } from "../host/out-file.ts";
 
 /** Lines written at once. */
 const pieceLines = 10_000;

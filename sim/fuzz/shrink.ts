@@ -1,5 +1,5 @@
 /** Makes a generated scenario smaller and plainer as long as it still fails in the same way. */
-import type { Violation } from "../check/violation.ts";
+import type { Violation } from "../invariants/violation.ts";
 import type { GeneratedScenario } from "./generated-scenario.ts";
 
 /** Shrinking ends after so many attempts, or earlier when nothing more can be removed. */

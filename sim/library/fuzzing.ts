@@ -3,7 +3,7 @@ import { z } from "zod";
 import { contentText } from "../scenario/content-text.ts";
 import { allTopics, fileContent, generateScenario, type GeneratedScenario } from "../fuzz/generated-scenario.ts";
 import { failureKeyOf, shrinking } from "../fuzz/shrink.ts";
-import { errorCode } from "../cli/failures.ts";
+import { errorCode } from "../host/failures.ts";
 import type { Scenario } from "./gen/schemas.ts";
 import { argument } from "./misuse.ts";
 import { isBuiltIn } from "./own-oracles.ts";

@@ -1,6 +1,6 @@
 /** The oracles that a user of the library has added to a run: when each is due, and what they have found. */
 import { z } from "zod";
-import { Violations } from "../check/violation.ts";
+import { Violations } from "../invariants/violation.ts";
 import { span } from "../scenario/fields.ts";
 import { anyFunction, argument, synchronous, wrongCall } from "./misuse.ts";
 import type { Oracle, World } from "./surface.ts";

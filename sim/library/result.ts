@@ -1,13 +1,13 @@
 /** The result of a run for users of the library, and its report. */
 import { z } from "zod";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
-import type { Violation } from "../check/violation.ts";
-import { writePieces } from "../cli/out-file.ts";
-import { findingLines, reportOf, spanText, type RunReport } from "../cli/report.ts";
+import type { Violation } from "../invariants/violation.ts";
+import { writePieces } from "../host/out-file.ts";
+import { findingLines, reportOf, spanText, type RunReport } from "../report/verdict-text.ts";
 import { reportPage, viewerScript } from "../report/page.ts";
 import { replayedTimeline } from "../report/record-history.ts";
 import { contentText } from "../scenario/content-text.ts";
-import { play, type PlayOptions, type Verdict } from "../scenario/play.ts";
+import { play, type PlayOptions, type Verdict } from "../play/play.ts";
 import { argument, problemLines, simError } from "./misuse.ts";
 import { unsavedFile, type Script } from "./script.ts";
 import type { Result } from "./surface.ts";

@@ -1,11 +1,11 @@
 /** The two builds of a run that mixes releases. Each reads what the other has stored as bytes. */
 import type { PolicyMark } from "../../src/core/fleet-model/agent.ts";
 import type { Write } from "../../src/core/protocol/durable.ts";
-import type { Checker } from "../check/checker.ts";
+import type { Checker } from "../invariants/checker.ts";
 import { thisBuild, type AgentFiles, type Build } from "../world/build.ts";
 import type { SimWorld } from "../world/world.ts";
 import { loadEarlierRelease } from "./earlier-build.ts";
-import { earlierRelease, type ReleaseName } from "./names.ts";
+import { earlierRelease, type ReleaseName } from "../world/release-names.ts";
 import { ownFormats, partsOf, Storage, type Formats } from "./storage.ts";
 
 export function buildsOf({ signatures }: SimWorld, checker: Checker): Record<ReleaseName, Build> {

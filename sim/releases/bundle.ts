@@ -12,7 +12,7 @@ import * as keys from "../../src/core/driver/keys.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { isCheckout } from "../mutants/build.ts";
-import { earlierRelease } from "./names.ts";
+import { earlierRelease } from "../world/release-names.ts";
 
 const exported = {
   "adapters/crypto/install-sha256": "",

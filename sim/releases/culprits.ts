@@ -1,7 +1,7 @@
 /** Who has to have run the earlier release, and in which state, for an excuse to fit a violation. */
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import { successorOf } from "../../src/core/roster/routing.ts";
-import type { Violation } from "../check/violation.ts";
+import type { Violation } from "../invariants/violation.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";

@@ -2,7 +2,7 @@
  * An excuse that counts only in a run that mixes releases. Oracles and judges know nothing of releases, so it picks out
  * their violations: by what they say, by who has run the earlier release, and by what has happened in the run.
  */
-import { declareExcuse, type Excuse } from "../check/excuse.ts";
+import { declareExcuse, type Excuse } from "../invariants/excuse.ts";
 import type { Culprit } from "./culprits.ts";
 
 export interface Case {

@@ -4,9 +4,9 @@ import type { BoltId } from "../../src/core/kernel/id.ts";
 import { matchesText } from "../../src/core/pattern/glob.ts";
 import { decodePolicy, policyLevel } from "../../src/core/policy/codec.ts";
 import type { AdminRequest } from "../../src/core/protocol/admin.ts";
-import type { Checker } from "../check/checker.ts";
-import type { Violation } from "../check/violation.ts";
-import type { History } from "../model/history.ts";
+import type { Checker } from "../invariants/checker.ts";
+import type { Violation } from "../invariants/violation.ts";
+import type { History } from "../promises/history.ts";
 import { AgentInstallation } from "../world/agent-upgrade.ts";
 import type { Build } from "../world/build.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
@@ -18,7 +18,7 @@ import { Culprits } from "./culprits.ts";
 import { findExcuse, type Circumstances } from "./earlier-excuse.ts";
 import { knownFaults, lostAnswer, lostAnswerCodes } from "./known-faults.ts";
 import { limits } from "./limits.ts";
-import { earlierLevel, earlierRelease, versions, type ReleaseName, type ReleaseSettings } from "./names.ts";
+import { earlierLevel, earlierRelease, versions, type ReleaseName, type ReleaseSettings } from "../world/release-names.ts";
 
 /** How long the first run of a new agent takes, when its bolt upgrades it. */
 const trialUs = 2_000_000;

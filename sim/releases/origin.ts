@@ -1,6 +1,6 @@
 /** Tells which release a failure of a mixed run comes from, by playing its scenario with each release alone. */
 import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
-import { earlierRelease, type ReleaseName } from "./names.ts";
+import { earlierRelease, type ReleaseName } from "../world/release-names.ts";
 
 /** A sentence for whoever has to look into the failure. `fails` says whether a scenario fails in the same way. */
 export function originOf(scenario: Scenario, fails: (alone: Scenario) => boolean): string {

@@ -3,7 +3,7 @@ import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { recordedText } from "../../src/core/wire/recorded.ts";
 import type { Probe } from "../loop/probe.ts";
 import { eventText } from "../scenario/event-text.ts";
-import type { ScenarioRun } from "../scenario/scenario-run.ts";
+import type { ScenarioRun } from "../play/scenario-run.ts";
 import { recordText } from "./trace-index.ts";
 
 export interface EventLine {

@@ -6,7 +6,7 @@ import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import type { LoopEvent } from "../loop/probe.ts";
 import { eventText } from "../scenario/event-text.ts";
 import type { Fault } from "../scenario/fault-forms.ts";
-import type { ScenarioRun } from "../scenario/scenario-run.ts";
+import type { ScenarioRun } from "../play/scenario-run.ts";
 import { holdsOn, type LinkRule } from "../world/link-conditions.ts";
 import type { FaultLane } from "./history.ts";
 import { lasting } from "./timeline.ts";

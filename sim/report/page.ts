@@ -1,8 +1,8 @@
 /** The report that `vigosim run --report` writes: one HTML file that needs nothing else, and no network. */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { repeatCommand, spanText, type RunReport, type RunMode } from "../cli/report.ts";
-import type { LogEntry } from "../scenario/event-log.ts";
+import { repeatCommand, spanText, type RunReport, type RunMode } from "./verdict-text.ts";
+import type { LogEntry } from "../play/event-log.ts";
 import type { MachineEntry, MachineHistory } from "./machine-log.ts";
 import { Markup, markup } from "./markup.ts";
 import { preciseText, spaceTime } from "./space-time.ts";

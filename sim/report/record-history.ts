@@ -2,8 +2,8 @@
 import { gzipSync } from "node:zlib";
 import { required } from "../../src/core/kernel/assert.ts";
 import type { Scenario } from "../scenario/grammar.ts";
-import { play, type PlayOptions, type Verdict } from "../scenario/play.ts";
-import type { ScenarioRun } from "../scenario/scenario-run.ts";
+import { play, type PlayOptions, type Verdict } from "../play/play.ts";
+import type { ScenarioRun } from "../play/scenario-run.ts";
 import { HistoryProbe } from "./history-probe.ts";
 import type { History } from "./history.ts";
 import { MachineLog, type MachineHistory } from "./machine-log.ts";

@@ -2,8 +2,8 @@
  * The space-time diagram of a timeline as SVG: a lane for each bolt, a line for each message, a band for each fault,
  * and a mark for each step.
  */
-import { spanText } from "../cli/report.ts";
-import type { Violation } from "../check/violation.ts";
+import { spanText } from "./verdict-text.ts";
+import type { Violation } from "../invariants/violation.ts";
 import { labelWidth, rowFinder, stepRows } from "./history.ts";
 import { markup, type Markup } from "./markup.ts";
 import type { RunTimeline } from "./timeline.ts";

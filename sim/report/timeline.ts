@@ -3,14 +3,14 @@
  * its messages, faults, steps and log entries, and the causes of each violation.
  */
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
-import type { Violation } from "../check/violation.ts";
+import type { Violation } from "../invariants/violation.ts";
 import type { TraceRecord } from "../loop/trace.ts";
-import type { LogEntry } from "../scenario/event-log.ts";
+import type { LogEntry } from "../play/event-log.ts";
 import { eventText } from "../scenario/event-text.ts";
 import { faultForms } from "../scenario/fault-forms.ts";
 import type { Scenario } from "../scenario/grammar.ts";
-import type { Verdict } from "../scenario/play.ts";
-import type { ScenarioRun } from "../scenario/scenario-run.ts";
+import type { Verdict } from "../play/play.ts";
+import type { ScenarioRun } from "../play/scenario-run.ts";
 import type { Step } from "../scenario/steps.ts";
 import { secondsText, type StepMark } from "./history.ts";
 import type { MachineHistory } from "./machine-log.ts";

@@ -11,7 +11,7 @@ import { parseDuration } from "../../src/adapters/yaml/units.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
 import { allMarks } from "../../src/core/protocol/status.ts";
 import { noteTexts } from "../../src/core/rooms/context.ts";
-import { copyStates } from "../check/copies.ts";
+import { copyStates } from "../invariants/copies.ts";
 import { moment, name, names } from "./fields.ts";
 import { loadStateForms } from "./load-forms.ts";
 import { machineStateForms } from "./machine-state-forms.ts";

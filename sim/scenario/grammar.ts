@@ -6,7 +6,7 @@ import { z } from "zod";
 import { size } from "../../src/adapters/yaml/amounts.ts";
 import { micros } from "../../src/core/kernel/time.ts";
 import { tinyLimits } from "../../src/core/protocol/tiny-limits.ts";
-import { releaseField } from "../releases/names.ts";
+import { releaseField } from "../world/release-names.ts";
 import { expectationSchema } from "./expectation-forms.ts";
 import { faultSchema } from "./fault-forms.ts";
 import { costs, habitFields, speed } from "./load-forms.ts";

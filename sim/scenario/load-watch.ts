@@ -5,8 +5,8 @@
 import { required } from "../../src/core/kernel/assert.ts";
 import { secondUs } from "../../src/core/kernel/time.ts";
 import type { Complaint, Path } from "../../src/adapters/yaml/problem.ts";
-import type { Checker } from "../check/checker.ts";
-import { Service } from "../check/service.ts";
+import type { Checker } from "../invariants/checker.ts";
+import { Service } from "../invariants/service.ts";
 import { benchCosts, forEachCost } from "../world/costs.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";

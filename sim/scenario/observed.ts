@@ -4,7 +4,7 @@ import type { Finding } from "../../src/adapters/status/finding.ts";
 import type { BoltJson, StatusJson } from "../../src/adapters/status/status-json.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { RolloutBrief } from "../../src/core/protocol/rollouts.ts";
-import type { copyStates } from "../check/copies.ts";
+import type { copyStates } from "../invariants/copies.ts";
 import type { ObservedLoad } from "./load-forms.ts";
 import type { MachineState } from "./machine-state-forms.ts";
 import type { Folders } from "./publish.ts";

@@ -1,6 +1,6 @@
 /** Finds out whether a scenario mixes releases, and checks the settings and steps that do. */
 import type { Complaint, Path } from "../../src/adapters/yaml/problem.ts";
-import { earlierRelease } from "../releases/names.ts";
+import { earlierRelease } from "../world/release-names.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
 import type { Hostnames } from "./hostnames.ts";
 

@@ -17,7 +17,7 @@ import type { Signer } from "../../src/core/wire/signatures.ts";
 import { encodeFrame, isPresenting } from "../../src/core/wire/frames.ts";
 import { strangerRefusal } from "../../src/core/wire/stream-refusals.ts";
 import { Loop } from "../loop/loop.ts";
-import type { ReleaseName } from "../releases/names.ts";
+import type { ReleaseName } from "./release-names.ts";
 import { SimRandom, randomStreams } from "./sim-random.ts";
 import type { Delivery } from "./connection.ts";
 import type { EnrollmentSettings } from "../../src/core/agent/machine.ts";

@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Recorder } from "../../src/core/driver/recorder.ts";
 import { loadScenario } from "../../sim/scenario/load.ts";
-import { play } from "../../sim/scenario/play.ts";
+import { play } from "../../sim/play/play.ts";
 import { programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 

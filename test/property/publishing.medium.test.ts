@@ -1,7 +1,7 @@
 /** Schedules of publishing over a whole spanner: splits, crashes between effects, and one policy in the end. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Verdict } from "../../sim/scenario/play.ts";
+import type { Verdict } from "../../sim/play/play.ts";
 import { playLines } from "../support/play-lines.ts";
 
 function play(seed: number, ...lines: string[]): Verdict {

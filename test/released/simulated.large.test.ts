@@ -2,14 +2,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { shippedScenario } from "../../sim/cli/files.ts";
+import { shippedScenario } from "../../sim/host/files.ts";
 import { tryMutant } from "../../sim/cli/mutant-trial.ts";
 import { generateScenario, loadGenerated } from "../../sim/fuzz/generated-scenario.ts";
 import { readCatalog } from "../../sim/mutants/catalog.ts";
 import { originOf } from "../../sim/releases/origin.ts";
 import type { Scenario } from "../../sim/scenario/grammar.ts";
 import { loadScenario } from "../../sim/scenario/load.ts";
-import { play, type Verdict } from "../../sim/scenario/play.ts";
+import { play, type Verdict } from "../../sim/play/play.ts";
 import { mixesReleases } from "../../sim/scenario/releases.ts";
 import { playLines } from "../support/play-lines.ts";
 import { advance, askSim } from "../support/sim-fleet.ts";
@@ -68,7 +68,7 @@ test("a freeze names an earlier bolt and works on an earlier agent, and a hold s
 });
 
 test("a mended fault is back where the earlier release runs, and is named", () => {
-  const scenario = shippedScenario("found/tokens-on-a-full-disk.yaml");
+  const scenario = shippedScenario("found/enrollment/tokens-on-a-full-disk.yaml");
   const earlier = played({ ...scenario, expect: [], bolts: { ...scenario.bolts, release: "ab8d57b0" } });
   expect(earlier.violations).toEqual([]);
   expect(earlier.run.checker.excused).toContain("a fault of ab8d57b0: refused orders show among the tokens");

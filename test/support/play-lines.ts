@@ -1,6 +1,6 @@
 /** Plays a scenario given as lines. */
 import { loadScenario } from "../../sim/scenario/load.ts";
-import { play, type PlayOptions, type Verdict } from "../../sim/scenario/play.ts";
+import { play, type PlayOptions, type Verdict } from "../../sim/play/play.ts";
 
 const plain: PlayOptions = { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 };
 

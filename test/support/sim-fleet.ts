@@ -1,6 +1,6 @@
 /** Operators' requests about the fleet of a simulated spanner. */
-import { servingBolts } from "../../sim/check/placements.ts";
-import type { Verdict } from "../../sim/scenario/play.ts";
+import { servingBolts } from "../../sim/invariants/placements.ts";
+import type { Verdict } from "../../sim/play/play.ts";
 import type { SimEnvoy } from "../../sim/world/envoy.ts";
 import type { SavedEnrollment } from "../../src/core/agent/machine.ts";
 import { allEnvoys, type ReadPreference } from "../../src/core/protocol/envoys.ts";

@@ -1,6 +1,6 @@
 /** Runs that agents of a simulated spanner tell their bolts. */
 import { expect } from "vitest";
-import type { Verdict } from "../../sim/scenario/play.ts";
+import type { Verdict } from "../../sim/play/play.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import type { ResourceOutcome, Run } from "../../src/core/fleet-model/run.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";

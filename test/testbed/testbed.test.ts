@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { RunReport } from "../../sim/cli/report.ts";
+import type { RunReport } from "../../sim/report/verdict-text.ts";
 import { programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 

@@ -2,8 +2,8 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { shippedFolder } from "../../sim/cli/files.ts";
-import type { RunReport } from "../../sim/cli/report.ts";
+import { shippedFolder } from "../../sim/host/files.ts";
+import type { RunReport } from "../../sim/report/verdict-text.ts";
 import { longTest } from "../support/patience.ts";
 import { programs } from "../support/run-program.ts";
 

@@ -1,7 +1,7 @@
 /** The oracles stay honest: their excuses stand in the manual, and the model of promises does not know the rooms. */
 import { expect, test } from "vitest";
-import { declaredExcuses } from "../../sim/check/excuse.ts";
-import "../../sim/scenario/play.ts";
+import { declaredExcuses } from "../../sim/invariants/excuse.ts";
+import "../../sim/play/play.ts";
 import { importsOf, loadSources } from "./source.ts";
 
 /** A text as it is read: on one line, and with the words of its links. */
@@ -19,7 +19,7 @@ test("SM-101 every excuse quotes a sentence of the manual, and names a check tha
 });
 
 test("SM-102 the model of promises imports nothing of the rooms, and does not look into a bolt", () => {
-  const model = loadSources(["sim/model"], [".ts"]);
+  const model = loadSources(["sim/promises"], [".ts"]);
   expect(model.length).toBeGreaterThan(5);
   const looking = model.filter(
     (source) =>

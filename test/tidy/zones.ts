@@ -12,7 +12,7 @@ export const core = "src/core/";
 const corePackages = ["@noble/hashes/", "@noble/ed25519", "@bufbuild/protobuf"];
 
 /** Files of sim that run worker processes or measure how long something took, and the ones that play in real time. */
-const wallClockFiles = ["sim/main.ts", "sim/bench/", "sim/cli/", "sim/real/"];
+const wallClockFiles = ["sim/main.ts", "sim/bench/", "sim/cli/", "sim/host/", "sim/real/"];
 
 const noClock = "TI-2 core rooms have no clock and no timers";
 const noChance = "TI-3 core rooms have no randomness of their own";

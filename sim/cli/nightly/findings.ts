@@ -2,9 +2,9 @@
 import { join } from "node:path";
 import { quoted } from "../../../src/core/kernel/text.ts";
 import { junitText, secondsOf } from "../junit.ts";
-import { writePieces } from "../out-file.ts";
+import { writePieces } from "../../host/out-file.ts";
 import type { FuzzRun } from "../play-seeds.ts";
-import { linesOf } from "../report.ts";
+import { linesOf } from "../../report/verdict-text.ts";
 
 const suites = ["properties", "scenarios"] as const;
 type Suite = (typeof suites)[number];

@@ -16,8 +16,8 @@ import { parseArgs } from "node:util";
 import { allTopics, topics as usualTopics } from "../../fuzz/generated-scenario.ts";
 import { whyUnavailable } from "../../releases/bundle.ts";
 import { tuneEngine } from "../engine-flags.ts";
-import { topFolder } from "../files.ts";
-import { whyNoFolder, whyUnwritable } from "../out-file.ts";
+import { topFolder } from "../../host/files.ts";
+import { whyNoFolder, whyUnwritable } from "../../host/out-file.ts";
 import { fuzzRuns } from "../play-seeds.ts";
 import { Findings, type PropertyResult } from "./findings.ts";
 

@@ -2,7 +2,7 @@
  * The theme `releases` of random scenarios: servers and agents of two releases, which are upgraded and go back,
  * in some seeds amid rollouts.
  */
-import { earlierRelease } from "../../releases/names.ts";
+import { earlierRelease } from "../../world/release-names.ts";
 import {
   momentAfter,
   momentText,

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Report } from "../../bench/figure.ts";
-import { shippedScenario, topFolder } from "../../cli/files.ts";
+import { shippedScenario, topFolder } from "../../host/files.ts";
 
 export type Sizes = Readonly<Record<string, number>>;
 type Run<Given> = (report: Report, sizes: Given) => void | Promise<void>;

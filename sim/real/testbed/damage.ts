@@ -17,7 +17,7 @@ import { newCaValidity } from "../../../src/adapters/checks/certificate-dates.ts
 import { issueCa, issueLeaf } from "../../../src/adapters/crypto/certificate.ts";
 import { backupPathOf } from "../../../src/adapters/os/backed-up-file.ts";
 import { assertNever, required } from "../../../src/core/kernel/assert.ts";
-import { tailOf } from "../../scenario/damage-faults.ts";
+import { tailOf } from "../../play/damage-faults.ts";
 import type { DamageFault, Fault } from "../../scenario/fault-forms.ts";
 import type { RealRun } from "./real-run.ts";
 import { copyFolder, type RealServer } from "./server.ts";

@@ -1,8 +1,8 @@
 /** Starts faults on real machines and schedules their end, with the meaning that apply-fault.ts gives them. */
 import { join } from "node:path";
 import { Bug } from "../../../src/core/kernel/assert.ts";
-import type { AgentFault } from "../../scenario/apply-agent-fault.ts";
-import type { MachineFault } from "../../scenario/apply-fault.ts";
+import type { AgentFault } from "../../play/apply-agent-fault.ts";
+import type { MachineFault } from "../../play/apply-fault.ts";
 import { agentsOf } from "../../scenario/hostnames.ts";
 import { isDamageFault, type Fault } from "../../scenario/fault-forms.ts";
 import { applyLinkFault, isLinkFault, type Links } from "../../scenario/link-faults.ts";

@@ -1,5 +1,5 @@
 /** The parts of a real run that its servers and agents use. */
-import type { LogEntry } from "../../scenario/event-log.ts";
+import type { LogEntry } from "../../play/event-log.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import type { Ended, Programs } from "./programs.ts";
 import type { Schedule } from "./schedule.ts";

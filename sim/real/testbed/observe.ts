@@ -16,7 +16,7 @@ import type { State } from "../../scenario/expectation-forms.ts";
 import { stateOf } from "../../scenario/expectations.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import type { MachineState } from "../../scenario/machine-state-forms.ts";
-import { lookAtMachines } from "../../scenario/machine-states.ts";
+import { lookAtMachines } from "../../play/machine-states.ts";
 import type { MachinesSeen, ObservedBolt, ObservedRun, Serving } from "../../scenario/observed.ts";
 import { policyText, type Folders } from "../../scenario/publish.ts";
 import { differenceOn } from "./own-policy.ts";

@@ -3,14 +3,14 @@
  * run, the rehearsal, tells when to check, at which moments no request should be open, and what final state to expect.
  */
 import { playStep, successOf } from "../../scenario/steps.ts";
-import type { RealNetwork } from "../../cli/report.ts";
+import type { RealNetwork } from "../../report/verdict-text.ts";
 import { endOf, healedAt } from "../../scenario/bounds.ts";
-import type { LogEntry } from "../../scenario/event-log.ts";
+import type { LogEntry } from "../../play/event-log.ts";
 import { eventText } from "../../scenario/event-text.ts";
 import { Expectations, periodOf } from "../../scenario/expectations.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
-import type { Verdict } from "../../scenario/play.ts";
-import { refusalsOf, strictViolations } from "../../scenario/refusals.ts";
+import type { Verdict } from "../../play/play.ts";
+import { refusalsOf, strictViolations } from "../../play/refusals.ts";
 import { SimRandom, randomStreams } from "../../world/sim-random.ts";
 import { planDamage } from "./damage.ts";
 import { performFault } from "./faults.ts";

@@ -1,7 +1,7 @@
 /** Finds the parts of a scenario that real processes cannot play, before anything starts. */
 import { loadServerConfig } from "../../../src/adapters/config/find-config.ts";
 import type { Complaint, Path } from "../../../src/adapters/yaml/problem.ts";
-import type { RealNetwork } from "../../cli/report.ts";
+import type { RealNetwork } from "../../report/verdict-text.ts";
 import { agentsStartedBy, endOf } from "../../scenario/bounds.ts";
 import { stateOf } from "../../scenario/expectations.ts";
 import type { Fault } from "../../scenario/fault-forms.ts";

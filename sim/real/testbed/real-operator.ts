@@ -10,7 +10,7 @@ import { planPath } from "../../../src/core/policy/plan.ts";
 import { linesPath, policyFolders } from "../../../src/core/policy/validity.ts";
 import type { ReadSource } from "../../../src/core/protocol/envoys.ts";
 import { noPeers } from "../../../src/core/protocol/pair.ts";
-import { comparedText } from "../../scenario/answers.ts";
+import { comparedText } from "../../play/answers.ts";
 import { agentsOf } from "../../scenario/hostnames.ts";
 import {
   typed,

@@ -2,11 +2,11 @@
 import { join } from "node:path";
 import { required } from "../../../src/core/kernel/assert.ts";
 import { trialLicenses } from "../../../src/programs/trial/trial.ts";
-import { Violations } from "../../check/violation.ts";
-import { EventLog, type LogEntry } from "../../scenario/event-log.ts";
+import { Violations } from "../../invariants/violation.ts";
+import { EventLog, type LogEntry } from "../../play/event-log.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import { boltNames } from "../../scenario/load.ts";
-import type { RefusedOrder } from "../../scenario/scenario-run.ts";
+import type { RefusedOrder } from "../../play/scenario-run.ts";
 import type { HeldInvite } from "../../scenario/steps/operator.ts";
 import { RealAgent, type Enrollment } from "./agent.ts";
 import type { MachineContext } from "./machine-context.ts";

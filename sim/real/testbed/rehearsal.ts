@@ -3,9 +3,9 @@
  * programs, and in which state it has to end.
  */
 import type { Scenario, ScenarioEvent } from "../../scenario/grammar.ts";
-import { observe } from "../../scenario/observe.ts";
-import { play } from "../../scenario/play.ts";
-import type { ScenarioRun } from "../../scenario/scenario-run.ts";
+import { observe } from "../../play/observe.ts";
+import { play } from "../../play/play.ts";
+import type { ScenarioRun } from "../../play/scenario-run.ts";
 import { commonFacts, factsOf, type Facts } from "./final-state.ts";
 
 export interface Rehearsal {

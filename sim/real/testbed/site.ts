@@ -1,7 +1,7 @@
 /** The network of a real run: all machines are on loopback, or each is in a network namespace of its own. */
 import { required } from "../../../src/core/kernel/assert.ts";
 import { freePort } from "../../../src/programs/trial/trial.ts";
-import type { RealNetwork } from "../../cli/report.ts";
+import type { RealNetwork } from "../../report/verdict-text.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import { segmentRules, segmentsOf } from "../../scenario/segments.ts";
 import { boltNames } from "../../scenario/load.ts";

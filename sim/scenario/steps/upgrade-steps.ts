@@ -6,7 +6,7 @@ import { sha256Hex } from "../../../src/core/kernel/digest.ts";
 import { after, type Micros } from "../../../src/core/kernel/time.ts";
 import { parseHostname } from "../../../src/core/pattern/hostname.ts";
 import type { Signing } from "../../../src/core/policy/signing.ts";
-import { earlierRelease, type ReleaseName } from "../../releases/names.ts";
+import { earlierRelease, type ReleaseName } from "../../world/release-names.ts";
 import { AgentInstallation, archiveOf, upgradeFates } from "../../world/agent-upgrade.ts";
 import { authorsOf } from "../../world/authors.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";

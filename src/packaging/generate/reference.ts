@@ -1,8 +1,8 @@
 /** The pages of docs/reference, made from the schemas of server.yaml and scenarios, the errors and the excuses. */
-import { declaredExcuses } from "../../../sim/check/excuse.ts";
+import { declaredExcuses } from "../../../sim/invariants/excuse.ts";
 import { scenarioJsonSchema } from "../../../sim/scenario/grammar.ts";
 // The oracles declare their excuses when they are loaded.
-import "../../../sim/scenario/play.ts";
+import "../../../sim/play/play.ts";
 import { keysReadAtStart } from "../../adapters/config/reload.ts";
 import { serverJsonSchema } from "../../adapters/config/schema.ts";
 import { required } from "../../core/kernel/assert.ts";

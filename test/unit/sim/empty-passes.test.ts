@@ -1,6 +1,6 @@
 /** A run does not pass unnoticed because nothing happened in it. */
 import { expect, test } from "vitest";
-import { linesOf, reportOf } from "../../../sim/cli/report.ts";
+import { linesOf, reportOf } from "../../../sim/report/verdict-text.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
 import { playLines } from "../../support/play-lines.ts";
 

@@ -1,8 +1,8 @@
 /** An excuse that names checks of `doctor` has a scenario that needs it, and in which one of these checks is not ok. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { declaredExcuses } from "../../../sim/check/excuse.ts";
-import type { ScenarioRun } from "../../../sim/scenario/scenario-run.ts";
+import { declaredExcuses } from "../../../sim/invariants/excuse.ts";
+import type { ScenarioRun } from "../../../sim/play/scenario-run.ts";
 import { checksOf } from "../../../sim/world/doctor.ts";
 import { playLines } from "../../support/play-lines.ts";
 
@@ -12,36 +12,36 @@ import { playLines } from "../../support/play-lines.ts";
  */
 const cases: [words: string, scenario: string, second?: number][] = [
   ["not yet heard of a removal", "removals/restored-writer"],
-  ["not yet heard of a removal", "found/removed-machine-that-a-cut-off-primary-serves"],
-  ["when it was standalone", "found/restored-to-before-its-spanner"],
-  ["lacks the row of the cut", "found/admitted-by-a-removed-bolt-that-was-restored"],
+  ["not yet heard of a removal", "found/standby/removed-machine-that-a-cut-off-primary-serves"],
+  ["when it was standalone", "found/restores/restored-to-before-its-spanner"],
+  ["lacks the row of the cut", "found/restores/admitted-by-a-removed-bolt-that-was-restored"],
   ["forgets a machine's own hold", "limits/a-hold-is-forgotten-with-a-full-disk"],
-  ["forgets a machine's own hold", "found/a-bolt-with-a-full-disk-forgets-a-hold"],
-  ["has ignored a skip", "found/the-others-finish-a-rollout-by-a-skip-that-one-bolt-ignores"],
-  ["earlier heartbeats for a clone's", "found/a-bolt-with-a-frozen-clock-hears-its-earlier-heartbeats"],
+  ["forgets a machine's own hold", "found/freezes/a-bolt-with-a-full-disk-forgets-a-hold"],
+  ["has ignored a skip", "found/rollouts/the-others-finish-a-rollout-by-a-skip-that-one-bolt-ignores"],
+  ["earlier heartbeats for a clone's", "found/membership/a-bolt-with-a-frozen-clock-hears-its-earlier-heartbeats"],
   ["a damaged run", "damage/records-rot"],
-  ["takes no writes", "found/tokens-on-a-full-disk"],
+  ["takes no writes", "found/enrollment/tokens-on-a-full-disk"],
   ["a hand-over that broke off", "limits/a-move-breaks-off", 70],
-  ["counts as silent", "found/a-baking-machine-is-adopted-by-a-bolt-with-another-version"],
+  ["counts as silent", "found/rollouts/a-baking-machine-is-adopted-by-a-bolt-with-another-version"],
   ["blames a version for an outage", "limits/an-outage-ends-during-a-trial"],
-  ["restored server is in another spanner", "found/restored-server-founds-a-spanner"],
+  ["restored server is in another spanner", "found/restores/restored-server-founds-a-spanner"],
   ["keeps a later version", "limits/a-machine-stays-ahead"],
   ["lacks a source file", "limits/the-only-copy-of-a-file-is-lost"],
   ["without a base", "limits/the-base-of-a-rollout-is-lost"],
-  ["finds its hostname taken", "found/adopted-at-one-bolt-and-waiting-at-another"],
+  ["finds its hostname taken", "found/fleet/adopted-at-one-bolt-and-waiting-at-another"],
   ["waits to be admitted", "limits/a-machine-of-a-removed-bolt-waits"],
   ["are both dead", "limits/a-dead-pair-alone-knew-of-a-removal"],
-  ["does not believe its remover", "found/removed-by-a-successor-that-it-never-met"],
-  ["serves nothing in place", "found/a-bolt-restarts-after-a-cut-has-undone-its-signed-version"],
-  ["was failing before", "found/a-late-halt-meets-a-machine-that-was-failing-before"],
+  ["does not believe its remover", "found/membership/removed-by-a-successor-that-it-never-met"],
+  ["serves nothing in place", "found/policy/a-bolt-restarts-after-a-cut-has-undone-its-signed-version"],
+  ["was failing before", "found/rollouts/a-late-halt-meets-a-machine-that-was-failing-before"],
   ["clock runs slow", "limits/a-clock-runs-slow", 560],
-  ["word of a bolt's clone", "found/a-clone-passes-a-wave"],
-  ["never announced", "found/a-restored-standby-finds-machines-in-its-old-copy"],
-  ["content of the newest version", "found/a-restored-bolt-publishes-below-its-lost-version"],
-  ["rests on two clocks", "found/a-standby-with-a-slow-clock-shows-runs-from-its-copy"],
+  ["word of a bolt's clone", "found/rollouts/a-clone-passes-a-wave"],
+  ["never announced", "found/standby/a-restored-standby-finds-machines-in-its-old-copy"],
+  ["content of the newest version", "found/restores/a-restored-bolt-publishes-below-its-lost-version"],
+  ["rests on two clocks", "found/standby/a-standby-with-a-slow-clock-shows-runs-from-its-copy"],
   ["two servers run with one key", "gossip/cloned-identity"],
   ["make a run look old", "limits/a-run-expires-by-a-clock-that-was-behind", 35],
-  ["knew of a leave", "found/all-bolts-forget-a-leave"],
+  ["knew of a leave", "found/membership/all-bolts-forget-a-leave"],
 ];
 
 const claims = declaredExcuses().flatMap(({ name, shownBy }) => ("none" in shownBy ? [] : { name, shownBy }));

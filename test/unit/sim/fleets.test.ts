@@ -1,8 +1,8 @@
 /** The oracle I13 reports planted violations. */
 import { expect, test } from "vitest";
-import { Fleets } from "../../../sim/check/fleets.ts";
-import { compareAnswers } from "../../../sim/scenario/answers.ts";
-import type { Verdict } from "../../../sim/scenario/play.ts";
+import { Fleets } from "../../../sim/invariants/fleets.ts";
+import { compareAnswers } from "../../../sim/play/answers.ts";
+import type { Verdict } from "../../../sim/play/play.ts";
 import type { SimProcess } from "../../../sim/world/process.ts";
 import type { FleetHistory } from "../../../src/core/fleet-model/fleet-history.ts";
 import { FleetTree } from "../../../src/core/fleet-model/fleet-tree.ts";

@@ -1,7 +1,7 @@
 /** Random scenarios: fair, the same for the same seed, and small once they have failed. */
 import { expect, test } from "vitest";
 import { connectMs } from "../../../src/core/agent/delays.ts";
-import { policyOutOfReach } from "../../../sim/check/admitted-limits.ts";
+import { policyOutOfReach } from "../../../sim/invariants/admitted-limits.ts";
 import {
   generateScenario,
   scenarioText,
@@ -14,7 +14,7 @@ import { shrink, failureKeyOf } from "../../../sim/fuzz/shrink.ts";
 import { agentsStartedBy } from "../../../sim/scenario/bounds.ts";
 import { faultForms } from "../../../sim/scenario/fault-forms.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
-import { play } from "../../../sim/scenario/play.ts";
+import { play } from "../../../sim/play/play.ts";
 
 const seeds = Array.from({ length: 4 }, (_, seed) => seed);
 

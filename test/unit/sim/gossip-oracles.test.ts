@@ -1,8 +1,8 @@
 /** The oracles of the spreading of rows and of recordings report what is wrong. */
 import { expect, test } from "vitest";
-import { leaverFindings } from "../../../sim/check/leavers.ts";
-import { replayFindings } from "../../../sim/check/replays.ts";
-import { Spreading } from "../../../sim/check/spreading.ts";
+import { leaverFindings } from "../../../sim/invariants/leavers.ts";
+import { replayFindings } from "../../../sim/invariants/replays.ts";
+import { Spreading } from "../../../sim/invariants/spreading.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import { playLines } from "../../support/play-lines.ts";
 

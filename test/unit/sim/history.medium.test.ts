@@ -1,10 +1,10 @@
 /** The history of a run, and the answers that a report draws from it. */
 import { expect, test } from "vitest";
-import { shippedScenario } from "../../../sim/cli/files.ts";
+import { shippedScenario } from "../../../sim/host/files.ts";
 import { changeAt, textAt, type History } from "../../../sim/report/history.ts";
 import { recordHistory } from "../../../sim/report/record-history.ts";
 import { openQuestions, why } from "../../../sim/report/why.ts";
-import { play, playUntil } from "../../../sim/scenario/play.ts";
+import { play, playUntil } from "../../../sim/play/play.ts";
 import { openSecret } from "../../../src/core/driver/keys.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import { toHex } from "../../../src/core/kernel/hex.ts";

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { importedScenario, readEnvoys, readStatus, type LiveStatus } from "../../../sim/scenario/imported.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
-import { play } from "../../../sim/scenario/play.ts";
+import { play } from "../../../sim/play/play.ts";
 
 function bolt(name: string, order: number, patterns: readonly string[], envoys: number): LiveStatus["bolts"][number] {
   return { name, order, patterns: [...patterns], marks: [], intervalMs: 30_000, counters: { envoys } };

@@ -1,7 +1,7 @@
 /** Work takes time: the processor and the port of a simulated bolt, the oracle I22, and what scenarios say of load. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { linesOf, reportOf } from "../../../sim/cli/report.ts";
+import { linesOf, reportOf } from "../../../sim/report/verdict-text.ts";
 import { Loop } from "../../../sim/loop/loop.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
 import { AgentPort } from "../../../sim/world/agent-port.ts";

@@ -20,7 +20,7 @@ test.for([
   ["src/core/roster/walk.ts", "no such text", /:2:.*occurs 0 times/su],
   ["src/core/roster/walk.ts", "return", /:2:.*occurs \d\d times/su],
   ["src/core/gone.ts", "return", /:2:.*There is no file/su],
-  ["sim/check/checker.ts", "return", /:2:.*below src/su],
+  ["sim/invariants/checker.ts", "return", /:2:.*below src/su],
 ] as const)("an edit of %s at `%s` is refused with its place", ([path, text, said]) => {
   const file = join(tempFolder(), "bugs.yaml");
   writeFileSync(file, `view:\n  one: {bug: A bug., about: all, in: ${path}, replace: ${text}, with: ""}\n`);

@@ -1,10 +1,10 @@
 /** Oracles report planted violations. */
 import { expect, test } from "vitest";
-import { loadFindings, stateFindings } from "../../../sim/check/bounds.ts";
-import { Counts } from "../../../sim/check/counts.ts";
-import { ownersOf, probesOf, scanFindings } from "../../../sim/check/owners.ts";
-import { Placements } from "../../../sim/check/placements.ts";
-import { Recoveries } from "../../../sim/check/recoveries.ts";
+import { loadFindings, stateFindings } from "../../../sim/invariants/bounds.ts";
+import { Counts } from "../../../sim/invariants/counts.ts";
+import { ownersOf, probesOf, scanFindings } from "../../../sim/invariants/owners.ts";
+import { Placements } from "../../../sim/invariants/placements.ts";
+import { Recoveries } from "../../../sim/invariants/recoveries.ts";
 import type { SimEnvoy } from "../../../sim/world/envoy.ts";
 import type { SimProcess } from "../../../sim/world/process.ts";
 import type { Bolt } from "../../../src/core/bolt/bolt.ts";

@@ -2,13 +2,13 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { openScenarios } from "../../../sim/cli/files.ts";
+import { openScenarios } from "../../../sim/host/files.ts";
 import { checkPlayable } from "../../../sim/real/testbed/playable.ts";
 import { recordHistory } from "../../../sim/report/record-history.ts";
 import { timelineOf } from "../../../sim/report/timeline.ts";
 import type { Scenario } from "../../../sim/scenario/grammar.ts";
 import { loadScenario, type LoadedScenario, type ScenarioCheck } from "../../../sim/scenario/load.ts";
-import { play, type Verdict } from "../../../sim/scenario/play.ts";
+import { play, type Verdict } from "../../../sim/play/play.ts";
 import { problemText } from "../../../src/adapters/yaml/problem.ts";
 import { tempFolder } from "../../support/temp-folder.ts";
 

@@ -1,9 +1,9 @@
 /** Pairs in scenarios: what is refused, what the oracles report, and what random scenarios cover. */
 import { expect, test } from "vitest";
-import { shippedScenario } from "../../../sim/cli/files.ts";
+import { shippedScenario } from "../../../sim/host/files.ts";
 import { generateScenario, loadGenerated } from "../../../sim/fuzz/generated-scenario.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
-import { play, playUntil } from "../../../sim/scenario/play.ts";
+import { play, playUntil } from "../../../sim/play/play.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import { playLines } from "../../support/play-lines.ts";
 

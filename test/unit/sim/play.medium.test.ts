@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { toHex } from "../../../src/core/kernel/hex.ts";
 import type { RowId } from "../../../src/core/kernel/id.ts";
-import { Ages } from "../../../sim/check/ages.ts";
-import { Checker } from "../../../sim/check/checker.ts";
-import { memberFindings, setName, tokenFindings } from "../../../sim/check/roster-checks.ts";
+import { Ages } from "../../../sim/invariants/ages.ts";
+import { Checker } from "../../../sim/invariants/checker.ts";
+import { memberFindings, setName, tokenFindings } from "../../../sim/invariants/roster-checks.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
 import { SimClock } from "../../../sim/world/clock.ts";
 import type { SimProcess } from "../../../sim/world/process.ts";

@@ -7,7 +7,7 @@ import { Recorder } from "../../../src/core/driver/recorder.ts";
 import { replay } from "../../../src/core/driver/replay.ts";
 import { createStandInSignatures } from "../../../src/adapters/crypto/stand-in.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
-import { play, standInSalt } from "../../../sim/scenario/play.ts";
+import { play, standInSalt } from "../../../sim/play/play.ts";
 
 const scenarios = join(import.meta.dirname, "..", "..", "..", "scenarios");
 

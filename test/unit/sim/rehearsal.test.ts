@@ -3,7 +3,7 @@ import { cpSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { shippedFolder } from "../../../sim/cli/files.ts";
+import { shippedFolder } from "../../../sim/host/files.ts";
 import { caseText, type Case, type Stage } from "../../../sim/rehearsal/cases.ts";
 import { playCase, type PlayedCase } from "../../../sim/rehearsal/outcome.ts";
 import { notesOnCases, rehearsalText } from "../../../sim/rehearsal/text.ts";

@@ -1,12 +1,12 @@
 /** The HTML report: what it tells, and that nothing in a scenario can become markup. */
 import { expect, test } from "vitest";
-import { repeatCommand, reportOf } from "../../../sim/cli/report.ts";
+import { repeatCommand, reportOf } from "../../../sim/report/verdict-text.ts";
 import { markup } from "../../../sim/report/markup.ts";
 import { reportPage } from "../../../sim/report/page.ts";
 import { timelineOf, type RunTimeline } from "../../../sim/report/timeline.ts";
 import { TimeAxis } from "../../../sim/report/time-axis.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
-import { play } from "../../../sim/scenario/play.ts";
+import { play } from "../../../sim/play/play.ts";
 import { playLines } from "../../support/play-lines.ts";
 
 const mode = { bytes: false, realCrypto: false };

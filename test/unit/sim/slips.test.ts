@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import type { Problem } from "../../../src/adapters/yaml/problem.ts";
 import { allMarks } from "../../../src/core/protocol/status.ts";
 import { noteTexts } from "../../../src/core/rooms/context.ts";
-import { reportOf } from "../../../sim/cli/report.ts";
+import { reportOf } from "../../../sim/report/verdict-text.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
-import { play } from "../../../sim/scenario/play.ts";
+import { play } from "../../../sim/play/play.ts";
 
 function problemsOf(steps: readonly string[], expected: readonly string[] = []): readonly Problem[] {
   const expects = expected.length === 0 ? [] : ["expect:", ...expected];

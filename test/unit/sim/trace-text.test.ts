@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { traceLines } from "../../../sim/cli/trace-text.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
-import { play } from "../../../sim/scenario/play.ts";
+import { play } from "../../../sim/play/play.ts";
 
 interface Line {
   readonly at_ms: number;

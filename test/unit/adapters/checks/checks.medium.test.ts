@@ -1,7 +1,7 @@
 /** What the checks say in states where something is unknown, out of date or over, and whether their advice works. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../sim/play/play.ts";
 import { checksOf } from "../../../../sim/world/doctor.ts";
 import { runChecks } from "../../../../src/adapters/checks/checks.ts";
 import { fleetFindings } from "../../../../src/adapters/checks/fleet-checks.ts";
@@ -249,8 +249,8 @@ test("the advice to drop a former member from policy.accept says what depends on
 });
 
 test.each([
-  "found/machines-are-restored-while-their-adopter-hands-them-on",
-  "found/the-last-member-changes-its-address",
+  "found/restores/machines-are-restored-while-their-adopter-hands-them-on",
+  "found/membership/the-last-member-changes-its-address",
   "limits/a-machine-forgets-that-it-enrolled",
   "limits/a-restored-bolt-forgets-a-harmed-machine",
 ])("SM-101 the machines of %s are listed as offline, and fleet warns only above its share", (scenario) => {

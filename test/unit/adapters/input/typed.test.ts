@@ -3,7 +3,7 @@ import { X509Certificate, createPrivateKey } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { openScenarios } from "../../../../sim/cli/files.ts";
+import { openScenarios } from "../../../../sim/host/files.ts";
 import { readServerConfig } from "../../../../src/adapters/config/server-config.ts";
 import { openTls } from "../../../../src/adapters/crypto/tls.ts";
 import { parseMoment } from "../../../../src/adapters/input/moment.ts";

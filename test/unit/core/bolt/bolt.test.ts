@@ -14,7 +14,7 @@ import type { AdminRequest } from "../../../../src/core/protocol/admin.ts";
 import { recordedText } from "../../../../src/core/wire/recorded.ts";
 import { signProfile, signRow } from "../../../../src/core/wire/rows.ts";
 import { loadScenario } from "../../../../sim/scenario/load.ts";
-import { play, type Verdict } from "../../../../sim/scenario/play.ts";
+import { play, type Verdict } from "../../../../sim/play/play.ts";
 import type { SimProcess } from "../../../../sim/world/process.ts";
 import { makeProfile, RosterScript } from "../../../support/roster-builder.ts";
 import { benchConfig } from "../../../support/bolt-config.ts";

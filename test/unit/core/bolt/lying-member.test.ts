@@ -1,7 +1,7 @@
 /** A member with a valid key that says, asks and answers anything that the wire can say. */
 import { expect, test } from "vitest";
 import { loadScenario } from "../../../../sim/scenario/load.ts";
-import { playUntil, standInSalt } from "../../../../sim/scenario/play.ts";
+import { playUntil, standInSalt } from "../../../../sim/play/play.ts";
 import { Random } from "../../../../src/core/kernel/random.ts";
 import { createStandInSignatures } from "../../../../src/adapters/crypto/stand-in.ts";
 import type { AdminRequest } from "../../../../src/core/protocol/admin.ts";

@@ -5,8 +5,8 @@ import { required } from "../../../../src/core/kernel/assert.ts";
 import type { ErrorCode } from "../../../../src/core/kernel/errors/catalog.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../src/core/protocol/admin.ts";
 import { loadScenario } from "../../../../sim/scenario/load.ts";
-import { playUntil } from "../../../../sim/scenario/play.ts";
-import type { ScenarioRun } from "../../../../sim/scenario/scenario-run.ts";
+import { playUntil } from "../../../../sim/play/play.ts";
+import type { ScenarioRun } from "../../../../sim/play/scenario-run.ts";
 
 /** A bolt that has web1 on the token `t`, and these further steps; then `late` asks with that token. */
 function played(steps: readonly string[], token = "hostnames: '*', uses: 2", late = "late", bolts = ""): ScenarioRun {

@@ -1,9 +1,9 @@
 /** The judges of members, owners, invites and moves are shown wrong answers from a small spanner, and object. */
 import { describe, expect, test } from "vitest";
-import { fits, isValidPattern, sharedHostname } from "../../../../sim/model/members/globs.ts";
+import { fits, isValidPattern, sharedHostname } from "../../../../sim/promises/members/globs.ts";
 import { loadScenario } from "../../../../sim/scenario/load.ts";
-import { playUntil } from "../../../../sim/scenario/play.ts";
-import type { ScenarioRun } from "../../../../sim/scenario/scenario-run.ts";
+import { playUntil } from "../../../../sim/play/play.ts";
+import type { ScenarioRun } from "../../../../sim/play/scenario-run.ts";
 import { required } from "../../../../src/core/kernel/assert.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../src/core/protocol/admin.ts";
 

@@ -1,10 +1,10 @@
 /** The judges of policies and pushes are shown wrong answers and wrong machines (SM-9). */
 import { expect, test } from "vitest";
-import { changesBetween } from "../../../../sim/model/policy/changes-twin.ts";
-import { whyChangesWrong, whyExplainedWrongly } from "../../../../sim/model/policy/explanations.ts";
+import { changesBetween } from "../../../../sim/promises/policy/changes-twin.ts";
+import { whyChangesWrong, whyExplainedWrongly } from "../../../../sim/promises/policy/explanations.ts";
 import { policyContaining } from "../../../../sim/scenario/publish.ts";
 import { filesOfEdition, policyOf } from "../../../../sim/scenario/sample-crates.ts";
-import type { ScenarioRun } from "../../../../sim/scenario/scenario-run.ts";
+import type { ScenarioRun } from "../../../../sim/play/scenario-run.ts";
 import type { AgentAct } from "../../../../sim/world/context.ts";
 import type { SimEnvoy } from "../../../../sim/world/envoy.ts";
 import { appliedRun } from "../../../../sim/world/machine.ts";

@@ -1,8 +1,8 @@
 /** The judges of rollouts are shown bolts that say and give wrong things (SM-9). */
 import { expect, test } from "vitest";
 import { policySaying } from "../../../../sim/scenario/publish.ts";
-import type { ScenarioRun } from "../../../../sim/scenario/scenario-run.ts";
-import type { Verdict } from "../../../../sim/scenario/play.ts";
+import type { ScenarioRun } from "../../../../sim/play/scenario-run.ts";
+import type { Verdict } from "../../../../sim/play/play.ts";
 import { appliedRun } from "../../../../sim/world/machine.ts";
 import type { Served } from "../../../../src/core/fleet-model/agent.ts";
 import { required } from "../../../../src/core/kernel/assert.ts";

@@ -1,6 +1,6 @@
 /** The judge of searches is shown wrong answers (SM-9), about the log of a run in which machines are renamed. */
 import { expect, test } from "vitest";
-import { whySearchWrong } from "../../../../sim/model/reads/searches.ts";
+import { whySearchWrong } from "../../../../sim/promises/reads/searches.ts";
 import { required } from "../../../../src/core/kernel/assert.ts";
 import { renameIn } from "../../../../src/core/protocol/journal-search.ts";
 import { playLines } from "../../../support/play-lines.ts";

@@ -1,6 +1,6 @@
 /** The judges of P1, P10 and upgrades report a server that does not tell the truth. */
 import { expect, test } from "vitest";
-import type { ScenarioRun } from "../../../../sim/scenario/scenario-run.ts";
+import type { ScenarioRun } from "../../../../sim/play/scenario-run.ts";
 import type { CheckFacts } from "../../../../src/adapters/checks/checks.ts";
 import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
 import type { BoltReport, StatusReport } from "../../../../src/core/protocol/status.ts";

@@ -1,7 +1,7 @@
 /** The parts of `vigosim real` that need no process. */
 import { expect, test } from "vitest";
-import { shippedScenario } from "../../../../sim/cli/files.ts";
-import type { RealNetwork } from "../../../../sim/cli/report.ts";
+import { shippedScenario } from "../../../../sim/host/files.ts";
+import type { RealNetwork } from "../../../../sim/report/verdict-text.ts";
 import { differences } from "../../../../sim/real/testbed/final-state.ts";
 import { checkPlayable } from "../../../../sim/real/testbed/playable.ts";
 import { rehearse } from "../../../../sim/real/testbed/rehearsal.ts";

@@ -1,7 +1,7 @@
 /** A standalone server joins a spanner with its envoys; between simulated bolts and agents. */
 import { expect, test } from "vitest";
-import { servingBolts } from "../../../../../sim/check/placements.ts";
-import type { Verdict } from "../../../../../sim/scenario/play.ts";
+import { servingBolts } from "../../../../../sim/invariants/placements.ts";
+import type { Verdict } from "../../../../../sim/play/play.ts";
 import { policyText } from "../../../../../sim/scenario/publish.ts";
 import { askSim, listOf, local } from "../../../../support/sim-fleet.ts";
 import { playLines } from "../../../../support/play-lines.ts";

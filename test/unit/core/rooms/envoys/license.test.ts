@@ -1,7 +1,7 @@
 /** Licenses between simulated bolts: the envoys that each counts, and those it lets in. */
 import { expect, test } from "vitest";
 import type { LicenseReport } from "../../../../../src/core/protocol/license.ts";
-import type { Verdict } from "../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../sim/play/play.ts";
 import { playLines } from "../../../../support/play-lines.ts";
 
 const two = (bolts: string): string[] => [

@@ -1,7 +1,7 @@
 /** A bolt that was away, or has an old disk, learns which envoys were taken out or taken over meanwhile. */
 import { expect, test } from "vitest";
-import { servingBolts } from "../../../../../sim/check/placements.ts";
-import type { Verdict } from "../../../../../sim/scenario/play.ts";
+import { servingBolts } from "../../../../../sim/invariants/placements.ts";
+import type { Verdict } from "../../../../../sim/play/play.ts";
 import type { SimEnvoy } from "../../../../../sim/world/envoy.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import { askSim, advance, startWith } from "../../../../support/sim-fleet.ts";

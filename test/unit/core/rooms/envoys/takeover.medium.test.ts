@@ -1,7 +1,7 @@
 /** Dead bolts between simulated ones: takeover, adoption, return. */
 import { expect, test } from "vitest";
-import { servingBolts } from "../../../../../sim/check/placements.ts";
-import type { Verdict } from "../../../../../sim/scenario/play.ts";
+import { servingBolts } from "../../../../../sim/invariants/placements.ts";
+import type { Verdict } from "../../../../../sim/play/play.ts";
 import { playLines } from "../../../../support/play-lines.ts";
 
 const three = [

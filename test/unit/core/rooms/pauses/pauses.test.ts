@@ -1,7 +1,7 @@
 /** The answers of simulated bolts about freezes and holds, and what the judges make of wrong ones (SM-9). */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../sim/scenario/play.ts";
-import type { ScenarioRun } from "../../../../../sim/scenario/scenario-run.ts";
+import type { Verdict } from "../../../../../sim/play/play.ts";
+import type { ScenarioRun } from "../../../../../sim/play/scenario-run.ts";
 import { policySaying } from "../../../../../sim/scenario/publish.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import { encodePolicy } from "../../../../../src/core/policy/codec.ts";

@@ -1,6 +1,6 @@
 /** The preview, the status of a rollout and the history agree on its base, and on what the bolt lacks of it. */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../sim/play/play.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import type { RolloutPreview } from "../../../../../src/core/protocol/rollouts.ts";
 import { playLines } from "../../../../support/play-lines.ts";

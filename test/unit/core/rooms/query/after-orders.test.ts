@@ -1,7 +1,7 @@
 /** What a bolt shows right after an order, with a heartbeat that is too slow to bring the news. */
 import { expect, test } from "vitest";
 import { loadScenario } from "../../../../../sim/scenario/load.ts";
-import { playUntil, type Verdict } from "../../../../../sim/scenario/play.ts";
+import { playUntil, type Verdict } from "../../../../../sim/play/play.ts";
 import { decodePolicy, encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import { policyContaining } from "../../../../../sim/scenario/publish.ts";
 import { readOrThrow } from "../../../../../src/core/kernel/bytes.ts";

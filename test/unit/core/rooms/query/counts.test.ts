@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { allEnvoys, type EnvoyFilter } from "../../../../../src/core/protocol/envoys.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../src/core/protocol/admin.ts";
-import type { Verdict } from "../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../sim/play/play.ts";
 import { advance, askSim, listOf, local } from "../../../../support/sim-fleet.ts";
 import { report, runOf } from "../../../../support/sim-runs.ts";
 import { playLines } from "../../../../support/play-lines.ts";

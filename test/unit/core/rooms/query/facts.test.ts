@@ -1,6 +1,6 @@
 /** The way of facts from simulated machines to the answers of every bolt. */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../sim/play/play.ts";
 import type { AgentRequest } from "../../../../../src/core/fleet-model/agent.ts";
 import { sampleFacts } from "../../../../../src/core/policy/facts.ts";
 import { allEnvoys, type EnvoySource } from "../../../../../src/core/protocol/envoys.ts";

@@ -6,7 +6,7 @@ import { LivePolicy } from "../../../../../src/core/policy/live.ts";
 import type { AdminAnswer } from "../../../../../src/core/protocol/admin.ts";
 import { allEnvoys } from "../../../../../src/core/protocol/envoys.ts";
 import { loadScenario } from "../../../../../sim/scenario/load.ts";
-import { playUntil, type Verdict } from "../../../../../sim/scenario/play.ts";
+import { playUntil, type Verdict } from "../../../../../sim/play/play.ts";
 import { advance, askSim, fanOut, listOrder } from "../../../../support/sim-fleet.ts";
 
 afterEach(() => void vi.restoreAllMocks());

@@ -1,6 +1,6 @@
 /** Copies of fleets between simulated bolts: every bolt holds all of them, whoever relayed what. */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../sim/play/play.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import { askSim, listOf, local, threeBolts } from "../../../../support/sim-fleet.ts";
 import { playLines } from "../../../../support/play-lines.ts";

@@ -1,6 +1,6 @@
 /** Which resources fail now, as any bolt says. */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../sim/play/play.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import type { AdminAnswer } from "../../../../../src/core/protocol/admin.ts";
 import { advance, askSim } from "../../../../support/sim-fleet.ts";

@@ -1,6 +1,6 @@
 /** Since when resources fail, how that has changed, and that runs and series move with their machine. */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../sim/play/play.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../src/core/protocol/admin.ts";
 import { playLines } from "../../../../support/play-lines.ts";
 import { advance, askSim } from "../../../../support/sim-fleet.ts";

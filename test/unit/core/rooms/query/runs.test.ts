@@ -1,6 +1,6 @@
 /** Runs that all bolts keep, asked for at any of them. */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../sim/play/play.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../src/core/protocol/admin.ts";
 import { askSim, listOf } from "../../../../support/sim-fleet.ts";

@@ -1,6 +1,6 @@
 /** The machines of a bolt that is gone stay in sight, and keep their hostnames, until they are served or removed. */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../sim/play/play.ts";
 import { checksOf } from "../../../../../sim/world/doctor.ts";
 import { fleetParts } from "../../../../../src/adapters/status/unserved-json.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";

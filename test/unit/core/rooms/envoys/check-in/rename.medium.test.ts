@@ -1,6 +1,6 @@
 /** Machines that get other hostnames, between simulated bolts. */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../../sim/play/play.ts";
 import { enrollmentTokenId } from "../../../../../../src/core/fleet-model/statement.ts";
 import { required } from "../../../../../../src/core/kernel/assert.ts";
 import { decodeEnvoy, encodeEnvoy } from "../../../../../../src/core/wire/envoy-record.ts";

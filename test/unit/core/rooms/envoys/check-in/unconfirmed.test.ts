@@ -1,6 +1,6 @@
 /** Agents that show an assignment of a bolt which is out of the spanner. */
 import { expect, test } from "vitest";
-import { Placements } from "../../../../../../sim/check/placements.ts";
+import { Placements } from "../../../../../../sim/invariants/placements.ts";
 import { firstPlacement, type Placement } from "../../../../../../src/core/fleet-model/placement.ts";
 import { required } from "../../../../../../src/core/kernel/assert.ts";
 import { signAdoptionRequest, signAssignment, signReceipt } from "../../../../../../src/core/wire/statements.ts";

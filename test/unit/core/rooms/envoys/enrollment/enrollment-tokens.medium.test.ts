@@ -1,6 +1,6 @@
 /** Tokens as operators see them: made at one bolt, listed and revoked at any. */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../../sim/play/play.ts";
 import type { AdminAnswer } from "../../../../../../src/core/protocol/admin.ts";
 import { enrollmentTokenId } from "../../../../../../src/core/fleet-model/statement.ts";
 import {

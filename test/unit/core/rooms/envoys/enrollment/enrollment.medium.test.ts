@@ -1,7 +1,7 @@
 /** Enrollment between simulated bolts and agents. */
 import { expect, test } from "vitest";
-import { servingBolts } from "../../../../../../sim/check/placements.ts";
-import type { Verdict } from "../../../../../../sim/scenario/play.ts";
+import { servingBolts } from "../../../../../../sim/invariants/placements.ts";
+import type { Verdict } from "../../../../../../sim/play/play.ts";
 import { placementOf } from "../../../../../../src/core/fleet-model/record.ts";
 import { playLines } from "../../../../../support/play-lines.ts";
 

@@ -1,6 +1,6 @@
 /** Enrollment tokens whose maker is removed, restored, or dead and replaced by its standby. */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../../sim/play/play.ts";
 import type { AdminAnswer } from "../../../../../../src/core/protocol/admin.ts";
 import { playLines } from "../../../../../support/play-lines.ts";
 import { askSim } from "../../../../../support/sim-fleet.ts";

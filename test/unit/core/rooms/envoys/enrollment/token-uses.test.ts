@@ -1,6 +1,6 @@
 /** The uses of an enrollment token, when the bolt that allowed them is away, restored or replaced. */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../../sim/play/play.ts";
 import { playLines } from "../../../../../support/play-lines.ts";
 import { askSim } from "../../../../../support/sim-fleet.ts";
 

@@ -1,7 +1,7 @@
 /** Drains between simulated bolts. */
 import { expect, test } from "vitest";
-import { servingBolts } from "../../../../../../sim/check/placements.ts";
-import type { Verdict } from "../../../../../../sim/scenario/play.ts";
+import { servingBolts } from "../../../../../../sim/invariants/placements.ts";
+import type { Verdict } from "../../../../../../sim/play/play.ts";
 import type { AgentReply } from "../../../../../../src/core/fleet-model/agent.ts";
 import { firstPlacement, handedTo } from "../../../../../../src/core/fleet-model/placement.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../../src/core/protocol/admin.ts";

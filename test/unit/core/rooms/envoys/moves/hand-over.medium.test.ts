@@ -1,7 +1,7 @@
 /** Hand-over between simulated bolts, with deaths at every effect. */
 import { expect, test } from "vitest";
-import { servingBolts } from "../../../../../../sim/check/placements.ts";
-import type { Verdict } from "../../../../../../sim/scenario/play.ts";
+import { servingBolts } from "../../../../../../sim/invariants/placements.ts";
+import type { Verdict } from "../../../../../../sim/play/play.ts";
 import { makeCheckIn } from "../../../../../../src/core/agent/check-in.ts";
 import { Work } from "../../../../../../src/core/agent/work.ts";
 import { required } from "../../../../../../src/core/kernel/assert.ts";

@@ -1,6 +1,6 @@
 /** Envoys between two bolts in lists, counts and drains, while the copies of fleets are older than the move. */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../../sim/play/play.ts";
 import { runChecks } from "../../../../../../src/adapters/checks/checks.ts";
 import { required } from "../../../../../../src/core/kernel/assert.ts";
 import type { AdminAnswer } from "../../../../../../src/core/protocol/admin.ts";

@@ -1,7 +1,7 @@
 /** Rebalances between simulated bolts, and where an envoy is. */
 import { expect, test } from "vitest";
-import { servingBolts } from "../../../../../../sim/check/placements.ts";
-import type { Verdict } from "../../../../../../sim/scenario/play.ts";
+import { servingBolts } from "../../../../../../sim/invariants/placements.ts";
+import type { Verdict } from "../../../../../../sim/play/play.ts";
 import { savedMoves } from "../../../../../../src/core/rooms/envoys/moves/rebalance.ts";
 import { after, ofMs } from "../../../../../../src/core/kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../../src/core/protocol/admin.ts";

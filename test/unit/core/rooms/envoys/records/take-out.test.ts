@@ -1,6 +1,6 @@
 /** Envoys that an operator takes out of the fleet, between simulated bolts and agents. */
 import { expect, test } from "vitest";
-import type { Verdict } from "../../../../../../sim/scenario/play.ts";
+import type { Verdict } from "../../../../../../sim/play/play.ts";
 import { askSim, listOf, local, ownersOf, advance } from "../../../../../support/sim-fleet.ts";
 import { playLines } from "../../../../../support/play-lines.ts";
 

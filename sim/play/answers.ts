@@ -1,0 +1,120 @@
+/**
+ * The step `compare-answers`: asks every member for all envoys at one vector of fleet versions, both from its own
+ * copies and by fan-out. Complete answers have to be equal byte for byte (I13).
+ */
+import type { AdminAnswer } from "../../src/core/protocol/admin.ts";
+import type { ReadSource } from "../../src/core/protocol/envoys.ts";
+import { declareExcuse } from "../invariants/excuse.ts";
+import type { SimProcess } from "../world/process.ts";
+import { codeOf, type ScenarioRun, type OperatorAnswer } from "./scenario-run.ts";
+import { listRequest } from "../scenario/steps/operator.ts";
+
+type Envoys = Extract<AdminAnswer, { type: "envoys" }>;
+
+interface Given {
+  readonly process: SimProcess;
+  /** The release that gave the answer. The server may be upgraded before the last answer comes. */
+  readonly build: SimProcess["build"];
+  readonly answer: Envoys;
+  /** The digest of the roster when it answered. */
+  readonly digest: string | null | undefined;
+}
+
+const ownRouting = declareExcuse({
+  name: "bolts with different rosters differ on who is misplaced",
+  of: "I13",
+  page: "reference/scripting.md",
+  says: "Each bolt uses the pins and patterns that it currently knows to decide which machines are misplaced, even if you pass `--at`.",
+  shownBy: { none: "It passes as soon as the rosters agree." },
+});
+
+const inheritedRows = declareExcuse({
+  name: "bolts differ on machines that a dead bolt never announced",
+  of: "I13",
+  page: "reference/scripting.md",
+  says: "A dead bolt may have machines that are known only from its standby's copy or from a move. They belong to no version of its list, so one bolt may show them before another does, and a 0.1.0 bolt never shows them.",
+  shownBy: ["unserved"],
+});
+
+/**
+ * The result is `equal` when two or more complete answers agree, `alone` when there are fewer, and `differ` when they
+ * disagree, which is a violation too.
+ */
+export function compareAnswers(
+  run: ScenarioRun,
+  on: SimProcess,
+  source: ReadSource,
+  onResult: (word: string) => void,
+): void {
+  run.ask(on, listRequest(null, source), (answer) => {
+    if (answer.type !== "envoys") return onResult(codeOf(answer));
+    const { vector } = answer;
+    const members = run.world.processes.filter((process) => process.status()?.phase === "member");
+    const orders = members.flatMap((process) => [
+      { process, order: listRequest(vector, "local") },
+      { process, order: listRequest(vector, "fanout") },
+    ]);
+    const answers: Given[] = [];
+    let open = orders.length;
+    for (const { process, order } of orders) {
+      run.ask(process, order, (other: OperatorAnswer) => {
+        if (other.type === "envoys" && other.complete)
+          answers.push({ process, build: process.build, answer: other, digest: process.status()?.digest });
+        if (--open === 0) onResult(reportDifferences(run, withoutInherited(run, answers)));
+      });
+    }
+  });
+}
+
+/** Leaves out the machines that only some answers have, and that the signed list of their dead bolt lacks. */
+function withoutInherited({ checker }: ScenarioRun, answers: readonly Given[]): readonly Given[] {
+  return answers.map((given) => {
+    const bolt = given.process.bolt();
+    const isInherited = (row: Envoys["envoys"][number]): boolean =>
+      bolt?.roster.view().fenced.has(row.bolt) === true &&
+      row.bolt !== given.process.id &&
+      bolt.replicaOf(row.bolt)?.tree.get(row) === undefined &&
+      answers.some(({ answer }) => !answer.envoys.some(({ envoy }) => envoy === row.envoy));
+    const envoys = given.answer.envoys.filter((row) => !isInherited(row));
+    if (envoys.length < given.answer.envoys.length) checker.excuse(inheritedRows);
+    return { ...given, answer: { ...given.answer, envoys } };
+  });
+}
+
+function reportDifferences(run: ScenarioRun, answers: readonly Given[]): string {
+  const [first, ...others] = answers;
+  if (first === undefined || others.length === 0) return "alone";
+  const misplaced = new Map(first.answer.envoys.map((one) => [`${one.envoy} ${one.bolt}`, one.misplaced]));
+  const odd = others.filter((given) => {
+    const { build, answer, digest } = given;
+    if (!areAlike(given, answers.find((one) => one.build === build) ?? first)) return true;
+    if (!areAlike(given, first)) return true;
+    if (answer.envoys.every((one) => misplaced.get(`${one.envoy} ${one.bolt}`) !== !one.misplaced)) return false;
+    if (digest !== first.digest) run.checker.excuse(ownRouting);
+    return digest === first.digest;
+  });
+  for (const { process } of odd) {
+    run.checker.fail("I13", process.name, `answers otherwise than ${first.process.name} at one vector`);
+  }
+  return odd.length === 0 ? "equal" : "differ";
+}
+
+/** Bolts of two releases are compared by the fields of the earlier one, whose answers have no machines of former bolts. */
+function areAlike(a: Given, b: Given): boolean {
+  if (a.build === b.build) return comparedText(a.answer) === comparedText(b.answer);
+  const [earlier, later] = a.build.isEarlier ? [a.answer, b.answer] : [b.answer, a.answer];
+  const fields = earlier.envoys.flatMap(Object.keys).filter((one) => one !== "misplaced" && one !== "policyState");
+  const served = later.envoys.filter(({ bolt }) => earlier.bolts.some((source) => source.bolt === bolt));
+  return JSON.stringify([earlier.vector, earlier.envoys], fields) === JSON.stringify([later.vector, served], fields);
+}
+
+/** The answer as text, without what follows from a roster or a policy, which may still differ. */
+export function comparedText({
+  envoys,
+  vector,
+}: {
+  readonly envoys: readonly object[];
+  readonly vector: string;
+}): string {
+  return JSON.stringify([vector, envoys.map((envoy) => ({ ...envoy, misplaced: false, policyState: null }))]);
+}

@@ -1,0 +1,122 @@
+/**
+ * Faults of machines with agents: crashes, lost answers, clones, renames, restored disks, ignored redirects, and
+ * resources that cannot be applied.
+ */
+import { assertNever } from "../../src/core/kernel/assert.ts";
+import type { SimEnvoy } from "../world/envoy.ts";
+import { agentsOf } from "../scenario/hostnames.ts";
+import { numbered } from "../scenario/steps/step.ts";
+import type { Fault } from "../scenario/fault-forms.ts";
+import type { ScenarioRun } from "./scenario-run.ts";
+import { damageAgents } from "./damage-faults.ts";
+
+export type AgentFault = Extract<Fault, { envoys: string }>;
+
+type LastingFault = Extract<
+  AgentFault,
+  { fault: "agent-crash" | "agent-crash-at-write" | "resource-fails" | "lost-answer" | "agent-deaf" | "agent-slow" }
+>;
+
+export function applyAgentFault(run: ScenarioRun, fault: AgentFault): void {
+  const agents = agentsOf(run, fault.envoys);
+  switch (fault.fault) {
+    case "agent-restart":
+      return agents.forEach(restart);
+    case "agent-crash-loop":
+      for (let at: number = fault.at; at < fault.until; at += fault.every)
+        run.world.at(at, () => agents.forEach(restart));
+      return;
+    case "agent-damage":
+      return damageAgents(run, agents, fault);
+    case "agent-clone":
+      return clone(run, agents, fault.until);
+    case "agent-rename":
+      return agents.forEach((envoy, at) => rename(run, envoy, numbered(fault.to, at + 1)));
+    case "agent-keep-image":
+      return void run.agentImages.set(fault.as, new Map(agents.map((envoy) => [envoy, envoy.image()])));
+    case "agent-old-image":
+      return agents.forEach((envoy) => restoreImage(run, envoy, fault.copy));
+    default:
+      return applyLasting(run, agents, fault);
+  }
+}
+
+function restart(envoy: SimEnvoy): void {
+  envoy.crash();
+  envoy.start();
+}
+
+function clone(run: ScenarioRun, agents: readonly SimEnvoy[], until: number | undefined): void {
+  const clones = agents.map((envoy) => run.world.addClone(envoy));
+  if (until !== undefined) run.world.at(until, () => run.world.removeClones(clones));
+}
+
+function rename(run: ScenarioRun, envoy: SimEnvoy, hostname: string): void {
+  run.envoys.delete(envoy.hostname);
+  run.envoys.set(hostname, envoy);
+  envoy.hostname = hostname;
+  restart(envoy);
+}
+
+function restoreImage(run: ScenarioRun, envoy: SimEnvoy, image: string): void {
+  const disk = run.agentImages.get(image)?.get(envoy);
+  if (disk === undefined) return;
+  run.checker.agentRestored(envoy);
+  envoy.crash();
+  envoy.restore(disk);
+  envoy.start();
+}
+
+/** Starts a fault that lasts, and schedules its end. */
+function applyLasting(run: ScenarioRun, agents: readonly SimEnvoy[], fault: LastingFault): void {
+  for (const envoy of agents) beginFault(envoy, fault);
+  if (fault.until === undefined) return;
+  run.world.at(fault.until, () => {
+    for (const envoy of agents) endFault(envoy, fault);
+  });
+}
+
+function beginFault(envoy: SimEnvoy, fault: LastingFault): void {
+  switch (fault.fault) {
+    case "agent-crash":
+      return envoy.crash();
+    case "agent-crash-at-write":
+      return envoy.crashAtWrite(fault.number, fault.moment === "after");
+    case "resource-fails":
+      return envoy.machine.breakResource(fault.resource);
+    case "lost-answer":
+      envoy.lostAnswerType = fault.says;
+      return;
+    case "agent-deaf":
+      envoy.ignoresRedirects = true;
+      return;
+    case "agent-slow":
+      envoy.slowUs += fault.by;
+      return;
+    default:
+      return assertNever(fault);
+  }
+}
+
+function endFault(envoy: SimEnvoy, fault: LastingFault): void {
+  switch (fault.fault) {
+    case "agent-crash":
+      return envoy.start();
+    case "agent-crash-at-write":
+      envoy.cancelCrash();
+      return envoy.start();
+    case "resource-fails":
+      return envoy.machine.repairResource(fault.resource);
+    case "lost-answer":
+      envoy.lostAnswerType = null;
+      return;
+    case "agent-deaf":
+      envoy.ignoresRedirects = false;
+      return;
+    case "agent-slow":
+      envoy.slowUs -= fault.by;
+      return;
+    default:
+      return assertNever(fault);
+  }
+}

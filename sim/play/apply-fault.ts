@@ -1,0 +1,229 @@
+/**
+ * Starts faults and schedules their end. Network faults are rules on links; machine faults act on a process, a disk or
+ * a clock.
+ */
+import { assertNever, required } from "../../src/core/kernel/assert.ts";
+import { ofMs } from "../../src/core/kernel/time.ts";
+import { randomStreams } from "../world/sim-random.ts";
+import { firstImage, type DiskImage, type KeptImage } from "../world/disk.ts";
+import type { SimProcess } from "../world/process.ts";
+import { applyAgentFault } from "./apply-agent-fault.ts";
+import { applyDamage, moveAway } from "./damage-faults.ts";
+import { isDamageFault, type DamageFault, type Fault } from "../scenario/fault-forms.ts";
+import { floodDisk } from "./flood.ts";
+import { applyLinkFault, isLinkFault, type Links } from "../scenario/link-faults.ts";
+import type { ScenarioRun } from "./scenario-run.ts";
+import { sitesOf } from "../scenario/sites.ts";
+
+/** Time limit of an orderly stop. */
+const stopTimeout = ofMs(5_000);
+
+/** Starts one fault now, and schedules its end. */
+export function applyFault(run: ScenarioRun, fault: Fault): void {
+  if (isLinkFault(fault)) return applyLinkFault(linksOf(run), fault);
+  if (isDamageFault(fault)) return applyDamage(run, fault);
+  if ("envoys" in fault) return applyAgentFault(run, fault);
+  switch (fault.fault) {
+    case "heal":
+      return heal(run);
+    case "replay":
+    case "noise":
+    case "capture":
+      return applyDatagramFault(run, fault);
+    case "move":
+      return move(run, run.bolts(fault.bolts));
+    default:
+      return applyMachineFault(run, fault);
+  }
+}
+
+export type MachineFault = Exclude<
+  Extract<Fault, { bolt: string }>,
+  DamageFault | { fault: "replay" | "capture" | "misdirect" }
+>;
+
+function linksOf(run: ScenarioRun): Links {
+  const { world } = run;
+  return {
+    conditions: world.conditions,
+    indexOf: (name) => sitesOf(run.scenario).get(name)?.index ?? run.bolt(name).index,
+    at: (atUs, action) => world.at(atUs, action),
+    onChange: () => world.conditionsChanged(),
+    drawBelow: (bound) => world.random.below(randomStreams.crash, 0xffff, bound),
+  };
+}
+
+function heal(run: ScenarioRun): void {
+  run.world.conditions.clear();
+  for (const process of run.world.processes) {
+    process.resume();
+    process.processor?.speedUp();
+    process.disk.fault = "none";
+    process.copies.isFull = false;
+    process.start();
+  }
+  run.world.conditionsChanged();
+}
+
+function applyDatagramFault(run: ScenarioRun, fault: Extract<Fault, { fault: "replay" | "noise" | "capture" }>): void {
+  const { multicast, random } = run.world;
+  switch (fault.fault) {
+    case "capture":
+      return multicast.watch(run.bolt(fault.bolt).index);
+    case "replay":
+      run.checker.datagramsReplayed();
+      for (const { from, bytes } of multicast.captured(run.bolt(fault.bolt).index)) {
+        for (const to of run.bolts(fault.to)) multicast.inject(to.index, from, bytes);
+      }
+      return;
+    case "noise":
+      for (const to of run.bolts(fault.to)) {
+        for (let sent = 0; sent < fault.count; sent++) {
+          multicast.inject(to.index, to.index, random.bytes(randomStreams.corrupt, to.index, fault.bytes));
+        }
+      }
+      return;
+    default:
+      return assertNever(fault);
+  }
+}
+
+function move(run: ScenarioRun, bolts: readonly SimProcess[]): void {
+  for (const process of bolts) moveAway(run, process);
+  for (const process of bolts) {
+    process.crash(false);
+    process.start();
+  }
+}
+
+/** Faults of one machine. */
+function applyMachineFault(run: ScenarioRun, fault: MachineFault): void {
+  const process = run.bolt(fault.bolt);
+  const { world } = run;
+  const atItsEnd = (action: () => void): void => {
+    if ("until" in fault && fault.until !== undefined) world.at(fault.until, action);
+  };
+  switch (fault.fault) {
+    case "crash":
+    case "power-cut":
+      process.crash(fault.fault === "power-cut");
+      return atItsEnd(() => process.start());
+    case "crash-at-effect":
+      process.crashTrigger.arm({ type: "effect", number: fault.number });
+      return atItsEnd(() => {
+        process.crashTrigger.disarm();
+        process.start();
+      });
+    case "crash-at-write":
+      process.crashTrigger.arm({ type: fault.moment, row: fault.row });
+      return atItsEnd(() => {
+        process.crashTrigger.disarm();
+        process.start();
+      });
+    case "crash-loop":
+      for (let at: number = fault.at; at < fault.until; at += fault.every) world.at(at, () => process.restart());
+      return atItsEnd(() => process.start());
+    case "restart":
+      return process.restart();
+    case "stop": {
+      const epoch = process.epoch();
+      process.run((driver) => driver.stop(stopTimeout));
+      // The process may not have ended yet, because a stop waits for writes and calls.
+      return atItsEnd(() => (process.epoch() === epoch ? process.restart() : process.start()));
+    }
+    case "pause":
+      process.pause();
+      world.conditionsChanged();
+      return atItsEnd(() => {
+        process.resume();
+        world.conditionsChanged();
+      });
+    case "slow":
+      return run.load?.slowDown(process, fault.speed, fault.until);
+    case "clock-jump":
+      return process.clock.jump(fault.by / 1_000);
+    case "clock-drift":
+      process.clock.drift(fault.ppm, world.loop.nowUs);
+      return atItsEnd(() => process.clock.drift(0, world.loop.nowUs));
+    case "clock-freeze":
+      process.clock.freeze(true, world.loop.nowUs);
+      return atItsEnd(() => process.clock.freeze(false, world.loop.nowUs));
+    default:
+      return applyDiskFault(run, process, fault, atItsEnd);
+  }
+}
+
+export type DiskFault = Extract<
+  MachineFault,
+  {
+    fault:
+      `${"disk" | "copy"}-${string}` | "lose-disk" | "keep-image" | "old-image" | "wipe" | "clone" | "thief" | "flood";
+  }
+>;
+
+function applyDiskFault(
+  run: ScenarioRun,
+  process: SimProcess,
+  fault: DiskFault,
+  atItsEnd: (action: () => void) => void,
+): void {
+  const kept = (name: string): KeptImage =>
+    required(run.images.get(name), `the image ${name} was not kept before its use`);
+  switch (fault.fault) {
+    case "disk-full":
+    case "disk-read-only":
+    case "disk-fsync":
+      process.disk.fault = diskFaults[fault.fault];
+      return atItsEnd(() => (process.disk.fault = "none"));
+    case "disk-slow":
+      process.disk.slowUs = fault.by;
+      return atItsEnd(() => (process.disk.slowUs = 0));
+    case "copy-full":
+      process.copies.isFull = true;
+      return atItsEnd(() => (process.copies.isFull = false));
+    case "copy-old-image":
+      process.crash(false);
+      process.copies.restore(run.copyImages.get(fault.image));
+      return process.start();
+    case "lose-disk":
+      // What a primary may forget depends on its copy (I15).
+      if (run.pairOf(process) === undefined) run.checker.exempt(process);
+      process.crash(true);
+      process.disk.rewind(firstImage);
+      process.copies.restore();
+      return fault.until === undefined ? process.start() : atItsEnd(() => process.start());
+    case "keep-image":
+      run.copyImages.set(fault.as, process.copies.stored.copy());
+      return void run.images.set(fault.as, { image: process.disk.image(), takenUs: run.world.loop.nowUs });
+    case "old-image":
+    case "wipe":
+      run.checker.exempt(process);
+      process.crash(false);
+      process.disk.rewind(fault.fault === "wipe" ? firstImage : kept(fault.image));
+      return process.start();
+    case "flood":
+      process.crash(false);
+      floodDisk(process, fault.rows, run.world.signatures);
+      return process.start();
+    case "clone":
+      return startClone(run, process, fault.as, process.disk.image());
+    case "thief":
+      return startClone(run, process, fault.as, kept(fault.image).image);
+    default:
+      return assertNever(fault);
+  }
+}
+
+const diskFaults = { "disk-full": "full", "disk-read-only": "read-only", "disk-fsync": "fsync" } as const;
+
+/** Starts another machine with the same key. Neither machine has to keep what the other acknowledged. */
+function startClone(run: ScenarioRun, process: SimProcess, name: string, image: DiskImage): void {
+  const { addresses: _, tlsPin: __, caCertificate: ___, softwareVersion: ____, ...config } = process.config;
+  const other = run.world.addBolt(name, config, 0, process);
+  run.add(name, other);
+  run.checker.exempt(process);
+  run.checker.exempt(other);
+  run.pairOf(process)?.follow(other);
+  other.disk.restore(image);
+  other.start();
+}

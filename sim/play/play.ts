@@ -1,0 +1,341 @@
+/**
+ * Plays one scenario with one seed in the simulator. It builds the world, schedules the steps and faults, and advances
+ * simulated time. The oracles and expectations are checked at intervals and at the end, which gives the verdict.
+ */
+import type { AnyRequest } from "../../src/core/bolt/machine.ts";
+import type { CopyOperation } from "../../src/core/protocol/durable.ts";
+import type { Observer } from "../../src/core/driver/driver.ts";
+import { ofMs, toMs } from "../../src/core/kernel/time.ts";
+import { noteTexts } from "../../src/core/rooms/context.ts";
+import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
+import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
+import { keyUsedTwice } from "../invariants/admitted-limits.ts";
+import { Checker } from "../invariants/checker.ts";
+import { PairCheck } from "../invariants/copies.ts";
+import type { Violation } from "../invariants/violation.ts";
+import type { Probe } from "../loop/probe.ts";
+import type { TraceRecord } from "../loop/trace.ts";
+import type { SignatureScheme } from "../../src/core/driver/keys.ts";
+import { mixReleases } from "../releases/mixed-run.ts";
+import { simLicense } from "../world/licenses.ts";
+import { SimWorld, type SimConfig } from "../world/world.ts";
+import { simOperator } from "./sim-operator.ts";
+import { playStep } from "../scenario/steps.ts";
+import { applyFault } from "./apply-fault.ts";
+import { endOf, healedAt } from "../scenario/bounds.ts";
+import { hasBadMemory, prepareDamage } from "./damage-faults.ts";
+import { eventText } from "../scenario/event-text.ts";
+import { Expectations, stateOf } from "../scenario/expectations.ts";
+import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
+import { keepSome } from "./kept-runs.ts";
+import { segmentRules, segmentsOf } from "../scenario/segments.ts";
+import { boltNames, patternsOf } from "../scenario/load.ts";
+import type { LoadFigures } from "../scenario/load-watch.ts";
+import { observe } from "./observe.ts";
+import { peersOf } from "../scenario/pairs.ts";
+import { refusalsOf, strictViolations, type RunRefusal } from "./refusals.ts";
+import { mixesReleases } from "../scenario/releases.ts";
+import { serversApart, whyUnjudged } from "./unjudged.ts";
+import { ScenarioRun } from "./scenario-run.ts";
+
+/** Options of a run. */
+export interface PlayOptions {
+  readonly seed: number;
+  readonly inBytes: boolean;
+  /** Signs with Ed25519 instead of the fast stand-in signatures. */
+  readonly realCrypto: boolean;
+  /** Refusals that no expectation asks for are violations. */
+  readonly isStrict?: boolean;
+  /** Ends at the first check after a violation: code that is broken may never settle. */
+  readonly failsFast?: boolean;
+  /** Leaves the world as it is at the end of the scenario. The audit of the promises would let time pass. */
+  readonly skipsAudit?: boolean;
+  /** Counts check-ins for the state `busiest_second`, also if no expectation has it. */
+  readonly countsCheckIns?: boolean;
+  /** Trace records to keep; 0 for none. */
+  readonly keepRecords: number;
+  /** Makes the recorder of a bolt, at each of its starts; none unless given. */
+  readonly recorderOf?: (bolt: string) => Observer;
+  /** Makes the probe, an observer of all events and messages, which reports use. */
+  readonly probeOf?: (run: ScenarioRun) => Probe;
+  /** Called for each request that a bolt has taken. */
+  readonly onRequest?: (bolt: string, request: AnyRequest, atUs: number) => void;
+  /** Called when a standby has performed an operation on its copy. `pair` has the names of primary and standby. */
+  readonly onCopy?: (pair: readonly string[], operation: CopyOperation, atUs: number) => void;
+  /** Called before each step and fault. */
+  readonly onEvent?: (event: ScenarioEvent, run: ScenarioRun) => void;
+  /** Called with the simulated time, µs, after each check of the oracles. */
+  readonly onCheck?: (atUs: number, run: ScenarioRun) => void;
+}
+
+/** The result of a run. */
+export interface Verdict {
+  readonly scenario: string;
+  readonly seed: number;
+  readonly ok: boolean;
+  readonly violations: readonly Violation[];
+  readonly refusals: readonly RunRefusal[];
+  /** Why the oracles that judge the final state were skipped, for all servers or for some; absent when they ran. */
+  readonly unjudged?: string;
+  /** Absent if work takes no time. */
+  readonly load?: LoadFigures;
+  readonly events: number;
+  readonly simulatedMs: number;
+  readonly fingerprint: string;
+  readonly checkpoints: readonly string[];
+  readonly records: readonly TraceRecord[];
+  readonly run: ScenarioRun;
+}
+
+/** The largest number of checks in a run, and the shortest time between two. */
+const checksMax = 2_000;
+const checkEveryUs = 1_000_000;
+/** The default of server.yaml. */
+const retention = ofMs(720 * 3_600_000);
+/** Salt of the stand-in signatures. */
+export const standInSalt = 0x5eed;
+
+/** A run that has begun. However it is cut into pieces, it is the same run. */
+export interface Playing {
+  readonly run: ScenarioRun;
+  /** Handles the next event, after the checks that are due before it. False when none is left until then. */
+  step(untilUs: number): boolean;
+  /** Plays until that moment, which must not have passed. */
+  advance(untilUs: number): void;
+  /** Plays a step that the scenario lacks, as the first event of its moment. That moment must lie ahead. */
+  insert(event: ScenarioEvent): void;
+  /** Plays the rest of the scenario, and judges its end. */
+  finish(): Verdict;
+}
+
+/** Runs a scenario to its end. The result follows from scenario and options alone. */
+export function play(scenario: Scenario, options: PlayOptions): Verdict {
+  return beginPlay(scenario, options).finish();
+}
+
+/** Starts the servers, and plays the moment 0. */
+export function beginPlay(scenario: Scenario, options: PlayOptions): Playing {
+  const run = createRun(scenario, options);
+  const { world, checker } = run;
+  run.healedUs = healedAt(scenario);
+  const endUs = endOf(scenario);
+  for (const event of scenario.steps) world.at(event.at, () => applyEvent(run, event, options));
+  const expectations = new Expectations(scenario.expect, observe(run), (text) => checker.fail("expect", "", text));
+  for (const { atUs, judge } of expectations.deadlines(run.healedUs)) world.at(atUs, judge);
+  // A check compares every pair of bolts, so larger worlds are checked less often.
+  const slowdown = Math.ceil(world.processes.length ** 2 / 400);
+  const everyUs = Math.max(checkEveryUs * slowdown, Math.ceil(endUs / checksMax));
+  // The first check comes after all servers have started and before any step has had an effect.
+  world.run(0);
+  expectations.check(0);
+  let atUs = everyUs;
+  /** Plays until the next check and makes it. False if none is due until that moment. */
+  const checkBy = (untilUs: number): boolean => {
+    if (atUs > untilUs) return false;
+    world.run(atUs);
+    checker.check();
+    run.model.check();
+    expectations.check(atUs);
+    options.onCheck?.(atUs, run);
+    atUs += everyUs;
+    return true;
+  };
+  const advance = (untilUs: number): void => {
+    while (checkBy(untilUs));
+    world.run(untilUs);
+  };
+  return {
+    run,
+    advance,
+    step(untilUs) {
+      while (!world.loop.next(Math.min(atUs, untilUs))) if (!checkBy(untilUs)) return false;
+      return true;
+    },
+    insert(event) {
+      advance(event.at - 1);
+      world.loop.nowUs = event.at;
+      applyEvent(run, event, options);
+    },
+    finish() {
+      while (checkBy(endUs)) {
+        if (options.failsFast === true && checker.violations().length > 0)
+          return verdictOf(run, options, [], world.loop.nowUs);
+      }
+      return judgeEnd(run, expectations, options, endUs);
+    },
+  };
+}
+
+/** How long after the end of a run an answer may still arrive. */
+const lastAnswerUs = 1_000_000;
+
+function judgeEnd(run: ScenarioRun, expectations: Expectations, options: PlayOptions, endUs: number): Verdict {
+  const { scenario, world, checker } = run;
+  world.run(endUs);
+  expectations.check(endUs);
+  expectations.finish();
+  const refusals = refusalsOf(run, endUs);
+  if (options.isStrict === true)
+    for (const text of strictViolations(scenario, refusals)) checker.fail("strict", "", text);
+  const unjudged = whyUnjudged(run);
+  // A step with `retry` may have asked again in the last moment.
+  if (unjudged === null) while (run.pending().length > 0 && world.loop.next(endUs + lastAnswerUs));
+  const running = unjudged === null ? world.processes.filter((process) => process.isUp() && !process.isPaused()) : [];
+  const hasClones = unjudged === keyUsedTwice.name;
+  const apart = unjudged === null || hasClones ? serversApart(run) : [];
+  const healthy = running.filter((process) => !apart.includes(process));
+  for (const pair of run.pairs) pair.finish(healthy, scenario.settle);
+  checker.finish(healthy, run.pending(), scenario.settle, apart);
+  if (hasClones && apart.length === 0) checker.finishBesideClones(scenario.settle);
+  // The audit lets the world run on. Its events are no part of the scenario, and so not of its fingerprint.
+  const verdict = verdictOf(run, options, refusals, endUs);
+  world.loop.probe = null;
+  // Its judges take every server that runs for a part of the whole.
+  if (options.skipsAudit !== true) run.model.audit(apart.length === 0 ? healthy : [], scenario.settle);
+  const violations = checker.violations();
+  const names = apart.map(({ name }) => name).join(", ");
+  const why = unjudged ?? (names === "" ? null : `of ${names}, apart from the spanner`);
+  return { ...verdict, ok: violations.length === 0, violations, ...(why !== null && { unjudged: why }) };
+}
+
+function verdictOf(run: ScenarioRun, options: PlayOptions, refusals: readonly RunRefusal[], endUs: number): Verdict {
+  const { scenario, world, checker } = run;
+  const { trace } = world.loop;
+  const violations = checker.violations();
+  // Keeps a few finished runs alive, for speed: see kept-runs.ts.
+  if (options.keepRecords === 0) keepSome(run);
+  return {
+    scenario: scenario.name,
+    seed: options.seed,
+    ok: violations.length === 0,
+    violations,
+    refusals,
+    ...(run.load !== undefined && { load: run.load.figures() }),
+    events: trace.count(),
+    simulatedMs: endUs / 1_000,
+    fingerprint: trace.fingerprint(),
+    checkpoints: trace.checkpoints(),
+    records: trace.records(),
+    run,
+  };
+}
+
+/** Runs a scenario to a moment, µs, without any checks. */
+export function playUntil(scenario: Scenario, options: PlayOptions, untilUs: number): ScenarioRun {
+  const run = createRun(scenario, options);
+  for (const event of scenario.steps) run.world.at(event.at, () => applyEvent(run, event, options));
+  run.world.run(untilUs);
+  return run;
+}
+
+function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
+  const checker = new Checker();
+  let run: ScenarioRun | null = null;
+  const signatures = options.realCrypto ? createEd25519(null) : createStandInSignatures(standInSalt);
+  const world = new SimWorld({
+    seed: options.seed,
+    signatures,
+    inBytes: options.inBytes || scenario.bytes === true || mixesReleases(scenario) || hasBadMemory(scenario),
+    keepRecords: options.keepRecords,
+    latencyUs: scenario.network.latency,
+    habits: scenario.agents,
+    ...(options.recorderOf === undefined ? {} : { recorderOf: options.recorderOf }),
+    watch: (process, input, now, effects) => {
+      world.loop.probe?.onInput(process.index, input, effects);
+      checker.watch(process, input, now, effects);
+      run?.model.onInput(process, input, effects);
+      if (input.type === "request") options.onRequest?.(process.name, input.request, world.loop.nowUs);
+      if (run !== null) for (const pair of run.pairs) pair.watch(process, input, effects);
+      for (const effect of effects) {
+        if (effect.type !== "store") continue;
+        const evidence = effect.writes.filter((write) => write.type === "evidence").length;
+        if (evidence > 0) run?.evidenceCounts.set(process, (run.evidenceCounts.get(process) ?? 0) + evidence);
+      }
+    },
+  });
+  checker.attach(world);
+  const made = new ScenarioRun(scenario, world, checker);
+  run = made;
+  const { onServed } = world;
+  if (options.countsCheckIns ?? scenario.expect.some((expectation) => "busiest_second" in stateOf(expectation))) {
+    world.onServed = (envoy, by) => {
+      onServed?.(envoy, by);
+      made.checkIns.add(by, world.loop.nowUs);
+    };
+  }
+  world.onNote = ({ process, note }) => {
+    const text = noteTexts[note.what];
+    made.noteCounts.set(text, (made.noteCounts.get(text) ?? 0) + 1);
+    checker.checkText(process, note.detail ?? "");
+    made.log("note", process.name, note.detail === undefined ? text : `${text}: ${note.detail}`);
+  };
+  addBolts(made, signatures);
+  if (mixesReleases(scenario)) mixReleases(scenario, world, checker, made.model.history);
+  prepareDamage(made);
+  if (options.onCopy !== undefined) watchCopies(made, options.onCopy);
+  world.loop.probe = options.probeOf?.(made) ?? null;
+  return made;
+}
+
+function watchCopies({ pairs, world }: ScenarioRun, onCopy: NonNullable<PlayOptions["onCopy"]>): void {
+  for (const { primary, standby } of pairs) {
+    standby.copies.watchers.push({
+      onPerformed: (bolt, operation) => {
+        if (bolt === primary.id) onCopy([primary.name, standby.name], operation, world.loop.nowUs);
+      },
+      onRestored: () => undefined,
+    });
+  }
+}
+
+function addBolts(run: ScenarioRun, signatures: SignatureScheme): void {
+  const { scenario, world } = run;
+  const segments = segmentsOf(scenario);
+  for (const [index, name] of boltNames(scenario).entries()) {
+    const own = scenario.bolts.each[name];
+    const process = world.addBolt(name, configOf(scenario, name, signatures), segments[index] ?? 0);
+    run.add(name, process);
+    if (own?.clock !== undefined) process.clock.jump(own.clock / 1_000);
+    if (own?.drift !== undefined) process.clock.drift(own.drift, 0);
+  }
+  for (const rule of segmentRules(scenario)) world.conditions.addPermanent(rule);
+  for (const name of boltNames(scenario)) {
+    const standby = scenario.bolts.each[name]?.peers?.standby;
+    if (standby !== undefined) run.pairs.push(new PairCheck(run.bolt(name), run.bolt(standby), world, run.checker));
+    if (scenario.bolts.each[name]?.down !== true) world.at(0, () => run.bolt(name).start());
+  }
+}
+
+function configOf(scenario: Scenario, name: string, signatures: SignatureScheme): SimConfig {
+  const { bolts } = scenario;
+  const own = bolts.each[name];
+  const terms = { nodes: own?.nodes ?? bolts.nodes, endsMs: toMs(own?.license_ends ?? bolts.license_ends) };
+  const peers = peersOf(scenario, name);
+  return {
+    ...(peers === null ? {} : { peers }),
+    ...(bolts.tiny === undefined ? {} : { tiny: bolts.tiny }),
+    mode: own?.standalone === true ? "standalone" : "spanner",
+    licenseMode: own?.license_mode ?? bolts.license_mode,
+    license: simLicense(name, terms, signatures),
+    spannerId: own?.spanner_id ?? bolts.spanner_id,
+    name,
+    patterns: patternsOf(scenario, name),
+    tier1Us: own?.tier1 ?? bolts.tier1,
+    tier2Us: own?.tier2 ?? bolts.tier2,
+    checkinUs: scenario.bolts.checkin,
+    retentionUs: retention,
+    fallbackAdmin: "local",
+    policyAccept: own?.accept ?? null,
+    staleAfterUs: own?.stale_after ?? bolts.stale_after ?? null,
+    multicast: own?.multicast ?? bolts.multicast,
+  };
+}
+
+function applyEvent(run: ScenarioRun, event: ScenarioEvent, { onEvent }: PlayOptions): void {
+  onEvent?.(event, run);
+  run.model.onEvent(event);
+  run.world.loop.probe?.onScenarioStep(run.scenario.steps.indexOf(event));
+  run.log("do" in event ? "step" : "fault", "", eventText(event));
+  if ("do" in event) run.dryRuns.during(event.dry_run, () => playStep(event, simOperator(run)));
+  else applyFault(run, event);
+}

@@ -1,0 +1,110 @@
+/**
+ * Finds the runs, and the servers of a run, that cannot be expected to settle by its end. The oracles of the final state
+ * are off for them.
+ */
+import { isStandalone } from "../../src/core/roster/view.ts";
+import { cutUnknown, keyUsedTwice, removerUnknown, restoredToStandalone } from "../invariants/admitted-limits.ts";
+import { shareKey, type SimProcess } from "../world/process.ts";
+import { endOfFault } from "../scenario/bounds.ts";
+import type { ScenarioRun } from "./scenario-run.ts";
+
+/** Faults that keep bolts apart or stopped while they last; under all others everything has to settle. */
+const blockingFaults: ReadonlySet<string> = new Set([
+  "partition",
+  "isolate",
+  "one-way",
+  "bridge",
+  "stream-cut",
+  "stream-corrupt",
+  "misdirect",
+  "disk-full",
+  "disk-read-only",
+  "disk-fsync",
+  "copy-full",
+  "pause",
+  "slow",
+]);
+
+/**
+ * The time that bolts need to settle after a `heal`. Scenarios for earlier releases, which judged nothing after a
+ * `heal`, may leave less.
+ */
+const afterHealUs = 300_000_000;
+
+/** The reason why the final state is not judged; null when it is. */
+export function whyUnjudged({ scenario, world, checker }: ScenarioRun): string | null {
+  const faults = scenario.steps.filter((event) => "fault" in event);
+  // These faults have no `until`, so only the fault `heal` ends them.
+  const lasting = faults.filter((one) => blockingFaults.has(one.fault) && endOfFault(one) === one.at);
+  const lastHealUs = Math.max(-1, ...faults.flatMap(({ fault, at }) => (fault === "heal" ? at : [])));
+  const endless = lasting.find(({ at }) => at >= lastHealUs);
+  if (endless !== undefined) return `the fault ${endless.fault} never ends`;
+  if (lasting.length > 0 && scenario.settle < afterHealUs) return "after a heal, settle has to be at least 5m";
+  const running = world.processes.filter((process) => process.isUp());
+  if (!shareKey(running)) return null;
+  // Two servers with one key keep overwriting each other's PROFILE, at every bolt.
+  checker.excuse(keyUsedTwice);
+  return keyUsedTwice.name;
+}
+
+/**
+ * The running servers that a limit keeps from agreeing with the others until an operator stops them. With a removed
+ * bolt go all that still take it for a member. Those that are no members go too, since they may wait for one of these.
+ */
+export function serversApart({ world, checker }: ScenarioRun): SimProcess[] {
+  const running = world.processes.filter((process) => process.isUp());
+  const members = running.filter((one) => one.outline()?.phase === "member");
+  const unbelieving = members.filter((one) => isRemovedByStranger(one, members));
+  const cutOff = members.filter((one) => isBeyondUnknownCut(one, members));
+  const removed = [...unbelieving, ...cutOff];
+  const standalone = running.filter((one) => isStandaloneAgain(one, members));
+  if (unbelieving.length > 0) checker.excuse(removerUnknown);
+  if (cutOff.length > 0) checker.excuse(cutUnknown);
+  if (standalone.length > 0) checker.excuse(restoredToStandalone);
+  if (removed.length + standalone.length === 0) return [];
+  const sidesWithRemoved = (server: SimProcess): boolean =>
+    removed.some(({ id }) => server.bolt()?.roster.view().byId.get(id)?.standing.status === "member");
+  return running.filter((one) => !members.includes(one) || standalone.includes(one) || sidesWithRemoved(one));
+}
+
+/** Whether a restored server is standalone, or has founded anew, while its former spanner has it as a member. */
+function isStandaloneAgain(server: SimProcess, members: readonly SimProcess[]): boolean {
+  const own = server.bolt()?.roster.view();
+  if (server.disk.restores === 0 || own === undefined) return false;
+  const isFounder = own.byId.get(server.id)?.sponsor === server.id;
+  return members.some((other) => {
+    const view = other === server ? undefined : other.bolt()?.roster.view();
+    return view?.byId.has(server.id) === true && (isStandalone(own) || (isFounder && view.genesis !== own.genesis));
+  });
+}
+
+/** Whether a member has this server as out by a removal whose signer the server does not know as a member. */
+function isRemovedByStranger(server: SimProcess, members: readonly SimProcess[]): boolean {
+  const own = server.bolt()?.roster.view();
+  return members.some((other) => {
+    const roster = other.bolt()?.roster;
+    if (own === undefined || roster?.view().genesis !== own.genesis) return false;
+    const standing = roster.view().byId.get(server.id)?.standing;
+    const cause = standing?.status === "removed" ? standing.row : roster.view().orphans.get(server.id)?.why.row;
+    const row = cause === undefined || cause === null ? undefined : roster.get(cause)?.message;
+    if (row?.body.kind !== "remove" || row.origin === own.recoveryKey) return false;
+    return own.byId.get(row.origin)?.standing.status !== "member";
+  });
+}
+
+/** Whether a member has removed a sponsor of this server, does not list it, and cuts at a row that it lacks. */
+function isBeyondUnknownCut(server: SimProcess, members: readonly SimProcess[]): boolean {
+  const own = server.bolt()?.roster;
+  if (own === undefined || own.waitingCount() === 0) return false;
+  const sponsors = new Set([server.id]);
+  for (const id of sponsors) sponsors.add(own.view().byId.get(id)?.sponsor ?? id);
+  sponsors.delete(server.id);
+  return own.waitingRows().some(({ message: { id, body } }) => {
+    if (body.kind !== "remove" || !sponsors.has(body.target) || body.cut.every((row) => own.index.has(row)))
+      return false;
+    return members.some((other) => {
+      const view = other.bolt()?.roster.view();
+      return view?.counts(id) === true && !view.byId.has(server.id);
+    });
+  });
+}

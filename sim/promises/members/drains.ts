@@ -1,0 +1,184 @@
+/**
+ * P7, and P2 for drains. A bolt that is called drained has no machine that depends on it. The state that a drain shows
+ * is one that its orders allow, also after restarts, and a drain that nothing holds up comes to its end.
+ */
+import type { Placement } from "../../../src/core/fleet-model/placement.ts";
+import type { MoveReport } from "../../../src/core/protocol/moves.ts";
+import { declareExcuse } from "../../invariants/excuse.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { isDryRun, type SentRequest } from "../history.ts";
+import type { Audit, Judge, Scene } from "../judge.ts";
+import { restoredOnItsWay } from "../reads/fleet-truth.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import { targetsOf } from "./bars.ts";
+import type { MoveOrders } from "./move-orders.ts";
+import type { Placements } from "./placements.ts";
+import { reportOf, type Sights } from "./sights.ts";
+
+const forgottenMachines = declareExcuse({
+  name: "a bolt that has lost its records is drained of those that it knows",
+  of: "P7",
+  page: "operating/moving-envoys.md",
+  says: "A bolt that was restored, or has lost its database, cannot drain the machines that it has forgotten until they check in.",
+  shownBy: { none: "The bolt cannot know of machines that it has forgotten." },
+});
+
+const unseenMachines = declareExcuse({
+  name: "a drain does not wait for a machine that may never come",
+  of: "P7",
+  page: "reference/limits.md",
+  says: "A machine can be sent to a bolt by a failover, by a rename, or by another bolt that is now unreachable. In these cases, draining the receiving bolt does not wait for the machine if it has not checked in there yet.",
+  shownBy: { none: "The bolt cannot know whether the machine has taken the placement." },
+});
+
+/** A machine at the moment of a request. Its bolt may count long before the answer arrives. */
+interface Held {
+  readonly placement: Placement | null;
+  readonly servedUs: number;
+}
+
+export class DrainsJudge implements Judge {
+  readonly #scene: Scene;
+  readonly #sights: Sights;
+  readonly #orders: MoveOrders;
+  readonly #placements: Placements;
+  /** For each open request about a drain, the placements at that bolt when it was sent. */
+  readonly #held = new Map<SentRequest, ReadonlyMap<SimEnvoy, Held>>();
+
+  constructor(scene: Scene, sights: Sights, orders: MoveOrders, placements: Placements) {
+    this.#scene = scene;
+    this.#sights = sights;
+    this.#orders = orders;
+    this.#placements = placements;
+  }
+
+  onRequest(sent: SentRequest): void {
+    this.#orders.add(sent);
+    if (sent.request.type === "drain") this.#held.set(sent, this.#machinesAt(this.#orders.partiesOf(sent).from?.id));
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    const { request, sentUs } = sent;
+    const held = this.#held.get(sent);
+    const { from: server, to } = this.#orders.partiesOf(sent);
+    this.#held.delete(sent);
+    if (request.type !== "drain" || server === undefined || held === undefined) return;
+    const verb = request.request.type;
+    if (
+      answer.type === "refused" &&
+      answer.refusal.code === "NOT_DRAINING" &&
+      !this.#orders.mayBeActive(server, sentUs)
+    )
+      this.#scene.fail("P2", server, "says that it is not draining, and its drain was never ended");
+    if (answer.type !== "drain") return;
+    const { report } = answer;
+    this.#judgeCounts(server, report, held);
+    if (verb === "status") return this.#judgeState(server, report, sentUs);
+    if (verb !== "start" && this.#orders.drains(server, sentUs).length === 0)
+      this.#scene.fail("P2", server, `accepts ${verb} without a drain`);
+    const due = { start: "draining", resume: "draining", pause: "paused", activate: "active", cancel: "active" }[verb];
+    if (report.state !== due && (report.state !== "drained" || due === "active"))
+      this.#scene.fail("P2", server, `is ${report.state} after ${isDryRun(request) ? "a dry run of " : ""}${verb}`);
+
+    if (report.plan.some((part) => part.to === server.id || part.to !== (to?.id ?? part.to)))
+      this.#scene.fail("P2", server, "plans to drain machines to another bolt than it should");
+  }
+
+  audit(audit: Audit): void {
+    const { members, quietUs } = audit;
+    if (!this.#sights.isSmallWorld()) return;
+    for (const server of members) {
+      const fromUs = this.#scene.world.loop.nowUs;
+      const held = this.#machinesAt(server.id);
+      const answer = audit.ask(server, { type: "drain", bolt: server.id, to: null, request: { type: "status" } });
+      if (answer?.type !== "drain") continue;
+      const { report } = answer;
+      this.#judgeState(server, report, fromUs);
+      this.#judgeCounts(server, report, held);
+      const { tier2Us, checkinUs, tier1Us } = server.config;
+      if (quietUs < Math.max(2 * tier2Us, 4 * (checkinUs + tier1Us), 120_000_000)) continue;
+      const isMarked = reportOf({ status: server.status() ?? { bolts: [] } }, server.id)?.marks.includes("draining");
+      if (isMarked === (report.state === "active") && server.status()?.storeFailed === null)
+        this.#scene.fail("P2", server, `is ${report.state}, and its status says otherwise`);
+      if (report.state === "draining") this.#judgeProgress(server, report, quietUs);
+    }
+  }
+
+  #machinesAt(bolt: string | undefined): Map<SimEnvoy, Held> {
+    const here = this.#scene.world.envoys.filter((envoy) => envoy.placement()?.owner === bolt);
+    return new Map(
+      here.map((envoy) => [envoy, { placement: envoy.placement(), servedUs: this.#placements.servedUs(envoy) }]),
+    );
+  }
+
+  /** Every machine that knows no other bolt as its own is left or under way. So a drained bolt has none. */
+  #judgeCounts(server: SimProcess, { state, left, underway }: MoveReport, held: ReadonlyMap<SimEnvoy, Held>): void {
+    const { history, world } = this.#scene;
+    // Of two servers with one key, each knows only its own machines.
+    if (!this.#sights.isSmallWorld() || world.processes.some((other) => other !== server && other.id === server.id))
+      return;
+    const counted = state === "drained" ? 0 : left + underway;
+    if (held.size <= counted) return;
+    const machines = [...held].flatMap(([envoy, { placement }]) =>
+      envoy.placement() === placement && this.#placements.dependsOnOwner(envoy) ? envoy : [],
+    );
+    const rewoundUs = history.rewinds.findLast((one) => one.server === server)?.atUs ?? -1;
+    const servedUs = (envoy: SimEnvoy): number => held.get(envoy)?.servedUs ?? 0;
+    const remembered = machines.filter((envoy) => servedUs(envoy) > rewoundUs);
+    const known = remembered.filter((envoy) => servedUs(envoy) > 0 || !this.#isUntold(envoy, server));
+    const names = known.slice(0, 5).map(({ hostname }) => hostname);
+    if (known.length > counted)
+      this.#scene.fail(
+        "P7",
+        server,
+        `is ${state} with ${counted} machines to go, and ${known.length} depend on it, such as ${names.join(" and ")}`,
+      );
+    else if (remembered.length > counted) this.#scene.excuse(unseenMachines);
+    else if (state === "drained" && machines.length > 0) this.#scene.excuse(forgottenMachines);
+  }
+
+  /**
+   * Whether the machine has its placement from a failover, which begins at generation 0, from
+   * a rename, or from a bolt to which the server has no stream.
+   */
+  #isUntold(envoy: SimEnvoy, server: SimProcess): boolean {
+    const source = server.status()?.bolts.find(({ id }) => id === envoy.servedPlacement?.owner);
+    const isRenamed =
+      envoy.hostname !== envoy.enrollment.hostname && envoy.servedSaved?.receipt.message.hostname !== envoy.hostname;
+    return envoy.placement()?.generation === 0 || isRenamed || source?.linkUp === false;
+  }
+
+  #judgeState(server: SimProcess, { state, left, underway }: MoveReport, fromUs: number): void {
+    const orders = this.#orders;
+    const mayDrain = orders.drains(server, fromUs).length > 0;
+    const isAllowed = {
+      active: orders.mayBeActive(server, fromUs),
+      draining: orders.runningDrains(server, fromUs).length > 0 && left + underway > 0,
+      paused: mayDrain && orders.mayBePaused(server, fromUs),
+      drained: mayDrain && left + underway === 0,
+      rebalancing: false,
+    };
+    if (!isAllowed[state]) this.#scene.fail("P2", server, `shows its drain as ${state}, against its confirmed orders`);
+  }
+
+  /** After a long quiet, only machines that the report names with a true reason hold a drain up (DR-1, DR-3). */
+  #judgeProgress(server: SimProcess, { left, underway, stragglers }: MoveReport, quietUs: number): void {
+    const sight = this.#sights.of(server);
+    const drains = this.#orders.drains(server, this.#scene.world.loop.nowUs);
+    if (sight === null || drains.some(({ perS }) => (left + underway) * 4_000_000 > perS * quietUs)) return;
+    if (stragglers.length < Math.min(left + underway, 100))
+      this.#scene.fail("P2", server, "does not go on with its drain, and does not say why");
+    const targets = server.config.policyAccept === null ? targetsOf(sight) : [];
+    const hasTarget = drains.every(({ to }) => (to === null ? targets.length > 0 : targets.includes(to)));
+    for (const { envoy: id, hostname, why } of stragglers) {
+      const envoy = this.#scene.world.envoys.find((one) => one.id === id);
+      if (why === "NO_TARGET" && hasTarget)
+        this.#scene.fail("P2", server, `finds no target for ${hostname}, and there is one`);
+      if (why !== "NOT_ARRIVED" || envoy === undefined) continue;
+      if (!this.#placements.isSettled(envoy) || envoy.placement()?.owner === server.id) continue;
+      if (envoy.hasForgottenAdoption) this.#scene.excuse(restoredOnItsWay);
+      else this.#scene.fail("P7", server, `is never drained: it waits for ${hostname}, which another bolt serves`);
+    }
+  }
+}

@@ -1,0 +1,253 @@
+/**
+ * P2 and P8 for placements, as machines see them. A new machine lands at the owner of its hostname. It moves only by an
+ * order, to the bolt that the order means and at its rate, and is adopted only from a bolt that an operator gave up.
+ *
+ * A machine learns of a move when it next asks. So the move happened between its last served check-in and this reply,
+ * and an order is looked for in that span.
+ */
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { Placement } from "../../../src/core/fleet-model/placement.ts";
+import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
+import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
+import { offerLeft } from "../../invariants/admitted-limits.ts";
+import type { ScenarioEvent } from "../../scenario/grammar.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { mayHaveForgotten } from "../enrollment/facts.ts";
+import type { SentRequest } from "../history.ts";
+import type { Judge, Scene } from "../judge.ts";
+import { mayHaveHappened } from "./effects.ts";
+import type { MoveOrder, MoveOrders } from "./move-orders.ts";
+import { ownerOf } from "./owners.ts";
+import type { Placements } from "./placements.ts";
+import { reportOf, type Sight, type Sights } from "./sights.ts";
+
+/** A hand-over is over, one way or the other, this long after it began. */
+const handOverUs = 6_000_000;
+/** Streams are open again this long after a fault. */
+const relinkUs = 40_000_000;
+
+/** The orders after which the machines of a bolt may be adopted. */
+const givingUp: readonly AdminRequest["type"][] = ["takeover", "promote", "remove", "remove-signed", "leave"];
+
+export class MovesJudge implements Judge {
+  readonly #scene: Scene;
+  readonly #sights: Sights;
+  readonly #orders: MoveOrders;
+  readonly #placements: Placements;
+  /** When each enrollment token was made. */
+  readonly #tokensUs = new Map<object, number>();
+  /** The number of machines that only this order can have moved. */
+  readonly #moved = new Map<string, number>();
+  /** For each server, the takeovers of it that it had whenever an operator gave up another bolt. */
+  readonly #fences = new Map<SimProcess, readonly RowId[]>();
+  /** When a process was last held up, so that a hand-over may have taken longer. */
+  #stalledUntilUs = 0;
+  /** When the last fault of a server or a link ends. */
+  #disturbedUntilUs = 0;
+
+  constructor(scene: Scene, sights: Sights, orders: MoveOrders, placements: Placements) {
+    this.#scene = scene;
+    this.#sights = sights;
+    this.#orders = orders;
+    this.#placements = placements;
+  }
+
+  onEvent(event: ScenarioEvent): void {
+    if (disturbs(event))
+      this.#disturbedUntilUs = Math.max(
+        this.#disturbedUntilUs,
+        "until" in event ? (event.until ?? Infinity) : event.at,
+      );
+    if (!("fault" in event)) return;
+    if (event.fault === "agent-old-image") for (const envoy of this.#scene.world.envoys) this.#placements.keep(envoy);
+    if (event.fault === "pause" || event.fault === "slow" || event.fault === "disk-slow")
+      this.#stalledUntilUs = Math.max(this.#stalledUntilUs, event.until ?? Infinity);
+  }
+
+  onRequest({ request }: SentRequest): void {
+    if (!givingUp.includes(request.type)) return;
+    const target = "bolt" in request ? request.bolt : null;
+    for (const server of this.#sights.isSmallWorld() ? this.#scene.world.processes : []) {
+      if (target === server.id || this.#fences.get(server)?.length === 0) continue;
+      const own = fencesOf(this.#sights.of(server));
+      this.#fences.set(server, this.#fences.get(server)?.filter((row) => own.includes(row)) ?? own);
+    }
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    if (answer.type === "token-created" && answer.token !== null) {
+      this.#tokensUs.set(answer.token, this.#scene.world.loop.nowUs);
+      this.#sights.ofAll();
+    }
+    if (answer.type === "reassigned" && answer.placement.owner !== this.#orders.partiesOf(sent).to?.id)
+      this.#scene.fail("P2", sent.to, `has reassigned ${answer.hostname} to another bolt than was ordered`);
+  }
+
+  onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
+    if (reply.type !== "placed" && reply.type !== "enrolled" && reply.type !== "refused") return;
+    if (!this.#sights.isSmallWorld()) return;
+    if (reply.type === "refused") {
+      if (request.type === "enroll" && reply.refusal.code === "NO_OWNER") this.#judgeLanding(envoy, by, request, null);
+      return;
+    }
+    const { placement } = reply.assignment.message;
+    if (!this.#placements.give(envoy, placement)) return;
+    const owner = this.#scene.world.byId(placement.owner);
+    if (request.type === "enroll" && owner !== undefined && placement.generation === 1)
+      this.#judgeLanding(envoy, owner, request, owner.id);
+    // A machine that has asked for another name goes to the owner of that name.
+    if (request.type !== "check-in" || envoy.onRenamed !== null || placement.owner === request.held.owner) return;
+    if (placement.fence === request.held.fence) this.#judgeHandOver(envoy, by, request.held, placement);
+    else if (placement.fence === request.held.fence + 1) this.#judgeAdoption(envoy, by, request.held, placement);
+  }
+
+  /** The bolt that enrolls a machine, or says that nobody owns it, is judged by what it knew since the token was made. */
+  #judgeLanding(
+    envoy: SimEnvoy,
+    server: SimProcess,
+    request: Extract<AgentRequest, { type: "enroll" }>,
+    owner: BoltId | null,
+  ): void {
+    const madeUs = this.#tokensUs.get(envoy.enrollment.token) ?? -1;
+    const sight = this.#steadySince(server, madeUs);
+    if (sight === null || request.renames !== undefined || (request.again && owner !== null)) return;
+    const hostname = request.hostname.toLowerCase();
+    const dueBy = (one: Sight): BoltId | null => ownerOf(one, hostname)?.bolt ?? null;
+    const due = dueBy(sight);
+    if (due === owner) return;
+    // A placement names a key, so a clone or a thief may have enrolled the machine, by rows of its own.
+    const mayHaveEnrolled = (twin: SimProcess): boolean => {
+      if (twin === server || twin.id !== owner || !twin.isUp()) return false;
+      const its = this.#steadySince(twin, madeUs);
+      return its === null || dueBy(its) === owner;
+    };
+    if (this.#scene.world.processes.some(mayHaveEnrolled)) return;
+    this.#scene.fail(
+      "P8",
+      server,
+      `${owner === null ? "finds no owner for" : "has enrolled"} ${hostname}, which belongs to ${this.#name(due)}`,
+    );
+  }
+
+  /** Failover is never automatic (PL-10), and a fenced bolt takes no machines (PL-16). */
+  #judgeAdoption(envoy: SimEnvoy, by: SimProcess, held: Placement, placement: Placement): void {
+    const { requests } = this.#scene.history;
+    const isGivenUp = requests.some((sent) => givingUp.includes(sent.request.type) && mayHaveHappened(sent));
+    const sight = placement.generation === 0 ? this.#steadySince(by, this.#placements.servedUs(envoy)) : null;
+    const now = placement.generation === 0 ? this.#sights.of(by) : null;
+    const wasLost =
+      now === null ||
+      now.list.all("takeover").some(({ body }) => body.target === held.owner) ||
+      now.list.all("remove").some(({ body }) => body.target === held.owner) ||
+      !now.list.isMember(held.owner);
+    const isBack = sight !== null && sight.list.isMember(held.owner) && !sight.list.isFenced(held.owner);
+    if (!isGivenUp || (by.id !== held.owner && (!wasLost || isBack)))
+      this.#scene.fail(
+        "P2",
+        by,
+        `lets ${envoy.hostname} be adopted from ${this.#name(held.owner)}, which no operator has given up`,
+      );
+    else if (placement.owner === by.id && (fencesOf(sight).length > 0 || this.#wasFencedFirst(by, now)))
+      this.#scene.fail("P2", by, `adopts ${envoy.hostname}, although it is fenced`);
+  }
+
+  /** Whether the server has known that it is fenced since before any other bolt was given up. */
+  #wasFencedFirst(server: SimProcess, now: Sight | null): boolean {
+    const isKept = fencesOf(now).some((row) => this.#fences.get(server)?.includes(row));
+    return isKept && !mayHaveForgotten(this.#scene, server, 0);
+  }
+
+  #judgeHandOver(envoy: SimEnvoy, by: SimProcess, held: Placement, placement: Placement): void {
+    const { world } = this.#scene;
+    // Only the source tells of a move at once. Others may pass on a later one, or a promise of long ago.
+    const isDirect = by.id === held.owner && placement.generation === held.generation + 1;
+    const lastUs = this.#placements.servedUs(envoy) - handOverUs;
+    const fromUs = isDirect && lastUs > this.#stalledUntilUs ? lastUs : 0;
+    const sources = isDirect ? [by] : world.processes;
+    const to = placement.owner;
+    const isReassigned = this.#placements.ordersAbout(envoy, "reassign").some((sent) => {
+      const isOver = sent.answer?.type === "reassigned" && (sent.answeredUs ?? 0) < fromUs;
+      return this.#orders.partiesOf(sent).to?.id === to && !isOver;
+    });
+    const sight = isDirect ? this.#steadySince(by, fromUs) : null;
+    const mayDrainTo = sight === null || this.#mayDrainTo(sight, envoy, to, fromUs);
+    const drains = sources
+      .flatMap((one) => this.#orders.runningDrains(one, fromUs))
+      .filter((one) => (one.to === null ? mayDrainTo : one.to === to));
+    const mayRebalanceTo = sight === null || this.#mayRebalanceTo(sight, envoy, held, to);
+    const rebalances = mayRebalanceTo ? sources.flatMap((one) => this.#orders.rebalances(one, fromUs)) : [];
+    const [order, other] = [...drains, ...rebalances];
+    const what = `${envoy.hostname} to ${this.#name(to)}`;
+    const target = world.byId(to);
+    if (target !== undefined && !this.#orders.mayBeActive(target, fromUs - handOverUs))
+      this.#scene.fail("P2", by, `has handed ${what}, which is being drained`);
+    if (isReassigned) return;
+    if (order === undefined && by.id !== held.owner && this.#wasOffered(envoy, to)) this.#scene.excuse(offerLeft);
+    else if (order === undefined) this.#scene.fail("P2", by, `has handed ${what}, and no order in force says so`);
+    else if (other === undefined && isDirect) this.#judgeRate(order, by);
+  }
+
+  /** Whether a reassign to this bolt failed at its source when the target may have had the offer already. */
+  #wasOffered({ hostname }: SimEnvoy, to: BoltId): boolean {
+    return this.#scene.history.requests.some((sent) => {
+      const { request, answer } = sent;
+      if (request.type !== "reassign" || request.dryRun || answer?.type !== "refused") return false;
+      const isLate = ["STORAGE_READONLY", "PLACEMENT_CHANGED", "TARGET_UNAVAILABLE"].includes(answer.refusal.code);
+      return isLate && hostname.startsWith(request.envoy) && this.#orders.partiesOf(sent).to?.id === to;
+    });
+  }
+
+  /** A drain spreads only the machines whose next owner it cannot reach, or does not trust. */
+  #mayDrainTo(sight: Sight, envoy: SimEnvoy, to: BoltId, fromUs: number): boolean {
+    const owner = ownerOf(sight, enrolledName(envoy), sight.server.id)?.bolt ?? to;
+    const isCalm = this.#disturbedUntilUs + relinkUs < fromUs && reportOf(sight, owner)?.linkUp === true;
+    return owner === to || !isCalm || sight.server.config.policyAccept !== null;
+  }
+
+  /** A rebalance brings a machine to its owner, but one that an operator has reassigned only for a pin. */
+  #mayRebalanceTo(sight: Sight, envoy: SimEnvoy, held: Placement, to: BoltId): boolean {
+    const owner = ownerOf(sight, enrolledName(envoy));
+    const order = this.#placements.reassignmentTo(envoy.id, held);
+    const isPlaced = order !== undefined && !this.#scene.history.hasRewoundSince(order.sentUs);
+    return owner?.bolt === to && (owner.pattern === null || !isPlaced);
+  }
+
+  /** A bolt begins hand-overs once a second. It has had no more turns than seconds before the order was paused or ended. */
+  #judgeRate(order: MoveOrder, source: SimProcess): void {
+    const { sent, perS, verb } = order;
+    const key = `${source.index} ${sent.sentUs} ${verb}`;
+    const moved = (this.#moved.get(key) ?? 0) + 1;
+    this.#moved.set(key, moved);
+    // A clock may run a tenth too fast.
+    const turns = Math.ceil((1.1 * (this.#orders.runningUntilUs(order, source) - sent.sentUs)) / 1_000_000);
+    if (moved > perS * turns)
+      this.#scene.fail("P2", source, `has moved ${moved} machines in ${turns} s, at a rate of ${perS}`);
+  }
+
+  /** What a server knows, if it has known the same since then. */
+  #steadySince(server: SimProcess, fromUs: number): Sight | null {
+    const sight = this.#sights.of(server);
+    return sight !== null && sight.sinceUs <= fromUs ? sight : null;
+  }
+
+  #name(bolt: BoltId | null): string {
+    return (bolt === null ? undefined : this.#scene.world.byId(bolt)?.name) ?? "nobody";
+  }
+}
+
+/** The takeovers by which a server knows that it is fenced. */
+function fencesOf(sight: Sight | null): RowId[] {
+  return sight?.list.takeovers.flatMap(({ id, body }) => (body.target === sight.server.id ? id : [])) ?? [];
+}
+
+/** Whether a stream between two bolts may break by this event. */
+function disturbs(event: ScenarioEvent): boolean {
+  if ("do" in event) return event.do === "switch-off-drained" || event.do === "set-name" || event.do === "grow";
+  return !("envoys" in event) && event.fault !== "keep-image";
+}
+
+/** Bolts place a machine by the hostname in its receipt, whatever it calls itself by now. */
+function enrolledName({ saved, hostname }: SimEnvoy): string {
+  return saved?.receipt.message.hostname ?? hostname.toLowerCase();
+}

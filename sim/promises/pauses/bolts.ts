@@ -1,0 +1,178 @@
+/**
+ * P2 for freezes and holds at the bolts. One that an answer does not name as missing gives those machines no new version,
+ * tells them of their holds, and takes none as a canary or blames its silence on a version. No bolt follows a pause that
+ * nobody ordered, or that is over. P10: lists and checks show them.
+ */
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import { declareExcuse } from "../../invariants/excuse.ts";
+import { checksOf } from "../../world/doctor.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { outcomeOf, type SentRequest } from "../history.ts";
+import type { Audit, Judge, Scene } from "../judge.ts";
+import { isMatch } from "../policy/catalog-twin.ts";
+import { serverOf, spareUs } from "../policy/patience.ts";
+import { Orders } from "./orders.ts";
+
+const holdNotStored = declareExcuse({
+  name: "a bolt that could not write forgets a machine's own hold",
+  of: "R3",
+  page: "reference/freezes.md",
+  says: "A rollout may also do so if the bolt could not write at that check-in, and restarts before the next one.",
+  shownBy: ["rollout"],
+});
+
+interface Shown {
+  readonly by: SimProcess;
+  readonly sinceUs: number;
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** The life of the bolt's process in which it heard of the hold, if it could write at none of those check-ins. */
+  readonly onlyInEpoch: number | null;
+}
+
+export class PausedBolts implements Judge {
+  readonly #scene: Scene;
+  readonly #orders: Orders;
+  /** The numbers and digests of the versions that were live, or the base, when a freeze was ordered. */
+  readonly #frozenAt: { readonly version: number | null; readonly tree: string | null }[] = [];
+  /** The machines whose last check-in showed a hold of their own, with the bolt and its clock at the first such check-in. */
+  readonly #shown = new Map<SimEnvoy, Shown>();
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+    this.#orders = new Orders(scene);
+  }
+
+  onRequest(sent: SentRequest): void {
+    this.#orders.onRequest(sent);
+    const status = sent.request.type === "freeze" ? sent.to.status() : null;
+    if (status === null) return;
+    const { rollout, policy } = status;
+    this.#frozenAt.push({ version: rollout ? rollout.base : null, tree: rollout ? null : (policy?.tree ?? null) });
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    this.#orders.onAnswer(sent, answer);
+    if (answer.type !== "published") return;
+    for (const { hostname } of answer.rollout?.canaries ?? []) {
+      const machines = this.#scene.world.envoys.filter((one) => one.hostname === hostname);
+      const isPaused = (one: SimEnvoy): boolean =>
+        this.#orders.binding(sent.to, one).some(({ answeredUs }) => answeredUs < sent.sentUs);
+      if (machines.length === 1 && machines.every(isPaused))
+        this.#scene.fail("R3", sent.to, `takes ${hostname} as a canary, which is frozen or held`);
+    }
+  }
+
+  onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
+    if (request.type !== "check-in" || (reply.type !== "same" && reply.type !== "policy")) return;
+    const { hostname, fingerprint, holds = [] } = request;
+    const fail = (text: string): void => this.#scene.fail("P2", by, text);
+    const told = reply.pauses?.pauses ?? [];
+    const binding = this.#orders.binding(by, { id: envoy.id, hostname });
+    for (const { pause } of binding) {
+      if (!told.some(({ kind }) => kind === pause.kind)) fail(`does not tell ${hostname} of its ${pause.kind}`);
+      if (reply.type !== "policy" || (reply.catalog?.fingerprint ?? "") === fingerprint) continue;
+      if (pause.kind === "hold" || fingerprint !== "" || !this.#wasLiveAtFreeze(by, reply.version))
+        fail(`gives version ${reply.version} to ${hostname} in spite of its ${pause.kind}`);
+    }
+    for (const { id, kind } of told) {
+      const why = this.#whyWrong(by, id, envoy, hostname);
+      if (why !== null) fail(`tells ${hostname} of a ${kind} ${why}`);
+    }
+    for (const { id } of by.build.isEarlier ? [] : holds) {
+      const begun = this.#orders.begun.get(id);
+      const isReleased = reply.pauses?.released.includes(id) === true;
+      if (begun === undefined) continue;
+      if (isReleased && !this.#orders.mayBeEnded(begun)) fail(`releases ${hostname}, which nobody ordered`);
+      if (!isReleased && this.#orders.whyOver(by, begun) === "after it was ended") fail(`does not release ${hostname}`);
+    }
+    const leftMs = by.build.isEarlier ? 0 : (holds.find(({ kind }) => kind === "own-hold")?.untilMs ?? 0);
+    const before = this.#shown.get(envoy);
+    const isStored =
+      (before?.by === by && before.onlyInEpoch === null) || (by.disk.fault === "none" && !by.hasFailedWrite());
+    if (leftMs === 0) this.#shown.delete(envoy);
+    else
+      this.#shown.set(envoy, {
+        by,
+        sinceUs: before?.by === by ? before.sinceUs : this.#scene.world.loop.nowUs,
+        fromMs: before?.by === by ? before.fromMs : by.wallMs(),
+        untilMs: by.wallMs() + leftMs,
+        onlyInEpoch: isStored ? null : by.epoch(),
+      });
+  }
+
+  #wasLiveAtFreeze(server: SimProcess, version: number): boolean {
+    const status = server.status();
+    // A status does not say which content a base has.
+    return this.#frozenAt.some(
+      (at) => at.version !== null || status?.rollout?.base === version || at.tree === status?.policy?.tree,
+    );
+  }
+
+  #whyWrong(server: SimProcess, id: string, envoy: SimEnvoy, hostname: string): string | null {
+    const begun = this.#orders.begun.get(id);
+    if (begun === undefined) {
+      const isOpen = (sent: SentRequest): boolean => "reason" in sent.request && outcomeOf(sent) === "uncertain";
+      return this.#scene.history.requests.some(isOpen) ? null : "that nobody ordered";
+    }
+    const { kind, machines, envoy: key } = begun.pause;
+    const isFor = kind === "freeze" ? isMatch(machines, hostname) : key === envoy.id;
+    return isFor ? this.#orders.whyOver(server, begun) : "of other machines";
+  }
+
+  /** A machine that has told its bolt of its own hold may be switched off. */
+  check(): void {
+    for (const [envoy, { by, sinceUs, fromMs, untilMs, onlyInEpoch }] of this.#shown) {
+      if (this.#scene.history.hasRewoundSince(sinceUs, [by])) continue;
+      if (envoy.placement()?.owner !== by.id || envoy.servedBy !== null || this.#orders.hasWrongClock(by)) continue;
+      const isBlamed = by.status()?.rollout?.halts.some(({ why, bolt, hostnames, wallMs }) => {
+        const isDuring = wallMs > fromMs + 3_000 && wallMs < untilMs - 20_000;
+        return why === "silent" && bolt === by.name && isDuring && hostnames.some((one) => one === envoy.hostname);
+      });
+      if (isBlamed !== true) continue;
+      if (onlyInEpoch !== null && onlyInEpoch !== by.epoch()) this.#scene.excuse(holdNotStored);
+      else this.#scene.fail("R3", by, `halts a rollout for the silence of ${envoy.hostname}, which is held`);
+    }
+  }
+
+  audit(audit: Audit): void {
+    const { world, scenario } = this.#scene;
+    if (spareUs(audit) < 2 * scenario.bolts.checkin) return;
+    for (const server of audit.running.filter(({ build }) => !build.isEarlier).slice(0, 8)) {
+      const answer = audit.ask(server, { type: "pauses" });
+      if (answer?.type !== "pauses") continue;
+      const fail = (text: string): void => this.#scene.fail("P10", server, text);
+      const listed = new Set(answer.pauses.map(({ id }) => id));
+      const isFellow = (other: SimProcess | undefined): boolean =>
+        other === server ||
+        (other !== undefined &&
+          [server, other].every((one) => audit.members.includes(one)) &&
+          other.status()?.digest === server.status()?.digest);
+      for (const begun of this.#orders.begun.values()) {
+        const { id, kind } = begun.pause;
+        const isSpread =
+          begun.pause.untilMs === null &&
+          begun.heard.get(begun.sent.to) !== null &&
+          isFellow(begun.sent.to) &&
+          this.#orders.binds(begun.sent.to, begun);
+        if (!listed.has(id) && (isSpread || this.#orders.binds(server, begun))) fail(`does not list the ${kind} ${id}`);
+        if (listed.has(id) && kind === "freeze" && this.#orders.whyOver(server, begun) !== null)
+          fail(`lists the freeze ${id}, which is over`);
+      }
+      for (const envoy of world.envoys.slice(0, 50)) {
+        const [own] = envoy.holdFiles.own?.pauses ?? [];
+        const home = serverOf(this.#scene, envoy);
+        const isSure = own !== undefined && (this.#shown.get(envoy)?.untilMs ?? 0) > (home?.wallMs() ?? 0) + 60_000;
+        if (isSure && isFellow(home) && home?.build.isEarlier === false && !listed.has(own.id))
+          fail(`does not list the own hold of ${envoy.hostname}`);
+      }
+      const warned = new Set(checksOf(server).flatMap(({ check, result }) => (result === "ok" ? [] : check)));
+      if (warned.has("freeze") !== answer.pauses.some(({ kind }) => kind === "freeze"))
+        fail("has a check freeze that differs from its list");
+      if (warned.has("hold") !== answer.pauses.some(({ kind }) => kind !== "freeze"))
+        fail("has a check hold that differs from its list");
+    }
+  }
+}

@@ -1,0 +1,247 @@
+/**
+ * P2 for pushes: a machine that the answer lists makes a run, at once if the push was delivered, and else
+ * after its next check-in. The answer lists the machines that were chosen and no others, and no machine runs for a
+ * push that nobody ordered.
+ */
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import { pushLimits, type PushAnswer, type PushRequest, type PushSelection } from "../../../src/core/protocol/push.ts";
+import { countedTwice } from "../../invariants/admitted-limits.ts";
+import { declareExcuse } from "../../invariants/excuse.ts";
+import type { AgentAct } from "../../world/context.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { outcomeOf, type SentRequest } from "../history.ts";
+import type { Judge, Scene } from "../judge.ts";
+import { isMatch } from "./catalog-twin.ts";
+import { hasMoves, isCalmSince, runUs, serverOf, signedPauseUs } from "./patience.ts";
+import type { Publications } from "./publications.ts";
+
+/** A machine when a push was ordered. */
+interface Before {
+  readonly life: number;
+  readonly placement: ReturnType<SimEnvoy["placement"]>;
+  readonly hostname: string;
+  readonly isServed: boolean;
+  /** Whether the bolt that got the order knew the machine's bolt, and that one had the machine under this placement. */
+  readonly isAtHome: boolean;
+}
+
+interface Owed extends Before {
+  readonly envoy: SimEnvoy;
+  readonly sent: SentRequest;
+  readonly isDelivered: boolean;
+  /** Whether the bolt on the machine's disk is among those that answered. */
+  readonly isOwnerHeard: boolean;
+  /** The answer, or the last moment at which the machine was fetching files, asking or first served, µs. */
+  busyUs: number;
+  /** How far the first successful check-in after the answer has come. */
+  checkIn: "none" | "asked" | "served";
+  /** The bolts at which the push may wait: that of the machine, and those that have answered it since. */
+  readonly bolts: Set<string | undefined>;
+}
+
+const pushLost = declareExcuse({
+  name: "a push that waits at a bolt is lost in a failover, with that bolt's database, or to a clone",
+  of: "P2",
+  page: "reference/agent.md",
+  says: "may miss a push that still waited at that bolt; push again",
+  shownBy: { none: "No server has the push any more. The machine still runs at its interval." },
+});
+
+const machinesMax = 300;
+
+export class Pushes implements Judge {
+  readonly #scene: Scene;
+  readonly #publications: Publications;
+  /** The pushes that were no dry runs. */
+  readonly #orders: { readonly sent: SentRequest; readonly choice: PushSelection }[] = [];
+  readonly #before = new Map<SentRequest, ReadonlyMap<SimEnvoy, Before>>();
+  /** The last run of each machine that answers a push: one that a push caused, or the first after its agent's start. */
+  readonly #ran = new Map<SimEnvoy, { readonly atUs: number; readonly life: number }>();
+  /** When a machine last got a placement from another bolt than its own. */
+  readonly #failedOverUs = new Map<SimEnvoy, number>();
+  readonly #owed = new Map<SimEnvoy, readonly Owed[]>();
+
+  constructor(scene: Scene, publications: Publications) {
+    this.#scene = scene;
+    this.#publications = publications;
+  }
+
+  onRequest(sent: SentRequest): void {
+    const { request } = sent;
+    if (request.type !== "push") return;
+    if (!request.dryRun) this.#orders.push({ sent, choice: request.choice });
+    const envoys = this.#scene.world.envoys.slice(0, machinesMax);
+    const known = new Set(sent.to.status()?.bolts.map(({ id }) => id));
+    this.#before.set(sent, new Map(envoys.map((envoy) => [envoy, this.#stateOf(envoy, known)])));
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    const before = this.#before.get(sent);
+    this.#before.delete(sent);
+    if (before === undefined || sent.request.type !== "push" || answer.type !== "pushed") return;
+    this.#judgeList(sent, sent.request, answer, before);
+    if (sent.request.dryRun) return;
+    const { bolt } = sent.request;
+    const busyUs = this.#scene.world.loop.nowUs;
+    const listed = new Map(answer.report.envoys.map(({ envoy, result }) => [envoy, result]));
+    for (const [envoy, state] of before) {
+      const result = listed.get(envoy.id);
+      // `unreachable` also stands for the machines of a bolt that did not answer.
+      if (result === undefined || (result === "unreachable" && answer.missing.length > 0)) continue;
+      if (!envoy.work?.policy?.catalog) continue;
+      const owner = state.placement?.owner;
+      const isOwnerHeard = (bolt === null || bolt === owner) && !answer.missing.some((one) => one.bolt === owner);
+      const isDelivered = result === "delivered";
+      const progress = { busyUs, checkIn: "none", bolts: new Set([owner, envoy.placement()?.owner]) } as const;
+      this.#owed.set(envoy, [
+        ...(this.#owed.get(envoy) ?? []),
+        { ...state, envoy, sent, isDelivered, isOwnerHeard, ...progress },
+      ]);
+    }
+  }
+
+  onRun(envoy: SimEnvoy, { trigger }: AppliedRun): void {
+    const { loop, envoys } = this.#scene.world;
+    const life = envoy.life();
+    const isFirst = envoys.length <= machinesMax && this.#ran.get(envoy)?.life !== life;
+    if (trigger === "push" || isFirst) this.#ran.set(envoy, { atUs: loop.nowUs, life });
+    if (trigger === "push" && !this.#orders.some(({ sent }) => outcomeOf(sent) !== "refused"))
+      this.#scene.fail("P1", null, `${envoy.hostname} runs for a push that was refused or a dry run`);
+  }
+
+  onAgent(envoy: SimEnvoy, _act: AgentAct, message?: AgentRequest | AgentReply): void {
+    if (message === undefined || this.#owed.size === 0) return;
+    for (const owed of this.#owed.get(envoy) ?? []) {
+      if (message.type === "check-in" && owed.checkIn === "none") owed.checkIn = "asked";
+      if ((message.type !== "same" && message.type !== "policy") || owed.checkIn !== "asked") continue;
+      owed.checkIn = "served";
+      owed.busyUs = this.#scene.world.loop.nowUs;
+    }
+  }
+
+  onBoltReply(envoy: SimEnvoy, by: SimProcess, _request: AgentRequest, reply: AgentReply): void {
+    if (reply.type === "placed" && by.id !== envoy.placement()?.owner)
+      this.#failedOverUs.set(envoy, this.#scene.world.loop.nowUs);
+    if (this.#owed.size > 0) for (const { bolts } of this.#owed.get(envoy) ?? []) bolts.add(by.id);
+  }
+
+  check(): void {
+    for (const [envoy, all] of this.#owed) {
+      const left = all.filter((owed) => this.#isOpen(owed) && this.#hasTime(owed));
+      if (left.length === 0) this.#owed.delete(envoy);
+      else this.#owed.set(envoy, left);
+    }
+  }
+
+  /** False once the machine should have run, which is then judged. */
+  #hasTime(owed: Owed): boolean {
+    const { world, scenario } = this.#scene;
+    const { envoy, sent, hostname, checkIn, isDelivered, placement } = owed;
+    const { latency, between = latency } = scenario.network;
+    const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
+    const soonUs = 2 * runUs + pauseUs + 50 * Math.max(latency.max, between.max);
+    if (envoy.isFetching || envoy.isAsking || envoy.freeFromUs() > world.loop.nowUs) owed.busyUs = world.loop.nowUs;
+    if (world.loop.nowUs <= owed.busyUs + soonUs) return true;
+    if (checkIn === "served") {
+      if (this.#mayBeLost(owed)) this.#scene.excuse(pushLost);
+      else if (this.#mayBeAtFormerBolt(owed)) this.#scene.excuse(countedTwice);
+      else
+        this.#scene.fail(
+          "P2",
+          sent.to,
+          `${hostname} is served, and does not run for the push at ${sent.sentUs / 1e6}s`,
+        );
+      return false;
+    }
+    const isDue = isDelivered && envoy.placement() === placement && serverOf(this.#scene, envoy) !== undefined;
+    if (!isDue || !isCalmSince(this.#scene, sent.sentUs)) return true;
+    this.#scene.fail("P2", sent.to, `${hostname} does not run, although the push was delivered`);
+    return false;
+  }
+
+  /** An agent that starts runs in any case. */
+  #isOpen({ envoy, sent, life }: Owed): boolean {
+    if ((this.#ran.get(envoy)?.atUs ?? -1) >= sent.sentUs || envoy.life() !== life) return false;
+    return Boolean(envoy.work?.policy?.catalog);
+  }
+
+  /** Whether the machine has failed over since the push, its bolt has lost its database, or either has a clone. */
+  #mayBeLost({ envoy, sent, placement, bolts }: Owed): boolean {
+    const { history, world } = this.#scene;
+    const hasClone =
+      world.processes.filter(({ id }) => id === placement?.owner).length > 1 ||
+      history.events.some(
+        (event) =>
+          "fault" in event &&
+          event.fault === "agent-clone" &&
+          (event.until ?? Infinity) >= sent.sentUs &&
+          isMatch(event.envoys, envoy.hostname),
+      );
+    const hasFailedOver =
+      (this.#failedOverUs.get(envoy) ?? -1) >= sent.sentUs || envoy.placement()?.fence !== placement?.fence;
+    const hasForgotten = history.rewinds.some(({ server, atUs }) => bolts.has(server.id) && atUs >= sent.sentUs);
+    return hasFailedOver || hasClone || hasForgotten;
+  }
+
+  /** Whether a former bolt of a machine may have taken the push, and its own bolt not. */
+  #mayBeAtFormerBolt({ envoy, placement, isAtHome, isOwnerHeard, isDelivered }: Owed): boolean {
+    if (isOwnerHeard && (isDelivered || (isAtHome && envoy.placement() === placement))) return false;
+    const { events, rewinds } = this.#scene.history;
+    const faults = ["agent-old-image", "clone", "thief"];
+    const isCopied = events.some((event) => "fault" in event && faults.includes(event.fault));
+    return isCopied || this.#failedOverUs.has(envoy) || rewinds.some(({ toUs }) => toUs > 0);
+  }
+
+  #judgeList(
+    sent: SentRequest,
+    { bolt, choice, dryRun }: PushRequest,
+    { report, missing }: PushAnswer,
+    before: ReadonlyMap<SimEnvoy, Before>,
+  ): void {
+    const fail = (text: string): void => this.#scene.fail("P2", sent.to, `the answer to a push ${text}`);
+    // A machine may be renamed between the choice and the answer.
+    const wasChosen = (key: string): boolean =>
+      [...before].some(([{ id }, { hostname }]) => id === key && mayChoose(choice, key, hostname));
+    const stray = report.envoys.find(({ envoy, hostname }) => !mayChoose(choice, envoy, hostname) && !wasChosen(envoy));
+    if (stray !== undefined) return fail(`lists ${stray.hostname}, which was not chosen`);
+    if (dryRun && report.counts.delivered > 0) return fail("is delivered, although it is a dry run");
+    if (report.envoys.length >= pushLimits.listed) return;
+    for (const result of ["delivered", "queued", "unreachable"] as const) {
+      if (report.envoys.filter((one) => one.result === result).length !== report.counts[result])
+        return fail(`counts other machines as ${result} than it lists`);
+    }
+    if (missing.length > 0 || !isCalmSince(this.#scene, sent.sentUs) || hasMoves(this.#scene)) return;
+    for (const [envoy, { placement, hostname, isServed }] of before) {
+      const isAsked = placement !== null && (bolt === null || bolt === placement.owner);
+      const isHere = isAsked && this.#scene.world.byId(placement.owner)?.genesis() === sent.to.genesis();
+      if (!isServed || !isHere || !chooses(choice, envoy.id, hostname)) continue;
+      if (!report.envoys.some((one) => one.envoy === envoy.id)) return fail(`leaves out ${hostname}`);
+    }
+  }
+
+  #stateOf(envoy: SimEnvoy, known: ReadonlySet<string>): Before {
+    const hostname = envoy.saved?.receipt.message.hostname ?? envoy.hostname;
+    const server = serverOf(this.#scene, envoy);
+    const servedUs = (envoy.servedMs ?? 0) * 1_000;
+    const isAtHome =
+      server !== undefined &&
+      known.has(server.id) &&
+      envoy.servedPlacement?.generation === envoy.placement()?.generation &&
+      !this.#scene.history.hasRewoundSince(servedUs - 1_000_000, [server]);
+    return { life: envoy.life(), placement: envoy.placement(), hostname, isServed: server !== undefined, isAtHome };
+  }
+}
+
+function chooses(choice: PushSelection, key: string, hostname: string): boolean {
+  if (choice.type === "names") return choice.names.includes(hostname) || choice.names.includes(key);
+  return choice.type === "all" || isMatch(choice.pattern, hostname);
+}
+
+/** A name may also be the beginning of a key or of a hostname. */
+function mayChoose(choice: PushSelection, key: string, hostname: string): boolean {
+  if (choice.type !== "names") return chooses(choice, key, hostname);
+  return choice.names.some((name) => key.startsWith(name) || hostname.startsWith(name.toLowerCase()));
+}

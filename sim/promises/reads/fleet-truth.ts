@@ -1,0 +1,274 @@
+/**
+ * What a list of the fleet had to say of a machine at some time, judged afterwards. A machine that one bolt served
+ * before a question and again after it, under one placement, was there in between, whatever operators did. A fact that
+ * may have changed meanwhile is `undefined`, and any answer about it passes.
+ */
+import type { Reachability } from "../../../src/core/fleet-model/fleet-row.ts";
+import { isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
+import type { AppliedRun, Drift, EnvoyStatus, Run } from "../../../src/core/fleet-model/run.ts";
+import type { EnvoyFilter, EnvoyReport } from "../../../src/core/protocol/envoys.ts";
+import { mixesReleases } from "../../scenario/releases.ts";
+import { epochMs } from "../../world/clock.ts";
+import { outcomeOf, type SentRequest } from "../history.ts";
+import type { Scene } from "../judge.ts";
+import { mayHaveStopped, type Acknowledged, type Machine, type MachineLog, type Stay } from "./machine-log.ts";
+import { fitsFacts, sureFacts } from "./machine-facts.ts";
+import type { Facts as MachineFacts } from "../../../src/core/policy/facts.ts";
+import { overlaps, type Span, type Weather } from "./weather.ts";
+import { declareExcuse } from "../../invariants/excuse.ts";
+
+export const restoredOnItsWay = declareExcuse({
+  name: "a machine that is restored on its way stays listed as moving",
+  of: "P5, P7, P10",
+  page: "reference/limits.md",
+  says: "If you restore a machine from an image while an adopter is handing it on, it may return to its first bolt and also stay listed as moving.",
+  shownBy: {
+    none: "The machine looks switched off on its way. `envoys list --reachability offline` lists it, and `fleet` warns only above `checks.offline_share`.",
+  },
+});
+
+/** What the judges of readings are given. */
+export interface Evidence {
+  readonly scene: Scene;
+  readonly log: MachineLog;
+  readonly weather: Weather;
+  /** From when on nothing more is ordered or broken, and all has come to rest; Infinity if that is never so. */
+  readonly restUs: number;
+}
+
+export interface Standing {
+  readonly machine: Machine;
+  readonly stay: Stay;
+  /** The newest run that its bolt had; null for none. */
+  readonly run: Run | null | undefined;
+  readonly status: EnvoyStatus | undefined;
+  readonly drift: Drift | undefined;
+  readonly reachability: Reachability | undefined;
+  readonly machineFacts: MachineFacts | undefined;
+}
+
+/** The status by the table in the manual of the agent. */
+export function statusBy(run: Pick<AppliedRun, "error" | "counts"> | null): EnvoyStatus {
+  if (run === null) return "no-data";
+  const { ok, changed, failed } = run.counts;
+  if (run.error !== null || (failed > 0 && ok + changed === 0)) return "failed";
+  return failed > 0 ? "degraded" : "converged";
+}
+
+/** The drift after these runs, the oldest first. */
+export function driftBy(runs: readonly Run[]): Drift {
+  let inRow = 0;
+  for (const [at, { fingerprint, error, counts }] of runs.entries()) {
+    if (runs[at - 1]?.fingerprint !== fingerprint) inRow = 0;
+    else if (error === null) inRow = counts.changed > 0 ? inRow + 1 : 0;
+  }
+  return inRow === 0 ? "none" : inRow < 3 ? "changed" : "diverged";
+}
+
+/** When a run of this machine really began. */
+export function startUsOf({ agent }: Machine, { startedMs }: Pick<Run, "startedMs">): number {
+  return 1_000 * (startedMs - agent.aheadMs - epochMs);
+}
+
+/** Null unless the machine was surely at one bolt all through the span. */
+export function standingOf(evidence: Evidence, machine: Machine, span: Span): Standing | null {
+  const stay = machine.stays.find((one) => one.fromUs < span.fromUs && span.toUs < endOf(evidence, machine, one));
+  if (stay === undefined || machine.isCloned || evidence.weather.hasTwin(stay.server.id)) return null;
+  const runs = settledRuns(evidence, machine, stay, span);
+  const run = runs && (runs.at(-1) ?? null);
+  // A bolt that has served the machine before, or has a record of it from a copy, may count from earlier runs.
+  const isFirst = machine.stays.find(({ server }) => server === stay.server) === stay;
+  const hasCleanRun = runs?.some(({ error, counts }) => error === null && counts.changed === 0) === true;
+  const drift = runs && (isFirst || hasCleanRun) ? driftBy(runs) : undefined;
+  const status = run === undefined ? undefined : statusBy(run);
+  const reachability = reachabilityOf(evidence, machine, stay, span);
+  return { machine, stay, run, status, drift, reachability, machineFacts: sureFacts(evidence, machine, stay, span) };
+}
+
+/** The last stay goes on if its machine still checks in when all is at rest. */
+function endOf({ restUs }: Evidence, { stays }: Machine, stay: Stay): number {
+  return stay === stays.at(-1) && stay.toUs > restUs - 1.5 * stay.intervalUs ? Infinity : stay.toUs;
+}
+
+/** The runs that the bolt took in this stay; undefined if it may have taken one in the span, or has any from before. */
+function settledRuns({ weather }: Evidence, machine: Machine, stay: Stay, span: Span): Run[] | undefined {
+  const isOpen = ({ run, atUs }: Acknowledged): boolean => atUs >= span.fromUs && startUsOf(machine, run) <= span.toUs;
+  if (machine.acknowledged.some(isOpen)) return undefined;
+  const taken = machine.acknowledged.filter(({ server, placement, atUs }) => {
+    const isInStay = server === stay.server && isSamePlacement(placement, stay.placement);
+    return isInStay && stay.fromUs <= atUs && atUs < span.fromUs;
+  });
+  const last = taken.at(-1);
+  if (last === undefined) return machine.made.length === 0 ? [] : undefined;
+  // The bolt may have stored a run and died before it said so, and a restored agent never reports that run again.
+  const later = { fromUs: last.atUs, toUs: Infinity };
+  if (weather.had(/agent-old-image/u, later) && !weather.wasLeftAlone(stay.server.name, later)) return undefined;
+  return distinctRuns(taken);
+}
+
+/** Leaves out reports that were repeated. A restored agent uses a number again, for another run. */
+function distinctRuns(taken: readonly Acknowledged[]): Run[] {
+  return taken
+    .map(({ run }) => run)
+    .filter((run, at, all) => run.number !== all[at - 1]?.number || run.startedMs !== all[at - 1]?.startedMs);
+}
+
+/** What the runs up to the one that a row names say, however old the row is; null if nobody acknowledged that run. */
+export function healthAt(
+  { scene, weather }: Evidence,
+  { acknowledged, stays, knownUs }: Machine,
+  row: EnvoyReport,
+): Pick<Standing, "status" | "drift"> | null {
+  const taken = acknowledged.filter(({ server }) => server.id === row.bolt);
+  const at = taken.findIndex(({ run }) => run.number === row.lastRun && run.startedMs === row.lastRunMs);
+  const runs = distinctRuns(taken.slice(0, at + 1));
+  const last = runs.at(-1);
+  if (last === undefined) return null;
+  const isKept = !scene.history.hasRewoundSince(
+    knownUs,
+    taken.map(({ server }) => server),
+  );
+  const hasAll = isKept && runs.every(({ number }, place) => number === place + 1);
+  const isFirst = stays[0]?.server.id === row.bolt && isSamePlacement(stays[0].placement, { ...row, owner: row.bolt });
+  // Of two servers with one key, each has counted only the runs that it took itself.
+  const isCounted = hasAll && isFirst && !weather.hasTwin(row.bolt);
+  return { status: statusBy(last), drift: isCounted ? driftBy(runs) : undefined };
+}
+
+/** A bolt waits for two and a half of the intervals that it has observed, and less after the agent's process ended. */
+function reachabilityOf({ weather }: Evidence, machine: Machine, stay: Stay, span: Span): Reachability | undefined {
+  const silence = stay.silences.find((one) => overlaps(one, span));
+  if (silence === undefined) {
+    const lately = { fromUs: span.fromUs - 2 * stay.intervalUs, toUs: span.toUs };
+
+    const isHeard = span.toUs < stay.toUs + 2 * stay.intervalUs && weather.wasLeftAlone(stay.server.name, lately);
+    return isHeard && !mayHaveStopped(machine, lately) ? "online" : undefined;
+  }
+  const earlier = stay.silences.filter(({ toUs }) => toUs <= silence.fromUs);
+  const patienceUs = 2.75 * stay.longestUs * 1.4 ** earlier.length + 10_000_000;
+  const isLong = span.fromUs > silence.fromUs + patienceUs && span.toUs < silence.toUs - 1_000_000;
+  const wasListening = weather.wasLeftAlone(stay.server.name, { fromUs: silence.fromUs, toUs: span.toUs });
+  return isLong && wasListening && machine.stays[0] === stay ? "offline" : undefined;
+}
+
+/** Whether a hostname fits a pattern; undefined for patterns with more than stars, which are not judged here. */
+export function fitsPattern(pattern: string, hostname: string): boolean | undefined {
+  if (!/^[a-z0-9.*-]+$/u.test(pattern)) return undefined;
+  return new RegExp(`^${pattern.replaceAll(".", "\\.").replaceAll("*", ".*")}$`, "u").test(hostname);
+}
+
+/** The facts that a filter asks about. */
+export type Facts = {
+  readonly [Field in Exclude<keyof EnvoyFilter, "hostname" | "facts">]: EnvoyReport[Field] | undefined;
+} & {
+  readonly hostname: string;
+  /** Null for a machine without any. */
+  readonly machineFacts?: MachineFacts | null | undefined;
+};
+
+export function factsOf({ stay, run, status, drift, reachability, machineFacts }: Standing): Facts {
+  const policyVersion = run === null ? 0 : run?.policyVersion;
+  return {
+    hostname: stay.hostname,
+    status,
+    drift,
+    reachability,
+    policyVersion,
+    misplaced: undefined,
+    policyState: undefined,
+    machineFacts,
+  };
+}
+
+export function fitsFilter(filter: EnvoyFilter, facts: Facts): boolean | undefined {
+  const verdicts = (["status", "drift", "reachability", "policyState", "policyVersion", "misplaced"] as const).map(
+    (field) =>
+      filter[field] === null
+        ? true
+        : facts[field] === undefined
+          ? undefined
+          : [filter[field]].flat().includes(facts[field]),
+  );
+  verdicts.push(filter.hostname === null || fitsPattern(filter.hostname, facts.hostname));
+  if (filter.facts !== undefined)
+    verdicts.push(facts.machineFacts === undefined ? undefined : fitsFacts(filter.facts, facts.machineFacts));
+  return verdicts.includes(false) ? false : verdicts.includes(undefined) ? undefined : true;
+}
+
+/** Whether an operator had surely taken the machine out before this moment, at every bolt, and it never came back. */
+export function wasTakenOut(evidence: Evidence, machine: Machine, atUs: number): boolean {
+  const { history } = evidence.scene;
+  return history.requests.some((sent) => {
+    const { answer, sentUs, answeredUs } = sent;
+    if (answer?.type !== "taken-out" || answer.dryRun || answer.envoy !== machine.agent.id) return false;
+    const doneUs = answeredUs ?? Infinity;
+    const isBack = machine.enrolledUs > sentUs || (machine.stays.at(-1)?.toUs ?? 0) > doneUs;
+    if (doneUs >= atUs || isBack) return false;
+    return (answer.missing.length === 0 && !history.hasRewoundSince(sentUs)) || hasSpread(evidence, sent, atUs);
+  });
+}
+
+/** Whether the bolts that missed a removal, or lost it with their disk, have learned it from the one that took the order. */
+function hasSpread({ scene, weather }: Evidence, { to, sentUs, answeredUs }: SentRequest, atUs: number): boolean {
+  const status = to.status();
+  const isKept = status?.phase === "member" && !scene.history.hasRewoundSince(sentUs, [to]);
+  const isAmongAll = scene.world.processes.every((one) => (one.genesis() ?? status?.genesis) === status?.genesis);
+  const hadTime = (answeredUs ?? Infinity) + 8 * weather.heartbeatUs < atUs;
+  const isCalm = weather.isCalm({ fromUs: atUs, toUs: Infinity });
+  return isKept && isAmongAll && hadTime && isCalm && !mixesReleases(scene.scenario);
+}
+
+/** The orders that have taken the machine out by the end of the span, or may have. */
+export function takeOutsOf({ scene }: Evidence, { agent, hostnames }: Machine, { toUs }: Span): SentRequest[] {
+  return scene.history.requests.filter((sent) => {
+    const { request, answer, sentUs } = sent;
+    if (request.type !== "take-out" || request.dryRun || sentUs > toUs || outcomeOf(sent) === "refused") return false;
+    if (answer?.type === "taken-out") return answer.envoy === agent.id;
+    return hostnames.has(request.envoy.toLowerCase()) || agent.id.startsWith(request.envoy);
+  });
+}
+
+/** Whether some bolts may know of a removal of the machine, while the one that serves it has not heard of that. */
+export function mayBeRemoved(evidence: Evidence, machine: Machine, span: Span): boolean {
+  const { enrolledUs } = machine;
+  const isEnded = ({ sentUs }: SentRequest): boolean => sentUs < enrolledUs && enrolledUs < span.fromUs;
+  return !takeOutsOf(evidence, machine, span).every(isEnded) && !evidence.weather.isCalm(span);
+}
+
+/**
+ * Whether a fault may have broken off a hand-over of this machine after the target's promise, and the target may not
+ * hear the source. It cannot know then whether the machine is on its way.
+ */
+export function mayBePromised({ scene, weather }: Evidence, { hostnames }: Machine, span: Span): boolean {
+  if (weather.isClear({ fromUs: span.fromUs - 8 * weather.heartbeatUs, toUs: span.toUs })) return false;
+  return (
+    hostnames.size > 1 ||
+    scene.history.requests.some(({ request, sentUs: fromUs, answer }) => {
+      if (fromUs > span.toUs) return false;
+      if (request.type === "reassign") return hostnames.has(request.envoy) && answer?.type !== "reassigned";
+      const isMove = "request" in request && /^(?:start|rebalance)$/u.test(request.request.type);
+      return isMove && !weather.isClear({ fromUs, toUs: span.toUs });
+    })
+  );
+}
+
+/**
+ * Whether a bolt that the machine has left may still list it: one that was dead or cut off when another adopted the
+ * machine, or whose disk or agent was restored. They find that out when they hear each other again.
+ */
+export function mayLinger(
+  { scene, weather }: Evidence,
+  { stays, isCloned, agent, offeredTo, knownUs }: Machine,
+  span: Span,
+): boolean {
+  if (isCloned || weather.had(/^(?:clone|thief)$/u)) return true;
+  const fence = agent.placement()?.fence ?? Infinity;
+  const isAwaitedAbove = (): boolean => offeredTo.size > 0 && stays.some(({ placement }) => placement.fence > fence);
+  if (weather.had(/agent-old-image/u) && isAwaitedAbove()) {
+    scene.excuse(restoredOnItsWay);
+    return true;
+  }
+  if (weather.isCalm(span)) return false;
+  const wasRestored = scene.history.hasRewoundSince(knownUs) || weather.had(/agent-old-image/u);
+  return wasRestored || stays.some(({ placement }) => placement.fence > 0);
+}

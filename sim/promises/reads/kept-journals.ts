@@ -1,0 +1,153 @@
+/**
+ * P9 after an incident: a confirmed order can be read although its bolt is dead, has left, was removed or was restored,
+ * or the answer names the journal that lacks it. Naming is enough only if no keeper can be expected to have the entry.
+ */
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { JournalEntry, JournalListRequest, Order } from "../../../src/core/protocol/journal.ts";
+import { declareExcuse } from "../../invariants/excuse.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { isDryRun } from "../history.ts";
+import type { Evidence } from "./fleet-truth.ts";
+import { lastOf, type ReadingOf, type Walk } from "./readings.ts";
+
+const unwitnessed = declareExcuse({
+  name: "a restore takes entries that no other bolt has",
+  of: "P9",
+  page: "reference/audit.md",
+  says: "If a database is restored or emptied, it loses the journal entries that no other bolt (keeper) has copied.",
+  shownBy: { none: "No server has the entries. `events --verb restored` lists each `backup restore`." },
+});
+
+/** A bolt tells its witnesses within a second; the rest is for them to store it. */
+export const witnessedUs = 2_000_000;
+/** Among so many servers, each keeps the journals of all others. */
+const allKeepMax = 4;
+
+export type Page = ReadingOf<"journal-list", "journal-entries">;
+
+/** An entry that a journal has to have. `result` is null when it may be any. */
+export interface Due {
+  readonly server: SimProcess;
+  readonly verb: string;
+  readonly actor: Order["actor"];
+  /** Unknown for an order that another bolt has relayed. */
+  readonly input?: Order["input"];
+  readonly via: BoltId | null;
+  readonly result: string | null;
+  readonly row: string | null;
+  /** It was stored between these moments: those of the order and of its answer. */
+  readonly sentUs: number;
+  readonly atUs: number;
+  readonly epoch: number;
+  /** The peers that its bolt could tell. */
+  readonly linked: readonly BoltId[];
+  /** The entry on its disk, if it was found there at once. */
+  readonly entry: (JournalEntry & { readonly hash: string }) | null;
+  /** The bolts that must have it however they fare, by the answer or by `sync: one`. */
+  readonly handedTo: readonly BoltId[];
+}
+
+/** The orders that a search for another verb finds too, by the manual of the audit log. */
+const alsoFound: Readonly<Record<string, readonly string[]>> = {
+  drain: ["takeover"],
+  remove: ["remove-signed"],
+  push: ["envoys-push", "bolt-push"],
+  publish: ["config-publish"],
+  rollback: ["config-rollback"],
+};
+
+export function fitsRequest(
+  { kind, verb, actor, result, sinceMs, beforeMs }: JournalListRequest,
+  entry: JournalEntry,
+): boolean {
+  const isInTime = entry.wallMs >= (sinceMs ?? 0) && entry.wallMs < (beforeMs ?? Infinity);
+  const isOfActor = actor === null || actor === entry.actor?.name;
+  return (
+    isInTime &&
+    isOfActor &&
+    (kind ?? entry.kind) === entry.kind &&
+    (verb === null || verb === entry.verb || alsoFound[verb]?.includes(entry.verb) === true) &&
+    (result ?? entry.result) === entry.result
+  );
+}
+
+export function judgeSurvivors(
+  evidence: Evidence,
+  walk: Walk<Page>,
+  orders: readonly Due[],
+  isTampered: (server: SimProcess) => boolean,
+): void {
+  const { scene, weather } = evidence;
+  const [first] = walk;
+  const { request, server: asked, members, fromUs } = first;
+  const isOfAll = request.bolt === null && request.envoy === undefined && request.about === undefined;
+  if (!isOfAll || lastOf(walk).answer.next !== null || !members.includes(asked.id)) return;
+  const listed = new Set(walk.flatMap(({ answer }) => answer.entries.map(({ hash }) => hash)));
+  const isLive = ({ id }: SimProcess): boolean =>
+    walk.every(({ answer }) => answer.bolts.some(({ bolt, source }) => bolt === id && source === "live"));
+  for (const due of orders) {
+    const { server, entry, atUs } = due;
+    if (entry === null || atUs >= fromUs || listed.has(entry.hash) || !fitsRequest(request, entry)) continue;
+    if (weather.hasTwin(server.id)) continue;
+    const fail = (text: string): void => scene.fail("P9", asked, `a list of entries ${text} ${server.name}`);
+    const keepers = scene.world.processes.filter((one) => isLive(one) && mustKeep(evidence, one, due, first));
+    if (isLive(server)) {
+      // Other judges look at a journal that is read itself, unless it has lost the entry.
+      if (!scene.history.hasForgotten(server, atUs, fromUs) || isTampered(server)) continue;
+      if (keepers.length > 0 && hasSettled(evidence, server, first)) fail("lacks an order that a restore took from");
+      else scene.excuse(unwitnessed);
+    } else if (keepers.length > 0 && isOfOneLife(evidence, server, isTampered)) {
+      fail(`lacks an order that ${keepers[0]?.name} has witnessed of`);
+    } else if (due.linked.includes(asked.id) && !wasRewound(evidence, asked)) {
+      const isNamed = ({ answer }: Page): boolean =>
+        [...answer.bolts, ...answer.copies].some(({ bolt }) => bolt === server.id);
+      // A link does not show that the asked bolt could store the admission of its peer.
+      const isUnknown = !members.includes(server.id) && weather.had(/^disk-/u, { fromUs: atUs, toUs: fromUs });
+      if (!isUnknown && !walk.some(isNamed) && asked.status()?.genesis === server.status()?.genesis)
+        fail("says nothing of");
+    }
+  }
+}
+
+function wasRewound({ scene }: Evidence, server: SimProcess): boolean {
+  return scene.history.hasRewoundSince(0, [server]);
+}
+
+/** Of several lives of a journal, a list has those that one keeper has. */
+function isOfOneLife(evidence: Evidence, server: SimProcess, isTampered: (server: SimProcess) => boolean): boolean {
+  return !wasRewound(evidence, server) && (!isTampered(server) || evidence.scene.world.processes.length <= 2);
+}
+
+/** Whether a bolt was restored once, has written since, and its keepers have had time to compare. */
+function hasSettled({ scene, weather }: Evidence, server: SimProcess, reading: Page): boolean {
+  const isOnce = scene.history.rewinds.length === 1 && server.config.peers === undefined;
+  const [rewind] = scene.history.rewinds;
+  const hasWritten = reading.answer.entries.some(
+    ({ bolt, wallMs }) => bolt === server.id && wallMs > server.clock.wallMs(rewind?.atUs ?? 0),
+  );
+  const isUndisturbed = !weather.had(/clock/u) && weather.isClear({ fromUs: (rewind?.atUs ?? 0) + 1, toUs: Infinity });
+  return isOnce && hasWritten && isUndisturbed && weather.isCalm(reading);
+}
+
+/** Whether this server was given the entry, and has lost nothing since. */
+function mustKeep(evidence: Evidence, keeper: SimProcess, due: Due, reading: Page): boolean {
+  const { scene, weather } = evidence;
+  const { server, atUs, linked, handedTo } = due;
+  const sinceStart = { fromUs: 0, toUs: reading.toUs };
+  if (wasRewound(evidence, keeper) || weather.hasTwin(keeper.id) || weather.had(/^(?:disk|copy)-/u, sinceStart))
+    return false;
+  // A server whose writes wait for its standby keeps nothing meanwhile.
+  if (keeper.config.peers?.sync === "one" && keeper.config.peers.standby !== null) return false;
+  const orders = scene.history.requests.filter(({ request }) => !isDryRun(request));
+  if (orders.some(({ to, request, sentUs }) => to === keeper && request.type === "join" && sentUs > atUs)) return false;
+  if (handedTo.includes(keeper.id)) {
+    const isPromotion = ({ to, answer, answeredUs }: (typeof orders)[number]): boolean =>
+      to === keeper && answer?.type === "promoted" && (answeredUs ?? Infinity) + witnessedUs < reading.fromUs;
+    const isInCharge = !server.isUp() && server.epoch() <= due.epoch + 1 && orders.some(isPromotion);
+    if (due.verb === "leave" || (isInCharge && weather.wasLeftAlone(keeper.name, reading))) return true;
+  }
+  const span = { fromUs: atUs - 10_000_000, toUs: atUs + witnessedUs + 8 * weather.latencyUs };
+  const isEnded = orders.some(({ request, sentUs }) => /^(?:remove|leave)/u.test(request.type) && sentUs <= span.toUs);
+  const isKeeper = scene.world.processes.length <= allKeepMax && linked.includes(keeper.id);
+  return isKeeper && !isEnded && span.toUs < reading.fromUs && weather.isClear(span);
+}

@@ -1,0 +1,163 @@
+/**
+ * P5, P6 and P10 for the machines of a bolt that is dead, was removed or has left. When all is at rest, each one that
+ * has not gone elsewhere is in the list of every bolt with the word for that, and is expected. The check `unserved`
+ * warns exactly while there are such machines, and no other key has got one of their hostnames.
+ */
+import { isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import { allEnvoys, envoyPageMax, type EnvoyReport } from "../../../src/core/protocol/envoys.ts";
+import type { StatusReport } from "../../../src/core/protocol/status.ts";
+import { declareExcuse } from "../../invariants/excuse.ts";
+import { checksOf } from "../../world/doctor.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { isDryRun, outcomeOf } from "../history.ts";
+import type { Audit } from "../judge.ts";
+import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
+import type { Machine, Stay } from "./machine-log.ts";
+import type { Span } from "./weather.ts";
+
+const neverHeardOf = declareExcuse({
+  name: "a machine of a lost bolt is in no copy",
+  of: "P5",
+  page: "concepts/removals.md",
+  says: "A machine is missing from the lists if no remaining bolt knew about it and it is not in any standby's copy.",
+  shownBy: { none: "No server knows of it. When it asks, it is served, or `unconfirmed` names it." },
+});
+
+/** The bolts that are asked. */
+const askedMax = 3;
+/** Within so many heartbeats, every bolt has a new machine on its disk. */
+const spreadHeartbeats = 4;
+
+/** A machine whose agent has the placement at which a bolt that is now gone has last served it. */
+interface Left {
+  readonly machine: Machine;
+  readonly stay: Stay;
+  readonly words: readonly string[];
+  /** The running members that have to know of it from their own disks. */
+  readonly witnesses: readonly SimProcess[];
+}
+
+export function judgeUnserved(evidence: Evidence, audit: Audit): void {
+  const { scene, log, weather } = evidence;
+  const mayBeGone = scene.history.requests.some(({ request }) =>
+    /^(?:takeover|promote|remove|leave)/u.test(request.type),
+  );
+  if (!mayBeGone || audit.quietUs < 8 * weather.heartbeatUs || log.machines.size >= envoyPageMax) return;
+  for (const server of audit.running.filter(isMember).slice(0, askedMax)) {
+    const status = server.status();
+    if (status === null || weather.hasTwin(server.id)) continue;
+    const peers = audit.running.filter((one) => isMember(one) && one.status()?.digest === status.digest);
+    const linked = peers.filter(({ id }) => status.bolts.some((bolt) => bolt.id === id && bolt.linkUp !== false));
+    const readPreference = { source: "fanout", maxAgeMs: null, fresh: false } as const;
+    const order = { sort: "hostname", descending: false, cursor: null, offset: null, limit: envoyPageMax } as const;
+    const list = audit.ask(server, {
+      type: "envoys",
+      bolt: null,
+      filter: allEnvoys,
+      ...order,
+      at: null,
+      readPreference,
+    });
+    const expected = audit.ask(server, { type: "expected" });
+    if (list?.type !== "envoys" || expected?.type !== "expected" || list.next !== null) continue;
+    judgeCheck(evidence, server, list.envoys, expected);
+    for (const machine of log.machines.values()) {
+      const left = leftBehind(evidence, machine, status, linked);
+      if (left !== null) judgeLeft(evidence, server, left, list.envoys, expected);
+    }
+  }
+}
+
+function isMember(server: SimProcess): boolean {
+  const phase = server.status()?.phase;
+  return phase === "member" || phase === "standalone";
+}
+
+type Expected = Extract<AdminAnswer, { type: "expected" }>;
+
+function judgeCheck({ scene }: Evidence, server: SimProcess, rows: readonly EnvoyReport[], expected: Expected): void {
+  const warns = checksOf(server).some(({ check, result }) => check === "unserved" && result === "warning");
+  const row = rows.find(({ unserved = "silent", moving }) => unserved !== "silent" && moving === undefined);
+  if (row !== undefined && !warns) scene.fail("P10", server, `nobody serves ${row.hostname}, and no check says so`);
+  if (warns && expected.envoys.every(({ unserved, why }) => unserved === undefined && why === "enrolled"))
+    scene.fail("P10", server, "warns of machines that nobody serves, and expects none");
+}
+
+/** Null unless the machine was surely left at a bolt that is gone, by the status of the asked one. */
+function leftBehind(
+  evidence: Evidence,
+  machine: Machine,
+  status: StatusReport,
+  peers: readonly SimProcess[],
+): Left | null {
+  const { scene, weather } = evidence;
+  const stay = machine.stays.at(-1);
+  const held = machine.agent.saved?.receipt.message;
+  if (stay === undefined || held === undefined || !isSamePlacement(held.placement, stay.placement)) return null;
+  const isOdd = machine.isCloned || machine.hostnames.size > 1 || weather.had(/agent-old-image|^clone|^thief/u);
+  if (isOdd || held.genesis !== status.genesis || machine.enrolledUs > stay.fromUs) return null;
+  if (takeOutsOf(evidence, machine, { fromUs: 0, toUs: Infinity }).length > 0) return null;
+  const bolt = status.bolts.find(({ id }) => id === stay.server.id);
+  const hasDeparted = scene.history.requests.some(
+    ({ to, request, answer }) =>
+      !isDryRun(request) &&
+      ((answer?.type === "removed" && answer.target === stay.server.id) ||
+        (answer?.type === "left" && to === stay.server)),
+  );
+  const isDead = bolt?.marks.includes("fenced") === true && bolt.linkUp === false;
+  if (bolt === undefined ? !hasDeparted : !isDead) return null;
+  const words = isDead ? ["dead"] : ["removed", "left"];
+  return { machine, stay, words, witnesses: peers.filter((one) => isWitness(evidence, one, stay)) };
+}
+
+/** Whether a server has surely stored the machine: by its bolt's heartbeats, or in a copy that had to be whole. */
+function isWitness({ scene: { history }, weather }: Evidence, server: SimProcess, stay: Stay): boolean {
+  const hasLost = (one: SimProcess): boolean => history.hasRewoundSince(0, [one]);
+  if (hasLost(server) || hasLost(stay.server) || weather.latencyUs > 500_000) return false;
+  const joinedUs = (one: SimProcess): number =>
+    history.requests.findLast(({ to, request, answer }) => {
+      return to === one && !isDryRun(request) && (answer?.type === "joined" || answer?.type === "founded");
+    })?.answeredUs ?? Infinity;
+  const isUndisturbed = (span: Span): boolean =>
+    weather.isClear(span) &&
+    history.requests.every((sent) => {
+      const isChange = /^(?:remove|leave|reconfigure)/u.test(sent.request.type) && outcomeOf(sent) !== "refused";
+      return !isChange || sent.sentUs > span.toUs;
+    });
+  const fromUs = Math.max(stay.fromUs, joinedUs(server), joinedUs(stay.server));
+  if (isUndisturbed({ fromUs, toUs: fromUs + spreadHeartbeats * weather.heartbeatUs }) && fromUs < Infinity)
+    return true;
+  const isPromoted = history.requests.some(({ to, request, answer }) => {
+    const isWithCopy = request.type === "promote" && !request.withoutCopy && !request.dryRun;
+    return isWithCopy && to === server && answer?.type === "promoted" && answer.target === stay.server.id;
+  });
+  const isSynced = stay.server.config.peers?.sync === "one" && fromUs === stay.fromUs;
+  return isPromoted && isSynced && isUndisturbed({ fromUs, toUs: fromUs }) && !weather.had(/copy/u);
+}
+
+function judgeLeft(
+  { scene, log }: Evidence,
+  server: SimProcess,
+  { machine, stay, words, witnesses }: Left,
+  rows: readonly EnvoyReport[],
+  expected: Expected,
+): void {
+  const { hostname } = stay;
+  const row = rows.find(({ envoy }) => envoy === machine.agent.id);
+  const isExpected = expected.envoys.some(({ envoy }) => envoy === machine.agent.id);
+  if (row === undefined && !isExpected) {
+    if (witnesses.length === 0) scene.excuse(neverHeardOf);
+    else scene.fail("P5", server, `has lost sight of ${hostname}, which nobody has removed`);
+  }
+  if (row?.bolt === stay.server.id && !words.includes(row.unserved ?? ""))
+    scene.fail("P5", server, `lists ${hostname} at a bolt that is gone as ${row.unserved ?? "served"}`);
+  if (row?.bolt === stay.server.id && !isExpected && !expected.more)
+    scene.fail("P5", server, `does not expect ${hostname}, which nobody serves`);
+  for (const other of log.machines.values()) {
+    const [first] = other.stays;
+    const isLater = other.knownUs > stay.toUs + spreadHeartbeats * stay.server.config.tier1Us;
+    if (other !== machine && first?.hostname === hostname && isLater && witnesses.includes(first.server))
+      scene.fail("P6", first.server, `gives ${hostname} to a second key while nobody serves the first`);
+  }
+}

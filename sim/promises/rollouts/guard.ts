@@ -1,0 +1,303 @@
+/**
+ * The judge of the machine's own guard (docs/policy/guard.md). R1: a machine takes back a version that cuts it off or makes it
+ * unhealthy, in time, and then refuses it. R4: it goes back for no other cause. R3: it blames a version only truly. P3:
+ * once a version is taken back or aborted, nothing is left of what it added, except what has no inverse.
+ */
+import { requestMs } from "../../../src/core/agent/delays.ts";
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
+import { declareExcuse } from "../../invariants/excuse.ts";
+import type { AgentAct } from "../../world/context.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { Suffered } from "../../world/harms.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Judge, Scene } from "../judge.ts";
+import { fingerprintFor } from "../policy/catalog-twin.ts";
+import { isOwnTakeBack, runUs, signedPauseUs } from "../policy/patience.ts";
+import { keyOf, type Publications } from "../policy/publications.ts";
+import type { Surroundings } from "../trouble/surroundings.ts";
+import type { Course, Courses } from "./courses.ts";
+import type { Rollout } from "./rollout.ts";
+import type { Rollouts } from "./rollouts.ts";
+
+const outageEnded = declareExcuse({
+  name: "a machine blames a version for an outage that ends during its trial",
+  of: "R3",
+  page: "policy/guard.md",
+  says: "If an outage of all bolts ends during a trial, the machine blames the version.",
+  shownBy: ["rollout"],
+});
+
+const usualGuardUs = 600_000_000;
+const trialUsMax = 60_000_000;
+const withoutInverse: ReadonlySet<string> = new Set(["package", "command", "user", "group"]);
+/** The faults after which a bolt that runs is as easy to reach as ever. */
+const plainFaults: ReadonlySet<string> = new Set([
+  "crash",
+  "stop",
+  "power-cut",
+  "restart",
+  "resource-fails",
+  "agent-crash",
+  "agent-restart",
+  "agent-crash-at-write",
+]);
+
+/** The time that a machine spends on the unfinished versions of a rollout. */
+interface Spell {
+  /** The last of these versions. */
+  rollout: Rollout;
+  /** The catalog before them with the resources on the machine then; null unless all of it was applied. */
+  readonly before: { readonly fingerprint: string; readonly ids: ReadonlySet<string> } | null;
+  readonly sinceUs: number;
+  /** Whether the manual leaves open that the guard has ended. */
+  mayBeOver: boolean;
+}
+
+/** An agent waits up to a tenth longer than it is told to. */
+const longestWaitShare = 1.1;
+
+class Watched {
+  settled: Spell["before"] = null;
+  spell: Spell | null = null;
+  startedUs = 0;
+  /** When a bolt last served it. */
+  heardUs = 0;
+  /** When it has waited as long as a bolt last told it to. Until then it asks nobody, and so notices no silence. */
+  waitedUs = 0;
+  /** The trials since that answer. */
+  trials = 0;
+  /** When those began that have followed its start and the last word of any bolt. */
+  trialsUs: number[] = [];
+  /** The run that took the version back, while runs are of the catalog before it. */
+  back: { readonly atUs: number } | null = null;
+  isRefusing = false;
+  /** Whether its last run of the catalog that it holds had a `health` resource that did not hold. */
+  isUnhealthy = false;
+  /** The check-ins on a connection from before its last guarded change; null if it has no such connection. */
+  oldCheckIns: number | null = null;
+  /** Whether its present run makes such a change. */
+  isChanging = false;
+}
+
+export class Guards implements Judge {
+  readonly #scene: Scene;
+  readonly #publications: Publications;
+  readonly #courses: Courses;
+  readonly #rollouts: Rollouts;
+  readonly #around: Surroundings;
+  readonly #watched = new Map<Course, Watched>();
+
+  constructor(scene: Scene, publications: Publications, courses: Courses, rollouts: Rollouts, around: Surroundings) {
+    this.#scene = scene;
+    this.#publications = publications;
+    this.#courses = courses;
+    this.#rollouts = rollouts;
+    this.#around = around;
+  }
+
+  onAgent(envoy: SimEnvoy, act: AgentAct, message?: AgentRequest | AgentReply): void {
+    const course = this.#courses.of(envoy);
+    if (course === undefined) return;
+    const watched = this.#watched.get(course) ?? new Watched();
+    this.#watched.set(course, watched);
+    const { nowUs } = this.#around;
+    if (act === "starts") Object.assign(watched, { startedUs: nowUs, trialsUs: [] });
+    this.#judgeConnection(course, watched, act, message);
+    if (act === "is answered") Object.assign(watched, { heardUs: nowUs, trials: 0 });
+    if (act === "is restored" && watched.spell !== null) watched.spell.mayBeOver = true;
+    if (act !== "asks" || message?.type !== "check-in") return;
+    const wasRefusing = watched.isRefusing;
+    watched.isRefusing = message.isTakenBack === true;
+    if (watched.isRefusing && !wasRefusing && this.#isPlain(course)) this.#judgeBlame(course, watched);
+  }
+
+  /** A closed firewall may spare an open connection, so only a new one proves that a change has not cut the machine off. */
+  #judgeConnection(course: Course, watched: Watched, act: AgentAct, message?: AgentRequest | AgentReply): void {
+    if (act === "starts" || act === "disconnects" || message?.type === "policy") watched.oldCheckIns = null;
+    if (act === "has applied" && watched.isChanging) watched.oldCheckIns ??= 0;
+    if (act === "applies" || act === "cuts its run short" || message?.type === "policy") watched.isChanging = false;
+    // One check-in may have been under way when the run ended.
+    if (
+      watched.oldCheckIns !== null &&
+      message?.type === "same" &&
+      message.guard !== undefined &&
+      ++watched.oldCheckIns === 2 &&
+      this.#isPlain(course)
+    )
+      this.#scene.fail("R1", null, `${course.hostname} keeps its connection after a guarded change`);
+  }
+
+  /** The guard ends when a bolt says that the version is finished. One that has not heard of the version cannot. */
+  onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
+    const course = this.#courses.of(envoy);
+    const watched = course && this.#watched.get(course);
+    if (course === undefined || watched === undefined) return;
+    watched.trialsUs.length = 0;
+    watched.waitedUs =
+      reply.type === "wait" ? this.#scene.world.loop.nowUs + longestWaitShare * 1_000 * reply.retryMs : 0;
+    if ((reply.type !== "same" && reply.type !== "policy") || request.type !== "check-in") return;
+    // A machine without a line makes no run that would show the change.
+    if (reply.type === "policy" && reply.catalog === null) watched.settled = null;
+    const { spell } = watched;
+    if (!spell || spell.mayBeOver || reply.guard !== undefined) return;
+    const given = reply.type === "same" ? request.fingerprint : reply.catalog?.fingerprint;
+    if (given === spell.before?.fingerprint) return;
+    const served = by.servedPolicy();
+    const isKnown = served !== null && (served.plan !== undefined || fingerprintFor(served, course.hostname) === given);
+    spell.mayBeOver = reply.type === "policy" || isKnown || by.build.isEarlier;
+  }
+
+  onRun(envoy: SimEnvoy, run: AppliedRun): void {
+    const course = this.#courses.of(envoy);
+    const watched = course && this.#watched.get(course);
+    if (course === undefined || watched === undefined || run.error !== null) return;
+    const { fingerprint, counts, outcomes } = run;
+    const { spell, back } = watched;
+    // After an abort to a version without a line for it, a machine runs the empty catalog by order.
+    const isBack = isOwnTakeBack(envoy, fingerprint) && envoy.work?.guard?.phase !== "aborted";
+    if (spell?.before?.fingerprint === fingerprint) this.#judgeRemains(course, spell);
+    if (isBack) {
+      if (back !== null) return;
+      watched.back = { atUs: this.#around.nowUs };
+      if (!watched.isUnhealthy) this.#judgeTrial(course, watched);
+      return;
+    }
+    watched.back = null;
+    watched.isUnhealthy = outcomes.some(({ id }) => id.startsWith("health "));
+    const isWatched =
+      ["new", "applied", "proven"].includes(envoy.work?.guard?.phase ?? "") &&
+      envoy.work?.policy?.catalog?.fingerprint === fingerprint;
+    watched.isChanging = counts.changed > 0 && isWatched && !watched.isUnhealthy;
+    const key = course.stints.at(-1)?.giving?.staged?.key;
+    const rollout = key === undefined ? undefined : this.#rollouts.all().find(({ served }) => keyOf(served) === key);
+    if (rollout === undefined || rollout.changes(course) === false) {
+      watched.spell = null;
+      watched.settled = counts.failed > 0 ? null : { fingerprint, ids: new Set(envoy.machine.ids()) };
+    } else if (spell === null) {
+      const mayBeOver = rollout.changes(course) === null;
+      watched.spell = { rollout, before: watched.settled, sinceUs: this.#around.nowUs, mayBeOver };
+    } else if (spell.rollout !== rollout) {
+      // The version before may have become the base of this one.
+      const had = spell.rollout.fingerprintFor(course);
+      spell.mayBeOver ||= [...rollout.bases].some(
+        (base) => base === undefined || fingerprintFor(base, course.hostname) === had,
+      );
+      spell.rollout = rollout;
+    }
+  }
+
+  check(): void {
+    for (const [course, watched] of this.#watched) {
+      const { spell } = watched;
+      const { envoy, hostname } = course;
+      if (spell === null || !envoy.isUp() || !this.#isGuarded(course, spell)) continue;
+      const harm = envoy.machine.harms().find((one) => this.#isOverdue(course, watched, spell, one));
+      if (harm === undefined) continue;
+      spell.mayBeOver = true;
+      this.#scene.fail("R1", null, `${hostname} keeps ${spell.rollout.name}, though it suffers the harm ${harm.kind}`);
+    }
+  }
+
+  #isOverdue(course: Course, watched: Watched, { rollout, sinceUs }: Spell, harm: Suffered): boolean {
+    if (watched.back !== null || harm.placedUs < sinceUs) return false;
+    const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
+    const lagUs = 2 * this.#scene.scenario.bolts.checkin + pauseUs + 2 * runUs;
+    const freeUs = Math.max(watched.startedUs, course.envoy.freeFromUs());
+    const sufferedUs = this.#around.nowUs - Math.max(harm.sinceUs, freeUs, watched.heardUs, watched.waitedUs);
+    if (harm.kind === "cuts-off")
+      return sufferedUs > guardUsOf(rollout) * 4 ** watched.trials + this.#roundUs() + lagUs;
+    const isTold = harm.kind === "fails" && harm.shownIn.startsWith("health ") && rollout.wasFailing(course) === false;
+    const isFirst = course.stints.every((stint) => stint.sinceUs >= sinceUs || stint.failingSinceUs === null);
+    return isTold && isFirst && this.#around.nowUs - Math.max(harm.sinceUs, freeUs) > lagUs;
+  }
+
+  /** A machine that is healthy goes back only after the plan's time, and if no bolt that it knows is in reach. */
+  #judgeTrial(course: Course, watched: Watched): void {
+    const { spell, heardUs } = watched;
+    watched.trials++;
+    if (!this.#isPlain(course)) return;
+    const fail = (text: string): void => this.#scene.fail("R4", null, `${course.hostname} goes back ${text}`);
+    if (spell === null) return fail("from a version without waves");
+    const silentUs = this.#around.nowUs - heardUs;
+    const leastUs = Math.min(...this.#rollouts.all().map(guardUsOf));
+    if (silentUs < leastUs) return fail(`after only ${Math.round(silentUs / 1e6)}s without an answer`);
+    const { trialsUs } = watched;
+    const restedUs = this.#around.nowUs - (trialsUs.at(-1) ?? -Infinity);
+    if (restedUs < leastUs * 4 ** trialsUs.length)
+      fail(`again only ${Math.round(restedUs / 1e6)}s after its last trial`);
+    trialsUs.push(this.#around.nowUs);
+    const near = this.#wasCutOff(course, heardUs) ? undefined : this.#boltInReach(course, heardUs);
+    if (near !== undefined) fail(`for want of a bolt, though ${near.name} is in reach`);
+  }
+
+  #judgeBlame(course: Course, { back, heardUs, startedUs, isUnhealthy, spell }: Watched): void {
+    if (isUnhealthy || spell === null || this.#wasCutOff(course, spell.sinceUs)) return;
+    const fail = (text: string): void =>
+      this.#scene.fail("R3", null, `${course.hostname} blames ${spell.rollout.name} ${text}`);
+    if (back === null) return fail("without a cause");
+    const triedUs =
+      Math.min(heardUs > back.atUs ? heardUs : Infinity, this.#around.nowUs) - Math.max(back.atUs, startedUs);
+    const mostUs = Math.min(guardUsOf(spell.rollout), trialUsMax) + 2 * this.#roundUs();
+    if (triedUs > mostUs + 2 * this.#scene.scenario.bolts.checkin) fail("for an outage that outlasted its trial");
+    else this.#scene.excuse(outageEnded);
+  }
+
+  #judgeRemains(course: Course, spell: Spell): void {
+    const { machine } = course.envoy;
+    const left = machine.ids().find((id) => {
+      const kind = machine.resource(id)?.kind;
+      return spell.before?.ids.has(id) === false && kind !== undefined && !withoutInverse.has(kind);
+    });
+    if (left !== undefined && this.#isGuarded(course, spell))
+      this.#scene.fail("P3", null, `${course.hostname} keeps the ${left} of ${spell.rollout.name}, which it has left`);
+  }
+
+  /** A bolt of the machine's list that has run at the same address since that moment, with no fault in between. */
+  #boltInReach({ envoy }: Course, sinceUs: number): SimProcess | undefined {
+    const { world, history } = this.#scene;
+    const isTroubled = history.events.some(
+      (event) =>
+        "fault" in event && !plainFaults.has(event.fault) && !("until" in event && (event.until ?? Infinity) < sinceUs),
+    );
+    if (isTroubled || envoy.saved?.isRemoved !== false) return undefined;
+    return (envoy.saved.fallback?.message.endpoints ?? []).flatMap(({ bolt, addresses, tlsPin }) => {
+      const server = world.byId(bolt);
+      if (server?.status()?.phase !== "member" || this.#around.unchangedUs(server) < world.loop.nowUs - sinceUs)
+        return [];
+      return server.config.tlsPin === tlsPin && server.config.addresses.grpc[0] === addresses[0] ? server : [];
+    })[0];
+  }
+
+  #wasCutOff({ envoy }: Course, sinceUs: number): boolean {
+    const { nowUs } = this.#around;
+    return envoy.machine.harmLog().some((harm) => {
+      const endUs = harm.endedUs ?? nowUs;
+      return harm.kind === "cuts-off" && harm.sinceUs <= endUs && endUs >= sinceUs;
+    });
+  }
+
+  /** The time to ask every bolt in vain, and its own one once more. */
+  #roundUs(): number {
+    return 1_000 * requestMs * (this.#scene.world.processes.length + 2);
+  }
+
+  #isGuarded(course: Course, { mayBeOver, sinceUs }: Spell): boolean {
+    const { envoy } = course;
+    // Authors that are turned on have vouched for nothing that was kept before.
+    const hasNewAuthors = this.#publications.all.some(
+      ({ isSigned, sent }, at, all) =>
+        isSigned && all[at - 1]?.isSigned !== true && sent.sentUs > sinceUs - 2 * signedPauseUs,
+    );
+    return !mayBeOver && !hasNewAuthors && !envoy.build.isEarlier && !envoy.isSlow() && this.#isPlain(course);
+  }
+
+  /** Whether the agent's disk has all that it wrote there. */
+  #isPlain({ isConfused }: Course): boolean {
+    return !isConfused && !this.#around.hasHad("agent-damage");
+  }
+}
+
+function guardUsOf({ plan }: Rollout): number {
+  return plan.guardMs === undefined ? usualGuardUs : 1_000 * plan.guardMs;
+}

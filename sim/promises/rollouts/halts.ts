@@ -1,0 +1,203 @@
+/**
+ * The judge of halts. R3: each has a true cause, in a machine that the version changes and that was well before. R1: it
+ * stands until a resume names it, or its silent machines are heard, and a harm that shows late makes one too. R2: a
+ * resume excuses its machines. P10: the check `rollout` shows it.
+ */
+import { problemsOf } from "../../../src/adapters/status/finding.ts";
+import type { HaltReport } from "../../../src/core/protocol/rollouts.ts";
+import { declareExcuse } from "../../invariants/excuse.ts";
+import { checksOf } from "../../world/doctor.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Audit, Scene } from "../judge.ts";
+import { hasSteps, signedPauseUs } from "../policy/patience.ts";
+import type { Publications } from "../policy/publications.ts";
+import type { Surroundings } from "../trouble/surroundings.ts";
+import type { Course, Courses } from "./courses.ts";
+import { listedMax, type Rollout, type SeenHalt } from "./rollout.ts";
+import type { RolloutJudge, Sight } from "./rollouts.ts";
+
+const conditionForgotten = declareExcuse({
+  name: "a rollout that had finished is halted for a machine that was failing before",
+  of: "R3",
+  page: "policy/rollouts.md",
+  says: "The bolts may have forgotten which machines were failing before the rollout, and name them in a further halt.",
+  shownBy: ["rollout"],
+});
+
+/** What a bolt has shown of one rollout. */
+interface Shown {
+  readonly sight: Sight;
+  readonly atUs: number;
+  /** Since when it has shown these halts. */
+  readonly sinceUs: number;
+  /** The machines of the halts that a resume has ended there. */
+  readonly excused: Set<string>;
+}
+
+export class Halts implements RolloutJudge {
+  readonly #scene: Scene;
+  readonly #publications: Publications;
+  readonly #courses: Courses;
+  readonly #around: Surroundings;
+  /** The machines that each halt named when it was first seen. */
+  readonly #judged = new Map<SeenHalt, readonly string[]>();
+  readonly #shown = new Map<SimProcess, Shown>();
+
+  constructor(scene: Scene, publications: Publications, courses: Courses, around: Surroundings) {
+    this.#scene = scene;
+    this.#publications = publications;
+    this.#courses = courses;
+    this.#around = around;
+  }
+
+  onSight(sight: Sight): void {
+    const { server, rollout, brief, halts } = sight;
+    const { history, world } = this.#scene;
+    const last = this.#shown.get(server);
+    const isRewound = history.hasRewoundSince(last?.atUs ?? 0, [server]);
+    const before = last?.sight.rollout === rollout && !isRewound ? last : undefined;
+    const excused = before?.excused ?? new Set();
+    const ended = before?.sight.halts.filter((halt) => !halts.includes(halt)) ?? [];
+    const isSame = before !== undefined && ended.length === 0 && before.sight.halts.length === halts.length;
+    const atUs = world.loop.nowUs;
+    this.#shown.set(server, { sight, atUs, sinceUs: isSame ? before.sinceUs : atUs, excused });
+    if (brief !== undefined && (brief.state === "halted") !== halts.length > 0)
+      this.#scene.fail("R1", server, `shows ${rollout.name} as ${brief.state} with ${halts.length} halts`);
+    if (isSame) return;
+    if (halts.length < listedMax) for (const halt of ended) this.#judgeEnd(sight, halt, excused);
+    for (const halt of halts.filter((one) => !this.#judged.has(one))) this.#judgeCause(sight, halt, excused);
+    const isShown = problemsOf(checksOf(server)).some(({ check }) => check === "rollout");
+    const isHeld =
+      brief !== undefined &&
+      (brief.heldBy.length + brief.unfitCanaries.length > 0 ||
+        (brief.frozenBy ?? brief.frozenOn ?? brief.ignoredOn ?? brief.blockedOn ?? brief.overdue) !== undefined);
+    if (isShown !== halts.length > 0 && !(isShown && isHeld))
+      this.#scene.fail("P10", server, `has ${halts.length} halts, and the check rollout is ${isShown ? "not " : ""}ok`);
+  }
+
+  /** A bolt that can hear its machine and write to its disk halts for a harm within a few intervals. */
+  check(): void {
+    const { nowUs } = this.#around;
+    const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
+    const withinUs = 6 * this.#scene.scenario.bolts.checkin + 2 * pauseUs + 15_000_000;
+    if (this.#around.linksCalmUs() < withinUs) return;
+    for (const course of this.#courses.all()) {
+      const { envoy, service, hostname } = course;
+      const harm = envoy.machine.harms().find(({ sinceUs }) => sinceUs < nowUs - withinUs);
+      const shown = harm && service && this.#shown.get(service.by);
+      if (!harm || shown?.atUs !== nowUs || shown.sight.brief?.state !== "running") continue;
+      const { rollout, server } = shown.sight;
+      // A bolt that is out of the spanner serves no machine, and can write no halt.
+      if (server.status()?.phase === "removed") continue;
+      const giving = rollout.stintOf(course)?.giving;
+      if (shown.sinceUs > nowUs - withinUs || giving?.by !== server || giving.staged === null) continue;
+      if (envoy.placement()?.owner !== server.id || rollout.plan.tolerate.amount > 0 || rollout.mayBeHeld(course))
+        continue;
+      const isRemembered = !this.#scene.history.hasRewoundSince(giving.atUs, [server]);
+      if (this.#counts(rollout, course) && !rollout.mayBeExcused(course) && isRemembered)
+        this.#scene.fail(
+          "R1",
+          server,
+          `does not halt ${rollout.name}, though ${hostname} suffers the harm ${harm.kind}`,
+        );
+    }
+  }
+
+  /** Bolts with the same rows have the same halts. */
+  audit({ members }: Audit): void {
+    const ofAll = members.filter(({ config }) => config.policyAccept === null).map((server) => server.status());
+    const isHalted = new Map<string, boolean>();
+    for (const status of ofAll) {
+      const key = `${status?.digest} ${status?.policy?.row}`;
+      const own = status?.rollout?.state === "halted";
+      if ((isHalted.get(key) ?? own) !== own) return this.#scene.fail("R1", null, "a halt counts at some bolts only");
+      isHalted.set(key, own);
+    }
+  }
+
+  #counts(rollout: Rollout, course: Course): boolean {
+    return !course.isConfused && rollout.changes(course) === true && rollout.wasFailing(course) === false;
+  }
+
+  /** A hostname, with the number of machines served under it so far: a resume does not excuse a later namesake. */
+  #machineOf(hostname: string): string {
+    const served = this.#courses.all().filter((one) => one.hostname === hostname && one.service !== null);
+    return `${hostname} ${served.length}`;
+  }
+
+  #judgeCause({ server, rollout }: Sight, halt: SeenHalt, excused: ReadonlySet<string>): void {
+    const { why, bolt, hostnames } = halt.report;
+    const machines = hostnames.map((hostname) => this.#machineOf(hostname));
+    this.#judged.set(halt, machines);
+    const fail = (promise: "R2" | "R3", text: string): void =>
+      this.#scene.fail(promise, server, `shows a halt of ${rollout.name} by ${bolt} ${text}`);
+    if (why === "order")
+      return rollout.orders("rollout-halt").length === 0 ? fail("R3", "that nobody ordered") : undefined;
+    if (bolt === server.name && machines.every((machine) => excused.has(machine)))
+      return fail("R2", `for ${hostnames[0]}, which a resume has excused`);
+    for (const hostname of hostnames) {
+      const course = this.#courses.named(hostname);
+      const wrong = course === undefined ? null : this.#whyNoCause(rollout, course, why);
+      if (wrong !== null) return fail("R3", `for ${hostname} as ${why}, which ${wrong}`);
+    }
+    const { wave } = halt.report;
+    const mayBeTroubled = (course: Course): boolean =>
+      (rollout.waveOf(course) ?? wave) === wave &&
+      (["failed", "silent", "restarting", "taken-back"] as const).some(
+        (one) => !this.#whyNoCause(rollout, course, one),
+      );
+    const tolerated = rollout.preview === null ? 0 : rollout.tolerated(wave);
+    if (tolerated > 0 && this.#courses.areAllPlain() && this.#courses.all().filter(mayBeTroubled).length <= tolerated)
+      fail("R3", `for no more machines than the ${tolerated} that the plan tolerates`);
+  }
+
+  #whyNoCause(rollout: Rollout, course: Course, why: HaltReport["why"]): string | null {
+    const { envoy, stints, givings, askedUs } = course;
+    const { history } = this.#scene;
+    const fingerprint = rollout.fingerprintFor(course) ?? "";
+    if (rollout.changes(course) === false) return "it does not change";
+    if (rollout.wasFailing(course) === true) {
+      if (rollout.opened <= rollout.lastWave || rollout.halts.size < 2) return "was failing before";
+      this.#scene.excuse(conditionForgotten);
+    }
+    if (!givings.has(fingerprint) && askedUs < rollout.startedUs - 15_000_000) return "was off before";
+    const harms = envoy.machine.harmLog().map(({ kind }) => kind);
+    if (why === "failed")
+      return stints.some((one) => one.fingerprint === fingerprint && one.failedUs !== null) ? null : "has not failed";
+    if (why === "restarting")
+      return harms.includes("restarts") || hasSteps(history, "edit") ? null : "starts no service";
+    if (why === "taken-back")
+      return this.#publications.hasAuthors() || envoy.machine.hasUndone ? null : "has refused nothing";
+    const sinceUs = Math.min(rollout.startedUs, givings.get(fingerprint)?.atUs ?? Infinity);
+    const isCalm = this.#around.calmUs() > this.#around.nowUs - sinceUs + 15_000_000;
+    return isCalm && !harms.includes("cuts-off") && this.#courses.steadyUs(course) > 0 ? "was never silent" : null;
+  }
+
+  #judgeEnd({ server, rollout, halts }: Sight, halt: SeenHalt, excused: Set<string>): void {
+    const { why, bolt, wallMs, hostnames } = halt.report;
+    // A removal may cut the row of the halt out of the history.
+    if (rollout.orders("remove", "remove-signed").length > 0) return;
+    if (rollout.mayBeResumed(halt)) {
+      if (why !== "silent") for (const machine of this.#judged.get(halt) ?? []) excused.add(machine);
+      return;
+    }
+    const silentUs = Math.min(...halt.seenUs.values()) - 2 * this.#scene.scenario.bolts.checkin;
+    const isHeard = (hostname: string): boolean => {
+      const course = this.#courses.named(hostname);
+      if (course === undefined) return true;
+      // A held machine may be back only because somebody has undone the version.
+      if (
+        course.envoy.heldUntilUs >= 0 &&
+        course.heardUnheldUs < silentUs &&
+        this.#around.linksCalmUs() > this.#around.nowUs - course.heardUnheldUs
+      )
+        return false;
+      return !course.envoy.isCutOff() || (course.service?.lastUs ?? 0) > silentUs;
+    };
+    // A halt for silence ends machine by machine, and stands with the others.
+    const rest = halts.find(({ report }) => report.why === why && report.bolt === bolt && report.wallMs === wallMs);
+    const ended = hostnames.filter((hostname) => rest?.report.hostnames.includes(hostname) !== true);
+    if (why !== "silent" || !ended.every(isHeard))
+      this.#scene.fail("R1", server, `ends the halt of ${rollout.name} by ${bolt} (${why}) without a resume`);
+  }
+}

@@ -1,0 +1,145 @@
+/**
+ * R2, and R3 for what holds a version up. Once faults and orders are over, a rollout goes from wave to wave in the time
+ * that the manual gives it, or its status names what holds it. That has to be true: a bolt that is away or serves another
+ * version, a canary that is not well, a machine that is still silent or is slow, or a freeze.
+ */
+import { problemsOf } from "../../../src/adapters/status/finding.ts";
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import { declareExcuse } from "../../invariants/excuse.ts";
+import { checksOf } from "../../world/doctor.ts";
+import { shareKey, type SimProcess } from "../../world/process.ts";
+import type { Scene } from "../judge.ts";
+import { signedPauseUs } from "../policy/patience.ts";
+import { keyOf, type Publications } from "../policy/publications.ts";
+import type { Surroundings } from "../trouble/surroundings.ts";
+import type { Courses } from "./courses.ts";
+import type { Rollout } from "./rollout.ts";
+import type { RolloutJudge, Sight } from "./rollouts.ts";
+
+const skipIgnored = declareExcuse({
+  name: "a bolt that has ignored a skip waits alone",
+  of: "R2",
+  page: "policy/rollouts.md",
+  says: "A bolt that has ignored a skip may still wait after the others have finished.",
+  shownBy: ["rollout"],
+});
+
+const servedElsewhere = declareExcuse({
+  name: "a machine at a bolt with another version counts as silent",
+  of: "R3",
+  page: "policy/rollouts.md",
+  says: "The other bolt reports nothing about this rollout, so the machine counts as silent.",
+  shownBy: ["rollout"],
+});
+
+export class Progress implements RolloutJudge {
+  readonly #scene: Scene;
+  readonly #publications: Publications;
+  readonly #courses: Courses;
+  readonly #around: Surroundings;
+  /** Where each bolt shows the rollout to stand, and since when. */
+  readonly #standing = new Map<SimProcess, { readonly rollout: Rollout; readonly text: string; sinceUs: number }>();
+
+  constructor(scene: Scene, publications: Publications, courses: Courses, around: Surroundings) {
+    this.#scene = scene;
+    this.#publications = publications;
+    this.#courses = courses;
+    this.#around = around;
+  }
+
+  onSight(sight: Sight): void {
+    const { server, rollout, brief } = sight;
+    const { nowUs } = this.#around;
+    if (brief === undefined) return void this.#standing.delete(server);
+    const { state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn } = brief;
+    const text = [state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn].join(" ");
+    const standing = this.#standing.get(server);
+    if (standing?.rollout !== rollout || standing.text !== text)
+      return void this.#standing.set(server, { rollout, text, sinceUs: nowUs });
+    const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
+    const waveUs = 3 * rollout.bakeUs(brief.wave) + 8 * this.#scene.scenario.bolts.checkin + 2 * pauseUs;
+    if (nowUs - standing.sinceUs < waveUs + 4 * this.#around.heartbeatUs() + 15_000_000) return;
+    if (!this.#around.isAtRest(waveUs) || !this.#isWhole(server)) return;
+    standing.sinceUs = Infinity;
+    this.#judgeHold(sight, waveUs);
+  }
+
+  #judgeHold({ server, rollout, brief }: Sight, waveUs: number): void {
+    if (brief === undefined) return;
+    const fail = (promise: "R2" | "R3", text: string): void =>
+      this.#scene.fail(promise, server, `${rollout.name} stands still in wave ${brief.wave}${text}`);
+    const isWell = (hostname: string): boolean => {
+      const course = this.#courses.named(hostname);
+      if (course === undefined || this.#courses.steadyUs(course) < waveUs || course.envoy.wasPausedLately())
+        return false;
+      const hasFailed = course.stints.some(({ failedUs }) => failedUs !== null);
+      return !hasFailed && course.envoy.machine.harmLog().length === 0;
+    };
+    const {
+      state,
+      halts,
+      heldBy,
+      unfitCanaries,
+      frozenBy = [],
+      frozenOn = [],
+      ignoredOn = [],
+      blockedOn = [],
+      overdue = [],
+    } = brief;
+    const lapsed = halts.find(
+      ({ why, hostnames, machines }) => why === "silent" && machines === hostnames.length && hostnames.every(isWell),
+    );
+    const bolts = server.status()?.bolts ?? [];
+    const near = bolts.find(({ id, name }) => {
+      const served = heldBy.includes(name) ? this.#around.fellowOf(server, id)?.status.policy : null;
+      return served ? keyOf(served) === keyOf(rollout.served) : false;
+    });
+    const thawed = bolts.find(({ id, name }) => {
+      const status = frozenOn.includes(name) ? this.#around.fellowOf(server, id)?.status : undefined;
+      return status !== undefined && status.rollout?.frozenBy === undefined;
+    });
+    const obeying = bolts.find(({ id, name }) => {
+      const fellow = ignoredOn.includes(name) ? this.#around.fellowOf(server, id) : null;
+      return fellow !== null && (fellow.peer.config.policyAccept === null || fellow.status.rollout === undefined);
+    });
+    const sound = bolts.find(({ id, name }) => {
+      const named = id === server.id ? server : this.#around.fellowOf(server, id)?.peer;
+      if (named === undefined || !blockedOn.includes(name)) return false;
+      return !problemsOf(checksOf(named)).some(({ check }) => ["disk", "copy", "policy"].includes(check));
+    });
+    const fit = unfitCanaries.find(isWell);
+    const prompt = overdue.find(
+      (hostname) => this.#courses.named(hostname)?.envoy.isSlow() === false && isWell(hostname),
+    );
+    const isElsewhere = (hostname: string): boolean => {
+      const served = this.#courses.named(hostname)?.service?.by.status()?.policy;
+      return served !== undefined && (served === null || keyOf(served) !== keyOf(rollout.served));
+    };
+    if (lapsed?.hostnames.some(isElsewhere) === true) this.#scene.excuse(servedElsewhere);
+    else if (lapsed !== undefined) fail("R3", ` for the silence of ${lapsed.hostnames[0]}, which is heard well`);
+    else if (near !== undefined && this.#hasIgnoredSkip(server, near.id, rollout)) this.#scene.excuse(skipIgnored);
+    else if (near !== undefined) fail("R2", ` for ${near.name}, which runs and is in reach`);
+    else if (fit !== undefined) fail("R3", ` for the canary ${fit}, which is well`);
+    else if (prompt !== undefined) fail("R3", ` for the run of ${prompt}, which has ended`);
+    else if (thawed !== undefined) fail("R2", ` for a freeze on ${thawed.name}, which shows none`);
+    else if (sound !== undefined) fail("R2", ` for a trouble of ${sound.name}, whose checks show none`);
+    else if (obeying !== undefined) fail("R2", ` for an order that ${obeying.name} does not ignore`);
+    else if (
+      state === "running" &&
+      [heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn, overdue].flat().length === 0
+    )
+      fail("R2", ", and nothing holds it");
+  }
+
+  #hasIgnoredSkip(server: SimProcess, bolt: BoltId, rollout: Sight["rollout"]): boolean {
+    const fellow = server.config.policyAccept === null ? null : this.#around.fellowOf(server, bolt);
+    return fellow !== null && fellow.status.rollout === undefined && rollout.mayBeSkipped(fellow.peer);
+  }
+
+  /** Whether the server is a member, or alone, and no key runs twice. */
+  #isWhole(server: SimProcess): boolean {
+    const running = this.#scene.world.processes.filter((one) => one.isUp());
+    const phase = server.status()?.phase;
+    return (phase === "member" || phase === "standalone") && !shareKey(running);
+  }
+}

@@ -1,0 +1,200 @@
+/** P10 for what a server shows of the bolts: their marks, ages and clocks, and the checks that follow from these. */
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { BoltReport, Mark } from "../../../src/core/protocol/status.ts";
+import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
+import { declareExcuse } from "../../invariants/excuse.ts";
+import { segmentsOf } from "../../scenario/segments.ts";
+import { retransmittedUsMax } from "../../world/connection.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { SimWorld } from "../../world/world.ts";
+import { isDryRun, outcomeOf } from "../history.ts";
+import type { Scene } from "../judge.ts";
+import { expectCheck, expectNoCheck, type Look } from "./look.ts";
+
+const ownPastMistaken = declareExcuse({
+  name: "a bolt with a wrong clock takes its earlier heartbeats for a clone's",
+  of: "P10",
+  page: "operating/new-key.md",
+  says: "If a bolt's clock was set back or stood still before a restart, the bolt may mistake its own earlier heartbeats for those of a clone.",
+  shownBy: ["bolt NAME"],
+});
+
+/** A dead stream is noticed by its keepalive within this time. */
+const linkLostUs = 8_000_000;
+/** A clock may run slow by this share. */
+const driftMax = 0.11;
+/** A server reads its clock so often. */
+const clockReadUs = 31_000_000;
+const skewMaxMs = 5_000;
+const drainMaxUs = 3_600_000_000;
+
+export function judgeBolts(look: Look, scene: Scene): void {
+  const { world, scenario } = scene;
+  const { status, server } = look;
+  const peers = status.bolts.filter(({ id }) => id !== server.id);
+  for (const bolt of status.bolts) judgeStanding(look, bolt, scene);
+  if (status.phase !== "member" && status.phase !== "standalone") return;
+  for (const peer of peers) {
+    judgeSilence(look, peer, world);
+    if (look.around.isAtRest()) judgeHealthy(look, peer);
+  }
+  judgeClocks(look, peers);
+  if (status.mode === "spanner") judgeReach(look, peers, segmentsOf(scenario));
+}
+
+/** A bolt is stale after `stale_after`, or three of its heartbeats, and not before. */
+function judgeSilence(look: Look, peer: BoltReport, { conditions }: SimWorld): void {
+  const { server, status, around } = look;
+  const { name, marks, ageMs, staleAfterMs } = peer;
+  // The interval in server.yaml may still wait for its reload.
+  const intervalMs = peer.intervalMs ?? status.bolts.find(({ id }) => id === server.id)?.intervalMs;
+  const dueMs = (server.config.staleAfterUs ?? 3 * (intervalMs ? 1_000 * intervalMs : server.config.tier1Us)) / 1_000;
+  look.expect(
+    Math.abs(staleAfterMs - dueMs) < 1,
+    () => `takes ${name} for stale after ${staleAfterMs} ms, not ${dueMs}`,
+  );
+  const isSilent = marks.includes("stale") || marks.includes("never heard");
+  // Without an interval, no heartbeat has come since this server started.
+  const isOverdue = peer.intervalMs === null || (ageMs ?? Infinity) > staleAfterMs;
+  look.expect(isSilent === isOverdue, () => `marks ${name} [${marks.join()}] with a heartbeat of ${ageMs} ms ago`);
+  look.expect(marks.includes("link down") !== peer.linkUp, () => `marks ${name} [${marks.join()}], against linkUp`);
+  const machines = around.withKey(peer.id);
+  const goneUs = Math.min(...machines.map((one) => (one.isUp() && !one.isPaused() ? 0 : around.unchangedUs(one))));
+  const isCut = ({ index }: SimProcess): boolean =>
+    conditions.link(index, server.index).cutsStreams || conditions.link(server.index, index).cutsStreams;
+  const cutUs = machines.every(isCut) ? around.steadyUs() : 0;
+  const awakeUs = around.unchangedUs(server);
+  if (Math.min(Math.max(goneUs, cutUs), awakeUs) > linkLostUs + around.delayUs)
+    look.expect(peer.linkUp === false, () => `shows a link to ${name}, which cannot be reached`);
+  // A heartbeat that was held up on its way, or is replayed, is younger to its receiver than it is.
+  const lateUs = linkLostUs + 2 * around.delayUs;
+  const mayBeLate = around.hasHad("replay", "pause", "slow") && around.steadyUs() < goneUs;
+  if (!mayBeLate && (Math.min(goneUs, awakeUs) - lateUs) * (1 - driftMax) > 1_000 * dueMs)
+    look.expect(isSilent, () => `does not mark ${name} as stale, which has been gone for ${goneUs / 1e6} s`);
+  if (isSilent && status.mode === "spanner" && !around.isNewTo(server, peer.id))
+    expectCheck(look, `peer ${name}`, `${name} is silent`);
+  if (marks.includes("disk failed")) expectCheck(look, `peer ${name}`, `the disk of ${name} has failed`, "failed");
+}
+
+/** A bolt that runs and can be reached is shown as it shows itself. */
+function judgeHealthy(look: Look, shown: BoltReport): void {
+  const fellow = look.around.fellowOf(look.server, shown.id);
+  const own = fellow?.status.bolts.find(({ id }) => id === shown.id);
+  if (fellow === null || own === undefined) return;
+  const { name, marks, ageMs } = shown;
+  const intervalsMs = look.around.intervalsUs(fellow.peer).map((intervalUs) => intervalUs / 1_000);
+  const oldestMs = 1.35 * Math.max(...intervalsMs) + look.around.delayUs / 1_000;
+  look.expect((ageMs ?? Infinity) <= oldestMs, () => `shows the last heartbeat of ${name} as ${ageMs} ms old`);
+  const wrong = marks.find((mark) => ["link down", "stopping", "never heard", "disk failed"].includes(mark));
+  look.expect(wrong === undefined, () => `marks ${name} as ${wrong}, which runs well`);
+  if (shown.staleAfterMs > oldestMs) expectNoCheck(look, `peer ${name}`);
+  for (const field of ["intervalMs", "version", "incarnation", "name"] as const)
+    look.expect(
+      shown[field] === own[field],
+      () => `shows ${field} ${shown[field]} of ${name}, which has ${own[field]}`,
+    );
+  look.expect(
+    own.version === fellow.peer.config.softwareVersion,
+    () => `shows ${name} with the version ${own.version}`,
+  );
+  look.expect(intervalsMs.includes(own.intervalMs ?? 0), () => `shows ${name} with the interval ${own.intervalMs}`);
+  for (const mark of ["draining", "fenced", "contested"] as const) {
+    const isAlike = marks.includes(mark) === own.marks.includes(mark);
+    look.expect(isAlike, () => `differs from ${name} on whether that is ${mark}`);
+  }
+}
+
+/** The orders without which no bolt has a mark. */
+const ordersOfMarks: readonly (readonly [Mark, readonly AdminRequest["type"][]])[] = [
+  ["fenced", ["takeover", "promote"]],
+  ["draining", ["drain"]],
+  ["leaving", ["leave"]],
+];
+
+function judgeStanding(look: Look, { id, name, marks, patterns }: BoltReport, scene: Scene): void {
+  const { around, history, status, server } = look;
+  look.expect(marks.includes("this bolt") === (id === server.id), () => `is wrong on whether it is ${name}`);
+  for (const [mark, types] of ordersOfMarks) {
+    if (!marks.includes(mark)) continue;
+    const isOrdered = history.requests.some(
+      (sent) => types.includes(sent.request.type) && !isDryRun(sent.request) && outcomeOf(sent) !== "refused",
+    );
+    look.expect(isOrdered, () => `marks ${name} as ${mark}, which nobody has ordered`);
+  }
+  const isContested = status.contested.some(({ winner, loser }) => winner === id || loser === id);
+  look.expect(marks.includes("contested") === isContested, () => `is unclear on conflicts of ${patterns.join()}`);
+  const odd = marks.find((mark) => mark === "duplicate" || mark === "forked");
+  if (!around.mayHaveTwoHistories() && !around.hasHad("flood")) {
+    if (odd === "duplicate" && id === server.id && wasClockHeldBack(look)) scene.excuse(ownPastMistaken);
+    else look.expect(odd === undefined, () => `marks ${name} as ${odd}, whose disk was never copied or restored`);
+  }
+  if (marks.includes("duplicate")) expectCheck(look, `bolt ${name}`, `${name} runs twice`);
+  if (status.mode !== "spanner") return;
+  if (marks.includes("fenced")) expectCheck(look, `bolt ${name}`, `${name} is fenced`);
+  judgeDrain(look, id, name);
+  if (isContested || marks.includes("forked")) expectCheck(look, "roster", `${name} is [${marks.join()}]`);
+}
+
+/** A drain is no problem until it is an hour old, or its bolt has restarted. */
+function judgeDrain(look: Look, id: BoltId, name: string): void {
+  const { around, history, problems } = look;
+  if (!problems.has(`drain of ${name}`) || around.hasHad("clock-jump", "clock-freeze") || around.mayHaveTwoHistories())
+    return;
+  const first = history.requests.find(({ request }) => request.type === "drain" && !isDryRun(request));
+  const agoUs = around.nowUs - (first?.sentUs ?? around.nowUs);
+  const hasRunSince = around.withKey(id).every((one) => around.unchangedUs(one) > agoUs + around.heartbeatUs());
+  if (hasRunSince && agoUs * (1 + driftMax) < drainMaxUs) expectNoCheck(look, `drain of ${name}`);
+}
+
+function judgeReach(look: Look, peers: readonly BoltReport[], segments: readonly number[]): void {
+  const { status, server, around } = look;
+  const isAlone =
+    peers.length > 0 && peers.every(({ marks }) => marks.includes("stale") || marks.includes("never heard"));
+  look.expect(status.isolated === isAlone, () => `says isolated: ${status.isolated}, against its marks of the others`);
+  if (isAlone && !peers.some(({ id }) => around.isNewTo(server, id)))
+    expectCheck(look, "isolation", "no other bolt is heard", "failed");
+  const isUsed = server.config.multicast && peers.length > 0;
+  look.expect((status.multicastWorks !== null) === isUsed, () => `says multicastWorks: ${status.multicastWorks}`);
+  if (!isUsed || !around.isAtRest()) return;
+  const isHeard = ({ index, config }: SimProcess): boolean =>
+    config.multicast && (segments[index] ?? 0) === (segments[server.index] ?? 0);
+  const senders = peers.filter(({ id }) => around.withKey(id).some((one) => one.isUp() && isHeard(one)));
+  if (senders.length === 0) look.expect(status.multicastWorks === false, () => "hears a multicast that nobody sends");
+  else if (senders.some(({ id }) => around.fellowOf(server, id) !== null))
+    look.expect(status.multicastWorks === true, () => "says that multicast does not work, and it does");
+}
+
+/** The difference of two clocks is shown truly, and one of more than 5 s is a warning. */
+function judgeClocks(look: Look, peers: readonly BoltReport[]): void {
+  const { server, around, problems } = look;
+  // A heartbeat that a loss has delayed may arrive after the fault, and makes its author's clock look late.
+  const calmUs = Math.min(around.calmUs(), around.linksCalmUs() - retransmittedUsMax);
+  const heardUs = Math.min(around.clocksSteadyUs() - clockReadUs, calmUs, around.unchangedUs(server));
+  const slackMs = 50 + (3 * around.delayUs) / 1_000;
+  const skews = peers.flatMap(({ id, name, ageMs, skewMs, marks }) => {
+    const [peer, ...twins] = around.withKey(id);
+    if (skewMs === null || marks.includes("stale")) return [];
+    if (peer === undefined || twins.length > 0 || ageMs === null || 1_200 * (ageMs + slackMs) > heardUs) return [null];
+    const thenUs = around.nowUs - 1_000 * ageMs;
+    const trueMs = peer.clock.wallMs(thenUs) - server.clock.wallMs(thenUs);
+    const isTrue = Math.abs(skewMs - trueMs) <= slackMs + 2 * driftMax * ageMs;
+    look.expect(isTrue, () => `shows the clock of ${name} ${skewMs} ms ahead, and it is ${trueMs} ms`);
+    return [Math.abs(skewMs)];
+  });
+  const isWarned = [...problems.keys()].some((check) => check.startsWith("clock"));
+  if (skews.every((skewMs) => skewMs !== null && skewMs <= skewMaxMs))
+    look.expect(!isWarned, () => "warns of a clock, and all agree");
+  else if (skews.some((skewMs) => skewMs !== null && skewMs > skewMaxMs))
+    look.expect(isWarned, () => "warns of no clock, and one differs by more than 5 s");
+}
+
+/** Whether the clock stood still or was set back before the last start. */
+function wasClockHeldBack({ history, server, around }: Look): boolean {
+  return history.events.some(
+    (one) =>
+      "fault" in one &&
+      (one.fault === "clock-freeze" || (one.fault === "clock-jump" && one.by < 0)) &&
+      one.bolt === server.name &&
+      one.at <= around.nowUs - around.unchangedUs(server),
+  );
+}

@@ -1,0 +1,147 @@
+/** Formats the result of a run as text and as JSON. */
+import { sanitizeForTerminal, quoted } from "../../src/core/kernel/text.ts";
+import type { LoadFigures } from "../scenario/load-watch.ts";
+import type { Verdict } from "../play/play.ts";
+
+/** Options that all runs of a command share. */
+export interface RunMode {
+  /** Encode, verify and decode on every hop. */
+  readonly bytes: boolean;
+  /** Ed25519 instead of stand-in signatures. */
+  readonly realCrypto: boolean;
+  /** Refusals that no expectation asks for fail a run. */
+  readonly strict?: boolean;
+  /** A run ends at the first check after a violation. */
+  readonly failsFast?: boolean;
+}
+
+export const realNetworks = ["loopback", "netns"] as const;
+export type RealNetwork = (typeof realNetworks)[number];
+
+/** One run as `vigosim run -o json` prints it; times in ms. */
+export interface RunReport {
+  readonly file: string;
+  readonly scenario: string;
+  readonly seed: number;
+  /** The network on which real processes played it. A simulated run lacks this field. */
+  readonly on?: RealNetwork;
+  /** The data and logs of a real run, if they were kept. */
+  readonly folder?: string;
+  readonly ok: boolean;
+  readonly violations: readonly {
+    readonly oracle: string;
+    readonly at_ms: number;
+    readonly bolt: string;
+    readonly text: string;
+  }[];
+  /** The first refusals that no expectation asks for. A failed run also lists the expected ones. */
+  readonly refusals: readonly { readonly at_ms: number; readonly bolt: string; readonly text: string }[];
+  readonly refusals_total: number;
+  /** Why the oracles of the final state were off; left out when they were on. */
+  readonly unjudged?: string;
+  /** Left out if work takes no time. */
+  readonly load?: LoadFigures;
+  readonly events: number;
+  readonly simulated_ms: number;
+  readonly wall_ms: number;
+  readonly fingerprint: string;
+}
+
+const refusalsMax = 20;
+const loadedBoltsMax = 10;
+
+export function reportOf(
+  file: string,
+  verdict: Omit<Verdict, "checkpoints" | "records" | "run">,
+  wallMs: number,
+): RunReport {
+  const hasFailed = verdict.violations.some(({ oracle }) => oracle !== "strict");
+  const refusals = verdict.refusals.filter(({ isExpected }) => hasFailed || !isExpected);
+  return {
+    file,
+    scenario: verdict.scenario,
+    seed: verdict.seed,
+    ok: verdict.ok,
+    violations: verdict.violations.map(({ oracle, atUs, bolt, text }) => {
+      return { oracle, at_ms: atUs / 1_000, bolt, text };
+    }),
+    refusals: refusals.slice(0, refusalsMax).map(({ atUs, bolt, text }) => ({ at_ms: atUs / 1_000, bolt, text })),
+    refusals_total: refusals.length,
+    ...(verdict.unjudged !== undefined && { unjudged: verdict.unjudged }),
+    ...(verdict.load !== undefined && { load: verdict.load }),
+    events: verdict.events,
+    simulated_ms: verdict.simulatedMs,
+    wall_ms: Math.round(wallMs * 10) / 10,
+    fingerprint: verdict.fingerprint,
+  };
+}
+
+/** The command that repeats the run, quoted for a shell. */
+export function repeatCommand(
+  { file, seed, on }: Pick<RunReport, "file" | "seed" | "on">,
+  { bytes, realCrypto, strict }: RunMode,
+): string {
+  const flags = `${bytes ? " --bytes" : ""}${realCrypto ? " --real-crypto" : ""}${strict === true ? " --strict" : ""}`;
+  return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)} --seed ${seed}${flags}`;
+}
+
+/** The verdict line; below it a line for each violation and refusal, and the command that repeats the run. */
+export function linesOf(run: RunReport, repeat: string): string {
+  const head = `${run.ok ? "pass" : "FAIL"}  ${run.scenario}  (seed ${run.seed}, ${figuresOf(run)})`;
+  const next = run.ok ? [] : [`      again: ${repeat}`, "      --report FILE.html tells the whole story"];
+  if (run.folder !== undefined) next.push(`      data and logs: ${run.folder}`);
+  // Names come from a file that may be hostile.
+  return [head, ...findingLines(run), ...next].map((line) => sanitizeForTerminal(line)).join("\n");
+}
+
+/** A line for each violation and refusal, not yet sanitized. */
+export function findingLines(run: RunReport): string[] {
+  const violations = run.violations.map(({ oracle, at_ms, bolt, text }) => {
+    return `      ${oracle} at ${spanText(at_ms)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}`;
+  });
+  const refusals = run.refusals.map(({ at_ms, bolt, text }) => {
+    const when = bolt === "" ? `until ${spanText(at_ms)}` : `at ${spanText(at_ms)} on ${bolt}`;
+    return `      refused ${when}: ${text}`;
+  });
+  if (run.refusals_total > refusals.length) refusals.push(`      and ${run.refusals_total - refusals.length} more`);
+  const unjudged = run.unjudged === undefined ? [] : [`      no oracle judged the end: ${run.unjudged}`];
+  const load = run.load === undefined ? [] : loadLines(run.load).map((line) => `      ${line}`);
+  return [...violations, ...refusals, ...load, ...unjudged];
+}
+
+/** A line for the agents, and one for each of the busiest bolts. */
+function loadLines({ agents, agents_waiting, all_served_at_ms, all_served_after_ms, bolts }: LoadFigures): string[] {
+  const percent = (share: number): string => `${(100 * share).toFixed(share < 0.1 ? 1 : 0)}%`;
+  const served =
+    all_served_at_ms === null || all_served_after_ms === null
+      ? `${agents_waiting} of ${agents} agents still wait for a bolt`
+      : `all agents are served from ${spanText(all_served_at_ms)} on, ${spanText(all_served_after_ms)} after the step or fault before`;
+  const busiest = new Set(bolts.toSorted((a, b) => b.busiest_minute - a.busiest_minute).slice(0, loadedBoltsMax));
+  const lines = bolts
+    .filter((bolt) => busiest.has(bolt))
+    .map(({ bolt, busy, busiest_minute, refusals, timeouts }) => {
+      return `${bolt}: busy ${percent(busy)}, in its busiest minute ${percent(busiest_minute)}; refusals ${refusals}, timeouts ${timeouts}`;
+    });
+  if (bolts.length > lines.length) lines.push(`and ${bolts.length - lines.length} less busy`);
+  return agents === 0 ? lines : [served, ...lines];
+}
+
+function figuresOf({ on, simulated_ms, wall_ms, events, fingerprint }: RunReport): string {
+  if (on !== undefined) return `real on ${on}, ${spanText(simulated_ms)} played in ${spanText(wall_ms)}`;
+  const speed = wall_ms > 0 ? `${Math.round(simulated_ms / wall_ms).toLocaleString("en-US")} x` : "at once";
+  return `${spanText(simulated_ms)} simulated, ${events} events, ${speed}, ${fingerprint}`;
+}
+
+/** The summary line, for two or more runs. */
+export function summaryOf(runs: readonly RunReport[]): string {
+  const failed = runs.filter(({ ok }) => !ok).length;
+  return runs.length < 2 ? "" : `${runs.length - failed} passed, ${failed} failed\n`;
+}
+
+/** A duration, for people. */
+export function spanText(ms: number): string {
+  if (ms < 10_000) return `${(ms / 1_000).toFixed(1)} s`;
+  if (ms < 600_000) return `${Math.round(ms / 1_000)} s`;
+  if (ms < 172_800_000) return `${Math.round(ms / 60_000)} min`;
+  return `${Math.round(ms / 86_400_000)} d`;
+}
