@@ -9,6 +9,7 @@ import type { ScenarioRun } from "../play/scenario-run.ts";
 import { stepForms } from "../scenario/steps.ts";
 import type { Coverage } from "./coverage.ts";
 import { marks } from "./gen/marks.ts";
+import { limitations } from "../invariants/gen/limitations.ts";
 
 export interface NeverReached {
   readonly steps: readonly string[];
@@ -28,7 +29,7 @@ export function reachedIn({ model, checker }: ScenarioRun, reachedMarks: Readonl
       ...requests.map(({ request }) => `request ${wordOf(request.type)}`),
       ...succeeded.map(({ request }) => `success ${wordOf(request.type)}`),
       ...Array.from(reachedMarks, (name) => `mark ${name}`),
-      ...Array.from(checker.excused, (name) => `excuse ${name}`),
+      ...Array.from(checker.excused, (id) => `excuse ${limitations[id]}`),
       ...model.reaches().map(({ harms, harmed, of }) => `reach ${harms} ${harmed} ${of}`),
     ]),
   ];

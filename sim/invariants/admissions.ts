@@ -5,8 +5,7 @@
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { Row } from "../../src/core/roster/row.ts";
 import type { SimProcess } from "../world/process.ts";
-import { revocationUnheard } from "./admitted-limits.ts";
-import type { Excuse } from "./excuse.ts";
+import type { LimitationId } from "./gen/limitations.ts";
 import type { Finding } from "./roster-checks.ts";
 
 interface Invite {
@@ -21,9 +20,9 @@ interface Invite {
 
 export class Admissions {
   readonly #invites = new Map<RowId, Invite>();
-  readonly #onExcuse: ((excuse: Excuse) => void) | undefined;
+  readonly #onExcuse: ((excuse: LimitationId) => void) | undefined;
 
-  constructor(onExcuse?: (excuse: Excuse) => void) {
+  constructor(onExcuse?: (excuse: LimitationId) => void) {
     this.#onExcuse = onExcuse;
   }
 
@@ -42,7 +41,7 @@ export class Admissions {
     if (body.kind !== "admit") return [];
     invite.key ??= body.key;
     const why = invite.revokedOn === disk ? "it had revoked" : whyClosed(invite, body.key, life, wallMs);
-    if (why === null && invite.revokedOn !== null) this.#onExcuse?.(revocationUnheard);
+    if (why === null && invite.revokedOn !== null) this.#onExcuse?.("invite-revocation-unheard");
     return why === null ? [] : [["I3", `admitted ${body.name} by an invite that ${why}`]];
   }
 }

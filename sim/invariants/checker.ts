@@ -12,23 +12,11 @@ import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Watch } from "../world/context.ts";
 import type { SimWorld } from "../world/world.ts";
-import {
-  addressesOutdated,
-  agentAtClone,
-  agentStranded,
-  agentUnconfirmed,
-  countedTwice,
-  hostnameTaken,
-  leaveForgotten,
-  orderUnheard,
-  sidesSevered,
-  undoneRowUnspread,
-} from "./admitted-limits.ts";
 import { Ages } from "./ages.ts";
 import { leaverFindings } from "./leavers.ts";
 import { Calm } from "./calm.ts";
 import { Counts } from "./counts.ts";
-import type { Excuse } from "./excuse.ts";
+import type { LimitationId } from "./gen/limitations.ts";
 import { Fleets } from "./fleets.ts";
 import { loadFindings, stateFindings } from "./bounds.ts";
 import { leaversOn, Logs } from "./logs.ts";
@@ -74,10 +62,12 @@ const thoroughEvery = 50;
 const smallWorld = 24;
 
 export class Checker {
-  /** The names of the excuses that this run has needed. */
-  readonly excused = new Set<string>();
+  /** The known limitations that this run has met. */
+  readonly excused = new Set<LimitationId>();
+  /** For each assertion that holds only under a condition, how often it was judged and skipped. */
+  readonly assertions = new Map<string, { judged: number; skipped: number }>();
   /** Where releases are mixed, finds the excuse for a violation that the earlier one causes. */
-  excuseFor: ((violation: Violation) => Excuse | null) | null = null;
+  excuseFor: ((violation: Violation) => LimitationId | null) | null = null;
   readonly #violations = new Violations();
   readonly #ages = new Ages((excuse) => this.excuse(excuse));
   readonly #calm = new Calm();
@@ -228,7 +218,7 @@ export class Checker {
     this.#compareOwners(healthy, probes);
     const mayLack = (holder: SimProcess, author: SimProcess): boolean => {
       const isSevered = areSevered(holder, author);
-      if (isSevered) this.excuse(sidesSevered);
+      if (isSevered) this.excuse("sides-removed-each-other");
       return isSevered;
     };
     for (const [process, finding] of this.#fleets.atEnd(healthy, world.loop.nowUs, mayLack))
@@ -262,9 +252,17 @@ export class Checker {
       this.fail(oracle, "", text);
   }
 
-  /** Notes that this run needed an excuse. */
-  excuse({ name }: Excuse): void {
-    this.excused.add(name);
+  /** Counts an assertion as judged or skipped, and returns `isDue`. Its name begins with the id of its oracle. */
+  judges(assertion: string, isDue: boolean): boolean {
+    const counts = this.assertions.get(assertion) ?? { judged: 0, skipped: 0 };
+    counts[isDue ? "judged" : "skipped"]++;
+    this.assertions.set(assertion, counts);
+    return isDue;
+  }
+
+  /** Notes that a promise was not kept because of a known limitation. */
+  excuse(limitation: LimitationId): void {
+    this.excused.add(limitation);
   }
 
   violations(): readonly Violation[] {
@@ -288,26 +286,26 @@ export class Checker {
     const away = machinesApart(envoys, healthy, apart);
     const near = envoys.filter((envoy) => !away.has(envoy));
     for (const envoy of envoys) {
-      if (waitsByRule(envoy, envoys, healthy)) this.excuse(agentUnconfirmed);
-      if (hasLostItsName(envoy, healthy)) this.excuse(hostnameTaken);
+      if (waitsByRule(envoy, envoys, healthy)) this.excuse("machine-unconfirmed");
+      if (hasLostItsName(envoy, healthy)) this.excuse("hostname-taken");
     }
     const wereOut = new Set([...this.#everFenced, ...Array.from(this.#removed, ({ id }) => id)]);
     const stranded = new Set(near.filter((envoy) => isStranded(envoy, healthy, wereOut)));
     const unserved = (some: readonly SimEnvoy[]): Finding[] =>
       Placements.atEnd(some, healthy, loop.nowUs, quietUs, processes);
-    if (unserved([...stranded]).length > 0) this.excuse(agentStranded);
+    if (unserved([...stranded]).length > 0) this.excuse("agent-knows-no-member");
     const due = near.filter((envoy) => !stranded.has(envoy));
     const lost = new Set(due.filter((envoy) => knowsOnlyClones(envoy, processes)));
-    if (unserved([...lost]).length > 0) this.excuse(agentAtClone);
+    if (unserved([...lost]).length > 0) this.excuse("agent-at-clone");
     const others = due.filter((envoy) => !lost.has(envoy));
     const behind = new Set(others.filter((envoy) => knowsOnlyOldAddresses(envoy, healthy)));
-    if (unserved([...behind]).length > 0) this.excuse(addressesOutdated);
+    if (unserved([...behind]).length > 0) this.excuse("all-addresses-changed");
     for (const [oracle, text] of unserved(others.filter((envoy) => !behind.has(envoy)))) this.fail(oracle, "", text);
     const unapplied = policyFindings(world, healthy, quietUs, (excuse) => this.excuse(excuse));
     for (const [process, finding] of unapplied) this.#report(process, [finding]);
     const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
     const departed = healthy.filter((process) => !counting.includes(process));
-    if (departed.length > 0 && Counts.atEnd(envoys, departed).length > 0) this.excuse(countedTwice);
+    if (departed.length > 0 && Counts.atEnd(envoys, departed).length > 0) this.excuse("counted-twice");
     const miscounts = Counts.atEnd(
       envoys,
       counting,
@@ -316,7 +314,7 @@ export class Checker {
     );
     for (const [process, finding] of miscounts) this.#report(process, [finding]);
     for (const [process, finding] of this.#placements.lostHandOvers(near, healthy, processes)) {
-      if (this.#exempt.has(process)) this.excuse(orderUnheard);
+      if (this.#exempt.has(process)) this.excuse("order-not-passed-on");
       else this.#report(process, [finding]);
     }
   }
@@ -340,7 +338,7 @@ export class Checker {
     const isFenced = (id: BoltId): boolean => view?.fenced.has(id) === true || (isAdopted && this.#everFenced.has(id));
     const mayLag = (other: SimProcess): boolean => {
       const isBehind = this.#exempt.has(other) || this.#removed.has(other) || isFenced(other.id) || isOut(other.id);
-      if (hadTwoOwners || isBehind) this.excuse(countedTwice);
+      if (hadTwoOwners || isBehind) this.excuse("counted-twice");
       return hadTwoOwners || isBehind;
     };
     for (const [other, finding] of Counts.served(envoy, by, processes, mayLag)) this.#report(other, [finding]);
@@ -411,9 +409,10 @@ export class Checker {
       if (held === undefined) {
         const holders = this.#holdersOf(row).filter((one) => !apart.includes(one));
         if (holders.length === 0 && apart.includes(by)) continue;
-        if ([by, ...holders].some((one) => isUndoneBy(roster, one, row))) this.excuse(undoneRowUnspread);
-        else if (holders.length === 0 && this.#mayBeUnheard(by, row, atUs, roster)) this.excuse(orderUnheard);
-        else if (holders.length > 0 && holders.every((one) => areSevered(one, process))) this.excuse(sidesSevered);
+        if ([by, ...holders].some((one) => isUndoneBy(roster, one, row))) this.excuse("undone-order-not-listed");
+        else if (holders.length === 0 && this.#mayBeUnheard(by, row, atUs, roster)) this.excuse("order-not-passed-on");
+        else if (holders.length > 0 && holders.every((one) => areSevered(one, process)))
+          this.excuse("sides-removed-each-other");
         else this.#report(process, [["I2", `lacks ${what} (${row.slice(0, 12)})`]]);
       } else if (!view.counts(row) && !isListed) {
         this.#report(process, [["I2", `${what} (${row.slice(0, 12)}) does not count and is not listed as undone`]]);
@@ -451,7 +450,7 @@ export class Checker {
       const first = groups.get(genesis);
       if (first === undefined) groups.set(genesis, { process, digest: roster.digest() });
       else if (first.digest !== roster.digest()) {
-        if (areSevered(first.process, process)) this.excuse(sidesSevered);
+        if (areSevered(first.process, process)) this.excuse("sides-removed-each-other");
         else this.#report(process, [["I12", `its roster still differs from that of ${first.process.name}`]]);
       }
       this.#checkFreshness(process, members);
@@ -471,7 +470,7 @@ export class Checker {
     });
     if (phase === "member" || others.length === 0 || !isListedByAll) return;
     const isForgotten = this.#forgottenLeavers.has(process.id) && !others.flatMap(leaversOn).includes(process.id);
-    if (phase === "left" && isForgotten) this.excuse(leaveForgotten);
+    if (phase === "left" && isForgotten) this.excuse("leave-forgotten");
     else this.#report(process, [["I12", `is ${phase}, and all others have it as a member`]]);
   }
 

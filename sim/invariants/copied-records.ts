@@ -10,7 +10,6 @@ import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import { isLost } from "../../src/core/roster/view.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
-import { pairDead } from "./admitted-limits.ts";
 import type { Checker } from "./checker.ts";
 
 type Records = readonly { readonly record: EnvoyRecord }[];
@@ -95,7 +94,7 @@ export class CopiedRecords {
     if (state.type !== "granted" || state.how !== "adopted" || state.base?.owner !== this.#primary.id) return null;
     if (comparePlacements(state.base, copied.last) > 0) return null;
     if (!view.fenced.has(this.#standby.id)) return text;
-    this.#checker.excuse(pairDead);
+    this.#checker.excuse("pair-dead");
     return null;
   }
 

@@ -21,23 +21,6 @@ import type { SimWorld } from "../world/world.ts";
 import type { Checker } from "./checker.ts";
 import { differingTables, includes, positionIn, type Commit } from "./commits.ts";
 import { CopiedRecords } from "./copied-records.ts";
-import { declareExcuse } from "./excuse.ts";
-
-const copyPutBack = declareExcuse({
-  name: "a standby's copy was put back",
-  of: "I15",
-  page: "concepts/standby.md",
-  says: "If you restore the standby's copy from a snapshot, acknowledged writes are missing from the copy until it has caught up.",
-  shownBy: { none: "The standby cannot know. A primary that runs sends the writes again as soon as it is linked." },
-});
-
-const removedWhileWaiting = declareExcuse({
-  name: "a removed primary waits for its standby",
-  of: "I12",
-  page: "concepts/standby.md",
-  says: "A removed primary that starts with `sync: one` waits for its standby until you stop it.",
-  shownBy: { none: "The server is out of the spanner, and no member answers it." },
-});
 
 export const copyStates = ["none", "behind", "current", "diverged"] as const;
 
@@ -172,7 +155,7 @@ export class PairCheck {
     if (this.#copy !== null) this.#compare(this.#copy, standby);
     if (quietUs < catchUpUs || !healthy.includes(primary) || !healthy.includes(standby)) return;
     const isRemoved = standby.bolt()?.roster.view().byId.get(primary.id)?.standing.status === "removed";
-    if (primary.bolt() === null && isRemoved) return this.#checker.excuse(removedWhileWaiting);
+    if (primary.bolt() === null && isRemoved) return this.#checker.excuse("removed-primary-waits");
     if (primary.bolt() === null) return this.#checker.fail("I12", primary.name, "still waits for its standby");
     const isAgreed = [primary, standby].every((one) => {
       return one.status()?.phase === "member" && one.bolt()?.roster.view().standbys.get(primary.id) === standby.id;
@@ -267,7 +250,7 @@ export class PairCheck {
     this.#promised = null;
     if (!this.#isSynchronous()) return;
     if (includes(this.#copy?.at ?? null, commit)) this.#promised = commit;
-    else if (this.#lost.some((at) => includes(at, commit))) this.#checker.excuse(copyPutBack);
+    else if (this.#lost.some((at) => includes(at, commit))) this.#checker.excuse("copy-put-back");
     else this.#checker.fail("I15", this.primary.name, `${did} a write that the copy on ${this.standby.name} lacks`);
   }
 

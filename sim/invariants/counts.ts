@@ -8,8 +8,7 @@ import { placementOf } from "../../src/core/fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
-import { countedTwice, enrollmentForgotten, orderUnheard, silentMachineForgotten } from "./admitted-limits.ts";
-import type { Excuse } from "./excuse.ts";
+import type { LimitationId } from "./gen/limitations.ts";
 import { hasLostItsName, waitsByRule } from "./placements.ts";
 import type { Finding } from "./roster-checks.ts";
 
@@ -48,7 +47,7 @@ export class Counts {
   static atEnd(
     envoys: readonly SimEnvoy[],
     healthy: readonly SimProcess[],
-    onExcuse?: (excuse: Excuse) => void,
+    onExcuse?: (excuse: LimitationId) => void,
     lost: ReadonlySet<SimEnvoy> = new Set(),
   ): (readonly [SimProcess, Finding])[] {
     const placed = placedOf(envoys);
@@ -70,10 +69,11 @@ export class Counts {
       for (const envoy of bolt.ledger.heldEnvoys()) {
         counted++;
         const agent = placed.get(envoy);
-        if (forgetful.has(envoy)) onExcuse?.(enrollmentForgotten);
+        if (forgetful.has(envoy)) onExcuse?.("enrollment-forgotten");
         if (agent?.placement.owner === process.id || forgetful.has(envoy) || lostKeys.has(envoy)) continue;
-        if (agent?.isRemoved === true && !knowsRemoval(healthy, envoy)) onExcuse?.(orderUnheard);
-        else if (agent?.isHealthy === false && !holdsReceipt(healthy, envoy, agent.placement)) onExcuse?.(countedTwice);
+        if (agent?.isRemoved === true && !knowsRemoval(healthy, envoy)) onExcuse?.("order-not-passed-on");
+        else if (agent?.isHealthy === false && !holdsReceipt(healthy, envoy, agent.placement))
+          onExcuse?.("counted-twice");
         else problems.push(`counts ${nameOf(agent, envoy)}, which is not there`);
       }
       const reported = bolt.counters().envoys;
@@ -119,7 +119,7 @@ function missingFindings(
   process: SimProcess,
   placed: ReadonlyMap<EnvoyId, Placed>,
   waiting: ReadonlySet<EnvoyId>,
-  onExcuse?: (excuse: Excuse) => void,
+  onExcuse?: (excuse: LimitationId) => void,
 ): string[] {
   const ledger = process.bolt()?.ledger;
   return [...placed].flatMap(([envoy, { hostname, placement, isHealthy }]) => {
@@ -131,7 +131,7 @@ function missingFindings(
     const isNamed = state === "held" || state === "removed" || (state !== undefined && !isHealthy);
     // I21 judges whether a restored bolt has the record back; even then it only expects the machine.
     const isForgotten = (state ?? "granted") === "granted" && !isHealthy && process.disk.restores > 0;
-    if (isForgotten) onExcuse?.(silentMachineForgotten);
+    if (isForgotten) onExcuse?.("silent-machine-forgotten");
     return isNamed || isForgotten ? [] : [`does not count ${hostname}, which is there`];
   });
 }

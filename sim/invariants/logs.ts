@@ -8,7 +8,7 @@ import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { Row } from "../../src/core/roster/row.ts";
 import type { SimProcess } from "../world/process.ts";
 import { Admissions } from "./admissions.ts";
-import type { Excuse } from "./excuse.ts";
+import type { LimitationId } from "./gen/limitations.ts";
 import type { Finding } from "./roster-checks.ts";
 
 export class Logs {
@@ -16,7 +16,7 @@ export class Logs {
   readonly #written = new Map<string, RowId>();
   readonly #last = new Map<SimProcess, { readonly epoch: number; readonly genesis: RowId; readonly seq: number }>();
 
-  constructor(onExcuse?: (excuse: Excuse) => void) {
+  constructor(onExcuse?: (excuse: LimitationId) => void) {
     this.#admissions = new Admissions(onExcuse);
   }
 

@@ -9,8 +9,7 @@ import { checksOf } from "../world/doctor.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
-import { keptAhead, policyOutOfReach } from "./admitted-limits.ts";
-import type { Excuse } from "./excuse.ts";
+import type { LimitationId } from "./gen/limitations.ts";
 import type { Finding } from "./roster-checks.ts";
 
 /**
@@ -26,7 +25,7 @@ export function policyFindings(
   world: Pick<SimWorld, "envoys">,
   healthy: readonly SimProcess[],
   quietUs: number,
-  onExcuse: (excuse: Excuse) => void,
+  onExcuse: (excuse: LimitationId) => void,
 ): (readonly [SimProcess, Finding])[] {
   // Signed versions count in the order of their releases. The judges of P2 and P3 know that order.
   if (authorsOf(world).lists.size > 0) return [];
@@ -44,7 +43,7 @@ export function policyFindings(
     if (newest !== policies.at(-1)) {
       if (!checksOf(process).some(({ check, result }) => check === "policy" && result === "failed"))
         return [[process, ["I17", "cannot get the newest policy, and no check says so"]]];
-      onExcuse(policyOutOfReach);
+      onExcuse("version-out-of-reach");
     }
     if (newest === undefined) return [];
     if (bolt.policy?.row !== newest.row) return [[process, ["I17", `does not serve policy ${newest.version}`]]];
@@ -55,7 +54,7 @@ export function policyFindings(
     const mayKeep = ({ work }: SimEnvoy): boolean => !passed.some(({ row }) => work?.mark?.includes(row));
     if (behind.length > (process.status()?.ahead?.machines ?? 0) || !behind.every(mayKeep))
       return behind.map(({ hostname }) => [process, ["I17", `has not given ${hostname} its newest catalog`]]);
-    if (behind.length > 0) onExcuse(keptAhead);
+    if (behind.length > 0) onExcuse("machine-ahead");
     return [];
   });
 }

@@ -6,8 +6,7 @@ import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
-import { keyUsedTwice } from "./admitted-limits.ts";
-import type { Excuse } from "./excuse.ts";
+import type { LimitationId } from "./gen/limitations.ts";
 import type { Finding } from "./roster-checks.ts";
 
 /** A pin is announced by an extra heartbeat, of which there is one a second, and is then fetched. */
@@ -32,9 +31,9 @@ export class Spreading {
   #written: Written[] = [];
   /** Until when a replay may make a bolt believe that it hears the multicast of another segment. */
   #misledUntilUs = 0;
-  readonly #onExcuse: ((excuse: Excuse) => void) | undefined;
+  readonly #onExcuse: ((excuse: LimitationId) => void) | undefined;
 
-  constructor(onExcuse?: (excuse: Excuse) => void) {
+  constructor(onExcuse?: (excuse: LimitationId) => void) {
     this.#onExcuse = onExcuse;
   }
 
@@ -74,7 +73,7 @@ export class Spreading {
         const isNear = 2 * roundTrips * (minUs + spanUs) < withinUs / 3;
         if (!isNear || peer.bolt()?.roster.get(message.id) !== undefined || !isAtWork(peer)) return [];
         if (mayBeDrownedOut([by, peer], processes, calmUs - (nowUs - atUs))) {
-          this.#onExcuse?.(keyUsedTwice);
+          this.#onExcuse?.("key-used-twice");
           return [];
         }
         return [

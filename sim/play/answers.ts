@@ -4,7 +4,6 @@
  */
 import type { AdminAnswer } from "../../src/core/protocol/admin.ts";
 import type { ReadSource } from "../../src/core/protocol/envoys.ts";
-import { declareExcuse } from "../invariants/excuse.ts";
 import type { SimProcess } from "../world/process.ts";
 import { codeOf, type ScenarioRun, type OperatorAnswer } from "./scenario-run.ts";
 import { listRequest } from "../scenario/steps/operator.ts";
@@ -19,22 +18,6 @@ interface Given {
   /** The digest of the roster when it answered. */
   readonly digest: string | null | undefined;
 }
-
-const ownRouting = declareExcuse({
-  name: "bolts with different rosters differ on who is misplaced",
-  of: "I13",
-  page: "reference/scripting.md",
-  says: "Each bolt uses the pins and patterns that it currently knows to decide which machines are misplaced, even if you pass `--at`.",
-  shownBy: { none: "It passes as soon as the rosters agree." },
-});
-
-const inheritedRows = declareExcuse({
-  name: "bolts differ on machines that a dead bolt never announced",
-  of: "I13",
-  page: "reference/scripting.md",
-  says: "A dead bolt may have machines that are known only from its standby's copy or from a move. They belong to no version of its list, so one bolt may show them before another does, and a 0.1.0 bolt never shows them.",
-  shownBy: ["unserved"],
-});
 
 /**
  * The result is `equal` when two or more complete answers agree, `alone` when there are fewer, and `differ` when they
@@ -76,7 +59,7 @@ function withoutInherited({ checker }: ScenarioRun, answers: readonly Given[]): 
       bolt.replicaOf(row.bolt)?.tree.get(row) === undefined &&
       answers.some(({ answer }) => !answer.envoys.some(({ envoy }) => envoy === row.envoy));
     const envoys = given.answer.envoys.filter((row) => !isInherited(row));
-    if (envoys.length < given.answer.envoys.length) checker.excuse(inheritedRows);
+    if (envoys.length < given.answer.envoys.length) checker.excuse("machines-never-announced");
     return { ...given, answer: { ...given.answer, envoys } };
   });
 }
@@ -90,7 +73,7 @@ function reportDifferences(run: ScenarioRun, answers: readonly Given[]): string 
     if (!areAlike(given, answers.find((one) => one.build === build) ?? first)) return true;
     if (!areAlike(given, first)) return true;
     if (answer.envoys.every((one) => misplaced.get(`${one.envoy} ${one.bolt}`) !== !one.misplaced)) return false;
-    if (digest !== first.digest) run.checker.excuse(ownRouting);
+    if (digest !== first.digest) run.checker.excuse("misplaced-by-own-roster");
     return digest === first.digest;
   });
   for (const { process } of odd) {

@@ -9,7 +9,6 @@ import { ofMs, toMs } from "../../src/core/kernel/time.ts";
 import { noteTexts } from "../../src/core/rooms/context.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
-import { keyUsedTwice } from "../invariants/admitted-limits.ts";
 import { Checker } from "../invariants/checker.ts";
 import { PairCheck } from "../invariants/copies.ts";
 import type { Violation } from "../invariants/violation.ts";
@@ -37,6 +36,7 @@ import { refusalsOf, strictViolations, type RunRefusal } from "./refusals.ts";
 import { mixesReleases } from "../scenario/releases.ts";
 import { serversApart, whyUnjudged } from "./unjudged.ts";
 import { ScenarioRun } from "./scenario-run.ts";
+import { limitations } from "../invariants/gen/limitations.ts";
 
 /** Options of a run. */
 export interface PlayOptions {
@@ -181,7 +181,7 @@ function judgeEnd(run: ScenarioRun, expectations: Expectations, options: PlayOpt
   // A step with `retry` may have asked again in the last moment.
   if (unjudged === null) while (run.pending().length > 0 && world.loop.next(endUs + lastAnswerUs));
   const running = unjudged === null ? world.processes.filter((process) => process.isUp() && !process.isPaused()) : [];
-  const hasClones = unjudged === keyUsedTwice.name;
+  const hasClones = unjudged === limitations["key-used-twice"];
   const apart = unjudged === null || hasClones ? serversApart(run) : [];
   const healthy = running.filter((process) => !apart.includes(process));
   for (const pair of run.pairs) pair.finish(healthy, scenario.settle);

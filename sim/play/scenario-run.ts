@@ -91,7 +91,8 @@ export class ScenarioRun {
       scenario,
       world,
       fail: (promise, server, text) => checker.fail(promise, server?.name ?? "", text),
-      excuse: (excuse) => checker.excuse(excuse),
+      excuse: (limitation) => checker.excuse(limitation),
+      judges: (assertion, isDue) => checker.judges(assertion, isDue),
     });
   }
 

@@ -3,10 +3,10 @@
  * are off for them.
  */
 import { isStandalone } from "../../src/core/roster/view.ts";
-import { cutUnknown, keyUsedTwice, removerUnknown, restoredToStandalone } from "../invariants/admitted-limits.ts";
 import { shareKey, type SimProcess } from "../world/process.ts";
 import { endOfFault } from "../scenario/bounds.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
+import { limitations } from "../invariants/gen/limitations.ts";
 
 /** Faults that keep bolts apart or stopped while they last; under all others everything has to settle. */
 const blockingFaults: ReadonlySet<string> = new Set([
@@ -43,8 +43,8 @@ export function whyUnjudged({ scenario, world, checker }: ScenarioRun): string |
   const running = world.processes.filter((process) => process.isUp());
   if (!shareKey(running)) return null;
   // Two servers with one key keep overwriting each other's PROFILE, at every bolt.
-  checker.excuse(keyUsedTwice);
-  return keyUsedTwice.name;
+  checker.excuse("key-used-twice");
+  return limitations["key-used-twice"];
 }
 
 /**
@@ -58,9 +58,9 @@ export function serversApart({ world, checker }: ScenarioRun): SimProcess[] {
   const cutOff = members.filter((one) => isBeyondUnknownCut(one, members));
   const removed = [...unbelieving, ...cutOff];
   const standalone = running.filter((one) => isStandaloneAgain(one, members));
-  if (unbelieving.length > 0) checker.excuse(removerUnknown);
-  if (cutOff.length > 0) checker.excuse(cutUnknown);
-  if (standalone.length > 0) checker.excuse(restoredToStandalone);
+  if (unbelieving.length > 0) checker.excuse("remover-unknown");
+  if (cutOff.length > 0) checker.excuse("cut-unknown");
+  if (standalone.length > 0) checker.excuse("restored-to-standalone");
   if (removed.length + standalone.length === 0) return [];
   const sidesWithRemoved = (server: SimProcess): boolean =>
     removed.some(({ id }) => server.bolt()?.roster.view().byId.get(id)?.standing.status === "member");

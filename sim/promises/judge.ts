@@ -12,7 +12,7 @@ import type { AgentAct } from "../world/context.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
-import type { Excuse } from "../invariants/excuse.ts";
+import type { LimitationId } from "../invariants/gen/limitations.ts";
 import type { History, Rewind, SentRequest } from "./history.ts";
 
 export type PromiseId = `P${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10}` | `R${1 | 2 | 3 | 4 | 5}`;
@@ -24,8 +24,10 @@ export interface Scene {
   readonly history: History;
   /** Reports a broken promise. `server` is null when no single one is to blame. */
   fail(promise: PromiseId, server: SimProcess | null, text: string): void;
-  /** Notes that a promise was not kept in a way that the manual admits. */
-  excuse(excuse: Excuse): void;
+  /** Notes that a promise was not kept because of a known limitation. */
+  excuse(limitation: LimitationId): void;
+  /** Counts an assertion as judged or skipped, and returns `isDue`. */
+  judges(assertion: `${PromiseId} ${string}`, isDue: boolean): boolean;
 }
 
 /** The questions after the end of a run. */

@@ -2,7 +2,7 @@
  * An excuse that counts only in a run that mixes releases. Oracles and judges know nothing of releases, so it picks out
  * their violations: by what they say, by who has run the earlier release, and by what has happened in the run.
  */
-import { declareExcuse, type Excuse } from "../invariants/excuse.ts";
+import type { LimitationId } from "../invariants/gen/limitations.ts";
 import type { Culprit } from "./culprits.ts";
 
 export interface Case {
@@ -24,7 +24,7 @@ export interface Case {
 }
 
 export interface EarlierExcuse {
-  readonly excuse: Excuse;
+  readonly excuse: object;
   readonly cases: readonly Case[];
 }
 
@@ -37,13 +37,13 @@ const shownBy = { none: "`status -o wide` and `envoys list -o wide` show who has
 
 export function earlierExcuse(page: string, name: string, says: string, ...cases: Case[]): EarlierExcuse {
   const oracles = new Set(cases.flatMap(({ finds }) => /^\^(\w+) /u.exec(finds.source)?.[1] ?? []));
-  return { excuse: declareExcuse({ name, of: [...oracles].join(", "), page, says, shownBy }), cases };
+  return { excuse: { name, oracles, page, says, shownBy }, cases };
 }
 
-export function findExcuse(all: readonly EarlierExcuse[], found: string, seen: Circumstances): Excuse | null {
+export function findExcuse(all: readonly EarlierExcuse[], found: string, seen: Circumstances): LimitationId | null {
   const fits = ({ finds, of, after }: Case): boolean =>
     [of].flat().every((culprit) => seen.culprits.includes(culprit)) &&
     finds.test(found) &&
     (after === undefined || seen.happened().some((one) => after.test(one)));
-  return all.find(({ cases }) => cases.some(fits))?.excuse ?? null;
+  return all.some(({ cases }) => cases.some(fits)) ? "downgraded-server-founds" : null;
 }

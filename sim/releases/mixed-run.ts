@@ -18,7 +18,13 @@ import { Culprits } from "./culprits.ts";
 import { findExcuse, type Circumstances } from "./earlier-excuse.ts";
 import { knownFaults, lostAnswer, lostAnswerCodes } from "./known-faults.ts";
 import { limits } from "./limits.ts";
-import { earlierLevel, earlierRelease, versions, type ReleaseName, type ReleaseSettings } from "../world/release-names.ts";
+import {
+  earlierLevel,
+  earlierRelease,
+  versions,
+  type ReleaseName,
+  type ReleaseSettings,
+} from "../world/release-names.ts";
 
 /** How long the first run of a new agent takes, when its bolt upgrades it. */
 const trialUs = 2_000_000;

@@ -7,6 +7,7 @@ import { boltsMax } from "../../world/link-conditions.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type Rewind } from "../history.ts";
 import type { Scene } from "../judge.ts";
+import type { LimitationId } from "../../invariants/gen/limitations.ts";
 
 /** Links that are slower than this one way count as disturbed. */
 const slowUs = 500_000;
@@ -170,6 +171,11 @@ export class Grapevine {
     if (cutsStreams || streamLossPerMillion > 0 || minUs + spanUs > slowUs) return false;
     return from.outline()?.links.has(to.id) === true;
   }
+}
+
+/** The limitation by which a bolt need not know these news. */
+export function ignoranceOf(news: readonly News[]): LimitationId {
+  return news.every((one) => one.isLost()) ? "removal-lost" : "removal-unheard";
 }
 
 export function isOutside(server: SimProcess): boolean {

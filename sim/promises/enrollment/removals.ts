@@ -10,10 +10,10 @@ import type { RemovalsUndone } from "../../../src/core/protocol/removals.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
-import { ignoranceOf, undoneByCut } from "./excuses.ts";
 import { askedBy, mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
 import { Lapses } from "./lapses.ts";
 import { isNamed, type Admission, type Machine } from "./machines.ts";
+import { ignoranceOf } from "./news.ts";
 
 export class Removals {
   readonly #facts: Facts;
@@ -74,7 +74,7 @@ export class Removals {
       (sent) => mayUndo(scene, sent, envoy.id, removal.order) && !this.#lapses.hasLapsed(sent, machine, by),
     );
     if (undoings.length === 0) scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`);
-    else if (!undoings.some((sent) => isAimedAt(sent, removal.order))) scene.excuse(undoneByCut);
+    else if (!undoings.some((sent) => isAimedAt(sent, removal.order))) scene.excuse("removal-undone-by-cut");
   }
 
   /** Called when a bolt tells a machine that it is out. */
@@ -133,7 +133,7 @@ export class Removals {
       const orders = machines.takeOutsOf(machine);
       const isChosen = orders.some((order) => isAimedAt(sent, order));
       if (listed !== undefined && !isChosen) {
-        if (orders.some((order) => mayBeSignedAlone(scene, sent, order))) scene.excuse(undoneByCut);
+        if (orders.some((order) => mayBeSignedAlone(scene, sent, order))) scene.excuse("removal-undone-by-cut");
         else scene.fail("P2", to, `undoes a removal of ${envoy.hostname} that is not meant`);
       }
       const sides = orders.map((order) => sideOfCut(scene, sent, order));

@@ -7,11 +7,10 @@ import { matchesText } from "../../../src/core/pattern/glob.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
-import { ignoranceOf, useGivenBack } from "./excuses.ts";
 import { mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
 import { mayBeInherited, type MadeToken } from "./kept-tokens.ts";
 import { idOf, type Admission, type Enroll, type Machine } from "./machines.ts";
-import type { News } from "./news.ts";
+import { ignoranceOf, type News } from "./news.ts";
 
 /** A restored bolt gets back each use of a token for at most this many machines. */
 const exactUsesMax = 100;
@@ -232,7 +231,7 @@ export class Tokens {
       if (takeOuts.length === 0 || token.signed.message.count <= exactUsesMax) return true;
       const hasOther = [...this.byId.values()].some((other) => other !== token && other.askers.has(machine));
       if (!hasOther && machine.askingSinceUs === null) return true;
-      scene.excuse(useGivenBack);
+      scene.excuse("token-use-given-back");
       return false;
     });
     return [...new Map(lasting.map((use) => [use.machine, use])).values()];

@@ -4,33 +4,15 @@
  */
 import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { MoveReport } from "../../../src/core/protocol/moves.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
-import { restoredOnItsWay } from "../reads/fleet-truth.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import { targetsOf } from "./bars.ts";
 import type { MoveOrders } from "./move-orders.ts";
 import type { Placements } from "./placements.ts";
 import { reportOf, type Sights } from "./sights.ts";
-
-const forgottenMachines = declareExcuse({
-  name: "a bolt that has lost its records is drained of those that it knows",
-  of: "P7",
-  page: "operating/moving-envoys.md",
-  says: "A bolt that was restored, or has lost its database, cannot drain the machines that it has forgotten until they check in.",
-  shownBy: { none: "The bolt cannot know of machines that it has forgotten." },
-});
-
-const unseenMachines = declareExcuse({
-  name: "a drain does not wait for a machine that may never come",
-  of: "P7",
-  page: "reference/limits.md",
-  says: "A machine can be sent to a bolt by a failover, by a rename, or by another bolt that is now unreachable. In these cases, draining the receiving bolt does not wait for the machine if it has not checked in there yet.",
-  shownBy: { none: "The bolt cannot know whether the machine has taken the placement." },
-});
 
 /** A machine at the moment of a request. Its bolt may count long before the answer arrives. */
 interface Held {
@@ -134,8 +116,8 @@ export class DrainsJudge implements Judge {
         server,
         `is ${state} with ${counted} machines to go, and ${known.length} depend on it, such as ${names.join(" and ")}`,
       );
-    else if (remembered.length > counted) this.#scene.excuse(unseenMachines);
-    else if (state === "drained" && machines.length > 0) this.#scene.excuse(forgottenMachines);
+    else if (remembered.length > counted) this.#scene.excuse("drain-misses-arrivals");
+    else if (state === "drained" && machines.length > 0) this.#scene.excuse("drain-misses-forgotten");
   }
 
   /**
@@ -177,7 +159,7 @@ export class DrainsJudge implements Judge {
         this.#scene.fail("P2", server, `finds no target for ${hostname}, and there is one`);
       if (why !== "NOT_ARRIVED" || envoy === undefined) continue;
       if (!this.#placements.isSettled(envoy) || envoy.placement()?.owner === server.id) continue;
-      if (envoy.hasForgottenAdoption) this.#scene.excuse(restoredOnItsWay);
+      if (envoy.hasForgottenAdoption) this.#scene.excuse("restored-while-moving");
       else this.#scene.fail("P7", server, `is never drained: it waits for ${hostname}, which another bolt serves`);
     }
   }

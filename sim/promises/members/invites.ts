@@ -1,18 +1,9 @@
 /** P6 for invites: the state of each, by the rows and the clock of the bolt that is asked (AD-2 to AD-6). */
 import type { RowId } from "../../../src/core/kernel/id.ts";
 import type { InviteReport, InviteState } from "../../../src/core/protocol/membership.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import type { Scene } from "../judge.ts";
 import type { MemberList, RowOf } from "./member-list.ts";
 import { differences, reportOf, type Sight } from "./sights.ts";
-
-const restoreTakenForRestart = declareExcuse({
-  name: "a server remembers an invite's maker from before its restore",
-  of: "P6",
-  page: "reference/limits.md",
-  says: "A server that last heard from a bolt before that bolt was restored may list the bolt's new invites as `void`.",
-  shownBy: { none: "The bolt that created the invite lists its true state." },
-});
 
 /** The invites whose ids begin with this text. */
 export function invitesNamed(list: MemberList, text: string): RowOf<"mint">[] {
@@ -41,7 +32,7 @@ export function closedBy(
     const hasHeardLater = (reportOf(sight, mint.origin)?.incarnation ?? 0) > mint.incarnation;
     if (made.epoch !== made.to.epoch() || (own?.incarnation ?? 0) > mint.incarnation)
       return made.to === server || hasHeardLater ? true : undefined;
-    if (isRestored && hasHeardLater) scene.excuse(restoreTakenForRestart);
+    if (isRestored && hasHeardLater) scene.excuse("invite-listed-void");
     return isRestored && (hasHeardLater || hasRivalBranch(list, mint)) ? undefined : false;
   };
   // A bolt notices a jump of its clock late, and keeps its own time when the clock goes back or stands still.

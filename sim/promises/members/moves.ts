@@ -9,7 +9,6 @@ import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/age
 import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
-import { offerLeft } from "../../invariants/admitted-limits.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -183,7 +182,7 @@ export class MovesJudge implements Judge {
     if (target !== undefined && !this.#orders.mayBeActive(target, fromUs - handOverUs))
       this.#scene.fail("P2", by, `has handed ${what}, which is being drained`);
     if (isReassigned) return;
-    if (order === undefined && by.id !== held.owner && this.#wasOffered(envoy, to)) this.#scene.excuse(offerLeft);
+    if (order === undefined && by.id !== held.owner && this.#wasOffered(envoy, to)) this.#scene.excuse("offer-left");
     else if (order === undefined) this.#scene.fail("P2", by, `has handed ${what}, and no order in force says so`);
     else if (other === undefined && isDirect) this.#judgeRate(order, by);
   }

@@ -8,7 +8,6 @@
 import type { RowId } from "../../../src/core/kernel/id.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { Row } from "../../../src/core/roster/row.ts";
-import { revocationUnheard } from "../../invariants/admitted-limits.ts";
 import { shareKey, type SimProcess } from "../../world/process.ts";
 import { mayHaveForgotten } from "../enrollment/facts.ts";
 import { isDryRun, type SentRequest } from "../history.ts";
@@ -151,7 +150,7 @@ export class OrdersJudge implements Judge {
     );
     if (revoked?.type !== "revoked" || !isFirst) return;
     const hasHeard = known.every((list) => list.counting("revoke").some(({ body }) => body.mint === mint));
-    if (revoked.invite.mode === "key-bound" && !hasHeard) this.#scene.excuse(revocationUnheard);
+    if (revoked.invite.mode === "key-bound" && !hasHeard) this.#scene.excuse("invite-revocation-unheard");
     else this.#scene.fail("P6", to, "has joined by an invite whose revocation was confirmed");
   }
 

@@ -5,7 +5,6 @@
  */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -14,14 +13,6 @@ import type { Audit, Judge, Scene } from "../judge.ts";
 import { isMatch } from "../policy/catalog-twin.ts";
 import { serverOf, spareUs } from "../policy/patience.ts";
 import { Orders } from "./orders.ts";
-
-const holdNotStored = declareExcuse({
-  name: "a bolt that could not write forgets a machine's own hold",
-  of: "R3",
-  page: "reference/freezes.md",
-  says: "A rollout may also do so if the bolt could not write at that check-in, and restarts before the next one.",
-  shownBy: ["rollout"],
-});
 
 interface Shown {
   readonly by: SimProcess;
@@ -132,7 +123,7 @@ export class PausedBolts implements Judge {
         return why === "silent" && bolt === by.name && isDuring && hostnames.some((one) => one === envoy.hostname);
       });
       if (isBlamed !== true) continue;
-      if (onlyInEpoch !== null && onlyInEpoch !== by.epoch()) this.#scene.excuse(holdNotStored);
+      if (onlyInEpoch !== null && onlyInEpoch !== by.epoch()) this.#scene.excuse("hold-not-stored");
       else this.#scene.fail("R3", by, `halts a rollout for the silence of ${envoy.hostname}, which is held`);
     }
   }

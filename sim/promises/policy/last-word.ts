@@ -7,30 +7,12 @@ import { policyDigest } from "../../../src/core/policy/live.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { Published } from "../../../src/core/protocol/policy.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
-import { sidesSevered } from "../../invariants/admitted-limits.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import { authorsOf } from "../../world/authors.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { peersOf, spareUs, watchedMax } from "./patience.ts";
 import { bytesOf, described, isPublishing, type Publication, type Publications } from "./publications.ts";
-
-const noneAfterCut = declareExcuse({
-  name: "a restarted bolt serves nothing in place of a signed version that a cut has undone",
-  of: "P2",
-  page: "operating/stolen-server.md",
-  says: "A bolt never goes back from a signed version, so after a restart it may serve no policy at all until an author publishes again.",
-  shownBy: ["policy coverage"],
-});
-
-const cutServed = declareExcuse({
-  name: "a bolt serves a signed version that a cut has undone",
-  of: "P2",
-  page: "operating/stolen-server.md",
-  says: "A bolt goes on serving a version that the cut has undone if authors have signed it, or if no other is left.",
-  shownBy: { none: "the publish that ends it is the last step after a theft" },
-});
 
 /** A server has served or confirmed a version, which it stored between these moments. */
 interface Sighting {
@@ -89,10 +71,12 @@ export class LastWord implements Judge {
       const other = first.status()?.policy ?? null;
       // A server that has joined keeps its own policy while the spanner has none.
       if ((other?.row ?? status.policy?.row ?? null) === null || other?.tree === status.policy?.tree) continue;
-      if (!peers.includes(first) && !peersOf(first, audit).includes(server)) this.#scene.excuse(sidesSevered);
-      else if (this.#servesUndone(first, audit) || this.#servesUndone(server, audit)) this.#scene.excuse(cutServed);
+      if (!peers.includes(first) && !peersOf(first, audit).includes(server))
+        this.#scene.excuse("sides-removed-each-other");
+      else if (this.#servesUndone(first, audit) || this.#servesUndone(server, audit))
+        this.#scene.excuse("undone-version-served");
       else if (this.#hasLostUndone(first, audit) || this.#hasLostUndone(server, audit))
-        this.#scene.excuse(noneAfterCut);
+        this.#scene.excuse("no-version-after-cut");
       else this.#scene.fail("P2", server, `ends with another policy than ${first.name}`);
     }
   }

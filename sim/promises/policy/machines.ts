@@ -10,8 +10,6 @@ import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
 import { resourceId } from "../../../src/core/policy/resource.ts";
 import type { ServedPolicy, StatusReport } from "../../../src/core/protocol/status.ts";
-import { baseLost, keptAhead } from "../../invariants/admitted-limits.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { authorsOf } from "../../world/authors.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -26,30 +24,6 @@ import { Followed, hasSteps, isOwnTakeBack, peersOf, runUs, serverOf, signedPaus
 import { mayRefuse } from "./signatures.ts";
 import { described, type Publications } from "./publications.ts";
 import { lineUpTo, withdrawnIn } from "./withdrawals-twin.ts";
-
-const fileLost = declareExcuse({
-  name: "a machine lacks a source file that no bolt has any more",
-  of: "P3",
-  page: "reference/policies.md",
-  says: "it serves the version anyway and keeps trying; its machines ask other bolts, and `doctor` names the file",
-  shownBy: ["policy"],
-});
-
-const foundedAfterGoingBack = declareExcuse({
-  name: "a machine goes back when a server of ab8d57b0 is in another spanner than its staged version",
-  of: "R4",
-  page: "operating/upgrading.md",
-  says: "A machine does not keep a policy version from a different spanner. If you have downgraded a standalone server, upgrade it again before it founds a spanner, joins one, or gets a standby.",
-  shownBy: { none: "`status -o wide` shows who has the earlier release." },
-});
-
-const otherSpanner = declareExcuse({
-  name: "a machine goes back when a restored server is in another spanner than its version",
-  of: "P3",
-  page: "concepts/versions.md",
-  says: "A machine does not keep a policy version from a different spanner. After you restore a standalone server, you should therefore publish before the server founds a spanner, joins one, or gets a standby.",
-  shownBy: ["policy of machines"],
-});
 
 /** A catalog that a bolt has sent. */
 interface Offer {
@@ -217,9 +191,10 @@ export class Machines implements Judge {
     const gets = publications.behind(to.served);
     if (!publications.replace(had, gets) || to.isOrdered) return;
     if (had.some((one) => publications.mayBeVoid(one) || !acceptsFrom(to.by, one.sent.to))) return;
-    if (from.spanner !== to.spanner && this.#scene.history.rewinds.length > 0) return this.#scene.excuse(otherSpanner);
+    if (from.spanner !== to.spanner && this.#scene.history.rewinds.length > 0)
+      return this.#scene.excuse("version-of-other-spanner");
     if (from.spanner !== to.spanner && to.by.build.isEarlier && publications.contentOf(from.served.tree)?.plan)
-      return this.#scene.excuse(foundedAfterGoingBack);
+      return this.#scene.excuse("downgraded-server-founds");
     const promise = [from, to].some(({ served }) => publications.contentOf(served.tree)?.plan) ? "R4" : "P3";
     this.#scene.fail(promise, to.by, `${envoy.hostname} goes back from ${described(had)} to ${described(gets)}`);
   }
@@ -280,11 +255,11 @@ export class Machines implements Judge {
       if (machine.isBroken(id) || resource.dependsOn.some((other) => failed.has(other))) failed.add(id);
       else if (machine.stateOf(id) === stateOf(resource)) {
         if (machine.suffers("fails", id)) failed.add(id);
-      } else if (this.#ahead.mayKeep(envoy, server, audit)) return this.#scene.excuse(keptAhead);
+      } else if (this.#ahead.mayKeep(envoy, server, audit)) return this.#scene.excuse("machine-ahead");
       else if (resource.kind === "file" && resource.source && this.#isLost(resource.source.digest, server, audit))
-        return this.#scene.excuse(fileLost);
+        return this.#scene.excuse("source-file-lost");
       else if (!kept.some(isOn) && this.#publications.isBaseLost(server, peersOf(server, audit)))
-        return this.#scene.excuse(baseLost);
+        return this.#scene.excuse("base-lost");
       else return this.#scene.fail("P3", server, `${hostname} ends without the ${id} of version ${served.version}`);
     }
   }

@@ -7,8 +7,6 @@ import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/age
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import { pushLimits, type PushAnswer, type PushRequest, type PushSelection } from "../../../src/core/protocol/push.ts";
-import { countedTwice } from "../../invariants/admitted-limits.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -41,14 +39,6 @@ interface Owed extends Before {
   /** The bolts at which the push may wait: that of the machine, and those that have answered it since. */
   readonly bolts: Set<string | undefined>;
 }
-
-const pushLost = declareExcuse({
-  name: "a push that waits at a bolt is lost in a failover, with that bolt's database, or to a clone",
-  of: "P2",
-  page: "reference/agent.md",
-  says: "may miss a push that still waited at that bolt; push again",
-  shownBy: { none: "No server has the push any more. The machine still runs at its interval." },
-});
 
 const machinesMax = 300;
 
@@ -146,8 +136,8 @@ export class Pushes implements Judge {
     if (envoy.isFetching || envoy.isAsking || envoy.freeFromUs() > world.loop.nowUs) owed.busyUs = world.loop.nowUs;
     if (world.loop.nowUs <= owed.busyUs + soonUs) return true;
     if (checkIn === "served") {
-      if (this.#mayBeLost(owed)) this.#scene.excuse(pushLost);
-      else if (this.#mayBeAtFormerBolt(owed)) this.#scene.excuse(countedTwice);
+      if (this.#mayBeLost(owed)) this.#scene.excuse("push-lost");
+      else if (this.#mayBeAtFormerBolt(owed)) this.#scene.excuse("counted-twice");
       else
         this.#scene.fail(
           "P2",

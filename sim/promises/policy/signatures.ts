@@ -8,7 +8,6 @@ import { signingIn } from "../../../src/core/policy/codec.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
-import { baseLost, keptAhead } from "../../invariants/admitted-limits.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { authorsOf, type SignedState, type SimAuthors, type WrittenRelease } from "../../world/authors.ts";
 import type { AgentAct } from "../../world/context.ts";
@@ -138,8 +137,8 @@ export class Signatures implements Judge {
       // A bolt with `policy.accept` may have an older base than the bolt that the machine came from.
       const bases = server.config.policyAccept === null ? null : this.#publications.basesAt(server);
       if (bases?.some((base) => mayRefuse(this.#authors, envoy, base))) continue;
-      if (this.#ahead.mayKeep(envoy, server, audit)) this.#scene.excuse(keptAhead);
-      else if (this.#publications.isBaseLost(server, peersOf(server, audit))) this.#scene.excuse(baseLost);
+      if (this.#ahead.mayKeep(envoy, server, audit)) this.#scene.excuse("machine-ahead");
+      else if (this.#publications.isBaseLost(server, peersOf(server, audit))) this.#scene.excuse("base-lost");
       else this.#scene.fail("P3", server, `${envoy.hostname} ends without the live list and release`);
     }
   }

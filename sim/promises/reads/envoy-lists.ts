@@ -5,7 +5,6 @@ import { drifts, statuses } from "../../../src/core/fleet-model/run-codec.ts";
 import { compareText } from "../../../src/core/kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
 import { envoyPageMax, type EnvoyFilter, type EnvoyReport, type EnvoySort } from "../../../src/core/protocol/envoys.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import type { SimProcess } from "../../world/process.ts";
 import {
   factsOf,
@@ -28,22 +27,6 @@ import { judgePresence } from "./presence.ts";
 import { groupBy, lastOf, readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { judgeAfterOrders, judgeCopies, judgeSources, knownUpTo, type Sourced } from "./sources.ts";
 import type { Span } from "./weather.ts";
-
-const shownTwice = declareExcuse({
-  name: "a bolt that has not heard of a move still lists the machine",
-  of: "P5",
-  page: "reference/scripting.md",
-  says: "A list that is filtered, or not sorted by hostname, may show a machine twice. That happens if the machine moves while you read the list, or if its former bolt was dead, cut off or restored and has not heard of the move yet. Any list may show a renamed machine twice.",
-  shownBy: { none: "The bolt cannot know yet, and it passes when it does." },
-});
-
-const onlyPromised = declareExcuse({
-  name: "a hand-over that broke off looks like a move",
-  of: "P4, P5",
-  page: "reference/scripting.md",
-  says: "After an interrupted move, the machine is listed as moving whenever the target bolt cannot reach the machine's current bolt.",
-  shownBy: ["peer NAME", "isolation"],
-});
 
 /** What some answers claim to know: each bolt up to its own moment, and so all of them from `fromUs`. */
 export interface View extends Span {
@@ -229,7 +212,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"envoys", "envoys">>
     const times = listed.get(place.envoy)?.length ?? 0;
     if (times > 1 && (isPlain ? machine.hostnames.size === 1 : isSettled(evidence, standing, view)))
       fail(`has ${place.hostname} twice`);
-    else if (times > 1) evidence.scene.excuse(shownTwice);
+    else if (times > 1) evidence.scene.excuse("listed-twice");
     const isAfterStart = (offset ?? 0) === 0 || (first !== undefined && compare(first, place) <= 0);
     const isBeforeEnd = last === null || (last !== undefined && compare(place, last) <= 0);
     const isDue = isAfterStart && isBeforeEnd && fitsFilter(filter, factsIn(view, standing)) === true;
@@ -305,13 +288,13 @@ function judgeRow(evidence: Evidence, row: EnvoyReport, view: View, isMerged: bo
   if (health !== null && (row.status !== health.status || row.drift !== (health.drift ?? row.drift)))
     fail("P4", `as ${row.status} with drift ${row.drift}, which its runs were not`);
   const standing = standingIn(evidence, machine, view);
-  if (row.moving !== undefined && mayBePromised(evidence, machine, view)) scene.excuse(onlyPromised);
+  if (row.moving !== undefined && mayBePromised(evidence, machine, view)) scene.excuse("interrupted-move");
   if (standing === null || isOutranked(standing)) return;
   const { stay, run, status, drift, reachability } = standing;
   if (!isSamePlacement(stay.placement, { ...row, owner: row.bolt })) {
     if (isMerged ? machine.hostnames.size === 1 : isSettled(evidence, standing, view))
       fail("P5", `at ${row.boltName}, under another placement than ${stay.server.name} serves`);
-    else scene.excuse(shownTwice);
+    else scene.excuse("listed-twice");
     return;
   }
   if (row.hostname !== stay.hostname || row.boltName !== view.names.get(row.bolt)) fail("P5", "under a wrong name");

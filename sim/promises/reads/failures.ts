@@ -2,7 +2,6 @@
 import type { AppliedRun, Run } from "../../../src/core/fleet-model/run.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { FailingSince } from "../../../src/core/protocol/runs.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import { boundsOf, standingIn, viewOf } from "./envoy-lists.ts";
 import { startUsOf, statusBy, type Evidence, type Standing } from "./fleet-truth.ts";
 import type { Machine } from "./machine-log.ts";
@@ -11,14 +10,6 @@ import { readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./
 import { judgeRunSources } from "./run-lists.ts";
 import { judgeSources, type Sourced } from "./sources.ts";
 import type { Span } from "./weather.ts";
-
-const reasonExpired = declareExcuse({
-  name: "the reason of a failure expires with its run",
-  of: "P4",
-  page: "reference/runs.md",
-  says: "A failure is still listed after its run has expired, but without its reason.",
-  shownBy: { none: "The answer says it, and `force-push` brings a new run." },
-});
 
 type Resource = string | null;
 type Fail = (text: string) => void;
@@ -127,8 +118,8 @@ function judgeReason(
   if (said === detail) return;
   const retentionUs = Math.min(...scene.world.processes.map(({ config }) => config.retentionUs));
   const mayHaveExpired = toUs - startUsOf(machine, newest) > 0.85 * retentionUs || weather.had(/clock/u);
-  if (detail === "" && typeof said === "string" && mayHaveExpired) scene.excuse(reasonExpired);
-  else fail("gives an example that was otherwise");
+  // The reason of a failure expires with its run.
+  if (detail !== "" || typeof said !== "string" || !mayHaveExpired) fail("gives an example that was otherwise");
 }
 
 /** Whether the bolt that has the machine must know where its series began: it has seen all, or was handed all. */

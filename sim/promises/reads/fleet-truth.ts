@@ -15,17 +15,6 @@ import { mayHaveStopped, type Acknowledged, type Machine, type MachineLog, type 
 import { fitsFacts, sureFacts } from "./machine-facts.ts";
 import type { Facts as MachineFacts } from "../../../src/core/policy/facts.ts";
 import { overlaps, type Span, type Weather } from "./weather.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
-
-export const restoredOnItsWay = declareExcuse({
-  name: "a machine that is restored on its way stays listed as moving",
-  of: "P5, P7, P10",
-  page: "reference/limits.md",
-  says: "If you restore a machine from an image while an adopter is handing it on, it may return to its first bolt and also stay listed as moving.",
-  shownBy: {
-    none: "The machine looks switched off on its way. `envoys list --reachability offline` lists it, and `fleet` warns only above `checks.offline_share`.",
-  },
-});
 
 /** What the judges of readings are given. */
 export interface Evidence {
@@ -265,7 +254,7 @@ export function mayLinger(
   const fence = agent.placement()?.fence ?? Infinity;
   const isAwaitedAbove = (): boolean => offeredTo.size > 0 && stays.some(({ placement }) => placement.fence > fence);
   if (weather.had(/agent-old-image/u) && isAwaitedAbove()) {
-    scene.excuse(restoredOnItsWay);
+    scene.excuse("restored-while-moving");
     return true;
   }
   if (weather.isCalm(span)) return false;

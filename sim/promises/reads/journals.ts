@@ -8,7 +8,6 @@ import type { Role } from "../../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import { entriesAfter, entryOf, fieldText } from "../../../src/core/protocol/journal-chain.ts";
 import type { JournalEntry } from "../../../src/core/protocol/journal.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import { recordsOn } from "../../scenario/journal-tampering.ts";
 import { simulatedOrder } from "../../world/order-words.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -19,35 +18,6 @@ import { fitsRequest, judgeSurvivors, witnessedUs, type Due, type Page } from ".
 import { groupBy, lastOf, readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { judgeSources } from "./sources.ts";
 
-const witnessesDead = declareExcuse({
-  name: "dead witnesses are not heard",
-  of: "P9",
-  page: "concepts/journals.md",
-  says: "A witness that was declared dead and does not answer is left out, so a journal whose witnesses are all dead is only checked against itself.",
-  shownBy: { none: "The answer lists no witness for that journal." },
-});
-
-const notJournaled = declareExcuse({
-  name: "a disk that takes no writes takes no entries",
-  of: "P9",
-  page: "reference/audit.md",
-  says: "While the disk cannot be written to, journal entries go to the server's log instead, marked `not-journaled`.",
-  shownBy: ["disk"],
-});
-const refusedWhileStarting = declareExcuse({
-  name: "a primary that has not started takes no entries",
-  of: "P9",
-  page: "reference/audit.md",
-  says: "While a starting primary waits for its standby, sign-ins and other entries also go to the log as `not-journaled`.",
-  shownBy: { none: "The server refuses every order until it has started." },
-});
-const refusedWhileStopping = declareExcuse({
-  name: "a server that stops takes no entries",
-  of: "P9",
-  page: "reference/audit.md",
-  says: "If a server is shutting down and refuses an order with `BUSY`, the order may have no journal entry.",
-  shownBy: { none: "The answer says that the order was refused." },
-});
 /** So many refusals of one kind are written at once. */
 const refusalsAtOnce = 20;
 const stopUs = 6_000_000;
@@ -196,10 +166,9 @@ export class JournalJudge {
       this.#scene.history.events.some(
         (one) => "fault" in one && one.fault === "stop" && one.bolt === server.name && nowUs < one.at + stopUs,
       );
-    if (isStopping) return this.#scene.excuse(refusedWhileStopping);
-    if (status === null) return this.#scene.excuse(refusedWhileStarting);
-    if (server.disk.fault !== "none" || server.hasFailedWrite() || status.storeFailed !== null)
-      return this.#scene.excuse(notJournaled);
+    // The promise holds for a server that has started, is not stopping, and can write.
+    if (isStopping || status === null) return;
+    if (server.disk.fault !== "none" || server.hasFailedWrite() || status.storeFailed !== null) return;
     const linked =
       status.phase === "member" ? status.bolts.flatMap(({ id, linkUp }) => (linkUp === true ? id : [])) : [];
     const { standby = null, isSynchronous = false } = status.pair?.sending ?? {};
@@ -404,7 +373,7 @@ export class JournalJudge {
       if (length < 0 && !isWhole(server)) fail(`calls the torn journal of ${name} intact`);
       if (complete && members.includes(bolt) && this.#lostWhatWasWitnessed(evidence, server, reading)) {
         const isAlone = members.every((id) => id === bolt || (isCopy(id) && this.#wasDeclaredDead(id)));
-        if (isAlone && witnesses.length === 0) this.#scene.excuse(witnessesDead);
+        if (isAlone && witnesses.length === 0) this.#scene.excuse("witnesses-dead");
         else fail(`calls the journal of ${name} intact, which has lost entries`);
       }
       const vouching = witnesses.filter(({ seq }) => seq === head?.seq).length;

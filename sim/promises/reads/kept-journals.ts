@@ -4,19 +4,10 @@
  */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { JournalEntry, JournalListRequest, Order } from "../../../src/core/protocol/journal.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun } from "../history.ts";
 import type { Evidence } from "./fleet-truth.ts";
 import { lastOf, type ReadingOf, type Walk } from "./readings.ts";
-
-const unwitnessed = declareExcuse({
-  name: "a restore takes entries that no other bolt has",
-  of: "P9",
-  page: "reference/audit.md",
-  says: "If a database is restored or emptied, it loses the journal entries that no other bolt (keeper) has copied.",
-  shownBy: { none: "No server has the entries. `events --verb restored` lists each `backup restore`." },
-});
 
 /** A bolt tells its witnesses within a second; the rest is for them to store it. */
 export const witnessedUs = 2_000_000;
@@ -95,7 +86,7 @@ export function judgeSurvivors(
       // Other judges look at a journal that is read itself, unless it has lost the entry.
       if (!scene.history.hasForgotten(server, atUs, fromUs) || isTampered(server)) continue;
       if (keepers.length > 0 && hasSettled(evidence, server, first)) fail("lacks an order that a restore took from");
-      else scene.excuse(unwitnessed);
+      else scene.excuse("journal-entries-lost");
     } else if (keepers.length > 0 && isOfOneLife(evidence, server, isTampered)) {
       fail(`lacks an order that ${keepers[0]?.name} has witnessed of`);
     } else if (due.linked.includes(asked.id) && !wasRewound(evidence, asked)) {

@@ -4,7 +4,6 @@ import type { AppliedRun, Run } from "../../../src/core/fleet-model/run.ts";
 import { compareText } from "../../../src/core/kernel/collections.ts";
 import type { EnvoySource } from "../../../src/core/protocol/envoys.ts";
 import type { RunQuery, RunReport } from "../../../src/core/protocol/runs.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { startUsOf, statusBy, takeOutsOf, type Evidence } from "./fleet-truth.ts";
@@ -14,54 +13,6 @@ import { groupBy, lastOf, readingsOf, spanOf, walksOf, type Reading, type Readin
 import { heirAmong } from "./removed-machines.ts";
 import { judgeSources, type Sourced } from "./sources.ts";
 import type { Span } from "./weather.ts";
-
-const agedByOtherClock = declareExcuse({
-  name: "the age of a standby's copy rests on two clocks",
-  of: "P4",
-  page: "reference/runs.md",
-  says: "The age shown for runs from a standby's copy may be wrong by as much as the clocks of the primary, the standby and the answering bolt differ.",
-  shownBy: ["clock", "clock of NAME"],
-});
-
-const wentWithDisk = declareExcuse({
-  name: "runs go with the disk or the bolt that kept them",
-  of: "P4",
-  page: "reference/runs.md",
-  says: "If a run has not been transferred to its machine's new bolt, it is lost when the bolt that stores it loses its disk. The run also disappears from all lists once that bolt has left or been removed. Neither happens if a standby has a copy.",
-  shownBy: { none: "No server has the runs, and nothing brings them back." },
-});
-
-const reportedAgain = declareExcuse({
-  name: "a restored agent reports a run again",
-  of: "P4",
-  page: "reference/runs.md",
-  says: "If an agent was cloned or restored from a backup, it may report a run a second time under a new number. If that agent returns to an earlier bolt, it may also overwrite the run with the same number there.",
-  shownBy: { none: "Nothing is to be done, and the next run is reported as usual." },
-});
-
-const onlyByKey = declareExcuse({
-  name: "a removed envoy has no name",
-  of: "P4",
-  page: "reference/runs.md",
-  says: "The runs of a removed envoy stay in `runs list`, but you can search for them only by the envoy's full key.",
-  shownBy: { none: "It follows from the removal, and nothing is lost." },
-});
-
-const expiredEarly = declareExcuse({
-  name: "wrong clocks make a run look old",
-  of: "P4",
-  page: "reference/runs.md",
-  says: "A run expires early if the bolt's clock was behind when the run was reported. It also expires early if two clocks are both ahead: the bolt's, and that of a machine that reports to the bolt.",
-  shownBy: ["clock", "clock of NAME"],
-});
-
-const leftOut = declareExcuse({
-  name: "a damaged run is left out",
-  of: "P4",
-  page: "operating/disks.md",
-  says: "The server starts with them, and leaves them out.",
-  shownBy: ["run history", "database"],
-});
 
 const anyRun = { status: null, sinceMs: null, beforeMs: null };
 
@@ -131,7 +82,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"runs", "runs">>): v
     if (made > others.length || !evidence.log.hasAllRuns()) continue;
     const numbers = new Set([run, ...others].map((one) => one?.number));
     if (numbers.size > others.length && evidence.weather.had(/agent-old-image|agent-clone/u))
-      evidence.scene.excuse(reportedAgain);
+      evidence.scene.excuse("run-reported-again");
     else fail(`has a run of ${machine?.agent.hostname} twice`);
   }
   const last = lastOf(walk).answer.next === null ? null : runs.at(-1);
@@ -162,10 +113,8 @@ function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Po
   const due: Position[] = [];
   for (const [envoy, machine] of evidence.log.machines) {
     if (machine.isCloned || isNamed(evidence, choice.envoy, machine, answers) !== true) continue;
-    if (choice.envoy !== null && choice.envoy !== envoy && takeOutsOf(evidence, machine, span).length > 0) {
-      evidence.scene.excuse(onlyByKey);
-      continue;
-    }
+    // Only its key finds the runs of a removed machine.
+    if (choice.envoy !== null && choice.envoy !== envoy && takeOutsOf(evidence, machine, span).length > 0) continue;
     const highest = Math.max(0, ...machine.acknowledged.slice(-runsOfEnvoy).map(({ run }) => run.number));
     for (const taken of machine.acknowledged) {
       const { run } = taken;
@@ -174,9 +123,9 @@ function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Po
       const isRead = (one: Sourced): boolean =>
         cameAlong(evidence, machine, taken, one) || hasSource(evidence, taken, one);
       if (leftUs <= 0 || !answers.every(isRead)) continue;
-      if (wasReplaced(evidence, machine, taken)) evidence.scene.excuse(reportedAgain);
-      else if (hasRotted(evidence, envoy, run)) evidence.scene.excuse(leftOut);
-      else if (mayLookOlder(evidence, taken, leftUs, span)) evidence.scene.excuse(expiredEarly);
+      if (wasReplaced(evidence, machine, taken)) evidence.scene.excuse("run-reported-again");
+      else if (hasRotted(evidence, envoy, run)) evidence.scene.excuse("damaged-run-left-out");
+      else if (mayLookOlder(evidence, taken, leftUs, span)) evidence.scene.excuse("run-expires-early");
       else due.push({ envoy, startedMs: run.startedMs, number: run.number });
     }
   }
@@ -266,13 +215,13 @@ function hasSource(evidence: Evidence, taken: Acknowledged, { answer, request, f
   const source = answer.bolts.find(({ bolt }) => bolt === server.id);
   if (source?.source === "missing" || weather.hasTwin(server.id)) return false;
   const isLost = source === undefined || [fromUs, toUs].some((one) => scene.history.hasForgotten(server, atUs, one));
-  if (isLost && (request.bolt ?? null) === null) scene.excuse(wentWithDisk);
+  if (isLost && (request.bolt ?? null) === null) scene.excuse("runs-lost-with-bolt");
   if (isLost) return false;
   if (source.source === "live") return true;
   if (!isCopyKept(evidence, server)) return false;
   const marginUs = fromUs - 1_000 * (source.ageMs ?? 0) - 5_000_000 - atUs;
   if (isSynced || marginUs > clockSpreadUs(evidence)) return true;
-  if (marginUs > 0) scene.excuse(agedByOtherClock);
+  if (marginUs > 0) scene.excuse("run-aged-by-other-clock");
   return false;
 }
 

@@ -7,7 +7,6 @@ import { isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import { allEnvoys, envoyPageMax, type EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf } from "../history.ts";
@@ -15,14 +14,6 @@ import type { Audit } from "../judge.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
 import type { Machine, Stay } from "./machine-log.ts";
 import type { Span } from "./weather.ts";
-
-const neverHeardOf = declareExcuse({
-  name: "a machine of a lost bolt is in no copy",
-  of: "P5",
-  page: "concepts/removals.md",
-  says: "A machine is missing from the lists if no remaining bolt knew about it and it is not in any standby's copy.",
-  shownBy: { none: "No server knows of it. When it asks, it is served, or `unconfirmed` names it." },
-});
 
 /** The bolts that are asked. */
 const askedMax = 3;
@@ -147,7 +138,7 @@ function judgeLeft(
   const row = rows.find(({ envoy }) => envoy === machine.agent.id);
   const isExpected = expected.envoys.some(({ envoy }) => envoy === machine.agent.id);
   if (row === undefined && !isExpected) {
-    if (witnesses.length === 0) scene.excuse(neverHeardOf);
+    if (witnesses.length === 0) scene.excuse("machine-in-no-copy");
     else scene.fail("P5", server, `has lost sight of ${hostname}, which nobody has removed`);
   }
   if (row?.bolt === stay.server.id && !words.includes(row.unserved ?? ""))

@@ -6,7 +6,6 @@
 import { requestMs } from "../../../src/core/agent/delays.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { Suffered } from "../../world/harms.ts";
@@ -19,14 +18,6 @@ import type { Surroundings } from "../trouble/surroundings.ts";
 import type { Course, Courses } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
 import type { Rollouts } from "./rollouts.ts";
-
-const outageEnded = declareExcuse({
-  name: "a machine blames a version for an outage that ends during its trial",
-  of: "R3",
-  page: "policy/guard.md",
-  says: "If an outage of all bolts ends during a trial, the machine blames the version.",
-  shownBy: ["rollout"],
-});
 
 const usualGuardUs = 600_000_000;
 const trialUsMax = 60_000_000;
@@ -240,7 +231,7 @@ export class Guards implements Judge {
       Math.min(heardUs > back.atUs ? heardUs : Infinity, this.#around.nowUs) - Math.max(back.atUs, startedUs);
     const mostUs = Math.min(guardUsOf(spell.rollout), trialUsMax) + 2 * this.#roundUs();
     if (triedUs > mostUs + 2 * this.#scene.scenario.bolts.checkin) fail("for an outage that outlasted its trial");
-    else this.#scene.excuse(outageEnded);
+    else this.#scene.excuse("outage-blamed-on-version");
   }
 
   #judgeRemains(course: Course, spell: Spell): void {

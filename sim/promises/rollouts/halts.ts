@@ -5,7 +5,6 @@
  */
 import { problemsOf } from "../../../src/adapters/status/finding.ts";
 import type { HaltReport } from "../../../src/core/protocol/rollouts.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit, Scene } from "../judge.ts";
@@ -15,14 +14,6 @@ import type { Surroundings } from "../trouble/surroundings.ts";
 import type { Course, Courses } from "./courses.ts";
 import { listedMax, type Rollout, type SeenHalt } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
-
-const conditionForgotten = declareExcuse({
-  name: "a rollout that had finished is halted for a machine that was failing before",
-  of: "R3",
-  page: "policy/rollouts.md",
-  says: "The bolts may have forgotten which machines were failing before the rollout, and name them in a further halt.",
-  shownBy: ["rollout"],
-});
 
 /** What a bolt has shown of one rollout. */
 interface Shown {
@@ -158,7 +149,7 @@ export class Halts implements RolloutJudge {
     if (rollout.changes(course) === false) return "it does not change";
     if (rollout.wasFailing(course) === true) {
       if (rollout.opened <= rollout.lastWave || rollout.halts.size < 2) return "was failing before";
-      this.#scene.excuse(conditionForgotten);
+      this.#scene.excuse("earlier-failure-forgotten");
     }
     if (!givings.has(fingerprint) && askedUs < rollout.startedUs - 15_000_000) return "was off before";
     const harms = envoy.machine.harmLog().map(({ kind }) => kind);

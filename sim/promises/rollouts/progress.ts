@@ -5,7 +5,6 @@
  */
 import { problemsOf } from "../../../src/adapters/status/finding.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import { checksOf } from "../../world/doctor.ts";
 import { shareKey, type SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
@@ -15,22 +14,6 @@ import type { Surroundings } from "../trouble/surroundings.ts";
 import type { Courses } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
-
-const skipIgnored = declareExcuse({
-  name: "a bolt that has ignored a skip waits alone",
-  of: "R2",
-  page: "policy/rollouts.md",
-  says: "A bolt that has ignored a skip may still wait after the others have finished.",
-  shownBy: ["rollout"],
-});
-
-const servedElsewhere = declareExcuse({
-  name: "a machine at a bolt with another version counts as silent",
-  of: "R3",
-  page: "policy/rollouts.md",
-  says: "The other bolt reports nothing about this rollout, so the machine counts as silent.",
-  shownBy: ["rollout"],
-});
 
 export class Progress implements RolloutJudge {
   readonly #scene: Scene;
@@ -115,9 +98,9 @@ export class Progress implements RolloutJudge {
       const served = this.#courses.named(hostname)?.service?.by.status()?.policy;
       return served !== undefined && (served === null || keyOf(served) !== keyOf(rollout.served));
     };
-    if (lapsed?.hostnames.some(isElsewhere) === true) this.#scene.excuse(servedElsewhere);
+    if (lapsed?.hostnames.some(isElsewhere) === true) this.#scene.excuse("served-another-version");
     else if (lapsed !== undefined) fail("R3", ` for the silence of ${lapsed.hostnames[0]}, which is heard well`);
-    else if (near !== undefined && this.#hasIgnoredSkip(server, near.id, rollout)) this.#scene.excuse(skipIgnored);
+    else if (near !== undefined && this.#hasIgnoredSkip(server, near.id, rollout)) this.#scene.excuse("skip-ignored");
     else if (near !== undefined) fail("R2", ` for ${near.name}, which runs and is in reach`);
     else if (fit !== undefined) fail("R3", ` for the canary ${fit}, which is well`);
     else if (prompt !== undefined) fail("R3", ` for the run of ${prompt}, which has ended`);

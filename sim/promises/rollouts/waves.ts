@@ -6,7 +6,7 @@
  * last one for a latecomer. A machine that had the catalog from an earlier candidate has its own wave as its turn.
  */
 import { append } from "../../../src/core/kernel/collections.ts";
-import { declareExcuse, looksSwitchedOff, type Excuse } from "../../invariants/excuse.ts";
+import type { LimitationId } from "../../invariants/gen/limitations.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { acceptsFrom } from "../policy/last-word.ts";
@@ -15,30 +15,6 @@ import { keyOf } from "../policy/publications.ts";
 import type { Course, Courses, Stint } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
-
-const giverRestored = declareExcuse({
-  name: "a wave passes without a machine whose bolt has lost its database since it gave the version",
-  of: "R1",
-  page: "policy/rollouts.md",
-  says: "A bolt that is restored from a backup has forgotten which machines it gave the version.",
-  shownBy: looksSwitchedOff,
-});
-
-const clonePassed = declareExcuse({
-  name: "a wave passes by the word of a bolt's clone",
-  of: "R1",
-  page: "policy/rollouts.md",
-  says: "The clone of a bolt can pass a wave in its name, since it takes the bolt's machines for off.",
-  shownBy: ["bolt NAME"],
-});
-
-const cameLate = declareExcuse({
-  name: "a rollout finishes without a machine that came after its bolt had closed the last wave",
-  of: "R1",
-  page: "policy/rollouts.md",
-  says: "The rollout may finish before the bake of that machine ends, since it could otherwise never finish in a fleet that keeps growing.",
-  shownBy: { none: "Nothing is wrong as long as the machine works. If it fails, `convergence` warns." },
-});
 
 /** The clock of a bolt may be a tenth fast. */
 const bakeShare = 0.88;
@@ -97,7 +73,7 @@ export class Waves implements RolloutJudge {
         if (isCanary && !this.#hasRun(rollout, course) && !rollout.mayBeExcused(course))
           fail("R3", `its canary ${course.hostname} has not run it`);
         else if (this.#isPassedBy(rollout, course) && !rollout.mayBePaused(course)) {
-          if (this.#hasClone(course.service?.by)) this.#scene.excuse(clonePassed);
+          if (this.#hasClone(course.service?.by)) this.#scene.excuse("clone-passes-wave");
           else fail("R1", `${course.hostname} was online and has not got it`);
         }
         continue;
@@ -160,12 +136,12 @@ export class Waves implements RolloutJudge {
   }
 
   /** Why no bolt need answer for a machine; null if one has to. */
-  #whyUnwatched(rollout: Rollout, course: Course, { giving }: Stint): Excuse | "ordered" | null {
+  #whyUnwatched(rollout: Rollout, course: Course, { giving }: Stint): LimitationId | "ordered" | null {
     if (giving === undefined || rollout.mayBeLeftOut(giving.by)) return "ordered";
     if (course.service !== null && rollout.mayBeLeftOut(course.service.by)) return "ordered";
-    if (this.#hasClone(giving.by)) return clonePassed;
-    if (this.#hasForgotten(giving.by, rollout, giving.atUs)) return giverRestored;
-    return giving.isLate ? cameLate : null;
+    if (this.#hasClone(giving.by)) return "clone-passes-wave";
+    if (this.#hasForgotten(giving.by, rollout, giving.atUs)) return "wave-forgotten";
+    return giving.isLate ? "late-machine-not-baked" : null;
   }
 
   /** Whether others may have gone on without this bolt. */

@@ -2,7 +2,6 @@
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { BoltReport, Mark } from "../../../src/core/protocol/status.ts";
 import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import { segmentsOf } from "../../scenario/segments.ts";
 import { retransmittedUsMax } from "../../world/connection.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -10,14 +9,6 @@ import type { SimWorld } from "../../world/world.ts";
 import { isDryRun, outcomeOf } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
-
-const ownPastMistaken = declareExcuse({
-  name: "a bolt with a wrong clock takes its earlier heartbeats for a clone's",
-  of: "P10",
-  page: "operating/new-key.md",
-  says: "If a bolt's clock was set back or stood still before a restart, the bolt may mistake its own earlier heartbeats for those of a clone.",
-  shownBy: ["bolt NAME"],
-});
 
 /** A dead stream is noticed by its keepalive within this time. */
 const linkLostUs = 8_000_000;
@@ -125,7 +116,7 @@ function judgeStanding(look: Look, { id, name, marks, patterns }: BoltReport, sc
   look.expect(marks.includes("contested") === isContested, () => `is unclear on conflicts of ${patterns.join()}`);
   const odd = marks.find((mark) => mark === "duplicate" || mark === "forked");
   if (!around.mayHaveTwoHistories() && !around.hasHad("flood")) {
-    if (odd === "duplicate" && id === server.id && wasClockHeldBack(look)) scene.excuse(ownPastMistaken);
+    if (odd === "duplicate" && id === server.id && wasClockHeldBack(look)) scene.excuse("own-heartbeats-mistaken");
     else look.expect(odd === undefined, () => `marks ${name} as ${odd}, whose disk was never copied or restored`);
   }
   if (marks.includes("duplicate")) expectCheck(look, `bolt ${name}`, `${name} runs twice`);

@@ -6,11 +6,9 @@ import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { Counters } from "../../../src/core/protocol/fleet.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
-import { restoredOnItsWay } from "../reads/fleet-truth.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 
 /** A machine is offline after so many of its check-in intervals, or so long after the span for coming back. */
@@ -19,14 +17,6 @@ const comeBackUs = 10_000_000;
 /** For timers that are coarse, and clocks that drift. */
 const slackUs = 3_000_000;
 const slackShare = 0.12;
-
-const movedByClone = declareExcuse({
-  name: "a move that a clone began outlives the clone",
-  of: "P10",
-  page: "reference/limits.md",
-  says: "If a clone of a bolt begins to move machines and is then shut down, other bolts may count these machines as moving and offline for up to 15 minutes, although the original serves them.",
-  shownBy: { none: "It passes by itself." },
-});
 
 /** What a bolt has had of one machine. */
 interface Contact {
@@ -167,8 +157,9 @@ export class MachinesShown {
     };
     const unserved = this.#scene.world.envoys.filter((envoy) => !isServed(envoy)).length;
     const lingering = this.#scene.world.envoys.filter((envoy) => envoy.hasForgottenAdoption).length;
-    if (counted > unserved && counted <= unserved + lingering) return this.#scene.excuse(restoredOnItsWay);
-    if (counted > unserved && counted <= unserved + this.#letGoByClones()) return this.#scene.excuse(movedByClone);
+    if (counted > unserved && counted <= unserved + lingering) return this.#scene.excuse("restored-while-moving");
+    if (counted > unserved && counted <= unserved + this.#letGoByClones())
+      return this.#scene.excuse("clone-began-move");
     look.expect(counted <= unserved, () => `counts ${counted} machines as moving, and ${unserved} are not served`);
   }
 

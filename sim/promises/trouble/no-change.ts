@@ -9,8 +9,6 @@ import { errorOf } from "../../../src/core/kernel/errors/catalog.ts";
 import { receivedCode, type Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
-import { offerLeft } from "../../invariants/admitted-limits.ts";
-import { declareExcuse } from "../../invariants/excuse.ts";
 import { dryRunOf, orderIn } from "../../world/orders.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
@@ -20,56 +18,8 @@ import { Consequences, keptOffer } from "./consequences.ts";
 /** In larger worlds a status costs too much to take two for each order. */
 const statusServersMax = 20;
 
-const notSignedYet = declareExcuse({
-  name: "a dry run of an author's publish does not judge its signatures",
-  of: "P1",
-  page: "policy/authors.md",
-  says: "A plain dry run comes before the signing, so the publish may still be refused for its signatures.",
-  shownBy: { none: "The answer to the order says it." },
-});
-
 /** A release lacks signatures, or was signed on top of another one than is live. */
 const ofSignatures: ReadonlySet<string> = new Set(["AUTHOR_NEEDED", "TOO_MANY_PROPOSALS", "PLAN_CHANGED"]);
-
-const targetNotAsked = declareExcuse({
-  name: "a dry run does not ask the receiving side",
-  of: "P1",
-  page: "reference/scripting.md",
-  says: "A dry run of `join` does not contact the spanner, and a dry run of `reassign` does not contact the target bolt. The real order may therefore still be refused.",
-  shownBy: { none: "The answer to the order says it." },
-});
-
-const boltBroughtBack = declareExcuse({
-  name: "a dry run of a removal counts without the bolts that its cut brings back",
-  of: "P1",
-  page: "reference/scripting.md",
-  says: "If the cut undoes the removal of another bolt, the dry run still counts that bolt's machines as waiting.",
-  shownBy: { none: "The answer to the order has the right number." },
-});
-
-const otherWitnesses = declareExcuse({
-  name: "a dry run of a takeover asks other bolts than the order",
-  of: "P1",
-  page: "reference/scripting.md",
-  says: "Before a bolt is declared dead, two other bolts, chosen at random, are asked whether they still hear it. A dry run may ask different bolts than the real order, so only one of the two may be refused with `NOT_DEAD`.",
-  shownBy: { none: "The refusal names the bolt that still hears it." },
-});
-
-const cutNotGathered = declareExcuse({
-  name: "a dry run of a removal does not collect the bolt's last rows",
-  of: "P1",
-  page: "reference/scripting.md",
-  says: "A dry run of `spanner bolt remove` does not contact other bolts. The real removal may therefore use a later cut or a different signer, or be refused. The number of machines left waiting may also differ.",
-  shownBy: { none: "The answer to the order says it." },
-});
-
-const notRemovedYet = declareExcuse({
-  name: "a dry run of an undoing takes the bolt for removed",
-  of: "P1",
-  page: "reference/scripting.md",
-  says: "A dry run of `removals-undo` assumes that the bolt is already removed. The real order is refused with `CUT_INVALID` until you have removed the bolt.",
-  shownBy: { none: "The answer to the order says it." },
-});
 
 interface Order {
   readonly sent: SentRequest;
@@ -159,7 +109,7 @@ export class NoChange implements Judge {
     }
     if ("dryRun" in answer && answer.dryRun) this.#fail(order, "was no dry run, and its answer says that it was");
     this.#judgeChange(order);
-    if (order.hasLeftOffer && outcomeOf(sent) === "refused") this.#scene.excuse(offerLeft);
+    if (order.hasLeftOffer && outcomeOf(sent) === "refused") this.#scene.excuse("offer-left");
     const isForeseen = answer.type === "refused" && answer.refusal.code === order.knownRefusal && !order.isDisturbed;
     if (isForeseen && order.preview !== null && order.preview.type !== "refused")
       this.#fail(order, `is refused with ${order.knownRefusal}, which its dry run knew and did not say`);
@@ -167,25 +117,25 @@ export class NoChange implements Judge {
       order.isDisturbed ||= sent.to.status()?.rows !== order.rowsAtLeave;
     const difference = order.preview === null || order.isDisturbed ? null : differenceOf(order.preview, answer);
     if (difference === null) return;
-    if (answer.type === "refused" && order.hasAskedReceiver) this.#scene.excuse(targetNotAsked);
+    if (answer.type === "refused" && order.hasAskedReceiver) this.#scene.excuse("dry-run-asks-no-target");
     else if (
       answer.type === "refused" &&
       "sent" in sent.request &&
       sent.request.sent !== undefined &&
       ofSignatures.has(answer.refusal.code)
     )
-      this.#scene.excuse(notSignedYet);
+      this.#scene.excuse("dry-run-unsigned");
     else if (
       answer.type === "refused"
         ? order.hasAskedElder
         : order.hasAskedMembers && /^in removed\.(?:cut|by|waiting)/u.test(difference)
     )
-      this.#scene.excuse(cutNotGathered);
-    else if (difference === "in removed.waiting" && this.#bringsBack(sent)) this.#scene.excuse(boltBroughtBack);
+      this.#scene.excuse("dry-run-of-removal");
+    else if (difference === "in removed.waiting" && this.#bringsBack(sent)) this.#scene.excuse("dry-run-of-removal");
     else if (order.preview?.type === "removals-undone" && wordOf(answer) === "CUT_INVALID" && !this.#isRemoved(sent))
-      this.#scene.excuse(notRemovedYet);
+      this.#scene.excuse("dry-run-of-removal");
     else if ([order.preview, answer].some(isHeardByOther) && (sent.to.outline()?.links.size ?? 0) > 2)
-      this.#scene.excuse(otherWitnesses);
+      this.#scene.excuse("dry-run-other-witnesses");
     else this.#fail(order, `answers otherwise than its dry run: ${difference}`);
   }
 

@@ -1,8 +1,5 @@
-/** The pages of docs/reference, made from the schemas of server.yaml and scenarios, the errors and the excuses. */
-import { declaredExcuses } from "../../../sim/invariants/excuse.ts";
+/** The pages of docs/reference, made from the schemas of server.yaml and scenarios and from the errors. */
 import { scenarioJsonSchema } from "../../../sim/scenario/grammar.ts";
-// The oracles declare their excuses when they are loaded.
-import "../../../sim/play/play.ts";
 import { keysReadAtStart } from "../../adapters/config/reload.ts";
 import { serverJsonSchema } from "../../adapters/config/schema.ts";
 import { required } from "../../core/kernel/assert.ts";
@@ -36,24 +33,7 @@ export function referencePages(): Record<string, string> {
     "settings.md": settingsPage(),
     "scenarios.md": scenariosPage(),
     "codes.md": codesPage(),
-    "excuses.md": excusesPage(),
   };
-}
-
-function excusesPage(): string {
-  const rows = declaredExcuses().map(({ name, of, page: file, says, shownBy }) => [
-    name,
-    of,
-    `[${file.replace(/\.md$/u, "")}](../${file}): ${says.replaceAll(/\[([^\]]*)\]\([^)]*\)/gu, "$1")}`,
-    "none" in shownBy ? shownBy.none : shownBy.map(code).join(", "),
-  ]);
-  return page("What the simulator excuses", [
-    "Each row is a limit of the product, in which an oracle or a judge of [the promises](../concepts/promises.md) lets a run pass.",
-    table(
-      ["excuse", "softens", "the manual says", "the check that shows it, or why none does"],
-      rows.toSorted((a, b) => (String(a) < String(b) ? -1 : 1)),
-    ),
-  ]);
 }
 
 function settingsPage(): string {

@@ -1,7 +1,6 @@
 /** Random scenarios: fair, the same for the same seed, and small once they have failed. */
 import { expect, test } from "vitest";
 import { connectMs } from "../../../src/core/agent/delays.ts";
-import { policyOutOfReach } from "../../../sim/invariants/admitted-limits.ts";
 import {
   generateScenario,
   scenarioText,
@@ -72,7 +71,7 @@ test.each(["policy", "rollouts"] as const)("some seeds of %s end with a version 
       keepRecords: 0,
     });
     expect(violations).toEqual([]);
-    return run.checker.excused.has(policyOutOfReach.name);
+    return run.checker.excused.has("version-out-of-reach");
   };
   expect(Array.from({ length: 300 }, (_, seed) => seed).some(endsSo)).toBe(true);
 });

@@ -106,7 +106,7 @@ test("SM-9 I1 a machine that knows no member is excused, if the members came aft
     "  - {at: 21s, do: remove, on: b2, bolt: b1, recovery: true}",
     "settle: 60s",
   ]);
-  expect([violations, [...run.checker.excused]]).toEqual([[], expect.arrayContaining(["an agent knows no member"])]);
+  expect([violations, [...run.checker.excused]]).toEqual([[], expect.arrayContaining(["agent-knows-no-member"])]);
 });
 
 test("SM-9 I1 beside a clone, the machines of the other bolts are judged", () => {
