@@ -14,7 +14,6 @@ import type { Watch } from "../world/context.ts";
 import type { SimWorld } from "../world/world.ts";
 import { Ages } from "./ages.ts";
 import { leaverFindings } from "./leavers.ts";
-import { Calm } from "./calm.ts";
 import { Counts } from "./counts.ts";
 import type { LimitationId } from "./gen/limitations.ts";
 import { Fleets } from "./fleets.ts";
@@ -70,8 +69,10 @@ export class Checker {
   excuseFor: ((violation: Violation) => LimitationId | null) | null = null;
   readonly #violations = new Violations();
   readonly #ages = new Ages((excuse) => this.excuse(excuse));
-  readonly #calm = new Calm();
-  readonly #spreading = new Spreading((excuse) => this.excuse(excuse));
+  readonly #spreading = new Spreading(
+    (excuse) => this.excuse(excuse),
+    (name, isDue) => this.judges(name, isDue),
+  );
   readonly #logs = new Logs((excuse) => this.excuse(excuse));
   readonly #restarts = new Restarts();
   readonly #recoveries = new Recoveries();
@@ -174,7 +175,8 @@ export class Checker {
   check(): void {
     const world = required(this.#world, "the checker is not attached to a world");
     const { nowUs } = world.loop;
-    const late = world.processes.length > smallWorld ? [] : this.#spreading.check(world, this.#calm.lastedUs(world));
+    world.calm.look();
+    const late = world.processes.length > smallWorld ? [] : this.#spreading.check(world);
     for (const [process, finding] of [...late, ...this.#recoveries.check(world)]) this.#report(process, [finding]);
     const isThorough = this.#checks++ % thoroughEvery === 0;
     // Building a status is expensive, so the machines take turns. This is the index of the one whose turn it is.

@@ -20,7 +20,6 @@ export class Service {
   readonly #causesUs: number[];
   /** The refusals and time-outs of each bolt at the last check; Infinity once it is reported. */
   readonly #failed = new Map<SimProcess, number>();
-  #troubledUs = 0;
 
   constructor(causesUs: readonly number[]) {
     this.#causesUs = causesUs.toSorted((a, b) => b - a);
@@ -28,11 +27,11 @@ export class Service {
 
   check(world: SimWorld): (readonly [SimProcess, Finding])[] {
     const { nowUs } = world.loop;
-    if (hasLastingFault(world)) this.#troubledUs = nowUs;
     return world.processes.flatMap((server) => {
       const failed = server.overload.refusals + server.overload.timeouts;
       if (server.processor === null || failed <= (this.#failed.get(server) ?? 0)) return [];
-      const calmUs = nowUs - Math.max(this.#troubledUs, this.#causesUs.find((atUs) => atUs <= nowUs) ?? 0);
+      const clearUs = world.calm.clearForUs("links", ({ cause }) => cause !== "overload");
+      const calmUs = Math.min(clearUs, nowUs - (this.#causesUs.find((atUs) => atUs <= nowUs) ?? 0));
       const allowedUs = recoveryUs(server, server.processor, world);
       this.#failed.set(server, calmUs > allowedUs ? Infinity : failed);
       if (calmUs <= allowedUs) return [];
@@ -40,10 +39,6 @@ export class Service {
       return [[server, ["I22", `is still overloaded ${allowed} after the last step or fault`]] as const];
     });
   }
-}
-
-function hasLastingFault({ conditions, processes }: SimWorld): boolean {
-  return conditions.hasFaults() || processes.some((one) => one.isPaused() || one.processor?.isSlowed() === true);
 }
 
 /** The time in which a bolt has to get over an overload. Its own agents come to it, and may all that have no bolt. */

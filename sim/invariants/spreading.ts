@@ -31,10 +31,12 @@ export class Spreading {
   #written: Written[] = [];
   /** Until when a replay may make a bolt believe that it hears the multicast of another segment. */
   #misledUntilUs = 0;
-  readonly #onExcuse: ((excuse: LimitationId) => void) | undefined;
+  readonly #onExcuse: (limitation: LimitationId) => void;
+  readonly #judges: (assertion: string, isDue: boolean) => boolean;
 
-  constructor(onExcuse?: (excuse: LimitationId) => void) {
+  constructor(onExcuse: (limitation: LimitationId) => void, judges: (assertion: string, isDue: boolean) => boolean) {
     this.#onExcuse = onExcuse;
+    this.#judges = judges;
   }
 
   /** A replayed heartbeat counts as heard for three intervals. */
@@ -60,20 +62,22 @@ export class Spreading {
     return effects.some(isPin) ? [["I19", "multicasts a pin"]] : [];
   }
 
-  /** Judges the rows whose time is over, after `calmUs` without faults. */
-  check({ loop, conditions, processes }: SimWorld, calmUs: number): (readonly [SimProcess, Finding])[] {
+  /** Judges the rows whose time is over. */
+  check({ loop, conditions, processes, calm }: SimWorld): (readonly [SimProcess, Finding])[] {
     if (this.#written.length === 0) return [];
     const { nowUs } = loop;
+    const calmUs = calm.clearForUs("links");
     const due = this.#written.filter(({ atUs }) => atUs + withinUs <= nowUs);
     this.#written = this.#written.slice(due.length);
     return due.flatMap(({ row: { message }, by, atUs, peers }) => {
-      if (calmUs < nowUs - atUs + calmBeforeUs || !isAtWork(by)) return [];
+      if (!this.#judges("I19 a new row spreads at once", calmUs >= nowUs - atUs + calmBeforeUs && isAtWork(by)))
+        return [];
       return peers.flatMap((peer) => {
         const { minUs, spanUs } = conditions.link(by.index, peer.index);
         const isNear = 2 * roundTrips * (minUs + spanUs) < withinUs / 3;
         if (!isNear || peer.bolt()?.roster.get(message.id) !== undefined || !isAtWork(peer)) return [];
         if (mayBeDrownedOut([by, peer], processes, calmUs - (nowUs - atUs))) {
-          this.#onExcuse?.("key-used-twice");
+          this.#onExcuse("key-used-twice");
           return [];
         }
         return [

@@ -17,6 +17,9 @@ import type { History, Rewind, SentRequest } from "./history.ts";
 
 export type PromiseId = `P${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10}` | `R${1 | 2 | 3 | 4 | 5}`;
 
+/** The name of something that is judged only under a condition. */
+export type Assertion = `${PromiseId} ${string}`;
+
 /** What a judge is given at the beginning of a run. */
 export interface Scene {
   readonly scenario: Scenario;
@@ -27,7 +30,7 @@ export interface Scene {
   /** Notes that a promise was not kept because of a known limitation. */
   excuse(limitation: LimitationId): void;
   /** Counts an assertion as judged or skipped, and returns `isDue`. */
-  judges(assertion: `${PromiseId} ${string}`, isDue: boolean): boolean;
+  judges(assertion: Assertion, isDue: boolean): boolean;
 }
 
 /** The questions after the end of a run. */

@@ -3,7 +3,7 @@ import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { ScenarioEvent } from "../scenario/grammar.ts";
 import type { SimProcess } from "../world/process.ts";
-import { tellOfCuts } from "./cuts.ts";
+import { noteFault, noteRequest } from "./disturbances.ts";
 import { enrollmentJudges } from "./enrollment/judges.ts";
 import { History, type SentRequest } from "./history.ts";
 import type { Audit, Judge, Reach, Scene } from "./judge.ts";
@@ -49,21 +49,25 @@ export class Model {
     scene.world.onRun = (envoy, run) => {
       for (const judge of ofRuns) judge.onRun?.(envoy, run);
     };
-    tellOfCuts(scene.world, (fault) => this.onEvent(fault));
+    const { latency, between = latency } = scene.scenario.network;
+    scene.world.calm.latencyUs = Math.max(latency.max, between.max);
   }
 
   onEvent(event: ScenarioEvent): void {
     this.history.events.push(event);
+    if ("fault" in event) noteFault(this.#scene.world.calm, event);
     for (const judge of this.#judges) judge.onEvent?.(event);
   }
 
   /** Enters a request into the history. Returns the function that enters its answer. */
   onRequest(to: SimProcess, request: AdminRequest): (answer: AdminAnswer) => void {
-    const { loop } = this.#scene.world;
+    const { loop, calm } = this.#scene.world;
     const sent: SentRequest = { to, epoch: to.epoch(), request, sentUs: loop.nowUs, answer: null, answeredUs: null };
     this.history.requests.push(sent);
+    noteRequest(calm, request);
     for (const judge of this.#judges) judge.onRequest?.(sent);
     return (answer) => {
+      noteRequest(calm, request);
       sent.answer = answer;
       sent.answeredUs = loop.nowUs;
       if (this.history.doubts?.(sent) === true) sent.isDoubtful = true;

@@ -55,6 +55,8 @@ export interface ProcessContext<Process> {
   /** Lets all disks share equal settings in memory. */
   share(write: Write): Write;
   onBug(process: Process, bug: Bug): void;
+  /** Called when the process has started or ended. */
+  onLife(process: Process): void;
   onExit(process: Process, bolt: Bolt, withPower: boolean): void;
   /** Called when the state of the process may have changed. */
   touched(process: Process): void;
@@ -98,7 +100,7 @@ export interface EnvoyContext<Envoy, Process> {
   /** `message` is the request that it asks, or the reply that it is answered. */
   onAgent(envoy: Envoy, act: AgentAct, message?: AgentRequest | AgentReply): void;
   /** Called when the agent has saved a placement. */
-  onPlaceSaved(envoy: Envoy): void;
+  onPlaceSaved(envoy: Envoy, hasMoved: boolean): void;
 }
 
 /** The delay of a message between an agent's site and a bolt, µs; null when it is lost. */

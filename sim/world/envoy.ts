@@ -435,7 +435,10 @@ export class SimEnvoy implements AgentPorts {
           this.askedNames = noNames;
           this.onRenamed?.(saved.receipt.message.hostname);
         }
-        this.#context.onPlaceSaved(this);
+        this.#context.onPlaceSaved(
+          this,
+          held !== null && (held.fence !== placement.fence || held.generation !== placement.generation),
+        );
       });
       this.#driver?.onSaved(saved);
     });

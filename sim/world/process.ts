@@ -277,6 +277,7 @@ export class SimProcess implements Endpoint {
       phase: "up",
       running: { bolt, driver, wakeAt: undefined, armedUs: Infinity, arming: 0 },
     };
+    this.#context.onLife(this);
     this.#openPort();
     this.#act((running) => running.start(boot));
     // vigosrv journals every start. Here that matters only after lost writes, where the entry dates the gap.
@@ -400,6 +401,7 @@ export class SimProcess implements Endpoint {
     const bolt = this.#state.phase === "down" ? null : this.#state.running.bolt;
     if (bolt !== null && !this.build.isEarlier) this.#former = belongingIn(bolt.roster, this.id) ?? this.#former;
     this.#state = { phase: "down" };
+    this.#context.onLife(this);
     this.#epoch++;
     this.#actions++;
     this.#inbox.length = 0;

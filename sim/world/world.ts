@@ -35,6 +35,7 @@ import { Streams, type Directory } from "./streams.ts";
 import type { AgentHabits, EnvoyContext, JoinCall, ProcessContext, Watch } from "./context.ts";
 import { LinkConditions } from "./link-conditions.ts";
 import { settingSharer } from "./disk.ts";
+import { Calm } from "./calm.ts";
 
 /** The options of a world. */
 export interface WorldOptions {
@@ -71,6 +72,7 @@ export class SimWorld {
   readonly loop: Loop;
   readonly random: SimRandom;
   readonly conditions: LinkConditions;
+  readonly calm: Calm;
   readonly harms: Harms;
   readonly multicast: Multicast;
   readonly streams: Streams;
@@ -122,7 +124,13 @@ export class SimWorld {
     this.loop = new Loop((kind, bolt, peer, payload) => this.#handle(kind, bolt, peer, payload), options.keepRecords);
     this.random = new SimRandom(options.seed);
     this.conditions = new LinkConditions(options.latencyUs.min, options.latencyUs.max);
+    this.calm = new Calm(this.loop, this.processes);
     this.harms = new Harms(this.loop);
+    // To its bolt, a machine that its policy has cut off is like one whose answers are lost.
+    this.harms.onCuts = (isAnyCut) => {
+      if (isAnyCut) this.calm.disturb({ cause: "cut-off", scope: "machine" }, Infinity);
+      else this.calm.end(({ cause }) => cause === "cut-off");
+    };
     this.multicast = new Multicast(this.loop, this.random, this.conditions, options.inBytes);
     const { loop, random, conditions } = this;
     this.streams = new Streams(
@@ -147,7 +155,10 @@ export class SimWorld {
       onBoltReply: (envoy, by, request, reply) => this.onBoltReply?.(envoy, by, request, reply),
       onRun: (envoy, run) => this.onRun?.(envoy, run),
       onAgent: (envoy, act, message) => this.onAgent?.(envoy, act, message),
-      onPlaceSaved: (kept) => this.onPlaceSaved?.(kept),
+      onPlaceSaved: (kept, hasMoved) => {
+        if (hasMoved) this.calm.disturb({ cause: "placement", scope: "move" });
+        this.onPlaceSaved?.(kept);
+      },
     };
   }
 
@@ -254,6 +265,11 @@ export class SimWorld {
     return index === undefined ? undefined : this.processes[index];
   }
 
+  /** Whether two servers have this key. Nobody can tell which of them an answer is from. */
+  hasTwin(id: BoltId): boolean {
+    return this.#indexes.size < this.processes.length && this.processes.filter((one) => one.id === id).length > 1;
+  }
+
   #byAddress(address: string): SimProcess | undefined {
     const known = this.#addresses.get(address);
     if (known !== undefined) return this.#answering(known);
@@ -345,6 +361,7 @@ export class SimWorld {
       onRewind: (process, toUs) => this.onRewind?.(process, toUs),
       share: settingSharer(),
       onBug: (process, bug) => this.bugs.push({ process, bug, atUs: loop.nowUs, event: loop.event() }),
+      onLife: (process) => this.calm.onLife(process),
       onExit: (process, bolt, withPower) => {
         this.streams.onExit(process, withPower);
         for (const envoy of this.envoys) envoy.onBoltExit(bolt, process, withPower);

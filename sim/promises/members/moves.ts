@@ -42,8 +42,6 @@ export class MovesJudge implements Judge {
   readonly #fences = new Map<SimProcess, readonly RowId[]>();
   /** When a process was last held up, so that a hand-over may have taken longer. */
   #stalledUntilUs = 0;
-  /** When the last fault of a server or a link ends. */
-  #disturbedUntilUs = 0;
 
   constructor(scene: Scene, sights: Sights, orders: MoveOrders, placements: Placements) {
     this.#scene = scene;
@@ -53,11 +51,6 @@ export class MovesJudge implements Judge {
   }
 
   onEvent(event: ScenarioEvent): void {
-    if (disturbs(event))
-      this.#disturbedUntilUs = Math.max(
-        this.#disturbedUntilUs,
-        "until" in event ? (event.until ?? Infinity) : event.at,
-      );
     if (!("fault" in event)) return;
     if (event.fault === "agent-old-image") for (const envoy of this.#scene.world.envoys) this.#placements.keep(envoy);
     if (event.fault === "pause" || event.fault === "slow" || event.fault === "disk-slow")
@@ -200,7 +193,8 @@ export class MovesJudge implements Judge {
   /** A drain spreads only the machines whose next owner it cannot reach, or does not trust. */
   #mayDrainTo(sight: Sight, envoy: SimEnvoy, to: BoltId, fromUs: number): boolean {
     const owner = ownerOf(sight, enrolledName(envoy), sight.server.id)?.bolt ?? to;
-    const isCalm = this.#disturbedUntilUs + relinkUs < fromUs && reportOf(sight, owner)?.linkUp === true;
+    const isClear = this.#scene.world.calm.isClear({ fromUs: fromUs - relinkUs, toUs: Infinity }, "links");
+    const isCalm = isClear && reportOf(sight, owner)?.linkUp === true;
     return owner === to || !isCalm || sight.server.config.policyAccept !== null;
   }
 
@@ -238,12 +232,6 @@ export class MovesJudge implements Judge {
 /** The takeovers by which a server knows that it is fenced. */
 function fencesOf(sight: Sight | null): RowId[] {
   return sight?.list.takeovers.flatMap(({ id, body }) => (body.target === sight.server.id ? id : [])) ?? [];
-}
-
-/** Whether a stream between two bolts may break by this event. */
-function disturbs(event: ScenarioEvent): boolean {
-  if ("do" in event) return event.do === "switch-off-drained" || event.do === "set-name" || event.do === "grow";
-  return !("envoys" in event) && event.fault !== "keep-image";
 }
 
 /** Bolts place a machine by the hostname in its receipt, whatever it calls itself by now. */

@@ -16,7 +16,7 @@ import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { fingerprintFor } from "./catalog-twin.ts";
 import { changesBetween, droppedBetween, plainId } from "./changes-twin.ts";
-import { hasMoves, hasSteps, isCalmSince, peersOf, runUs, serverOf, spareUs } from "./patience.ts";
+import { hasSteps, peersOf, runUs, serverOf, spareUs } from "./patience.ts";
 import { bytesOf, keptVersions, type Publication, type Publications } from "./publications.ts";
 
 type AnswerOf<Type> = Extract<PolicyAnswer, { type: Type }>;
@@ -157,7 +157,8 @@ export class Answers implements Judge {
   #isAlone(sent: SentRequest): boolean {
     const others = this.#publications.all.filter((one) => one.sent !== sent);
     const isLast = others.every((one) => one.sent.sentUs < sent.sentUs);
-    return this.#settled.has(sent) && isLast && isCalmSince(this.#scene, sent.sentUs);
+    const isCalm = this.#scene.world.calm.holdsSince(sent.sentUs, "fleet");
+    return this.#scene.judges("P2 a publish says exactly what it changes", this.#settled.has(sent) && isLast && isCalm);
   }
 
   /** Whether the fleet is small, and all of it is served in the spanner of this server. */
@@ -171,7 +172,7 @@ export class Answers implements Judge {
   #whyWrongLeaving(sent: SentRequest, { leaving }: Published, old: Policy, content: Policy): string | null {
     const { envoys } = this.#scene.world;
     const isSteady = this.#settled.get(sent)?.wereAllServed === true && this.#areAllServed(sent.to);
-    if (!isSteady || hasMoves(this.#scene)) return null;
+    if (!isSteady) return null;
     const dropped = droppedBetween(old, content, [...new Set(envoys.map(({ hostname }) => hostname))]);
     // During a rollout, machines that have kept the base may be left out, and those with the candidate may not.
     const sinceUs = sent.sentUs - runUs - this.#scene.scenario.bolts.checkin;

@@ -19,7 +19,7 @@ import type { SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { isCatalogOf, leftOutCount, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";
-import { hasMoves, hasSteps, isCalmSince, serverOf } from "./patience.ts";
+import { hasSteps, serverOf } from "./patience.ts";
 import type { Publications } from "./publications.ts";
 
 interface Trial {
@@ -68,8 +68,13 @@ export class Errands implements Judge {
     const fail = (text: string): void => this.#scene.fail("P3", sent.to, `a dry run on ${trial.on.hostname} ${text}`);
     if (answer.type === "refused") {
       const { code } = answer.refusal;
-      const isDue = trial.isPossible() && isCalmSince(this.#scene, sent.sentUs) && !hasMoves(this.#scene);
-      if (isDue && !this.#publications.hasAuthors() && code !== "BUSY") fail(`is refused with ${code}`);
+      const isDue = trial.isPossible() && this.#scene.world.calm.holdsSince(sent.sentUs, "fleet");
+      if (
+        this.#scene.judges("P3 a dry run reaches its machine", isDue) &&
+        !this.#publications.hasAuthors() &&
+        code !== "BUSY"
+      )
+        fail(`is refused with ${code}`);
     }
     if (answer.type !== "published") return;
     const { on } = answer;

@@ -154,7 +154,8 @@ export class Machines implements Judge {
   audit(audit: Audit): void {
     const { world, scenario } = this.#scene;
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
-    if (spareUs(audit) < 3 * scenario.bolts.checkin + pauseUs + runUs) return;
+    const isDue = spareUs(audit) >= 3 * scenario.bolts.checkin + pauseUs + runUs;
+    if (!this.#scene.judges("P3 machines end with what the policy gives them", isDue)) return;
     const stride = Math.ceil(world.envoys.length / 200);
     for (const envoy of world.envoys.filter((_, at) => at % stride === 0)) {
       const server = serverOf(this.#scene, envoy);

@@ -1,4 +1,4 @@
-/** How long the judges of this folder wait for things, by the settings and faults of the scenario. */
+/** How long the judges of this folder wait for things, by the settings of the scenario. */
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -16,36 +16,10 @@ const spreadIntervals = 8;
 /** The most servers whose status is read at each check. */
 export const watchedMax = 24;
 const followedMax = 100;
-/** The steps that restart a server. */
-const restarting = new Set(["grow", "install-servers", "set-name"]);
-/** The faults that hinder no server and no agent. */
-const harmless = new Set(["resource-fails", "keep-image", "agent-keep-image", "capture"]);
-/** The faults that are over at once, and after which nothing is missing. */
-const traceless = new Set(["restart", "agent-restart", "replay", "noise", "heal"]);
 
 /** The quiet time that is left after every bolt has had time to get the live version; negative if there was too little. */
 export function spareUs({ members, quietUs }: Audit): number {
   return quietUs - redialUs - spreadIntervals * Math.max(0, ...members.map(({ config }) => config.tier1Us));
-}
-
-/** Whether no fault was in force between a moment and now, or had ended shortly before. */
-export function isCalmSince({ history, scenario }: Scene, sinceUs: number): boolean {
-  const fromUs = sinceUs - 4 * redialUs - 3 * scenario.bolts.checkin;
-  return history.events.every((event) => {
-    if ("do" in event && event.do !== "switch-off-drained") return !restarting.has(event.do) || event.at < fromUs;
-    if ("fault" in event && harmless.has(event.fault)) return true;
-    if ("fault" in event && traceless.has(event.fault)) return event.at < fromUs;
-    return "until" in event && event.until !== undefined && event.until < fromUs;
-  });
-}
-
-/** Whether any order was given after which a machine may be between two bolts, or at none. */
-export function hasMoves({ history }: Scene): boolean {
-  const moving = /^(?:reassign|drain|rebalance|take-out|takeover|promote|remove|leave|peer)/u;
-  return (
-    history.requests.some(({ request }) => moving.test(request.type)) ||
-    hasSteps(history, "rename", "rename-with", "enrol-again", "grow")
-  );
 }
 
 /** Whether a step of one of these kinds has begun. */

@@ -16,7 +16,6 @@ import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { isCalmSince } from "./patience.ts";
 
 /** Every bolt keeps so many versions. */
 export const keptVersions = 20;
@@ -231,7 +230,7 @@ export class Publications implements Judge {
     const { loop, processes } = this.#scene.world;
     const isOver = ({ sent }: Publication): boolean =>
       sent === except || (sent.answeredUs ?? sent.sentUs) < loop.nowUs - spreadUs;
-    if (!this.all.every(isOver) || !isCalmSince(this.#scene, loop.nowUs)) return false;
+    if (!this.all.every(isOver) || !this.#scene.world.calm.holdsSince(loop.nowUs, "fleet")) return false;
     const outlines = processes.flatMap((server) => server.outline() ?? []).filter(({ phase }) => phase === "member");
     return new Set(outlines.map(({ policy }) => policy?.row ?? policy?.tree)).size <= 1;
   }

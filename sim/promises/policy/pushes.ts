@@ -13,7 +13,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { isMatch } from "./catalog-twin.ts";
-import { hasMoves, isCalmSince, runUs, serverOf, signedPauseUs } from "./patience.ts";
+import { runUs, serverOf, signedPauseUs } from "./patience.ts";
 import type { Publications } from "./publications.ts";
 
 /** A machine when a push was ordered. */
@@ -147,7 +147,7 @@ export class Pushes implements Judge {
       return false;
     }
     const isDue = isDelivered && envoy.placement() === placement && serverOf(this.#scene, envoy) !== undefined;
-    if (!isDue || !isCalmSince(this.#scene, sent.sentUs)) return true;
+    if (!isDue || !this.#scene.world.calm.holdsSince(sent.sentUs, "fleet")) return true;
     this.#scene.fail("P2", sent.to, `${hostname} does not run, although the push was delivered`);
     return false;
   }
@@ -203,11 +203,18 @@ export class Pushes implements Judge {
       if (report.envoys.filter((one) => one.result === result).length !== report.counts[result])
         return fail(`counts other machines as ${result} than it lists`);
     }
-    if (missing.length > 0 || !isCalmSince(this.#scene, sent.sentUs) || hasMoves(this.#scene)) return;
+    const isCalm = this.#scene.world.calm.holdsSince(sent.sentUs, "fleet");
+    if (!this.#scene.judges("P2 a push leaves no machine out", isCalm)) return;
     for (const [envoy, { placement, hostname, isServed }] of before) {
       const isAsked = placement !== null && (bolt === null || bolt === placement.owner);
       const isHere = isAsked && this.#scene.world.byId(placement.owner)?.genesis() === sent.to.genesis();
-      if (!isServed || !isHere || !chooses(choice, envoy.id, hostname)) continue;
+      if (
+        !isServed ||
+        !isHere ||
+        missing.some((one) => one.bolt === placement.owner) ||
+        !chooses(choice, envoy.id, hostname)
+      )
+        continue;
       if (!report.envoys.some((one) => one.envoy === envoy.id)) return fail(`leaves out ${hostname}`);
     }
   }

@@ -24,9 +24,18 @@ import type { Machine } from "./machine-log.ts";
 import { isSame, shownFacts } from "./machine-facts.ts";
 import { judgePolicyState, policyStateBy } from "./policy-states.ts";
 import { judgePresence } from "./presence.ts";
-import { groupBy, lastOf, readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
+import {
+  judgesInCalm,
+  groupBy,
+  lastOf,
+  readingsOf,
+  walksOf,
+  type Reading,
+  type ReadingOf,
+  type Walk,
+} from "./readings.ts";
 import { judgeAfterOrders, judgeCopies, judgeSources, knownUpTo, type Sourced } from "./sources.ts";
-import type { Span } from "./weather.ts";
+import type { Span } from "../../world/calm.ts";
 
 /** What some answers claim to know: each bolt up to its own moment, and so all of them from `fromUs`. */
 export interface View extends Span {
@@ -137,14 +146,13 @@ export function judgeEnvoyReadings(evidence: Evidence, readings: readonly Readin
 }
 
 /** Any bolt gives the same list again for ten minutes. A count or an offset needs the version in the bolt's own copies. */
-function judgeAtVector({ scene, log, weather }: Evidence, origin: Sourced, walk: Walk<Sourced>): void {
+function judgeAtVector({ scene, log, calm }: Evidence, origin: Sourced, walk: Walk<Sourced>): void {
   const isOfCopies = origin.answer.bolts.every(({ bolt, source }) => source !== "live" || bolt === origin.server.id);
   for (const { server, request, answer, toUs, areAllThere } of walk) {
     const fail = (text: string): void => scene.fail("P5", server, `an answer at a vector ${text}`);
-    const isKept = toUs - origin.fromUs < 540_000_000 && weather.isCalm({ fromUs: origin.fromUs, toUs });
+    const isKept = toUs - origin.fromUs < 540_000_000 && calm.holds({ fromUs: origin.fromUs, toUs }, "members");
     // The copies that gave the vector were a few heartbeats old already.
-    const isAtAuthors =
-      toUs - origin.fromUs < 540_000_000 - 8 * weather.heartbeatUs && origin.areAllThere && areAllThere;
+    const isAtAuthors = toUs - origin.fromUs < 540_000_000 - 8 * calm.heartbeatUs && origin.areAllThere && areAllThere;
     const mayAsk = request.type === "envoys" && (request.offset ?? null) === null;
     const isAtHand = (server === origin.server && isOfCopies) || (mayAsk && isAtAuthors);
     if (!answer.complete && isAtHand && isKept && scene.world.envoys.length < 100)
@@ -239,17 +247,22 @@ function judgeMoving(
   view: View,
   listed: ReadonlyMap<EnvoyId, readonly EnvoyReport[]>,
 ): void {
-  const { scene, log, weather } = evidence;
+  const { scene, log, calm } = evidence;
   const { bolt = null, at = null } = walk[0].request;
-  const lately = { fromUs: view.fromUs - 8 * weather.heartbeatUs, toUs: view.toUs };
-  if (bolt !== null || at !== null || !weather.isClear(lately) || !walk.every(({ areAllThere }) => areAllThere)) return;
+  const lately = { fromUs: view.fromUs - 8 * calm.heartbeatUs, toUs: view.toUs };
+  if (bolt !== null || at !== null || !calm.isClear(lately, "servers") || !walk.every(({ areAllThere }) => areAllThere))
+    return;
   for (const machine of log.machines.values()) {
     const before = machine.stays.findLast(({ fromUs }) => fromUs < view.fromUs);
     const after = machine.stays.find(({ toUs }) => toUs > view.toUs);
     if (before === undefined || after === undefined || machine.hostnames.size > 1 || machine.enrolledUs > before.fromUs)
       continue;
     const isKnown = view.known.has(before.server.id) && view.known.has(after.server.id);
-    if (!isKnown || mayLinger(evidence, machine, view) || !weather.isClear({ fromUs: before.toUs, toUs: view.toUs }))
+    if (
+      !isKnown ||
+      mayLinger(evidence, machine, view) ||
+      !calm.isClear({ fromUs: before.toUs, toUs: view.toUs }, "servers")
+    )
       continue;
     const times = listed.get(machine.agent.id)?.length ?? 0;
     if (times !== 1)
@@ -301,12 +314,12 @@ function judgeRow(evidence: Evidence, row: EnvoyReport, view: View, isMerged: bo
   // The bolt that answers may know the machine's arrival, and its last run, from a notice and not from a copy.
   if (
     stay.placement.generation > 1 &&
-    stay.fromUs > view.fromUs - 4 * evidence.weather.heartbeatUs &&
+    stay.fromUs > view.fromUs - 4 * evidence.calm.heartbeatUs &&
     fromUs < view.toUs - 3_000_000
   )
     return;
   if (row.moving !== undefined) fail("P5", "as moving, although it has arrived");
-  if (row.duplicate !== undefined && !evidence.weather.had(/^agent-/u)) fail("P5", "as a duplicate");
+  if (row.duplicate !== undefined && !evidence.calm.had(/^agent-/u)) fail("P5", "as a duplicate");
   if (run !== undefined && (row.lastRun !== (run?.number ?? 0) || row.lastRunMs !== (run?.startedMs ?? 0)))
     fail("P4", "with another run than the last that it reported");
   else if (status !== undefined && row.status !== status) fail("P4", `as ${row.status}, and it is ${status}`);
@@ -406,7 +419,12 @@ function judgeShown(evidence: Evidence, reading: ReadingOf<"envoy-show", "envoy"
   });
   const { source, maxAgeMs } = request.readPreference;
   const isOfCopy = answer.bolts.some((one) => one.bolt === answer.envoy.bolt && one.source !== "live" && !one.isFinal);
-  if (source === null && maxAgeMs === null && isOfCopy && reading.areAllThere && evidence.weather.isCalm(reading))
+  if (
+    source === null &&
+    maxAgeMs === null &&
+    judgesInCalm(evidence.scene, "P5 one machine is shown by its own bolt", reading) &&
+    isOfCopy
+  )
     evidence.scene.fail("P5", server, "shows one envoy from a copy, although its bolt would answer");
   judgePolicyState(evidence.scene, reading, answer.envoy);
   judgeFacts(evidence, answer.envoy, viewOf(evidence, [reading]));

@@ -9,7 +9,7 @@ import { withoutLosses } from "./moved-runs.ts";
 import { readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { judgeRunSources } from "./run-lists.ts";
 import { judgeSources, type Sourced } from "./sources.ts";
-import type { Span } from "./weather.ts";
+import type { Span } from "../../world/calm.ts";
 
 type Resource = string | null;
 type Fail = (text: string) => void;
@@ -51,7 +51,7 @@ function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "r
   const all = bounds(fails);
   if (failing < all.least || failing > all.most)
     fail(`says that ${failing} envoys fail, and ${all.least} to ${all.most} do`);
-  if (more && all.least === all.most && all.most < 20 && evidence.weather.isCalm(reading))
+  if (more && all.least === all.most && all.most < 20 && evidence.calm.holds(reading, "members"))
     fail("leaves out some of a few");
   const machines = [...evidence.log.machines.values()];
   const taken = machines.flatMap(({ acknowledged }) => acknowledged);
@@ -91,15 +91,11 @@ interface Series {
 }
 
 /** Null if that run is not known, or a restored agent may have given its number to two. */
-function seriesOf(
-  { log, weather }: Evidence,
-  of: { envoy: EnvoyId; number: number },
-  resource: Resource,
-): Series | null {
+function seriesOf({ log, calm }: Evidence, of: { envoy: EnvoyId; number: number }, resource: Resource): Series | null {
   const machine = log.machines.get(of.envoy);
   const byNumber = new Map(machine?.acknowledged.map(({ run }) => [run.number, run]));
   const newest = byNumber.get(of.number);
-  if (machine === undefined || newest === undefined || weather.had(/agent-old-image|agent-clone/u)) return null;
+  if (machine === undefined || newest === undefined || calm.had(/agent-old-image|agent-clone/u)) return null;
   const runs: Run[] = [];
   let run: Run | undefined = newest;
   for (; run !== undefined && failedIn(run).includes(resource); run = byNumber.get(run.number - 1)) runs.unshift(run);
@@ -107,7 +103,7 @@ function seriesOf(
 }
 
 function judgeReason(
-  { scene, weather }: Evidence,
+  { scene, calm }: Evidence,
   { machine, newest }: Series,
   { resource, detail }: { readonly resource: Resource; readonly detail: string },
   { toUs }: Span,
@@ -117,24 +113,24 @@ function judgeReason(
   const said = resource === null ? newest.error : outcome?.detail;
   if (said === detail) return;
   const retentionUs = Math.min(...scene.world.processes.map(({ config }) => config.retentionUs));
-  const mayHaveExpired = toUs - startUsOf(machine, newest) > 0.85 * retentionUs || weather.had(/clock/u);
+  const mayHaveExpired = toUs - startUsOf(machine, newest) > 0.85 * retentionUs || calm.had(/clock/u);
   // The reason of a failure expires with its run.
   if (detail !== "" || typeof said !== "string" || !mayHaveExpired) fail("gives an example that was otherwise");
 }
 
 /** Whether the bolt that has the machine must know where its series began: it has seen all, or was handed all. */
-function mustKnowStart({ scene, weather }: Evidence, { machine, isWhole }: Series, { fromUs, toUs }: Span): boolean {
+function mustKnowStart({ scene, calm }: Evidence, { machine, isWhole }: Series, { fromUs, toUs }: Span): boolean {
   const { stays, enrolledUs } = machine;
   const [first] = stays;
   const mayBeForgotten = scene.history.hasRewoundSince(
     machine.knownUs,
     stays.map(({ server }) => server),
   );
-  if (!isWhole || first === undefined || mayBeForgotten || weather.had(/^clone|thief/u)) return false;
+  if (!isWhole || first === undefined || mayBeForgotten || calm.had(/^clone|thief/u)) return false;
   if (stays.length === 1) return true;
   const isSettled = (stays.at(-1)?.fromUs ?? 0) < fromUs - 20_000_000 && enrolledUs <= first.fromUs;
   const wasParted = scene.history.requests.some(({ request }) => /^(?:remove|leave)$/u.test(request.type));
-  return isSettled && !wasParted && weather.latencyUs < 500_000 && weather.isClear({ fromUs: first.toUs, toUs });
+  return isSettled && !wasParted && calm.latencyUs < 500_000 && calm.isClear({ fromUs: first.toUs, toUs }, "servers");
 }
 
 function judgeSince(evidence: Evidence, series: Series, since: FailingSince, span: Span, fail: Fail): void {
@@ -197,7 +193,7 @@ function isNews(run: AppliedRun, before: AppliedRun | undefined): boolean {
 
 /** The last step has the machines that fail now, and all steps together have each reported run once. */
 function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-trend">): void {
-  const { scene, log, weather } = evidence;
+  const { scene, log, calm } = evidence;
   const { server, answer, fromUs, toUs } = reading;
   const fail: Fail = (text) => scene.fail("P4", server, `runs trend ${text}`);
   judgeSources(evidence, "P4", withoutLosses(evidence, reading, false));
@@ -206,7 +202,7 @@ function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-tre
   const failing = answer.steps.at(-1)?.failing ?? 0;
   if (failing < least || failing > most) fail(`says that ${failing} envoys fail, and ${least} to ${most} do`);
   const isInSpan = toUs < (answer.steps.length - 1) * answer.stepMs * 1_000;
-  const isKept = !weather.had(/clock|clone|thief|agent-old-image/u);
+  const isKept = !calm.had(/clock|clone|thief|agent-old-image/u);
   if (!isInSpan || !isKept || !log.hasAllMachines()) return;
   const isRead = (id: string): boolean => answer.bolts.some(({ bolt }) => bolt === id);
   for (const field of ["runs", "failedRuns"] as const) {
@@ -226,7 +222,7 @@ function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-tre
       const isInFlight = unheard.some(
         (run) => startUsOf(machine, run) > fromUs - 10_000_000 && isNews(run, made[made.indexOf(run) - 1]),
       );
-      bounds.most += weather.had(/^(?!resource-fails)/u)
+      bounds.most += calm.had(/^(?!resource-fails)/u)
         ? [...delivered.values()].filter(counts).length
         : begun.length + Number(isInFlight);
     }

@@ -14,13 +14,13 @@ import type { Scene } from "../judge.ts";
 import { mayHaveStopped, type Acknowledged, type Machine, type MachineLog, type Stay } from "./machine-log.ts";
 import { fitsFacts, sureFacts } from "./machine-facts.ts";
 import type { Facts as MachineFacts } from "../../../src/core/policy/facts.ts";
-import { overlaps, type Span, type Weather } from "./weather.ts";
+import { overlaps, type Span, type Calm } from "../../world/calm.ts";
 
 /** What the judges of readings are given. */
 export interface Evidence {
   readonly scene: Scene;
   readonly log: MachineLog;
-  readonly weather: Weather;
+  readonly calm: Calm;
   /** From when on nothing more is ordered or broken, and all has come to rest; Infinity if that is never so. */
   readonly restUs: number;
 }
@@ -62,7 +62,7 @@ export function startUsOf({ agent }: Machine, { startedMs }: Pick<Run, "startedM
 /** Null unless the machine was surely at one bolt all through the span. */
 export function standingOf(evidence: Evidence, machine: Machine, span: Span): Standing | null {
   const stay = machine.stays.find((one) => one.fromUs < span.fromUs && span.toUs < endOf(evidence, machine, one));
-  if (stay === undefined || machine.isCloned || evidence.weather.hasTwin(stay.server.id)) return null;
+  if (stay === undefined || machine.isCloned || evidence.scene.world.hasTwin(stay.server.id)) return null;
   const runs = settledRuns(evidence, machine, stay, span);
   const run = runs && (runs.at(-1) ?? null);
   // A bolt that has served the machine before, or has a record of it from a copy, may count from earlier runs.
@@ -80,7 +80,7 @@ function endOf({ restUs }: Evidence, { stays }: Machine, stay: Stay): number {
 }
 
 /** The runs that the bolt took in this stay; undefined if it may have taken one in the span, or has any from before. */
-function settledRuns({ weather }: Evidence, machine: Machine, stay: Stay, span: Span): Run[] | undefined {
+function settledRuns({ calm }: Evidence, machine: Machine, stay: Stay, span: Span): Run[] | undefined {
   const isOpen = ({ run, atUs }: Acknowledged): boolean => atUs >= span.fromUs && startUsOf(machine, run) <= span.toUs;
   if (machine.acknowledged.some(isOpen)) return undefined;
   const taken = machine.acknowledged.filter(({ server, placement, atUs }) => {
@@ -91,7 +91,7 @@ function settledRuns({ weather }: Evidence, machine: Machine, stay: Stay, span: 
   if (last === undefined) return machine.made.length === 0 ? [] : undefined;
   // The bolt may have stored a run and died before it said so, and a restored agent never reports that run again.
   const later = { fromUs: last.atUs, toUs: Infinity };
-  if (weather.had(/agent-old-image/u, later) && !weather.wasLeftAlone(stay.server.name, later)) return undefined;
+  if (calm.had(/agent-old-image/u, later) && !calm.wasLeftAlone(stay.server.name, later)) return undefined;
   return distinctRuns(taken);
 }
 
@@ -104,7 +104,7 @@ function distinctRuns(taken: readonly Acknowledged[]): Run[] {
 
 /** What the runs up to the one that a row names say, however old the row is; null if nobody acknowledged that run. */
 export function healthAt(
-  { scene, weather }: Evidence,
+  { scene, calm }: Evidence,
   { acknowledged, stays, knownUs }: Machine,
   row: EnvoyReport,
 ): Pick<Standing, "status" | "drift"> | null {
@@ -120,23 +120,23 @@ export function healthAt(
   const hasAll = isKept && runs.every(({ number }, place) => number === place + 1);
   const isFirst = stays[0]?.server.id === row.bolt && isSamePlacement(stays[0].placement, { ...row, owner: row.bolt });
   // Of two servers with one key, each has counted only the runs that it took itself.
-  const isCounted = hasAll && isFirst && !weather.hasTwin(row.bolt);
+  const isCounted = hasAll && isFirst && !scene.world.hasTwin(row.bolt);
   return { status: statusBy(last), drift: isCounted ? driftBy(runs) : undefined };
 }
 
 /** A bolt waits for two and a half of the intervals that it has observed, and less after the agent's process ended. */
-function reachabilityOf({ weather }: Evidence, machine: Machine, stay: Stay, span: Span): Reachability | undefined {
+function reachabilityOf({ calm }: Evidence, machine: Machine, stay: Stay, span: Span): Reachability | undefined {
   const silence = stay.silences.find((one) => overlaps(one, span));
   if (silence === undefined) {
     const lately = { fromUs: span.fromUs - 2 * stay.intervalUs, toUs: span.toUs };
 
-    const isHeard = span.toUs < stay.toUs + 2 * stay.intervalUs && weather.wasLeftAlone(stay.server.name, lately);
+    const isHeard = span.toUs < stay.toUs + 2 * stay.intervalUs && calm.wasLeftAlone(stay.server.name, lately);
     return isHeard && !mayHaveStopped(machine, lately) ? "online" : undefined;
   }
   const earlier = stay.silences.filter(({ toUs }) => toUs <= silence.fromUs);
   const patienceUs = 2.75 * stay.longestUs * 1.4 ** earlier.length + 10_000_000;
   const isLong = span.fromUs > silence.fromUs + patienceUs && span.toUs < silence.toUs - 1_000_000;
-  const wasListening = weather.wasLeftAlone(stay.server.name, { fromUs: silence.fromUs, toUs: span.toUs });
+  const wasListening = calm.wasLeftAlone(stay.server.name, { fromUs: silence.fromUs, toUs: span.toUs });
   return isLong && wasListening && machine.stays[0] === stay ? "offline" : undefined;
 }
 
@@ -198,12 +198,12 @@ export function wasTakenOut(evidence: Evidence, machine: Machine, atUs: number):
 }
 
 /** Whether the bolts that missed a removal, or lost it with their disk, have learned it from the one that took the order. */
-function hasSpread({ scene, weather }: Evidence, { to, sentUs, answeredUs }: SentRequest, atUs: number): boolean {
+function hasSpread({ scene, calm }: Evidence, { to, sentUs, answeredUs }: SentRequest, atUs: number): boolean {
   const status = to.status();
   const isKept = status?.phase === "member" && !scene.history.hasRewoundSince(sentUs, [to]);
   const isAmongAll = scene.world.processes.every((one) => (one.genesis() ?? status?.genesis) === status?.genesis);
-  const hadTime = (answeredUs ?? Infinity) + 8 * weather.heartbeatUs < atUs;
-  const isCalm = weather.isCalm({ fromUs: atUs, toUs: Infinity });
+  const hadTime = (answeredUs ?? Infinity) + 8 * calm.heartbeatUs < atUs;
+  const isCalm = calm.holds({ fromUs: atUs, toUs: Infinity }, "members");
   return isKept && isAmongAll && hadTime && isCalm && !mixesReleases(scene.scenario);
 }
 
@@ -221,22 +221,22 @@ export function takeOutsOf({ scene }: Evidence, { agent, hostnames }: Machine, {
 export function mayBeRemoved(evidence: Evidence, machine: Machine, span: Span): boolean {
   const { enrolledUs } = machine;
   const isEnded = ({ sentUs }: SentRequest): boolean => sentUs < enrolledUs && enrolledUs < span.fromUs;
-  return !takeOutsOf(evidence, machine, span).every(isEnded) && !evidence.weather.isCalm(span);
+  return !takeOutsOf(evidence, machine, span).every(isEnded) && !evidence.calm.holds(span, "members");
 }
 
 /**
  * Whether a fault may have broken off a hand-over of this machine after the target's promise, and the target may not
  * hear the source. It cannot know then whether the machine is on its way.
  */
-export function mayBePromised({ scene, weather }: Evidence, { hostnames }: Machine, span: Span): boolean {
-  if (weather.isClear({ fromUs: span.fromUs - 8 * weather.heartbeatUs, toUs: span.toUs })) return false;
+export function mayBePromised({ scene, calm }: Evidence, { hostnames }: Machine, span: Span): boolean {
+  if (calm.isClear({ fromUs: span.fromUs - 8 * calm.heartbeatUs, toUs: span.toUs }, "servers")) return false;
   return (
     hostnames.size > 1 ||
     scene.history.requests.some(({ request, sentUs: fromUs, answer }) => {
       if (fromUs > span.toUs) return false;
       if (request.type === "reassign") return hostnames.has(request.envoy) && answer?.type !== "reassigned";
       const isMove = "request" in request && /^(?:start|rebalance)$/u.test(request.request.type);
-      return isMove && !weather.isClear({ fromUs, toUs: span.toUs });
+      return isMove && !calm.isClear({ fromUs, toUs: span.toUs }, "servers");
     })
   );
 }
@@ -246,18 +246,18 @@ export function mayBePromised({ scene, weather }: Evidence, { hostnames }: Machi
  * machine, or whose disk or agent was restored. They find that out when they hear each other again.
  */
 export function mayLinger(
-  { scene, weather }: Evidence,
+  { scene, calm }: Evidence,
   { stays, isCloned, agent, offeredTo, knownUs }: Machine,
   span: Span,
 ): boolean {
-  if (isCloned || weather.had(/^(?:clone|thief)$/u)) return true;
+  if (isCloned || calm.had(/^(?:clone|thief)$/u)) return true;
   const fence = agent.placement()?.fence ?? Infinity;
   const isAwaitedAbove = (): boolean => offeredTo.size > 0 && stays.some(({ placement }) => placement.fence > fence);
-  if (weather.had(/agent-old-image/u) && isAwaitedAbove()) {
+  if (calm.had(/agent-old-image/u) && isAwaitedAbove()) {
     scene.excuse("restored-while-moving");
     return true;
   }
-  if (weather.isCalm(span)) return false;
-  const wasRestored = scene.history.hasRewoundSince(knownUs) || weather.had(/agent-old-image/u);
+  if (calm.holds(span, "members")) return false;
+  const wasRestored = scene.history.hasRewoundSince(knownUs) || calm.had(/agent-old-image/u);
   return wasRestored || stays.some(({ placement }) => placement.fence > 0);
 }

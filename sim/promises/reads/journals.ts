@@ -15,7 +15,16 @@ import type { SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import type { Evidence } from "./fleet-truth.ts";
 import { fitsRequest, judgeSurvivors, witnessedUs, type Due, type Page } from "./kept-journals.ts";
-import { groupBy, lastOf, readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
+import {
+  judgesInCalm,
+  groupBy,
+  lastOf,
+  readingsOf,
+  walksOf,
+  type Reading,
+  type ReadingOf,
+  type Walk,
+} from "./readings.ts";
 import { judgeSources } from "./sources.ts";
 
 /** So many refusals of one kind are written at once. */
@@ -100,10 +109,10 @@ function isBeyondCopy([{ request }, ...later]: Walk<Page>, { id }: SimProcess, s
 }
 
 /** Whether the page is about a former bolt alone, and a member that may keep its journal may not have answered. */
-function mayLackKeeper({ weather }: Evidence, page: Page): boolean {
+function mayLackKeeper({ calm }: Evidence, page: Page): boolean {
   const { request, answer, areAllThere } = page;
   const isOfFormer = request.bolt !== null && answer.bolts.length === 0 && answer.copies.length > 0;
-  return isOfFormer && !(areAllThere && weather.isCalm(page));
+  return isOfFormer && !(areAllThere && calm.holds(page, "members"));
 }
 
 export class JournalJudge {
@@ -185,9 +194,9 @@ export class JournalJudge {
     return events.flatMap((one) => ("do" in one && one.do === "tamper-journal" && one.bolt === name ? one : []));
   }
 
-  #isUntouched({ weather }: Evidence, server: SimProcess): boolean {
+  #isUntouched({ scene }: Evidence, server: SimProcess): boolean {
     const wasRewound = this.#scene.history.hasRewoundSince(0, [server]);
-    return !wasRewound && this.#tamperings(server).length === 0 && !weather.hasTwin(server.id);
+    return !wasRewound && this.#tamperings(server).length === 0 && !scene.world.hasTwin(server.id);
   }
 
   judge(evidence: Evidence, readings: readonly Reading[]): void {
@@ -210,7 +219,7 @@ export class JournalJudge {
 
   #judgeOrders(evidence: Evidence, server: SimProcess): void {
     const { history } = this.#scene;
-    if (this.#tamperings(server).length > 0 || evidence.weather.hasTwin(server.id)) return;
+    if (this.#tamperings(server).length > 0 || evidence.scene.world.hasTwin(server.id)) return;
     const fail = (text: string): void => this.#scene.fail("P9", server, `its journal ${text}`);
     const entries = entriesOn(server).filter(({ kind }) => kind === "order");
     const nameOf = ({
@@ -252,11 +261,11 @@ export class JournalJudge {
   }
 
   /** Of a flood, so many entries are written at once and then one in five minutes; another entry counts the rest. */
-  #judgePace({ weather }: Evidence, server: SimProcess, due: readonly Due[], written: number): void {
+  #judgePace({ calm }: Evidence, server: SimProcess, due: readonly Due[], written: number): void {
     const { history, world } = this.#scene;
     const [first] = due;
     const last = due.at(-1);
-    if (first === undefined || last === undefined || due.length <= refusalsAtOnce || weather.had(/^disk-/u)) return;
+    if (first === undefined || last === undefined || due.length <= refusalsAtOnce || calm.had(/^disk-/u)) return;
     if (history.requests.some(({ to, answer }) => to === server && answer === null) || first.via !== null) return;
     if (history.hasRewoundSince(first.atUs, [server])) return;
     const fail = (text: string): void => this.#scene.fail("P9", server, `its journal ${text}`);
@@ -295,7 +304,7 @@ export class JournalJudge {
         answer.bolts.some(({ bolt, source }) => bolt === server.id && source === "live"),
       );
       const lacked = fitting.filter((seq) => seq <= length && !listed.some((entry) => entry.seq === seq));
-      if (!isRead || lacked.length === 0 || lastOf(walk).answer.next !== null || evidence.weather.had(/disk-fsync/u))
+      if (!isRead || lacked.length === 0 || lastOf(walk).answer.next !== null || evidence.calm.had(/disk-fsync/u))
         continue;
       const isNamed = entriesOn(server).some(
         ({ seq, verb }) => lacked.includes(seq) && verb === (request.verb ?? verb),
@@ -308,7 +317,7 @@ export class JournalJudge {
     );
     if (
       !isMerged &&
-      !evidence.weather.had(/clock/u) &&
+      !evidence.calm.had(/clock/u) &&
       this.#scene.world.processes.every((one) => this.#isUntouched(evidence, one))
     )
       fail("is not in the order of time");
@@ -316,7 +325,7 @@ export class JournalJudge {
 
   /** Who watches gets what was written after the newest entries that he was shown, and none of these again. */
   #judgeFollowing(evidence: Evidence, start: Page, { request, answer, server: asked }: Page): void {
-    if (evidence.weather.had(/clock/u)) return;
+    if (evidence.calm.had(/clock/u)) return;
     for (const server of this.#scene.world.processes.slice(0, serversMax)) {
       const first = answer.entries.find(({ bolt }) => bolt === server.id)?.seq;
       const wasRead = start.answer.bolts.some(({ bolt, source }) => bolt === server.id && source === "live");
@@ -331,9 +340,9 @@ export class JournalJudge {
   }
 
   /** Whether all breaks that a restore has made lie before this time, by the clock of every witness. */
-  #arePast({ weather }: Evidence, sinceMs: number | null, { fromUs }: Reading): boolean {
+  #arePast({ calm }: Evidence, sinceMs: number | null, { fromUs }: Reading): boolean {
     const isPast = ({ clock }: SimProcess): boolean => clock.wallMs(fromUs - 30_000_000) < (sinceMs ?? 0);
-    return !weather.had(/clock|clone|thief/u) && this.#scene.world.processes.every(isPast);
+    return !calm.had(/clock|clone|thief/u) && this.#scene.world.processes.every(isPast);
   }
 
   #judgeVerdicts(evidence: Evidence, reading: ReadingOf<"journal-verify", "journal-verified">): void {
@@ -346,14 +355,14 @@ export class JournalJudge {
       fail("leaves out a bolt in silence");
     const lacksOne =
       journals.some(({ state }) => state === "missing") ||
-      members.some((id) => silent.includes(id) && !isCopy(id) && !evidence.weather.hasTwin(id));
+      members.some((id) => silent.includes(id) && !isCopy(id) && !evidence.scene.world.hasTwin(id));
     if (complete && lacksOne) fail("lacks a bolt, and says complete");
-    const isCalm = reading.areAllThere && evidence.weather.isCalm(reading);
+    const isCalm = judgesInCalm(evidence.scene, "P9 journals are verified completely", reading);
     if (!complete && isCalm) fail("is partial while all is well");
     for (const { bolt, name, state, entries, head, witnesses } of journals) {
       const server = this.#scene.world.byId(bolt);
       const length = this.#lengths.get(request)?.get(bolt);
-      if (server === undefined || length === undefined || evidence.weather.hasTwin(bolt)) continue;
+      if (server === undefined || length === undefined || evidence.scene.world.hasTwin(bolt)) continue;
       if (state === "broken" && this.#isUntouched(evidence, server))
         fail(`calls the journal of ${name} broken, which nobody touched`);
       const isOnlyRestored = state === "broken" && this.#tamperings(server).length === 0;
@@ -397,10 +406,10 @@ export class JournalJudge {
   }
 
   /** Whether an entry that witnesses knew was lost or forged before the question, and all of them can still say so. */
-  #lostWhatWasWitnessed({ weather }: Evidence, server: SimProcess, { fromUs, toUs, members }: Reading): boolean {
+  #lostWhatWasWitnessed({ calm }: Evidence, server: SimProcess, { fromUs, toUs, members }: Reading): boolean {
     const { rewinds, requests } = this.#scene.history;
     const mayLackWitness =
-      weather.had(/thief/u) ||
+      calm.had(/thief/u) ||
       rewinds.some((rewind) => rewind.server !== server) ||
       requests.some(({ request }) => request.type === "remove" || request.type === "leave");
     if (mayLackWitness || server.config.peers !== undefined) return false;
@@ -408,11 +417,13 @@ export class JournalJudge {
     const [loss, ...others] = [...rewinds, ...forgings].filter(({ atUs }) => atUs <= toUs);
     if (loss === undefined || others.length > 0 || loss.atUs >= fromUs) return false;
     return this.#due.some(({ server: writer, sentUs, atUs, linked, result }) => {
-      const knownUs = atUs + witnessedUs + 3 * weather.latencyUs;
+      const knownUs = atUs + witnessedUs + 3 * calm.latencyUs;
       const isLost = writer === server && loss.toUs < sentUs && knownUs < loss.atUs;
       // A bolt that was restored may not know yet of the members that came later, and then does not ask them.
       const isAsked = linked.length > 0 && linked.every((id) => members.includes(id));
-      return isLost && isAsked && result === "done" && weather.isClear({ fromUs: atUs - 10_000_000, toUs: knownUs });
+      return (
+        isLost && isAsked && result === "done" && calm.isClear({ fromUs: atUs - 10_000_000, toUs: knownUs }, "servers")
+      );
     });
   }
 }

@@ -19,7 +19,6 @@ import { judgeRemovedMachines } from "./removed-machines.ts";
 import { judgeRunReadings } from "./run-lists.ts";
 import { judgeUnserved } from "./unserved-machines.ts";
 import { judgeEnrolled, judgeUnmatched } from "./unmatched.ts";
-import { Outages, Weather } from "./weather.ts";
 
 const questions =
   /^(?:envoys|envoy-counts|envoy-show|runs|run-show|run-failures|run-failing|run-trend|journal-list|journal-verify)$/u;
@@ -29,7 +28,6 @@ const serversMax = 30;
 export function readJudges(scene: Scene): Judge[] {
   const { world } = scene;
   const log = new MachineLog();
-  const outages = new Outages();
   const journals = new JournalJudge(scene);
   const readings: Reading[] = [];
   /** The cursors of pages at which a bolt was silent. The next page does not wait for it, however late it is read. */
@@ -38,7 +36,7 @@ export function readJudges(scene: Scene): Judge[] {
 
   const begin = (server: SimProcess, request: AdminRequest): ((answer: AdminAnswer) => void) => {
     journals.onRequest(request);
-    const end = beginReading(scene, outages, server, request);
+    const end = beginReading(scene, server, request);
     return (answer) => {
       const skips = "cursor" in request && afterSilence.has(request.cursor);
       if (
@@ -55,9 +53,8 @@ export function readJudges(scene: Scene): Judge[] {
 
   const audit = (end: Audit): void => {
     const { members, running, quietUs } = end;
-    const weather = new Weather(scene, outages);
     const isAtRest = running.length > 0 && quietUs > 2 * scene.scenario.bolts.checkin;
-    const evidence = { scene, log, weather, restUs: isAtRest ? world.loop.nowUs : Infinity };
+    const evidence = { scene, log, calm: world.calm, restUs: isAtRest ? world.loop.nowUs : Infinity };
     const turn = world.loop.trace.count();
     const server = members[turn % members.length];
     if (server !== undefined) {
@@ -96,7 +93,6 @@ export function readJudges(scene: Scene): Judge[] {
         open.get(sent)?.(answer);
         if (!open.delete(sent)) journals.onAnswer(sent, answer);
       },
-      check: () => outages.look(world),
       audit,
     },
   ];
@@ -108,18 +104,13 @@ function membersOf(server: SimProcess): Reading["members"] {
 }
 
 /** Notes how things stand before a question. Returns the function that makes a reading of the answer. */
-function beginReading(
-  { world }: Scene,
-  outages: Outages,
-  server: SimProcess,
-  request: AdminRequest,
-): (answer: AdminAnswer) => Reading {
+function beginReading({ world }: Scene, server: SimProcess, request: AdminRequest): (answer: AdminAnswer) => Reading {
   const fromUs = world.loop.nowUs;
   const before = membersOf(server);
   const served = server.servedPolicy();
   const hadRollout = server.status()?.rollout !== undefined;
   const down = world.processes.filter((one) => !one.isUp()).map((one) => ({ one, epoch: one.epoch() }));
-  const downSinceUs = new Map(down.map(({ one }) => [one.id, outages.downSinceUs(one) ?? fromUs]));
+  const downSinceUs = new Map(down.map(({ one }) => [one.id, world.calm.downSinceUs(one) ?? fromUs]));
   return (answer) => {
     const after = membersOf(server);
     const members = before.filter((id) => after.includes(id));

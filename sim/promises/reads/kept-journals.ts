@@ -68,7 +68,7 @@ export function judgeSurvivors(
   orders: readonly Due[],
   isTampered: (server: SimProcess) => boolean,
 ): void {
-  const { scene, weather } = evidence;
+  const { scene, calm } = evidence;
   const [first] = walk;
   const { request, server: asked, members, fromUs } = first;
   const isOfAll = request.bolt === null && request.envoy === undefined && request.about === undefined;
@@ -79,7 +79,7 @@ export function judgeSurvivors(
   for (const due of orders) {
     const { server, entry, atUs } = due;
     if (entry === null || atUs >= fromUs || listed.has(entry.hash) || !fitsRequest(request, entry)) continue;
-    if (weather.hasTwin(server.id)) continue;
+    if (scene.world.hasTwin(server.id)) continue;
     const fail = (text: string): void => scene.fail("P9", asked, `a list of entries ${text} ${server.name}`);
     const keepers = scene.world.processes.filter((one) => isLive(one) && mustKeep(evidence, one, due, first));
     if (isLive(server)) {
@@ -93,7 +93,7 @@ export function judgeSurvivors(
       const isNamed = ({ answer }: Page): boolean =>
         [...answer.bolts, ...answer.copies].some(({ bolt }) => bolt === server.id);
       // A link does not show that the asked bolt could store the admission of its peer.
-      const isUnknown = !members.includes(server.id) && weather.had(/^disk-/u, { fromUs: atUs, toUs: fromUs });
+      const isUnknown = !members.includes(server.id) && calm.had(/^disk-/u, { fromUs: atUs, toUs: fromUs });
       if (!isUnknown && !walk.some(isNamed) && asked.status()?.genesis === server.status()?.genesis)
         fail("says nothing of");
     }
@@ -110,22 +110,23 @@ function isOfOneLife(evidence: Evidence, server: SimProcess, isTampered: (server
 }
 
 /** Whether a bolt was restored once, has written since, and its keepers have had time to compare. */
-function hasSettled({ scene, weather }: Evidence, server: SimProcess, reading: Page): boolean {
+function hasSettled({ scene, calm }: Evidence, server: SimProcess, reading: Page): boolean {
   const isOnce = scene.history.rewinds.length === 1 && server.config.peers === undefined;
   const [rewind] = scene.history.rewinds;
   const hasWritten = reading.answer.entries.some(
     ({ bolt, wallMs }) => bolt === server.id && wallMs > server.clock.wallMs(rewind?.atUs ?? 0),
   );
-  const isUndisturbed = !weather.had(/clock/u) && weather.isClear({ fromUs: (rewind?.atUs ?? 0) + 1, toUs: Infinity });
-  return isOnce && hasWritten && isUndisturbed && weather.isCalm(reading);
+  const isUndisturbed =
+    !calm.had(/clock/u) && calm.isClear({ fromUs: (rewind?.atUs ?? 0) + 1, toUs: Infinity }, "servers");
+  return isOnce && hasWritten && isUndisturbed && calm.holds(reading, "members");
 }
 
 /** Whether this server was given the entry, and has lost nothing since. */
 function mustKeep(evidence: Evidence, keeper: SimProcess, due: Due, reading: Page): boolean {
-  const { scene, weather } = evidence;
+  const { scene, calm } = evidence;
   const { server, atUs, linked, handedTo } = due;
   const sinceStart = { fromUs: 0, toUs: reading.toUs };
-  if (wasRewound(evidence, keeper) || weather.hasTwin(keeper.id) || weather.had(/^(?:disk|copy)-/u, sinceStart))
+  if (wasRewound(evidence, keeper) || scene.world.hasTwin(keeper.id) || calm.had(/^(?:disk|copy)-/u, sinceStart))
     return false;
   // A server whose writes wait for its standby keeps nothing meanwhile.
   if (keeper.config.peers?.sync === "one" && keeper.config.peers.standby !== null) return false;
@@ -135,10 +136,10 @@ function mustKeep(evidence: Evidence, keeper: SimProcess, due: Due, reading: Pag
     const isPromotion = ({ to, answer, answeredUs }: (typeof orders)[number]): boolean =>
       to === keeper && answer?.type === "promoted" && (answeredUs ?? Infinity) + witnessedUs < reading.fromUs;
     const isInCharge = !server.isUp() && server.epoch() <= due.epoch + 1 && orders.some(isPromotion);
-    if (due.verb === "leave" || (isInCharge && weather.wasLeftAlone(keeper.name, reading))) return true;
+    if (due.verb === "leave" || (isInCharge && calm.wasLeftAlone(keeper.name, reading))) return true;
   }
-  const span = { fromUs: atUs - 10_000_000, toUs: atUs + witnessedUs + 8 * weather.latencyUs };
+  const span = { fromUs: atUs - 10_000_000, toUs: atUs + witnessedUs + 8 * calm.latencyUs };
   const isEnded = orders.some(({ request, sentUs }) => /^(?:remove|leave)/u.test(request.type) && sentUs <= span.toUs);
   const isKeeper = scene.world.processes.length <= allKeepMax && linked.includes(keeper.id);
-  return isKeeper && !isEnded && span.toUs < reading.fromUs && weather.isClear(span);
+  return isKeeper && !isEnded && span.toUs < reading.fromUs && calm.isClear(span, "servers");
 }

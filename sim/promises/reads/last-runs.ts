@@ -6,14 +6,15 @@ import { mayHaveStopped, type Machine, type Stay } from "./machine-log.ts";
 const queueLength = 20;
 
 export function judgeLastRuns(evidence: Evidence): void {
-  const { log, weather, restUs } = evidence;
+  const { log, calm, restUs } = evidence;
   if (restUs === Infinity || !log.hasAllRuns()) return;
   for (const machine of log.machines.values()) {
     const stay = standingOf(evidence, machine, { fromUs: restUs, toUs: restUs })?.stay;
     if (stay === undefined) continue;
     // Reports are paced, and a bolt that could not write has had its agents wait.
     const lately = { fromUs: restUs - 3 * stay.intervalUs - 60_000_000, toUs: restUs };
-    if (stay.fromUs > lately.fromUs || weather.had(/^(?!resource-fails)/u, lately)) continue;
+    const isDue = stay.fromUs <= lately.fromUs && calm.isClear(lately, "running");
+    if (!evidence.scene.judges("P4 the last run is shown", isDue)) continue;
     judgeState(evidence, machine, stay, lately.fromUs);
     judgeChanges(evidence, machine, stay, lately.fromUs);
   }
@@ -46,7 +47,7 @@ function judgeState({ scene }: Evidence, machine: Machine, stay: Stay, sinceUs: 
     scene.fail("P4", stay.server, `has another state of ${stay.hostname} than its last run left`);
 }
 
-function judgeChanges({ scene, weather }: Evidence, machine: Machine, stay: Stay, untilUs: number): void {
+function judgeChanges({ scene, calm }: Evidence, machine: Machine, stay: Stay, untilUs: number): void {
   const { made, acknowledged } = machine;
   if (machine.enrolledUs > (machine.stays[0]?.fromUs ?? 0)) return;
   const reported = new Set(acknowledged.map(({ run }) => run.startedMs));
@@ -61,7 +62,7 @@ function judgeChanges({ scene, weather }: Evidence, machine: Machine, stay: Stay
     const pushedOut = made[at + queueLength];
     const nextUs = acknowledged.find((one) => one.run.startedMs > run.startedMs)?.atUs ?? Infinity;
     const isDropped = pushedOut !== undefined && startUsOf(machine, pushedOut) < nextUs;
-    if (!wasCutShort && !isDropped && !weather.had(/agent-old-image/u, { fromUs, toUs: Infinity }))
+    if (!wasCutShort && !isDropped && !calm.had(/agent-old-image/u, { fromUs, toUs: Infinity }))
       scene.fail("P4", stay.server, `never heard of a run that changed ${stay.hostname}, or had another result`);
   }
 }

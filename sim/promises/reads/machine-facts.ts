@@ -7,31 +7,34 @@ import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import { factNames, factsFrom, type Facts } from "../../../src/core/policy/facts.ts";
 import type { Scene } from "../judge.ts";
 import type { FactsPeriod, Machine, Stay } from "./machine-log.ts";
-import type { Span, Weather } from "./weather.ts";
+import type { Span, Calm } from "../../world/calm.ts";
 
 /** The faults that lose nothing which a bolt has stored. */
-const lossy = /^(?!(?:crash|restart|partition|isolate|agent-crash|agent-restart|resource-fails|lost-answer)$)/u;
+const lossy =
+  /^(?!(?:crash|restart|partition|isolate|agent-crash|agent-restart|resource-fails|lost-answer|cut-off|order|placement|certificate-ends)$)/u;
 
 /** The facts that every bolt has to know of a machine all through the span; undefined if any may do. */
 export function sureFacts(
-  { weather, scene }: { readonly weather: Weather; readonly scene: Scene },
+  { calm, scene }: { readonly calm: Calm; readonly scene: Scene },
   { periods }: Machine,
   stay: Stay,
   span: Span,
 ): Facts | undefined {
   const last = periods.findLast(({ fromUs }) => fromUs <= span.toUs);
   if (last?.stay !== stay || last.isEarlier) return undefined;
-  const spreadUs = 6 * weather.heartbeatUs;
+  const spreadUs = 6 * calm.heartbeatUs;
   const isSettled = (period: FactsPeriod): boolean =>
     period.stay === stay && period.facts === last.facts && period.settledUs + spreadUs < span.fromUs;
   const isKept = ({ settledUs }: FactsPeriod): boolean => {
     const since = { fromUs: settledUs, toUs: span.toUs };
     const isUnharmed =
-      !scene.history.hasRewoundSince(settledUs) && !weather.had(lossy, since) && weather.hasSameMembers(since);
-    return isUnharmed && weather.isCalm({ fromUs: settledUs, toUs: settledUs + spreadUs });
+      !scene.history.hasRewoundSince(settledUs) && !calm.had(lossy, since) && !calm.had("member", since);
+    return isUnharmed && calm.holds({ fromUs: settledUs, toUs: settledUs + spreadUs }, "members");
   };
   const isTold =
-    isSettled(last) && weather.isCalm({ fromUs: span.fromUs - spreadUs, toUs: span.toUs }) && last.epoch === stay.epoch;
+    isSettled(last) &&
+    calm.holds({ fromUs: span.fromUs - spreadUs, toUs: span.toUs }, "members") &&
+    last.epoch === stay.epoch;
   return isTold || periods.some((period) => isSettled(period) && isKept(period)) ? last.facts : undefined;
 }
 

@@ -13,7 +13,7 @@ import type { Facts } from "../../../src/core/policy/facts.ts";
 import { runPageMax } from "../../../src/core/protocol/durable.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { overlaps, type Span } from "./weather.ts";
+import { overlaps, type Span } from "../../world/calm.ts";
 
 /** The time from the first to the last check-in that one server served under one placement, with one disk. */
 export interface Stay {

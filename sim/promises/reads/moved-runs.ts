@@ -10,7 +10,7 @@ import type { Sourced } from "./sources.ts";
 const fetchUs = 20_000_000;
 
 /** Whether nothing kept the runs from following the machine out of this stay, well before that moment. */
-function wasHandedOver({ scene, weather }: Evidence, machine: Machine, stay: Stay, beforeUs: number): boolean {
+function wasHandedOver({ scene, calm }: Evidence, machine: Machine, stay: Stay, beforeUs: number): boolean {
   const next = machine.stays[machine.stays.indexOf(stay) + 1];
   if (next === undefined || next.fromUs + fetchUs > beforeUs) return false;
   const span = { fromUs: stay.toUs, toUs: next.fromUs + fetchUs };
@@ -19,12 +19,12 @@ function wasHandedOver({ scene, weather }: Evidence, machine: Machine, stay: Sta
       /^(?:remove|leave|join)$/u.test(request.type) && stay.fromUs <= sentUs && sentUs <= span.toUs,
   );
   const isMove = next.placement.fence === stay.placement.fence && machine.enrolledUs <= stay.fromUs;
-  return isMove && !wasParted && weather.latencyUs < 500_000 && weather.isClear(span);
+  return isMove && !wasParted && calm.latencyUs < 500_000 && calm.isClear(span, "servers");
 }
 
 /** Whether the standby that adopted the machine out of this stay had the run in its copy, and time to take it over. */
 function wasAdopted(
-  { weather }: Evidence,
+  { calm }: Evidence,
   machine: Machine,
   stay: Stay,
   { run }: Acknowledged,
@@ -35,16 +35,18 @@ function wasAdopted(
   const { fence, generation } = next.placement;
   const isAdoption = fence === stay.placement.fence + 1 && generation === 0 && machine.enrolledUs <= stay.fromUs;
   const span = { fromUs: next.fromUs, toUs: next.fromUs + fetchUs };
-  return isAdoption && !weather.had(/^copy-/u) && weather.isClear(span, stay.server.name);
+  return (
+    isAdoption && !calm.had(/^copy-/u) && calm.isClear(span, "servers", ({ server }) => server !== stay.server.name)
+  );
 }
 
 /** Whether the run must have come along to a bolt that this answer has read. */
 export function cameAlong(evidence: Evidence, machine: Machine, taken: Acknowledged, reading: Sourced): boolean {
-  const { scene, weather } = evidence;
+  const { scene, calm } = evidence;
   const { answer, fromUs, toUs } = reading;
   const { stays } = machine;
   const keepers = stays.map(({ server }) => server);
-  if (weather.had(/agent-old-image|^clone|thief/u) || scene.history.hasRewoundSince(taken.atUs, keepers, toUs))
+  if (calm.had(/agent-old-image|^clone|thief/u) || scene.history.hasRewoundSince(taken.atUs, keepers, toUs))
     return false;
   const first = stays.findLastIndex((stay) => stay.fromUs <= taken.atUs);
   if (first < 0) return false;
@@ -60,8 +62,8 @@ export function cameAlong(evidence: Evidence, machine: Machine, taken: Acknowled
 
 /** Whether a bolt that is out of the spanner may have taken the only runs of a machine along. */
 function mayHaveKeptRuns(evidence: Evidence, bolt: BoltId, { fromUs, toUs }: Sourced): boolean {
-  const { log, weather } = evidence;
-  if (!log.hasAllMachines() || weather.had(/^(?!resource-fails)/u, { fromUs: 0, toUs })) return true;
+  const { log, calm } = evidence;
+  if (!log.hasAllMachines() || !calm.isClear({ fromUs: 0, toUs }, "running")) return true;
   return [...log.machines.values()].some((machine) =>
     machine.stays.some((stay) => stay.server.id === bolt && !wasHandedOver(evidence, machine, stay, fromUs)),
   );

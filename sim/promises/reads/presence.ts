@@ -9,7 +9,7 @@ import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import { standingOf, type Evidence, type Standing } from "./fleet-truth.ts";
 import type { Machine } from "./machine-log.ts";
 import type { Sourced } from "./sources.ts";
-import type { Span } from "./weather.ts";
+import type { Span } from "../../world/calm.ts";
 
 /** What an answer says of an agent. */
 export interface Shown {
@@ -29,21 +29,22 @@ export function judgePresence(
   row: EnvoyReport,
   shown: Shown,
 ): void {
-  const { scene, log, weather } = evidence;
+  const { scene, log, calm } = evidence;
   const machine = log.machines.get(row.envoy);
   if (machine === undefined || (reading.request.at ?? null) !== null || row.moving !== undefined) return;
   const fail = (text: string): void => scene.fail("P4", reading.server, `${text} ${row.hostname}`);
   const isLive = reading.answer.bolts.some(({ bolt, source }) => bolt === row.bolt && source === "live");
   const knownUs = known.get(row.bolt) ?? 0;
   // A table follows the rows, at worst from another peer some heartbeats later.
-  const span = isLive ? reading : { fromUs: knownUs - 3 * weather.heartbeatUs, toUs: reading.toUs };
-  const standing = isLive || (reading.areAllThere && weather.isCalm(span)) ? standingOf(evidence, machine, span) : null;
+  const span = isLive ? reading : { fromUs: knownUs - 3 * calm.heartbeatUs, toUs: reading.toUs };
+  const standing =
+    isLive || (reading.areAllThere && calm.holds(span, "members")) ? standingOf(evidence, machine, span) : null;
   if (isLive && shown.isRough) fail("has asked the bolt, and knows only roughly when it saw");
   if (standing?.reachability === undefined || standing.stay.server.id !== row.bolt) return;
   if (shown.agent === undefined || shown.seenMs === null) return fail("knows nothing of the agent of");
   const { agent, seenMs } = shown;
   if (!softwareIn(machine, span).some((one) => isSameSoftware(one, agent))) fail("shows another agent for");
-  if (weather.had(/clock/u)) return;
+  if (calm.had(/clock/u)) return;
   const { least, most } = seenBounds(standing, span, shown.isRough);
   if (seenMs < least - slackMs || seenMs > most + slackMs) fail("is wrong about the last check-in of");
   if (standing.reachability === "offline" && row.offlineSinceMs !== seenMs) fail("does not say since when it misses");

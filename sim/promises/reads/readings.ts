@@ -4,7 +4,8 @@ import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { Span } from "./weather.ts";
+import type { Span } from "../../world/calm.ts";
+import type { Assertion, Scene } from "../judge.ts";
 
 export type RequestOf<Type extends AdminRequest["type"]> = Extract<AdminRequest, { type: Type }>;
 export type AnswerOf<Type extends AdminAnswer["type"]> = Extract<AdminAnswer, { type: Type }>;
@@ -33,6 +34,11 @@ export type ReadingOf<Request extends AdminRequest["type"], Answer extends Admin
 >;
 
 export type Walk<Page> = readonly [Page, ...Page[]];
+
+/** Whether an assertion is due that needs all bolts, and calm. */
+export function judgesInCalm(scene: Scene, assertion: Assertion, reading: Reading<unknown, unknown>): boolean {
+  return scene.judges(assertion, reading.areAllThere && scene.world.calm.holds(reading, "members"));
+}
 
 export function readingsOf<Request extends AdminRequest["type"], Answer extends AdminAnswer["type"]>(
   readings: readonly Reading[],

@@ -1,6 +1,6 @@
 /** P5 for the input of lists: a cursor is valid at any bolt for its own order alone, and an offset stands alone. */
 import type { Evidence } from "./fleet-truth.ts";
-import type { Reading } from "./readings.ts";
+import { judgesInCalm, type Reading } from "./readings.ts";
 
 /** The order that a cursor belongs to; null for a request that has no cursors. */
 function orderOf({ request }: Reading): string | null {
@@ -10,7 +10,7 @@ function orderOf({ request }: Reading): string | null {
   return request.type === "runs" ? "runs" : null;
 }
 
-export function judgeRefusals({ scene, weather }: Evidence, readings: readonly Reading[]): void {
+export function judgeRefusals({ scene }: Evidence, readings: readonly Reading[]): void {
   const orders = new Map<string, string | null>();
   for (const reading of readings) {
     const { server, request, answer, members } = reading;
@@ -27,7 +27,7 @@ export function judgeRefusals({ scene, weather }: Evidence, readings: readonly R
     if (code === null && (isBadCursor || isBadOffset || isBadVector)) fail("is answered in spite of wrong input");
     if ((code === "CURSOR_INVALID" && isOwnCursor) || (code === "OFFSET_INVALID" && !isBadOffset))
       fail(`gets ${code} for right input`);
-    if (code === "ANSWERS_MISSING" && reading.areAllThere && weather.isCalm(reading))
+    if (code === "ANSWERS_MISSING" && judgesInCalm(scene, "P5 no question is refused for missing answers", reading))
       fail("lacks answers while all is well");
     if (code === "NOT_A_MEMBER" && members.length > 0) fail("is refused by a member");
     if (cursor !== null && "next" in answer && answer.next === cursor) fail("gets its own cursor back");

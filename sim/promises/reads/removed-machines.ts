@@ -7,11 +7,11 @@ import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import { mayLinger, standingOf, wasTakenOut, type Evidence } from "./fleet-truth.ts";
 import type { Machine } from "./machine-log.ts";
-import { readingsOf, type Reading } from "./readings.ts";
-import type { Span } from "./weather.ts";
+import { judgesInCalm, readingsOf, type Reading } from "./readings.ts";
+import type { Span } from "../../world/calm.ts";
 
 /** The bolts that have declared this machine's bolt dead and then removed the machine, if nothing has undone either. */
-function removersOf({ scene, log, weather }: Evidence, envoy: EnvoyId, { fromUs, toUs }: Span): SimProcess[] {
+function removersOf({ scene, log, calm }: Evidence, envoy: EnvoyId, { fromUs, toUs }: Span): SimProcess[] {
   const { requests } = scene.history;
   const machine = log.machines.get(envoy);
   const isUndoing = ({ request, sentUs }: SentRequest): boolean =>
@@ -26,7 +26,7 @@ function removersOf({ scene, log, weather }: Evidence, envoy: EnvoyId, { fromUs,
     const isUndone =
       requests.some(isUndoing) ||
       scene.history.hasRewoundSince(0, [to], toUs) ||
-      weather.had(/^(?:clone|thief)$/u, { fromUs: 0, toUs });
+      calm.had(/^(?:clone|thief)$/u, { fromUs: 0, toUs });
     return isDead && !isBack && !isUndone && (answeredUs ?? Infinity) < fromUs ? [to] : [];
   });
 }
@@ -37,9 +37,9 @@ export function heirAmong(
   holders: readonly Machine[],
   reading: Reading<unknown, unknown>,
 ): Machine | undefined {
-  const { weather } = evidence;
-  const lately = { fromUs: reading.fromUs - 8 * weather.heartbeatUs, toUs: reading.toUs };
-  const areCopiesTrue = reading.areAllThere && weather.isCalm(reading);
+  const { calm } = evidence;
+  const lately = { fromUs: reading.fromUs - 8 * calm.heartbeatUs, toUs: reading.toUs };
+  const areCopiesTrue = judgesInCalm(evidence.scene, "P5 copies list no removed machine", reading);
   const isGone = (machine: Machine): boolean =>
     removersOf(evidence, machine.agent.id, reading).includes(reading.server) ||
     (areCopiesTrue && wasTakenOut(evidence, machine, lately.fromUs) && !mayLinger(evidence, machine, reading));

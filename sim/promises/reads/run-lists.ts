@@ -12,7 +12,7 @@ import { cameAlong, judgeGaps, runsOfEnvoy, withoutLosses } from "./moved-runs.t
 import { groupBy, lastOf, readingsOf, spanOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { heirAmong } from "./removed-machines.ts";
 import { judgeSources, type Sourced } from "./sources.ts";
-import type { Span } from "./weather.ts";
+import type { Span } from "../../world/calm.ts";
 
 const anyRun = { status: null, sinceMs: null, beforeMs: null };
 
@@ -51,11 +51,11 @@ export function judgeRunReadings(evidence: Evidence, readings: readonly Reading[
 
 /** A bolt that calls a run unknown has read the runs of all. One that lacks answers has still read its own. */
 function judgeNotFound(evidence: Evidence, reading: ReadingOf<"run-show", "refused">): void {
-  const { scene, weather } = evidence;
+  const { scene, calm } = evidence;
   const { server, request, answer } = reading;
   const { code } = answer.refusal;
-  if (code !== "RUN_UNKNOWN" && (code !== "ANSWERS_MISSING" || !weather.wasLeftAlone(server.name, reading))) return;
-  const isCopyEnough = mayHaveDeadBolt(evidence, reading) && !(reading.areAllThere && weather.isCalm(reading));
+  if (code !== "RUN_UNKNOWN" && (code !== "ANSWERS_MISSING" || !calm.wasLeftAlone(server.name, reading))) return;
+  const isCopyEnough = mayHaveDeadBolt(evidence, reading) && !(reading.areAllThere && calm.holds(reading, "members"));
   const bolts = reading.members.map((bolt): EnvoySource => {
     const live = { bolt, name: "", source: "live", ageMs: 0, version: null, why: null } as const;
     if (code === "ANSWERS_MISSING") return bolt === server.id ? live : { ...live, source: "missing", ageMs: null };
@@ -81,7 +81,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"runs", "runs">>): v
     const made = machine?.made.filter(({ startedMs }) => startedMs === run?.startedMs).length ?? Infinity;
     if (made > others.length || !evidence.log.hasAllRuns()) continue;
     const numbers = new Set([run, ...others].map((one) => one?.number));
-    if (numbers.size > others.length && evidence.weather.had(/agent-old-image|agent-clone/u))
+    if (numbers.size > others.length && evidence.calm.had(/agent-old-image|agent-clone/u))
       evidence.scene.excuse("run-reported-again");
     else fail(`has a run of ${machine?.agent.hostname} twice`);
   }
@@ -137,15 +137,11 @@ function hasRotted({ scene }: Evidence, envoy: string, { startedMs }: Run): bool
   return rotten.some((one) => one.envoy === envoy && one.run.startedMs === startedMs);
 }
 
-function wasReplaced(
-  { weather }: Evidence,
-  { acknowledged }: Machine,
-  { run, server, placement }: Acknowledged,
-): boolean {
+function wasReplaced({ calm }: Evidence, { acknowledged }: Machine, { run, server, placement }: Acknowledged): boolean {
   const isRival = (other: Acknowledged): boolean =>
     other.server === server && other.run.number === run.number && other.run.startedMs !== run.startedMs;
   return (
-    weather.had(/agent-old-image/u) &&
+    calm.had(/agent-old-image/u) &&
     acknowledged.some((one) => isRival(one) && !isSamePlacement(one.placement, placement))
   );
 }
@@ -169,9 +165,9 @@ function mayLookOlder({ scene, log }: Evidence, { server, atUs }: Acknowledged, 
 }
 
 /** Whether the standby's copy of this primary has never been replaced by less. */
-function isCopyKept({ scene: { history }, weather }: Evidence, primary: SimProcess): boolean {
+function isCopyKept({ scene: { history }, calm }: Evidence, primary: SimProcess): boolean {
   const wasReseeded = history.requests.some(({ request }) => request.type === "peer-reseed");
-  return !wasReseeded && !weather.had(/copy-/u) && history.rewinds.every(({ server }) => server === primary);
+  return !wasReseeded && !calm.had(/copy-/u) && history.rewinds.every(({ server }) => server === primary);
 }
 
 function mayHaveDeadBolt({ scene }: Evidence, { toUs }: Span): boolean {
@@ -182,7 +178,7 @@ function mayHaveDeadBolt({ scene }: Evidence, { toUs }: Span): boolean {
 
 /** A copy is enough for a bolt that was declared dead, and for no other. A promoted standby reads its own. */
 export function judgeRunSources(evidence: Evidence, reading: Sourced, envoy: string | null, hasGaps = false): void {
-  const { scene, weather } = evidence;
+  const { scene, calm } = evidence;
   const { server, answer, fromUs, toUs, members, silent } = reading;
   judgeSources(evidence, "P4", withoutLosses(evidence, reading, hasGaps));
   const orders = scene.history.requests.filter(({ sentUs }) => sentUs <= toUs);
@@ -196,7 +192,7 @@ export function judgeRunSources(evidence: Evidence, reading: Sourced, envoy: str
       isWithCopy &&
       to === server &&
       given?.type === "promoted" &&
-      weather.wasLeftAlone(server.name, { fromUs: answeredUs ?? 0, toUs }) &&
+      calm.wasLeftAlone(server.name, { fromUs: answeredUs ?? 0, toUs }) &&
       (answeredUs ?? 0) < fromUs
     );
   });
@@ -210,10 +206,10 @@ export function judgeRunSources(evidence: Evidence, reading: Sourced, envoy: str
 
 /** Whether the answer claims to have read a disk, or a copy, that has this run. */
 function hasSource(evidence: Evidence, taken: Acknowledged, { answer, request, fromUs, toUs }: Sourced): boolean {
-  const { scene, weather } = evidence;
+  const { scene, calm } = evidence;
   const { server, atUs, isSynced } = taken;
   const source = answer.bolts.find(({ bolt }) => bolt === server.id);
-  if (source?.source === "missing" || weather.hasTwin(server.id)) return false;
+  if (source?.source === "missing" || scene.world.hasTwin(server.id)) return false;
   const isLost = source === undefined || [fromUs, toUs].some((one) => scene.history.hasForgotten(server, atUs, one));
   if (isLost && (request.bolt ?? null) === null) scene.excuse("runs-lost-with-bolt");
   if (isLost) return false;
@@ -226,8 +222,8 @@ function hasSource(evidence: Evidence, taken: Acknowledged, { answer, request, f
 }
 
 /** The most by which the wall clocks of two servers have differed. */
-function clockSpreadUs({ scene: { world }, weather }: Evidence): number {
-  if (weather.had(/clock/u)) return Infinity;
+function clockSpreadUs({ scene: { world }, calm }: Evidence): number {
+  if (calm.had(/clock/u)) return Infinity;
   const spreadAt = (atUs: number): number => {
     const times = world.processes.map(({ clock }) => clock.wallMs(atUs));
     return Math.max(...times) - Math.min(...times);

@@ -3,7 +3,7 @@ import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { EnvoyReport, EnvoySource, ReadPreference } from "../../../src/core/protocol/envoys.ts";
 import type { PromiseId } from "../judge.ts";
 import type { Evidence } from "./fleet-truth.ts";
-import type { Reading } from "./readings.ts";
+import { judgesInCalm, type Reading } from "./readings.ts";
 
 export type Sourced = Reading<
   {
@@ -19,12 +19,7 @@ export type Sourced = Reading<
 const underWayUs = 10_000_000;
 
 /** `mayLackOthers` says that the answer also rests on servers that it does not name, and one of them may have failed. */
-export function judgeSources(
-  { scene, weather }: Evidence,
-  promise: PromiseId,
-  reading: Sourced,
-  mayLackOthers = false,
-): void {
+export function judgeSources({ scene }: Evidence, promise: PromiseId, reading: Sourced, mayLackOthers = false): void {
   const { server, request, answer, members, silent } = reading;
   const fail = (text: string): void => scene.fail(promise, server, `an answer to ${request.type} ${text}`);
   const named = answer.bolts.map(({ bolt }) => bolt);
@@ -36,18 +31,18 @@ export function judgeSources(
     fail("has a bolt that was not asked for");
   for (const { bolt, source, ageMs, isFinal } of answer.bolts) {
     if (isFinal === true && members.includes(bolt)) fail("takes the copy of a member for final");
-    if (source === "live" && silent.includes(bolt) && !weather.hasTwin(bolt)) fail("calls a silent bolt live");
+    if (source === "live" && silent.includes(bolt) && !scene.world.hasTwin(bolt)) fail("calls a silent bolt live");
     if ((source === "missing") !== (ageMs === null)) fail("gives an age without rows, or rows without an age");
     if (source === "missing" && answer.complete && members.includes(bolt)) fail("lacks a bolt, and says complete");
   }
   if (!answer.complete && !mayLackOthers && answer.bolts.every(({ source }) => source === "live"))
     fail("is all live, and says partial");
-  if (!answer.complete && isOfNow && reading.areAllThere && weather.isCalm(reading))
+  if (isOfNow && judgesInCalm(scene, "P5 an answer is complete", reading) && !answer.complete)
     fail("is partial while all is well");
 }
 
 /** Copies are as recent as the caller asked for, and in calm times lag by a few heartbeats at most. */
-export function judgeCopies({ scene, weather }: Evidence, reading: Sourced, wanted: ReadPreference): void {
+export function judgeCopies({ scene, calm }: Evidence, reading: Sourced, wanted: ReadPreference): void {
   const { server, request, answer } = reading;
   if ((request.at ?? null) !== null) return;
   const fail = (text: string): void => scene.fail("P5", server, `an answer to ${request.type} ${text}`);
@@ -55,10 +50,10 @@ export function judgeCopies({ scene, weather }: Evidence, reading: Sourced, want
     source === "cache" && !isFinal ? (ageMs ?? 0) : [],
   );
   const oldestMs = Math.max(-1, ...agesMs);
-  judgeAges({ scene, weather }, reading);
-  if (request.type === "envoys") judgeAfterOrders({ scene, weather }, reading);
+  judgeAges({ scene, calm }, reading);
+  if (request.type === "envoys") judgeAfterOrders({ scene, calm }, reading);
   const { staleAfterUs } = server.config;
-  const staleMs = Math.max(staleAfterUs ?? 0, 3 * weather.heartbeatUs) / 1_000;
+  const staleMs = Math.max(staleAfterUs ?? 0, 3 * calm.heartbeatUs) / 1_000;
   const mostMs = Math.min(
     wanted.maxAgeMs ?? (wanted.source === "fanout" ? -1 : Infinity),
     wanted.fresh ? staleMs : Infinity,
@@ -67,14 +62,14 @@ export function judgeCopies({ scene, weather }: Evidence, reading: Sourced, want
   const isAnyAge = wanted.source !== "fanout" && wanted.maxAgeMs === null && !wanted.fresh;
   if (!answer.complete && isAnyAge && answer.bolts.every(({ source }) => source !== "missing"))
     fail("has all that was asked for, and says partial");
-  if (1_000 * oldestMs > 4 * weather.heartbeatUs && reading.areAllThere && weather.isCalm(reading))
+  if (judgesInCalm(scene, "P5 copies are recent", reading) && 1_000 * oldestMs > 4 * calm.heartbeatUs)
     fail("rests on an old copy while all is well");
 }
 
 /** The copy of a bolt that is down is at least as old as its outage, also if it comes from a disk or from a third bolt. */
-function judgeAges({ scene, weather }: Pick<Evidence, "scene" | "weather">, reading: Sourced): void {
+function judgeAges({ scene, calm }: Pick<Evidence, "scene" | "calm">, reading: Sourced): void {
   const { server, answer, fromUs, toUs, silent, downSinceUs } = reading;
-  if (weather.had(/clock|pause|^slow|delay|reorder|replay|clone|thief/u, { fromUs: 0, toUs })) return;
+  if (calm.had(/clock|pause|^slow|delay|reorder|replay|clone|thief/u, { fromUs: 0, toUs })) return;
   for (const { bolt, name, source, ageMs } of answer.bolts) {
     const author = scene.world.byId(bolt);
     if (source !== "cache" || author === undefined || !silent.includes(bolt)) continue;
@@ -89,7 +84,7 @@ function judgeAges({ scene, weather }: Pick<Evidence, "scene" | "weather">, read
 const shownForUs = 100_000_000;
 
 /** Whether the bolt that answers has lately carried out an order about the machines of this one, and all is well. */
-function wasOrdered({ scene, weather }: Pick<Evidence, "scene" | "weather">, reading: Sourced, bolt: BoltId): boolean {
+function wasOrdered({ scene, calm }: Pick<Evidence, "scene" | "calm">, reading: Sourced, bolt: BoltId): boolean {
   const { server, request, fromUs, toUs, areAllThere } = reading;
   if (request.type === "envoy-show" || (request.at ?? null) !== null || !areAllThere) return false;
   // More changes than one message has are left to the regular exchange.
@@ -101,7 +96,9 @@ function wasOrdered({ scene, weather }: Pick<Evidence, "scene" | "weather">, rea
       (answer.type === "taken-out" && answer.bolt === bolt && answer.missing.length === 0) ||
       (answer.type === "published" && answer.isNew && answer.row !== null) ||
       (answer.type === "pushed" && order.type === "push" && order.bolt === bolt);
-    return isAbout && scene.world.byId(bolt)?.status()?.phase === "member" && weather.isCalm({ fromUs: sentUs, toUs });
+    return (
+      isAbout && scene.world.byId(bolt)?.status()?.phase === "member" && calm.holds({ fromUs: sentUs, toUs }, "members")
+    );
   });
 }
 
@@ -110,7 +107,7 @@ function isOlderThan({ fromUs, toUs }: Sourced, ageMs: number | null): boolean {
 }
 
 /** After an order, the copy of a bolt that it concerns is no older than the question. */
-export function judgeAfterOrders(evidence: Pick<Evidence, "scene" | "weather">, reading: Sourced): void {
+export function judgeAfterOrders(evidence: Pick<Evidence, "scene" | "calm">, reading: Sourced): void {
   const { server, answer } = reading;
   for (const { bolt, name, source, ageMs } of answer.bolts) {
     if (source === "cache" && isOlderThan(reading, ageMs) && wasOrdered(evidence, reading, bolt))
@@ -120,7 +117,7 @@ export function judgeAfterOrders(evidence: Pick<Evidence, "scene" | "weather">, 
 
 /** For each bolt that all these answers have rows of, the moment up to which they claim to know it. */
 export function knownUpTo(evidence: Evidence, readings: readonly Sourced[]): ReadonlyMap<BoltId, number> {
-  const { weather } = evidence;
+  const { calm } = evidence;
   const known = new Map<BoltId, number>();
   for (const { bolt } of readings[0]?.answer.bolts ?? []) {
     const moments = readings.map((reading) => {
@@ -130,12 +127,12 @@ export function knownUpTo(evidence: Evidence, readings: readonly Sourced[]): Rea
       // `judgeAfterOrders` reports a copy that admits to be older.
       if (!isOlderThan(reading, ageMs) && wasOrdered(evidence, reading, bolt)) return fromUs;
       // A copy is as old as its heartbeat, whose age a bolt can tell only if no clock and no queue deceives it.
-      const isAgeTrue = !weather.had(/clock|pause|^slow|delay|reorder|replay|wipe|lose-disk|^old-image/u, {
+      const isAgeTrue = !calm.had(/clock|pause|^slow|delay|reorder|replay|wipe|lose-disk|^old-image/u, {
         fromUs: 0,
         toUs,
       });
-      const claimedUs = fromUs - 1_100 * (ageMs ?? 0) - 2 * weather.heartbeatUs;
-      return isAgeTrue ? claimedUs : Math.min(claimedUs, calmCopyUs(weather, fromUs, toUs));
+      const claimedUs = fromUs - 1_100 * (ageMs ?? 0) - 2 * calm.heartbeatUs;
+      return isAgeTrue ? claimedUs : Math.min(claimedUs, calmCopyUs(calm, fromUs, toUs));
     });
     const upToUs = Math.min(...moments);
     if (!Number.isNaN(upToUs)) known.set(bolt, upToUs);
@@ -143,6 +140,6 @@ export function knownUpTo(evidence: Evidence, readings: readonly Sourced[]): Rea
   return known;
 }
 
-function calmCopyUs(weather: Evidence["weather"], fromUs: number, toUs: number): number {
-  return weather.isCalm({ fromUs, toUs }) ? fromUs - 8 * weather.heartbeatUs : 0;
+function calmCopyUs(calm: Evidence["calm"], fromUs: number, toUs: number): number {
+  return calm.holds({ fromUs, toUs }, "members") ? fromUs - 8 * calm.heartbeatUs : 0;
 }

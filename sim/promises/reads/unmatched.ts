@@ -21,7 +21,7 @@ export function judgeEnrolled(
 
 /** A publish names only machines without a line. In calm times it counts all that have been served for a while. */
 export function judgeUnmatched(evidence: Evidence): void {
-  const { scene, log, weather } = evidence;
+  const { scene, log, calm } = evidence;
   for (const { to, request, answer, sentUs, answeredUs } of scene.history.requests) {
     if (request.type !== "config-publish" || answer?.type !== "published") continue;
     const policy = decodePolicy(request.policy);
@@ -29,9 +29,10 @@ export function judgeUnmatched(evidence: Evidence): void {
     const { count = 0, hostnames = [] } = answer.unmatched ?? {};
     if (hostnames.some((name) => resourcesFor(policy, name) !== null))
       scene.fail("P4", to, "warns at a publish of a machine that has a line");
-    const span = { fromUs: sentUs - 8 * weather.heartbeatUs, toUs: answeredUs ?? sentUs };
+    const span = { fromUs: sentUs - 8 * calm.heartbeatUs, toUs: answeredUs ?? sentUs };
     const isOneSpanner = scene.world.processes.length === 1 || answer.row !== null;
-    if (!isOneSpanner || !weather.isCalm(span)) continue;
+    if (!scene.judges("P4 a publish counts the machines without a line", isOneSpanner && calm.holds(span, "members")))
+      continue;
     const genesis = to.status()?.genesis;
     const unmatched = [...log.machines.values()].flatMap((machine) => {
       const stay = standingOf(evidence, machine, span)?.stay;

@@ -13,7 +13,7 @@ import { isDryRun, outcomeOf } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
 import type { Machine, Stay } from "./machine-log.ts";
-import type { Span } from "./weather.ts";
+import type { Span } from "../../world/calm.ts";
 
 /** The bolts that are asked. */
 const askedMax = 3;
@@ -30,14 +30,14 @@ interface Left {
 }
 
 export function judgeUnserved(evidence: Evidence, audit: Audit): void {
-  const { scene, log, weather } = evidence;
+  const { scene, log, calm } = evidence;
   const mayBeGone = scene.history.requests.some(({ request }) =>
     /^(?:takeover|promote|remove|leave)/u.test(request.type),
   );
-  if (!mayBeGone || audit.quietUs < 8 * weather.heartbeatUs || log.machines.size >= envoyPageMax) return;
+  if (!mayBeGone || audit.quietUs < 8 * calm.heartbeatUs || log.machines.size >= envoyPageMax) return;
   for (const server of audit.running.filter(isMember).slice(0, askedMax)) {
     const status = server.status();
-    if (status === null || weather.hasTwin(server.id)) continue;
+    if (status === null || scene.world.hasTwin(server.id)) continue;
     const peers = audit.running.filter((one) => isMember(one) && one.status()?.digest === status.digest);
     const linked = peers.filter(({ id }) => status.bolts.some((bolt) => bolt.id === id && bolt.linkUp !== false));
     const readPreference = { source: "fanout", maxAgeMs: null, fresh: false } as const;
@@ -82,11 +82,11 @@ function leftBehind(
   status: StatusReport,
   peers: readonly SimProcess[],
 ): Left | null {
-  const { scene, weather } = evidence;
+  const { scene, calm } = evidence;
   const stay = machine.stays.at(-1);
   const held = machine.agent.saved?.receipt.message;
   if (stay === undefined || held === undefined || !isSamePlacement(held.placement, stay.placement)) return null;
-  const isOdd = machine.isCloned || machine.hostnames.size > 1 || weather.had(/agent-old-image|^clone|^thief/u);
+  const isOdd = machine.isCloned || machine.hostnames.size > 1 || calm.had(/agent-old-image|^clone|^thief/u);
   if (isOdd || held.genesis !== status.genesis || machine.enrolledUs > stay.fromUs) return null;
   if (takeOutsOf(evidence, machine, { fromUs: 0, toUs: Infinity }).length > 0) return null;
   const bolt = status.bolts.find(({ id }) => id === stay.server.id);
@@ -103,28 +103,27 @@ function leftBehind(
 }
 
 /** Whether a server has surely stored the machine: by its bolt's heartbeats, or in a copy that had to be whole. */
-function isWitness({ scene: { history }, weather }: Evidence, server: SimProcess, stay: Stay): boolean {
+function isWitness({ scene: { history }, calm }: Evidence, server: SimProcess, stay: Stay): boolean {
   const hasLost = (one: SimProcess): boolean => history.hasRewoundSince(0, [one]);
-  if (hasLost(server) || hasLost(stay.server) || weather.latencyUs > 500_000) return false;
+  if (hasLost(server) || hasLost(stay.server) || calm.latencyUs > 500_000) return false;
   const joinedUs = (one: SimProcess): number =>
     history.requests.findLast(({ to, request, answer }) => {
       return to === one && !isDryRun(request) && (answer?.type === "joined" || answer?.type === "founded");
     })?.answeredUs ?? Infinity;
   const isUndisturbed = (span: Span): boolean =>
-    weather.isClear(span) &&
+    calm.isClear(span, "servers") &&
     history.requests.every((sent) => {
       const isChange = /^(?:remove|leave|reconfigure)/u.test(sent.request.type) && outcomeOf(sent) !== "refused";
       return !isChange || sent.sentUs > span.toUs;
     });
   const fromUs = Math.max(stay.fromUs, joinedUs(server), joinedUs(stay.server));
-  if (isUndisturbed({ fromUs, toUs: fromUs + spreadHeartbeats * weather.heartbeatUs }) && fromUs < Infinity)
-    return true;
+  if (isUndisturbed({ fromUs, toUs: fromUs + spreadHeartbeats * calm.heartbeatUs }) && fromUs < Infinity) return true;
   const isPromoted = history.requests.some(({ to, request, answer }) => {
     const isWithCopy = request.type === "promote" && !request.withoutCopy && !request.dryRun;
     return isWithCopy && to === server && answer?.type === "promoted" && answer.target === stay.server.id;
   });
   const isSynced = stay.server.config.peers?.sync === "one" && fromUs === stay.fromUs;
-  return isPromoted && isSynced && isUndisturbed({ fromUs, toUs: fromUs }) && !weather.had(/copy/u);
+  return isPromoted && isSynced && isUndisturbed({ fromUs, toUs: fromUs }) && !calm.had(/copy/u);
 }
 
 function judgeLeft(

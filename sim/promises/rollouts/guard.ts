@@ -28,7 +28,6 @@ const plainFaults: ReadonlySet<string> = new Set([
   "stop",
   "power-cut",
   "restart",
-  "resource-fails",
   "agent-crash",
   "agent-restart",
   "agent-crash-at-write",
@@ -246,12 +245,13 @@ export class Guards implements Judge {
 
   /** A bolt of the machine's list that has run at the same address since that moment, with no fault in between. */
   #boltInReach({ envoy }: Course, sinceUs: number): SimProcess | undefined {
-    const { world, history } = this.#scene;
-    const isTroubled = history.events.some(
-      (event) =>
-        "fault" in event && !plainFaults.has(event.fault) && !("until" in event && (event.until ?? Infinity) < sinceUs),
+    const { world } = this.#scene;
+    const isClear = world.calm.isClear(
+      { fromUs: sinceUs, toUs: Infinity },
+      "running",
+      ({ cause }) => !plainFaults.has(cause),
     );
-    if (isTroubled || envoy.saved?.isRemoved !== false) return undefined;
+    if (!isClear || envoy.saved?.isRemoved !== false) return undefined;
     return (envoy.saved.fallback?.message.endpoints ?? []).flatMap(({ bolt, addresses, tlsPin }) => {
       const server = world.byId(bolt);
       if (server?.status()?.phase !== "member" || this.#around.unchangedUs(server) < world.loop.nowUs - sinceUs)

@@ -71,7 +71,8 @@ export class Halts implements RolloutJudge {
     const { nowUs } = this.#around;
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     const withinUs = 6 * this.#scene.scenario.bolts.checkin + 2 * pauseUs + 15_000_000;
-    if (this.#around.linksCalmUs() < withinUs) return;
+    if (!this.#scene.judges("R1 harm halts a rollout in time", this.#around.calm.clearForUs("links") >= withinUs))
+      return;
     for (const course of this.#courses.all()) {
       const { envoy, service, hostname } = course;
       const harm = envoy.machine.harms().find(({ sinceUs }) => sinceUs < nowUs - withinUs);
@@ -160,7 +161,7 @@ export class Halts implements RolloutJudge {
     if (why === "taken-back")
       return this.#publications.hasAuthors() || envoy.machine.hasUndone ? null : "has refused nothing";
     const sinceUs = Math.min(rollout.startedUs, givings.get(fingerprint)?.atUs ?? Infinity);
-    const isCalm = this.#around.calmUs() > this.#around.nowUs - sinceUs + 15_000_000;
+    const isCalm = this.#around.calm.clearForUs("running") > this.#around.nowUs - sinceUs + 15_000_000;
     return isCalm && !harms.includes("cuts-off") && this.#courses.steadyUs(course) > 0 ? "was never silent" : null;
   }
 
@@ -180,7 +181,7 @@ export class Halts implements RolloutJudge {
       if (
         course.envoy.heldUntilUs >= 0 &&
         course.heardUnheldUs < silentUs &&
-        this.#around.linksCalmUs() > this.#around.nowUs - course.heardUnheldUs
+        this.#around.calm.clearForUs("links") > this.#around.nowUs - course.heardUnheldUs
       )
         return false;
       return !course.envoy.isCutOff() || (course.service?.lastUs ?? 0) > silentUs;

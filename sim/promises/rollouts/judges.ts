@@ -1,7 +1,5 @@
 /** The judges of R1 to R3 and R5. R4 is judged with P3, in ../policy/machines.ts. */
 import type { Scenario } from "../../scenario/grammar.ts";
-import { orderIn } from "../../world/orders.ts";
-import { outcomeOf } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import type { Publications } from "../policy/publications.ts";
 import { Surroundings } from "../trouble/surroundings.ts";
@@ -24,9 +22,6 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
   rollouts.judges.push(new Waves(scene, courses), halts, new Progress(scene, publications, courses, around), told);
   const observer: Judge = {
     onEvent: (event) => around.onEvent(event),
-    onAnswer: (sent) => {
-      if (orderIn(sent.request)?.dryRun === false && outcomeOf(sent) !== "refused") around.onOrder();
-    },
     check: () => around.sample(),
     reaches: () => rollouts.all().flatMap((rollout) => reachOf(rollout, courses) ?? []),
   };

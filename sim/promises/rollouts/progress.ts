@@ -42,7 +42,7 @@ export class Progress implements RolloutJudge {
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     const waveUs = 3 * rollout.bakeUs(brief.wave) + 8 * this.#scene.scenario.bolts.checkin + 2 * pauseUs;
     if (nowUs - standing.sinceUs < waveUs + 4 * this.#around.heartbeatUs() + 15_000_000) return;
-    if (!this.#around.isAtRest(waveUs) || !this.#isWhole(server)) return;
+    if (!this.#around.judgesAtRest("R2 a rollout advances or says why not", waveUs) || !this.#isWhole(server)) return;
     standing.sinceUs = Infinity;
     this.#judgeHold(sight, waveUs);
   }

@@ -10,7 +10,7 @@ import { shareKey, type SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Audit, Scene } from "../judge.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
-import { hasMoves, isCalmSince, spareUs } from "../policy/patience.ts";
+import { spareUs } from "../policy/patience.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Course, Courses } from "./courses.ts";
 import { changedIds } from "./plan-twin.ts";
@@ -49,9 +49,18 @@ export class Told implements RolloutJudge {
     if (brief !== undefined) return void this.#running.set(server, { rollout, wave: brief.wave });
     const last = this.#running.get(server);
     this.#running.delete(server);
-    if (last?.rollout !== rollout || !this.#isUnmoved(server) || shareKey(this.#scene.world.processes)) return;
+    if (
+      last?.rollout !== rollout ||
+      !this.#isUnmoved(server, rollout.startedUs) ||
+      shareKey(this.#scene.world.processes)
+    )
+      return;
     // Only a bolt that is in touch must have had the reports about the last wave.
-    this.#judgeFinalCounts(server, rollout, isCalmSince(this.#scene, rollout.startedUs) ? Infinity : last.wave);
+    this.#judgeFinalCounts(
+      server,
+      rollout,
+      this.#scene.world.calm.holdsSince(rollout.startedUs, "fleet") ? Infinity : last.wave,
+    );
   }
 
   audit(audit: Audit): void {
@@ -258,17 +267,19 @@ export class Told implements RolloutJudge {
   }
 
   #isPlain(server: SimProcess, sinceUs: number): boolean {
-    return this.#isUnmoved(server) && isCalmSince(this.#scene, sinceUs);
+    const isPlain = this.#isUnmoved(server, sinceUs) && this.#scene.world.calm.holdsSince(sinceUs, "fleet");
+    return this.#scene.judges("P2 a rollout counts its machines exactly", isPlain);
   }
 
   /** Whether all machines have stayed with their bolts, and all those are in the spanner of this server. */
-  #isUnmoved(server: SimProcess): boolean {
+  #isUnmoved(server: SimProcess, sinceUs: number): boolean {
     const { world, history } = this.#scene;
     const isFellow = (one: SimProcess): boolean =>
       one.config.policyAccept === null && (one === server || (one.genesis() ?? "") === server.genesis());
     const owners = world.envoys.map((envoy) => world.byId(envoy.placement()?.owner ?? server.id));
     const isWhole = history.rewinds.length === 0 && owners.every((one) => one !== undefined && isFellow(one));
-    const isSteady = !hasMoves(this.#scene) && this.#courses.areAllPlain();
+    const since = { fromUs: sinceUs - world.calm.settlingUs("fleet"), toUs: Infinity };
+    const isSteady = !world.calm.had("move", since) && this.#courses.areAllPlain();
     return isWhole && isSteady && world.processes.every(({ config }) => config.policyAccept === null);
   }
 }

@@ -27,7 +27,7 @@ export function judgeBolts(look: Look, scene: Scene): void {
   if (status.phase !== "member" && status.phase !== "standalone") return;
   for (const peer of peers) {
     judgeSilence(look, peer, world);
-    if (look.around.isAtRest()) judgeHealthy(look, peer);
+    if (look.around.judgesAtRest("P10 a healthy bolt is shown as healthy")) judgeHealthy(look, peer);
   }
   judgeClocks(look, peers);
   if (status.mode === "spanner") judgeReach(look, peers, segmentsOf(scenario));
@@ -53,13 +53,13 @@ function judgeSilence(look: Look, peer: BoltReport, { conditions }: SimWorld): v
   const goneUs = Math.min(...machines.map((one) => (one.isUp() && !one.isPaused() ? 0 : around.unchangedUs(one))));
   const isCut = ({ index }: SimProcess): boolean =>
     conditions.link(index, server.index).cutsStreams || conditions.link(server.index, index).cutsStreams;
-  const cutUs = machines.every(isCut) ? around.steadyUs() : 0;
+  const cutUs = machines.every(isCut) ? around.calm.steadyForUs() : 0;
   const awakeUs = around.unchangedUs(server);
   if (Math.min(Math.max(goneUs, cutUs), awakeUs) > linkLostUs + around.delayUs)
     look.expect(peer.linkUp === false, () => `shows a link to ${name}, which cannot be reached`);
   // A heartbeat that was held up on its way, or is replayed, is younger to its receiver than it is.
   const lateUs = linkLostUs + 2 * around.delayUs;
-  const mayBeLate = around.hasHad("replay", "pause", "slow") && around.steadyUs() < goneUs;
+  const mayBeLate = around.hasHad("replay", "pause", "slow") && around.calm.steadyForUs() < goneUs;
   if (!mayBeLate && (Math.min(goneUs, awakeUs) - lateUs) * (1 - driftMax) > 1_000 * dueMs)
     look.expect(isSilent, () => `does not mark ${name} as stale, which has been gone for ${goneUs / 1e6} s`);
   if (isSilent && status.mode === "spanner" && !around.isNewTo(server, peer.id))
@@ -146,7 +146,7 @@ function judgeReach(look: Look, peers: readonly BoltReport[], segments: readonly
     expectCheck(look, "isolation", "no other bolt is heard", "failed");
   const isUsed = server.config.multicast && peers.length > 0;
   look.expect((status.multicastWorks !== null) === isUsed, () => `says multicastWorks: ${status.multicastWorks}`);
-  if (!isUsed || !around.isAtRest()) return;
+  if (!isUsed || !around.judgesAtRest("P10 multicast is shown as it is")) return;
   const isHeard = ({ index, config }: SimProcess): boolean =>
     config.multicast && (segments[index] ?? 0) === (segments[server.index] ?? 0);
   const senders = peers.filter(({ id }) => around.withKey(id).some((one) => one.isUp() && isHeard(one)));
@@ -159,7 +159,7 @@ function judgeReach(look: Look, peers: readonly BoltReport[], segments: readonly
 function judgeClocks(look: Look, peers: readonly BoltReport[]): void {
   const { server, around, problems } = look;
   // A heartbeat that a loss has delayed may arrive after the fault, and makes its author's clock look late.
-  const calmUs = Math.min(around.calmUs(), around.linksCalmUs() - retransmittedUsMax);
+  const calmUs = Math.min(around.calm.clearForUs("running"), around.calm.clearForUs("links") - retransmittedUsMax);
   const heardUs = Math.min(around.clocksSteadyUs() - clockReadUs, calmUs, around.unchangedUs(server));
   const slackMs = 50 + (3 * around.delayUs) / 1_000;
   const skews = peers.flatMap(({ id, name, ageMs, skewMs, marks }) => {

@@ -81,7 +81,7 @@ export class DamageShown {
   #hasRead(server: SimProcess, { around }: Look): boolean {
     const checked = this.#checked.get(server.name);
     const isChecked = checked?.epoch === server.epoch() && around.nowUs - checked.atUs > lookUs;
-    return isChecked || around.steadyUs() > readingUs;
+    return isChecked || around.calm.steadyForUs() > readingUs;
   }
 
   #judgeDatabase(look: Look): void {

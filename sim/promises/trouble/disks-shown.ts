@@ -53,13 +53,14 @@ export class DisksShown {
     const isHanging = isUnsettled && around.nowUs - waiting.sinceUs > hungUs;
     if (failedUs !== null) expectCheck(look, "disk", "a write has failed", "failed");
     else if (isHanging) expectCheck(look, "disk", "a write has waited for more than 10 s", "failed");
-    else if (!around.hasHad("disk-slow", "pause", "slow") || around.isAtRest()) expectNoCheck(look, "disk");
+    else if (!around.hasHad("disk-slow", "pause", "slow") || around.judgesAtRest("P10 a disk that has recovered is ok"))
+      expectNoCheck(look, "disk");
     for (const { id, name, marks, linkUp } of status.bolts) {
       const peer = id === server.id || around.withKey(id).length > 1 ? undefined : world.byId(id);
       const sinceUs = peer?.isUp() === true ? (this.#disks[peer.index]?.failedUs ?? null) : null;
       if (sinceUs === null || linkUp !== true || around.fellowOf(server, id) === null) continue;
       // A stream that is being lost, or has just come back, has not carried the news yet.
-      const isKnown = Math.min(around.nowUs - sinceUs, around.steadyUs()) > 30_000_000 + around.heartbeatUs();
+      const isKnown = Math.min(around.nowUs - sinceUs, around.calm.steadyForUs()) > 30_000_000 + around.heartbeatUs();
       if (isKnown)
         look.expect(marks.includes("disk failed"), () => `does not show that the disk of ${name} has failed`);
     }
@@ -90,7 +91,7 @@ export class DisksShown {
     );
     if (streamLossPerMillion + streamCorruptPerMillion + badMemoryPerMillion > 0) return;
     const sentUs = Math.max(disk.reportedUs, disk.linkedUs.get(server.id) ?? 0);
-    if (Math.min(around.nowUs - sentUs, around.steadyUs()) <= 2_000_000 + around.delayUs) return;
+    if (Math.min(around.nowUs - sentUs, around.calm.steadyForUs()) <= 2_000_000 + around.delayUs) return;
     const [trouble] = disk.report.damagedCopies.includes(server.id) ? ["copy-damaged"] : disk.report.states;
     if (trouble === undefined) expectNoCheck(look, check);
     else

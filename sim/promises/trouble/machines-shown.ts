@@ -99,7 +99,7 @@ export class MachinesShown {
     const online = own.envoys - own.offline;
     look.expect(online <= reachable, () => `counts ${online} machines as online; at most ${reachable} are`);
     const restUs = 3 * server.config.checkinUs;
-    if (!around.isAtRest(restUs) || around.hasHad("agent-clone")) return;
+    if (!around.judgesAtRest("P10 failing machines are counted", restUs) || around.hasHad("agent-clone")) return;
     const settled = present.flatMap(([envoy, { servedUs }]) => {
       const report = this.#reports.get(envoy);
       return report !== undefined && report.atUs < around.nowUs - restUs && servedUs > report.atUs ? [report] : [];
@@ -144,7 +144,9 @@ export class MachinesShown {
     const { moving = 0, overdue } = status;
     if (this.#moving.get(server)?.count !== moving) this.#moving.set(server, { count: moving, sinceUs: around.nowUs });
     const dueUs = silentIntervals * server.config.checkinUs * (1 + slackShare) + slackUs;
-    const isDue = around.nowUs - (this.#moving.get(server)?.sinceUs ?? 0) > dueUs && around.isAtRest(dueUs);
+    const isDue =
+      around.nowUs - (this.#moving.get(server)?.sinceUs ?? 0) > dueUs &&
+      around.judgesAtRest("P10 a machine that stays between bolts counts as offline", dueUs);
     const counted = overdue?.offline ?? 0;
     look.expect(
       counted <= moving && (!isDue || moving === 0 || counted > 0),
@@ -178,7 +180,7 @@ export class MachinesShown {
     const { server, status, around } = look;
     if (this.#own.get(server)?.text !== textOf(own))
       this.#own.set(server, { text: textOf(own), sinceUs: around.nowUs });
-    if (!around.isAtRest(3 * server.config.checkinUs)) return;
+    if (!around.judgesAtRest("P10 bolts know each other's counts", 3 * server.config.checkinUs)) return;
     for (const { id, name, counters } of status.bolts) {
       const fellow = id === server.id ? null : around.fellowOf(server, id);
       const now = fellow?.status.bolts.find((bolt) => bolt.id === id)?.counters;

@@ -64,7 +64,10 @@ function judgePair(look: Look, world: SimWorld): void {
     const isLinked = status.bolts.some(({ id, linkUp }) => id === bolt && linkUp === true);
     if (!isLinked && (bolt === null || !around.isNewTo(server, bolt)))
       expectCheck(look, check, `${name} cannot be reached`);
-    const fellow = bolt === null || !around.isAtRest() ? null : around.fellowOf(server, bolt);
+    const fellow =
+      bolt === null || !around.judgesAtRest("P10 a healthy pair is shown as healthy")
+        ? null
+        : around.fellowOf(server, bolt);
     if (fellow === null || state !== "paired") continue;
     expectNoCheck(look, check);
     // After a restore the copy may have diverged, which lasts until an operator reseeds it.
@@ -106,7 +109,7 @@ function judgeLag(look: Look, standby: SimProcess): void {
 /** The warning of one hostname at both servers ends when the wrong machine is removed. */
 function judgeConflicts({ status, around, history, expect }: Look, world: SimWorld): void {
   const conflicts = status.pair?.conflicts ?? [];
-  if (conflicts.length === 0 || !around.isAtRest()) return;
+  if (conflicts.length === 0 || !around.judgesAtRest("P10 a conflict in a pair is real")) return;
   if (!history.requests.some((sent) => sent.request.type === "take-out" && outcomeOf(sent) === "confirmed")) return;
   const shared = world.processes.flatMap((one) => one.status()?.sharedHostnames ?? []);
   const served = world.envoys.filter((one) => one.isHealthy() && one.refusal === null && one.servedPlacement !== null);
@@ -140,10 +143,10 @@ function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void 
   const lateUs = 4 * around.delayUs + confirmedUs;
   const slackUs = 1_000 * skewMs + lateUs;
   // The last word of the primary may have been held up by a cut, a pause or a slow disk.
-  const offUs = primary.isUp() || around.hasHad("disk-slow", "slow") ? 0 : around.steadyUs();
+  const offUs = primary.isUp() || around.hasHad("disk-slow", "slow") ? 0 : around.calm.steadyForUs();
   const isHealthy =
     state === "paired" &&
-    around.isAtRest() &&
+    around.judgesAtRest("P10 a copy is shown as it is") &&
     !around.mayHaveTwoHistories() &&
     around.fellowOf(server, bolt) !== null &&
     !mayHaveOverrunLog(primary);

@@ -9,12 +9,9 @@ import type { Fault } from "../../scenario/fault-forms.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
-import type { Scene } from "../judge.ts";
+import type { Assertion, Scene } from "../judge.ts";
+import type { Calm } from "../../world/calm.ts";
 
-/** Faults that change something again and again while they last. */
-const restless: ReadonlySet<Fault["fault"]> = new Set(["flapping", "swizzle", "crash-loop", "agent-crash-loop"]);
-/** A bolt whose disk has failed twice waits a minute before it restarts, and streams are dialled every 15 s. */
-const recoveryUs = 90_000_000;
 /** The manual gives a peer this long to connect after a start or an admission. */
 const connectingUs = 10_000_000;
 
@@ -40,13 +37,6 @@ export class Surroundings {
   readonly #reloads: { readonly sent: SentRequest; readonly intervalUs: number }[][] = [];
   readonly #acquaintances: Acquaintances[] = [];
   readonly #faults = new Set<Fault["fault"]>();
-  /** The moments at which begun faults begin or end; some lie ahead. */
-  #changesUs: number[] = [];
-  #changedUs = 0;
-  /** The end of the last fault, and of the last one of servers or links; either may lie ahead. */
-  #troubledUs = 0;
-  #linksTroubledUs = 0;
-  #orderedUs = 0;
   #clocksChangedUs = 0;
   #delayUs: number;
   #heartbeatUs: number | null = null;
@@ -55,6 +45,10 @@ export class Surroundings {
     const { latency, between = latency } = scene.scenario.network;
     this.#scene = scene;
     this.#delayUs = Math.max(latency.max, between.max);
+  }
+
+  get calm(): Calm {
+    return this.#scene.world.calm;
   }
 
   get nowUs(): number {
@@ -70,20 +64,11 @@ export class Surroundings {
     if (!("fault" in event)) return;
     const endUs = ("until" in event ? event.until : undefined) ?? event.at;
     this.#faults.add(event.fault);
-    this.#changesUs.push(endUs);
-    this.#changedUs = Math.max(this.#changedUs, restless.has(event.fault) ? endUs : event.at);
-    this.#troubledUs = Math.max(this.#troubledUs, endUs);
-    if (!("envoys" in event)) this.#linksTroubledUs = Math.max(this.#linksTroubledUs, endUs);
     if (event.fault.startsWith("clock")) this.#clocksChangedUs = Math.max(this.#clocksChangedUs, endUs);
     if (event.fault === "delay") this.#delayUs += event.by.max;
     if (event.fault === "reorder") this.#delayUs += event.by;
     // A pause may be over before the next sample.
     if (event.fault === "pause") this.#lives.length = 0;
-  }
-
-  /** Called when an order that is no dry run is given, and when it is answered. */
-  onOrder(): void {
-    this.#orderedUs = this.nowUs;
   }
 
   onStart(server: SimProcess, intervalUs: number): void {
@@ -97,13 +82,8 @@ export class Surroundings {
 
   sample(): void {
     const { nowUs } = this;
-    const { processes, conditions } = this.#scene.world;
+    const { processes } = this.#scene.world;
     this.#heartbeatUs = null;
-    if (this.#changesUs.some((atUs) => atUs <= nowUs)) {
-      this.#changedUs = Math.max(this.#changedUs, nowUs);
-      this.#changesUs = this.#changesUs.filter((atUs) => atUs > nowUs);
-    }
-    let isTroubled = conditions.rules().length > 0;
     for (const server of processes) {
       const life = this.#lives[server.index];
       const isPaused = server.isPaused();
@@ -111,16 +91,12 @@ export class Surroundings {
       const isWaiting = server.isUp() && server.outline() === null;
       if (life?.epoch !== server.epoch() || life.isPaused !== isPaused || life.isWaiting !== isWaiting) {
         this.#lives[server.index] = { epoch: server.epoch(), isPaused, isWaiting, sinceUs: nowUs };
-        this.#changedUs = Math.max(this.#changedUs, nowUs);
-        isTroubled = true;
       }
       this.#acquaintancesOf(server);
       if (server.processor?.isSlowed() === true) this.#slowedUs[server.index] = nowUs;
       // A processor that is behind without a fault is as good as one with it.
       if (!isPaused && server.isSlow()) this.#faults.add("slow");
-      isTroubled ||= server.isSlow() || server.disk.fault !== "none" || server.disk.slowUs > 0 || server.copies.isFull;
     }
-    if (isTroubled) this.#linksTroubledUs = Math.max(this.#linksTroubledUs, nowUs);
   }
 
   /** Whether the server has just started or just learned of this peer, and need not complain of its silence yet. */
@@ -161,21 +137,6 @@ export class Surroundings {
     return Math.min(this.unchangedUs(server), this.nowUs - (this.#slowedUs[server.index] ?? 0));
   }
 
-  /** How long no fault has begun or ended, and no server has started or stopped. */
-  steadyUs(): number {
-    return this.nowUs - this.#changedUs;
-  }
-
-  /** How long there has been no fault but servers and machines that stay off. */
-  calmUs(): number {
-    return Math.min(this.steadyUs(), this.nowUs - this.#troubledUs, this.linksCalmUs());
-  }
-
-  /** As `calmUs`, whatever happens to machines. */
-  linksCalmUs(): number {
-    return this.nowUs - this.#linksTroubledUs;
-  }
-
   clocksSteadyUs(): number {
     const { nowUs } = this;
     const isFrozen = ({ clock }: SimProcess): boolean => clock.wallMs(nowUs) === clock.wallMs(nowUs + 1_000_000);
@@ -200,10 +161,10 @@ export class Surroundings {
     return (this.#heartbeatUs ??= Math.max(...processes.flatMap((one) => this.intervalsUs(one))));
   }
 
-  /** Whether faults and orders have been over for so long that all bolts have found each other, and `moreUs` longer. */
-  isAtRest(moreUs = 0): boolean {
-    const quietUs = Math.min(this.calmUs(), this.nowUs - this.#orderedUs);
-    return quietUs >= recoveryUs + 4 * this.heartbeatUs() + 10 * this.#delayUs + moreUs;
+  /** Whether an assertion is due that needs calm without any order, and `moreUs` of it. */
+  judgesAtRest(assertion: Assertion, moreUs = 0): boolean {
+    const dueUs = this.calm.settlingUs("rest") + 10 * this.#delayUs + moreUs;
+    return this.#scene.judges(assertion, this.calm.clearForUs("rest") >= dueUs);
   }
 
   /** The machines that have this key: more than one after a clone or a theft. */

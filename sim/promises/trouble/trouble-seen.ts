@@ -10,7 +10,6 @@ import { agentsStartedBy } from "../../scenario/bounds.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
-import { orderIn } from "../../world/orders.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
@@ -62,13 +61,11 @@ export class TroubleSeen implements Judge {
     const { request } = sent;
     this.#tokens.onRequest(sent);
     this.#damage.onRequest(sent);
-    if (orderIn(request)?.dryRun === false) this.#around.onOrder();
     if (request.type === "reconfigure" && !request.dryRun)
       this.#around.onReload(sent, 1_000 * request.settings.tier1Ms);
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
-    if (orderIn(sent.request)?.dryRun === false) this.#around.onOrder();
     this.#tokens.onAnswer(sent, answer);
     if (judgedAnswers.has(answer.type)) this.#judgeAnswer(sent.to, sent.request, answer, sent.sentUs);
   }
@@ -158,7 +155,7 @@ export class TroubleSeen implements Judge {
   /** Two servers that run with one key are marked by some bolt within eight heartbeats. */
   #judgeClones({ server, status, around, expect }: Look): void {
     const twins = around.withKey(server.id).filter((one) => one.status()?.phase === "member");
-    if (twins.length < 2 || around.calmUs() < 8 * around.heartbeatUs() + 15_000_000) return;
+    if (twins.length < 2 || around.calm.clearForUs("running") < 8 * around.heartbeatUs() + 15_000_000) return;
     const witnesses = status.bolts.flatMap(({ id }) => (id === server.id ? [] : around.withKey(id)));
     const views = witnesses.flatMap((one) => one.status()?.bolts.filter(({ id }) => id === server.id) ?? []);
     if (views.length === 0) return;

@@ -35,7 +35,7 @@ export class TwinsShown {
     for (const { envoy, hostname } of duplicates) {
       const seen = this.#seen.get(envoy);
       // The news may have waited for a link or for a paused bolt.
-      const lateUs = Math.min(around.nowUs - (seen?.atUs ?? 0), around.calmUs()) - around.delayUs;
+      const lateUs = Math.min(around.nowUs - (seen?.atUs ?? 0), around.calm.clearForUs("running")) - around.delayUs;
       const isRecent = seen !== undefined && lateUs < 3.5 * seen.intervalUs + 5_000_000;
       look.expect(isRecent, () => `marks ${hostname} as a duplicate, and no two such machines were seen of late`);
       expectCheck(look, `envoy ${hostname}`, "two machines use one key");
@@ -45,7 +45,7 @@ export class TwinsShown {
       const agoUs = around.nowUs - atUs;
       if (agoUs > 2 * intervalUs || agoUs < 1_000_000 + around.delayUs || epoch !== by.epoch()) continue;
       const isLinked =
-        around.linksCalmUs() > agoUs + intervalUs + 30_000_000 &&
+        around.calm.clearForUs("links") > agoUs + intervalUs + 30_000_000 &&
         (this.#relinkedUs.get(server) ?? 0) < atUs - intervalUs - around.delayUs &&
         around.fellowOf(server, by.id) !== null;
       const isShown = duplicates.some((one) => one.envoy === envoy);

@@ -70,7 +70,7 @@ function judgeParts(look: Look, parts: readonly Part[], isComplete: boolean, too
   const { server, status, around } = look;
   look.expect(isComplete === parts.every(({ missing }) => missing === null), () => `says complete: ${isComplete}`);
   look.expect(new Set(parts.map(({ bolt }) => bolt)).size === parts.length, () => "has the answer of one bolt twice");
-  const isAtRest = around.isAtRest(tookUs);
+  const isAtRest = around.judgesAtRest("P10 the views of other bolts are true", tookUs);
   for (const { bolt, name, missing, says } of parts) {
     look.expect((missing === null) === (says !== null), () => `has an answer of ${name} that it calls ${missing}`);
     const isOff = around.withKey(bolt).every((one) => !one.isUp() && around.unchangedUs(one) > tookUs);
