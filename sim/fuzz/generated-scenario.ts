@@ -1,6 +1,6 @@
 /**
  * Generates a random scenario from a seed: a world comes about, events follow, and at the end all faults are over and
- * an operator repairs what needs him. The scenario is fair, which means that any violation in it is a bug in the bolts.
+ * an operator repairs what needs him and takes the spanner through an exercise.
  */
 import { parseDuration } from "../../src/adapters/yaml/units.ts";
 import { contentText } from "../scenario/content-text.ts";
@@ -13,7 +13,7 @@ import { ScenarioRandom } from "./scenario-random.ts";
 import { admissions, enrollments, growth } from "./first-steps.ts";
 import { fleetTheme } from "./fleet-events.ts";
 import { invitesTheme } from "./invite-events.ts";
-import { lastingFaults } from "./lasting-faults.ts";
+import { lastingFaults, pileUpTheme } from "./lasting-faults.ts";
 import { membershipTheme } from "./membership-events.ts";
 import { policyTheme } from "./policy-events.ts";
 import { processEvents } from "./process-events.ts";
@@ -38,6 +38,7 @@ import { rolloutsTheme } from "./themes/rollouts.ts";
 import { troubleTheme } from "./themes/trouble.ts";
 import { upgradesTheme } from "./themes/upgrades.ts";
 import { drawWorld, usualIntervals, type BoltSettings, type RunSettings, type Shape } from "./world-plan.ts";
+import { disastersIn, surplusDisasters, type Tier } from "./tiers.ts";
 
 const standbyTheme: Theme = (context) => {
   const { world, random } = context;
@@ -81,12 +82,13 @@ const themesByTopic = {
   freezes: [freezesTheme, rolloutsTheme, fleetTheme],
   conditions: [conditionsTheme, policyTheme],
   expansion: [expansionTheme, policyTheme],
+  "pile-ups": [pileUpTheme],
 } as const satisfies Readonly<Record<string, readonly Theme[]>>;
 
 export type Topic = keyof typeof themesByTopic;
 export const allTopics = Object.keys(themesByTopic) as Topic[];
-/** The topics that take turns unless some are named. They need no git history, and so are the same on every machine. */
-export const topics: Topic[] = allTopics.filter((topic) => topic !== "releases");
+/** The topics that take turns unless some are named. They need no git history, and hold one disaster at most. */
+export const topics: Topic[] = allTopics.filter((topic) => topic !== "releases" && topic !== "pile-ups");
 
 /** The topics whose themes any seed may draw. A further topic changes neither their turns nor their scenarios. */
 export const basicTopics = Object.keys(mixedTopics) as Topic[];
@@ -121,7 +123,7 @@ const beginMs = 60_000;
 /** The same topic and seed always give the same scenario. */
 export function generateScenario(about: Topic, seed: number): GeneratedScenario {
   const random = new ScenarioRandom(seed);
-  const own: readonly Theme[] = themesByTopic[about];
+  const own: readonly Theme[] = [...(about === "pile-ups" ? themesByTopic[random.pick(topics)] : []), ...themesByTopic[about]];
   const shape = drawShape(own, random);
   const others = mixedThemes.filter((theme) => {
     if (own.includes(theme)) return false;
@@ -142,13 +144,15 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
     return isOwn ? [some, some] : [some];
   });
   const planned = [...plans.flatMap((plan) => plan.groups ?? []), ...drawEvents(lists, context)];
-  const careless = carelessOrders(planned, random.pick([0, 0, 15, 50]), context);
-  const activates = random.percent(60);
-  const before = withDryRuns([...first, ...planned, ...careless], random);
   const teller = plans.slice(0, own.length).find(({ epilogues }) => epilogues !== undefined);
-  const told = [...before, ...(teller === undefined ? [] : drawEpilogues(teller, before, context))];
+  const epilogues = teller === undefined ? [] : drawEpilogues(teller, planned, context);
   const ending = own.length > 0 ? plans[0]?.ending : undefined;
-  const groups = [...told, ...(ending === undefined ? [] : drawEnding(ending, told, context))];
+  const late = [...epilogues, ...(ending === undefined ? [] : drawEnding(ending, [...planned, ...epilogues], context))];
+  const surplus = surplusDisasters(about === "pile-ups" ? [] : [...planned, ...late], disasterPercent(about), random);
+  const kept = planned.filter((group) => !surplus.has(group));
+  const careless = carelessOrders(kept, random.pick([0, 0, 15, 50]), context);
+  const activates = random.percent(60);
+  const groups = [...withDryRuns([...first, ...kept, ...careless], random), ...late.filter((group) => !surplus.has(group))];
   return {
     about,
     seed,
@@ -161,6 +165,17 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
     activates,
     eventGroups: groups,
   };
+}
+
+/** Of the scenarios that have drawn disasters, the share that keeps one. */
+function disasterPercent(about: Topic): number {
+  return about === "releases" ? 0 : about === "damage" ? 100 : 70;
+}
+
+export function tierOf({ about, eventGroups }: GeneratedScenario): Tier {
+  if (about === "releases") return "mixed";
+  if (about === "pile-ups") return "pile-up";
+  return eventGroups.some((group) => disastersIn(group) > 0) ? "disaster" : "ordinary";
 }
 
 /** Some of the stories or none. The first begins when the bolts have had time to recover from the faults. */
@@ -276,6 +291,8 @@ export function fileContent(generated: GeneratedScenario): object {
     bolts: { count: servers, ...bolts },
     settle: momentText(settleMs(bolts)),
     steps: steps.toSorted((a, b) => a.atMs - b.atMs).map(({ atMs, event }) => ({ at: momentText(atMs), ...event })),
+    exercise: ["repair", "list", "enroll", "publish", "push", "drain", "remove", "list", "doctor"],
+    ...(about === "pile-ups" && { pile_up: true }),
   };
 }
 

@@ -3,7 +3,9 @@
  * address. A group has the steps that the manual asks for at once; the step `repair` at the end does the rest.
  */
 import type { Server } from "./actors.ts";
-import { marked, momentAfter, momentText, type EventGenerator, type GeneratorContext } from "./event-group.ts";
+import { type EventGroup, marked, momentAfter, momentText, type EventGenerator, type GeneratorContext } from "./event-group.ts";
+import { nextGroup } from "./swarm.ts";
+import type { Theme } from "./theme.ts";
 
 /** Members without a fault that have been there from the beginning, and are in no pair. */
 export function unpaired({ actors, world, nowMs }: GeneratorContext): Server[] {
@@ -84,3 +86,12 @@ const moved: EventGenerator = (context) => {
 };
 
 export const lastingFaults: readonly EventGenerator[] = [diskLost, restored, restored, cloned, stolen, flooded, moved];
+
+/** Two to four disasters, beside those that the other themes draw. */
+export const pileUpTheme: Theme = (context) => {
+  const { random, nowMs, faultsEndMs } = context;
+  const momentsMs = Array.from({ length: random.between(2, 4) }, () => random.between(nowMs, faultsEndMs - 1));
+  const draw = (atMs: number): EventGroup | null =>
+    nextGroup([[diskLost, restored, restored, cloned, stolen]], { ...context, nowMs: atMs });
+  return { events: [], groups: momentsMs.toSorted((a, b) => a - b).map(draw).filter((group) => group !== null) };
+};

@@ -238,10 +238,14 @@ export class Checker {
       const recording = world.recordings.linesOf(process.name);
       if (recording !== undefined) this.#report(process, replayFindings(recording, world.signatures));
     }
-    for (const { process, bug, atUs, event } of world.bugs) {
-      this.#add({ oracle: "bug", atUs, event, bolt: process.name, text: bug.message });
-    }
+    this.reportBugs();
     return this.#violations.list();
+  }
+
+  /** Reports the failed assertions of bolts. */
+  reportBugs(): void {
+    for (const { process, bug, atUs, event } of this.#world?.bugs ?? [])
+      this.#add({ oracle: "bug", atUs, event, bolt: process.name, text: bug.message });
   }
 
   /** I1 at the end of a run in which two servers run with one key: every other member serves its machines. */

@@ -37,6 +37,7 @@ import { mixesReleases } from "../scenario/releases.ts";
 import { serversApart, whyUnjudged } from "./unjudged.ts";
 import { ScenarioRun } from "./scenario-run.ts";
 import { limitations } from "../invariants/gen/limitations.ts";
+import { playExercise } from "./exercise/tasks.ts";
 
 /** Options of a run. */
 export interface PlayOptions {
@@ -131,11 +132,13 @@ export function beginPlay(scenario: Scenario, options: PlayOptions): Playing {
   let atUs = everyUs;
   /** Plays until the next check and makes it. False if none is due until that moment. */
   const checkBy = (untilUs: number): boolean => {
+    // The audit lets time pass without checks.
+    while (atUs < world.loop.nowUs) atUs += everyUs;
     if (atUs > untilUs) return false;
     world.run(atUs);
     checker.check();
     run.model.check();
-    expectations.check(atUs);
+    if (atUs <= endUs) expectations.check(atUs);
     options.onCheck?.(atUs, run);
     atUs += everyUs;
     return true;
@@ -144,7 +147,7 @@ export function beginPlay(scenario: Scenario, options: PlayOptions): Playing {
     while (checkBy(untilUs));
     world.run(untilUs);
   };
-  return {
+  const playing: Playing = {
     run,
     advance,
     step(untilUs) {
@@ -161,15 +164,17 @@ export function beginPlay(scenario: Scenario, options: PlayOptions): Playing {
         if (options.failsFast === true && checker.violations().length > 0)
           return verdictOf(run, options, [], world.loop.nowUs);
       }
-      return judgeEnd(run, expectations, options, endUs);
+      return judgeEnd(playing, expectations, options, endUs);
     },
   };
+  return playing;
 }
 
 /** How long after the end of a run an answer may still arrive. */
 const lastAnswerUs = 1_000_000;
 
-function judgeEnd(run: ScenarioRun, expectations: Expectations, options: PlayOptions, endUs: number): Verdict {
+function judgeEnd(playing: Playing, expectations: Expectations, options: PlayOptions, endUs: number): Verdict {
+  const { run } = playing;
   const { scenario, world, checker } = run;
   world.run(endUs);
   expectations.check(endUs);
@@ -187,11 +192,18 @@ function judgeEnd(run: ScenarioRun, expectations: Expectations, options: PlayOpt
   for (const pair of run.pairs) pair.finish(healthy, scenario.settle);
   checker.finish(healthy, run.pending(), scenario.settle, apart);
   if (hasClones && apart.length === 0) checker.finishBesideClones(scenario.settle);
-  // The audit lets the world run on. Its events are no part of the scenario, and so not of its fingerprint.
-  const verdict = verdictOf(run, options, refusals, endUs);
-  world.loop.probe = null;
+  // The audit lets the world run on. Unless an exercise follows, its events are no part of the run and its fingerprint.
+  const { exercise } = scenario;
+  const settled = exercise === undefined ? verdictOf(run, options, refusals, endUs) : null;
+  if (settled !== null) world.loop.probe = null;
   // Its judges take every server that runs for a part of the whole.
-  if (options.skipsAudit !== true) run.model.audit(apart.length === 0 ? healthy : [], scenario.settle);
+  const whole = apart.length === 0 ? healthy : [];
+  if (options.skipsAudit !== true) run.model.audit(whole, scenario.settle);
+  if (exercise !== undefined && checker.violations().length === 0) {
+    playExercise(playing, exercise, whole.length > 0);
+    checker.reportBugs();
+  }
+  const verdict = settled ?? verdictOf(run, options, refusals, 1_000 * Math.ceil(world.loop.nowUs / 1_000));
   const violations = checker.violations();
   const names = apart.map(({ name }) => name).join(", ");
   const why = unjudged ?? (names === "" ? null : `of ${names}, apart from the spanner`);

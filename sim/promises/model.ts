@@ -19,7 +19,7 @@ const answerWithinUs = 60_000_000;
 
 export class Model {
   readonly history = new History();
-  readonly #scene: Scene;
+  readonly scene: Scene;
   readonly #judges: readonly Judge[];
   readonly #ofInputs: readonly Judge[];
   readonly #ofChecks: readonly Judge[];
@@ -28,7 +28,7 @@ export class Model {
     const scene = { ...surroundings, history: this.history };
     const subjects = [policyJudges, enrollmentJudges, memberJudges, readJudges, troubleJudges, pauseJudges];
     const judges = [...subjects.flatMap((of) => of(scene)), searchJudge(scene)];
-    this.#scene = scene;
+    this.scene = scene;
     this.#judges = judges;
     this.#ofInputs = judges.filter((judge) => judge.onInput !== undefined);
     this.#ofChecks = judges.filter((judge) => judge.check !== undefined);
@@ -55,13 +55,13 @@ export class Model {
 
   onEvent(event: ScenarioEvent): void {
     this.history.events.push(event);
-    if ("fault" in event) noteFault(this.#scene.world.calm, event);
+    if ("fault" in event) noteFault(this.scene.world.calm, event);
     for (const judge of this.#judges) judge.onEvent?.(event);
   }
 
   /** Enters a request into the history. Returns the function that enters its answer. */
   onRequest(to: SimProcess, request: AdminRequest): (answer: AdminAnswer) => void {
-    const { loop, calm } = this.#scene.world;
+    const { loop, calm } = this.scene.world;
     const sent: SentRequest = { to, epoch: to.epoch(), request, sentUs: loop.nowUs, answer: null, answeredUs: null };
     this.history.requests.push(sent);
     noteRequest(calm, request);
@@ -94,7 +94,7 @@ export class Model {
   }
 
   #ask(server: SimProcess, request: AdminRequest): AdminAnswer | null {
-    const { world } = this.#scene;
+    const { world } = this.scene;
     const untilUs = world.loop.nowUs + answerWithinUs;
     const answers: AdminAnswer[] = [];
     world.ask(server, request, (answer) => answers.push(answer));

@@ -106,6 +106,9 @@ const network = z.strictObject({
 export const eventSchema = z.union([stepSchema, faultSchema]);
 export type ScenarioEvent = z.infer<typeof eventSchema>;
 
+export const exerciseSteps = ["repair", "list", "enroll", "publish", "push", "drain", "remove", "doctor"] as const;
+export type ExerciseStep = (typeof exerciseSteps)[number];
+
 export const scenarioSchema = z.strictObject({
   name: z.string().min(1).max(100).describe("A short title."),
   about: z.string().max(2_000).optional().describe("Its purpose."),
@@ -129,6 +132,15 @@ export const scenarioSchema = z.strictObject({
   steps: z.array(eventSchema).max(10_000).describe("Steps and faults, in any order."),
   expect: z.array(expectationSchema).max(1_000).default([]).describe("States that have to hold."),
   settle: span("0s", "30d").prefault("5m").describe("How long everything is left alone after the last step."),
+  exercise: z
+    .array(z.enum(exerciseSteps))
+    .max(50)
+    .optional()
+    .describe("Steps that an operator takes in turn after the run has settled. Each has to work."),
+  pile_up: z
+    .boolean()
+    .optional()
+    .describe("It holds several disasters, so only what must survive those is judged, and the exercise if it can be."),
 });
 
 /** `loadScenario` adds the folders that its steps publish. They may hold secrets, so they are never written out. */

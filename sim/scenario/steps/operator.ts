@@ -133,7 +133,7 @@ export function typed(
 }
 
 /** The first page of all envoys by hostname. */
-export function listRequest(at: string | null, source: ReadSource): AdminRequest {
+export function listRequest(at: string | null, source: ReadSource): Extract<AdminRequest, { type: "envoys" }> {
   const which = { bolt: null, filter: allEnvoys, sort: "hostname", descending: false } as const;
   return {
     type: "envoys",

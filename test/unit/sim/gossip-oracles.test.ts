@@ -6,7 +6,6 @@ import { Spreading } from "../../../sim/invariants/spreading.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import { playLines } from "../../support/play-lines.ts";
 
-const calmUs = 90_000_000;
 const calmPair = [
   "name: two",
   "bolts: {count: 2, tier1: 5s}",
@@ -23,8 +22,9 @@ test("SM-9 I19 a row that a linked bolt lacks after seconds is reported, unless 
   const { run } = playLines(calmPair);
   const { world } = run;
   const b1 = run.bolt("b1");
-  const findingsAfter = (quietUs: number): unknown => {
-    const spreading = new Spreading();
+  const findingsAfter = (hasFault: boolean): unknown => {
+    const spreading = new Spreading(() => undefined, (_, isDue) => isDue);
+ if (hasFault) world.calm.disturb({ cause: "loss", scope: "server" });
     world.ask(b1, { type: "invite", ttlMs: 60_000, bound: null, dryRun: false }, () => undefined);
     const roster = required(b1.bolt(), "b1 is down").roster;
     const size = roster.size();
@@ -34,10 +34,10 @@ test("SM-9 I19 a row that a linked bolt lacks after seconds is reported, unless 
     const stored = { type: "stored", ticket: 0, signed: [{ type: "row", row: neverSent }] };
     spreading.watch(b1, stored as never, [], world);
     world.run(world.loop.nowUs + 4_000_000);
-    return spreading.check(world, quietUs).map(([{ name }, finding]) => [name, finding]);
+    return spreading.check(world).map(([{ name }, finding]) => [name, finding]);
   };
-  expect(findingsAfter(calmUs)).toEqual([["b2", ["I19", "lacks a row of the kind mint seconds after b1 wrote it"]]]);
-  expect(findingsAfter(1_000_000)).toEqual([]);
+  expect(findingsAfter(false)).toEqual([["b2", ["I19", "lacks a row of the kind mint seconds after b1 wrote it"]]]);
+  expect(findingsAfter(true)).toEqual([]);
 });
 
 test("SM-9 I20 a recording that lacks steps is reported", () => {

@@ -1,0 +1,30 @@
+/** The tiers of the fault model (docs/concepts/fault-model.md): how many disasters a random scenario may hold. */
+import { traitsOf } from "../scenario/fault-forms.ts";
+import type { EventGroup, EventInput } from "./event-group.ts";
+import type { ScenarioRandom } from "./scenario-random.ts";
+
+export type Tier = "ordinary" | "disaster" | "pile-up" | "mixed";
+
+function isDisaster(event: EventInput): boolean {
+  if ("fault" in event) return traitsOf(event.fault).isDisaster === true;
+  return event.do === "restore" || event.do === "lose-files" || event.do === "tamper-journal";
+}
+
+/** A cut is the answer to a theft, and so stands for one. Two bolts that remove each other are a pile-up. */
+export function disastersIn(group: EventGroup): number {
+  const events = group.map(({ event }) => event);
+  const removals = events.filter((event) => "do" in event && (event.do === "remove" || event.do === "remove-signed"));
+  const isMutual = removals.some((one) => one.on !== one.bolt && removals.some(({ on, bolt }) => on === one.bolt && bolt === one.on));
+  const hasCut = removals.some(({ cut }) => cut !== undefined);
+  return Math.max(events.filter(isDisaster).length, isMutual ? 2 : Number(hasCut));
+}
+
+/**
+ * The groups that have to go so that at most one disaster is left, which happens in `percent` of the scenarios that
+ * have drawn any. A long story is rarer than a single fault, and so is kept more often.
+ */
+export function surplusDisasters(groups: readonly EventGroup[], percent: number, random: ScenarioRandom): Set<EventGroup> {
+  const lots = groups.flatMap((group) => (disastersIn(group) === 1 ? group.map(() => group) : []));
+  const kept = random.percent(percent) ? random.pickAny(lots) : undefined;
+  return new Set(groups.filter((group) => group !== kept && disastersIn(group) > 0));
+}

@@ -1,0 +1,90 @@
+/**
+ * The operator of an exercise, which follows the judged end of a run. He takes one step after the other, and waits for
+ * the result of each. Nothing is broken any more, so a refusal or a result that does not come breaks P11.
+ */
+import type { z } from "zod";
+import { micros } from "../../../src/core/kernel/time.ts";
+import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
+import { Spanner } from "../../promises/repaired/spanner.ts";
+import { faultSchema } from "../../scenario/fault-forms.ts";
+import type { eventSchema, ScenarioEvent } from "../../scenario/grammar.ts";
+import { stepSchema, successOf } from "../../scenario/steps.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { OperatorAnswer, ScenarioRun } from "../scenario-run.ts";
+
+type Untimed<Event> = Event extends unknown ? Omit<Event, "at"> : never;
+type EventInput = Untimed<z.input<typeof eventSchema>>;
+
+/** The run, as far as an exercise moves it on. */
+export interface Stage {
+  readonly run: ScenarioRun;
+  advance(untilUs: number): void;
+  insert(event: ScenarioEvent): void;
+}
+
+/** Ends an exercise, with what did not work. */
+export class ExerciseFailed extends Error {
+  override readonly name: string = "ExerciseFailed";
+}
+
+export class Exercise {
+  readonly spanner: Spanner;
+  readonly #stage: Stage;
+  #turn: number;
+
+  constructor(stage: Stage) {
+    this.spanner = new Spanner(stage.run.model.scene);
+    this.#stage = stage;
+    this.#turn = stage.run.world.loop.trace.count();
+  }
+
+  /** One of these, and another one next time. The first choice differs between runs. */
+  inTurn<Item>(items: readonly Item[]): Item | undefined {
+    return items[this.#turn++ % items.length];
+  }
+
+  /** The name of the member that gets the next order. */
+  anyMember(): string {
+    return this.inTurn(this.spanner.members)?.name ?? "";
+  }
+
+  /** Plays a step or fault, and waits until its requests are answered. */
+  play(input: EventInput): ScenarioEvent {
+    const { run } = this.#stage;
+    const parsed = ("do" in input ? stepSchema : faultSchema).parse({ ...input, at: "0s" });
+    const event = { ...parsed, at: micros(Math.ceil(run.world.loop.nowUs) + 1_000) };
+    this.#stage.insert(event);
+    this.await(() => run.pending().map((what) => `${what} gets no answer`)[0] ?? null, 10_000);
+    return event;
+  }
+
+  /** Plays a step that has to succeed. Returns its last answer. */
+  order(input: Extract<EventInput, { do: string }>): AdminAnswer | null {
+    const { answers, model } = this.#stage.run;
+    const id = `exercise-${model.history.events.length}`;
+    const step = this.play({ ...input, id });
+    const answer = model.history.requests.at(-1)?.answer ?? null;
+    if ("do" in step && answers.get(id) === successOf(step)) return answer;
+    const why = answer?.type === "refused" ? `: ${answer.refusal.message}` : "";
+    throw new ExerciseFailed(`${input.do} ends with ${answers.get(id)}${why}`);
+  }
+
+  ask(server: SimProcess, request: AdminRequest): OperatorAnswer {
+    const answers: OperatorAnswer[] = [];
+    this.#stage.run.ask(server, request, (answer) => answers.push(answer));
+    this.await(() => (answers.length > 0 ? null : `${request.type} on ${server.name} gets no answer`), 10_000);
+    return answers[0] ?? { type: "no process" };
+  }
+
+  /** Lets time pass until `whyNot` is null, for at most the settling time. The pauses grow, since looking is dear. */
+  await(whyNot: () => string | null, firstPauseUs = 1_000_000): void {
+    const { loop, calm } = this.#stage.run.world;
+    const untilUs = loop.nowUs + calm.settlingUs("fleet");
+    for (let pauseUs = firstPauseUs; ; pauseUs = Math.ceil(1.5 * pauseUs)) {
+      const why = whyNot();
+      if (why === null) return;
+      if (loop.nowUs >= untilUs) throw new ExerciseFailed(why);
+      this.#stage.advance(Math.min(untilUs, loop.nowUs + pauseUs));
+    }
+  }
+}

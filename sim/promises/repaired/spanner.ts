@@ -1,0 +1,98 @@
+/** P11 for lists: the servers and machines that a settled run has left, which every list has to equal. */
+import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { outcomeOf } from "../history.ts";
+import type { Scene } from "../judge.ts";
+import { serverOf } from "../policy/patience.ts";
+
+export function enrolledAs({ saved, hostname }: SimEnvoy): string {
+  return saved?.receipt.message.hostname ?? hostname;
+}
+
+export class Spanner {
+  readonly scene: Scene;
+  /** The running members. If the run has left several spanners, this is the largest. */
+  readonly members: readonly SimProcess[];
+  /** The machines that the exercise has removed. */
+  readonly removed = new Set<SimEnvoy>();
+  readonly #served = new Set<SimEnvoy>();
+
+  constructor(scene: Scene) {
+    const serving = scene.world.processes.filter((one) => /^(?:member|standalone)$/u.test(one.outline()?.phase ?? ""));
+    const spanners = serving.map((one) => serving.filter((other) => other === one || (lists(one, other) && lists(other, one))));
+    this.scene = scene;
+    this.members = spanners.toSorted((a, b) => b.length - a.length)[0] ?? [];
+  }
+
+  /** The machines that a member serves. Whoever was among them once has to stay so, until it is removed. */
+  machines(): SimEnvoy[] {
+    for (const envoy of this.scene.world.envoys) if (this.serverOf(envoy) !== undefined) this.#served.add(envoy);
+    return [...this.#served].filter((envoy) => !this.removed.has(envoy));
+  }
+
+  serverOf(envoy: SimEnvoy): SimProcess | undefined {
+    const server = serverOf(this.scene, envoy);
+    return this.members.find((one) => one === server);
+  }
+
+  /** The machines that are off, cut off or refused. */
+  absentMachines(): SimEnvoy[] {
+    const served = new Set(this.machines());
+    return this.scene.world.envoys.filter((envoy) => !served.has(envoy) && !this.removed.has(envoy));
+  }
+
+  /** What is wrong with a list of all machines; null if nothing is. */
+  whyWrong(rows: readonly EnvoyReport[]): string | null {
+    const unmatched = new Map(rows.map((row) => [row.envoy, row]));
+    const twice = rows.find((row) => unmatched.get(row.envoy) !== row);
+    if (twice !== undefined) return `has ${twice.hostname} twice`;
+    const served = new Set(this.machines());
+    for (const envoy of [...served, ...this.absentMachines()]) {
+      const row = unmatched.get(envoy.id);
+      unmatched.delete(envoy.id);
+      const why = served.has(envoy) ? this.#whyNotServed(envoy, row) : this.#whyNotAbsent(envoy, row);
+      if (why !== null) return why;
+    }
+    const [stray] = unmatched.values();
+    return stray === undefined ? null : `has ${stray.hostname}, which is not in the fleet`;
+  }
+
+  #whyNotServed(envoy: SimEnvoy, row: EnvoyReport | undefined): string | null {
+    const hostname = enrolledAs(envoy);
+    if (row === undefined) return `lacks ${hostname}`;
+    if (row.moving !== undefined && envoy.hasForgottenAdoption) {
+      this.scene.excuse("restored-while-moving");
+      return null;
+    }
+    if (row.hostname !== hostname) return `has ${hostname} as ${row.hostname}`;
+    const server = this.serverOf(envoy);
+    if (row.bolt !== server?.id) return `has ${hostname} at ${row.boltName}, and ${server?.name ?? "nobody"} serves it`;
+    const state = (["moving", "unserved", "duplicate"] as const).find((mark) => row[mark] !== undefined) ?? row.reachability;
+    return state === "online" ? null : `has ${hostname} as ${state}, and it checks in`;
+  }
+
+  #whyNotAbsent(envoy: SimEnvoy, row: EnvoyReport | undefined): string | null {
+    const hostname = enrolledAs(envoy);
+    const isSilent = !envoy.isUp() || envoy.isCutOff();
+    if (row !== undefined) {
+      const isOnline = row.reachability === "online" && row.unserved === undefined && row.moving === undefined;
+      return isOnline && isSilent ? `has ${hostname} as online, and it is off` : null;
+    }
+    const { history } = this.scene;
+    const owner = this.members.find(({ id }) => id === envoy.servedPlacement?.owner);
+    const mayBeRemoved = history.requests.some((sent) => {
+      const { request, answer } = sent;
+      if (request.type !== "take-out" || request.dryRun || outcomeOf(sent) === "refused") return false;
+      return answer?.type !== "taken-out" || answer.envoy === envoy.id;
+    });
+    if (!isSilent || owner === undefined || mayBeRemoved) return null;
+    if (history.rewinds.length === 0 && !this.scene.world.hasTwin(owner.id)) return `lacks ${hostname}, which is off`;
+    this.scene.excuse("silent-machine-forgotten");
+    return null;
+  }
+}
+
+function lists(server: SimProcess, other: SimProcess): boolean {
+  return server.genesis() === other.genesis() && server.status()?.bolts.some(({ id }) => id === other.id) === true;
+}
