@@ -123,7 +123,10 @@ const beginMs = 60_000;
 /** The same topic and seed always give the same scenario. */
 export function generateScenario(about: Topic, seed: number): GeneratedScenario {
   const random = new ScenarioRandom(seed);
-  const own: readonly Theme[] = [...(about === "pile-ups" ? themesByTopic[random.pick(topics)] : []), ...themesByTopic[about]];
+  const own: readonly Theme[] = [
+    ...(about === "pile-ups" ? themesByTopic[random.pick(topics)] : []),
+    ...themesByTopic[about],
+  ];
   const shape = drawShape(own, random);
   const others = mixedThemes.filter((theme) => {
     if (own.includes(theme)) return false;
@@ -152,7 +155,10 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
   const kept = planned.filter((group) => !surplus.has(group));
   const careless = carelessOrders(kept, random.pick([0, 0, 15, 50]), context);
   const activates = random.percent(60);
-  const groups = [...withDryRuns([...first, ...kept, ...careless], random), ...late.filter((group) => !surplus.has(group))];
+  const groups = [
+    ...withDryRuns([...first, ...kept, ...careless], random),
+    ...late.filter((group) => !surplus.has(group)),
+  ];
   return {
     about,
     seed,

@@ -3,7 +3,14 @@
  * address. A group has the steps that the manual asks for at once; the step `repair` at the end does the rest.
  */
 import type { Server } from "./actors.ts";
-import { type EventGroup, marked, momentAfter, momentText, type EventGenerator, type GeneratorContext } from "./event-group.ts";
+import {
+  type EventGroup,
+  marked,
+  momentAfter,
+  momentText,
+  type EventGenerator,
+  type GeneratorContext,
+} from "./event-group.ts";
 import { nextGroup } from "./swarm.ts";
 import type { Theme } from "./theme.ts";
 
@@ -93,5 +100,11 @@ export const pileUpTheme: Theme = (context) => {
   const momentsMs = Array.from({ length: random.between(2, 4) }, () => random.between(nowMs, faultsEndMs - 1));
   const draw = (atMs: number): EventGroup | null =>
     nextGroup([[diskLost, restored, restored, cloned, stolen]], { ...context, nowMs: atMs });
-  return { events: [], groups: momentsMs.toSorted((a, b) => a - b).map(draw).filter((group) => group !== null) };
+  return {
+    events: [],
+    groups: momentsMs
+      .toSorted((a, b) => a - b)
+      .map(draw)
+      .filter((group) => group !== null),
+  };
 };

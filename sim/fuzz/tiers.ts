@@ -14,7 +14,9 @@ function isDisaster(event: EventInput): boolean {
 export function disastersIn(group: EventGroup): number {
   const events = group.map(({ event }) => event);
   const removals = events.filter((event) => "do" in event && (event.do === "remove" || event.do === "remove-signed"));
-  const isMutual = removals.some((one) => one.on !== one.bolt && removals.some(({ on, bolt }) => on === one.bolt && bolt === one.on));
+  const isMutual = removals.some(
+    (one) => one.on !== one.bolt && removals.some(({ on, bolt }) => on === one.bolt && bolt === one.on),
+  );
   const hasCut = removals.some(({ cut }) => cut !== undefined);
   return Math.max(events.filter(isDisaster).length, isMutual ? 2 : Number(hasCut));
 }
@@ -23,7 +25,11 @@ export function disastersIn(group: EventGroup): number {
  * The groups that have to go so that at most one disaster is left, which happens in `percent` of the scenarios that
  * have drawn any. A long story is rarer than a single fault, and so is kept more often.
  */
-export function surplusDisasters(groups: readonly EventGroup[], percent: number, random: ScenarioRandom): Set<EventGroup> {
+export function surplusDisasters(
+  groups: readonly EventGroup[],
+  percent: number,
+  random: ScenarioRandom,
+): Set<EventGroup> {
   const lots = groups.flatMap((group) => (disastersIn(group) === 1 ? group.map(() => group) : []));
   const kept = random.percent(percent) ? random.pickAny(lots) : undefined;
   return new Set(groups.filter((group) => group !== kept && disastersIn(group) > 0));

@@ -37,7 +37,7 @@ import { mixesReleases } from "../scenario/releases.ts";
 import { serversApart, whyUnjudged } from "./unjudged.ts";
 import { ScenarioRun } from "./scenario-run.ts";
 import { limitations } from "../invariants/gen/limitations.ts";
-import { playExercise } from "./exercise/tasks.ts";
+import { playExercise } from "./exercise/play-exercise.ts";
 
 /** Options of a run. */
 export interface PlayOptions {

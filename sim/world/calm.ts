@@ -23,7 +23,7 @@ export function overlaps(a: Span, b: Span): boolean {
 export type Scope = "server" | "outage" | "member" | "machine" | "move" | "other";
 
 /** What an assertion can depend on, and the disturbances that concern it then. */
-const concerns = {
+const extents = {
   links: ["server"],
   servers: ["server", "outage"],
   members: ["server", "outage", "member"],
@@ -32,7 +32,7 @@ const concerns = {
   running: ["server", "machine"],
   rest: ["server", "member", "machine", "other"],
 } as const satisfies Record<string, readonly Scope[]>;
-export type Concern = keyof typeof concerns;
+export type Extent = keyof typeof extents;
 
 export interface Disturbance {
   /** The name of a fault, or else `restart`, `overload`, `cut-off`, `order` or `placement`. */
@@ -120,32 +120,32 @@ export class Calm {
   }
 
   /** The time in which the product has to get over a disturbance. */
-  settlingUs(concern: Concern): number {
-    const checkinUs = concern === "fleet" ? Math.max(...this.#servers.map(({ config }) => config.checkinUs)) : 0;
+  settlingUs(extent: Extent): number {
+    const checkinUs = extent === "fleet" ? Math.max(...this.#servers.map(({ config }) => config.checkinUs)) : 0;
     return restartUs + heartbeats * this.heartbeatUs + checkIns * checkinUs;
   }
 
   /** Whether it was calm: nothing was disturbed in the span, or in the settling time before it. */
-  holds({ fromUs, toUs }: Span, concern: Concern): boolean {
+  holds({ fromUs, toUs }: Span, extent: Extent): boolean {
     const repairedUs = fromUs > this.#repairedUs ? this.#repairedUs + 1 : -Infinity;
-    const longer = { fromUs: Math.max(repairedUs, fromUs - this.settlingUs(concern)), toUs };
-    return this.latencyUs < latencyMaxUs && this.isClear(longer, concern);
+    const longer = { fromUs: Math.max(repairedUs, fromUs - this.settlingUs(extent)), toUs };
+    return this.latencyUs < latencyMaxUs && this.isClear(longer, extent);
   }
 
-  holdsSince(fromUs: number, concern: Concern): boolean {
-    return this.holds({ fromUs, toUs: this.#loop.nowUs }, concern);
+  holdsSince(fromUs: number, extent: Extent): boolean {
+    return this.holds({ fromUs, toUs: this.#loop.nowUs }, extent);
   }
 
   /** Whether nothing was disturbed in the span itself. It serves promises that name their own time. */
-  isClear(span: Span, concern: Concern, counts?: Filter): boolean {
-    return !this.#all.some((one) => overlaps(one, span) && isOf(concern, one) && counts?.(one) !== false);
+  isClear(span: Span, extent: Extent, counts?: Filter): boolean {
+    return !this.#all.some((one) => overlaps(one, span) && isOf(extent, one) && counts?.(one) !== false);
   }
 
   /** For how long nothing has been disturbed; 0 while something is. */
-  clearForUs(concern: Concern, counts?: Filter): number {
+  clearForUs(extent: Extent, counts?: Filter): number {
     let lastUs = 0;
     for (const one of this.#all)
-      if (one.toUs > lastUs && isOf(concern, one) && counts?.(one) !== false) lastUs = one.toUs;
+      if (one.toUs > lastUs && isOf(extent, one) && counts?.(one) !== false) lastUs = one.toUs;
     return Math.max(0, this.#loop.nowUs - lastUs);
   }
 
@@ -177,7 +177,7 @@ export class Calm {
   }
 }
 
-function isOf(concern: Concern, { scope }: Disturbance): boolean {
-  const scopes: readonly Scope[] = concerns[concern];
+function isOf(extent: Extent, { scope }: Disturbance): boolean {
+  const scopes: readonly Scope[] = extents[extent];
   return scopes.includes(scope);
 }

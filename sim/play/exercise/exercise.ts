@@ -76,6 +76,11 @@ export class Exercise {
     return answers[0] ?? { type: "no process" };
   }
 
+  awaitEqualRosters(): void {
+    const digests = (): Set<unknown> => new Set(this.spanner.members.map((one) => one.status()?.digest));
+    this.await(() => (digests().size === 1 ? null : "the rosters do not become equal"));
+  }
+
   /** Lets time pass until `whyNot` is null, for at most the settling time. The pauses grow, since looking is dear. */
   await(whyNot: () => string | null, firstPauseUs = 1_000_000): void {
     const { loop, calm } = this.#stage.run.world;

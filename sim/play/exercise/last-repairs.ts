@@ -7,6 +7,8 @@ import { epochMs } from "../../world/clock.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { enrolledAs } from "../../promises/repaired/spanner.ts";
 import type { Exercise } from "./exercise.ts";
+import { authorsOf, type WrittenList } from "../../world/authors.ts";
+import { publish, remove } from "./tasks.ts";
 
 export function repairAll(exercise: Exercise): void {
   const { members, scene } = exercise.spanner;
@@ -14,11 +16,11 @@ export function repairAll(exercise: Exercise): void {
   mendMachines(exercise);
   for (const server of members) withdrawClaims(exercise, server);
   exercise.play({ do: "repair", activate: true });
+  exercise.awaitEqualRosters();
+  mendPolicy(exercise);
+  removeNamesakes(exercise);
   for (const server of members) followChecks(exercise, server);
-  exercise.await(() => {
-    const digests = new Set(members.map((one) => one.status()?.digest));
-    return digests.size === 1 ? null : "the rosters do not become equal";
-  });
+  exercise.awaitEqualRosters();
   scene.world.calm.declareRepaired();
 }
 
@@ -38,21 +40,62 @@ function mendMachines(exercise: Exercise): void {
   if (world.envoys.some(({ holdFiles }) => holdFiles.own !== null)) exercise.play({ do: "vigo-release", envoys: "*" });
 }
 
-/** A bolt whose patterns overlap those of another gets some of its own. */
+/** A bolt whose patterns overlap those of another, or look wrong, gets some of its own. */
 function withdrawClaims(exercise: Exercise, server: SimProcess): void {
-  const isContested = server.status()?.contested.some(({ loser }) => loser === server.id) === true;
-  if (isContested || warningsOf(server).some((check) => check === "patterns" || check === `patterns of ${server.config.name}`))
+  const { contested = [], bolts = [] } = server.status() ?? {};
+  const inUse = bolts.find(({ id }) => id === server.id)?.patterns ?? [];
+  const isRefused =
+    server.config.mode === "spanner" && inUse.toSorted().join() !== server.config.patterns.toSorted().join();
+  const isOdd = warningsOf(server).includes(`patterns of ${server.config.name}`);
+  if (isRefused || isOdd || contested.some(({ loser }) => loser === server.id))
     exercise.play({ do: "claim", bolt: server.name, patterns: [`only.${server.name}.test`] });
+}
+
+/** Replaces a version that may do harm, and brings bolts that trust different lists of authors under one. */
+function mendPolicy(exercise: Exercise): void {
+  const { members, scene } = exercise.spanner;
+  const listAt = (server: SimProcess): WrittenList | undefined =>
+    authorsOf(scene.world).listOf(server.servedPolicy()?.signing?.lists.at(-1));
+  const signer = members.find((one) => (listAt(one)?.need ?? 0) > 0);
+  const others = signer === undefined ? [] : members.filter((one) => listAt(one) !== listAt(signer));
+  if (others.length > 0)
+    publish(exercise, signer, () => others.forEach(({ name: on }) => exercise.play({ do: "reset-authors", on })));
+  else if (scene.world.harms.all.length > 0) publish(exercise);
+}
+
+/** Of two machines with one hostname, one that is served stays. */
+function removeNamesakes(exercise: Exercise): void {
+  const { spanner } = exercise;
+  const kept = new Set<string>();
+  for (const envoy of [...spanner.machines(), ...spanner.absentMachines()]) {
+    if (envoy.saved?.isRemoved !== false) continue;
+    if (kept.has(enrolledAs(envoy))) {
+      if (spanner.serverOf(envoy) !== undefined) remove(exercise, envoy);
+      // One that is not served may be on no record.
+      else exercise.play({ do: "take-out", on: exercise.anyMember(), envoy: envoy.id });
+    }
+    kept.add(enrolledAs(envoy));
+  }
 }
 
 function followChecks(exercise: Exercise, server: SimProcess): void {
   const { name: on } = server;
   const warns = (check: RegExp): boolean => warningsOf(server).some((one) => check.test(one));
-  if ((server.license()?.nodes ?? 0) < 1_000_000 || warns(/^licen/u)) exercise.order({ do: "install-license", bolt: on, alone: true });
+  if ((server.license()?.nodes ?? 0) < 1_000_000 || warns(/^licen/u))
+    exercise.order({ do: "install-license", bolt: on, alone: true });
   if (warns(/^freeze$/u)) exercise.play({ do: "unfreeze", on });
   if (warns(/^hold$/u))
-    for (const envoy of exercise.spanner.scene.world.envoys) exercise.play({ do: "release", on, envoy: enrolledAs(envoy) });
-  if (warns(/^journal of /u)) exercise.ask(server, { type: "journal-verify", bolt: null, sinceMs: server.wallMs() });
+    for (const envoy of exercise.spanner.scene.world.envoys)
+      exercise.play({ do: "release", on, envoy: enrolledAs(envoy) });
+  if (warns(/^journal of /u)) acceptBreaks(exercise, server);
+}
+
+/** Plays `audit verify`, and then again with the `--since` that its error names. */
+function acceptBreaks(exercise: Exercise, server: SimProcess): void {
+  const answer = exercise.ask(server, { type: "journal-verify", bolt: null, sinceMs: null });
+  const breaks = answer.type === "journal-verified" ? answer.journals.flatMap((journal) => journal.breaks) : [];
+  const sinceMs = 1 + Math.max(server.wallMs(), ...breaks.map(({ wallMs }) => wallMs ?? 0));
+  exercise.ask(server, { type: "journal-verify", bolt: null, sinceMs });
 }
 
 function warningsOf(server: SimProcess): string[] {

@@ -3,46 +3,17 @@ import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import { acceptsFrom } from "../../promises/policy/last-word.ts";
 import { mayRefuse } from "../../promises/policy/signatures.ts";
 import { enrolledAs } from "../../promises/repaired/spanner.ts";
-import { warningWithoutCause } from "../../promises/repaired/standing-causes.ts";
-import type { ExerciseStep } from "../../scenario/grammar.ts";
 import { listRequest } from "../../scenario/steps/operator.ts";
 import { authorsOf } from "../../world/authors.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { Exercise, ExerciseFailed, type Stage } from "./exercise.ts";
-import { repairAll } from "./last-repairs.ts";
+import { ExerciseFailed, type Exercise } from "./exercise.ts";
 import { fingerprintFor } from "../../promises/policy/catalog-twin.ts";
 
 /** Of a large spanner, so many members are asked for their lists. */
 const askedMax = 5;
 
-const tasks: Record<ExerciseStep, (exercise: Exercise) => void> = {
-  repair: repairAll,
-  list,
-  enroll,
-  publish,
-  push,
-  drain,
-  remove,
-  doctor: (exercise) => exercise.await(() => warningWithoutCause(exercise.spanner)),
-};
-
-/** Plays the steps up to the first that fails. `isSettled` says whether the run has ended in a state that allows it. */
-export function playExercise(stage: Stage, steps: readonly ExerciseStep[], isSettled: boolean): void {
-  const exercise = new Exercise(stage);
-  const { scene, members } = exercise.spanner;
-  if (!scene.judges("P11 the exercise", isSettled && members.length > 0)) return;
-  for (const step of steps) {
-    try {
-      tasks[step](exercise);
-    } catch (caught) {
-      if (!(caught instanceof ExerciseFailed)) throw caught;
-      return scene.fail("P11", null, `in the exercise, at ${step}: ${caught.message}`);
-    }
-  }
-}
-
-function list(exercise: Exercise): void {
+export function list(exercise: Exercise): void {
   const { spanner } = exercise;
   for (const server of spanner.members.slice(0, askedMax)) {
     for (const source of ["local", "fanout"] as const) {
@@ -56,7 +27,7 @@ function list(exercise: Exercise): void {
 
 function rowsAt(exercise: Exercise, server: SimProcess, source: "local" | "fanout"): EnvoyReport[] {
   const rows: EnvoyReport[] = [];
-  for (let cursor: string | null = null; ; ) {
+  for (let cursor: string | null = null; ;) {
     const answer = exercise.ask(server, { ...listRequest(null, source), cursor });
     if (answer.type !== "envoys") throw new ExerciseFailed(`${server.name} gives no list of its machines`);
     rows.push(...answer.envoys);
@@ -66,24 +37,26 @@ function rowsAt(exercise: Exercise, server: SimProcess, source: "local" | "fanou
 }
 
 /** The scenario may have given the bolts any patterns, so the hostname is pinned. */
-function enroll(exercise: Exercise): void {
+export function enroll(exercise: Exercise): void {
   const { spanner } = exercise;
   const { envoys } = spanner.scene.world;
   const hostname = `new${envoys.length}.exercise.test`;
   const on = exercise.anyMember();
   if (spanner.members.every(({ config }) => config.mode === "spanner"))
     exercise.order({ do: "pin", on, hostname, to: exercise.anyMember() });
+  exercise.awaitEqualRosters();
   exercise.order({ do: "enrol", on, hostname });
   awaitEach(exercise, envoys.slice(-1), "is not served", (envoy) => spanner.serverOf(envoy) !== undefined);
 }
 
-function publish(exercise: Exercise): void {
+export function publish(exercise: Exercise, at?: SimProcess, onPublished?: () => void): void {
   const { members } = exercise.spanner;
   const accepted = members.filter((one) => members.every((other) => acceptsFrom(other, one)));
-  const publisher = exercise.inTurn(accepted.length > 0 ? accepted : members);
+  const publisher = at ?? exercise.inTurn(accepted.length > 0 ? accepted : members);
   if (publisher === undefined) return;
   const says = `exercise ${exercise.spanner.scene.history.events.length}`;
   const answer = exercise.order({ do: "publish-crates", on: publisher.name, says, lines: [{ match: "*" }], now: true });
+  onPublished?.();
   const tree = answer?.type === "published" ? answer.tree : null;
   exercise.await(() => {
     const behind = members.find((one) => acceptsFrom(one, publisher) && one.status()?.policy?.tree !== tree);
@@ -91,45 +64,56 @@ function publish(exercise: Exercise): void {
   });
 }
 
-function push(exercise: Exercise): void {
+export function push(exercise: Exercise): void {
   const { spanner } = exercise;
   const machines = spanner.machines();
   exercise.order({ do: "push", on: exercise.anyMember() });
   awaitEach(exercise, machines, "does not apply the version of its bolt", (envoy) => {
     const server = spanner.serverOf(envoy);
     if (server === undefined) return false;
-    if (server.config.policyAccept !== null || mayRefuse(authorsOf(spanner.scene.world), envoy, server.servedPolicy())) return true;
+    if (server.config.policyAccept !== null || mayRefuse(authorsOf(spanner.scene.world), envoy, server.servedPolicy()))
+      return true;
     const policy = server.servedPolicy();
     return policy === null || [null, envoy.machine.fingerprint].includes(fingerprintFor(policy, enrolledAs(envoy)));
   });
 }
 
 /** As for maintenance: the machines leave a bolt, which is then activated, and those that belong there return. */
-function drain(exercise: Exercise): void {
+export function drain(exercise: Exercise): void {
   const { spanner } = exercise;
-  const machinesOf = (server: SimProcess): SimEnvoy[] => spanner.machines().filter((one) => spanner.serverOf(one) === server);
+  const machinesOf = (server: SimProcess): SimEnvoy[] =>
+    spanner.machines().filter((one) => spanner.serverOf(one) === server);
   const server = exercise.inTurn(spanner.members.filter((one) => machinesOf(one).length > 0));
-  if (!spanner.scene.judges("P11 a drain", spanner.members.length > 1) || server === undefined) return;
+  // `policy.accept` keeps machines from moving.
+  const canMove = spanner.members.length > 1 && spanner.members.every(({ config }) => config.policyAccept === null);
+  if (!spanner.scene.judges("P11 a drain", canMove) || server === undefined) return;
   const { name: bolt } = server;
   const machines = machinesOf(server);
   exercise.order({ do: "drain", on: exercise.anyMember(), bolt });
   awaitEach(exercise, machines, `does not leave ${bolt}`, (envoy) => (spanner.serverOf(envoy) ?? server) !== server);
   exercise.order({ do: "drain-order", on: exercise.anyMember(), bolt, order: "activate" });
+  exercise.awaitEqualRosters();
   exercise.order({ do: "rebalance", on: exercise.anyMember() });
 }
 
-function remove(exercise: Exercise): void {
+export function remove(exercise: Exercise, envoy = exercise.inTurn(exercise.spanner.machines())): void {
   const { spanner } = exercise;
-  const envoy = exercise.inTurn(spanner.machines());
   if (envoy === undefined) return;
   exercise.order({ do: "take-out", on: exercise.anyMember(), envoy: envoy.id });
   spanner.removed.add(envoy);
   awaitEach(exercise, [envoy], "is not told of its removal", ({ saved }) => saved?.isRemoved === true);
 }
 
-function awaitEach(exercise: Exercise, machines: readonly SimEnvoy[], fault: string, isDone: (envoy: SimEnvoy) => boolean): void {
+function awaitEach(
+  exercise: Exercise,
+  machines: readonly SimEnvoy[],
+  fault: string,
+  isDone: (envoy: SimEnvoy) => boolean,
+): void {
   exercise.await(() => {
     const late = machines.find((envoy) => !isDone(envoy));
-    return late === undefined ? null : `${enrolledAs(late)} ${fault}${late.refusal === null ? "" : `, and gets ${late.refusal}`}`;
+    return late === undefined
+      ? null
+      : `${enrolledAs(late)} ${fault}${late.refusal === null ? "" : `, and gets ${late.refusal}`}`;
   });
 }

@@ -20,7 +20,9 @@ export class Spanner {
 
   constructor(scene: Scene) {
     const serving = scene.world.processes.filter((one) => /^(?:member|standalone)$/u.test(one.outline()?.phase ?? ""));
-    const spanners = serving.map((one) => serving.filter((other) => other === one || (lists(one, other) && lists(other, one))));
+    const spanners = serving.map((one) =>
+      serving.filter((other) => other === one || (lists(one, other) && lists(other, one))),
+    );
     this.scene = scene;
     this.members = spanners.toSorted((a, b) => b.length - a.length)[0] ?? [];
   }
@@ -28,7 +30,7 @@ export class Spanner {
   /** The machines that a member serves. Whoever was among them once has to stay so, until it is removed. */
   machines(): SimEnvoy[] {
     for (const envoy of this.scene.world.envoys) if (this.serverOf(envoy) !== undefined) this.#served.add(envoy);
-    return [...this.#served].filter((envoy) => !this.removed.has(envoy));
+    return [...this.#served].filter((envoy) => !this.removed.has(envoy) && !envoy.isCutOff());
   }
 
   serverOf(envoy: SimEnvoy): SimProcess | undefined {
@@ -68,7 +70,8 @@ export class Spanner {
     if (row.hostname !== hostname) return `has ${hostname} as ${row.hostname}`;
     const server = this.serverOf(envoy);
     if (row.bolt !== server?.id) return `has ${hostname} at ${row.boltName}, and ${server?.name ?? "nobody"} serves it`;
-    const state = (["moving", "unserved", "duplicate"] as const).find((mark) => row[mark] !== undefined) ?? row.reachability;
+    const state =
+      (["moving", "unserved", "duplicate"] as const).find((mark) => row[mark] !== undefined) ?? row.reachability;
     return state === "online" ? null : `has ${hostname} as ${state}, and it checks in`;
   }
 

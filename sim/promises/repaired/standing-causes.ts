@@ -6,7 +6,7 @@ import { problemsOf } from "../../../src/adapters/status/finding.ts";
 import { segmentsOf } from "../../scenario/segments.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { enrolledAs, type Spanner } from "./spanner.ts";
+import type { Spanner } from "./spanner.ts";
 
 interface Warning {
   readonly spanner: Spanner;
@@ -25,11 +25,15 @@ const isGone: Cause = ({ spanner, server, subject }) => {
 const isAlone: Cause = ({ spanner }) => spanner.members.length === 1;
 
 const lacksPartner: Cause = ({ spanner: { scene, members } }) =>
-  scene.world.processes.some((one) => one.config.peers !== undefined && (!members.includes(one) || one.config.name !== one.name));
+  scene.world.processes.some(
+    (one) => one.config.peers !== undefined && (!members.includes(one) || one.config.name !== one.name),
+  );
 
 const hearsNoMulticast: Cause = ({ spanner, server }) => {
   const segments = segmentsOf(spanner.scene.scenario);
-  return !spanner.members.some((one) => one !== server && one.config.multicast && segments[one.index] === segments[server.index]);
+  return !spanner.members.some(
+    (one) => one !== server && one.config.multicast && segments[one.index] === segments[server.index],
+  );
 };
 
 /** Only a new key ends these warnings. */
@@ -40,11 +44,6 @@ const wasClockAhead: Cause = ({ spanner }) =>
   spanner.scene.history.events.some((one) => "fault" in one && one.fault === "clock-jump" && one.by < 0);
 
 const hasAbsentMachines: Cause = ({ spanner }) => spanner.absentMachines().length > 0;
-
-const hasSharedHostname: Cause = ({ spanner }) => {
-  const hostnames = spanner.scene.world.envoys.map(enrolledAs);
-  return new Set(hostnames).size < hostnames.length;
-};
 
 const isChoosy: Cause = ({ spanner }) => spanner.members.some(({ config }) => config.policyAccept !== null);
 
@@ -57,7 +56,6 @@ const causes: readonly (readonly [check: RegExp, ...Cause[]])[] = [
   [/^time$/u, wasClockAhead],
   [/^(?:standby|primary|copy|role of)\b/u, lacksPartner],
   [/^(?:fleet|unserved|unconfirmed|convergence)$/u, hasAbsentMachines],
-  [/^hostname/u, hasSharedHostname],
   [/^policy/u, isChoosy],
 ];
 

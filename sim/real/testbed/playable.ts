@@ -69,6 +69,8 @@ export function networkNeeds({ steps, network }: Scenario): Path[] {
 }
 
 export function checkPlayable(scenario: Scenario, on: RealNetwork | undefined, complain: Complain): void {
+  if (scenario.exercise !== undefined)
+    complain(["exercise"], { message: "Only the simulator plays an exercise; take this line out." });
   scenario.steps.forEach((event, at) => {
     const [field, value] = "do" in event ? ["do", event.do] : ["fault", event.fault];
     const message = "do" in event ? whyNotReal(event) : unplayable[event.fault];

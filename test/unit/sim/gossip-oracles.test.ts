@@ -23,8 +23,11 @@ test("SM-9 I19 a row that a linked bolt lacks after seconds is reported, unless 
   const { world } = run;
   const b1 = run.bolt("b1");
   const findingsAfter = (hasFault: boolean): unknown => {
-    const spreading = new Spreading(() => undefined, (_, isDue) => isDue);
- if (hasFault) world.calm.disturb({ cause: "loss", scope: "server" });
+    const spreading = new Spreading(
+      () => undefined,
+      (_, isDue) => isDue,
+    );
+    if (hasFault) world.calm.disturb({ cause: "loss", scope: "server" });
     world.ask(b1, { type: "invite", ttlMs: 60_000, bound: null, dryRun: false }, () => undefined);
     const roster = required(b1.bolt(), "b1 is down").roster;
     const size = roster.size();
