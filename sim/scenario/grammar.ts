@@ -117,6 +117,7 @@ export const scenarioSchema = z.strictObject({
     .max(20)
     .default([])
     .describe("The rules of docs/contributing/rules.md without which it fails."),
+  catches: name("For contributors: the planted bug of test/support/mended-bugs.yaml with which it fails.").optional(),
   seed: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).default(1).describe("Unless --seed is given."),
   stacks_in: z
     .string()

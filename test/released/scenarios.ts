@@ -31,7 +31,7 @@ function unpack(commit: string): string {
   return join(cwd, commit);
 }
 
-/** The content of a scenario is its text without the line `about`, and the policies in stacks/ if it may use one. */
+/** The content of a scenario is its text without `about` and `catches`, and the policies in stacks/ if it may use one. */
 function scenariosIn(folder: string): (readonly [content: string, path: string])[] {
   const names = readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((name) => statSync(join(folder, name)).isFile())
@@ -41,7 +41,7 @@ function scenariosIn(folder: string): (readonly [content: string, path: string])
   return names
     .filter((name) => name.endsWith(".yaml"))
     .map((name) => {
-      const text = read(name).replace(/^about: .*\n(?: .*\n)*/mu, "");
+      const text = read(name).replace(/^(?:about|catches): .*\n(?: .*\n)*/gmu, "");
       return [
         name.startsWith("stacks/") || text.includes("stacks/") ? text + policies.join("") : text,
         join(folder, name),

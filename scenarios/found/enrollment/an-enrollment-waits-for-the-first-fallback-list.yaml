@@ -1,5 +1,6 @@
 name: an enrollment waits for the first fallback list
 about: Agents enroll again at a bolt that has just started, and are sent to an owner whose address has changed. Only the list leads them there.
+catches: enrollment-lacks-the-fallback-list
 seed: 99204696
 network: {latency: 50us..100us}
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {nodes: 3, license_mode: local}, b2: {nodes: 12, license_mode: aggregate}, b3: {nodes: 2, license_mode: local}, b4: {nodes: 3, license_mode: aggregate, license_ends: 1m22s806ms}}}

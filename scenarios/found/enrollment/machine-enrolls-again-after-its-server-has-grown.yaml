@@ -1,6 +1,7 @@
 name: a machine enrolls again after its server has grown
 about: >-
   A machine loses its file `place` while its single server founds a spanner. When it enrolls again it must get an assignment of that spanner, since it takes no other.
+catches: assignment-outlives-its-spanner
 seed: 99200536
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s

@@ -1,5 +1,6 @@
 name: a machine is handed on and back before it arrives
 about: A machine that is away is moved to a bolt, on to another, and back. It gets the last placement, so the drain ends.
+catches: returned-machine-keeps-its-placement
 seed: 99201754
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {b3: {accept: [b2]}}}
 settle: 2m50s

@@ -2,6 +2,7 @@ name: a machine that waited to be admitted is renamed
 about: >-
   The machine waited at two bolts, was admitted, and is served by one of them. After its rename the other one must
   not list it as waiting again.
+catches: renamed-machine-waits-again
 bolts: {count: 3, tier1: 5s, checkin: 5s}
 settle: 1m
 steps:

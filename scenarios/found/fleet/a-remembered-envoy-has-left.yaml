@@ -1,5 +1,6 @@
 name: a bolt with a lost disk takes back an envoy that has left
 about: It asks the members about the envoy once the record is stored, and so stops expecting it.
+catches: remembered-machines-are-not-checked
 seed: 99000940
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s

@@ -2,6 +2,7 @@ name: an offer that came to nothing keeps no former hostname
 about: >-
   b2 stores an offer too late, so the machine stays at b1, and is renamed there. b2 has to give the old name up, so
   that it can take another machine of that name.
+catches: unused-offer-keeps-a-hostname
 bolts: {count: 3, tier1: 5s, checkin: 20s}
 settle: 2m
 steps:

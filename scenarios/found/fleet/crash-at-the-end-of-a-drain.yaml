@@ -1,5 +1,6 @@
 name: crash at the end of a drain
 about: A bolt dies when the end of its drain is on disk and its profile still says that it drains. After its start no bolt may mark it as draining.
+catches: crash-leaves-a-bolt-draining
 seed: 1
 bolts: {count: 2, tier1: 2s, tier2: 30s, checkin: 10s}
 settle: 3m

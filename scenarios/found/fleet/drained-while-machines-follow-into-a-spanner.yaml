@@ -1,5 +1,6 @@
 name: a bolt is drained while its machines have yet to follow it into a spanner
 about: They were given a placement in the new spanner, and have not taken it. They depend on the bolt, and the drain hands them on.
+catches: drain-forgets-followers
 seed: 1
 bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}}}
 steps:

@@ -1,5 +1,6 @@
 name: a list by placement, while a bolt lacks a pin
 about: The bolt that is called cannot store a pin, and takes a misplaced machine for a well placed one.
+catches: filter-by-placement-is-left-to-peers
 seed: 200
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: one, journal: 2KiB}}, b2: {standalone: false, peers: {standby: b1, sync: none, journal: 64MiB}}}}
 settle: 2m50s

@@ -1,5 +1,6 @@
 name: only the machines that were turned away get more time
 about: A bolt tells some agents to wait after its start. A machine that it has not heard at all still counts as offline in time.
+catches: one-refusal-gives-all-more-time
 seed: 117000870
 network: {latency: 10ms..60ms, between: 5ms..10ms}
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 4s, each: {b1: {standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}, b2: {standalone: false, peers: {standby: b1, sync: one, journal: 2KiB}}}}

@@ -1,5 +1,6 @@
 name: a frozen machine with authors is renamed during a rollout
 about: It gets the base again, with a release for its new name.
+catches: frozen-machine-is-compared-with-the-candidate
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 settle: 3m
 steps:

@@ -1,6 +1,7 @@
 name: a held machine is renamed and another takes its hostname
 about: >-
   The hold stays with the renamed machine, so the release of the other one must not end it.
+catches: hold-keeps-its-former-hostname
 bolts: {count: 3, tier1: 5s, checkin: 20s}
 settle: 2m
 steps:

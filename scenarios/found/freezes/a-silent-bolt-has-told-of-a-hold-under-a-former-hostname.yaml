@@ -2,6 +2,7 @@ name: a silent bolt has told of a hold under a former hostname
 about: >-
   b1 falls silent before it can say that the held machine has left it by a rename. A release of the former name must
   not end the hold.
+catches: silent-bolt-names-a-hold
 bolts: {count: 3, tier1: 5s, checkin: 20s}
 settle: 2m
 steps:

@@ -1,5 +1,6 @@
 name: a bolt without its database joins by its first invite
 about: It has changed its patterns since. It has to get its own rows back before it claims them, or its log forks.
+catches: emptied-member-joins-without-its-rows
 bolts: {count: 2, tier1: 5s}
 settle: 1m
 steps:

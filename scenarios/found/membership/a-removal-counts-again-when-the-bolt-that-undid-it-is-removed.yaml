@@ -1,6 +1,7 @@
 name: a removal counts again when the bolt that undid it is removed
 about: A restored bolt expects the machine while it knows only the undoing, and stops once it learns of the removed bolt.
 
+catches: removed-machine-is-still-expected
 seed: 122013784
 bolts: {count: 6, tier1: 5s, tier2: 1m, checkin: 10s, multicast: false, each: {}}
 settle: 2m50s

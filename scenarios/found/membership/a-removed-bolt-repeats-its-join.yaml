@@ -1,5 +1,6 @@
 name: a removed bolt repeats its join
 about: It lacks a row that its removal names, so its member list still has it. The answer must not be that it has joined.
+catches: removed-bolt-has-joined
 bolts: {count: 2, tier1: 2s}
 settle: 30s
 steps:

@@ -1,6 +1,7 @@
 name: handshakes leave time for requests
 about: A handshake costs ten check-ins. If each turn served only one request, requests would time out and bring ever more handshakes.
 
+catches: handshakes-starve-requests
 seed: 122004415
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 45s, costs: {connection: 225806us, checkin: 21774us, report: 21774us, enrollment: 21774us, adoption: 21774us, catalog: 1451us}, each: {b1: {standalone: true}}}
 settle: 5m10s

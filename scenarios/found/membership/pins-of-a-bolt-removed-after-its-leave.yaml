@@ -1,5 +1,6 @@
 name: pins of a bolt removed after its leave
 about: A bolt leaves with a successor, and its key is removed later. The successor has to keep its pins, as it keeps its patterns.
+catches: removal-takes-pins-from-a-successor
 seed: 1
 bolts: {count: 3, tier1: 2s, tier2: 30s, checkin: 10s}
 settle: 2m

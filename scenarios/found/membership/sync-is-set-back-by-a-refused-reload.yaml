@@ -1,5 +1,6 @@
 name: sync is set back by a refused reload
 about: Overlapping patterns make every reload fail. The one that ends the wait for the standby takes effect, and so must the one that takes it back.
+catches: refused-reload-ends-sync
 seed: 99202804
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: none, journal: 64MiB}}, b2: {standalone: false}}}
 settle: 2m50s

@@ -1,5 +1,6 @@
 name: two bolts that the recovery key removed believe it
 about: Both removals wait for a row that only the third bolt has. Neither removed bolt expects that row from the other.
+catches: removed-bolts-vouch-for-each-other
 seed: 99200792
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s

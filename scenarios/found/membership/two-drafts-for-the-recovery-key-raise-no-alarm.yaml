@@ -1,5 +1,6 @@
 name: two drafts for the recovery key raise no alarm
 about: A bolt drafts two removals that are signed elsewhere and handed to a bolt from which it does not hear. Both rows have one number, which is no sign of a clone.
+catches: recovery-drafts-raise-an-alarm
 seed: 2472
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s

@@ -1,5 +1,6 @@
 name: a machine hears of its release and of a push in one answer
 about: It tries the version again that it has taken back.
+catches: push-with-a-release-is-ignored
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 settle: 3m
 steps:

@@ -1,5 +1,6 @@
 name: a machine that took a version back before a founding gets the base
 about: Its mark is of the standalone server, and it never runs its catalog. It still gets the base while a later rollout is halted.
+catches: taken-back-machine-gets-no-base
 seed: 692
 bolts: {count: 4, tier1: 30s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 6m10s

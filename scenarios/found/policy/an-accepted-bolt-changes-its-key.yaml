@@ -1,5 +1,6 @@
 name: an accepted bolt changes its key
 about: A bolt that accepts a publisher by name keeps serving what it has published under its old key.
+catches: successor-ends-acceptance
 seed: 111001673
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {b4: {accept: [b2, b3]}}}
 settle: 2m50s

@@ -1,5 +1,6 @@
 name: a clone with another clock is noticed
 about: The heartbeats of the clone seem to be from before the start of the original. The two must not overtake each other for ever without a word.
+catches: clone-with-another-clock-is-missed
 seed: 36083
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {segment: far}, b2: {segment: far}, b3: {clock: 600000ms}}}
 settle: 2m50s

@@ -1,6 +1,7 @@
 name: a cloned agent becomes healthy with a lower run number
 about: >-
   The agent shows a lower run number than its clone has left on record. It owes no report, so its wave passes.
+catches: lower-run-number-is-always-doubted
 seed: 141004035
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 5s, each: {b4: {accept: [b1]}}}
 settle: 2m30s

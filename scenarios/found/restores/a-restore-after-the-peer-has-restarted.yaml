@@ -2,6 +2,7 @@ name: a restore after the peer has restarted
 about: >-
   The peer has no heartbeat of the restored bolt any more, only the copy of its fleet on disk. It shows the heartbeat
   that proves this copy, so the bolt gets back two machines that are off.
+catches: proof-from-disk-is-not-shown
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s}
 settle: 2m
 steps:

@@ -1,5 +1,6 @@
 name: a restored bolt gets back what came after its last heartbeat
 about: A peer has refreshed its copy of a fleet since the last heartbeat. The restored bolt takes that version, and not the one of the heartbeat.
+catches: restored-fleet-ends-at-the-heartbeat
 seed: 115001630
 network: {latency: 50us..100us, between: 40ms..150ms}
 bolts: {count: 2, tier1: 30s, tier2: 1m, checkin: 4s, each: {b2: {segment: far, standalone: false}, b1: {standalone: false, peers: {standby: b2, sync: none, journal: 64MiB}}}}

@@ -1,5 +1,6 @@
 name: new authors do not send machines back at a restored bolt
 about: A restored bolt learns of a new list of authors while it still fetches the files of later versions. Its machines keep the version that they have.
+catches: new-authors-send-machines-back
 seed: 115000179
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s

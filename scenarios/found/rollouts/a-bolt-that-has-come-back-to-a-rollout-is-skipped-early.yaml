@@ -1,5 +1,6 @@
 name: a bolt that has come back to a rollout is skipped early
 about: The skip counts, although that bolt has passed the present wave.
+catches: skip-is-not-written
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 settle: 3m
 steps:

@@ -1,5 +1,6 @@
 name: a bolt without a policy ends no guard
 about: A bolt has lost its disk and serves machines before it has a policy again. Their guards go on, and later undo the version.
+catches: bolt-without-a-policy-ends-a-guard
 seed: 99205037
 network: {between: 40ms..150ms}
 bolts: {count: 6, tier1: 2s, tier2: 10s, checkin: 5s, each: {b1: {segment: far}, b2: {segment: far}, b3: {segment: far}, b4: {segment: far}}}

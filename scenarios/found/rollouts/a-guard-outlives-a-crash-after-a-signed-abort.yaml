@@ -1,5 +1,6 @@
 name: a guard outlives a crash after a signed abort
 about: An agent dies after it has saved the signed abort and before it has saved its work. It still removes what was added.
+catches: crash-loses-the-guard
 seed: 99202113
 bolts: {count: 4, tier1: 5s, tier2: 300s, checkin: 10s, each: {}}
 settle: 2m50s

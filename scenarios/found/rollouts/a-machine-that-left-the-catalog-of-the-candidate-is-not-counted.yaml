@@ -1,6 +1,7 @@
 name: a machine that left the catalog of the candidate is not counted
 about: An earlier version had the candidate's catalog. Once the machine has run the base, it does not count as applied.
 
+catches: machine-without-the-candidate-counts
 seed: 119001408
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 5s, each: {}}
 settle: 2m30s

@@ -2,6 +2,7 @@ name: a publish does not pass a halt whose base is lost
 about: >-
   Version 2, the base, is lost, so nobody can tell what the halted version has changed. A publish that keeps its content
   is refused, as it is for a first version.
+catches: lost-base-lets-a-publish-pass
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 settle: 5m
 steps:

@@ -1,5 +1,6 @@
 name: a signed rollout is aborted whose base shares its number
 about: Both sides of a split have published a version 3. The abort names the base by its row.
+catches: base-has-no-row
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 settle: 2m
 steps:

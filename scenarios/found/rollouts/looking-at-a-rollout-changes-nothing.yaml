@@ -1,5 +1,6 @@
 name: looking at a rollout changes nothing
 about: A judge reads the status of a rollout between two inputs of a bolt, whose recording still replays.
+catches: looking-updates-the-fleet
 seed: 60088
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 5s, each: {b1: {standalone: false, peers: {standby: b2, sync: one, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 2m30s

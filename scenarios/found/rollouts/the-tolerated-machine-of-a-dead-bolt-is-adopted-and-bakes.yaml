@@ -2,6 +2,7 @@ name: the tolerated machine of a dead bolt is adopted and bakes
 about: >-
   A bolt closes the wave over its silent machine and dies. The machine returns, and is adopted by a bolt that has closed
   the wave too. When another machine falls silent, two are without good news, so the wave waits for the bake of the first.
+catches: adopted-trouble-is-not-counted
 bolts: {count: 3, tier1: 5s, checkin: 10s}
 settle: 1m
 steps:

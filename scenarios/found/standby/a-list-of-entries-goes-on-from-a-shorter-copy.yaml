@@ -1,6 +1,7 @@
 name: a list of entries goes on from a shorter copy
-about: The first page ends at entry 19 of b1, and the second is read from a copy that ends at 17. It has to name entry 18 as missing.
-seed: 34000113
+about: The second page of b1's entries is read from a copy that ends below the first page. It has to name the entries between them as missing.
+catches: shorter-copy-hides-entries
+seed: 1
 bolts: {count: 7, tier1: 5s, tier2: 1m, checkin: 60s, each: {b4: {stale_after: 30s}, b1: {standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 6m10s
 steps:

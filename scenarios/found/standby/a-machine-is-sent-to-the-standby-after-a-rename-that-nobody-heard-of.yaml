@@ -2,6 +2,7 @@ name: a machine is sent to the standby after a rename that nobody heard of
 about: >-
   The last fleet of b1 and its copy have the machine under its former name. b3 sends the agent to the standby, which
   has to fetch its runs from the copy all the same.
+catches: runs-are-sought-by-hostname
 bolts: {count: 3, tier1: 5s, checkin: 20s, each: {b1: {peers: {standby: b2}}}}
 settle: 2m
 steps:

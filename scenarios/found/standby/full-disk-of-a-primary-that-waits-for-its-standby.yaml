@@ -1,5 +1,6 @@
 name: the full disk of a primary that waits for its standby
 about: The bolt hears of a failed write only after those that wait for the standby. The entries of its answers still go to the log.
+catches: failed-entry-is-not-logged
 seed: 1
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: one}}, b2: {standalone: false}}}
 settle: 2m

@@ -1,0 +1,240 @@
+# Each bug takes a fix out again. A file of scenarios/found names it in `catches`, and has to fail with it.
+enrollment:
+  enrollment-lacks-the-fallback-list:
+    bug: An enrollment does not wait for the first fallback list.
+    in: src/core/rooms/envoys/enrollment/enrollment.ts
+    replace: if (awaitsList &&
+    with: if (false &&
+  assignment-outlives-its-spanner:
+    bug: A bolt hands out an assignment that it signed in another spanner.
+    in: src/core/rooms/envoys/records/record-writer.ts
+    replace: isHere && genesis === roster.view().genesis
+    with: isHere
+
+fleet:
+  renamed-machine-waits-again:
+    bug: A machine that was admitted and renamed waits to be admitted again.
+    in: src/core/rooms/envoys/check-in/unconfirmed.ts
+    replace: latestRow(waiting.envoy, members, world) ?? waiting
+    with: waiting
+  unused-offer-keeps-a-hostname:
+    bug: An unused offer keeps the former hostname of a renamed machine.
+    in: src/core/rooms/envoys/records/lookup.ts
+    replace: "|| keepsOtherName"
+    with: ""
+  one-refusal-gives-all-more-time:
+    bug: Turning one machine away keeps all others from counting as offline.
+    in: src/core/rooms/envoys/records/presence.ts
+    replace: this.#expectUntil(entry, wholeMs(now) + Math.ceil(entry.cadence * silentCadences));
+    with: "{ this.#listensSince = wholeMs(now); this.#lost.delete(envoy); }"
+  returned-machine-keeps-its-placement:
+    bug: A machine that was handed on and back does not get its last placement.
+    in: src/core/rooms/envoys/records/placement-transitions.ts
+    replace: order < 0 && hasComeRound(
+    with: false && hasComeRound(
+  remembered-machines-are-not-checked:
+    bug: A restored bolt does not ask whether the machines that it got back have moved.
+    in: src/core/rooms/envoys/envoys.ts
+    replace: if (isRemembered) onFleetRemembered(room, ctx.world);
+    with: ""
+  filter-by-placement-is-left-to-peers:
+    bug: A list has rows that its filter by placement rules out.
+    in: src/core/rooms/query/envoy-answers.ts
+    replace: rows.filter(isPlacedAsAsked)
+    with: rows
+  drain-forgets-followers:
+    bug: A drain leaves out the machines that have yet to follow their bolt into its spanner.
+    in: src/core/rooms/envoys/records/ledger.ts
+    replace: (state.how === "offered" || state.how === "followed")) this.#promised
+    with: state.how === "offered") this.#promised
+  crash-leaves-a-bolt-draining:
+    bug: A crash at the end of a drain leaves the bolt marked as draining.
+    in: src/core/rooms/envoys/envoys.ts
+    replace: drain !== null || ctx.world.service === "draining"
+    with: drain !== null
+
+freezes:
+  silent-bolt-names-a-hold:
+    bug: A hold is listed under the hostname that a silent bolt has told.
+    in: src/core/rooms/pauses/shown.ts
+    replace: Number(world.links.has(b)) - Number(world.links.has(a))
+    with: "0"
+  hold-keeps-its-former-hostname:
+    bug: A hold is listed under the hostname that its machine has given up.
+    in: src/core/rooms/pauses/in-force.ts
+    replace: shown[0]?.hostname ?? hold.hostname
+    with: hold.hostname
+  frozen-machine-is-compared-with-the-candidate:
+    bug: A renamed frozen machine is compared with the newest version.
+    in: src/core/rooms/pauses/pauses.ts
+    replace: fingerprintIn(tree, hostname, world)
+    with: world.policy?.fingerprintFor(hostname)
+
+membership:
+  news-waits-for-a-postponed-exchange:
+    bug: An exchange that was put off is not brought forward when the peer has news.
+    in: src/core/rooms/gossip/links.ts
+    replace: plannedAt !== undefined && (isBehind || plannedAt <= world.now + gossipSpans.mismatchWait)
+    with: plannedAt !== undefined
+  void-recovery-key-undoes-silently:
+    bug: A removal by a recovery key that has lost its place is not listed as undone.
+    in: src/core/roster/computed-view.ts
+    replace: of this.#voidRecoveryKeys()
+    with: of []
+  removed-bolt-has-joined:
+    bug: A bolt that knows of its removal confirms a repeated join.
+    in: src/core/rooms/membership/join.ts
+    replace: member === undefined || !isMember(world)
+    with: member?.standing.status !== "member"
+  emptied-member-joins-without-its-rows:
+    bug: A member without its database fetches only the rows of its admission.
+    in: src/core/rooms/membership/join.ts
+    replace: whyLost(ctx.world) !== null && ctx.world.config.former?.genesis === bundle.genesis && !isReturn(bundle)
+    with: "false"
+  removed-machine-is-still-expected:
+    bug: A bolt goes on expecting a machine whose removal counts again.
+    in: src/core/rooms/envoys/envoys.ts
+    replace: checkUnservedRecords(room, ctx);
+    with: ""
+  handshakes-starve-requests:
+    bug: Requests get one short slice, however long handshakes have taken.
+    in: src/core/driver/work-queue.ts
+    replace: "this.#at < fairPieces ? fairMs : sliceMs"
+    with: sliceMs
+  removed-bolts-vouch-for-each-other:
+    bug: Two bolts that the recovery key has removed do not believe it.
+    in: src/core/rooms/membership/standing.ts
+    replace: view.members.find(isStaying)
+    with: view.members.find((one) => one !== own)
+  refused-reload-ends-sync:
+    bug: A primary no longer waits for its standby after a refused reload.
+    in: src/core/driver/replication.ts
+    replace: return this.#resumeWaiting();
+    with: return;
+  recovery-drafts-raise-an-alarm:
+    bug: Two drafts for the recovery key raise an alarm.
+    in: src/core/roster/computed-view.ts
+    replace: if (this.recoveryKeys.has(origin) && !this.byId.has(origin)) continue;
+    with: ""
+  removal-takes-pins-from-a-successor:
+    bug: A successor loses the pins of a bolt that is removed after its leave.
+    in: src/core/roster/routing.ts
+    replace: if (standing.status !== "removed") return null;
+    with: return null;
+
+policy:
+  push-with-a-release-is-ignored:
+    bug: An agent ignores a push that comes with the release of its hold.
+    in: src/core/agent/work.ts
+    replace: reply.push > 0 && !this.hasHold
+    with: reply.push > 0 && this.pausedUntil === 0
+  taken-back-machine-gets-no-base:
+    bug: A machine that took back a version from before a founding does not get the base.
+    in: src/core/rooms/rollouts/offer.ts
+    replace: if (details.isTakenBack && fingerprint !== scene.rollout.wanted(machine.hostname)) return false;
+    with: ""
+  successor-ends-acceptance:
+    bug: The versions of an accepted bolt are dropped when it changes its key.
+    in: src/core/rooms/accepted-bolts.ts
+    replace: successorOf(bolt, view.byId)
+    with: bolt
+
+restores:
+  restored-fleet-ends-at-the-heartbeat:
+    bug: A restored bolt asks for its fleet as of its last heartbeat, and the peer shows it no later one.
+    in: src/core/rooms/query/pulling.ts
+    replace: "author === ctx.world.self ? null : newestBeaconOf"
+    with: newestBeaconOf
+    and:
+      - in: src/core/rooms/query/query.ts
+        replace: showMissedProof(room, bolt, ctx);
+        with: ""
+  proof-from-disk-is-not-shown:
+    bug: A peer that has restarted shows a restored bolt no proof of its copy.
+    in: src/core/rooms/gossip/gossip.ts
+    replace: (last?.message.number ?? -1) < number
+    with: (last?.message.number ?? number) < number
+  lower-run-number-is-always-doubted:
+    bug: A machine whose run number went back never passes its wave.
+    in: src/core/rooms/rollouts/judging.ts
+    replace: if (details.owesReport === true) return true;
+    with: if (details.owesReport === true || details.reported < health.lastNumber) return true;
+  receipt-is-sought-by-hostname:
+    bug: A restored bolt does not ask again for the receipt of a renamed machine.
+    in: src/core/rooms/envoys/records/reconciliation.ts
+    replace: fleet.get(record) ?? movedRowsOf(fleet).get(record.envoy)
+    with: fleet.get(record)
+  new-authors-send-machines-back:
+    bug: A bolt whose own version is barred sends machines back to it.
+    in: src/core/rooms/marks.ts
+    replace: "|| (world.policy !== null && world.isBarred(world.policy.digest))"
+    with: ""
+  clone-with-another-clock-is-missed:
+    bug: A clone whose clock is behind goes unnoticed.
+    in: src/core/rooms/gossip/received-beacons.ts
+    replace: "|| isOvertaken)"
+    with: ")"
+
+rollouts:
+  halt-forgets-its-wave:
+    bug: A halted rollout shows the next wave once the troubles are over.
+    in: src/core/rooms/rollouts/status.ts
+    replace: "...wavesOverTolerance(scene), ...halted"
+    with: "...wavesOverTolerance(scene)"
+  lost-base-lets-a-publish-pass:
+    bug: A publish passes a halt whose base is lost.
+    in: src/core/rooms/policy/withdrawn-check.ts
+    replace: page.bytes === null && !isBase
+    with: page.bytes === null
+  adopted-trouble-is-not-counted:
+    bug: The tolerated machine of a dead bolt counts nowhere until its adopter has judged it.
+    in: src/core/rooms/rollouts/gate.ts
+    replace: "|| settledWithout(bolt) <= wave"
+    with: ""
+  base-has-no-row:
+    bug: The base of a rollout is named by its number alone.
+    in: src/core/rooms/rollouts/status.ts
+    replace: "...(baseRow !== null && { baseRow }),"
+    with: ""
+  skip-is-not-written:
+    bug: The skip of a bolt that was left out at the publish is not written.
+    in: src/core/rooms/rollouts/orders.ts
+    replace: done(orders.skipped.has(bolt) ?
+    with: done(orders.skipped.has(bolt) || (scene.rollout.isWithout(bolt, orders) && !statusOf(scene).waitingFor.includes(found.value.name)) ?
+  machine-without-the-candidate-counts:
+    bug: A machine counts for its wave after it has left the catalog of the candidate.
+    in: src/core/rooms/rollouts/judging.ts
+    replace: if (run.fingerprint === watch.given) {
+    with: if (false) {
+  looking-updates-the-fleet:
+    bug: Reading the status between two inputs changes the fleet of the bolt.
+    in: src/core/bolt/rooms.ts
+    replace: "world.isInStep ? rows.upToDate(world) : rows.last"
+    with: rows.upToDate(world)
+  bolt-without-a-policy-ends-a-guard:
+    bug: A bolt that has no policy yet ends the guard of a machine.
+    in: src/core/rooms/envoys/check-in/check-in.ts
+    replace: isAhead || live === null ?
+    with: isAhead ?
+  crash-loses-the-guard:
+    bug: An agent that crashes between two writes forgets its guard.
+    in: src/core/agent/work.ts
+    replace: this.#torn = saved;
+    with: this.#torn = null;
+
+standby:
+  runs-are-sought-by-hostname:
+    bug: A standby does not fetch the runs of a renamed machine.
+    in: src/core/rooms/envoys/runs/fetching.ts
+    replace: "?? servedRowsOf(fleet).get(record.envoy)"
+    with: ""
+  shorter-copy-hides-entries:
+    bug: A page from a shorter copy of a journal does not name the entries that it passes over.
+    in: src/core/rooms/journal/sources.ts
+    replace: Math.max(0, known,
+    with: Math.max(0,
+  failed-entry-is-not-logged:
+    bug: An entry whose write fails while the standby is awaited is not logged.
+    in: src/core/driver/driver.ts
+    replace: if (failure !== null) ports.note(afterCommits.ifFailed);
+    with: ""
