@@ -73,10 +73,11 @@ export function readContent(given: unknown): Scenario {
       throw wrongCall(`${sanitizeForTerminal(file, 300)} is a folder.`, "name one of its files");
     const { files, problems } = openScenarios([file]);
     if (problems.length > 0) throw invalid(problems);
-    const { folders, stacks_in: place } = required(files[0], "a file has no problem and no scenario").scenario;
+    const { file: path, scenario } = required(files[0], "a file has no problem and no scenario");
+    const { folders, stacks_in: place } = scenario;
     // It has passed the schema. A key without a value counts as not given.
-    const content = parse(decodeText(readFileSync(file)).text, (_, value: unknown) => value ?? undefined) as Scenario;
-    return (folders ?? place) === undefined ? content : { ...content, stacks_in: resolve(dirname(file), place ?? ".") };
+    const content = parse(decodeText(readFileSync(path)).text, (_, value: unknown) => value ?? undefined) as Scenario;
+    return (folders ?? place) === undefined ? content : { ...content, stacks_in: resolve(dirname(path), place ?? ".") };
   } catch (caught) {
     if (!(caught instanceof Error && "syscall" in caught)) throw caught;
     const message = `${sanitizeForTerminal(file, 300)} cannot be read (${errorCode(caught)}).`;
