@@ -13,7 +13,7 @@ steps:
 expect:
   - finally: {answer: drain, is: [drain]}
   - finally: {that: every envoy served}
-  - finally: {on: b1, serves: 0}
   - {at: 119s, expect: {on: b1, serves: 200}}
-  - {within: 5m after heal, expect: {on: b2, sees: b1, marked: [draining]}}
+  - {always: {on: b2, sees: b1, marked: [draining]}, from: 130s}
+  - {within: 5m after heal, expect: {on: b1, serves: 0}}
 settle: 10m

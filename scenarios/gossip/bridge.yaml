@@ -9,4 +9,5 @@ steps:
 expect:
   - {at: 200s, expect: {on: b5, owner_of: a.one.example.com, is: b1}}
   - {at: 290s, expect: {on: b5, sees: b1, not: [stale]}}
-  - {within: 60s after heal, expect: {that: everyone sees everyone fresh}}
+  - {always: {that: everyone sees everyone fresh}, from: 200s}
+  - {within: 60s after heal, expect: {that: every link is up}}

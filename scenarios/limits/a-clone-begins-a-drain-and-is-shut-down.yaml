@@ -14,7 +14,6 @@ steps:
   - {at: 1m28s96ms, do: takeover, on: b3, bolt: b5, dry_run: first}
   - {at: 2m2s741ms, do: follow-advice}
   - {at: 2m4s, fault: power-cut, bolt: clone-74188}
-  - {at: 2m4s1ms, fault: power-cut, bolt: clone-74188}
   - {at: 2m6s302ms, do: return, on: b2, bolt: b2}
   - {at: 2m34s, do: return, on: b3, bolt: b2}
   - {at: 2m39s, do: repair, activate: false}

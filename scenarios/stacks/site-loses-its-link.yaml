@@ -15,6 +15,7 @@ steps:
 expect:
   - {at: 4m, expect: {on: b1, counts: {envoys: 7, offline: 5}}}
   - {at: 4m, expect: {envoys: "web*", has: service nginx}}
-  - {within: 1m after heal, expect: {envoy: web1.b1.example.com, served_by: b1}}
+  - {always: {envoy: web1.b1.example.com, served_by: b1}, from: 60s}
+  - {within: 1m after heal, expect: {on: b1, counts: {offline: 0}}}
   - finally: {on: b1, counts: {converged: 7, offline: 0}}
 settle: 3m
