@@ -1,5 +1,6 @@
 /** Writes JUnit reports, the XML form of test results that CI systems read. */
-import type { RunReport } from "../report/verdict-text.ts";
+import { warningLines, type RunReport } from "../report/verdict-text.ts";
+import { violationText } from "../invariants/violation.ts";
 
 export interface JunitFailure {
   readonly type?: string;
@@ -13,6 +14,8 @@ export interface JunitCase {
   readonly seconds?: number;
   /** A case without failures has passed. */
   readonly failures: readonly JunitFailure[];
+  /** Lines that CI systems show with the case, whether it has passed or not. */
+  readonly output?: readonly string[];
 }
 
 export interface JunitSuite {
@@ -36,14 +39,12 @@ export function junitText(root: JunitSuite | JunitSuites): string {
 /** The report of played scenarios: a suite for each scenario, and a case for each seed. */
 export function junitOfRuns(runs: readonly RunReport[]): string {
   const casesByScenario = new Map<string, JunitCase[]>();
-  for (const { scenario, file, seed, on, wall_ms, violations } of runs) {
-    const failures = violations.map(({ oracle, bolt, text }) => ({
-      type: oracle,
-      message: `${oracle}${bolt === "" ? "" : ` on ${bolt}`}: ${text}`,
-    }));
+  for (const run of runs) {
+    const { scenario, file, seed, on, wall_ms, violations } = run;
+    const failures = violations.map((one) => ({ type: one.oracle, message: violationText(one) }));
     const name = `seed ${seed}${on === undefined ? "" : ` on ${on}`}`;
     const cases = casesByScenario.get(scenario) ?? [];
-    cases.push({ classname: file, name, seconds: wall_ms / 1_000, failures });
+    cases.push({ classname: file, name, seconds: wall_ms / 1_000, failures, output: warningLines(run) });
     casesByScenario.set(scenario, cases);
   }
   const suites = Array.from(casesByScenario, ([name, cases]) => ({ name, seconds: secondsOf(cases), cases }));
@@ -60,8 +61,11 @@ function groupLines({ suites, ...group }: JunitSuites): string[] {
 }
 
 function suiteLines(suite: JunitSuite): string[] {
-  const cases = suite.cases.flatMap(({ classname, name, seconds, failures }) =>
-    element("testcase", { classname, name, time: seconds?.toFixed(3) }, failures.map(failureLine)),
+  const cases = suite.cases.flatMap(({ classname, name, seconds, failures, output = [] }) =>
+    element("testcase", { classname, name, time: seconds?.toFixed(3) }, [
+      ...failures.map(failureLine),
+      ...(output.length === 0 ? [] : [`<system-out>${escaped(output.join("\n"))}</system-out>`]),
+    ]),
   );
   return element("testsuite", totalsOf(suite), cases);
 }

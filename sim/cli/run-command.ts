@@ -10,6 +10,7 @@ import { playAll } from "./play-all.ts";
 import type { PlayOrder } from "./play-order.ts";
 import { withProgress } from "./progress.ts";
 import { RunOutput, canWriteAll, reportUnwritten } from "./run-output.ts";
+import { linesOf, repeatCommand } from "../report/verdict-text.ts";
 
 interface RunOptions {
   readonly seed?: number;
@@ -72,7 +73,7 @@ async function run(paths: readonly string[], options: RunOptions): Promise<void>
   const count = files.length * seedsOf(0, options).count;
   const toPlay = orders(files, options, () => output.hasRoomForTimeline());
   for await (const played of withProgress(playAll(files, toPlay, options, options.jobs), count)) {
-    output.add(played);
+    output.add(played, linesOf(played.report, repeatCommand(played.report, options), count === 1));
     reportUnwritten(played.traceFailure);
   }
   output.finish();

@@ -70,6 +70,7 @@ function serversNamed({ eventGroups, shaping }: GeneratedScenario): number {
 export function failureKeyOf([first]: readonly Pick<Violation, "oracle" | "text">[]): string | null {
   if (first === undefined) return null;
   const sentence = first.text
+    .replace(/; .*/su, "")
     .replaceAll(/\b[\w-]+(?:\.[\w-]+)+\b/gu, "HOST")
     .replaceAll(/\b(?=[a-f]*\d)[0-9a-f]{8,}\b/gu, "KEY")
     .replaceAll(/\bb\d+\b(?:, b\d+)*/gu, "BOLT")

@@ -39,6 +39,7 @@ import { memberFindings, setName, tokenFindings, type Finding } from "./roster-c
 import { Spreading } from "./spreading.ts";
 import { Violations, type Violation } from "./violation.ts";
 import { hasDeparted } from "../../src/core/roster/view.ts";
+import { fewOf, namerOf, rosterGaps } from "../world/names.ts";
 
 /** A row that a bolt acknowledged to its operator. */
 export interface Acknowledged {
@@ -81,8 +82,8 @@ export class Checker {
   readonly #fleets = new Fleets();
   readonly #acknowledged: (Acknowledged & { readonly atUs: number })[] = [];
   readonly #secrets: { readonly label: string; readonly forms: readonly string[] }[] = [];
-  /** The digest of each set of rows that a roster has held, by `setName`. */
-  readonly #digests = new Map<string, string>();
+  /** The digest of each set of rows that a roster has held, by `setName`, and the bolt that held it first. */
+  readonly #digests = new Map<string, { readonly digest: string; readonly bolt: string }>();
   /** The roster of each bolt as it was after its last step. */
   readonly #seen = new Map<
     SimProcess,
@@ -282,7 +283,7 @@ export class Checker {
 
   #add(violation: Violation): void {
     const excuse = this.excuseFor?.(violation) ?? null;
-    if (excuse === null) this.#violations.add(violation);
+    if (excuse === null) this.#violations.add(violation, this.#world === null ? undefined : namerOf(this.#world));
     else this.excuse(excuse);
   }
 
@@ -396,8 +397,9 @@ export class Checker {
     const name = setName(roster);
     const digest = roster.digest();
     const before = this.#digests.get(name);
-    if (before === undefined) this.#digests.set(name, digest);
-    else if (before !== digest) this.#report(process, [["I6", `one set of rows has two digests`]]);
+    if (before === undefined) this.#digests.set(name, { digest, bolt: process.name });
+    else if (before.digest !== digest)
+      this.fail("I6", process.name, `one set of rows has two digests; ${before.bolt} had the other`);
     return before === undefined;
   }
 
@@ -457,7 +459,10 @@ export class Checker {
       if (first === undefined) groups.set(genesis, { process, digest: roster.digest() });
       else if (first.digest !== roster.digest()) {
         if (areSevered(first.process, process)) this.excuse("sides-removed-each-other");
-        else this.#report(process, [["I12", `its roster still differs from that of ${first.process.name}`]]);
+        else {
+          const gaps = rosterGaps([process, first.process]);
+          this.fail("I12", process.name, `its roster still differs from that of ${first.process.name}; ${gaps}`);
+        }
       }
       this.#checkFreshness(process, members);
     }
@@ -493,7 +498,7 @@ export class Checker {
   #compareOwners(processes: readonly SimProcess[], most: number): void {
     const first = new Map<
       string,
-      { readonly probes: readonly Hostname[]; readonly owners: ReturnType<typeof ownersOf> }
+      { readonly bolt: string; readonly probes: readonly Hostname[]; readonly owners: ReturnType<typeof ownersOf> }
     >();
     for (const process of processes) {
       const roster = process.bolt()?.roster;
@@ -503,13 +508,17 @@ export class Checker {
         const asked = probesOf(roster, most);
         const owners = ownersOf(roster, asked);
         this.#report(process, scanFindings(roster, asked, owners));
-        first.set(roster.digest(), { probes: asked, owners });
+        first.set(roster.digest(), { bolt: process.name, probes: asked, owners });
       } else {
         const owners = ownersOf(roster, before.probes);
         const differing = before.probes.filter((_, at) => owners[at] !== before.owners[at]);
         if (differing.length === 0) continue;
         const which = differing.every((one) => roster.view().pins.has(one)) ? "pinned hostnames" : "hostnames";
-        this.#report(process, [["I7", `owns other ${which} than a bolt with an equal roster`]]);
+        this.fail(
+          "I7",
+          process.name,
+          `owns other ${which} than ${before.bolt} with an equal roster; ${fewOf(differing)}`,
+        );
       }
     }
   }

@@ -6,6 +6,7 @@ import type { FleetHistory } from "../../src/core/fleet-model/fleet-history.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Finding } from "./roster-checks.ts";
+import { fewOf } from "../world/names.ts";
 
 /** After this many tier-1 intervals without a change, every bolt that hears the author holds its fleet. */
 const settledIntervals = 8;
@@ -66,7 +67,8 @@ export class Fleets {
         if (holder === author || holder.id === author.id || !isOurs) continue;
         const copy = holder.bolt()?.replicaOf(author.id);
         if (copy?.tree.root() === current.root || mayLack(holder, author)) continue;
-        found.push([holder, ["I13", `does not hold the fleet of ${author.name} as it is`]]);
+        const gap = gapText(copy?.tree, author.bolt()?.fleetRows?.tree);
+        found.push([holder, ["I13", `does not hold the fleet of ${author.name} as it is; ${gap}`]]);
       }
     }
     return found;
@@ -78,8 +80,22 @@ export class Fleets {
     const before = this.#roots.get(name);
     if (before === undefined) this.#roots.set(name, root);
     if (before === undefined || before === root) return [];
-    return [["I13", `${does} another fleet of ${author.slice(0, 12)} at ${at.incarnation}.${at.version}`]];
+    return [["I13", `${does} another fleet of ${author} at ${at.incarnation}.${at.version}`]];
   }
+}
+
+function gapText(copy: Fleet["tree"] | undefined, own: Fleet["tree"] | undefined): string {
+  if (copy === undefined) return "it has no copy";
+  const lacked = [...(own?.rows() ?? [])].flatMap((row) => {
+    const held = copy.get(row);
+    if (held === undefined) return `lacks ${row.hostname}`;
+    const fields = (Object.keys(row) as (keyof typeof row)[]).filter(
+      (field) => field !== "digest" && held[field] !== row[field],
+    );
+    return fields.length === 0 ? [] : `has another ${fields.join(" and ")} of ${row.hostname}`;
+  });
+  const left = [...copy.rows()].flatMap((row) => (own?.get(row) === undefined ? `still has ${row.hostname}` : []));
+  return `its copy ${fewOf([...lacked, ...left]) || "has the same rows under another hash"}`;
 }
 
 /** Whether a fleet differs from the one compared last. Neither versions nor trees change in place. */

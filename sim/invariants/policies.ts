@@ -46,7 +46,8 @@ export function policyFindings(
       onExcuse("version-out-of-reach");
     }
     if (newest === undefined) return [];
-    if (bolt.policy?.row !== newest.row) return [[process, ["I17", `does not serve policy ${newest.version}`]]];
+    if (bolt.policy?.row !== newest.row)
+      return [[process, ["I17", `does not serve policy ${newest.version}; it serves ${bolt.policy?.row ?? "none"}`]]];
     // During a rollout machines may keep the base, which the judges of P3 and R2 know.
     const isDue = spareUs >= checkIns * checkinUs && process.status()?.rollout === undefined;
     const behind = !isDue ? [] : envoys.filter((envoy) => isBehind(envoy, bolt));

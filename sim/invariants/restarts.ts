@@ -5,6 +5,7 @@
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Finding } from "./roster-checks.ts";
+import { bodyText } from "../world/names.ts";
 
 export class Restarts {
   readonly #last = new Map<SimProcess, { readonly bolt: Bolt; readonly restores: number }>();
@@ -21,7 +22,8 @@ export class Restarts {
     this.#last.set(process, { bolt, restores });
     if (before?.restores !== restores || before.bolt.roster.view().genesis !== bolt.roster.view().genesis) return [];
     const row = before.bolt.roster.index.all().find(({ message }) => bolt.roster.get(message.id) === undefined);
-    if (row !== undefined) return [["I2", `lost row ${row.message.id.slice(0, 12)} in a restart`]];
+    if (row !== undefined)
+      return [["I2", `lost a row in a restart; the ${bodyText(row.message.body)} by ${row.message.origin}`]];
     for (const { record } of before.bolt.ledger.entries())
       if (bolt.ledger.get(record.envoy) === undefined) return [["I2", `forgot ${record.hostname} in a restart`]];
     return [];

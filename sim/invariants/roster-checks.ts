@@ -18,7 +18,7 @@ export function tokenFindings(view: RosterView): Finding[] {
   const found: Finding[] = [];
   for (const token of view.invites.values()) {
     const keys = new Set(token.admits.filter(({ counts }) => counts).map(({ key }) => key));
-    if (keys.size > 1) found.push(["I3", `token ${token.mint.slice(0, 12)} admits ${keys.size} keys`]);
+    if (keys.size > 1) found.push(["I3", `${token.mint} admits ${keys.size} keys; ${[...keys].join(", ")}`]);
   }
   return found;
 }
@@ -32,7 +32,7 @@ export function memberFindings(roster: Roster): Finding[] {
       const author = view.byId.get(message.origin);
       const isElder = author === undefined ? message.origin === view.recoveryKey : author.order < member.order;
       if (isElder && view.counts(message.id)) {
-        found.push(["I4", `${member.name} is a member against row ${message.id.slice(0, 12)}`]);
+        found.push(["I4", `${member.name} is a member against ${message.id}`]);
       }
     }
     const leave = roster.ofAuthor(member.id).find(({ message }) => message.body.kind === "leave");

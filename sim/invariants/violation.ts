@@ -7,7 +7,63 @@ export interface Violation {
   readonly event: number;
   /** The bolt concerned; empty for the whole spanner. */
   readonly bolt: string;
+  /** What is wrong. Details that differ between failures of one cause follow a semicolon. */
   readonly text: string;
+}
+
+/** The oracles in words. docs/testbed/scenarios.md lists the same. */
+export const oracleNames: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    I1: "one-owner",
+    I2: "orders-kept",
+    I3: "invite-admits-once",
+    I4: "departed-stay-out",
+    I5: "numbers-rise",
+    I6: "equal-digests",
+    I7: "equal-routing",
+    I8: "counted-once",
+    I9: "bounded-queues",
+    I10: "no-secret-shown",
+    I11: "honest-freshness",
+    I12: "rosters-converge",
+    I13: "fleets-converge",
+    I14: "faithful-copy",
+    I15: "synced-writes-kept",
+    I16: "safe-takeover",
+    I17: "policies-converge",
+    I18: "rollback-pushed",
+    I19: "rows-spread",
+    I20: "exact-replay",
+    I21: "fleet-recovered",
+    I22: "overload-ends",
+    I23: "leaver-falls-silent",
+    P1: "refusals-change-nothing",
+    P2: "orders-take-effect",
+    P3: "policy-applied",
+    P4: "true-status",
+    P5: "complete-lists",
+    P6: "admission-limits",
+    P7: "drained-means-empty",
+    P8: "oldest-claim-wins",
+    P9: "complete-journal",
+    P10: "true-checks",
+    R1: "waves-contain-harm",
+    R2: "rollout-advances",
+    R3: "no-false-halt",
+    R4: "no-going-back",
+    R5: "no-unasked-waves",
+  }),
+);
+
+/** An oracle for people: `I8 counted-once`. One whose id is a word, such as `expect`, needs no more. */
+export function oracleText(oracle: string): string {
+  const name = oracleNames.get(oracle);
+  return name === undefined ? oracle : `${oracle} ${name}`;
+}
+
+/** `I8 counted-once at 40 s on b2: ...`. */
+export function violationText({ oracle, bolt, text }: Pick<Violation, "oracle" | "bolt" | "text">, at = ""): string {
+  return `${oracleText(oracle)}${at === "" ? "" : ` at ${at}`}${bolt === "" ? "" : ` on ${bolt}`}: ${text}`;
 }
 
 /**
@@ -17,11 +73,12 @@ export class Violations {
   readonly #list: Violation[] = [];
   readonly #counts = new Map<string, number>();
 
-  add(violation: Violation): void {
+  /** `reword` is called only for a violation that is kept. */
+  add(violation: Violation, reword?: (text: string) => string): void {
     const key = `${violation.oracle} ${violation.bolt}`;
     const count = (this.#counts.get(key) ?? 0) + 1;
     this.#counts.set(key, count);
-    if (count <= 3) this.#list.push(violation);
+    if (count <= 3) this.#list.push({ ...violation, text: reword?.(violation.text) ?? violation.text });
   }
 
   list(): readonly Violation[] {

@@ -21,9 +21,9 @@ interface Own {
 /** The result does not keep the world alive. */
 export function resultOf(script: Script, options: PlayOptions, verdict: Verdict, own: Own): Result {
   const violations = [...own.violations, ...verdict.violations].sort((a, b) => a.atUs - b.atUs);
-  const report = reportOf(unsavedFile, { ...verdict, violations, ok: violations.length === 0 }, 0);
+  const warnings = [...problemLines(script.warnings), ...own.warnings, ...(verdict.warnings ?? [])];
+  const report = reportOf(unsavedFile, { ...verdict, violations, warnings, ok: violations.length === 0 }, 0);
   const { ok, fingerprint, simulated_ms: simulatedMs } = report;
-  const warnings = [...problemLines(script.warnings), ...own.warnings];
   const lines = [
     `${ok ? "pass" : "FAIL"}  ${report.scenario}  (seed ${report.seed}, ${spanText(simulatedMs)} simulated)`,
     ...findingLines(report),

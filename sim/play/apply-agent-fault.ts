@@ -9,6 +9,7 @@ import { numbered } from "../scenario/steps/step.ts";
 import type { Fault } from "../scenario/fault-forms.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 import { damageAgents } from "./damage-faults.ts";
+import type { Strike } from "./strikes.ts";
 
 export type AgentFault = Extract<Fault, { envoys: string }>;
 
@@ -17,27 +18,34 @@ type LastingFault = Extract<
   { fault: "agent-crash" | "agent-crash-at-write" | "resource-fails" | "lost-answer" | "agent-deaf" | "agent-slow" }
 >;
 
-export function applyAgentFault(run: ScenarioRun, fault: AgentFault): void {
+export function applyAgentFault(run: ScenarioRun, fault: AgentFault, strike: Strike): void {
   const agents = agentsOf(run, fault.envoys);
   switch (fault.fault) {
     case "agent-restart":
+      strike(agents.length);
       return agents.forEach(restart);
     case "agent-crash-loop":
       for (let at: number = fault.at; at < fault.until; at += fault.every)
-        run.world.at(at, () => agents.forEach(restart));
+        run.world.at(at, () => {
+          strike(agents.length);
+          agents.forEach(restart);
+        });
       return;
     case "agent-damage":
+      strike(agents.length);
       return damageAgents(run, agents, fault);
     case "agent-clone":
+      strike(agents.length);
       return clone(run, agents, fault.until);
     case "agent-rename":
+      strike(agents.length);
       return agents.forEach((envoy, at) => rename(run, envoy, numbered(fault.to, at + 1)));
     case "agent-keep-image":
       return void run.agentImages.set(fault.as, new Map(agents.map((envoy) => [envoy, envoy.image()])));
     case "agent-old-image":
-      return agents.forEach((envoy) => restoreImage(run, envoy, fault.copy));
+      return agents.forEach((envoy) => restoreImage(run, envoy, fault.copy, strike));
     default:
-      return applyLasting(run, agents, fault);
+      return applyLasting(run, agents, fault, strike);
   }
 }
 
@@ -58,9 +66,10 @@ function rename(run: ScenarioRun, envoy: SimEnvoy, hostname: string): void {
   restart(envoy);
 }
 
-function restoreImage(run: ScenarioRun, envoy: SimEnvoy, image: string): void {
+function restoreImage(run: ScenarioRun, envoy: SimEnvoy, image: string, strike: Strike): void {
   const disk = run.agentImages.get(image)?.get(envoy);
   if (disk === undefined) return;
+  strike();
   run.checker.agentRestored(envoy);
   envoy.crash();
   envoy.restore(disk);
@@ -68,22 +77,24 @@ function restoreImage(run: ScenarioRun, envoy: SimEnvoy, image: string): void {
 }
 
 /** Starts a fault that lasts, and schedules its end. */
-function applyLasting(run: ScenarioRun, agents: readonly SimEnvoy[], fault: LastingFault): void {
-  for (const envoy of agents) beginFault(envoy, fault);
+function applyLasting(run: ScenarioRun, agents: readonly SimEnvoy[], fault: LastingFault, strike: Strike): void {
+  for (const envoy of agents) beginFault(envoy, fault, strike);
   if (fault.until === undefined) return;
   run.world.at(fault.until, () => {
     for (const envoy of agents) endFault(envoy, fault);
   });
 }
 
-function beginFault(envoy: SimEnvoy, fault: LastingFault): void {
+function beginFault(envoy: SimEnvoy, fault: LastingFault, strike: Strike): void {
+  if (fault.fault !== "agent-crash" && fault.fault !== "resource-fails") (envoy.onStrike ??= {})[fault.fault] = strike;
   switch (fault.fault) {
     case "agent-crash":
+      if (envoy.isUp()) strike();
       return envoy.crash();
     case "agent-crash-at-write":
       return envoy.crashAtWrite(fault.number, fault.moment === "after");
     case "resource-fails":
-      return envoy.machine.breakResource(fault.resource);
+      return envoy.machine.breakResource(fault.resource, strike);
     case "lost-answer":
       envoy.lostAnswerType = fault.says;
       return;

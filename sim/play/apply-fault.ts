@@ -14,26 +14,28 @@ import { floodDisk } from "./flood.ts";
 import { applyLinkFault, isLinkFault, type Links } from "../scenario/link-faults.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 import { sitesOf } from "../scenario/sites.ts";
+import type { Strike } from "./strikes.ts";
 
 /** Time limit of an orderly stop. */
 const stopTimeout = ofMs(5_000);
 
 /** Starts one fault now, and schedules its end. */
-export function applyFault(run: ScenarioRun, fault: Fault): void {
-  if (isLinkFault(fault)) return applyLinkFault(linksOf(run), fault);
-  if (isDamageFault(fault)) return applyDamage(run, fault);
-  if ("envoys" in fault) return applyAgentFault(run, fault);
+export function applyFault(run: ScenarioRun, fault: Fault, strike: Strike = () => undefined): void {
+  if (isLinkFault(fault)) return applyLinkFault({ ...linksOf(run), onStrike: strike }, fault);
+  if (isDamageFault(fault)) return applyDamage(run, fault, strike);
+  if ("envoys" in fault) return applyAgentFault(run, fault, strike);
   switch (fault.fault) {
     case "heal":
       return heal(run);
     case "replay":
     case "noise":
     case "capture":
-      return applyDatagramFault(run, fault);
+      return applyDatagramFault(run, fault, strike);
     case "move":
+      strike(fault.bolts.length);
       return move(run, run.bolts(fault.bolts));
     default:
-      return applyMachineFault(run, fault);
+      return applyMachineFault(run, fault, strike);
   }
 }
 
@@ -65,7 +67,11 @@ function heal(run: ScenarioRun): void {
   run.world.conditionsChanged();
 }
 
-function applyDatagramFault(run: ScenarioRun, fault: Extract<Fault, { fault: "replay" | "noise" | "capture" }>): void {
+function applyDatagramFault(
+  run: ScenarioRun,
+  fault: Extract<Fault, { fault: "replay" | "noise" | "capture" }>,
+  strike: Strike,
+): void {
   const { multicast, random } = run.world;
   switch (fault.fault) {
     case "capture":
@@ -74,9 +80,11 @@ function applyDatagramFault(run: ScenarioRun, fault: Extract<Fault, { fault: "re
       run.checker.datagramsReplayed();
       for (const { from, bytes } of multicast.captured(run.bolt(fault.bolt).index)) {
         for (const to of run.bolts(fault.to)) multicast.inject(to.index, from, bytes);
+        strike(fault.to.length);
       }
       return;
     case "noise":
+      strike(fault.count * fault.to.length);
       for (const to of run.bolts(fault.to)) {
         for (let sent = 0; sent < fault.count; sent++) {
           multicast.inject(to.index, to.index, random.bytes(randomStreams.corrupt, to.index, fault.bytes));
@@ -97,7 +105,7 @@ function move(run: ScenarioRun, bolts: readonly SimProcess[]): void {
 }
 
 /** Faults of one machine. */
-function applyMachineFault(run: ScenarioRun, fault: MachineFault): void {
+function applyMachineFault(run: ScenarioRun, fault: MachineFault, strike: Strike): void {
   const process = run.bolt(fault.bolt);
   const { world } = run;
   const atItsEnd = (action: () => void): void => {
@@ -106,32 +114,40 @@ function applyMachineFault(run: ScenarioRun, fault: MachineFault): void {
   switch (fault.fault) {
     case "crash":
     case "power-cut":
+      if (process.isUp()) strike();
       process.crash(fault.fault === "power-cut");
       return atItsEnd(() => process.start());
     case "crash-at-effect":
-      process.crashTrigger.arm({ type: "effect", number: fault.number });
+      process.crashTrigger.arm({ type: "effect", number: fault.number }, strike);
       return atItsEnd(() => {
         process.crashTrigger.disarm();
         process.start();
       });
     case "crash-at-write":
-      process.crashTrigger.arm({ type: fault.moment, row: fault.row });
+      process.crashTrigger.arm({ type: fault.moment, row: fault.row }, strike);
       return atItsEnd(() => {
         process.crashTrigger.disarm();
         process.start();
       });
     case "crash-loop":
-      for (let at: number = fault.at; at < fault.until; at += fault.every) world.at(at, () => process.restart());
+      for (let at: number = fault.at; at < fault.until; at += fault.every)
+        world.at(at, () => {
+          if (process.isUp()) strike();
+          process.restart();
+        });
       return atItsEnd(() => process.start());
     case "restart":
+      strike();
       return process.restart();
     case "stop": {
+      if (process.isUp()) strike();
       const epoch = process.epoch();
       process.run((driver) => driver.stop(stopTimeout));
       // The process may not have ended yet, because a stop waits for writes and calls.
       return atItsEnd(() => (process.epoch() === epoch ? process.restart() : process.start()));
     }
     case "pause":
+      if (process.isUp()) strike();
       process.pause();
       world.conditionsChanged();
       return atItsEnd(() => {
@@ -139,17 +155,22 @@ function applyMachineFault(run: ScenarioRun, fault: MachineFault): void {
         world.conditionsChanged();
       });
     case "slow":
-      return run.load?.slowDown(process, fault.speed, fault.until);
+      run.load?.slowDown(process, fault.speed, fault.until);
+      if (process.processor !== null) process.processor.onStrike = strike;
+      return;
     case "clock-jump":
+      if (fault.by !== 0) strike();
       return process.clock.jump(fault.by / 1_000);
     case "clock-drift":
+      strike();
       process.clock.drift(fault.ppm, world.loop.nowUs);
       return atItsEnd(() => process.clock.drift(0, world.loop.nowUs));
     case "clock-freeze":
+      strike();
       process.clock.freeze(true, world.loop.nowUs);
       return atItsEnd(() => process.clock.freeze(false, world.loop.nowUs));
     default:
-      return applyDiskFault(run, process, fault, atItsEnd);
+      return applyDiskFault(run, process, fault, atItsEnd, strike);
   }
 }
 
@@ -166,6 +187,7 @@ function applyDiskFault(
   process: SimProcess,
   fault: DiskFault,
   atItsEnd: (action: () => void) => void,
+  strike: Strike,
 ): void {
   const kept = (name: string): KeptImage =>
     required(run.images.get(name), `the image ${name} was not kept before its use`);
@@ -173,19 +195,24 @@ function applyDiskFault(
     case "disk-full":
     case "disk-read-only":
     case "disk-fsync":
+      process.disk.onStrike.fault = strike;
       process.disk.fault = diskFaults[fault.fault];
       return atItsEnd(() => (process.disk.fault = "none"));
     case "disk-slow":
+      process.disk.onStrike.slow = strike;
       process.disk.slowUs = fault.by;
       return atItsEnd(() => (process.disk.slowUs = 0));
     case "copy-full":
+      process.disk.onStrike["copy-full"] = strike;
       process.copies.isFull = true;
       return atItsEnd(() => (process.copies.isFull = false));
     case "copy-old-image":
+      strike();
       process.crash(false);
       process.copies.restore(run.copyImages.get(fault.image));
       return process.start();
     case "lose-disk":
+      strike();
       // What a primary may forget depends on its copy (I15).
       if (run.pairOf(process) === undefined) run.checker.exempt(process);
       process.crash(true);
@@ -197,17 +224,20 @@ function applyDiskFault(
       return void run.images.set(fault.as, { image: process.disk.image(), takenUs: run.world.loop.nowUs });
     case "old-image":
     case "wipe":
+      strike();
       run.checker.exempt(process);
       process.crash(false);
       process.disk.rewind(fault.fault === "wipe" ? firstImage : kept(fault.image));
       return process.start();
     case "flood":
       process.crash(false);
-      floodDisk(process, fault.rows, run.world.signatures);
+      strike(floodDisk(process, fault.rows, run.world.signatures));
       return process.start();
     case "clone":
+      strike();
       return startClone(run, process, fault.as, process.disk.image());
     case "thief":
+      strike();
       return startClone(run, process, fault.as, kept(fault.image).image);
     default:
       return assertNever(fault);

@@ -14,6 +14,7 @@ import type { DamageFault, Fault } from "../scenario/fault-forms.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { recordsOn, tamperWithJournal } from "../scenario/journal-tampering.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
+import type { Strike } from "./strikes.ts";
 
 type Of<Kind extends Fault["fault"]> = Extract<Fault, { fault: Kind }>;
 
@@ -41,37 +42,50 @@ export function prepareDamage(run: ScenarioRun): void {
   }
 }
 
-export function applyDamage(run: ScenarioRun, fault: DamageFault): void {
+export function applyDamage(run: ScenarioRun, fault: DamageFault, strike: Strike): void {
   switch (fault.fault) {
     case "disk-rot":
-      return rot(run, run.bolt(fault.bolt), fault);
+      return rot(run, run.bolt(fault.bolt), fault, strike);
     case "copy-rot":
+      strike(run.bolt(fault.bolt).copies.stored.whole.size);
       run.model.onEvent({ at: fault.at, fault: "copy-old-image", bolt: fault.bolt, image: "" });
       return run.bolt(fault.bolt).copies.rot();
     case "disk-lose-tail":
     case "copy-lose-tail":
-      return loseTail(run, run.bolt(fault.bolt), fault);
+      return loseTail(run, run.bolt(fault.bolt), fault, strike);
     case "certificate-ends":
+      strike(fault.bolts.length);
       return run.bolts(fault.bolts).forEach((process) => endCertificate(run, process, fault));
     case "new-tls-key":
+      strike();
       return replaceTlsKey(run, run.bolt(fault.bolt), fault);
     case "take-address":
+      strike(2);
       return takeAddress(run, run.bolt(fault.bolt), run.bolt(fault.from));
     case "swap-addresses":
+      strike(fault.bolts.length);
       return swapAddresses(run, run.bolts(fault.bolts));
     default:
       return assertNever(fault);
   }
 }
 
-function rot(run: ScenarioRun, process: SimProcess, { at, bolt, in: part, records }: Of<"disk-rot">): void {
+function rot(
+  run: ScenarioRun,
+  process: SimProcess,
+  { at, bolt, in: part, records }: Of<"disk-rot">,
+  strike: Strike,
+): void {
   const { disk, diskWatch, index } = process;
   const draw = (bound: number): number => run.world.random.below(randomStreams.corrupt, index, bound);
-  const some = <Item>(items: Item[]): Item[] =>
-    Array.from({ length: records }, () => items.splice(draw(items.length), 1)).flat();
+  const some = <Item>(items: Item[]): Item[] => {
+    strike(Math.min(records, items.length));
+    return Array.from({ length: records }, () => items.splice(draw(items.length), 1)).flat();
+  };
   disk.hasRottenRecords ||= part === "runs" || part === "journal";
   switch (part) {
     case "database":
+      strike();
       diskWatch.onRefused = ({ code }) => run.log("note", bolt, `does not start: ${code}`);
       return disk.rot();
     case "runs":
@@ -90,17 +104,24 @@ function rot(run: ScenarioRun, process: SimProcess, { at, bolt, in: part, record
   }
 }
 
-function loseTail(run: ScenarioRun, process: SimProcess, fault: Of<"disk-lose-tail" | "copy-lose-tail">): void {
+function loseTail(
+  run: ScenarioRun,
+  process: SimProcess,
+  fault: Of<"disk-lose-tail" | "copy-lose-tail">,
+  strike: Strike,
+): void {
   const { at, bolt, until } = fault;
   const isCopy = fault.fault === "copy-lose-tail";
   run.model.onEvent({ at, fault: "power-cut", bolt, until: until ?? at });
   run.model.onEvent({ at, fault: isCopy ? "copy-old-image" : "old-image", bolt, image: "" });
   process.crash(true);
-  if (isCopy) process.copies.loseTail(tailOf(fault));
+  if (isCopy) process.copies.loseTail(tailOf(fault), strike);
   else {
     // What a primary may forget depends on its copy (I15).
     if (run.pairOf(process) === undefined) run.checker.exempt(process);
+    const { count } = process.disk;
     process.disk.loseTail(tailOf(fault));
+    strike(count - process.disk.count);
   }
   if (until === undefined) process.start();
   else run.world.at(until, () => process.start());

@@ -7,10 +7,10 @@ import type { SignatureScheme } from "../../src/core/driver/keys.ts";
 import { signRow } from "../../src/core/wire/rows.ts";
 import type { SimProcess } from "../world/process.ts";
 
-/** Writes `count` claims of the bolt's own patterns; its process has to be down. */
-export function floodDisk(process: SimProcess, count: number, signatures: SignatureScheme): void {
+/** Writes `count` claims of the bolt's own patterns; its process has to be down. Returns how many it wrote. */
+export function floodDisk(process: SimProcess, count: number, signatures: SignatureScheme): number {
   const { rows } = process.disk.saved();
-  if (rows.length === 0) return;
+  if (rows.length === 0) return 0;
   const roster = Roster.create();
   roster.merge(rows);
   const wallMs = rows.at(-1)?.message.wallMs ?? 0;
@@ -23,4 +23,5 @@ export function floodDisk(process: SimProcess, count: number, signatures: Signat
   }
   // This makes all the rows durable, without a sync that a disk fault could fail.
   process.disk.crash(count);
+  return count;
 }

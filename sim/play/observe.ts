@@ -11,6 +11,7 @@ import { observeLoad } from "../scenario/load-watch.ts";
 import type { ObservedBolt, ObservedRun, Serving } from "../scenario/observed.ts";
 import { policyText, sayingId } from "../scenario/publish.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
+import { rosterGaps } from "../world/names.ts";
 
 export function observe(run: ScenarioRun): ObservedRun {
   const boltOf = memoized((process: SimProcess) => observeBolt(run, process));
@@ -19,6 +20,8 @@ export function observe(run: ScenarioRun): ObservedRun {
     bolts: () => run.world.processes.map((process) => boltOf(process)),
     bolt: (name) => boltOf(run.bolt(name)),
     load: observeLoad(run.world, run.load),
+    hasHadFault: () => run.strikes.hasBegun(),
+    rosterGaps: (names) => rosterGaps(run.bolts(names)),
     hostnames: () => [...run.envoys.keys()],
     servings: (hostname) => {
       const envoy = run.envoys.get(hostname);

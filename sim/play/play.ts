@@ -38,6 +38,7 @@ import { serversApart, whyUnjudged } from "./unjudged.ts";
 import { ScenarioRun } from "./scenario-run.ts";
 import { limitations } from "../invariants/gen/limitations.ts";
 import { playExercise } from "./exercise/play-exercise.ts";
+import type { FaultCount } from "./strikes.ts";
 
 /** Options of a run. */
 export interface PlayOptions {
@@ -76,6 +77,10 @@ export interface Verdict {
   readonly ok: boolean;
   readonly violations: readonly Violation[];
   readonly refusals: readonly RunRefusal[];
+  /** What each fault has struck; only a simulated run counts that. */
+  readonly faults?: readonly FaultCount[];
+  /** Signs that the run has tested less than was meant; absent unless it was simulated to its end. */
+  readonly warnings?: readonly string[];
   /** Why the oracles that judge the final state were skipped, for all servers or for some; absent when they ran. */
   readonly unjudged?: string;
   /** Absent if work takes no time. */
@@ -192,6 +197,7 @@ function judgeEnd(playing: Playing, expectations: Expectations, options: PlayOpt
   for (const pair of run.pairs) pair.finish(healthy, scenario.settle);
   checker.finish(healthy, run.pending(), scenario.settle, apart);
   if (hasClones && apart.length === 0) checker.finishBesideClones(scenario.settle);
+  const warnings = [...run.strikes.warnings(), ...expectations.warnings()];
   // The audit lets the world run on. Unless an exercise follows, its events are no part of the run and its fingerprint.
   const { exercise } = scenario;
   const settled = exercise === undefined ? verdictOf(run, options, refusals, endUs) : null;
@@ -207,7 +213,7 @@ function judgeEnd(playing: Playing, expectations: Expectations, options: PlayOpt
   const violations = checker.violations();
   const names = apart.map(({ name }) => name).join(", ");
   const why = unjudged ?? (names === "" ? null : `of ${names}, apart from the spanner`);
-  return { ...verdict, ok: violations.length === 0, violations, ...(why !== null && { unjudged: why }) };
+  return { ...verdict, ok: violations.length === 0, violations, warnings, ...(why !== null && { unjudged: why }) };
 }
 
 function verdictOf(run: ScenarioRun, options: PlayOptions, refusals: readonly RunRefusal[], endUs: number): Verdict {
@@ -222,6 +228,7 @@ function verdictOf(run: ScenarioRun, options: PlayOptions, refusals: readonly Ru
     ok: violations.length === 0,
     violations,
     refusals,
+    faults: run.strikes.counts(),
     ...(run.load !== undefined && { load: run.load.figures() }),
     events: trace.count(),
     simulatedMs: endUs / 1_000,
@@ -349,5 +356,5 @@ function applyEvent(run: ScenarioRun, event: ScenarioEvent, { onEvent }: PlayOpt
   run.world.loop.probe?.onScenarioStep(run.scenario.steps.indexOf(event));
   run.log("do" in event ? "step" : "fault", "", eventText(event));
   if ("do" in event) run.dryRuns.during(event.dry_run, () => playStep(event, simOperator(run)));
-  else applyFault(run, event);
+  else applyFault(run, event, run.strikes.begin(event));
 }

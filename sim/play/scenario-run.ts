@@ -23,6 +23,7 @@ import type { Scenario } from "../scenario/grammar.ts";
 import { LoadWatch, needsLoadWatch } from "../scenario/load-watch.ts";
 import type { HeldInvite } from "../scenario/steps/operator.ts";
 import { CheckInCounter } from "./check-in-counter.ts";
+import { Strikes } from "./strikes.ts";
 
 /** The answer to an operator; `no process` when the bolt was down. */
 export type OperatorAnswer = AdminAnswer | { readonly type: "no process" };
@@ -70,6 +71,7 @@ export class ScenarioRun {
   readonly joinAnswers = new Map<string, string>();
   readonly noteCounts = new Map<string, number>();
   readonly eventLog = new EventLog();
+  readonly strikes = new Strikes();
   readonly checkIns = new CheckInCounter<SimProcess>();
   /** Number of evidence entries, by bolt. */
   readonly evidenceCounts = new Map<SimProcess, number>();

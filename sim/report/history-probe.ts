@@ -20,6 +20,7 @@ import { StateLog } from "./state-log.ts";
 import { stepMarkOf } from "./timeline.ts";
 import { recordText } from "./trace-index.ts";
 import { Wording, rowTopicsMax } from "./wording.ts";
+import { violationText } from "../invariants/violation.ts";
 
 /** The part of a run that is recorded, counted in records of its trace. */
 export interface Stretch {
@@ -164,7 +165,7 @@ export class HistoryProbe implements Probe {
       states: this.#states.states,
       agents: [...this.#agents].map(([hostname, outcomes]) => [sanitizeForTerminal(hostname), outcomes]),
       violations: violations.map(({ atUs, oracle, bolt, text }) => {
-        return { atUs, text: sanitizeForTerminal(`${oracle}${bolt === "" ? "" : ` on ${bolt}`}: ${text}`) };
+        return { atUs, text: sanitizeForTerminal(violationText({ oracle, bolt, text })) };
       }),
     };
   }

@@ -7,7 +7,7 @@ import type { Placement } from "../../src/core/fleet-model/placement.ts";
 import type { EnvoyRecord } from "../../src/core/fleet-model/record.ts";
 import { statusOfRun, type AppliedRun } from "../../src/core/fleet-model/run.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
-import type { Violation } from "../invariants/violation.ts";
+import { oracleText, type Violation } from "../invariants/violation.ts";
 import { isDryRun, type SentRequest } from "../promises/history.ts";
 import { eventText } from "../scenario/event-text.ts";
 import type { ScenarioEvent } from "../scenario/grammar.ts";
@@ -119,7 +119,7 @@ export class MachineLog {
     return [...this.#followed].map(([key, { hostname, names, violations, entries, dropped }]) => {
       const answers = this.#run.model.history.requests.flatMap((sent) => answerEntry(sent, key, names) ?? []);
       const found = violations.map(({ atUs, bolt, oracle, text }): MachineEntry => {
-        return { atUs, type: "violation", bolt, text: `${oracle}: ${text}` };
+        return { atUs, type: "violation", bolt, text: `${oracleText(oracle)}: ${text}` };
       });
       const played = [...entries, ...answers].filter(({ atUs }) => atUs <= endUs);
       const all = withoutRepeats([...played, ...found].sort((a, b) => a.atUs - b.atUs));

@@ -1,12 +1,13 @@
 /** The report that `vigosim run --report` writes: one HTML file that needs nothing else, and no network. */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { repeatCommand, spanText, type RunReport, type RunMode } from "./verdict-text.ts";
+import { repeatCommand, spanText, warningLines, type RunReport, type RunMode } from "./verdict-text.ts";
 import type { LogEntry } from "../play/event-log.ts";
 import type { MachineEntry, MachineHistory } from "./machine-log.ts";
 import { Markup, markup } from "./markup.ts";
 import { preciseText, spaceTime } from "./space-time.ts";
 import type { CauseChain, RunTimeline } from "./timeline.ts";
+import { oracleText } from "../invariants/violation.ts";
 
 /** A run, with its timeline when the report shows one. */
 export interface ReportedRun {
@@ -73,7 +74,8 @@ function rowOf(run: RunReport, mode: RunMode): Markup {
   const { scenario, seed, simulated_ms, events, fingerprint, unjudged } = run;
   const caveat =
     unjudged === undefined ? "" : markup` <span class="quiet">(no oracle judged the end: ${unjudged})</span>`;
-  return markup`<tr><td>${verdictOf(run)}</td><td>${scenario}${caveat}</td><td>${seed}</td>
+  const warnings = warningLines(run).map((line) => markup`<div class="warning">${line}</div>`);
+  return markup`<tr><td>${verdictOf(run)}</td><td>${scenario}${caveat}${warnings}</td><td>${seed}</td>
 <td>${spanText(simulated_ms)}</td><td>${events}</td><td><code>${fingerprint}</code></td>
 <td><code>${repeatCommand(run, mode)}</code></td></tr>`;
 }
@@ -101,10 +103,11 @@ ${logTable(story)}
 }
 
 function violationOf({ oracle, bolt, atUs, text }: Omit<CauseChain["violation"], "event">): Markup {
-  return markup`<p><strong>${oracle}</strong> at ${preciseText(atUs)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}</p>`;
+  return markup`<p><strong>${oracleText(oracle)}</strong> at ${preciseText(atUs)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}</p>`;
 }
 
 function runSection(run: RunReport, timeline: RunTimeline, mode: RunMode, unsaved?: string): Markup {
+  const faults = (run.faults ?? []).map(({ text }) => markup`<li>${text}</li>`);
   const stretch = timeline.isWhole
     ? "the whole run"
     : `from ${preciseText(timeline.fromUs)} to ${preciseText(timeline.untilUs)} of ${spanText(run.simulated_ms)}`;
@@ -123,6 +126,7 @@ anything for its account.</p>
 ${spaceTime(timeline)}
 </div>
 </div>
+${faults.length === 0 ? "" : markup`<h3>What the faults struck</h3><ul>${faults}</ul>`}
 ${(timeline.machines ?? []).map(machineOf)}
 <h3>The story</h3>
 ${timeline.logEntries.length === 0 ? markup`<p>Nothing was logged.</p>` : logTable(timeline)}
@@ -189,6 +193,7 @@ td, th { text-align: left; padding: 0.15rem 0.7rem 0.15rem 0; vertical-align: to
 code { font-size: 13px; } .pass { color: var(--pass); } .fail { color: var(--fail); font-weight: bold; }
 section { border-top: 2px solid var(--line); margin-top: 2rem; } .quiet { opacity: 0.7; }
 .moment { font-variant-numeric: tabular-nums; white-space: nowrap; }
+.warning { border-left: 4px solid #e0a800; padding-left: 0.5rem; }
 .violated { border-left: 4px solid var(--fail); padding-left: 1rem; }
 .diagram { overflow-x: auto; border: 1px solid var(--line); } tr.refusal td, tr.fault td { font-weight: bold; }
 svg text { font: 12px system-ui, sans-serif; fill: currentColor; } svg text.tick { font-size: 10px; opacity: 0.7; }

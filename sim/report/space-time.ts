@@ -3,7 +3,7 @@
  * and a mark for each step.
  */
 import { spanText } from "./verdict-text.ts";
-import type { Violation } from "../invariants/violation.ts";
+import { oracleText, type Violation } from "../invariants/violation.ts";
 import { labelWidth, rowFinder, stepRows } from "./history.ts";
 import { markup, type Markup } from "./markup.ts";
 import type { RunTimeline } from "./timeline.ts";
@@ -125,7 +125,7 @@ function violationLines(timeline: RunTimeline, { x, bottom }: Frame): Markup[] {
   return violationsIn(timeline).map(({ atUs, oracle, bolt, text }) => {
     const at = x(atUs);
     return markup`<line class="violation" x1="${at}" y1="16" x2="${at}" y2="${bottom}">
-<title>${oracle} ${bolt}: ${text}</title></line>`;
+<title>${oracleText(oracle)} ${bolt}: ${text}</title></line>`;
   });
 }
 

@@ -15,6 +15,7 @@ import type { Step } from "../scenario/steps.ts";
 import { secondsText, type StepMark } from "./history.ts";
 import type { MachineHistory } from "./machine-log.ts";
 import { TraceIndex, isMessage } from "./trace-index.ts";
+import { namerOf } from "../world/names.ts";
 
 /** A message between two lanes; `fromUs` is when it was sent. */
 export interface Message {
@@ -93,7 +94,8 @@ export function timelineOf(scenario: Scenario, verdict: Verdict): RunTimeline {
     verdict.records,
     (bolt) => bolts[bolt] ?? verdict.run.world.conditions.sites.get(bolt) ?? "nobody",
   );
-  const entries = verdict.run.eventLog.entries();
+  const named = namerOf(verdict.run.world);
+  const entries = verdict.run.eventLog.entries().map((entry) => ({ ...entry, text: named(entry.text) }));
   const processEvents = trace.processEvents();
   const arrivals = trace.events.filter(isMessage);
   const shown = around(arrivals, verdict.violations[0]?.atUs ?? null);

@@ -2,6 +2,7 @@
 import { sanitizeForTerminal, quoted } from "../../src/core/kernel/text.ts";
 import type { LoadFigures } from "../scenario/load-watch.ts";
 import type { Verdict } from "../play/play.ts";
+import { oracleNames, violationText } from "../invariants/violation.ts";
 
 /** Options that all runs of a command share. */
 export interface RunMode {
@@ -30,6 +31,8 @@ export interface RunReport {
   readonly ok: boolean;
   readonly violations: readonly {
     readonly oracle: string;
+    /** The oracle in words, such as `counted-once`; left out if its id is a word. */
+    readonly oracle_name?: string;
     readonly at_ms: number;
     readonly bolt: string;
     readonly text: string;
@@ -37,6 +40,15 @@ export interface RunReport {
   /** The first refusals that no expectation asks for. A failed run also lists the expected ones. */
   readonly refusals: readonly { readonly at_ms: number; readonly bolt: string; readonly text: string }[];
   readonly refusals_total: number;
+  /** What each fault has struck; left out for a real run. */
+  readonly faults?: readonly {
+    readonly fault: string;
+    readonly at_ms: number;
+    readonly struck: number;
+    readonly text: string;
+  }[];
+  /** Signs that the run has tested less than was meant. */
+  readonly warnings?: readonly string[];
   /** Why the oracles of the final state were off; left out when they were on. */
   readonly unjudged?: string;
   /** Left out if work takes no time. */
@@ -57,16 +69,21 @@ export function reportOf(
 ): RunReport {
   const hasFailed = verdict.violations.some(({ oracle }) => oracle !== "strict");
   const refusals = verdict.refusals.filter(({ isExpected }) => hasFailed || !isExpected);
+  const faults = verdict.faults?.map(({ fault, atUs, struck, text }) => ({ fault, at_ms: atUs / 1_000, struck, text }));
   return {
     file,
     scenario: verdict.scenario,
     seed: verdict.seed,
     ok: verdict.ok,
     violations: verdict.violations.map(({ oracle, atUs, bolt, text }) => {
-      return { oracle, at_ms: atUs / 1_000, bolt, text };
+      const name = oracleNames.get(oracle);
+      return { oracle, ...(name !== undefined && { oracle_name: name }), at_ms: atUs / 1_000, bolt, text };
     }),
     refusals: refusals.slice(0, refusalsMax).map(({ atUs, bolt, text }) => ({ at_ms: atUs / 1_000, bolt, text })),
     refusals_total: refusals.length,
+    ...(faults !== undefined && { faults }),
+    // A random scenario has no file, and no author who meant each of its faults to strike.
+    ...(verdict.warnings !== undefined && file !== "" && { warnings: verdict.warnings }),
     ...(verdict.unjudged !== undefined && { unjudged: verdict.unjudged }),
     ...(verdict.load !== undefined && { load: verdict.load }),
     events: verdict.events,
@@ -85,20 +102,20 @@ export function repeatCommand(
   return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)} --seed ${seed}${flags}`;
 }
 
-/** The verdict line; below it a line for each violation and refusal, and the command that repeats the run. */
-export function linesOf(run: RunReport, repeat: string): string {
+/** The verdict line; below it a line for each violation, refusal and warning, and the command that repeats the run. */
+export function linesOf(run: RunReport, repeat: string, showsFaults = false): string {
   const head = `${run.ok ? "pass" : "FAIL"}  ${run.scenario}  (seed ${run.seed}, ${figuresOf(run)})`;
   const next = run.ok ? [] : [`      again: ${repeat}`, "      --report FILE.html tells the whole story"];
   if (run.folder !== undefined) next.push(`      data and logs: ${run.folder}`);
+  const struck = showsFaults ? (run.faults ?? []).filter((fault) => fault.struck > 0) : [];
+  const notes = [...struck.map(({ text }) => text), ...warningLines(run)].map((line) => `      ${line}`);
   // Names come from a file that may be hostile.
-  return [head, ...findingLines(run), ...next].map((line) => sanitizeForTerminal(line)).join("\n");
+  return [head, ...findingLines(run), ...notes, ...next].map((line) => sanitizeForTerminal(line)).join("\n");
 }
 
 /** A line for each violation and refusal, not yet sanitized. */
 export function findingLines(run: RunReport): string[] {
-  const violations = run.violations.map(({ oracle, at_ms, bolt, text }) => {
-    return `      ${oracle} at ${spanText(at_ms)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}`;
-  });
+  const violations = run.violations.map((one) => `      ${violationText(one, spanText(one.at_ms))}`);
   const refusals = run.refusals.map(({ at_ms, bolt, text }) => {
     const when = bolt === "" ? `until ${spanText(at_ms)}` : `at ${spanText(at_ms)} on ${bolt}`;
     return `      refused ${when}: ${text}`;
@@ -107,6 +124,10 @@ export function findingLines(run: RunReport): string[] {
   const unjudged = run.unjudged === undefined ? [] : [`      no oracle judged the end: ${run.unjudged}`];
   const load = run.load === undefined ? [] : loadLines(run.load).map((line) => `      ${line}`);
   return [...violations, ...refusals, ...load, ...unjudged];
+}
+
+export function warningLines({ warnings = [] }: RunReport): string[] {
+  return warnings.map((text) => `warning: ${text}`);
 }
 
 /** A line for the agents, and one for each of the busiest bolts. */

@@ -13,6 +13,7 @@ import type { Body, SignedRow } from "../../src/core/roster/row.ts";
 import { nobody } from "../world/kinds.ts";
 import type { SimWorld } from "../world/world.ts";
 import type { Topic } from "./history.ts";
+import { bodyText } from "../world/names.ts";
 
 /** A notification, request or reply. */
 export interface Content {
@@ -155,15 +156,7 @@ export class Wording {
   }
 
   #rowText({ message: { body, origin, id } }: SignedRow): string {
-    return `${this.#bodyText(body)} (row ${id.slice(0, 6)} by ${this.#name(origin)})`;
-  }
-
-  #bodyText(body: Body): string {
-    if ("target" in body) return `${body.kind} ${this.#name(body.target)}`;
-    if (body.kind === "admit") return `admission of ${body.name}`;
-    if (body.kind === "policy") return `policy version ${body.version}`;
-    if (body.kind === "pin") return `pin of ${body.hostname}`;
-    return body.kind === "mint" ? "invite" : body.kind;
+    return `${bodyText(body, (bolt) => this.#name(bolt))} (row ${id.slice(0, 6)} by ${this.#name(origin)})`;
   }
 }
 

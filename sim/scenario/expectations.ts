@@ -1,13 +1,13 @@
 /**
  * Tracks the expectations of a scenario through a run. A state that held from the beginning proves nothing, so
- * `finally` and `within` fail unless their state was false at some check.
+ * `finally` and `within` fail unless their state was false at some check. The set-up alone makes most states false, so
+ * `within` also warns unless its state was false after the first fault began.
  */
 import { secrecyOf } from "../../src/core/policy/secrecy.ts";
 import type { Expectation, State } from "./expectation-forms.ts";
-import { actualLoadText, isLoadState } from "./load-forms.ts";
-import { isMachineState } from "./machine-state-forms.ts";
 import type { ObservedRun } from "./observed.ts";
-import { holds, envoyText, membersText, policiesText, resultOf, servedBy, wholeOf } from "./state-check.ts";
+import { holds } from "./state-check.ts";
+import { actualText, valueText } from "./state-text.ts";
 
 interface TrackedExpectation {
   readonly expectation: Expectation;
@@ -15,6 +15,8 @@ interface TrackedExpectation {
   readonly text: string;
   wasFalse: boolean;
   wasTrue: boolean;
+  /** Whether a `within` has yet to be seen false after the first fault began, or has reached its deadline without that. */
+  upset: "awaited" | "missed" | null;
 }
 
 /** An expectation that is judged at one moment. */
@@ -45,6 +47,7 @@ export class Expectations {
         text: mask(textOf(expectation) + periodText(expectation)),
         wasFalse: wasFalse && isAwaited(expectation),
         wasTrue: false,
+        upset: "within" in expectation ? "awaited" : null,
       };
     });
   }
@@ -54,10 +57,12 @@ export class Expectations {
     for (const tracked of this.#tracked) {
       const { expectation, state, text } = tracked;
       const { from = 0, until = Infinity } = periodOf(expectation);
-      if (isSettled(tracked) || nowUs < from || nowUs > until) continue;
+      const awaitsUpset = tracked.upset === "awaited" && this.#run.hasHadFault?.() === true;
+      if ((isSettled(tracked) && !awaitsUpset) || nowUs < from || nowUs > until) continue;
       const isTrue = holds(this.#run, state);
       if (isTrue) tracked.wasTrue = true;
       else tracked.wasFalse = true;
+      if (awaitsUpset && !isTrue) tracked.upset = null;
       if ("always" in expectation && !isTrue) {
         const lapse = tracked.wasTrue ? "no longer holds" : "does not hold at its first check";
         const advice = nowUs === 0 ? "; add from to begin after the set-up" : "";
@@ -80,6 +85,13 @@ export class Expectations {
     }
   }
 
+  /** The states that were awaited after the heal, and had nothing to recover from. */
+  warnings(): string[] {
+    return this.#tracked
+      .filter(({ upset, wasFalse }) => upset === "missed" && wasFalse)
+      .map(({ text }) => `a state awaited after the heal was never false since the first fault: ${text}`);
+  }
+
   /** Whether the run could end now with all `sometimes`, `finally` and `within` expectations met. */
   areMet(): boolean {
     return this.#tracked.every(({ expectation, state, wasTrue }) =>
@@ -89,12 +101,14 @@ export class Expectations {
 
   /** The `at` and `within` expectations, which the caller schedules. `healedUs` is the end of the last fault. */
   deadlines(healedUs: number): Deadline[] {
-    return this.#tracked.flatMap(({ expectation, state, text }) => {
+    return this.#tracked.flatMap((tracked) => {
+      const { expectation, state, text } = tracked;
       if (!("expect" in expectation)) return [];
       const [atUs, when] = "at" in expectation ? [expectation.at, "then"] : [healedUs + expectation.within, "in time"];
       const isMet = (): boolean => holds(this.#run, state);
       const judge = (): void => {
         if (!isMet()) this.#fail(`does not hold ${when}: ${text}${actualText(this.#run, state)}`);
+        else if (tracked.upset === "awaited" && this.#run.hasHadFault?.() === true) tracked.upset = "missed";
       };
       return { atUs, isMet, judge };
     });
@@ -104,74 +118,6 @@ export class Expectations {
 /** Whether the state has to hold at the end of the run. */
 function isAwaited(expectation: Expectation): boolean {
   return "finally" in expectation || "within" in expectation;
-}
-
-/** Adds to a failure what its machines have, the load, or that its bolt is off, on which no state holds. */
-function reasonText(run: ObservedRun, state: State): string {
-  if (isMachineState(state)) return `; ${run.machines(state).actual}`;
-  if (isLoadState(state) && run.load !== undefined) return `; it was ${actualLoadText(run.load, state)}`;
-  return "on" in state && state.on !== undefined && !run.bolt(state.on).isUp() ? `; ${state.on} is off` : "";
-}
-
-/** The actual value, where a few words describe it. */
-function actualText(run: ObservedRun, state: State): string {
-  const reason = reasonText(run, state);
-  if (reason !== "" || isMachineState(state)) return reason;
-  if ("that" in state) return spannerText(run, state.that);
-  if ("answer" in state) return `; it was ${run.answer(state.answer) ?? "never given"}`;
-  if ("envoy" in state && "served_by" in state) return `; it was ${servedBy(run, state.envoy)}`;
-  if ("envoy" in state && "refused" in state) return `; it was ${run.refusalOf(state.envoy) ?? "taken"}`;
-  if ("busiest_second" in state) return `; it was ${run.bolt(state.on).busiestSecond(state.since)}`;
-  if ("applied" in state) return `; it was ${run.appliedText(state.envoy)}`;
-  if ("envoy" in state) return `; it was ${envoyText(run, state.envoy)}`;
-  if ("counts" in state) return `; it was ${valueText(run.bolt(state.on).counters() ?? {})}`;
-  if ("members" in state) return `; ${membersText(run)}`;
-  if ("up" in state) return "";
-  if ("bolt" in state && "is" in state) return `; it was ${run.bolt(state.bolt).status()?.phase ?? "down"}`;
-  if ("bolt" in state) return `; its last join got ${run.bolt(state.bolt).lastJoinAnswer() ?? "no answer"}`;
-  const actual = "on" in state ? actualOn(run, state) : undefined;
-  return actual === undefined ? "" : `; it was ${actual}`;
-}
-
-function actualOn(run: ObservedRun, state: Extract<State, { on: string }>): string | number | undefined {
-  const bolt = run.bolt(state.on);
-  if ("check" in state) return resultOf(bolt, state.check);
-  if ("gives" in state) return bolt.policyText();
-  if ("rollout" in state) {
-    const rollout = bolt.rollout();
-    return rollout === null ? "none" : `${rollout.state} in wave ${rollout.wave}`;
-  }
-  if ("rivals" in state) return bolt.status()?.rivals?.count ?? 0;
-  if ("machines_ahead" in state) return bolt.status()?.ahead?.machines ?? 0;
-  if ("serves" in state) return bolt.serves() ?? undefined;
-  if ("counted" in state) return bolt.status()?.licence.counted;
-  if ("licence" in state) return bolt.status()?.licence.stage;
-  if ("owner_of" in state) return bolt.ownerOf(state.owner_of) ?? "nobody";
-  if ("holds_of" in state) return bolt.holdsOf(run.bolt(state.holds_of).id);
-  if ("rows_of" in state) return bolt.rowsOf(run.bolt(state.rows_of).id);
-  if ("copy_of" in state) return run.bolt(state.copy_of).copyState();
-  if ("sees" in state) {
-    const peer = bolt.status()?.bolts.find(({ id }) => id === run.bolt(state.sees).id);
-    return peer === undefined ? "not listed" : `${peer.marks.join(", ") || "without marks"}, by ${peer.heardBy}`;
-  }
-  const mint = "invite" in state ? run.mintOf(state.invite) : undefined;
-  return mint === undefined ? undefined : bolt.inviteState(mint);
-}
-
-function spannerText(run: ObservedRun, what: Extract<State, { that: string }>["that"]): string {
-  const unserved = what === "every envoy served" ? unservedText(run) : null;
-  if (unserved !== null) return `; ${unserved}`;
-  const whole = wholeOf(run);
-  if (typeof whole === "string") return `; ${whole}`;
-  return what === "one policy everywhere" ? `; ${policiesText(run)}` : "";
-}
-
-function unservedText(run: ObservedRun): string | null {
-  if (run.hostnames().length === 0) return "no agent was started";
-  const unserved = run.hostnames().filter((hostname) => servedBy(run, hostname) === "nobody");
-  if (unserved.length === 0) return null;
-  const more = unserved.length > 3 ? ` and ${unserved.length - 3} more` : "";
-  return `nobody serves ${unserved.slice(0, 3).join(", ")}${more}`;
 }
 
 /** Whether further checks cannot change the result. One that failed again and again would crowd out the others. */
@@ -198,14 +144,6 @@ function periodText(expectation: Expectation): string {
   const { from, until } = periodOf(expectation);
   const ends = Object.entries({ from, until }).flatMap(([end, us]) => (us === undefined ? [] : `${end} ${us / 1e6}s`));
   return ends.length === 0 ? "" : ` (${ends.join(" ")})`;
-}
-
-function valueText(value: unknown): string {
-  if (Array.isArray(value)) return value.join(", ");
-  if (typeof value !== "object" || value === null) return String(value);
-  return Object.entries(value)
-    .map(([name, count]) => `${count} ${name}`)
-    .join(", ");
 }
 
 function textOf(expectation: Expectation): string {

@@ -10,6 +10,8 @@ export interface Links {
   readonly indexOf: (name: string) => number;
   readonly at: (atUs: number, action: () => void) => void;
   readonly onChange: () => void;
+  /** Counts a message that the fault affects; only a simulated network does. */
+  readonly onStrike?: () => void;
   readonly drawBelow: (bound: number) => number;
 }
 
@@ -111,7 +113,7 @@ function isolate(bolts: readonly number[]): LinkRule[] {
 }
 
 function applyRules(links: Links, rules: readonly LinkRule[], until: number | undefined): void {
-  const numbers = rules.map((rule) => links.conditions.add(rule));
+  const numbers = rules.map((rule) => links.conditions.add({ ...rule, onStrike: links.onStrike }));
   links.onChange();
   if (until === undefined) return;
   links.at(until, () => {

@@ -13,6 +13,10 @@ export interface ObservedRun {
   readonly folders: Folders;
   /** Only in a simulated run. */
   readonly load?: ObservedLoad;
+  /** Whether a fault has begun; only in a simulated run. */
+  hasHadFault?(): boolean;
+  /** What each of these bolts lacks of the rosters of the others; only in a simulated run. */
+  rosterGaps?(bolts: readonly string[]): string;
   bolts(): readonly ObservedBolt[];
   bolt(name: string): ObservedBolt;
   hostnames(): readonly string[];

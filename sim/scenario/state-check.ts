@@ -5,7 +5,6 @@
  */
 import { checkName, problemsOf } from "../../src/adapters/status/finding.ts";
 import type { BoltJson, StatusJson } from "../../src/adapters/status/status-json.ts";
-import { assertNever } from "../../src/core/kernel/assert.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { State, spannerStates } from "./expectation-forms.ts";
 import { isLoadState, loadHolds } from "./load-forms.ts";
@@ -81,6 +80,18 @@ export function wholeOf(run: ObservedRun): Seen[] | string {
   return isAlone ? "no member is up" : "fewer than two members are up";
 }
 
+/** What speaks against a state of the whole spanner in one member's status, as phrases that follow its name. */
+export const objections = {
+  "everyone sees everyone fresh": (status: StatusJson): string[] =>
+    otherReports(status).flatMap(({ name, marks }) => (isStale(marks) ? `sees ${name} as ${marks.join(", ")}` : [])),
+  "every link is up": (status: StatusJson): string[] =>
+    otherReports(status).flatMap(({ name, linkUp }) => (linkUp === true ? [] : `has no link to ${name}`)),
+  "no alarm anywhere": ({ alarms }: StatusJson): string[] => alarms.map(({ kind }) => `has the alarm ${kind}`),
+  "nothing contested": ({ contested }: StatusJson): string[] =>
+    contested.map((one) => `sees ${one.loserPattern} of ${one.loser} lose to ${one.winnerPattern} of ${one.winner}`),
+  "nothing undone": ({ undone }: StatusJson): string[] => undone.map(({ says }) => `lists as undone: ${says}`),
+};
+
 /** The states of the whole spanner. */
 function holdsEverywhere(run: ObservedRun, what: (typeof spannerStates)[number]): boolean {
   const members = wholeOf(run);
@@ -88,16 +99,6 @@ function holdsEverywhere(run: ObservedRun, what: (typeof spannerStates)[number])
   switch (what) {
     case "all rosters equal":
       return new Set(members.map(({ status }) => status.digest)).size === 1;
-    case "everyone sees everyone fresh":
-      return members.every(({ status }) => otherReports(status).every(({ marks }) => !isStale(marks)));
-    case "every link is up":
-      return members.every(({ status }) => otherReports(status).every(({ linkUp }) => linkUp === true));
-    case "no alarm anywhere":
-      return members.every(({ status }) => status.alarms.length === 0);
-    case "nothing contested":
-      return members.every(({ status }) => status.contested.length === 0);
-    case "nothing undone":
-      return members.every(({ status }) => status.undone.length === 0);
     case "every envoy served":
       return run.hostnames().length > 0 && run.hostnames().every((envoy) => servedBy(run, envoy) !== "nobody");
     case "one policy everywhere":
@@ -105,7 +106,7 @@ function holdsEverywhere(run: ObservedRun, what: (typeof spannerStates)[number])
     case "nothing pending":
       return run.pending().length === 0;
     default:
-      return assertNever(what);
+      return members.every(({ status }) => objections[what](status).length === 0);
   }
 }
 
@@ -118,14 +119,6 @@ export function servedBy(run: ObservedRun, hostname: string): string {
 function countersMatch(bolt: ObservedBolt, wanted: Partial<BoltJson["counters"]>): boolean {
   const counters = bolt.counters();
   return Object.entries(wanted).every(([name, count]) => counters?.[name as keyof typeof wanted] === count);
-}
-
-/** The state of an agent at the bolt that serves it, as text. */
-export function envoyText(run: ObservedRun, hostname: string): string {
-  const [by] = run.servings(hostname);
-  const health = by?.health();
-  if (by === undefined || health === undefined) return "served by nobody";
-  return `${health.status}, drift ${health.drift}, ${health.isOffline ? "offline" : "online"}, runs ${by.runsOnDisk()}`;
 }
 
 type EnvoyState = Exclude<
@@ -144,7 +137,7 @@ function matchesEnvoy(run: ObservedRun, { envoy, status, drift, offline, runs }:
   return runs === undefined || by.runsOnDisk() === runs;
 }
 
-function isStale(marks: readonly string[]): boolean {
+export function isStale(marks: readonly string[]): boolean {
   return marks.includes("stale") || marks.includes("never heard");
 }
 
@@ -157,7 +150,7 @@ interface Seen {
   readonly status: StatusJson;
 }
 
-function memberStatuses(run: ObservedRun, phases: readonly StatusJson["phase"][] = ["member"]): Seen[] {
+export function memberStatuses(run: ObservedRun, phases: readonly StatusJson["phase"][] = ["member"]): Seen[] {
   return run.bolts().flatMap((bolt) => {
     const status = bolt.status();
     return status !== null && phases.includes(status.phase) ? [{ bolt, status }] : [];
@@ -176,48 +169,19 @@ function everyViewHas(run: ObservedRun, names: readonly string[], on: string | u
   );
 }
 
-/** The members in the view of each member. */
-export function membersText(run: ObservedRun): string {
-  const namesSeen = (bolt: ObservedBolt): string =>
-    bolt
-      .members()
-      .map(({ name }) => name)
-      .join(", ");
-  return groupedText(run, namesSeen, (names, by) => `${by.join(", ")} ${by.length === 1 ? "has" : "have"} ${names}`);
-}
-
-/** The policy that each member serves, as text. */
-export function policiesText(run: ObservedRun): string {
-  return groupedText(
-    run,
-    (bolt) => bolt.policyText(),
-    (policy, by) => `${policy} at ${by.join(", ")}`,
-  );
-}
-
-/** One phrase for all members with the same value. */
-function groupedText(
-  run: ObservedRun,
-  valueOf: (bolt: ObservedBolt) => string,
-  phrase: (value: string, by: readonly string[]) => string,
-): string {
-  const seen = new Map<string, string[]>();
-  for (const { bolt } of memberStatuses(run)) {
-    const value = valueOf(bolt);
-    seen.set(value, [...(seen.get(value) ?? []), bolt.name]);
-  }
-  return seen.size === 0 ? "nobody is a member" : [...seen].map(([value, by]) => phrase(value, by)).join("; ");
-}
-
 function isJoinAnswer(run: ObservedRun, bolt: string, codes: readonly string[]): boolean {
   const last = run.bolt(bolt).lastJoinAnswer();
   return last !== undefined && codes.includes(last);
 }
 
-/** Whether a token admits the expected keys, in all views together. */
+/** The keys that an invite has admitted, in all views together. */
+export function admittedBy(run: ObservedRun, invite: string): Set<string> {
+  const mint = run.mintOf(invite);
+  return new Set(mint === undefined ? [] : run.bolts().flatMap((bolt) => bolt.admittedBy(mint)));
+}
+
 function admits(run: ObservedRun, name: string, expected: "nobody" | "one" | "at most one" | string[]): boolean {
-  const mint = run.mintOf(name);
-  const keys = new Set(mint === undefined ? [] : run.bolts().flatMap((bolt) => bolt.admittedBy(mint)));
+  const keys = admittedBy(run, name);
   if (expected === "nobody") return keys.size === 0;
   if (expected === "one") return keys.size === 1;
   if (expected === "at most one") return keys.size <= 1;

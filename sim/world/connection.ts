@@ -222,6 +222,7 @@ export class Connection {
     if (this.#network.inBytes) this.#network.traffic.bytes += sizeOf(message);
     const { blocked } = this.ends[to];
     if (!this.#isCut(to) && blocked.length === 0) return this.#carry(to, message, 0);
+    this.#network.conditions.strike(this.ends[from].endpoint.index, this.ends[to].endpoint.index, "cut");
     if (blocked.length < blockedMax) blocked.push(message);
   }
 
@@ -235,9 +236,11 @@ export class Connection {
     const from = this.peerOf(end.endpoint.index).index;
     const pair = from * boltsMax + end.endpoint.index;
     const link = conditions.link(from, end.endpoint.index);
+    conditions.strike(from, end.endpoint.index, "delay");
     let delayUs = extraUs + link.minUs + (link.spanUs > 0 ? random.below(randomStreams.delay, pair, link.spanUs) : 0);
     for (let again = 0; again < retransmitsMax; again++) {
       if (!random.chance(randomStreams.loss, pair, link.streamLossPerMillion)) break;
+      conditions.strike(from, end.endpoint.index, "loss");
       delayUs += retransmitUs * 2 ** again;
     }
     end.lastArrivalUs = Math.max(end.lastArrivalUs, loop.nowUs + delayUs);

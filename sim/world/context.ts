@@ -106,15 +106,19 @@ export interface EnvoyContext<Envoy, Process> {
 /** The delay of a message between an agent's site and a bolt, µs; null when it is lost. */
 export function agentDelayUs(context: EnvoyContext<never, unknown>, from: number, to: number): number | null {
   if (breaksTls(context, from, to)) return null;
-  const link = context.conditions.link(from, to);
-  if (link.cutsStreams && from !== to) return null;
   const { random, conditions } = context;
+  const link = conditions.link(from, to);
+  const isCut = link.cutsStreams && from !== to;
+  conditions.strike(from, to, isCut ? "cut" : "delay");
+  if (isCut) return null;
   const pair = from * boltsMax + to;
   const delayUs = link.minUs + random.below(randomStreams.delay, pair, link.spanUs + 1);
   if (link.streamLossPerMillion === 0 || !(conditions.sites.has(from) || conditions.sites.has(to))) return delayUs;
   // On the links of a site a lost segment is sent again after a pause that doubles, until the agent has given up.
-  for (let again = 0; again < retransmitsMax; again++)
+  for (let again = 0; again < retransmitsMax; again++) {
     if (!random.chance(randomStreams.loss, pair, link.streamLossPerMillion))
       return delayUs + retransmitUs * (2 ** again - 1);
+    conditions.strike(from, to, "loss");
+  }
   return null;
 }

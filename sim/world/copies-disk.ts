@@ -52,12 +52,13 @@ export class CopiesDisk {
   }
 
   /** Each copy loses what was appended to it since `markTail`. */
-  loseTail(sinceUs: number): void {
+  loseTail(sinceUs: number, onLost?: (commits: number) => void): void {
     const positionOf = (copy: StoredState): number => copy.saved().log?.position.number ?? 0;
     for (const [primary, earlier] of this.#tails.get(sinceUs)?.whole ?? []) {
       const copy = this.stored.whole.get(primary);
       const lost = copy === undefined ? 0 : positionOf(copy) - positionOf(earlier);
       if (copy === undefined || lost <= 0) continue;
+      onLost?.(lost);
       const shortened = earlier.copy();
       shortened.isDamaged = copy.isDamaged;
       this.stored.whole.set(primary, shortened);
@@ -89,7 +90,7 @@ export class CopiesDisk {
   port({ schedule, drawSyncUs, onMoment }: DiskHost, restart: () => void): CopiesPort {
     const queue: (() => void)[] = [];
     const sync = (): void =>
-      schedule(drawSyncUs() + this.#disk.slowUs, () => {
+      schedule(drawSyncUs() + this.#disk.delaySync(), () => {
         const end = queue.shift();
         if (queue.length > 0) sync();
         end?.();
@@ -122,15 +123,16 @@ export class CopiesDisk {
 
   #perform(bolt: BoltId, operation: CopyOperation): CopyOutcome {
     const fault = "writes" in operation || operation.type === "begin-seed" ? this.#disk.fault : "none";
-    if (fault === "full" || fault === "read-only") return { type: "failed", why: fault };
+    if (fault === "full" || fault === "read-only") return { type: "failed", why: this.#disk.failWith(fault) };
     this.stored.isFull = this.isFull;
     if (operation.type === "open") this.#setAsideIfDamaged(bolt);
     const outcome = this.stored.perform(bolt, operation);
+    if (outcome.type === "failed" && outcome.why === "full") this.#disk.onStrike["copy-full"]?.();
     const isRenewed = operation.type === "finish-seed" || (operation.type === "commit" && operation.to === "copy");
     if (isRenewed && outcome.type !== "failed") this.lostCommits.delete(bolt);
     if (outcome.type !== "failed")
       for (const watcher of this.watchers) watcher.onPerformed(bolt, operation, fault !== "fsync");
     // A write whose sync failed may be on the disk all the same.
-    return fault === "fsync" ? { type: "failed", why: fault } : outcome;
+    return fault === "fsync" ? { type: "failed", why: this.#disk.failWith(fault) } : outcome;
   }
 }

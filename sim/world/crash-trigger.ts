@@ -25,8 +25,10 @@ export type CrashPoint =
 export class CrashTrigger {
   #point: CrashPoint | null = null;
   #effectsLeft = 0;
+  #onStrike: (() => void) | undefined;
 
-  arm(point: CrashPoint): void {
+  arm(point: CrashPoint, onStrike?: () => void): void {
+    this.#onStrike = onStrike;
     this.#point = point;
     this.#effectsLeft = point.type === "effect" ? point.number : 0;
   }
@@ -39,8 +41,7 @@ export class CrashTrigger {
   /** Called before every effect. */
   firesAtEffect(): boolean {
     if (this.#point?.type !== "effect" || this.#effectsLeft-- > 0) return false;
-    this.#point = null;
-    return true;
+    return this.#fire();
   }
 
   /** Called at each moment of every write. */
@@ -49,7 +50,12 @@ export class CrashTrigger {
     const { row } = this.#point;
     const isMatch =
       row === "any" || writes.some((write) => write.type === "row" && write.row.message.body.kind === row);
-    if (isMatch) this.#point = null;
-    return isMatch;
+    return isMatch && this.#fire();
+  }
+
+  #fire(): true {
+    this.#point = null;
+    this.#onStrike?.();
+    return true;
   }
 }

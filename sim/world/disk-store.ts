@@ -89,7 +89,7 @@ export class DiskStore implements StorePort, FilePort {
     this.#waiting = [];
     const outcomes = requests.map((request) => this.#begin(request));
     this.#disk.isInSlowSync = this.#disk.slowUs > 0;
-    this.#schedule(this.#drawSyncUs() + this.#disk.slowUs, () => {
+    this.#schedule(this.#drawSyncUs() + this.#disk.delaySync(), () => {
       for (const end of outcomes) if (!this.#isDetached) end();
       if (this.#isDetached) return;
       this.#isSyncing = false;

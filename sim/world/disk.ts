@@ -68,6 +68,8 @@ export class SimDisk {
   fault: DiskFault = "none";
   /** Added to every sync, µs. */
   slowUs = 0;
+  /** Called for each write that `fault` fails, each sync that `slowUs` delays, and each copy that finds no room. */
+  readonly onStrike: Partial<Record<"fault" | "slow" | "copy-full", () => void>> = {};
   /** A sync that began while the disk was slow stays slow, also after the fault has ended. */
   isInSlowSync = false;
   /** How often its content was replaced. */
@@ -96,16 +98,28 @@ export class SimDisk {
 
   /** Writes a batch. Returns its number for the later sync, or the failure. */
   write(batch: Batch): number | StoreFailure {
-    if (this.fault === "full" || this.fault === "read-only") return this.fault;
+    if (this.fault === "full" || this.fault === "read-only") return this.failWith(this.fault);
     this.#unsynced.push(batch);
     return this.#settled + this.#unsynced.length;
   }
 
   /** Makes the batch and all earlier ones durable. After a failed sync a crash decides which of them survive. */
   sync(number: number): StoreFailure | null {
-    if (this.fault === "fsync") return "fsync";
+    if (this.fault === "fsync") return this.failWith("fsync");
     this.#settle(number - this.#settled);
     return null;
+  }
+
+  /** Counts a write that its fault has failed. */
+  failWith<Why extends DiskFault>(fault: Why): Why {
+    this.onStrike.fault?.();
+    return fault;
+  }
+
+  /** What its slowness adds to a sync that begins now, µs. */
+  delaySync(): number {
+    if (this.slowUs > 0) this.onStrike.slow?.();
+    return this.slowUs;
   }
 
   /** Loses power: only the first `survivors` of the unsynced batches stay. */
@@ -232,7 +246,9 @@ export class SimDisk {
       return readArchive(this.release, operation);
     for (const digest of digestsReadBy(operation)) this.#verify(digest);
     const isWrite = operation.type === "import" || operation.type === "write";
-    return isWrite && this.fault !== "none" ? { type: "failed", why: this.fault } : this.files.perform(operation);
+    return isWrite && this.fault !== "none"
+      ? { type: "failed", why: this.failWith(this.fault) }
+      : this.files.perform(operation);
   }
 
   /** The file store checks a file before it is used, and removes a damaged one. */

@@ -127,6 +127,9 @@ export class SimEnvoy implements AgentPorts {
   ignoresRedirects = false;
   /** How much longer each run takes, and each answer until the agent has read it, µs. */
   slowUs = 0;
+  /** What to call when a fault of each kind strikes it. */
+  onStrike:
+    Partial<Record<"lost-answer" | "agent-deaf" | "agent-slow" | "agent-crash-at-write", () => void>> | undefined;
   /** The end of the last run that took longer for that, µs. */
   #slowRunEndsUs = 0;
   /** The port to which it has opened its stream, at a bolt whose work takes time. It may not be served there yet. */
@@ -481,6 +484,7 @@ export class SimEnvoy implements AgentPorts {
     const usualMs = isQuiet ? 0 : 50 + this.#context.random.below(randomStreams.runs, this.site, 2_000);
     const tookMs = usualMs + Math.ceil(this.slowUs / 1_000);
     if (this.slowUs > 0) this.#slowRunEndsUs = this.#context.loop.nowUs + 1_000 * tookMs;
+    if (this.slowUs > 0) this.onStrike?.["agent-slow"]?.();
     const fetchedMs = this.#wallMs() - startedMs;
     const applied = appliedRun(made, catalog, version, trigger, { startedMs, tookMs: fetchedMs + tookMs });
     this.#context.onRun(this, applied);
@@ -623,6 +627,7 @@ export class SimEnvoy implements AgentPorts {
     const point = this.#crashPoint;
     if (point === null || point.left-- > 0) return void write();
     if (point.isAfter) write();
+    this.onStrike?.["agent-crash-at-write"]?.();
     this.crash();
   }
 
@@ -702,6 +707,8 @@ export class SimEnvoy implements AgentPorts {
       this.servedSaved = this.saved;
       if ((reply.message.pauses?.pauses.length ?? 0) > 0) this.pausedUs = loop.nowUs;
     }
+    if (says === this.lostAnswerType) this.onStrike?.["lost-answer"]?.();
+    else if (this.slowUs > 0) this.onStrike?.["agent-slow"]?.();
     const delayUs = says === this.lostAnswerType ? null : this.#delayUs(target.index, this.site);
     const readUs = loop.nowUs + (delayUs ?? Infinity) + this.slowUs;
     if (readUs > open.lateUs) return this.#timeOut(open);
@@ -731,6 +738,7 @@ export class SimEnvoy implements AgentPorts {
     this.isUnconfirmed = this.refusal !== null && (this.isUnconfirmed || this.refusal === envoyUnconfirmed);
     this.isNameRefused = this.refusal !== null && (this.isNameRefused || this.refusal === "IDENTITY_CONFLICT");
     const isIgnored = this.ignoresRedirects && reply.type === "placed" && this.saved !== null;
+    if (isIgnored) this.onStrike?.["agent-deaf"]?.();
     this.#answer(open, { ok: true, reply: isIgnored ? this.#ignoredRedirect() : reply });
   }
 

@@ -17,7 +17,10 @@ export function withBitFlipped(bytes: Uint8Array, random: SimRandom, link: numbe
 
 /** Whether the network damages this message of a stream, so that the receiver ends the connection. */
 export function breaksTls({ conditions, random }: Network, from: number, to: number): boolean {
-  return random.chance(randomStreams.corrupt, from * boltsMax + to, conditions.link(from, to).streamCorruptPerMillion);
+  const share = conditions.link(from, to).streamCorruptPerMillion;
+  const isHit = random.chance(randomStreams.corrupt, from * boltsMax + to, share);
+  if (isHit) conditions.strike(from, to, "stream-corrupt");
+  return isHit;
 }
 
 /** The bytes of a message on a stream as the decoder at the other end gets them. */
@@ -29,5 +32,6 @@ export function throughMemory(
 ): Uint8Array {
   const link = from * boltsMax + to;
   const isHit = random.chance(randomStreams.corrupt, link, conditions.link(from, to).badMemoryPerMillion);
+  if (isHit) conditions.strike(from, to, "stream-corrupt");
   return isHit ? withBitFlipped(bytes, random, link) : bytes;
 }

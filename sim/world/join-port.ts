@@ -29,7 +29,7 @@ export function answerJoin(
   const unreachable = (): void => finish({ ok: false, why: "unreachable", perhapsDone: false });
   if (target === undefined) return after(1_000, unreachable);
   const delayUs = (a: SimProcess, b: SimProcess): number => oneWayUs(network, a.index, b.index);
-  const isCut = (): boolean => isCutOff(network, from.index, target.index);
+  const isCut = (): boolean => network.conditions.blocksConnection(from.index, target.index);
   if (isCut() || target.isPaused()) return after(Math.min(connectTimeoutUs, call.timeout), unreachable);
   if (!target.isUp()) return after(delayUs(from, target) * 2, unreachable);
   const epoch = target.epoch();
@@ -48,13 +48,13 @@ export function answerJoin(
     }
     isSent = true;
     after(delayUs(from, target), () => {
-      if (isCutOff(network, from.index, target.index)) return;
+      if (isCut()) return;
       const arrival = network.inBytes ? { bytes: call.frame.bytes() } : call.frame;
       target.run((driver) => {
         driver.onRequest({ type: "anonymous", source: `10.0.0.${from.index}` }, arrival, call.timeout, (reply) => {
           const returned = network.inBytes ? { bytes: reply.bytes() } : reply;
           after(delayUs(target, from), () => {
-            if (!isCutOff(network, target.index, from.index)) finish({ ok: true, reply: returned });
+            if (!isCut()) finish({ ok: true, reply: returned });
           });
         });
       });
@@ -63,10 +63,7 @@ export function answerJoin(
 }
 
 function oneWayUs({ conditions, random }: NetworkContext, from: number, to: number): number {
+  conditions.strike(from, to, "delay");
   const link = conditions.link(from, to);
   return link.minUs + random.below(randomStreams.delay, from * boltsMax + to, link.spanUs + 1);
-}
-
-function isCutOff({ conditions }: NetworkContext, a: number, b: number): boolean {
-  return conditions.link(a, b).cutsStreams || conditions.link(b, a).cutsStreams;
 }

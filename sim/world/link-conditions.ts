@@ -7,6 +7,8 @@
 export interface LinkRule {
   readonly from: ReadonlySet<number> | null;
   readonly to: ReadonlySet<number> | null;
+  /** Called for each message that it affects. */
+  readonly onStrike?: (() => void) | undefined;
   readonly effect:
     /** Nothing of this kind gets through: `multicast` leaves streams alone, and `streams` leaves multicast alone. */
     | { readonly type: "cut"; readonly carries: "all" | "multicast" | "streams" }
@@ -57,6 +59,8 @@ export class LinkConditions {
   readonly #rules = new Map<number, LinkRule>();
   readonly #permanent: LinkRule[] = [];
   readonly #links = new Map<number, LinkState>();
+  /** The rules of faults on each link, found at its first strike after a change. */
+  readonly #rulesOn = new Map<number, readonly LinkRule[]>();
   #baseMinUs: number;
   #baseMaxUs: number;
 
@@ -69,24 +73,24 @@ export class LinkConditions {
   add(rule: LinkRule): number {
     const number = ++this.changes;
     this.#rules.set(number, rule);
-    this.#links.clear();
+    this.#forgetLinks();
     return number;
   }
 
   /** Adds a rule that `clear` does not remove. */
   addPermanent(rule: LinkRule): void {
     this.#permanent.push(rule);
-    this.#links.clear();
+    this.#forgetLinks();
   }
 
   remove(number: number): void {
     this.#rules.delete(number);
-    this.#links.clear();
+    this.#forgetLinks();
   }
 
   clear(): void {
     this.#rules.clear();
-    this.#links.clear();
+    this.#forgetLinks();
   }
 
   hasFaults(): boolean {
@@ -106,6 +110,27 @@ export class LinkConditions {
     const made = this.#sum(from, to);
     this.#links.set(key, made);
     return made;
+  }
+
+  /** Tells the faults with this effect on a link that they have struck a datagram, or a message of a stream. */
+  strike(from: number, to: number, type: LinkRule["effect"]["type"], carrier: Carrier = "streams"): void {
+    if (this.#rules.size === 0) return;
+    const key = from * boltsMax + to;
+    let rules = this.#rulesOn.get(key);
+    if (rules === undefined) this.#rulesOn.set(key, (rules = this.rules().filter((rule) => holdsOn(rule, from, to))));
+    for (const { effect, onStrike } of rules) if (effect.type === type && reaches(effect, carrier)) onStrike?.();
+  }
+
+  /** Whether a cut in either direction keeps two bolts from connecting, which counts as a strike. */
+  blocksConnection(a: number, b: number): boolean {
+    this.strike(a, b, "cut");
+    this.strike(b, a, "cut");
+    return this.link(a, b).cutsStreams || this.link(b, a).cutsStreams;
+  }
+
+  #forgetLinks(): void {
+    this.#links.clear();
+    this.#rulesOn.clear();
   }
 
   #sum(from: number, to: number): LinkState {
@@ -131,6 +156,13 @@ export class LinkConditions {
     }
     return sum;
   }
+}
+
+type Carrier = "multicast" | "streams";
+
+function reaches(effect: LinkRule["effect"], carrier: Carrier): boolean {
+  if (effect.type === "cut") return effect.carries === "all" || effect.carries === carrier;
+  return effect.type !== "loss" || !effect.multicastOnly || carrier === "multicast";
 }
 
 type Mutable = { -readonly [Key in keyof LinkState]: LinkState[Key] };

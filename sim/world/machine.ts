@@ -98,7 +98,8 @@ export class SimMachine {
   facts: Facts = sampleFacts;
   /** Whether a run has taken a version back. */
   hasUndone = false;
-  readonly #broken = new Set<string>();
+  /** The resources that a fault breaks, each with what to call at its first failure. */
+  readonly #broken = new Map<string, (() => void) | undefined>();
   /** The resources whose template failed when it was last rendered; made at the first one. */
   #unrendered: Set<string> | undefined;
   /** The catalog that the machine matches, with the result of applying it again; null when resources may differ. */
@@ -159,8 +160,8 @@ export class SimMachine {
   }
 
   /** Makes a resource fail from now on. */
-  breakResource(id: string): void {
-    this.#broken.add(id);
+  breakResource(id: string, onStrike?: () => void): void {
+    this.#broken.set(id, onStrike);
     this.#settled = null;
   }
 
@@ -251,7 +252,12 @@ export class SimMachine {
   #applyResource(one: SimResource, catalog: readonly SimResource[], failed: ReadonlySet<string>): Outcome | null {
     const { id, wanted, resource, source } = one;
     if (resource.dependsOn.some((other) => failed.has(other))) return outcomeOf.skipped;
-    if (this.#broken.has(id) || this.#lacks(source)) return outcomeOf.broken;
+    if (this.#broken.has(id)) {
+      this.#broken.get(id)?.();
+      this.#broken.set(id, undefined);
+      return outcomeOf.broken;
+    }
+    if (this.#lacks(source)) return outcomeOf.broken;
     const differs = this.stateOf(id) !== wanted;
     if (differs && mayFailToRender(resource) && renderedFor(resource, this.#host.hostname, this.facts) === null) {
       (this.#unrendered ??= new Set()).add(id);

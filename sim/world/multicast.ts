@@ -71,30 +71,36 @@ export class Multicast {
   #sendCopy(from: number, to: number, packet: Packet<DatagramMessage>): void {
     const link = this.#conditions.link(from, to);
     const pair = from * boltsMax + to;
-    const probe = this.#loop.probe?.network;
-    if (link.cutsMulticast) return probe?.onDatagram(from, to, packet, "cut");
-    if (this.#isLost(link, pair)) return probe?.onDatagram(from, to, packet, "loss");
-    if (link.mtuBytes !== Infinity && packet.bytes().length > link.mtuBytes)
-      return probe?.onDatagram(from, to, packet, "mtu");
+    if (link.cutsMulticast) return this.#drop(from, to, packet, "cut");
+    if (this.#isLost(link, pair)) return this.#drop(from, to, packet, "loss");
+    if (link.mtuBytes !== Infinity && packet.bytes().length > link.mtuBytes) return this.#drop(from, to, packet, "mtu");
     this.#deliver(link, pair, from, to, packet);
     if (this.#random.chance(randomStreams.duplicate, pair, link.duplicatePerMillion)) {
+      this.#conditions.strike(from, to, "duplicate", "multicast");
       this.#deliver(link, pair, from, to, packet);
     }
+  }
+
+  #drop(from: number, to: number, packet: Packet<DatagramMessage>, why: "cut" | "loss" | "mtu"): void {
+    this.#conditions.strike(from, to, why, "multicast");
+    this.#loop.probe?.network?.onDatagram(from, to, packet, why);
   }
 
   #deliver(link: LinkState, pair: number, from: number, to: number, packet: Packet<DatagramMessage>): void {
     let delayUs = link.minUs + (link.spanUs > 0 ? this.#random.below(randomStreams.delay, pair, link.spanUs) : 0);
     if (this.#random.chance(randomStreams.reorder, pair, link.reorderPerMillion)) {
+      this.#conditions.strike(from, to, "reorder", "multicast");
       delayUs += this.#random.below(randomStreams.reorder, pair, link.reorderUs + 1);
     }
-    const arrival = this.#arrival(link, pair, packet);
+    this.#conditions.strike(from, to, "delay", "multicast");
+    const isCorrupt = this.#random.chance(randomStreams.corrupt, pair, link.corruptPerMillion);
+    if (isCorrupt) this.#conditions.strike(from, to, "corrupt", "multicast");
+    const arrival = isCorrupt ? { bytes: withBitFlipped(packet.bytes(), this.#random, pair) } : this.#arrival(packet);
     this.#loop.schedule(this.#loop.nowUs + delayUs, events.datagram, to, from, arrival);
     this.#loop.probe?.network?.onDatagram(from, to, packet, arrival);
   }
 
-  #arrival(link: LinkState, pair: number, packet: Packet<DatagramMessage>): Received<DatagramMessage> {
-    if (this.#random.chance(randomStreams.corrupt, pair, link.corruptPerMillion))
-      return { bytes: withBitFlipped(packet.bytes(), this.#random, pair) };
+  #arrival(packet: Packet<DatagramMessage>): Received<DatagramMessage> {
     if (!this.#inBytes) return packet;
     this.receivedBytes += packet.bytes().length;
     return { bytes: packet.bytes() };

@@ -23,6 +23,8 @@ const ownMax = 65_536;
 
 export class Processor {
   readonly costs: Costs;
+  /** Called for each piece of work that comes while a fault slows it. */
+  onStrike: (() => void) | undefined;
   readonly #loop: Loop;
   readonly #bolt: number;
   readonly #usualSpeed: number;
@@ -91,6 +93,7 @@ export class Processor {
 
   /** Does a piece of the bolt's own work, now or when it is paid. */
   doOwn(action: (hasWaited: boolean) => void): void {
+    if (this.isSlowed()) this.onStrike?.();
     const costUs = this.costs.message;
     if (!this.#ownWaits()) {
       this.#debtUs += costUs;
@@ -102,6 +105,7 @@ export class Processor {
 
   /** Calls `done` when this work, and all earlier work for agents, is paid. */
   doForAgent(costUs: number, done: () => void): void {
+    if (this.isSlowed()) this.onStrike?.();
     this.#change(() => this.#agents.push({ leftUs: costUs, done }));
   }
 

@@ -304,11 +304,11 @@ export class Streams {
   }
 
   #isCut(a: Endpoint, b: Endpoint): boolean {
-    const { conditions } = this.#network;
-    return conditions.link(a.index, b.index).cutsStreams || conditions.link(b.index, a.index).cutsStreams;
+    return this.#network.conditions.blocksConnection(a.index, b.index);
   }
 
   #delayUs(from: Endpoint, to: Endpoint): number {
+    this.#network.conditions.strike(from.index, to.index, "delay");
     const link = this.#network.conditions.link(from.index, to.index);
     return (
       link.minUs + this.#network.random.below(randomStreams.delay, from.index * boltsMax + to.index, link.spanUs + 1)

@@ -282,6 +282,7 @@ export class SimWorld {
   #answering(owner: SimProcess | undefined): SimProcess | undefined {
     if (owner === undefined || !this.conditions.hasFaults()) return owner;
     const { answeredBy } = this.conditions.link(owner.index, owner.index);
+    if (answeredBy !== owner.index) this.conditions.strike(owner.index, owner.index, "misdirect");
     return answeredBy === null ? undefined : this.processes[answeredBy];
   }
 

@@ -31,6 +31,9 @@ test(
     const first = runsOf(one);
     const second = runsOf(two);
     expect(first.filter(({ ok }) => !ok)).toEqual([]);
+    // Shrunk random scenarios keep faults that only shift the timing. The others are examples.
+    const examples = first.filter(({ file }) => !/scenarios\/(?:found|releases)\//u.test(file));
+    expect(examples.flatMap(({ file, warnings }) => warnings.map((text) => `${file}: ${text}`))).toEqual([]);
     expect(first.length).toBeGreaterThanOrEqual(20);
     expect(second.length).toBeGreaterThanOrEqual(40);
     const told = new Map(first.map(({ scenario, fingerprint }) => [scenario, fingerprint]));

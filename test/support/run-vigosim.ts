@@ -16,6 +16,7 @@ interface Run {
   readonly scenario: string;
   readonly seed: number;
   readonly ok: boolean;
+  readonly warnings: readonly string[];
   readonly violations: readonly { readonly oracle: string; readonly text: string }[];
   readonly events: number;
   readonly simulated_ms: number;

@@ -176,7 +176,9 @@ test("a bug in the core fails in both worlds", async () => {
 test("a bug in a carrier fails in the real world alone, whose logs are kept", async () => {
   const vigosim = withBug(/sender\.send\(bytes, port,/u, "sender.send(bytes.subarray(1), port,");
   const ended = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
-  const failure: unknown = expect.arrayContaining(["expect: does not hold then: on b1, multicast works"]);
+  const failure: unknown = expect.arrayContaining([
+    expect.stringContaining("expect: does not hold then: on b1, multicast works"),
+  ]);
   expect([ended.code, violationsIn(ended)]).toEqual([1, [[], failure]]);
   const { runs } = JSON.parse(ended.out) as { runs: RunReport[] };
   expect(existsSync(join(runs[1]?.folder ?? "", "servers", "b1", "vigosrv.log"))).toBe(true);

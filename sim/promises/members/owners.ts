@@ -54,7 +54,11 @@ export function wrongInRoute(sight: Sight, asked: string, route: RouteReport): s
   const text = ({ bolt, pattern }: Claim): string => `${nameOf(bolt)} ${pattern}`;
   const active = activeClaims(sight).map(text);
   const nearest = route.nearest.map(text).filter((one) => active.includes(one)).length;
-  return differences(
+  // A wrong owner mostly follows from a wrong idea of who is active.
+  const states = [...new Set([route.owner, owner?.bolt ?? null])].flatMap((bolt) =>
+    bolt === null ? [] : `; ${nameOf(bolt)} is ${stateOf(sight, bolt)}`,
+  );
+  const wrong = differences(
     `the route of ${hostname}`,
     { ...route, others: route.others.map(text), nearest },
     {
@@ -66,7 +70,8 @@ export function wrongInRoute(sight: Sight, asked: string, route: RouteReport): s
       others: others.map(text),
       nearest: owner === null ? Math.min(active.length, 3) : 0,
     },
-  ).slice(0, 1);
+  );
+  return wrong.slice(0, 1).map((one) => one + states.join(""));
 }
 
 /** What is wrong in the pattern conflicts of a status: each claim that overlaps an older one loses to the oldest. */

@@ -16,6 +16,7 @@ import { isWanted } from "../../../src/core/policy/conditions/selection.ts";
 import type { Facts } from "../../../src/core/policy/facts.ts";
 import { envoyValues } from "../../../src/core/policy/fill.ts";
 import { sampleConditions } from "../../scenario/sample-conditions.ts";
+import { fewOf } from "../../world/names.ts";
 
 const made = new WeakMap<PolicyLine, readonly Resource[]>();
 const patternOf = memoizedByText(100_000, (text) => parsePattern(text));
@@ -93,6 +94,22 @@ export function isCatalogOf(catalog: Pick<Catalog, "bytes"> | null, wanted: read
   if (catalog === null || wanted === null) return catalog === wanted;
   const given = decodeCatalog(catalog.bytes);
   return !(given instanceof Malformed) && given.map(stateOf).join() === wanted.map(stateOf).join();
+}
+
+/** How a catalog differs from the resources that it should have. */
+export function catalogGap(catalog: Pick<Catalog, "bytes"> | null, wanted: readonly Resource[] | null): string {
+  if (catalog === null || wanted === null) return catalog === null ? "there is none" : "there should be none";
+  const given = decodeCatalog(catalog.bytes);
+  if (given instanceof Malformed) return "it cannot be read";
+  const idsOnlyIn = (some: readonly Resource[], others: readonly Resource[]): string[] =>
+    some.filter((one) => !others.some((other) => stateOf(other) === stateOf(one))).map(resourceId);
+  const extra = idsOnlyIn(given, wanted);
+  const lacked = idsOnlyIn(wanted, given);
+  const gaps = [
+    ...lacked.map((id) => `${extra.includes(id) ? "has another" : "lacks the"} ${id}`),
+    ...extra.filter((id) => !lacked.includes(id)).map((id) => `should not have the ${id}`),
+  ];
+  return `it ${fewOf(gaps) || "has its resources in another order"}`;
 }
 
 function declaredBy({ crates }: Policy, line: PolicyLine): readonly Resource[] {

@@ -17,7 +17,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { isCatalogOf, leftOutCount, resourcesFor } from "./catalog-twin.ts";
+import { catalogGap, isCatalogOf, leftOutCount, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";
 import { hasSteps, serverOf } from "./patience.ts";
 import type { Publications } from "./publications.ts";
@@ -105,12 +105,15 @@ export class Errands implements Judge {
     if (question.type === "result") return this.#judgeReport(envoy, question);
     if (reply.type !== "dry-run") return;
     if (question.type === "published") return this.#judgeVersion(by, question, reply);
-    const isGiven = ({ on, policy, sent }: Trial): boolean =>
-      on.envoy === envoy.id &&
-      acceptsFrom(by, sent.to) &&
-      isCatalogOf(reply.catalog && { bytes: reply.catalog }, resourcesFor(policy, on.hostname));
-    if (!this.#trials.some(isGiven))
-      this.#scene.fail("P3", by, `gives ${envoy.hostname} a dry run that nobody may order`);
+    const catalog = reply.catalog && { bytes: reply.catalog };
+    const ordered = this.#trials
+      .filter(({ on, sent }) => on.envoy === envoy.id && acceptsFrom(by, sent.to))
+      .map(({ on, policy }) => resourcesFor(policy, on.hostname));
+    if (!ordered.some((wanted) => isCatalogOf(catalog, wanted))) {
+      const last = ordered.at(-1);
+      const what = last === undefined ? "that nobody may order" : `of the wrong catalog; ${catalogGap(catalog, last)}`;
+      this.#scene.fail("P3", by, `gives ${envoy.hostname} a dry run ${what}`);
+    }
     const list = envoy.authors?.trust.list;
     if (list !== undefined) this.#jobs.set(question.job, { given: reply, list });
   }

@@ -52,7 +52,9 @@ test("SM-9 I13 another fleet under a version that its author told, or none where
   expect(fleets.check(liar, 0)).toEqual([["I13", expect.stringContaining("holds another fleet")]]);
   expect(fleets.atEnd([b1, b2], 100_000_000)).toEqual([]);
   expect(fleets.atEnd([b1, liar], 10_000_000)).toEqual([]);
-  expect(fleets.atEnd([b1, liar], 100_000_000)).toEqual([[liar, ["I13", "does not hold the fleet of b1 as it is"]]]);
+  expect(fleets.atEnd([b1, liar], 100_000_000)).toEqual([
+    [liar, ["I13", expect.stringMatching(/^does not hold the fleet of b1 as it is; its copy lacks web/u)]],
+  ]);
   const empty = holding(b2, () => null);
   expect(fleets.atEnd([b1, empty], 100_000_000)).toHaveLength(1);
 });

@@ -94,7 +94,7 @@ test("SM-9 I22 without back-off a retry storm never ends, and the summary shows 
     skipsAudit: true,
   });
   const text = linesOf(reportOf("storm.yaml", verdict, 1), "");
-  expect(text).toMatch(/I22 at \d+ min on b1: is still overloaded/u);
+  expect(text).toMatch(/I22 overload-ends at \d+ min on b1: is still overloaded/u);
   expect(text).toMatch(/\d+ of 150 agents still wait for a bolt\n +b1: busy \d+%, in its busiest minute 100%/u);
 });
 

@@ -40,18 +40,27 @@ test("SM-3 in bytes with real signatures the same members see the same roster", 
 
 // Forty worlds: on a busy machine they take more than the minute that a test has.
 test("SM-7 wherever a minter dies, what was acknowledged is there afterwards", () => {
+  const outcomes = new Set<string>();
   for (let number = 0; number < 40; number++) {
-    const verdict = playLines([
-      ...three,
+    const { violations, faults, run } = playLines([
+      ...three.map((line) => line.replace("[b2, b3]", "b2")),
       "  - {at: 20s, do: invite, on: b1, as: late, ttl: 1h}",
-      `  - {at: 25s, fault: crash-at-effect, bolt: b1, number: ${number}, until: 40s}`,
-      "  - {at: 26s, do: admit, bolts: [b2], by: b1}",
-      "  - {at: 26s, do: claim, bolt: b1, patterns: ['*.one.example.com']}",
+      `  - {at: 26s, fault: crash-at-effect, bolt: b1, number: ${number}, until: 40s}`,
+      "  - {at: 26s, do: join, bolt: b3, with: late, id: first}",
+      "  - {at: 27s, do: claim, bolt: b1, patterns: ['*.one.example.com']}",
       "  - {at: 27s, do: invite, on: b1, as: later, ttl: 1h}",
       "settle: 90s",
     ]);
-    expect(verdict.violations, `death before effect ${number}`).toEqual([]);
+    expect({ violations, faults }, `death before effect ${number}`).toMatchObject({
+      violations: [],
+      faults: [{ struck: 1 }],
+    });
+    const isAdmitted = run.bolt("b1").bolt()?.roster.view().byId.has(run.bolt("b3").id) === true;
+    outcomes.add(
+      `${isAdmitted ? "stored" : "not stored"}, ${run.answers.get("first") === "joined" ? "told" : "not told"}`,
+    );
   }
+  expect([...outcomes].sort()).toEqual(["not stored, not told", "stored, not told", "stored, told"]);
 });
 
 test("SM-9 I3 I4 views that break a promise are reported", () => {

@@ -51,7 +51,7 @@ describe("SM-9 the judges of members object to", () => {
     expect(objectionsTo(run, request, answer)).toBe("");
     const wrong =
       answer.type === "route" ? { ...answer, route: { ...answer.route, owner: run.bolt("b1").id } } : answer;
-    expect(objectionsTo(run, request, wrong)).toMatch(/P8 .* wrong owner/u);
+    expect(objectionsTo(run, request, wrong)).toMatch(/P8 .* wrong owner: "b1", not "b2"; b1 is active; b2 is active/u);
   });
 
   test("a spent invite that is shown as open", () => {
