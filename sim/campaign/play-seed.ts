@@ -25,6 +25,7 @@ import { findCause, kindsOf, type Cause } from "./causes.ts";
 import { cellsMet, type Coverage } from "./coverage.ts";
 import { phaseOf, phaseOfCopy, type Moment } from "./phases.ts";
 import { reachedIn } from "./reach.ts";
+import { oracleText } from "../invariants/violation.ts";
 
 export interface SeedOrder {
   readonly topic: Topic;
@@ -159,7 +160,7 @@ async function judge(
   const failsAlike = (other: Scenario): boolean => failureKeyOf(playOnce(other, order, host).report.violations) === key;
   const isMixed = order.topic === "releases" && !host.isStopped();
   const origin = isMixed ? originOf(loadGenerated(small), failsAlike) : undefined;
-  return { failure: newCause({ key, message: `${oracle}: ${text}` }, small, origin), report, shrunk };
+  return { failure: newCause({ key, message: `${oracleText(oracle)}: ${text}` }, small, origin), report, shrunk };
 }
 
 function newCause(failure: Pick<Cause, "key" | "message">, generated: GeneratedScenario, remark?: string): Cause {

@@ -11,6 +11,7 @@ import { topFolder } from "../host/files.ts";
 import { topicFor, tryMutant, type MutantReport } from "./mutant-trial.ts";
 import { tryTogether } from "./mutants-together.ts";
 import { format, interval, workers, type Interval, type OutputFormat } from "./option-values.ts";
+import { oracleText } from "../invariants/violation.ts";
 
 interface MutantsOptions {
   readonly list: boolean;
@@ -120,7 +121,7 @@ function limited<Item, Result>(items: Item[], jobs: number, work: (item: Item) =
 function resultText({ result, seeds_played: played, oracle, text }: MutantReport): string {
   const seeds = `${played} ${played === 1 ? "seed" : "seeds"}`;
   if (result === "survived") return `SURVIVED ${seeds}`;
-  return result === "broken" ? `BROKEN: ${text}` : `killed after ${seeds} by ${oracle}: ${text}`;
+  return result === "broken" ? `BROKEN: ${text}` : `killed after ${seeds} by ${oracleText(oracle ?? "")}: ${text}`;
 }
 
 function failingLines({ about, failing_anyway: seeds }: MutantReport): string[] {

@@ -5,6 +5,7 @@ import { junitText, secondsOf } from "../junit.ts";
 import { writePieces } from "../../host/out-file.ts";
 import type { FuzzRun } from "../play-seeds.ts";
 import { linesOf } from "../../report/verdict-text.ts";
+import { oracleText } from "../../invariants/violation.ts";
 
 const suites = ["properties", "scenarios"] as const;
 type Suite = (typeof suites)[number];
@@ -56,7 +57,7 @@ export class Findings {
     const one = this.#case("scenarios", "vigosim fuzz", topic, 1, run.wall_ms);
     const [first] = run.violations;
     if (isNewFailure && first !== undefined)
-      fail(one, `${first.oracle}: ${first.text}`, linesOf(run, `npx ${repeat}`), "");
+      fail(one, `${oracleText(first.oracle)}: ${first.text}`, linesOf(run, `npx ${repeat}`), "");
   }
 
   /** Reports that vitest or the simulator itself has failed. */
