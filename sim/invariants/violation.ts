@@ -1,6 +1,6 @@
 /** A violated oracle or expectation. */
 export interface Violation {
-  /** `I1` to `I23`, `P1` to `P10`, `R1` to `R5`, `bug`, `expect`, `strict` or `differs`. */
+  /** `I1` to `I23`, `P1` to `P11`, `R1` to `R5`, `bug`, `expect`, `strict` or `differs`. */
   readonly oracle: string;
   readonly atUs: number;
   /** The event in which it was found; 0 for a periodic check between two events. */
@@ -47,6 +47,7 @@ export const oracleNames: ReadonlyMap<string, string> = new Map(
     P8: "oldest-claim-wins",
     P9: "complete-journal",
     P10: "true-checks",
+    P11: "works-after-repair",
     R1: "waves-contain-harm",
     R2: "rollout-advances",
     R3: "no-false-halt",

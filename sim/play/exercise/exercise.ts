@@ -28,11 +28,13 @@ export class ExerciseFailed extends Error {
 }
 
 export class Exercise {
+  readonly run: ScenarioRun;
   readonly spanner: Spanner;
   readonly #stage: Stage;
   #turn: number;
 
   constructor(stage: Stage) {
+    this.run = stage.run;
     this.spanner = new Spanner(stage.run.model.scene);
     this.#stage = stage;
     this.#turn = stage.run.world.loop.trace.count();
@@ -50,7 +52,7 @@ export class Exercise {
 
   /** Plays a step or fault, and waits until its requests are answered. */
   play(input: EventInput): ScenarioEvent {
-    const { run } = this.#stage;
+    const { run } = this;
     const parsed = ("do" in input ? stepSchema : faultSchema).parse({ ...input, at: "0s" });
     const event = { ...parsed, at: micros(Math.ceil(run.world.loop.nowUs) + 1_000) };
     this.#stage.insert(event);
@@ -60,7 +62,7 @@ export class Exercise {
 
   /** Plays a step that has to succeed. Returns its last answer. */
   order(input: Extract<EventInput, { do: string }>): AdminAnswer | null {
-    const { answers, model } = this.#stage.run;
+    const { answers, model } = this.run;
     const id = `exercise-${model.history.events.length}`;
     const step = this.play({ ...input, id });
     const answer = model.history.requests.at(-1)?.answer ?? null;
@@ -71,7 +73,7 @@ export class Exercise {
 
   ask(server: SimProcess, request: AdminRequest): OperatorAnswer {
     const answers: OperatorAnswer[] = [];
-    this.#stage.run.ask(server, request, (answer) => answers.push(answer));
+    this.run.ask(server, request, (answer) => answers.push(answer));
     this.await(() => (answers.length > 0 ? null : `${request.type} on ${server.name} gets no answer`), 10_000);
     return answers[0] ?? { type: "no process" };
   }
@@ -83,7 +85,7 @@ export class Exercise {
 
   /** Lets time pass until `whyNot` is null, for at most the settling time. The pauses grow, since looking is dear. */
   await(whyNot: () => string | null, firstPauseUs = 1_000_000): void {
-    const { loop, calm } = this.#stage.run.world;
+    const { loop, calm } = this.run.world;
     const untilUs = loop.nowUs + calm.settlingUs("fleet");
     for (let pauseUs = firstPauseUs; ; pauseUs = Math.ceil(1.5 * pauseUs)) {
       const why = whyNot();

@@ -9,12 +9,19 @@ import { enrolledAs } from "../../promises/repaired/spanner.ts";
 import type { Exercise } from "./exercise.ts";
 import { authorsOf, type WrittenList } from "../../world/authors.ts";
 import { publish, remove } from "./tasks.ts";
+import { repairMember } from "../../scenario/steps/repair-steps.ts";
+import { simOperator } from "../sim-operator.ts";
 
 export function repairAll(exercise: Exercise): void {
   const { members, scene } = exercise.spanner;
   for (const server of members) setClock(exercise, server);
   mendMachines(exercise);
   for (const server of members) withdrawClaims(exercise, server);
+  // The step `repair` leaves the servers of a standalone pair as they are.
+  for (const server of members) {
+    const status = server.status();
+    if (status?.phase === "standalone") repairMember(server, status, true, simOperator(exercise.run));
+  }
   exercise.play({ do: "repair", activate: true });
   exercise.awaitEqualRosters();
   mendPolicy(exercise);

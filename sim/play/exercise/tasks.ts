@@ -55,7 +55,10 @@ export function publish(exercise: Exercise, at?: SimProcess, onPublished?: () =>
   const publisher = at ?? exercise.inTurn(accepted.length > 0 ? accepted : members);
   if (publisher === undefined) return;
   const says = `exercise ${exercise.spanner.scene.history.events.length}`;
-  const answer = exercise.order({ do: "publish-crates", on: publisher.name, says, lines: [{ match: "*" }], now: true });
+  const version = { on: publisher.name, says, lines: [{ match: "*" }] };
+  const tried = exercise.inTurn(exercise.spanner.machines());
+  if (tried !== undefined) exercise.play({ do: "try-policy", ...version, envoys: tried.hostname });
+  const answer = exercise.order({ do: "publish-crates", ...version, now: true });
   onPublished?.();
   const tree = answer?.type === "published" ? answer.tree : null;
   exercise.await(() => {

@@ -54,7 +54,7 @@ function endWaiting(server: SimProcess, simulator: Simulator): void {
   });
 }
 
-function repairMember(server: SimProcess, status: StatusReport, activates: boolean, simulator: Simulator): void {
+export function repairMember(server: SimProcess, status: StatusReport, activates: boolean, simulator: Simulator): void {
   const ask = (request: AdminRequest): void => simulator.ask(server.name, undefined, request);
   for (const { id: bolt, marks } of status.bolts) {
     const other = simulator.world.byId(bolt);
