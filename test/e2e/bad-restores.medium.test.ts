@@ -1,5 +1,5 @@
 /** What was taken away after a backup, and what a restore of that backup makes of it. Real servers and agents. */
-import { writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { exitCodes } from "../../src/core/kernel/errors/exit-codes.ts";
@@ -8,6 +8,7 @@ import { cli, programs, runProgram, vigocli, type Ended } from "../support/run-p
 import { tempFolder } from "../support/temp-folder.ts";
 import { tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
+import { order, Pair, statusOf } from "../support/pair.ts";
 
 /** Enrolls a new machine; `root` is its folder. */
 async function enroll(hostname: string, token: string): Promise<Ended & { readonly root: string }> {
@@ -101,6 +102,36 @@ test("the restore of a server without peers names what is back", async () => {
   const said = await restore();
   expect(said).toMatch(/removed machine late\.east[^]*revoked enrollment token/u);
   expect(said).not.toContain("early.east");
+});
+
+test("BK-101 BK-105 a restored standalone server warns, and takes no standby until the loss is accepted", async () => {
+  const { fleet, primary, recoveryFile } = await Pair.prepare();
+  await fleet.start("one");
+  const publish = async (text: string): Promise<void> => {
+    const stacks = join(primary.dataDir, "stacks");
+    mkdirSync(join(stacks, "configcrates"), { recursive: true });
+    writeFileSync(join(stacks, "configcrates/a.vgo"), `resources: [{file: /motd, content: ${text}}]\n`);
+    writeFileSync(join(stacks, "envoys.vgo"), '- {match: "*", crates: [a]}\n');
+    await order(primary, "config publish --yes");
+  };
+  await publish("old");
+  const machine = await enroll("web.example.com", await tokenOf(primary, "*"));
+  expect(await checkIn(machine)).toBe("served");
+  const restore = await backUp(primary);
+  await publish("new");
+  expect(await checkIn(machine)).toBe("served");
+  await restore();
+  await primary.end();
+  await fleet.start("one");
+  expect((await cli(primary, ["doctor"])).out).toMatch(/^restore +warning +this server was restored at /mu);
+  expect(await checkIn(machine)).toBe("served");
+  const invite = `peer invite --out ${join(tempFolder(), "invite")} --recovery-out ${recoveryFile}`;
+  const refused = await cli(primary, invite.split(" "));
+  expect(refused.code).toBe(exitCodes.conflict);
+  expect(refused.err).toMatch(/^MACHINES_AHEAD: .* web\.example\.com has version 2/mu);
+  expect(await order(primary, "database accept-loss --yes")).toMatch(/restored: +at .* from the backup of/u);
+  expect((await statusOf(primary)).restored).toBeUndefined();
+  await order(primary, invite);
 });
 
 test("a second restore does not take the data of the first for all that has happened", async () => {

@@ -20,6 +20,7 @@ export const ladder: readonly (readonly string[])[] = [
     "src/core/rooms/policy",
     "src/core/rooms/rollouts",
     "src/core/rooms/pauses",
+    "src/core/rooms/restore",
     "src/core/rooms/query",
     "src/core/rooms/license",
     "src/core/rooms/journal",

@@ -1,10 +1,11 @@
 /**
  * A database is replaced while no bolt runs on it, so nothing can write that into its journal. This file in the data
- * directory keeps the text of the entry until the next start.
+ * directory keeps the text of the entry until the next start, at which the bolt is told of it too.
  */
 import { join } from "node:path";
 import { wallText } from "../../core/kernel/time.ts";
 import { loadText, openFileMode, removeFile, saveFile } from "../os/files.ts";
+import { Refused } from "../os/refused.ts";
 
 const fileIn = (dataDir: string): string => join(dataDir, "restored");
 const bytesMax = 1_024;
@@ -12,6 +13,19 @@ const bytesMax = 1_024;
 /** `source` is what the data came from. Throws `Refused`. */
 export function leaveRestoreNotice(dataDir: string, source: string, nowMs: number): void {
   saveFile(fileIn(dataDir), Buffer.from(`at ${wallText(nowMs)}, from ${source}`), openFileMode);
+}
+
+/**
+ * The waiting notice, if it is of a backup. A database from the standby is as new as any, so its bolt need not know. A
+ * damaged notice counts as none, and `takeRestoreNotice` reports it.
+ */
+export function backupNotice(dataDir: string): string | undefined {
+  try {
+    return /^at [\w:-]+, from the backup of [\w:-]+$/u.exec(loadText(fileIn(dataDir), bytesMax) ?? "")?.[0];
+  } catch (caught) {
+    if (caught instanceof Refused) return undefined;
+    throw caught;
+  }
 }
 
 /** Passes a waiting notice to `record`, and removes it if that has stored it. Rejects with `Refused`. */

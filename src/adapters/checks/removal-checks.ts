@@ -1,15 +1,31 @@
-/** The checks for what a restore or a split can leave behind: missed removals, and two keys under one hostname. */
+/** The checks for what a restore or a split can leave behind: lost changes, and two keys under one hostname. */
 import type { Finding } from "../status/finding.ts";
 import type { StatusJson } from "../status/status-json.ts";
 import { namesText } from "../wording/amount-text.ts";
 
 const boltsNamed = 3;
 
-export function removalFindings({ removalsUnchecked, sharedHostnames, bolts }: StatusJson): Finding[] {
+export function removalFindings({ restored, removalsUnchecked, sharedHostnames, bolts }: StatusJson): Finding[] {
   return [
+    ...(restored === undefined ? [] : [restoreFinding(restored)]),
     ...(removalsUnchecked === true ? [unchecked(bolts)] : []),
     ...(sharedHostnames ? [shared(sharedHostnames)] : []),
   ];
+}
+
+function restoreFinding({ notice, state }: NonNullable<StatusJson["restored"]>): Finding {
+  const warning = { check: "restore", result: "warning" } as const;
+  const restored = `this server was restored ${notice}`;
+  if (state === "behind") {
+    const says = `${restored}, and has not caught up with the other bolts; until then it holds every rollout`;
+    const next = "start another bolt, or repair the link. To go on without them, run vigocli database accept-loss";
+    return { ...warning, title: "The restored server has not caught up", says, next };
+  }
+  const says = `${restored}, and no other server has the later changes, so removed machines and revoked tokens are valid again`;
+  const next =
+    "repeat the removals, revocations and freezes made since the backup. Then bring stacks/ up to date and run " +
+    "vigocli config publish, or, if there is nothing to publish, run vigocli database accept-loss";
+  return { ...warning, title: "Changes since the backup are lost", says, next };
 }
 
 /** A peer that has restarted too cannot vouch for the log, so the advice names the members that are still missing. */

@@ -3,6 +3,7 @@ import { wallText } from "../../core/kernel/time.ts";
 import { percentText, spanText } from "../../core/policy/plan-review.ts";
 import { countText, namesText } from "../wording/amount-text.ts";
 import type { HaltJson, RolloutBriefJson, RolloutJson, RolloutPreviewJson, WaveJson } from "./rollout-json.ts";
+import { isRestoreHalt } from "../../core/protocol/restore.ts";
 
 export function isUnderWay({ state }: RolloutBriefJson): boolean {
   return state === "running" || state === "halted";
@@ -63,7 +64,7 @@ export function waveStateText(wave: WaveJson, number: number, { halts }: Rollout
 /** Several halts may name one machine, and each names only its first ones. */
 function causersText(halts: readonly HaltJson[]): string {
   const [first, ...others] = new Set(halts.flatMap(({ hostnames }) => hostnames));
-  if (first === undefined) return "an operator";
+  if (first === undefined) return halts.some(isRestoreHalt) ? "a restored server" : "an operator";
   return others.length > 0 || halts.some(({ machines }) => machines > 1) ? `${first} and others` : first;
 }
 
@@ -75,7 +76,8 @@ const troubleTexts: Readonly<Record<Exclude<HaltJson["why"], "order">, string>> 
 };
 
 /** `web7 and 1 more failed`. It quotes nothing that a machine said, so every role may read it. */
-export function haltText({ why, bolt, hostnames, machines }: HaltJson): string {
+export function haltText({ why, bolt, hostnames, machines, detail }: HaltJson): string {
+  if (isRestoreHalt({ why, detail })) return `the restored server ${bolt} halted it`;
   if (why === "order") return `an operator halted it on server ${bolt}`;
   return `${hostnames[0] ?? "a machine"}${machines > 1 ? ` and ${machines - 1} more` : ""} ${troubleTexts[why]}`;
 }

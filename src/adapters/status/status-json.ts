@@ -200,6 +200,13 @@ export const statusSchema = z
     rollout: rolloutBriefSchema.exactOptional().describe("Only while one is running or halted."),
     pauses: pausesBriefSchema.exactOptional().describe("The freezes and holds in force; left out without any."),
     removalsUnchecked: z.boolean().exactOptional().describe("It serves without having compared removals with a peer."),
+    restored: z
+      .object({
+        notice: z.string().describe("When and from what."),
+        state: z.enum(["behind", "alone"]).describe("It has yet to catch up with its peers, or it has none."),
+      })
+      .exactOptional()
+      .describe("After the restore of a backup, until it has caught up or an operator has dealt with the loss."),
     sharedHostnames: strings.exactOptional().describe("The first hostnames that are served under two keys."),
     findings: z.array(findingSchema).exactOptional().describe("Older and simulated servers leave them out."),
     reloads: z

@@ -102,7 +102,7 @@ export class Bolt implements Machine<BoltImage> {
       world,
       pending: nothingPending,
       journal: JournalWriter.initial(boot.saved.settings),
-      rooms: initialStates(boot.saved, boot.files ?? []),
+      rooms: initialStates(boot),
       contexts: initialContexts(root),
       stoppingBy: null,
       stopped: false,
@@ -141,8 +141,10 @@ export class Bolt implements Machine<BoltImage> {
     const report = status.status(this.#world, membership.phase(), gossip, query);
     const whole = this.#rooms.policy.complete(this.#rooms.envoys.complete(report, this.#world), this.#world);
     const rollout = this.#rooms.rollouts.brief(this.#world);
+    const restored = this.#world.restore.report();
     this.#world.now = last;
-    return rollout === null ? whole : extended(whole, { rollout });
+    const usual = rollout === null ? whole : extended(whole, { rollout });
+    return restored === null ? usual : extended(usual, { restored });
   }
 
   /** The answer to `rollout status`, for checkers. */

@@ -44,6 +44,8 @@ export interface Boot {
   readonly saved: SavedState;
   /** The digests in its file store; none unless given. */
   readonly files?: readonly string[];
+  /** The notice that the restore of a backup has left for this start. */
+  readonly restored?: string;
   readonly wallMs: number;
 }
 

@@ -24,7 +24,8 @@ export type RoomName =
   | "license"
   | "journal"
   | "status"
-  | "upgrades";
+  | "upgrades"
+  | "restore";
 
 /** A continuation as its room gave it; only that room reads it again. */
 export interface Operation {

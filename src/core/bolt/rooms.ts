@@ -37,11 +37,10 @@ import { Upgrades, type UpgradesState } from "../rooms/upgrades/upgrades.ts";
 import type { FleetHead } from "../protocol/fleet.ts";
 import type { OldAgentsPage, VersionReport } from "../protocol/policy.ts";
 import type { EnvoyLocation } from "../protocol/peer.ts";
-import type { SavedState } from "../protocol/durable.ts";
 import type { Table } from "../rooms/room.ts";
 import type { StatusReport } from "../protocol/status.ts";
 import { offerFact, offerRequest, resume, type AnyHandlers } from "./dispatch.ts";
-import type { Input } from "./machine.ts";
+import type { Boot, Input } from "./machine.ts";
 import type { Operation, RoomName, PendingCall } from "./pending.ts";
 import { Status } from "../rooms/status/status.ts";
 import { BoltRoomContext, type ContextDependencies, type ContextImage } from "./room-context.ts";
@@ -55,6 +54,8 @@ import { Pauses } from "../rooms/pauses/pauses.ts";
 import { savedState as savedPauses, type PausesState } from "../rooms/pauses/state.ts";
 import type { Paused } from "../fleet-model/pauses.ts";
 import type { PausesView } from "../protocol/pauses.ts";
+import { Restore } from "../rooms/restore/restore.ts";
+import { initialRestore, type RestoreState } from "../rooms/restore/state.ts";
 
 /** The rooms as plain state. */
 export interface RoomStates {
@@ -68,6 +69,7 @@ export interface RoomStates {
   readonly license: LicenseState;
   readonly upgrades: UpgradesState;
   readonly journal: JournalState;
+  readonly restore: RestoreState;
 }
 export type ContextImages = Readonly<Record<RoomName, ContextImage>>;
 
@@ -83,6 +85,7 @@ const roomNames = [
   "journal",
   "status",
   "upgrades",
+  "restore",
 ] as const;
 
 function byRoom<Value>(make: (name: RoomName) => Value): Record<RoomName, Value> {
@@ -90,7 +93,7 @@ function byRoom<Value>(make: (name: RoomName) => Value): Record<RoomName, Value>
 }
 
 /** The states at a start, from the disk. */
-export function initialStates(saved: SavedState, files: readonly string[]): RoomStates {
+export function initialStates({ saved, files = [], restored }: Boot): RoomStates {
   return {
     membership: Membership.initial(),
     gossip: Gossip.initial(saved.highWater, saved.settings),
@@ -102,6 +105,7 @@ export function initialStates(saved: SavedState, files: readonly string[]): Room
     license: Licensing.initial(saved.settings),
     upgrades: new Map(),
     journal: Journal.initial(saved.settings),
+    restore: initialRestore(saved.settings, restored ?? null),
   };
 }
 
@@ -137,6 +141,7 @@ export class Rooms {
   readonly upgrades: Upgrades;
   readonly journal: Journal;
   readonly status: Status;
+  readonly restore: Restore;
   readonly contexts: Readonly<Record<RoomName, BoltRoomContext>>;
   readonly #inOrder: readonly BoltRoomContext[];
 
@@ -187,15 +192,24 @@ export class Rooms {
     world.license = { report: () => license.report(world), refusal: () => license.refusal(world) };
     this.status = new Status(view);
     this.journal = new Journal(states.journal, () => dependencies.journal.head());
+    this.restore = new Restore(states.restore, {
+      beaconOf: (bolt) => this.gossip.newestOf(bolt),
+      versions: () => this.policy.recent(world),
+      hasUntoldMachines: () => this.envoys.hasUntold(),
+      carryOut: (asked) => void this.onRequest({ type: "request", ...asked }),
+    });
+    world.waits = this.envoys.waits(world);
+    world.restore = this.restore.view(world);
     this.contexts = byRoom((name) => new BoltRoomContext(name, this[name], contexts[name], dependencies));
     this.#inOrder = roomNames.map((name) => this.contexts[name]);
   }
 
   start(): void {
-    // Gossip is first: it has to run before membership writes a row.
-    const { gossip } = this.contexts;
+    // These two are first: they have to run before membership writes a row.
+    const { gossip, restore } = this.contexts;
+    restore.handlers.start?.();
     gossip.handlers.start?.();
-    for (const ctx of this.#inOrder) if (ctx !== gossip) ctx.handlers.start?.();
+    for (const ctx of this.#inOrder) if (ctx !== gossip && ctx !== restore) ctx.handlers.start?.();
   }
 
   stop(): void {
@@ -204,6 +218,9 @@ export class Rooms {
 
   /** Offers the request of an operator or a peer to each room until one handles it; false when none does. */
   onRequest(input: Extract<Input, { type: "request" }>): boolean {
+    const { call, from, request, timeout } = input;
+    if (from.type === "envoy" || "agent" in request) return false;
+    if (this.restore.holds({ call, from, request, timeout }, this.contexts.restore)) return true;
     for (const ctx of this.#inOrder) {
       if (!offerRequest(ctx.handlers, input, ctx)) continue;
       ctx.handlers.afterEach?.();
@@ -247,7 +264,7 @@ export class Rooms {
   }
 
   onDue(): void {
-    const { gossip, envoys, policy, rollouts, pauses, query, license, journal } = this.contexts;
+    const { gossip, envoys, policy, rollouts, pauses, query, license, journal, restore } = this.contexts;
     const { now } = gossip.world;
     if (isDue(this.gossip.deadline(), now)) gossip.handlers.due?.();
     if (isDue(this.envoys.deadline(), now)) envoys.handlers.due?.();
@@ -257,6 +274,7 @@ export class Rooms {
     if (isDue(this.query.deadline(), now)) query.handlers.due?.();
     if (isDue(this.license.deadline(), now)) license.handlers.due?.();
     if (isDue(this.journal.deadline(), now)) journal.handlers.due?.();
+    if (isDue(this.restore.deadline(), now)) restore.handlers.due?.();
   }
 
   /**
@@ -270,6 +288,7 @@ export class Rooms {
     soonest = sooner(soonest, this.pauses.deadline());
     soonest = sooner(soonest, this.query.deadline());
     soonest = sooner(soonest, this.license.deadline());
+    soonest = sooner(soonest, this.restore.deadline());
     return sooner(soonest, this.journal.deadline());
   }
 
@@ -301,6 +320,7 @@ export class Rooms {
       license: this.license.image(),
       upgrades: this.upgrades.image(),
       journal: this.journal.image(),
+      restore: this.restore.image(),
     };
   }
 

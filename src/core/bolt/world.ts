@@ -38,6 +38,21 @@ const noneUnserved: World["unserved"] = {
   isFetching: () => false,
 };
 
+const noWaits: World["waits"] = {
+  withholdsFleet: () => false,
+  hasPeers: () => false,
+  hasCaughtUp: () => true,
+  isOverdue: () => true,
+};
+
+const notRestored: World["restore"] = {
+  report: () => null,
+  isBehind: () => false,
+  holdsOrders: () => false,
+  owesHalt: () => false,
+  whyNoOtherSpanner: () => null,
+};
+
 /** The plain state behind a `SharedWorld`. */
 export interface WorldImage extends WallImage {
   readonly now: Micros;
@@ -75,6 +90,8 @@ export class SharedWorld implements World {
   fleetHead: () => FleetHead = () => ({ version: 0, root: "" });
   moving: World["moving"] = noMoves;
   unserved: World["unserved"] = noneUnserved;
+  waits: World["waits"] = noWaits;
+  restore: World["restore"] = notRestored;
   duplicates: () => readonly DuplicateEnvoy[] = () => [];
   locationsFrom: (by: BoltId, envoy: FleetKey | string) => readonly EnvoyLocation[] = () => [];
   standingOf: World["standingOf"] = () => {

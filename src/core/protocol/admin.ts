@@ -21,6 +21,7 @@ import type { StatusAnswer, StatusRequest } from "./status.ts";
 import type { RecoveryAnswer, RecoveryRequest } from "./recovery.ts";
 import type { RemovalsUndone, UndoRemovals } from "./removals.ts";
 import type { PauseAnswer, PauseRequest } from "./pauses.ts";
+import type { AcceptRestore, RestoreAccepted } from "./restore.ts";
 
 export type AdminRequest =
   | MembershipRequest
@@ -37,6 +38,7 @@ export type AdminRequest =
   | UpgradeRequest
   | PlacementRequest
   | UndoRemovals
+  | AcceptRestore
   | EnvoysRequest
   | RunsRequest;
 
@@ -55,6 +57,7 @@ export type AdminAnswer =
   | UpgradeAnswer
   | PlacementAnswer
   | RemovalsUndone
+  | RestoreAccepted
   | EnvoysAnswer
   | RunsAnswer
   | { readonly type: "refused"; readonly refusal: Refusal; readonly row: SignedRow | null };

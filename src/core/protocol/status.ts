@@ -15,6 +15,7 @@ import type { PairReport } from "./pair.ts";
 import type { RolloutBrief } from "./rollouts.ts";
 import type { UnservedReport } from "./unserved.ts";
 import type { PausesBrief } from "./pauses.ts";
+import type { RestoreReport } from "./restore.ts";
 
 /** The phases of a server in its spanner. A new one needs a number in spanner.proto. */
 export const allPhases = [
@@ -183,6 +184,7 @@ export interface StatusReport {
   readonly pauses?: PausesBrief;
   /** Set while this bolt serves without having compared its removals with its peers since its start. */
   readonly removalsUnchecked?: boolean;
+  readonly restored?: RestoreReport;
   /** The first hostnames that an envoy of this bolt shares with another key; left out without any. */
   readonly sharedHostnames?: readonly string[];
   /** Envoys between two bolts, which no bolt counts; left out without any. */

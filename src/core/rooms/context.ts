@@ -49,6 +49,7 @@ import type { ExpectedEnvoy } from "../protocol/enrollment-tokens.ts";
 import type { Paused } from "../fleet-model/pauses.ts";
 import type { PausesView } from "../protocol/pauses.ts";
 import type { PauseRow } from "../roster/pause-rows.ts";
+import type { RestoreReport } from "../protocol/restore.ts";
 
 /** Identifies a call, outgoing or incoming, until it is answered. */
 export type CallId = number;
@@ -126,6 +127,29 @@ export interface UnservedView {
   isFetching(): boolean;
 }
 
+/** The waits after a start, for other rooms; see catch-up.ts. */
+export interface WaitsView {
+  /** Whether peers must not get this bolt's fleet yet. They would put it in place of the copy that it is fetching. */
+  withholdsFleet(): boolean;
+  /** Whether there is a member to wait for. */
+  hasPeers(): boolean;
+  /** Whether agents wait no longer, and this bolt has the rows of enough linked peers. */
+  hasCaughtUp(hasRowsOf: (bolt: BoltId) => boolean): boolean;
+  /** Whether the time is up for which a start waits for peers. */
+  isOverdue(): boolean;
+}
+
+/** What follows from the restore of a backup, for other rooms; see restore.ts. */
+export interface RestoreView {
+  report(): RestoreReport | null;
+  isBehind(): boolean;
+  /** Whether only an emergency may write a row now. */
+  holdsOrders(): boolean;
+  owesHalt(rollout: RowId): boolean;
+  /** The refusal of a founding or a join that would send machines back to the policy of the backup. */
+  whyNoOtherSpanner(): Refusal | null;
+}
+
 /** The shared state that every room may read. */
 export interface World {
   readonly now: Micros;
@@ -194,6 +218,8 @@ export interface World {
   readonly moving: MovingView;
   /** The envoys of bolts that are gone, which no bolt has taken over. */
   readonly unserved: UnservedView;
+  readonly waits: WaitsView;
+  readonly restore: RestoreView;
   /** The peers with an open stream. */
   readonly links: ReadonlySet<BoltId>;
   /** Why the disk takes no writes; null while it does. */
@@ -306,6 +332,12 @@ export type Fact =
   | { readonly type: "past-beacon"; readonly beacon: SignedBeacon }
   /** The fleet that such a beacon announced. */
   | { readonly type: "past-fleet"; readonly rows: readonly FleetRow[] }
+  /** An exchange has brought all rows that this peer had. */
+  | { readonly type: "reconciled"; readonly bolt: BoltId }
+  /** A restored bolt may write rows again. */
+  | { readonly type: "orders-released" }
+  /** The halt that a restored bolt owed this rollout is on disk. */
+  | { readonly type: "restore-halted"; readonly rollout: RowId }
   /** A peer holds a beacon of ours above our incarnation: the bolt draws one above it. */
   | { readonly type: "jump"; readonly above: number }
   /** An agent has accepted this placement at this bolt, and is served from now on. */

@@ -59,6 +59,7 @@ import { copiedTables } from "../../core/protocol/copy.ts";
 import type { DiskFigures } from "./disk-metrics.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { DiskWatch } from "./disk-watch.ts";
+import { backupNotice } from "../../adapters/backup/restore-notice.ts";
 
 const joinTimeout = ofMs(20_000);
 const wallEveryMs = 10_000;
@@ -151,12 +152,14 @@ export class RunningServer {
     const onFailed = (why: string): void => log.error("the recording ended, its disk failed", { why });
     const recording = recordingFolder === null ? null : openRecorder(recordingFolder, config.dataDir, onFailed);
     const net = await openPorts(options);
+    const restored = backupNotice(config.dataDir);
     const boot: Boot = {
       seed: randomBytes(4).readUInt32LE(0),
       key: signerOf(signatures, identity.key).id,
       config: boltConfigOf(ctx, { grpc: net.grpcPort, api: config.apiListen.port }),
       saved: ctx.database.saved,
       files: ctx.files.saved,
+      ...(restored !== undefined && { restored }),
       wallMs: wallMs(),
     };
     const behindMs = wallFloorOf(boot.saved.settings) - boot.wallMs;

@@ -39,6 +39,11 @@ export const membershipErrors = {
     "shows-next",
   ],
   KEY_STILL_GOOD: ["denied", "The key cannot be replaced while it counts in its spanner.", "vigocli spanner leave"],
+  MACHINES_AHEAD: [
+    "conflict",
+    "The server was restored, and its machines may have a later policy, which a spanner or pair would undo.",
+    "vigocli config publish, or vigocli database accept-loss",
+  ],
   NAME_TAKEN: ["conflict", "A member has this name; the invite is still good.", "change spanner.name in server.yaml"],
   NOT_A_MEMBER: [
     "failed",

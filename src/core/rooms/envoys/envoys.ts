@@ -18,20 +18,14 @@ import type { IssuedEnrollmentToken } from "../../protocol/enrollment-tokens.ts"
 import { followKeepers, savedTokenNotes, tellNewToken, tellTokens } from "./enrollment/kept-tokens.ts";
 import { savedEnrollmentTokens } from "./enrollment/token-store.ts";
 import type { SavedState } from "../../protocol/durable.ts";
-import type { CallId, Ahead, World } from "../context.ts";
-import { aheadOf, tellHeldVersions } from "./check-in/ahead.ts";
+import type { CallId, Ahead, WaitsView, World } from "../context.ts";
+import { aheadOf, hasUntold, tellHeldVersions } from "./check-in/ahead.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../room.ts";
 import { failedLaterWrite, failedWrite } from "../storage.ts";
 import { checkIn, serveRecorded, storeAllPresence, storePresence } from "./check-in/check-in.ts";
 import { waitReply } from "./check-in/replies.ts";
 import { onRunFailed, onRunStored, takeReport } from "./check-in/reported-runs.ts";
-import {
-  beginRemembering,
-  isRemembering,
-  onFleetRemembered,
-  rememberFleet,
-  tellRemoved,
-} from "./records/forgotten-fleet.ts";
+import { beginRemembering, onFleetRemembered, rememberFleet, tellRemoved } from "./records/forgotten-fleet.ts";
 import { askCopies } from "./standby/copy-lookup.ts";
 import { applyDrain, continueDrain } from "./moves/drain.ts";
 import { endpointsOf } from "./check-in/endpoints.ts";
@@ -76,7 +70,7 @@ import { pairReport, unpaired } from "./standby/pair-state.ts";
 import type { StatusReport } from "../../protocol/status.ts";
 import type { EnvoyLocation } from "../../protocol/peer.ts";
 import { savedPages } from "../../protocol/removals.ts";
-import { continueCatchUp, isCatchingUp, isUnchecked, park } from "./removals/catch-up.ts";
+import { continueCatchUp, isCatchingUp, isRemembering, isUnchecked, park, waitsOf } from "./removals/catch-up.ts";
 import { checkDeadFleets, checkUnservedRecords, enforce, withRemovals } from "./removals/enforcement.ts";
 import { continueRounds, onLinked } from "./removals/exchange.ts";
 import { flush } from "./removals/log-writer.ts";
@@ -148,6 +142,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       duplicates: new Map(state.duplicates),
       removals: clonePlain(state.removals),
     };
+    for (const entry of state.entries) this.#room.served.followRemembered(entry);
     this.#rollbackPush = new RollbackPush(state.rollbackPush);
     this.#sharedHostnames = new SharedHostnames(ledger);
     this.rows = new OwnRows(this.#room);
@@ -249,7 +244,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
 
   /** Number of envoys that enrolled here and have not checked in. */
   expected(): number {
-    return this.#room.ledger.enrolling() + this.#room.writing.enrolling();
+    return this.#room.ledger.enrolling() + this.#room.writing.enrolling() - this.#room.served.remembered().size;
   }
 
   /** The ledger and the served envoys, for checkers; to be read only. */
@@ -473,6 +468,14 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     return this.#room.served.unheard();
   }
 
+  hasUntold(): boolean {
+    return hasUntold(this.#room);
+  }
+
+  waits(world: World): WaitsView {
+    return waitsOf(this.#room, world);
+  }
+
   ahead(world: World): Ahead {
     return aheadOf(this.#room, world);
   }
@@ -528,6 +531,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.#room.pair.informed.delete(envoy);
     if (state.type === "held") this.#room.served.add(state.receipt.message, ctx.world.config.checkinUs);
     else this.#room.served.remove(entry.record, hadPush || pushes.hasPush(this.#room, envoy));
+    this.#room.served.followRemembered(entry);
     this.#room.ownFleet.markDirty(entry.record.envoy);
     countEnvoys(this.#room, ctx.world);
     followArrival(this.#room, before, entry.record, ctx);

@@ -271,11 +271,6 @@ export interface FallbackList {
 
 /** Asking members which envoys of this bolt they have taken over; see reconciliation.ts. */
 export interface Reconciliation {
-  /**
-   * Until when agents are told to come back later. After a restore from an old backup, peers report envoys that this
-   * disk lacks, and the bolt takes those back first (forgotten-fleet.ts).
-   */
-  rememberUntil: Micros | null;
   /** Whether this bolt was fenced when it last looked at the roster. */
   wasFenced: boolean;
   /** Whether it was removed, and has not been a member since. */

@@ -57,7 +57,7 @@ function foundingRefusal(room: MembershipRoom, world: World): Refusal | null {
   if (phase === "removed") return refusals.removedKey(required(world.self, "a removed bolt has no key"));
   if (phase !== "unadmitted" && hasPeers(world))
     return refusals.alreadyMember(`This server belongs to a spanner already (${phase}).`);
-  return whyLost(world) ?? claimRefusal(world.config) ?? whyNoWrites(world);
+  return whyLost(world) ?? claimRefusal(world.config) ?? whyNoWrites(world) ?? world.restore.whyNoOtherSpanner();
 }
 
 /** Queues the GENESIS row once the recovery key is known. */

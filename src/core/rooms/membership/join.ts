@@ -117,7 +117,12 @@ function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRo
       next: "run the same command with --from URL",
     };
   }
-  return whyBoundElsewhere(bundle.genesis, world) ?? claimRefusal(world.config) ?? whyNoWrites(world);
+  return (
+    whyBoundElsewhere(bundle.genesis, world) ??
+    claimRefusal(world.config) ??
+    whyNoWrites(world) ??
+    world.restore.whyNoOtherSpanner()
+  );
 }
 
 /** Whether this server may move to the bundle's spanner: it is alone in its own, and no row is being written (GR-4). */

@@ -37,6 +37,8 @@ import { draftPromotion, onPromoted } from "./promote.ts";
 export function writeNext(room: MembershipRoom, ctx: MembershipContext): void {
   // While a join stores its rows, this bolt is between two spanners and has no log to append to.
   if (room.state.change.phase === "taking") return;
+  // Rows that nobody has ordered wait like orders, unless an emergency is queued behind them (BK-102).
+  if (ctx.world.restore.holdsOrders() && room.state.logWriter.queue.every((order) => callOf(order) === null)) return;
   for (let order = startNextRow(room.state); order !== undefined; order = startNextRow(room.state)) {
     const drafted = checkPace(order, room.state, ctx.world.now) ?? draftOf(order, room, ctx.world);
     if (drafted.ok) {

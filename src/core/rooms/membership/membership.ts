@@ -143,6 +143,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
         "journal-handed-on": (fact) => queueLeave(fact, room, ctx),
         "missing-rows": () => this.#conclude(ctx),
         unlinked: () => this.#conclude(ctx),
+        "orders-released": () => this.#conclude(ctx),
       },
     };
   }

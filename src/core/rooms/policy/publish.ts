@@ -300,7 +300,9 @@ function rollbackField(rollback: Rollback | undefined): { readonly rollback?: Ro
 }
 
 function whyNotNow(room: PolicyRoom, world: World): Refusal | null {
-  if (world.phase !== "member" && world.phase !== "standalone") return refusals.notAMember(world.phase);
+  // A restored server that has changed its mode already has to publish before it may found or join (BK-105).
+  const mustPublish = world.phase === "unadmitted" && isStandaloneServer(world) && world.restore.report() !== null;
+  if (world.phase !== "member" && world.phase !== "standalone" && !mustPublish) return refusals.notAMember(world.phase);
   // A standalone server has its history in one setting, so it publishes one policy at a time.
   const limit = isStandaloneServer(world) ? 1 : publishingLimits.publishing;
   const steps = [

@@ -399,18 +399,6 @@ export function startRecovery(room: QueryRoom, beacon: SignedBeacon, ctx: QueryC
   room.nextPullAt = now;
 }
 
-/** For how many beacon intervals a recovery may keep this bolt's fleet from its peers. */
-const recoveryIntervals = 3;
-
-/**
- * Whether this bolt has just begun to fetch its earlier fleet. A peer that got the present one now would put it in
- * place of the copy that this bolt needs (PL-21).
- */
-export function isRecovering({ beforeRestore, replicas }: QueryRoom, { now, config }: World): boolean {
-  const begunAt = beforeRestore === null ? undefined : replicas.get(beforeRestore.message.author)?.confirmedAt;
-  return begunAt !== undefined && now - begunAt < recoveryIntervals * config.tier1Us;
-}
-
 /** Ends a recovery once the replica has left version zero: gives the fetched fleet to the envoys room. */
 export function finishRecovery(room: QueryRoom, ctx: QueryContext): void {
   const { self } = ctx.world;

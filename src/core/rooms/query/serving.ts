@@ -23,7 +23,7 @@ import {
 } from "../../protocol/fleet.ts";
 import { limitOf } from "../../protocol/tiny-limits.ts";
 import type { CallId, World } from "../context.ts";
-import { heldFleet, isRecovering } from "./replicas.ts";
+import { heldFleet } from "./replicas.ts";
 import { versionText } from "./cursors.ts";
 import * as refusals from "./refusals.ts";
 import type { QueryRoom, QueryContext } from "./state.ts";
@@ -59,7 +59,7 @@ interface Sized {
  */
 function partOf(room: QueryRoom, request: FleetRequest, left: number, world: World): Sized {
   const { author, held } = request;
-  const history = author === world.self && isRecovering(room, world) ? null : heldFleet(room, author, world);
+  const history = author === world.self && world.waits.withholdsFleet() ? null : heldFleet(room, author, world);
   const available = history === null ? null : versionFor(room, request, history, world);
   if (history === null || available === null) return { part: { type: "none" }, bytes: partBytes };
   const { version, proof } = available;

@@ -1,6 +1,6 @@
 /**
  * Writes the acts of this bolt: as ROLLOUT rows, or on a standalone server into a setting. Beside those that operators
- * order, a bolt halts for its own machines, lets a halt for silence lapse, and finishes the rollout.
+ * order, a bolt halts for its own machines or after a restore, lets a halt for silence lapse, and finishes the rollout.
  */
 import type { RecordedAct } from "../../fleet-model/rollout.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
@@ -14,7 +14,8 @@ import { actsWrite } from "./disk.ts";
 import { awaitedBolts, heededBolts, openWaves, progressOf, wavesOverTolerance } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsContext, Watch } from "./state.ts";
-import { isJustBegun } from "./status.ts";
+import { isJustBegun, presentWave } from "./status.ts";
+import { isRestoreHalt, restoreHaltReason } from "../../protocol/restore.ts";
 
 /** The finishes of earlier versions that a standalone server keeps: as many as its history has versions. */
 const finishesKept = 20;
@@ -53,7 +54,7 @@ export function actIfDue(scene: Scene, troubled: readonly Watch[], ctx: Rollouts
   for (const envoy of state.recovered)
     if (!silencedIn(scene).has(envoy) || machines.get(envoy)?.isOffline !== false) state.recovered.delete(envoy);
   if (state.isActing || whyNoWrites(scene.world) !== null) return;
-  const act = haltFor(scene, troubled) ?? lapseOf(scene) ?? finishOf(scene);
+  const act = haltForRestore(scene, ctx) ?? haltFor(scene, troubled) ?? lapseOf(scene) ?? finishOf(scene);
   if (act === null) return;
   state.isActing = true;
   state.actedAt = scene.world.now;
@@ -64,6 +65,17 @@ export function actIfDue(scene: Scene, troubled: readonly Watch[], ctx: Rollouts
 function hasRested({ room, world }: Scene): boolean {
   const restUs = (world.config.checkinUs / 10) * Math.ceil(world.roster.view().members.length / 50);
   return room.state.actedAt === null || world.now - room.state.actedAt >= restUs;
+}
+
+/** The halt that a restored bolt owes (BK-103). Once that stands, the restore room is told. */
+function haltForRestore(scene: Scene, ctx: RolloutsContext): Act | null {
+  const { rollout, orders, world } = scene;
+  if (!world.restore.owesHalt(rollout.key)) return null;
+  if (!orders.halts.some(({ author, act }) => isRestoreHalt(act) && (author ?? world.self) === world.self))
+    return { type: "halt", why: "order", wave: presentWave(scene), machines: [], detail: restoreHaltReason };
+  mark("a restored bolt halted a rollout");
+  ctx.offer({ type: "restore-halted", rollout: rollout.key });
+  return null;
 }
 
 /** A halt that names the troubled machines of a wave over its tolerance, which no halt names yet. */

@@ -14,6 +14,9 @@ import type { Scene } from "./rollout.ts";
 
 /** The number of waves that are open. It is 0 during a halt, and above the number of all waves once they have passed. */
 export function openWaves(scene: Scene): number {
+  const { restore } = scene.world;
+  // BK-103: a machine that the candidate has cut off since the backup would pass for switched off.
+  if (restore.isBehind() || restore.owesHalt(scene.rollout.key)) return 0;
   return (scene.room.derived.open ??= countOpen(scene));
 }
 

@@ -122,6 +122,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
         policy: () => this.#follow(ctx),
         merged: ({ rows }) => (rows.length > 0 ? this.#forget(world) : undefined),
         linked: ({ bolt }) => (world.rollout === null ? undefined : tellOwn(state, bolt, ctx)),
+        "orders-released": () => this.#reconsider(world),
         "checked-in": (fact) => this.#onCheckIn(fact, ctx),
         heard: (fact) => onLeftoverHeard(state, fact, world),
         reported: (fact) => this.#onRun(fact, world),

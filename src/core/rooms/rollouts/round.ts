@@ -23,6 +23,7 @@ import { askForReports, tellIfNew } from "./reports.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsContext, RolloutsState, SavedProgress, Watch } from "./state.ts";
 import { answersFor, namesOfTroubled, tallyOf, type Tally } from "./tally.ts";
+import { isRestoreHalt } from "../../protocol/restore.ts";
 
 /** The machines that are sorted into waves in one step, for each of which two catalogs may have to be made. */
 const sortedMax = 200;
@@ -232,7 +233,8 @@ function noteNews(scene: Scene, progress: SavedProgress, ctx: RolloutsContext): 
   if (progress.isHalted !== (halt !== undefined)) {
     progress.isHalted = halt !== undefined;
     room.state.isProgressDirty = true;
-    const cause = halt?.machines[0] === undefined ? "by an order" : `${halt.machines[0].hostname}: ${halt.why}`;
+    const how = halt !== undefined && isRestoreHalt(halt) ? "after a restore" : "by an order";
+    const cause = halt?.machines[0] === undefined ? how : `${halt.machines[0].hostname}: ${halt.why}`;
     if (halt === undefined) ctx.note({ what: "rollout-resumed", detail: version });
     else ctx.note({ what: "rollout-halted", detail: `${version} in wave ${halt.wave + 1}, ${cause}` });
   }

@@ -33,7 +33,8 @@ export const databaseVerbs = {
   "database-accept-loss": serverVerb({
     route: "POST /database/accept-loss",
     role: "owner",
-    about: "Goes on without the writes and records that this server's disk has lost, and ends the checks about them.",
+    about:
+      "Goes on without the writes and records that this server's disk or a restore has lost, and ends the checks about them.",
     input: z.strictObject({ dryRun }),
     journal: "first",
     output: answer("loss-accepted", {
@@ -41,15 +42,27 @@ export const databaseVerbs = {
         .object({ foundMs: z.number(), commits: z.number().nullable().describe("At least; null if unknown.") })
         .nullable(),
       damagedRecords: z.number().describe("Runs and entries of the journal."),
+      restored: z.string().exactOptional().describe("When and from what it was restored, if that loss was open."),
       dryRun: z.boolean(),
     }),
-    answer: (input, parts) => {
+    answer: async (input, parts, { actor }) => {
+      const restore = await acceptRestore(parts, actor.name, input.dryRun);
       const { lostWrites: loss, damagedRecords } = diskOf(parts).acceptLoss(input.dryRun);
       const lostWrites = loss === null ? null : { foundMs: loss.foundMs, commits: loss.commits };
-      return { answer: "loss-accepted", lostWrites, damagedRecords, dryRun: input.dryRun };
+      return { answer: "loss-accepted", lostWrites, damagedRecords, ...restore, dryRun: input.dryRun };
     },
   }),
 };
+
+/** A server whose start waits for its standby has no status yet, and must still accept what its disk has lost. */
+async function acceptRestore({ ask }: ServerParts, user: string, isDryRun: boolean): Promise<{ restored?: string }> {
+  const asked = await ask(user, { type: "status" });
+  const restored = asked.type === "status" ? asked.status.restored : undefined;
+  if (restored === undefined) return {};
+  const accepted = await ask(user, { type: "restore-accept", dryRun: isDryRun });
+  if (accepted.type === "refused") throw new Refused(accepted.refusal);
+  return { restored: restored.notice };
+}
 
 function diskOf({ disk }: ServerParts): DiskParts {
   if (disk === undefined) throw new Refused({ code: "NOT_SUPPORTED", message: "This server has no disk." });

@@ -18,7 +18,7 @@ import type { Answer, Session } from "../session.ts";
 
 export interface Outputs {
   readonly "database check": { readonly isSound: boolean; readonly databases: readonly Checked[] };
-  readonly "database accept-loss": Mutation<"database-accept-loss", "lostWrites" | "damagedRecords">;
+  readonly "database accept-loss": Mutation<"database-accept-loss", "lostWrites" | "damagedRecords" | "restored">;
 }
 
 /** `name` is that of the server whose data it holds. */
@@ -45,7 +45,7 @@ export function addDatabaseCommands(root: Command, host: CliHost): void {
   attachList(withExample(check, "vigocli database check"), host, checkDatabases);
   const accept = database
     .command("accept-loss")
-    .description("Go on without the writes and records that the disk has lost, instead of restoring a backup.");
+    .description("Go on without the writes and records that the disk, or the restore of a backup, has lost.");
   attachMutation(withExample(accept, "vigocli database accept-loss --dry-run"), host, acceptLoss);
 }
 
@@ -80,9 +80,9 @@ async function checkDatabases(session: Session): Promise<void> {
 
 async function acceptLoss(session: Session, { dryRun }: MutationOptions): Promise<void> {
   const plan = await session.ask("database-accept-loss", { dryRun: true });
-  const isNothing = plan.lostWrites === null && plan.damagedRecords === 0;
+  const isNothing = plan.lostWrites === null && plan.damagedRecords === 0 && plan.restored === undefined;
   if (!isNothing) await session.confirm("Continue without the lost data?", dryRun, "This accepts the loss of data");
-  const { lostWrites, damagedRecords } =
+  const { lostWrites, damagedRecords, restored } =
     dryRun || isNothing ? plan : await session.ask("database-accept-loss", { dryRun });
   const again =
     "Repeat any publish, removal or revocation that was lost. " +
@@ -95,8 +95,9 @@ async function acceptLoss(session: Session, { dryRun }: MutationOptions): Promis
     facts: [
       ["lost writes", lostWrites === null ? "none" : lossText(lostWrites)],
       ["damaged records", String(damagedRecords)],
+      ...(restored === undefined ? [] : [["restored", restored] as const]),
     ],
-    json: { lostWrites, damagedRecords },
+    json: { lostWrites, damagedRecords, ...(restored !== undefined && { restored }) },
     name: "",
   });
 }

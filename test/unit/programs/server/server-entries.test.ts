@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
-import { leaveRestoreNotice } from "../../../../src/adapters/backup/restore-notice.ts";
+import { backupNotice, leaveRestoreNotice } from "../../../../src/adapters/backup/restore-notice.ts";
 import type { Log } from "../../../../src/adapters/os/log.ts";
 import type { AskBolt } from "../../../../src/programs/admin-api/server-parts.ts";
 import type { ServerContext } from "../../../../src/programs/server/server-context.ts";
@@ -30,11 +30,20 @@ test("the notice of a restore is kept until the journal has stored it", async ()
   expect(await start(dataDir)).toMatchObject({ requests: [], warnings: 0 });
 });
 
+test("BK-101 a bolt is told of the restore of a backup, and not of a database from its standby", () => {
+  const dataDir = tempFolder();
+  leaveRestoreNotice(dataDir, "the standby's copy", 0);
+  expect(backupNotice(dataDir)).toBeUndefined();
+  leaveRestoreNotice(dataDir, "the backup of 1970-01-01T00:00:00Z", 1_000);
+  expect(backupNotice(dataDir)).toBe("at 1970-01-01T00:00:01Z, from the backup of 1970-01-01T00:00:00Z");
+});
+
 test.each([
   ["a folder", (path: string) => mkdirSync(path)],
   ["too long", (path: string) => writeFileSync(path, "x".repeat(2_000))],
 ])("a notice that is %s causes only a warning", async (_, make) => {
   const dataDir = tempFolder();
   make(join(dataDir, "restored"));
+  expect(backupNotice(dataDir)).toBeUndefined();
   expect(await start(dataDir)).toMatchObject({ requests: [], warnings: 1 });
 });

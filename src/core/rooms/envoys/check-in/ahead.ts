@@ -105,6 +105,13 @@ function heldByLastRun(
   return health.fingerprint === fingerprint ? { version: health.policyVersion, published: null } : null;
 }
 
+/** Whether this process has yet to learn the version of a served machine. */
+export function hasUntold({ ahead, served }: EnvoysRoom): boolean {
+  return (
+    !served.areAllHeard() || [...ahead].some(([envoy, held]) => held.version === 0 && served.get(envoy) !== undefined)
+  );
+}
+
 /** What was ahead when it was shown, and still is. */
 export function aheadOf(room: EnvoysRoom, world: World): Ahead {
   const { ahead, heldVersions, served } = room;

@@ -212,7 +212,7 @@ export function admitHere(
       ? { type: "granted", how: "enrolled", placement, base: null }
       : arrivedState(placement);
   const admitted = { placedBy: "route", token: null, ...record, envoy, hostname, state } as const;
-  writeRecord(room, admitted, false, { type: "admitted", caller }, ctx);
+  writeRecord(room, admitted, state.type === "granted", { type: "admitted", caller }, ctx);
 }
 
 /** Replies to a peer, or gives this bolt's own reply to the question of its operator. */

@@ -35,7 +35,7 @@ import type { CallId, CallOutcome, World } from "../../context.ts";
 import { missingBolts, type MemberReply } from "../../gather.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { waitReply } from "../check-in/replies.ts";
-import { isRemembering } from "../records/forgotten-fleet.ts";
+import { isRemembering } from "../removals/catch-up.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
 import { inheritedUses } from "./kept-tokens.ts";
 import { fallbackAbove } from "../check-in/fallback-list.ts";

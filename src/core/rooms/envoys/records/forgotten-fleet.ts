@@ -1,32 +1,21 @@
 /**
  * A bolt that was restored from an old backup lacks the records of some of its envoys. Its peers still have a copy of
  * its later fleet, and this file takes the envoys back from that copy.
- *
- * From the moment peers report that fleet until its rows are here, the bolt is "remembering" and tells agents to come
- * back later. Otherwise it might give a hostname to another key, or serve an envoy that has left. It waits no longer
- * than its peers would take to call it stale (T55, PL-21).
+ * Agents wait meanwhile (catch-up.ts). The envoys then count as offline until they check in (BK-104).
  */
 import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";
-import { after } from "../../../kernel/time.ts";
 import type { World } from "../../context.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import { removedRecord } from "./placement-transitions.ts";
 import { reconcileOnce, restartReconciliation } from "./reconciliation.ts";
-import { isCatchingUp, staleAfter } from "../removals/catch-up.ts";
+import { beginFleetWait, endFleetWait } from "../removals/catch-up.ts";
 
 export function beginRemembering(room: EnvoysRoom, ctx: EnvoysContext): void {
-  const { world } = ctx;
   // Members are asked which envoys they took over even if the old rows never come, because no peer that is reached
   // has a copy.
   reconcileOnce(room, ctx);
-  room.reconciliation.rememberUntil = after(world.now, staleAfter(world));
-}
-
-/** Whether agents have to wait, for this bolt's earlier fleet or for the removals that its peers know. */
-export function isRemembering(room: EnvoysRoom, { now }: World): boolean {
-  const { rememberUntil } = room.reconciliation;
-  return isCatchingUp(room) || (rememberUntil !== null && now < rememberUntil);
+  beginFleetWait(room, ctx.world);
 }
 
 /**
@@ -37,12 +26,12 @@ export function rememberFleet(room: EnvoysRoom, rows: readonly FleetRow[], ctx: 
   const { self, now, storeFailed } = ctx.world;
   restartReconciliation(room.reconciliation, now, now);
   const records = self === null ? [] : rows.flatMap((row) => recoveredRecord(room, row, self));
-  if (records.length === 0 || storeFailed !== null) return void (room.reconciliation.rememberUntil = null);
+  if (records.length === 0 || storeFailed !== null) return endFleetWait(room);
   for (const record of records) room.writing.add(record);
   const writes = records.map((record) => ({ type: "envoy", record, assignment: null }) as const);
   ctx.store(writes, [], { type: "arrived", records, isRemembered: true });
   // Writes complete in order, so these are done before any that an agent could cause now.
-  room.reconciliation.rememberUntil = null;
+  endFleetWait(room);
 }
 
 /** Members are asked only about records on disk, so a round that began during the write has left these out. */

@@ -28,6 +28,14 @@ export interface LedgerEntry {
   readonly assignment: SignedAssignment | null;
 }
 
+/**
+ * Whether this bolt has served the envoy, and knows that only from the fleet that its peers remember. Every other
+ * enrollment comes with a signed assignment.
+ */
+export function isRemembered({ record, assignment }: LedgerEntry): boolean {
+  return isEnrolling(record.state) && record.token === null && assignment === null;
+}
+
 /** An envoy that was handed over and has not arrived at its target. */
 export interface HandedOverEnvoy {
   readonly envoy: EnvoyId;

@@ -261,18 +261,19 @@ export class OwnRows {
   }
 }
 
-/** The row of an envoy; null when it is neither served nor removed in a way that others have to know. */
+/** The row of an envoy; null when it is neither served, remembered nor removed in a way that others have to know. */
 function rowOf({ ledger, served }: EnvoysRoom, envoy: EnvoyId, world: World): FleetRow | null {
   const record = ledger.get(envoy)?.record;
   if (record?.state.type === "removed")
     return isFromDead(record, record.state.last, world) ? removedRow(record, record.state.last) : null;
-  if (record?.state.type !== "held") return null;
-  const { hostname, placedBy, state } = record;
-  const { fence, generation } = state.receipt.message.placement;
+  const isRemembered = served.remembered().has(envoy);
+  if (record === undefined || (record.state.type !== "held" && !isRemembered)) return null;
+  const { hostname, placedBy } = record;
+  const { fence, generation } = placementOf(record);
   const envoyState = served.get(envoy);
   const { status, drift, policyVersion, fingerprint, lastNumber: lastRun, lastRunMs } = envoyState?.health ?? noHealth;
   const run = { policyVersion, fingerprint, lastRun, lastRunMs };
-  const reachability = envoyState?.isOffline === true ? "offline" : "online";
+  const reachability = isRemembered || envoyState?.isOffline === true ? "offline" : "online";
   return fleetRow({ envoy, hostname, fence, generation, placedBy, status, drift, reachability, ...run });
 }
 

@@ -8,7 +8,7 @@
  */
 import type { PackedFacts } from "../../../fleet-model/packed-facts.ts";
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";
-import type { Health, Presence } from "../../../fleet-model/run.ts";
+import { noHealth, type Health, type Presence } from "../../../fleet-model/run.ts";
 import { isSameSoftware, softwareKey, type Software } from "../../../fleet-model/agent.ts";
 import type { Receipt } from "../../../fleet-model/statement.ts";
 import { Bug, required } from "../../../kernel/assert.ts";
@@ -21,7 +21,7 @@ import type { LivePolicy } from "../../../policy/live.ts";
 import type { Counters } from "../../../protocol/fleet.ts";
 import type { SavedState, Write } from "../../../protocol/durable.ts";
 import { OldAgents } from "./old-agents.ts";
-import type { Ledger } from "./ledger.ts";
+import { isRemembered, type Ledger, type LedgerEntry } from "./ledger.ts";
 import { StatusCounts, type HeardAgent } from "./own-fleet.ts";
 import { ServedEnvoyEntry, loadedEnvoy, never, type ServedEnvoy, type ServedEnvoyState } from "./served-envoy.ts";
 
@@ -87,6 +87,8 @@ export class ServedEnvoys {
   readonly #lost: Map<EnvoyId, LostStream>;
   readonly #keptPushes: Set<EnvoyId>;
   readonly #offline = new Set<ServedEnvoyEntry>();
+  /** Envoys that are counted as offline, and cannot be served before they show their receipts (BK-104). */
+  readonly #remembered = new Set<EnvoyId>();
   /** One object for all agents with the same software, so that a check-in finds it in the processor's cache. */
   readonly #programs = new Map<string, Software>();
 
@@ -177,6 +179,26 @@ export class ServedEnvoys {
     entry.isDirty = false;
     this.#counts.add(entry, -1);
     if (entry.dueAt !== never) this.#wheel.remove(entry, entry.dueAt);
+  }
+
+  /** Called for each entry of the ledger. */
+  followRemembered(entry: LedgerEntry): void {
+    const { envoy } = entry.record;
+    const isCounted = isRemembered(entry);
+    if (isCounted === this.#remembered.has(envoy)) return;
+    if (isCounted) this.#remembered.add(envoy);
+    else this.#remembered.delete(envoy);
+    this.#counts.add({ health: noHealth, isOffline: true }, isCounted ? 1 : -1);
+  }
+
+  remembered(): ReadonlySet<EnvoyId> {
+    return this.#remembered;
+  }
+
+  /** Whether every envoy has checked in at this process. */
+  areAllHeard(): boolean {
+    for (const { seenAt } of this.#served.values()) if (seenAt === never) return false;
+    return true;
   }
 
   get(envoy: EnvoyId): ServedEnvoy | undefined {

@@ -29,7 +29,6 @@ const fencedWait = ofMs(2_000);
 
 /** The state without a reconciliation. */
 export const noReconciliation: Reconciliation = {
-  rememberUntil: null,
   wasFenced: false,
   wasRemoved: false,
   nextAt: null,

@@ -1,5 +1,7 @@
 /**
- * A bolt cannot tell whether its disk was restored, or what was removed while it was down. So after every start, and
+ * The waits of a bolt for what it may have missed or forgotten: removals, its own fleet, and rows.
+ *
+ * A bolt cannot tell whether its disk is a snapshot, or what was removed while it was down. So after every start, and
  * after a join, agents wait until it has compared its removal log with those of its peers (PL-104). Their requests are
  * kept for a moment, so that most of them notice nothing.
  *
@@ -7,12 +9,17 @@
  *           --no peer within stale_after, at most five minutes--> serving, unchecked
  *   unchecked --compared with a peer that is checked, or with all--> checked
  *
+ * If peers report a later fleet of this bolt, it is "remembering" until that is here (forgotten-fleet.ts), but no longer
+ * than stale_after. Otherwise it might give a hostname to another key, or serve an envoy that has left (T55, PL-21).
+ *
+ * A bolt that was told of its restore also waits for rows, up to the same deadline as for removals (restore.ts).
+ *
  * Members that count as dead are not waited for.
  */
 import type { BoltId } from "../../../kernel/id.ts";
 import { mark } from "../../../kernel/mark.ts";
 import { after, earliest, micros, ofMs, type Micros } from "../../../kernel/time.ts";
-import type { World } from "../../context.ts";
+import type { WaitsView, World } from "../../context.ts";
 import type { EnvoysRoom } from "../state.ts";
 import type { CatchUp, ParkedRequest, RunningExchange } from "./removals-state.ts";
 
@@ -27,13 +34,14 @@ const parkedFor = ofMs(3_000);
 const parkedMax = 1_024;
 
 /** The time after which peers would call this bolt stale. */
-export function staleAfter({ config: { staleAfterUs, tier1Us } }: World): Micros {
+function staleAfter({ config: { staleAfterUs, tier1Us } }: World): Micros {
   return staleAfterUs ?? micros(staleIntervals * tier1Us);
 }
 
 export function beginCatchUp({ removals: { catchUp } }: EnvoysRoom, world: World): void {
   const span = world.config.catchUpUs ?? micros(Math.min(staleAfter(world), holdMax));
   catchUp.holdUntil = span === 0 ? null : after(world.now, span);
+  catchUp.deadline = catchUp.holdUntil;
   catchUp.enoughAt = null;
   catchUp.compared = new Set();
   catchUp.hasCheckedPeer = false;
@@ -68,7 +76,38 @@ function endIfChecked(catchUp: CatchUp): void {
   if (catchUp.holdUntil === null && catchUp.hasCheckedPeer) catchUp.compared = null;
 }
 
-/** Whether agents have to wait. */
+export function beginFleetWait({ removals: { catchUp } }: EnvoysRoom, { now }: World): void {
+  catchUp.fleetAskedAt = now;
+}
+
+export function endFleetWait({ removals: { catchUp } }: EnvoysRoom): void {
+  catchUp.fleetAskedAt = null;
+}
+
+function awaitsFleet({ fleetAskedAt }: CatchUp, mostUs: number, { now }: World): boolean {
+  return fleetAskedAt !== null && now - fleetAskedAt < mostUs;
+}
+
+/** Whether agents have to wait, for this bolt's earlier fleet or for the removals that its peers know. */
+export function isRemembering(room: EnvoysRoom, world: World): boolean {
+  return isCatchingUp(room) || awaitsFleet(room.removals.catchUp, staleAfter(world), world);
+}
+
+export function waitsOf(room: EnvoysRoom, world: World): WaitsView {
+  const { catchUp } = room.removals;
+  return {
+    withholdsFleet: () => awaitsFleet(catchUp, staleIntervals * world.config.tier1Us, world),
+    hasPeers: () => awaitedPeers(world).length > 0,
+    hasCaughtUp: (hasRowsOf) => {
+      const linked = awaitedPeers(world).filter((bolt) => world.links.has(bolt));
+      const enough = Math.max(1, Math.min(enoughPeers, linked.length));
+      return !isRemembering(room, world) && linked.filter(hasRowsOf).length >= enough;
+    },
+    isOverdue: () => catchUp.deadline === null || catchUp.deadline <= world.now,
+  };
+}
+
+/** Whether agents have to wait for removals. */
 export function isCatchingUp({ removals: { catchUp } }: EnvoysRoom): boolean {
   return catchUp.holdUntil !== null;
 }

@@ -89,6 +89,10 @@ export interface RunningExchange {
 export interface CatchUp {
   /** Until when agents wait at most; null while they do not. */
   holdUntil: Micros | null;
+  /** That moment, also once agents wait no longer; null outside of a spanner. */
+  deadline: Micros | null;
+  /** When peers reported a later fleet of this bolt than its disk has; null unless that is being fetched. */
+  fleetAskedAt: Micros | null;
   /** When they stop waiting although only some peers have answered; null before the first has. */
   enoughAt: Micros | null;
   /** The peers compared with since the start; null once this bolt has caught up. */
@@ -145,7 +149,15 @@ export function initialRemovals(slots: Iterable<number>): RemovalsState {
       turn: null,
       withoutLog: new Set(),
     },
-    catchUp: { holdUntil: null, enoughAt: null, compared: null, hasCheckedPeer: false, parked: [] },
+    catchUp: {
+      holdUntil: null,
+      deadline: null,
+      fleetAskedAt: null,
+      enoughAt: null,
+      compared: null,
+      hasCheckedPeer: false,
+      parked: [],
+    },
     overruled: new Set(),
   };
 }

@@ -151,17 +151,17 @@ test("GS-14 T12 rows with one triple mark their author too", () => {
 test("PL-21 PL-18 the fleet of an own beacon of a later hour is the past at the start, and always asked about", () => {
   const { bench, east } = pair();
   const fleet = { version: 3, root: "1".repeat(64) };
-  /** The moment until which agents are told to come back, and whether the members are to be asked. */
+  /** The moment from which agents are told to come back, and whether the members are to be asked. */
   const after = (number: number): object => {
     const incarnation = east.incarnation - 1;
     east.receiveBeacon(east.beacon({ incarnation, number, fleet, wallMs: bench.wallMs + 86_400_000 }));
-    const { rememberUntil, restarts: isAgain } = east.machine.image().rooms.envoys.reconciliation;
-    return { rememberUntil, isAgain };
+    const { removals, reconciliation } = east.machine.image().rooms.envoys;
+    return { askedAt: removals.catchUp.fleetAskedAt, isAgain: reconciliation.restarts };
   };
-  expect(after(1)).toEqual({ rememberUntil: null, isAgain: true });
+  expect(after(1)).toEqual({ askedAt: null, isAgain: true });
   east.restart();
   const remembering = after(1);
-  expect(remembering).toEqual({ rememberUntil: bench.now + 3_000_000, isAgain: true });
+  expect(remembering).toEqual({ askedAt: bench.now, isAgain: true });
   bench.run(500);
   expect(after(1)).toEqual(remembering);
   bench.run(600);

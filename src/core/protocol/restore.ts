@@ -1,0 +1,26 @@
+/** What a server that was restored from a backup says of that, and the order by which an operator accepts the loss. */
+
+/** Part of the status until the server has caught up with its peers, or an operator has dealt with the loss. */
+export interface RestoreReport {
+  /** When and from what it was restored, in the words of the host's notice. */
+  readonly notice: string;
+  /** `behind`: it has yet to catch up with its peers. `alone`: it has none, so all that came after the backup is lost. */
+  readonly state: "behind" | "alone";
+}
+
+export interface AcceptRestore {
+  readonly type: "restore-accept";
+  readonly dryRun: boolean;
+}
+
+export interface RestoreAccepted {
+  readonly type: "restore-accepted";
+  readonly dryRun: boolean;
+}
+
+/** The reason in the halt that a restored bolt writes. Earlier releases read that halt as an operator's. */
+export const restoreHaltReason = "after a restore, it cannot tell which machines it had given this version";
+
+export function isRestoreHalt({ why, detail }: { readonly why: string; readonly detail: string }): boolean {
+  return why === "order" && detail === restoreHaltReason;
+}

@@ -1,0 +1,237 @@
+/**
+ * The restore room: what a bolt does because its host has told it, at a start, that it runs on a backup (BK-101 to
+ * BK-105). A snapshot of a disk leaves no such notice. For that there are only the waits of catch-up.ts.
+ *
+ *   a notice --> behind --it has the rows of its peers, or the loss is accepted--> over
+ *                behind --it has no peer--> alone --a publish, or the loss is accepted--> over
+ *                behind <--peers from after the backup bring its later rows-- alone
+ *
+ * While it is behind, no wave is open here. After that the bolt owes each unfinished rollout a halt.
+ */
+import type { Version } from "../../fleet-model/rollout.ts";
+import type { BoltId, RowId } from "../../kernel/id.ts";
+import { mark } from "../../kernel/mark.ts";
+import type { Refusal } from "../../kernel/refusal.ts";
+import { after, ofMs, type Deadline } from "../../kernel/time.ts";
+import type { SignedBeacon } from "../../protocol/fleet.ts";
+import type { RestoreReport } from "../../protocol/restore.ts";
+import { isStandalone } from "../../roster/view.ts";
+import type { CallId, RestoreView, World } from "../context.ts";
+import { isDone, keyOf } from "../rollout-acts.ts";
+import type { Handlers, Room } from "../room.ts";
+import { failedWrite, whyNoWrites } from "../storage.ts";
+import { hold, refuseHeld } from "./held-orders.ts";
+import {
+  restoreWrite,
+  type Asked,
+  type RestoreContext,
+  type RestoreContinuations,
+  type RestoreState,
+  type SavedRestore,
+} from "./state.ts";
+
+/** What this room needs of the others. */
+export interface RestoreSources {
+  beaconOf(bolt: BoltId): SignedBeacon | null;
+  /** The last versions that could be served here, the oldest first. */
+  versions(): readonly Version[];
+  /** Whether this process has yet to learn the version of a machine, be it offline. */
+  hasUntoldMachines(): boolean;
+  /** Passes an order that has waited to the room that handles it. */
+  carryOut(asked: Asked): void;
+}
+
+/** How often the bolt looks whether it has caught up, while orders wait for that. */
+const lookEvery = ofMs(100);
+
+export class Restore implements Room<RestoreContinuations, RestoreState> {
+  readonly #state: RestoreState;
+  readonly #sources: RestoreSources;
+
+  constructor(state: RestoreState, sources: RestoreSources) {
+    this.#state = { ...state };
+    this.#sources = sources;
+  }
+
+  handlers(ctx: RestoreContext): Handlers<RestoreContinuations> {
+    const state = this.#state;
+    return {
+      start: () => this.#start(ctx),
+      stop: () => {
+        refuseHeld(state, null, ctx);
+        if (state.saved?.state === "alone") this.#look(ctx);
+      },
+      due: () => this.#look(ctx),
+      admin: { "restore-accept": ({ dryRun }, call) => this.#accept(call, dryRun, ctx) },
+      stored: {
+        accepted: ({ call, saved }) => {
+          state.accepting--;
+          state.saved = saved;
+          ctx.respond(call, { type: "restore-accepted", dryRun: false });
+          this.#look(ctx);
+        },
+      },
+      notStored: {
+        accepted: ({ call }, why) => {
+          state.accepting--;
+          ctx.refuse(call, failedWrite(why));
+        },
+      },
+      facts: {
+        reconciled: ({ bolt }) => {
+          if (state.saved?.state === "behind" && !state.reconciled.includes(bolt))
+            state.reconciled = [...state.reconciled, bolt];
+        },
+        merged: ({ rows }) => {
+          if (state.saved?.state !== "alone") return;
+          const { self, ownIncarnations } = ctx.world;
+          if (rows.some(({ message }) => message.origin === self && !ownIncarnations.has(message.incarnation)))
+            this.#save({ ...state.saved, state: "behind" }, ctx);
+        },
+        "restore-halted": ({ rollout }) => {
+          const { saved } = state;
+          if (saved !== null) this.#save({ ...saved, unhalted: saved.unhalted.filter((key) => key !== rollout) }, ctx);
+        },
+      },
+    };
+  }
+
+  view(world: World): RestoreView {
+    const state = this.#state;
+    return {
+      report: () => this.#report(world),
+      isBehind: () => state.saved?.state === "behind",
+      holdsOrders: () => state.holdsOrders,
+      owesHalt: (rollout) => state.saved?.unhalted.includes(rollout) === true,
+      whyNoOtherSpanner: () => this.#whyNoOtherSpanner(world),
+    };
+  }
+
+  /** Whether this room has taken the request, because it has to wait. */
+  holds(asked: Asked, ctx: RestoreContext): boolean {
+    return hold(this.#state, asked, ctx);
+  }
+
+  deadline(): Deadline | undefined {
+    const at = this.#state.lookAt;
+    return at === null ? undefined : { at, why: "look after the restore" };
+  }
+
+  image(): RestoreState {
+    return { ...this.#state };
+  }
+
+  #start(ctx: RestoreContext): void {
+    const state = this.#state;
+    const { notice } = state;
+    if (notice !== null && notice !== state.saved?.notice) {
+      const version = Math.max(0, ...this.#sources.versions().map((one) => one.version));
+      const begun = { notice, state: "behind", version, mayBeAhead: true, unhalted: [] } as const;
+      this.#save(ctx.world.waits.hasPeers() ? begun : this.#moveOn(begun, "alone", ctx.world), ctx);
+    }
+    state.holdsOrders = state.saved?.state === "behind";
+    if (state.saved !== null && state.saved.state !== "over") state.lookAt = ctx.world.now;
+  }
+
+  #look(ctx: RestoreContext): void {
+    const state = this.#state;
+    const { world } = ctx;
+    if (state.saved === null) return;
+    this.#save(this.#next(state.saved, world), ctx);
+    if (state.holdsOrders && (state.saved.state !== "behind" || world.waits.isOverdue())) {
+      const { held } = state;
+      state.holdsOrders = false;
+      state.held = [];
+      ctx.offer({ type: "orders-released" });
+      for (const { asked } of held) this.#sources.carryOut(asked);
+    }
+    refuseHeld(state, world.now, ctx);
+    const pause = state.holdsOrders ? lookEvery : world.config.tier1Us;
+    state.lookAt = state.saved.state === "over" ? null : after(world.now, pause);
+  }
+
+  /** The same object if nothing has changed. */
+  #next(saved: SavedRestore, world: World): SavedRestore {
+    if (saved.state === "over") return saved;
+    if (saved.state === "behind") {
+      const isOut = world.phase === "removed" || world.phase === "left";
+      const hasCaughtUp = world.waits.hasCaughtUp((bolt) => this.#hasRowsOf(bolt, world));
+      if (isOut || hasCaughtUp) return this.#moveOn(saved, "over", world);
+      return world.waits.hasPeers() ? saved : this.#moveOn(saved, "alone", world);
+    }
+    if (this.#hasPublished(saved, world)) return this.#moveOn(saved, "over", world);
+    const mayBeAhead = this.#mayBeAhead(saved, world);
+    return mayBeAhead === saved.mayBeAhead ? saved : { ...saved, mayBeAhead };
+  }
+
+  /** A bolt that is no longer behind knows all the rollouts in which it may have taken part. */
+  #moveOn(saved: SavedRestore, state: "alone" | "over", world: World): SavedRestore {
+    return { ...saved, state, unhalted: saved.state === "behind" ? this.#unfinished(world) : saved.unhalted };
+  }
+
+  /** The newest version need not be the served one, since its content may be on its way or lost. */
+  #unfinished(world: World): readonly RowId[] {
+    const { roster, rollout } = world;
+    const versions = [roster.view().policies.at(-1), this.#sources.versions().at(-1), rollout?.staged.candidate];
+    return [...new Set(versions.flatMap((one) => (one === undefined || isDone(one, world) ? [] : [keyOf(one)])))];
+  }
+
+  #hasRowsOf(bolt: BoltId, { roster }: World): boolean {
+    const digest = this.#sources.beaconOf(bolt)?.message.digest;
+    return this.#state.reconciled.includes(bolt) || (digest !== undefined && roster.digest().startsWith(digest));
+  }
+
+  /** A version in waves counts once it has finished, because until then its base is that of the backup. */
+  #hasPublished({ version }: SavedRestore, world: World): boolean {
+    const isOwn = ({ author }: Version): boolean => author === null || author === world.self;
+    return this.#sources.versions().some((one) => one.version > version && isOwn(one) && isDone(one, world));
+  }
+
+  #mayBeAhead({ mayBeAhead }: SavedRestore, world: World): boolean {
+    return world.ahead().machines.length > 0 || (mayBeAhead && this.#sources.hasUntoldMachines());
+  }
+
+  /** Nothing is written behind an acceptance, which it would undo on the disk. */
+  #save(saved: SavedRestore, ctx: RestoreContext): void {
+    if (saved === this.#state.saved || this.#state.accepting > 0) return;
+    this.#state.saved = saved;
+    if (ctx.world.storeFailed === null) ctx.store([restoreWrite(saved)], [], null);
+  }
+
+  #accept(call: CallId, dryRun: boolean, ctx: RestoreContext): void {
+    const open = this.#report(ctx.world) === null ? null : this.#state.saved;
+    const refusal = open === null ? null : whyNoWrites(ctx.world);
+    if (refusal !== null) return ctx.refuse(call, refusal);
+    if (open === null || dryRun) return ctx.respond(call, { type: "restore-accepted", dryRun });
+    const saved = this.#moveOn(open, "over", ctx.world);
+    this.#state.accepting++;
+    ctx.store([restoreWrite(saved)], [], { type: "accepted", forCall: call, call, saved });
+  }
+
+  #report(world: World): RestoreReport | null {
+    const { saved } = this.#state;
+    if (saved === null || saved.state === "over") return null;
+    const { notice, state } = saved;
+    return state === "alone" && this.#hasPublished(saved, world) ? null : { notice, state };
+  }
+
+  /** A machine keeps no version of another spanner. Without a policy here, there is none to which it could go back. */
+  #whyNoOtherSpanner(world: World): Refusal | null {
+    const { saved } = this.#state;
+    if (saved === null || world.policy === null || !isStandalone(world.roster.view())) return null;
+    if (this.#report(world) === null || !this.#mayBeAhead(saved, world)) return null;
+    mark("a restored server refused to change its spanner");
+    const [ahead] = world.ahead().machines;
+    const who =
+      ahead === undefined
+        ? "machines that have not checked in yet may have a later version"
+        : `${ahead.hostname} has version ${ahead.version}`;
+    return {
+      code: "MACHINES_AHEAD",
+      message: `This server was restored to version ${world.policy.version} of the policy, and ${who}, which this order would undo.`,
+      next:
+        "bring stacks/ up to date, and run vigocli config publish. " +
+        "To let the machines go back instead, run vigocli database accept-loss",
+    };
+  }
+}

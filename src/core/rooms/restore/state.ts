@@ -1,0 +1,65 @@
+/** The state of the restore room, and the setting in which a restore outlasts a restart. */
+import type { BoltId, RowId } from "../../kernel/id.ts";
+import type { Micros } from "../../kernel/time.ts";
+import type { AdminRequest } from "../../protocol/admin.ts";
+import type { Write } from "../../protocol/durable.ts";
+import type { PeerRequest } from "../../protocol/peer.ts";
+import type { CallId, RoomContext } from "../context.ts";
+import type { PeerCaller } from "../room.ts";
+
+const setting = "restore";
+
+/** The last restore. These names are on disk. */
+export interface SavedRestore {
+  /** The host's notice. It comes again if the host could not remove it, and then means no further restore. */
+  readonly notice: string;
+  readonly state: "behind" | "alone" | "over";
+  /** The highest number of a version in the backup. */
+  readonly version: number;
+  /** False once all machines have checked in, and none has shown a later version. */
+  readonly mayBeAhead: boolean;
+  /** The rollouts that this bolt has yet to halt. */
+  readonly unhalted: readonly RowId[];
+}
+
+/** The request of an operator or a peer. */
+export interface Asked {
+  readonly call: CallId;
+  readonly from: PeerCaller | { readonly type: "admin"; readonly user: string };
+  readonly request: { readonly admin: AdminRequest } | { readonly peer: PeerRequest };
+  readonly timeout: Micros;
+}
+
+export interface RestoreState {
+  /** The notice that came with this start. */
+  readonly notice: string | null;
+  saved: SavedRestore | null;
+  /** Whether orders that write rows have to wait. */
+  holdsOrders: boolean;
+  /** The orders that wait, the oldest first. Each is refused at `until`. */
+  held: readonly { readonly asked: Asked; readonly until: Micros }[];
+  /** The peers whose rows this process has fetched, or found to be here. */
+  reconciled: readonly BoltId[];
+  /** The number of acceptances that are being stored. */
+  accepting: number;
+  lookAt: Micros | null;
+}
+
+export interface RestoreContinuations {
+  readonly store: { readonly type: "accepted"; readonly call: CallId; readonly saved: SavedRestore };
+}
+export type RestoreContext = RoomContext<RestoreContinuations>;
+
+/** Only this room writes the setting, into a checksummed record. */
+export function savedRestore(settings: ReadonlyMap<string, string>): SavedRestore | null {
+  return JSON.parse(settings.get(setting) ?? "null") as SavedRestore | null;
+}
+
+export function restoreWrite(saved: SavedRestore): Write {
+  return { type: "setting", name: setting, value: JSON.stringify(saved) };
+}
+
+export function initialRestore(settings: ReadonlyMap<string, string>, notice: string | null): RestoreState {
+  const saved = savedRestore(settings);
+  return { notice, saved, holdsOrders: false, held: [], reconciled: [], accepting: 0, lookAt: null };
+}
