@@ -1,5 +1,5 @@
 name: a restored bolt forgets a harmed machine
-about: The bolt takes the machine for switched off, and the wave passes.
+about: A snapshot leaves no notice, so the bolt takes the machine for switched off, and the wave passes.
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 settle: 3m
 steps:

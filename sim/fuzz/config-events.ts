@@ -114,7 +114,7 @@ export const restoredFolder: EventGenerator = (context) => {
     { ...old, stacks: "forced" },
     { fault: "keep-image", bolt, as: image },
     ...random.pick([["lost"], ["lost"], ["lost", "gone"]]).map((word) => ({ ...old, says: `${old.says} ${word}` })),
-    { fault: "old-image", bolt, image },
+    { fault: "old-image", bolt, image, notice: random.percent(75) },
     ...(random.percent(25) ? [{ do: "pull", on: bolt } as const] : []),
     { ...old, says: `${old.says} edited` },
   ];
@@ -139,7 +139,7 @@ export const restoredSlowly: EventGenerator = (context) => {
     { atMs: nowMs + 1_000, event: { fault: "keep-image", bolt, as: image } },
     { atMs: nowMs + 1_100, event: later },
     { atMs: nowMs + 2_000, event: { do: "push", on: bolt, bolt } },
-    { atMs: backMs, event: { fault: "old-image", bolt, image } },
+    { atMs: backMs, event: { fault: "old-image", bolt, image, notice: random.percent(75) } },
     { atMs: backMs, event: { fault: "disk-slow", bolt, by: random.pick(["500ms", "1s"]), until: momentText(endMs) } },
   ];
 };

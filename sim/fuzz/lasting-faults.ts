@@ -5,6 +5,7 @@
 import type { Server } from "./actors.ts";
 import {
   type EventGroup,
+  type EventInput,
   marked,
   momentAfter,
   momentText,
@@ -32,14 +33,47 @@ const diskLost: EventGenerator = (context) => {
   ];
 };
 
+/** The backup may lack a version, or a machine that is off. The server may be cut off, restart, and get an order at once. */
 const restored: EventGenerator = (context) => {
   const { random, nowMs } = context;
   const { name: bolt } = random.pick(unpaired(context));
   const image = `backup-${bolt}-${nowMs}`;
+  const keptMs = random.between(25_000, nowMs - 1);
+  const hostname = `forgotten${nowMs}.${bolt}.example.com`;
+  const until = momentText(momentAfter(context, 1_000, 30_000));
+  const sometimes = (...events: EventGroup): EventGroup => (random.percent(40) ? events : []);
   return [
-    { atMs: random.between(25_000, nowMs - 1), event: { fault: "keep-image", bolt, as: image } },
-    { atMs: nowMs, event: { fault: "old-image", bolt, image } },
+    { atMs: keptMs, event: { fault: "keep-image", bolt, as: image } },
+    ...sometimes({ atMs: keptMs + 1, event: { do: "publish", on: bolt, says: `after ${image}` } }),
+    ...sometimes(
+      { atMs: keptMs + 1, event: { do: "enrol", on: bolt, hostname } },
+      { atMs: nowMs, event: { fault: "agent-crash", envoys: hostname, until } },
+    ),
+    ...sometimes({ atMs: nowMs, event: { fault: "isolate", bolts: bolt, until } }),
+    { atMs: nowMs, event: { fault: "old-image", bolt, image, notice: random.percent(75) } },
+    ...sometimes({ atMs: nowMs + 200, event: { fault: "restart", bolt } }),
+    ...sometimes({ atMs: nowMs + random.between(1, 400), event: { do: "pin", on: bolt, hostname, to: bolt } }),
   ];
+};
+
+/** A standalone server is restored to before the version of its machines, and is to found a spanner. */
+const restoredFounder: EventGenerator = (context) => {
+  const { random, world, nowMs, faultsEndMs } = context;
+  const { name: bolt } = random.pick(world.shape === "single" ? unpaired(context) : []);
+  const image = `founder-${nowMs}`;
+  const events: EventInput[] = [
+    { do: "publish", on: bolt, says: `before ${image}` },
+    { do: "push", on: bolt, bolt },
+    { fault: "keep-image", bolt, as: image },
+    { do: "publish", on: bolt, says: `after ${image}` },
+    { do: "push", on: bolt, bolt },
+    { fault: "old-image", bolt, image, notice: random.percent(75) },
+    { do: "grow", bolt },
+    ...(random.percent(25) ? [{ do: "accept-loss", on: bolt } as const] : []),
+    { do: "found", on: bolt },
+  ];
+  const timed = events.map((event, at) => ({ atMs: nowMs + 2_000 * at, event }));
+  return timed.every(({ atMs }) => atMs < faultsEndMs) ? timed : null;
 };
 
 /** A copy of a server runs beside it for a while, and is then stopped, and once more in case a `heal` started it. */
@@ -92,7 +126,7 @@ const moved: EventGenerator = (context) => {
   return [{ atMs: nowMs, event: { fault: "move", bolts: name } }];
 };
 
-export const lastingFaults: readonly EventGenerator[] = [diskLost, restored, restored, cloned, stolen, flooded, moved];
+export const lastingFaults: readonly EventGenerator[] = [diskLost, restored, restored, restoredFounder, cloned, stolen, flooded, moved];
 
 /** Two to four disasters, beside those that the other themes draw. */
 export const pileUpTheme: Theme = (context) => {

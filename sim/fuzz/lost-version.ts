@@ -102,7 +102,7 @@ function publisherLost({ random, publisher: bolt, publishedMs, lostMs }: Loss): 
     [at(lostMs, { fault: "lose-disk", bolt, until })],
     [
       at(publishedMs - 2_000, { fault: "keep-image", bolt, as: image }),
-      at(lostMs, { fault: "old-image", bolt, image }),
+      at(lostMs, { fault: "old-image", bolt, image, notice: random.percent(75) }),
     ],
     [at(lostMs, { fault: "power-cut", bolt })],
     [at(lostMs, { fault: "power-cut", bolt, until })],

@@ -105,7 +105,7 @@ const restored: EventGenerator = ({ actors, random, nowMs }) => {
   const image = `${bolt}-at-${nowMs}`;
   return [
     { atMs: random.between(admittedMs(server), nowMs - 1_000), event: { fault: "keep-image", bolt, as: image } },
-    { atMs: nowMs, event: { fault: "old-image", bolt, image } },
+    { atMs: nowMs, event: { fault: "old-image", bolt, image, notice: random.percent(75) } },
   ];
 };
 

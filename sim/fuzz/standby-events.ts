@@ -262,7 +262,10 @@ const restored: EventGenerator = (context) => {
   if (fault === "old-image") context.actors.diskLostMs.set(bolt, nowMs);
   return [
     { atMs: keptMs, event: { fault: "keep-image", bolt, as: image } },
-    { atMs: nowMs, event: { fault, bolt, image } },
+    {
+      atMs: nowMs,
+      event: fault === "old-image" ? { fault, bolt, image, notice: random.percent(75) } : { fault, bolt, image },
+    },
     ...(mayDiverge ? repairs(context) : []),
   ];
 };
@@ -278,7 +281,7 @@ const forked: EventGenerator = (context) => {
     { atMs: nowMs, event: { fault: "keep-image", bolt: primary, as: image } },
     ...writesAt(nowMs, context),
     { atMs: nowMs + 150, event: { fault: "crash", bolt: standby, until: momentText(endMs) } },
-    { atMs: nowMs + 150, event: { fault: "old-image", bolt: primary, image } },
+    { atMs: nowMs + 150, event: { fault: "old-image", bolt: primary, image, notice: context.random.percent(75) } },
   ];
 };
 

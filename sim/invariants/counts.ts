@@ -11,6 +11,7 @@ import type { SimProcess } from "../world/process.ts";
 import type { LimitationId } from "./gen/limitations.ts";
 import { hasLostItsName, waitsByRule } from "./placements.ts";
 import type { Finding } from "./roster-checks.ts";
+import { isRemembered } from "../../src/core/rooms/envoys/records/ledger.ts";
 
 /** An envoy as the disks of its agents describe it. */
 interface Placed {
@@ -66,7 +67,7 @@ export class Counts {
       if (bolt === null) return [];
       const problems: string[] = [];
       let counted = 0;
-      for (const envoy of bolt.ledger.heldEnvoys()) {
+      for (const envoy of [...bolt.ledger.heldEnvoys(), ...rememberedBy(process)]) {
         counted++;
         const agent = placed.get(envoy);
         if (forgetful.has(envoy)) onExcuse?.("enrollment-forgotten");
@@ -84,6 +85,12 @@ export class Counts {
       return problems.map((text) => [process, ["I8", text]] as const);
     });
   }
+}
+
+/** The envoys that a restored bolt has got back from its peers, and has to count although they have not checked in. */
+function rememberedBy(process: SimProcess): EnvoyId[] {
+  const entries = process.build.isEarlier ? [] : [...(process.bolt()?.ledger.entries() ?? [])];
+  return entries.filter(isRemembered).map(({ record }) => record.envoy);
 }
 
 /** Whether a bolt could show the agent's receipt of this placement to the bolt that it has left. */
@@ -122,14 +129,15 @@ function missingFindings(
   onExcuse?: (excuse: LimitationId) => void,
 ): string[] {
   const ledger = process.bolt()?.ledger;
+  const remembered = new Set(rememberedBy(process));
   return [...placed].flatMap(([envoy, { hostname, placement, isHealthy }]) => {
-    if (placement.owner !== process.id || waiting.has(envoy)) return [];
+    if (placement.owner !== process.id || waiting.has(envoy) || (remembered.has(envoy) && !isHealthy)) return [];
     const state =
       ledger?.get(envoy)?.record.state.type ?? (ledger?.log.removalsOf(envoy).length ? "removed" : undefined);
     // The bolt accounts for an envoy that it holds or has removed. For an agent that is off or ignores redirects, any
     // record will do, because the agent may not have learned yet that it was moved.
     const isNamed = state === "held" || state === "removed" || (state !== undefined && !isHealthy);
-    // I21 judges whether a restored bolt has the record back; even then it only expects the machine.
+    // I21 judges whether a restored bolt has the record back, if its peers had it.
     const isForgotten = (state ?? "granted") === "granted" && !isHealthy && process.disk.restores > 0;
     if (isForgotten) onExcuse?.("silent-machine-forgotten");
     return isNamed || isForgotten ? [] : [`does not count ${hostname}, which is there`];

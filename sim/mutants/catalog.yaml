@@ -1245,3 +1245,35 @@ drawn:
     in: src/core/agent/pauses.ts
     replace: 'lastOf([...kept, ...named], "hold")'
     with: 'lastOf(named, "hold")'
+
+restores:
+  restore-ends-at-restart:
+    bug: A restored server forgets its restore when it restarts.
+    about: all
+    in: src/core/rooms/restore/state.ts
+    replace: const saved = savedRestore(settings);
+    with: const saved = null;
+  restored-takes-orders:
+    bug: A restored bolt takes orders that write rows before it has caught up.
+    about: all
+    in: src/core/rooms/restore/restore.ts
+    replace: state.holdsOrders = state.saved?.state === "behind";
+    with: ""
+  restored-halts-nothing:
+    bug: A restored bolt lets a wave pass without the machine that the version has cut off.
+    about: rollouts
+    in: src/core/rooms/restore/restore.ts
+    replace: state.saved?.unhalted.includes(rollout) === true
+    with: "false"
+  remembered-counts-as-online:
+    bug: A machine that a restored bolt has got back from its peers counts as online, although it is off.
+    about: all
+    in: src/core/rooms/envoys/records/presence.ts
+    replace: "{ health: noHealth, isOffline: true }"
+    with: "{ health: noHealth, isOffline: false }"
+  restored-server-founds:
+    bug: A restored standalone server founds a spanner, and its machines go back to the policy of the backup.
+    about: policy
+    in: src/core/rooms/restore/restore.ts
+    replace: this.#whyNoOtherSpanner(world)
+    with: "null"

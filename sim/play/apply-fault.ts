@@ -228,6 +228,8 @@ function applyDiskFault(
       run.checker.exempt(process);
       process.crash(false);
       process.disk.rewind(fault.fault === "wipe" ? firstImage : kept(fault.image));
+      if (fault.fault === "old-image" && fault.notice === true)
+        process.disk.notice = `at ${fault.at} µs, from ${fault.image}`;
       return process.start();
     case "flood":
       process.crash(false);

@@ -28,6 +28,8 @@ export interface Rewind {
   /** When the backup was taken; 0 for an empty disk. */
   readonly toUs: number;
   readonly atUs: number;
+  /** True if the server has started with the notice of this restore, and has run no earlier release since. */
+  isTold?: boolean;
 }
 
 export class History {

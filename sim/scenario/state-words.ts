@@ -19,6 +19,7 @@ const plainChecks = [
   "database",
   "run history",
   "backup",
+  "restore",
   "reload",
   "patterns",
   "hostname",

@@ -74,6 +74,8 @@ export class SimDisk {
   isInSlowSync = false;
   /** How often its content was replaced. */
   restores = 0;
+  /** What `vigocli backup restore` has left beside the database, until a server has taken it. */
+  notice: string | null = null;
   /** Lets the oracles of a primary follow this disk. Each call gets the content after the change. */
   watcher: { onDurable(batch: Batch, disk: DiskImage): void; onRestored(disk: DiskImage): void } | null = null;
   /** The installed release, which brings the archive of its agent; null for a disk without programs. */
@@ -145,6 +147,7 @@ export class SimDisk {
 
   /** Replaces the content by a backup, by another machine's disk, or by nothing. */
   restore(image: DiskImage, takenUs: number = Infinity): void {
+    this.notice = null;
     this.tally = null;
     this.losses = noLosses;
     // The tail of this database begins here.

@@ -10,6 +10,7 @@ import { orderInput } from "../../src/core/protocol/relayed-orders.ts";
 import { orderIn } from "./orders.ts";
 
 const formerNames: { readonly [Type in AdminRequest["type"] | AdminAnswer["type"]]?: string } = {
+  "restore-accepted": "loss-accepted",
   "token-create": "voucher",
   "token-created": "voucher",
   "token-list": "vouchers",

@@ -43,6 +43,7 @@ import type { ProcessContext } from "./context.ts";
 import type { Policy } from "../../src/core/policy/policy.ts";
 import type { SimCertificate } from "./certificate.ts";
 import { SimDiskWatch } from "./disk-watch.ts";
+import { savedRestore } from "../../src/core/rooms/restore/state.ts";
 
 /** The shortest duration of a sync, and the largest addition to it, µs. */
 const syncUs = 400;
@@ -256,12 +257,14 @@ export class SimProcess implements Endpoint {
     this.build = this.installed;
     this.#links = new PeerLinks();
     const saved = this.build.readDatabase(this.diskWatch.open(loop.nowUs, this.wallMs()));
+    if (this.build.isEarlier || savedRestore(saved.settings)?.notice === this.disk.notice) this.disk.notice = null;
     const boot: Boot = {
       seed: random.word(randomStreams.machine, this.index),
       key: this.id,
       config: this.#former !== null && saved.rows.length === 0 ? { ...this.config, former: this.#former } : this.config,
       saved,
       files: [...this.disk.files.held.keys()],
+      ...(this.disk.notice !== null && { restored: this.disk.notice }),
       wallMs: this.clock.wallMs(loop.nowUs),
     };
     const bolt = this.build.createBolt(boot, this.#now());

@@ -1,5 +1,5 @@
 name: a restored server founds a spanner
-about: Its machines hold a later version, and go back to that of the backup, as the manual warns.
+about: A snapshot leaves no notice. The machines hold a later version, and go back to that of the snapshot, as the manual warns.
 seed: 2016
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s

@@ -53,6 +53,18 @@ const giverRestarted: Story = (stage) => [
   [stage.when(0, 2), { fault: "restart", bolt: stage.home }],
 ];
 
+/** After a restore it cannot, and has to halt. */
+const giverRestored: Story = (stage) => {
+  const { random, home, when, nowMs } = stage;
+  const { name: bolt } = random.pick(unpaired(stage).filter(({ name }) => name === home));
+  const image = `before-${nowMs}`;
+  return [
+    [when(-1), { fault: "keep-image", bolt, as: image }],
+    [when(0), harming(stage, "cuts-off", 0)],
+    [when(0.5, 2), { fault: "old-image", bolt, image, notice: random.percent(75) }],
+  ];
+};
+
 /** A machine of the first wave comes back when its bolt has passed that wave, and another bolt has not. */
 const latecomer: Story = ({ actors, random, versions, first, home, publish, when }) => {
   const second = random.pick(versions.machines.filter((one) => actors.envoys.get(one) !== home));
@@ -239,7 +251,7 @@ const versionForgotten: Story = (stage) => {
     [when(-1), { fault: "keep-image", bolt, as: image }],
     [when(-1), { fault: "isolate", bolts: bolt, until: momentText(when(2.1)) }],
     [when(0), { ...publish, on: bolt, plan: { waves: ["rest"] } }],
-    [when(2), { fault: "old-image", bolt, image }],
+    [when(2), { fault: "old-image", bolt, image, notice: random.percent(75) }],
     [when(7), { ...versions.next(stage), on: bolt, plan: publish.plan }],
   ];
 };
@@ -310,6 +322,7 @@ const stories: readonly Story[] = [
   handedOver,
   handedOver,
   giverRestarted,
+  giverRestored,
   latecomer,
   leftOut,
   giverLost,

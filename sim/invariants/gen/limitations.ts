@@ -51,7 +51,7 @@ export const limitations = {
   "removed-primary-waits": "a removed primary waits for its standby",
   "leave-forgotten": "all bolts that knew of a leave were restored",
   "restored-to-standalone": "a bolt is restored to when it was standalone",
-  "silent-machine-forgotten": "a restored bolt does not count a machine that is off",
+  "silent-machine-forgotten": "a restored bolt does not count a machine that is off, unless it gets it back from a peer",
   "drain-misses-forgotten": "a bolt that has lost its records is drained of those that it knows",
   "invite-listed-void": "a server remembers an invite's maker from before its restore",
   "version-of-other-spanner": "a machine goes back when a restored server is in another spanner than its version",

@@ -51,6 +51,7 @@ export class Machines implements Judge {
   readonly #publications: Publications;
   readonly #ahead: Ahead;
   /** Each move is judged once, because a restored agent is told again of one that was made long before. */
+  readonly #firstServedUs = new Map<SimEnvoy, number>();
   readonly #toldMoves = new Set<string>();
   readonly #followed = new Followed<Watched>(() => ({
     offers: new Map(),
@@ -95,6 +96,8 @@ export class Machines implements Judge {
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
     if (reply.type === "placed") this.#judgeMove(envoy, by, reply.assignment.message.placement);
+    if (reply.type === "policy" && !this.#firstServedUs.has(envoy))
+      this.#firstServedUs.set(envoy, this.#scene.world.loop.nowUs);
     if (reply.type === "same" && reply.mark !== undefined) this.#noteMark(envoy, by);
     if (reply.type !== "policy" || request.type !== "check-in") return;
     const watched = this.#followed.of(envoy);
@@ -192,8 +195,13 @@ export class Machines implements Judge {
     const gets = publications.behind(to.served);
     if (!publications.replace(had, gets) || to.isOrdered) return;
     if (had.some((one) => publications.mayBeVoid(one) || !acceptsFrom(to.by, one.sent.to))) return;
-    if (from.spanner !== to.spanner && this.#scene.history.rewinds.length > 0)
-      return this.#scene.excuse("version-of-other-spanner");
+    const { rewinds, requests } = this.#scene.history;
+    if (from.spanner !== to.spanner) {
+      if (requests.some(({ request }) => request.type === "restore-accept" && !request.dryRun)) return;
+      const knownUs = this.#firstServedUs.get(envoy) ?? Infinity;
+      if (rewinds.some(({ isTold, toUs }) => isTold !== true || toUs <= knownUs || from.served.row !== null))
+        return this.#scene.excuse("version-of-other-spanner");
+    }
     if (from.spanner !== to.spanner && to.by.build.isEarlier && publications.contentOf(from.served.tree)?.plan)
       return this.#scene.excuse("downgraded-server-founds");
     const promise = [from, to].some(({ served }) => publications.contentOf(served.tree)?.plan) ? "R4" : "P3";

@@ -14,6 +14,7 @@ import type { Surroundings } from "../trouble/surroundings.ts";
 import type { Course, Courses } from "./courses.ts";
 import { listedMax, type Rollout, type SeenHalt } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
+import { isRestoreHalt } from "../../../src/core/protocol/restore.ts";
 
 /** What a bolt has shown of one rollout. */
 interface Shown {
@@ -123,6 +124,8 @@ export class Halts implements RolloutJudge {
     this.#judged.set(halt, machines);
     const fail = (promise: "R2" | "R3", text: string): void =>
       this.#scene.fail(promise, server, `shows a halt of ${rollout.name} by ${bolt} ${text}`);
+    const wasRestored = this.#scene.history.rewinds.some(({ isTold }) => isTold !== undefined);
+    if (isRestoreHalt(halt.report)) return wasRestored ? undefined : fail("R3", "for a restore, and there was none");
     if (why === "order")
       return rollout.orders("rollout-halt").length === 0 ? fail("R3", "that nobody ordered") : undefined;
     if (bolt === server.name && machines.every((machine) => excused.has(machine)))

@@ -140,7 +140,13 @@ export class Waves implements RolloutJudge {
     if (giving === undefined || rollout.mayBeLeftOut(giving.by)) return "ordered";
     if (course.service !== null && rollout.mayBeLeftOut(course.service.by)) return "ordered";
     if (this.#hasClone(giving.by)) return "clone-passes-wave";
-    if (this.#hasForgotten(giving.by, rollout, giving.atUs)) return "wave-forgotten";
+    const rewinds = this.#scene.history.rewinds.filter(
+      ({ server, atUs }) => server === giving.by && atUs >= giving.atUs,
+    );
+    if (rewinds.some(({ isTold }) => isTold !== true)) return "wave-forgotten";
+    // A bolt that knows of its restore halts the rollout, until an operator resumes it or publishes anew.
+    if (rewinds.some(({ atUs }) => atUs < rollout.startedUs || rollout.orders("rollout-resume").length > 0))
+      return "ordered";
     return giving.isLate ? "late-machine-not-baked" : null;
   }
 

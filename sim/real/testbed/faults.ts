@@ -11,6 +11,8 @@ import { emptyStateFile, performDamage } from "./damage.ts";
 import type { RealRun } from "./real-run.ts";
 import type { RealServer } from "./server.ts";
 import { multicastGroup } from "./site.ts";
+import { leaveRestoreNotice } from "../../../src/adapters/backup/restore-notice.ts";
+import { wallMs } from "../../../src/adapters/os/clock.ts";
 
 /** Resolves once the fault is in force. */
 export async function performFault(run: RealRun, fault: Fault, drawBelow: Links["drawBelow"]): Promise<unknown> {
@@ -102,7 +104,10 @@ async function performDiskFault(run: RealRun, server: RealServer, fault: Machine
     case "keep-image":
       return server.keepImage(image(fault.as));
     case "old-image":
-      return server.restart(() => server.putBack("db", image(fault.image)));
+      return server.restart(() => {
+        server.putBack("db", image(fault.image));
+        if (fault.notice === true) leaveRestoreNotice(server.dataDir, "the backup of the-testbed", wallMs());
+      });
     case "copy-old-image":
       return server.restart(() => server.putBack("copies", image(fault.image)));
     case "wipe":

@@ -37,7 +37,7 @@ export const damageSteps = [
     },
   }),
   stepKind("accept-loss", {
-    about: "An operator goes on without the writes and records that a server's disk has lost.",
+    about: "An operator goes on without the writes and records that a server's disk or a restore has lost.",
     fields: { on },
     answers: ["loss-accepted"],
     play: (step, operator) => {
@@ -62,7 +62,8 @@ function acceptLoss(server: SimProcess, id: string | undefined, simulator: Simul
     if (type === "refused") return;
     server.diskWatch.acceptLoss();
     server.reportDisk();
-    simulator.recordAnswer(id, "loss-accepted");
+    if (server.status()?.restored === undefined) return simulator.recordAnswer(id, "loss-accepted");
+    simulator.ask(server.name, id, { type: "restore-accept", dryRun: false });
   });
 }
 

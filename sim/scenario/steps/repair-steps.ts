@@ -9,6 +9,7 @@ import type { SimProcess } from "../../world/process.ts";
 import type { Simulator } from "./operator.ts";
 import { simulatedStep } from "./step.ts";
 import { repairDamage } from "./damage-steps.ts";
+import { repairRestores } from "./after-restore.ts";
 
 const notReal = "It reads what only the simulator can see at once.";
 const inviteTtl = ofMs(30 * 86_400_000);
@@ -20,6 +21,7 @@ export const repairSteps = [
     notReal,
     play: (step, simulator) => {
       repairDamage(simulator);
+      repairRestores(simulator);
       const running = simulator.world.processes.filter((server) => server.isUp() && !server.isPaused());
       const members = running.filter((server) => server.status()?.phase === "member");
       for (const server of running) {

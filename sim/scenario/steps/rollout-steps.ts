@@ -100,7 +100,7 @@ function abortAt(place: Place, simulator: Simulator): void {
 }
 
 /** Publishes the live version once more, or goes back to the one with this number. */
-function publishAgain(place: Place, version: number | null, simulator: Simulator, row?: string): void {
+export function publishAgain(place: Place, version: number | null, simulator: Simulator, row?: string): void {
   fetchPolicy(simulator, place, null, (live) =>
     fetchPolicy(simulator, place, version === null ? null : (row ?? `${version}`), (policy) => {
       if (policy === null) return;

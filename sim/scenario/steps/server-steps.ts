@@ -102,7 +102,7 @@ export const serverSteps = [
       // The machine stays where it is.
       const { addresses } = server.config;
       server.config = keepsConfig ? { ...server.config, license: kept.license } : { ...kept, addresses };
-      simulator.cause({ at, fault: "old-image", bolt, image });
+      simulator.cause({ at, fault: "old-image", bolt, image, notice: true });
       simulator.recordAnswer(id, "restored");
     },
   }),
