@@ -13,6 +13,7 @@ import { targetsOf } from "./bars.ts";
 import type { MoveOrders } from "./move-orders.ts";
 import type { Placements } from "./placements.ts";
 import { reportOf, type Sights } from "./sights.ts";
+import { hasGotBack } from "../trouble/restores.ts";
 
 /** A machine at the moment of a request. Its bolt may count long before the answer arrives. */
 interface Held {
@@ -108,7 +109,7 @@ export class DrainsJudge implements Judge {
     const rewoundUs = history.rewinds.findLast((one) => one.server === server)?.atUs ?? -1;
     const servedUs = (envoy: SimEnvoy): number => held.get(envoy)?.servedUs ?? 0;
     const isBack = ({ id }: SimEnvoy): boolean =>
-      !server.build.isEarlier && server.bolt()?.served.remembered().has(id) === true;
+      hasGotBack(server, id);
     const remembered = machines.filter((envoy) => servedUs(envoy) > rewoundUs || isBack(envoy));
     const known = remembered.filter((envoy) => servedUs(envoy) > 0 || !this.#isUntold(envoy, server));
     const names = known.slice(0, 5).map(({ hostname }) => hostname);

@@ -5,6 +5,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import { serverOf } from "../policy/patience.ts";
+import { hasGotBack } from "../trouble/restores.ts";
 
 export function enrolledAs({ saved, hostname }: SimEnvoy): string {
   return saved?.receipt.message.hostname ?? hostname;
@@ -90,7 +91,8 @@ export class Spanner {
       return answer?.type !== "taken-out" || answer.envoy === envoy.id;
     });
     if (!isSilent || owner === undefined || mayBeRemoved) return null;
-    if (history.rewinds.length === 0 && !this.scene.world.hasTwin(owner.id)) return `lacks ${hostname}, which is off`;
+    const mayBeForgotten = history.hasRewoundSince(0, [owner]) || this.scene.world.hasTwin(owner.id);
+    if (!mayBeForgotten || hasGotBack(owner, envoy.id)) return `lacks ${hostname}, which is off`;
     this.scene.excuse("silent-machine-forgotten");
     return null;
   }

@@ -1,16 +1,22 @@
 /**
  * The judge of servers that were told of their restore. Until one hears a peer, or its operator deals with the loss, the
  * check `restore` warns (P10), also after a restart. Until the deadline it takes no ordinary order that writes a row (P2).
- * Told or not, it counts the machines that it has got back from its peers as offline (P10).
  */
 import { problemsOf } from "../../../src/adapters/status/finding.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
+import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 
 const endingOrders = /^(?:restore-accept|config-publish|config-rollback|rollout-abort)$/u;
 const heldOrders = /^(?:pin|invite|leave)$/u;
+
+/** Whether the server's disk has this machine only from the fleet that its peers remembered, and so without a signature. */
+export function hasGotBack({ build, disk }: SimProcess, envoy: EnvoyId): boolean {
+  const entry = build.isEarlier ? undefined : disk.saved().envoys.find(({ record }) => record.envoy === envoy);
+  return entry?.record.state.type === "granted" && entry.record.token === null && entry.assignment === null;
+}
 
 export function restores(scene: Scene): Judge {
   /** The servers that can have learned nothing since, with the moment of the restore and their disk's count of them. */
@@ -30,14 +36,6 @@ export function restores(scene: Scene): Judge {
       if (!open.has(server) || /^(?:removed|left)$/u.test(server.status()?.phase ?? "left")) return;
       if (!problemsOf(checksOf(server)).some(({ check }) => check === "restore"))
         scene.fail("P10", server, "was restored, and the check restore is ok");
-    },
-    check() {
-      for (const { server } of scene.history.rewinds) {
-        const bolt = server.build.isEarlier ? null : server.bolt();
-        const remembered = bolt?.served.remembered().size ?? 0;
-        if (bolt !== null && bolt.counters().offline < remembered)
-          scene.fail("P10", server, `has got ${remembered} silent machines back, and counts fewer as offline`);
-      }
     },
     onRequest({ to, request }) {
       if (endingOrders.test(request.type) && !isDryRun(request)) open.delete(to);
