@@ -15,8 +15,7 @@ interface Recovery {
   readonly forgotten: readonly FleetKey[];
   /** When agents stop waiting, even if the fleet has not come. */
   readonly staleUs: number;
-  /** The count of `disturbances` at its start. */
-  readonly disturbances: number;
+  readonly startedUs: number;
 }
 
 export class Recoveries {
@@ -30,12 +29,12 @@ export class Recoveries {
     this.#open.delete(process);
     if (bolt === null) return;
     this.#last.set(process, { bolt, restores: disk.restores });
-    if (before === undefined || before.restores === disk.restores || hasFaults(world)) return;
+    if (before === undefined || before.restores === disk.restores || isDisturbed(world, world.loop.nowUs)) return;
     const forgotten = knownToPeers(process, bolt, before.bolt, world).filter(
       ({ envoy, hostname }) => bolt.ledger.get(envoy) === undefined && bolt.ledger.holderOf(hostname) === undefined,
     );
     const staleUs = world.loop.nowUs + (config.staleAfterUs ?? 3 * config.tier1Us);
-    if (forgotten.length > 0) this.#open.set(process, { forgotten, staleUs, disturbances: disturbances(world) });
+    if (forgotten.length > 0) this.#open.set(process, { forgotten, staleUs, startedUs: world.loop.nowUs });
   }
 
   /** A bolt that serves a forgotten hostname has stored a record for it, and before that those that it got back. */
@@ -47,7 +46,7 @@ export class Recoveries {
   /** Judges the bolts whose wait is over. */
   check(world: SimWorld): (readonly [SimProcess, Finding])[] {
     if (this.#open.size === 0) return [];
-    if (hasFaults(world)) this.#open.clear();
+    if (isDisturbed(world, world.loop.nowUs)) this.#open.clear();
     return [...this.#open].flatMap(([process, { staleUs }]) =>
       world.loop.nowUs < staleUs ? [] : this.#judge(process, world).map((finding) => [process, finding] as const),
     );
@@ -57,7 +56,7 @@ export class Recoveries {
     const recovery = this.#open.get(process);
     const ledger = process.bolt()?.ledger;
     this.#open.delete(process);
-    if (ledger === undefined || recovery?.disturbances !== disturbances(world) || hasFaults(world)) return [];
+    if (ledger === undefined || recovery === undefined || isDisturbed(world, recovery.startedUs)) return [];
     // It may learn at once, from its copy or by multicast, that its peers count as dead, and then waits for none.
     const view = process.bolt()?.roster.view();
     if (view?.members.some(({ id }) => id !== process.id && !view.fenced.has(id)) !== true) return [];
@@ -95,19 +94,8 @@ function knownToPeers(process: SimProcess, bolt: Bolt, former: Bolt, { processes
   return [...(trees[0]?.rows() ?? [])].filter(isEverywhere);
 }
 
-function hasFaults({ conditions, processes }: SimWorld): boolean {
-  return conditions.hasFaults() || processes.some(isAiling);
-}
-
-function isAiling(process: SimProcess): boolean {
-  const { disk } = process;
-  const outline = process.outline();
-  return (
-    process.isSlow() || disk.fault !== "none" || disk.slowUs > 0 || Boolean(outline?.storeFailed ?? outline?.isStalled)
-  );
-}
-
-/** Rises with every start, end or pause of a process, and with every change of the network. */
-function disturbances({ conditions, processes }: SimWorld): number {
-  return processes.reduce((sum, process) => sum + process.epoch() + process.pauses, conditions.changes);
+/** Whether a server or link was disturbed after that moment, or a server still waits for its disk. */
+function isDisturbed({ calm, processes }: SimWorld, afterUs: number): boolean {
+  const isWaiting = processes.some((one) => Boolean(one.outline()?.storeFailed ?? one.outline()?.isStalled));
+  return isWaiting || !calm.isClear({ fromUs: afterUs + 1, toUs: Infinity }, "links");
 }

@@ -58,7 +58,18 @@ export class Spanner {
       if (why !== null) return why;
     }
     const [stray] = unmatched.values();
-    return stray === undefined ? null : `has ${stray.hostname}, which is not in the fleet`;
+    return stray === undefined ? this.#whyMiscounted(rows) : `has ${stray.hostname}, which is not in the fleet`;
+  }
+
+  #whyMiscounted(rows: readonly EnvoyReport[]): string | null {
+    for (const server of this.members) {
+      const own = rows.filter(({ bolt, moving }) => bolt === server.id && moving === undefined);
+      const listed = `${own.length} machines, ${own.filter(({ reachability }) => reachability !== "online").length} offline`;
+      const { envoys, offline } = server.status()?.bolts.find(({ id }) => id === server.id)?.counters ?? {};
+      const counted = `${envoys} machines, ${offline} offline`;
+      if (listed !== counted) return `has ${listed} at ${server.name}, whose status counts ${counted}`;
+    }
+    return null;
   }
 
   #whyNotServed(envoy: SimEnvoy, row: EnvoyReport | undefined): string | null {
