@@ -14,3 +14,6 @@ steps:
   - {at: 2m39s, do: repair, activate: false}
   - {at: 2m54s, do: repair, activate: false}
   - {at: 3m9s, do: repair, activate: false}
+expect:
+  - {finally: {envoy: web1.b2.example.com, served_by: b1}}
+  - {finally: {on: b2, rollout: halted}}

@@ -15,3 +15,6 @@ steps:
   - {at: 6m14s, do: repair, activate: false}
   - {at: 6m29s, do: repair, activate: false}
   - {at: 6m44s, do: repair, activate: false}
+expect:
+  - {finally: {version: 1}}
+  - {finally: {on: b2, rollout: halted}}

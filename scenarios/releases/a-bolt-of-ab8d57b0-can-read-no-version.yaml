@@ -11,3 +11,6 @@ steps:
   - {at: 3m5s, do: repair, activate: true}
   - {at: 3m20s, do: repair, activate: true}
   - {at: 3m35s, do: repair, activate: true}
+expect:
+  - {finally: {version: 1}}
+  - {always: {on: b2, gives: none}, from: 1m}

@@ -30,3 +30,5 @@ steps:
   - {at: 5m22s29ms, do: repair, activate: true}
   - {at: 5m37s29ms, do: repair, activate: true}
   - {at: 5m52s29ms, do: repair, activate: true}
+expect:
+  - {finally: {on: b3, rollout: finished}}

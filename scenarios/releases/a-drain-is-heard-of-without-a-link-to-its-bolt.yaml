@@ -15,3 +15,6 @@ steps:
   - {at: 4m13s, do: repair, activate: false}
   - {at: 4m28s, do: repair, activate: false}
   - {at: 4m43s, do: repair, activate: false}
+expect:
+  - {sometimes: {on: b1, sees: b2, marked: [draining]}}
+  - {finally: {that: everyone sees everyone fresh}}

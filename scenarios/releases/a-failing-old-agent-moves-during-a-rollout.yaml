@@ -17,3 +17,6 @@ steps:
   - {at: 6m53s998ms, do: repair, activate: false}
   - {at: 7m8s998ms, do: repair, activate: false}
   - {at: 7m23s998ms, do: repair, activate: false}
+expect:
+  - {finally: {envoy: web1.b1.example.com, served_by: b2}}
+  - {finally: {on: b2, rollout: halted}}

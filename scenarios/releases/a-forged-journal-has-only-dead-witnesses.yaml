@@ -15,8 +15,10 @@ steps:
   - {at: 2m713ms, do: takeover, on: b2, bolt: b1, dry_run: first}
   - {at: 2m1s243ms, do: upgrade, bolts: b2, takes: 1s143ms}
   - {at: 2m30s377ms, fault: stream-cut, until: 2m46s}
-  - {at: 2m46s, do: verify-journals, on: b2, dry_run: first}
+  - {at: 2m46s, do: verify-journals, on: b2, dry_run: first, id: asked}
   - {at: 2m46s, do: show-envoy, on: b1, machine: web1.b2.example.com, digits: 10, source: local, fresh: true, dry_run: first}
   - {at: 3m21s, do: repair, activate: false}
   - {at: 3m36s, do: repair, activate: false}
   - {at: 3m51s, do: repair, activate: false}
+expect:
+  - {finally: {answer: asked, is: [intact]}}

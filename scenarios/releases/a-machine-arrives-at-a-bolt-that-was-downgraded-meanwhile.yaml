@@ -17,3 +17,6 @@ steps:
   - {at: 6m23s, do: repair, activate: true}
   - {at: 6m38s, do: repair, activate: true}
   - {at: 6m53s, do: repair, activate: true}
+expect:
+  - {finally: {envoy: web1.b1.example.com, served_by: b2}}
+  - {finally: {version: 2, envoy: web1.b1.example.com}}

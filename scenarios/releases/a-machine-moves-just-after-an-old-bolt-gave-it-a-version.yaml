@@ -18,3 +18,6 @@ steps:
   - {at: 3m16s, do: repair, activate: true}
   - {at: 3m31s, do: repair, activate: true}
   - {at: 3m46s, do: repair, activate: true}
+expect:
+  - {finally: {envoy: web1.b3.example.com, served_by: b2}}
+  - {finally: {version: 4, envoy: web1.b3.example.com}}

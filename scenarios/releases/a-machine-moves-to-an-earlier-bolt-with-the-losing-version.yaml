@@ -24,3 +24,6 @@ steps:
   - {at: 3m, do: repair, activate: true}
   - {at: 3m15s, do: repair, activate: true}
   - {at: 3m30s, do: repair, activate: true}
+expect:
+  - {finally: {envoy: db8.b1.example.com, served_by: b1}}
+  - {finally: {on: b1, gives: at 1m1s202ms on b1}}

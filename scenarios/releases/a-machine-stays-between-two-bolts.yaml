@@ -14,3 +14,6 @@ steps:
   - {at: 5m6s, do: repair, activate: false}
   - {at: 5m21s, do: repair, activate: false}
   - {at: 5m36s, do: repair, activate: false}
+expect:
+  - {finally: {on: b1, rollout: halted}}
+  - {finally: {on: b1, check: fleet, is: warning}}

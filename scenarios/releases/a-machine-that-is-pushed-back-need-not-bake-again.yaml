@@ -20,3 +20,6 @@ steps:
   - {at: 2m52s, do: repair, activate: true}
   - {at: 3m7s, do: repair, activate: true}
   - {at: 3m22s, do: repair, activate: true}
+expect:
+  - {finally: {on: b3, rollout: finished}}
+  - {finally: {version: 2}}

@@ -17,3 +17,5 @@ steps:
   - {at: 5m3s, do: repair, activate: true}
   - {at: 5m18s, do: repair, activate: true}
   - {at: 5m33s, do: repair, activate: true}
+expect:
+  - {finally: {envoy: web1.b1.example.com, served_by: b3}}

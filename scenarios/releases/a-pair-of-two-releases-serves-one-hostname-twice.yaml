@@ -22,3 +22,6 @@ steps:
   - {at: 4m6s, do: repair, activate: true}
   - {at: 4m21s, do: repair, activate: true}
   - {at: 4m36s, do: repair, activate: true}
+expect:
+  - {sometimes: {on: b1, check: hostname twice60000.b1.example.com, is: warning}, from: 3m30s}
+  - {finally: {envoy: web1.b1.example.com, refused: [ENVOY_REMOVED]}}

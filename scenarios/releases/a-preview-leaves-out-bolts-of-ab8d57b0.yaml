@@ -11,3 +11,5 @@ steps:
   - {at: 7m57s608ms, do: repair, activate: true}
   - {at: 8m12s608ms, do: repair, activate: true}
   - {at: 8m27s608ms, do: repair, activate: true}
+expect:
+  - {finally: {on: b1, rollout: finished}}

@@ -28,7 +28,7 @@ steps:
   - {at: 1m3s293ms, do: roll-back-by, on: b3, versions: 1}
   - {at: 1m3s493ms, do: publish, on: b3, says: at 1m2s693ms later}
   - {at: 1m5s, do: install-license, bolt: b2, alone: true, nodes: 2}
-  - {at: 1m18s525ms, do: take-out, on: b2, envoy: t5x60002-renamed.b3.example.com, replace: true, by_key: true}
+  - {at: 1m18s525ms, do: take-out, on: b2, envoy: t5x60002-renamed.b3.example.com, replace: true, by_key: true, id: asked}
   - {at: 1m18s533ms, do: enrol-with, enrollment_token: t5x60002, hostname: t5x60002-renamed.b3.example.com, via: b1, reinstalled: false}
   - {at: 1m56s, do: install-license, bolt: b2, alone: true, spare: 0}
   - {at: 1m58s, do: install-license, bolt: b2, alone: true, spare: 1}
@@ -36,3 +36,5 @@ steps:
   - {at: 2m54s, do: repair, activate: true}
   - {at: 3m9s, do: repair, activate: true}
   - {at: 3m24s, do: repair, activate: true}
+expect:
+  - {finally: {answer: asked, is: [taken-out]}}

@@ -16,3 +16,5 @@ steps:
   - {at: 2m12s, do: repair, activate: true}
   - {at: 2m27s, do: repair, activate: true}
   - {at: 2m42s, do: repair, activate: true}
+expect:
+  - {finally: {envoy: db7.b1.example.com, refused: [ENVOY_REMOVED]}}

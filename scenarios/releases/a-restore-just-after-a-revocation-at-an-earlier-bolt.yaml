@@ -15,3 +15,5 @@ steps:
   - {at: 2m54s, do: repair, activate: true}
   - {at: 3m9s, do: repair, activate: true}
   - {at: 3m24s, do: repair, activate: true}
+expect:
+  - {finally: {envoy: t4x60001-5-1.b2.example.com, served_by: b2}}

@@ -18,3 +18,5 @@ steps:
   - {at: 5m16s, do: repair, activate: false}
   - {at: 5m31s, do: repair, activate: false}
   - {at: 5m46s, do: repair, activate: false}
+expect:
+  - {finally: {on: b3, rollout: halted}}

@@ -21,3 +21,5 @@ steps:
   - {at: 3m25s307ms, do: repair, activate: true}
   - {at: 3m40s307ms, do: repair, activate: true}
   - {at: 3m55s307ms, do: repair, activate: true}
+expect:
+  - {finally: {on: b3, serves: 4}}

@@ -16,3 +16,6 @@ steps:
   - {at: 2m39s, do: repair, activate: true}
   - {at: 2m54s, do: repair, activate: true}
   - {at: 3m9s, do: repair, activate: true}
+expect:
+  - {finally: {envoy: web2.b3.example.com, served_by: b3}}
+  - {finally: {envoy: web1.b3.example.com, refused: [IDENTITY_CONFLICT]}}

@@ -11,3 +11,5 @@ steps:
   - {at: 30s, do: restore, bolt: b2, backup: before, keep_config: true}
   - {at: 50s, do: upgrade, bolts: b1}
   - {at: 70s, do: enrol-with, enrollment_token: once, hostname: "late{n}.b1.example.com", envoys: 1}
+expect:
+  - {finally: {envoy: late1.b1.example.com, served_by: b1}}

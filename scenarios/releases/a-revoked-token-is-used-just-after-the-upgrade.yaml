@@ -18,3 +18,6 @@ steps:
   - {at: 3m58s, do: repair, activate: true}
   - {at: 4m13s, do: repair, activate: true}
   - {at: 4m28s, do: repair, activate: true}
+expect:
+  - {never: {envoy: t4x60002-7-1.b1.example.com, served_by: b1}}
+  - {never: {envoy: t4x60002-7-2.b1.example.com, served_by: b1}}

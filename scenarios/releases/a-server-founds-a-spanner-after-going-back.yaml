@@ -14,3 +14,5 @@ steps:
   - {at: 2m32s, do: repair, activate: true}
   - {at: 2m47s, do: repair, activate: true}
   - {at: 3m2s, do: repair, activate: true}
+expect:
+  - {finally: {version: 1}}

@@ -46,3 +46,5 @@ steps:
   - {at: 4m3s, do: repair, activate: false}
   - {at: 4m18s, do: repair, activate: false}
   - {at: 4m33s, do: repair, activate: false}
+expect:
+  - {finally: {on: b1, check: journal of b2, is: warning}}

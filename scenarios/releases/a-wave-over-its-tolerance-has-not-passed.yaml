@@ -14,3 +14,5 @@ steps:
   - {at: 2m35s, do: repair, activate: true}
   - {at: 2m50s, do: repair, activate: true}
   - {at: 3m5s, do: repair, activate: true}
+expect:
+  - {finally: {on: b3, rollout: halted, wave: 1}}

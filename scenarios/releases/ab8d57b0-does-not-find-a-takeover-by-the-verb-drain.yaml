@@ -8,8 +8,10 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 1m47s706ms, do: takeover, on: b3, bolt: b1}
-  - {at: 4m32s972ms, do: read-journal, on: b1, verb: drain, limit: 40, pages: 12}
+  - {at: 4m32s972ms, do: read-journal, on: b1, verb: drain, limit: 40, pages: 12, id: asked}
   - {at: 5m40s, do: return, on: b1, bolt: b1}
   - {at: 5m45s, do: repair, activate: true}
   - {at: 6m, do: repair, activate: true}
   - {at: 6m15s, do: repair, activate: true}
+expect:
+  - {finally: {answer: asked, is: [journal-entries]}}

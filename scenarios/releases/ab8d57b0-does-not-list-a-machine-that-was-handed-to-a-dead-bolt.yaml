@@ -15,7 +15,9 @@ steps:
   - {at: 1m3s333ms, fault: crash, bolt: b3, until: 1m20s534ms}
   - {at: 1m4s637ms, do: upgrade, bolts: b1, takes: 1s840ms}
   - {at: 1m13s953ms, do: takeover, on: b2, bolt: b3, dry_run: first}
-  - {at: 1m14s506ms, do: compare-answers, on: b1, source: local}
+  - {at: 1m14s506ms, do: compare-answers, on: b1, source: local, id: asked}
   - {at: 2m12s, do: repair, activate: true}
   - {at: 2m27s, do: repair, activate: true}
   - {at: 2m42s, do: repair, activate: true}
+expect:
+  - {finally: {answer: asked, is: [equal]}}

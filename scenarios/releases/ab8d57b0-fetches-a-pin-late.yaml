@@ -14,3 +14,5 @@ steps:
   - {at: 4m32s, do: repair, activate: false}
   - {at: 4m47s, do: repair, activate: false}
   - {at: 5m2s, do: repair, activate: false}
+expect:
+  - {finally: {on: b3, owner_of: db1.b1.example.com, is: b3}}

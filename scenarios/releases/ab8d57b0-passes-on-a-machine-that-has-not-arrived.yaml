@@ -17,3 +17,5 @@ steps:
   - {at: 4m45s, do: repair, activate: false}
   - {at: 5m, do: repair, activate: false}
   - {at: 5m15s, do: repair, activate: false}
+expect:
+  - {finally: {envoy: web1.b1.example.com, served_by: b3}}

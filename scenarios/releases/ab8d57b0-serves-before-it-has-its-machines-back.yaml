@@ -21,3 +21,5 @@ steps:
   - {at: 4m18s, do: repair, activate: true}
   - {at: 4m33s, do: repair, activate: true}
   - {at: 4m48s, do: repair, activate: true}
+expect:
+  - {finally: {on: b2, serves: 7}}

@@ -15,3 +15,6 @@ steps:
   - {at: 4m55s, do: repair, activate: true}
   - {at: 5m10s, do: repair, activate: true}
   - {at: 5m25s, do: repair, activate: true}
+expect:
+  - {finally: {version: 3}}
+  - {finally: {has: file /etc/site.conf}}

@@ -20,3 +20,6 @@ steps:
   - {at: 2m35s, do: repair, activate: false}
   - {at: 2m50s, do: repair, activate: false}
   - {at: 3m5s, do: repair, activate: false}
+expect:
+  - {finally: {envoy: web1.b1.example.com, refused: [ENVOY_REMOVED]}}
+  - {finally: {envoy: db2.b1.example.com, served_by: b2}}

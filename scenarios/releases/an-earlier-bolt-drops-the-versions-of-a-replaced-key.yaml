@@ -18,3 +18,6 @@ steps:
   - {at: 3m3s, do: repair, activate: true}
   - {at: 3m18s, do: repair, activate: true}
   - {at: 3m33s, do: repair, activate: true}
+expect:
+  - {finally: {on: b2, gives: at 40s}}
+  - {finally: {on: b3, gives: at 40s later}}

@@ -19,3 +19,5 @@ steps:
   - {at: 5m20s, do: repair, activate: false}
   - {at: 5m35s, do: repair, activate: false}
   - {at: 5m50s, do: repair, activate: false}
+expect:
+  - {finally: {that: everyone sees everyone fresh}}

@@ -14,3 +14,5 @@ steps:
   - {at: 3m33s, do: repair, activate: false}
   - {at: 3m48s, do: repair, activate: false}
   - {at: 4m3s, do: repair, activate: false}
+expect:
+  - {finally: {that: everyone sees everyone fresh}}

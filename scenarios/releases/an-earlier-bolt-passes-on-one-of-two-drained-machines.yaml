@@ -18,3 +18,5 @@ steps:
   - {at: 2m17s, do: repair, activate: true}
   - {at: 2m32s, do: repair, activate: true}
   - {at: 2m47s, do: repair, activate: true}
+expect:
+  - {finally: {on: b1, serves: 5}}

@@ -13,3 +13,5 @@ steps:
   - {at: 2m58s, do: repair, activate: false}
   - {at: 3m13s, do: repair, activate: false}
   - {at: 3m28s, do: repair, activate: false}
+expect:
+  - {finally: {envoy: t4x60001-5-1.b1.example.com, served_by: b1}}

@@ -25,3 +25,5 @@ steps:
   - {at: 6m30s, do: repair, activate: true}
   - {at: 6m45s, do: repair, activate: true}
   - {at: 7m, do: repair, activate: true}
+expect:
+  - {finally: {on: b2, rollout: halted}}

@@ -13,3 +13,5 @@ steps:
   - {at: 2m14s, do: repair, activate: true}
   - {at: 2m29s, do: repair, activate: true}
   - {at: 2m44s, do: repair, activate: true}
+expect:
+  - {finally: {on: b1, rollout: halted}}

@@ -25,3 +25,5 @@ steps:
   - {at: 4m28s, do: repair, activate: true}
   - {at: 4m43s, do: repair, activate: true}
   - {at: 4m58s, do: repair, activate: true}
+expect:
+  - {finally: {on: b1, serves: 2}}

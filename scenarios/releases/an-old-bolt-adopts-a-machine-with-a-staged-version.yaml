@@ -17,3 +17,7 @@ steps:
   - {at: 8m57s260ms, do: repair, activate: true}
   - {at: 9m12s260ms, do: repair, activate: true}
   - {at: 9m27s260ms, do: repair, activate: true}
+expect:
+  - {finally: {envoy: web3.b1.example.com, served_by: b5}}
+  - {finally: {envoy: web3.b1.example.com, status: degraded}}
+  - {finally: {envoy: web3.b1.example.com, has: file /etc/site.conf, contains: listen 8004}}

@@ -16,3 +16,5 @@ steps:
   - {at: 3m9s, do: repair, activate: false}
   - {at: 3m24s, do: repair, activate: false}
   - {at: 3m39s, do: repair, activate: false}
+expect:
+  - {finally: {envoy: web3.b1.example.com, refused: [ENVOY_REMOVED]}}

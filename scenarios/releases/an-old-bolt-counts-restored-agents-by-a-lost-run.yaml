@@ -15,3 +15,6 @@ steps:
   - {at: 4m14s, do: repair, activate: false}
   - {at: 4m29s, do: repair, activate: false}
   - {at: 4m44s, do: repair, activate: false}
+expect:
+  - {finally: {on: b4, serves: 4}}
+  - {finally: {version: 2}}

@@ -15,3 +15,6 @@ steps:
   - {at: 2m58s, do: repair, activate: true}
   - {at: 3m13s, do: repair, activate: true}
   - {at: 3m28s, do: repair, activate: true}
+expect:
+  - {finally: {bolt: b1, is: member}}
+  - {finally: {on: b1, serves: 9}}

@@ -12,8 +12,11 @@ steps:
   - {at: 1m2ms, do: revoke-token, on: b2, enrollment_token: t7x60002, by_text: true, digits: 1, dry_run: first}
   - {at: 1m9ms, do: enrol-with, enrollment_token: t7x60002, hostname: "t7x60002-8-{n}.b1.example.com", envoys: 1, via: b1}
   - {at: 1m47ms, do: enrol, on: b2, envoys: 4, hostname: "slow60047-{n}.b2.example.com"}
-  - {at: 1m3s47ms, do: drain, on: b1, bolt: b2, rate: 1}
+  - {at: 1m3s47ms, do: drain, on: b1, bolt: b2, rate: 1, id: asked}
   - {at: 1m3s860ms, fault: power-cut, bolt: b2, until: 1m41s905ms}
   - {at: 2m58s, do: repair, activate: true}
   - {at: 3m13s, do: repair, activate: true}
   - {at: 3m28s, do: repair, activate: true}
+expect:
+  - {finally: {answer: asked, is: [UNREACHABLE]}}
+  - {finally: {on: b1, serves: 7}}

@@ -15,3 +15,5 @@ steps:
   - {at: 4m18s, do: repair, activate: false}
   - {at: 4m33s, do: repair, activate: false}
   - {at: 4m48s, do: repair, activate: false}
+expect:
+  - {finally: {on: b1, sees: b3, not: [draining]}}

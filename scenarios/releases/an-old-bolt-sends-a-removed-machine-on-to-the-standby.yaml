@@ -15,3 +15,5 @@ steps:
   - {at: 3m5s, do: repair, activate: true}
   - {at: 3m20s, do: repair, activate: true}
   - {at: 3m35s, do: repair, activate: true}
+expect:
+  - {finally: {envoy: db1.b1.example.com, refused: [ENVOY_REMOVED]}}

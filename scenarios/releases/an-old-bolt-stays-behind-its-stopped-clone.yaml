@@ -27,3 +27,5 @@ steps:
   - {at: 5m27s, do: repair, activate: true}
   - {at: 5m42s, do: repair, activate: true}
   - {at: 5m57s, do: repair, activate: true}
+expect:
+  - {finally: {that: everyone sees everyone fresh}}

@@ -17,3 +17,5 @@ steps:
   - {at: 2m23s, do: repair, activate: false}
   - {at: 2m38s, do: repair, activate: false}
   - {at: 2m53s, do: repair, activate: false}
+expect:
+  - {finally: {on: b2, rollout: finished}}

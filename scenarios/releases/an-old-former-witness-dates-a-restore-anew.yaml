@@ -22,3 +22,6 @@ steps:
   - {at: 2m41s, do: repair, activate: true}
   - {at: 2m56s, do: repair, activate: true}
   - {at: 3m11s, do: repair, activate: true}
+expect:
+  - {never: {envoy: t4x60001-5-1.b3.example.com, served_by: b3}}
+  - {finally: {that: all rosters equal}}

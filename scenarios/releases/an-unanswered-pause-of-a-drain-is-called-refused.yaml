@@ -9,8 +9,10 @@ steps:
   - {at: 1s, do: admit, bolts: [b2], by: b1}
   - {at: 1m40s988ms, do: enrol, on: b2, envoys: 4, hostname: "slow100988-{n}.b2.example.com"}
   - {at: 1m43s988ms, do: drain, on: b1, bolt: b2, rate: 1}
-  - {at: 1m45s189ms, do: drain-order, on: b1, bolt: b2, order: pause}
+  - {at: 1m45s189ms, do: drain-order, on: b1, bolt: b2, order: pause, id: asked}
   - {at: 1m45s389ms, fault: restart, bolt: b2}
   - {at: 4m21s, do: repair, activate: false}
   - {at: 4m36s, do: repair, activate: false}
   - {at: 4m51s, do: repair, activate: false}
+expect:
+  - {finally: {answer: asked, is: [UNREACHABLE]}}

@@ -11,7 +11,9 @@ steps:
   - {at: 3m32s197ms, do: found, on: b1}
   - {at: 3m33s197ms, do: admit, bolts: b2, by: b1}
   - {at: 4m4s880ms, fault: crash-at-write, bolt: b1, moment: before-write, until: 5m50s}
-  - {at: 4m5s127ms, do: upgrade, on: b2, envoys: "*.b1.example.com", signed: rightly, dry_run: first}
+  - {at: 4m5s127ms, do: upgrade, on: b2, envoys: "*.b1.example.com", signed: rightly, dry_run: first, id: asked}
   - {at: 6m25s, do: repair, activate: false}
   - {at: 6m40s, do: repair, activate: false}
   - {at: 6m55s, do: repair, activate: false}
+expect:
+  - {finally: {answer: asked, is: [OWNER_UNAVAILABLE]}}

@@ -10,9 +10,11 @@ steps:
   - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 1m4s372ms, do: downgrade, bolts: b2}
   - {at: 1m7s340ms, fault: lose-disk, bolt: b3, until: 1m34s878ms}
-  - {at: 1m8s457ms, do: compare-answers, on: b2, source: local}
+  - {at: 1m8s457ms, do: compare-answers, on: b2, source: local, id: asked}
   - {at: 1m8s809ms, fault: pause, bolt: b1, until: 1m46s}
   - {at: 1m27s301ms, do: upgrade, bolts: b2}
   - {at: 2m21s, do: repair, activate: true}
   - {at: 2m36s, do: repair, activate: true}
   - {at: 2m51s, do: repair, activate: true}
+expect:
+  - {finally: {answer: asked, is: [equal]}}

@@ -19,3 +19,6 @@ steps:
   - {at: 4m37s, do: repair, activate: false}
   - {at: 4m52s, do: repair, activate: false}
   - {at: 5m7s, do: repair, activate: false}
+expect:
+  - {finally: {that: all rosters equal}}
+  - {finally: {on: b3, gives: ports}}

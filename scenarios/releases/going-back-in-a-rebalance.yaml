@@ -15,3 +15,5 @@ steps:
   - {at: 3m36s, do: repair, activate: true}
   - {at: 3m51s, do: repair, activate: true}
   - {at: 4m6s, do: repair, activate: true}
+expect:
+  - {finally: {envoy: slow98151-4.b4.example.com, served_by: b2}}

@@ -13,3 +13,5 @@ steps:
   - {at: 6m26s, do: repair, activate: true}
   - {at: 6m41s, do: repair, activate: true}
   - {at: 6m56s, do: repair, activate: true}
+expect:
+  - {finally: {envoy: web1.b3.example.com, refused: [OWNER_ELSEWHERE]}}

@@ -10,8 +10,10 @@ steps:
   - {at: 1m, do: upgrade, bolts: b5, takes: 21s702ms}
   - {at: 1m7s33ms, fault: isolate, bolts: b4, until: 1m49s314ms}
   - {at: 1m58s226ms, fault: crash, bolt: b4, until: 2m1s187ms}
-  - {at: 2m997ms, do: takeover, on: b2, bolt: b4, dry_run: first}
+  - {at: 2m997ms, do: takeover, on: b2, bolt: b4, dry_run: first, id: asked}
   - {at: 2m35s, do: return, on: b1, bolt: b4}
   - {at: 2m40s, do: repair, activate: false}
   - {at: 2m55s, do: repair, activate: false}
   - {at: 3m10s, do: repair, activate: false}
+expect:
+  - {finally: {answer: asked, is: [NOT_DEAD]}}

@@ -15,3 +15,6 @@ steps:
   - {at: 5m23s, do: repair, activate: true}
   - {at: 5m38s, do: repair, activate: true}
   - {at: 5m53s, do: repair, activate: true}
+expect:
+  - {finally: {that: all rosters equal}}
+  - {finally: {on: b1, sees: b4, marked: [stale, duplicate]}}

@@ -15,3 +15,5 @@ steps:
   - {at: 3m32s, do: repair, activate: true}
   - {at: 3m47s, do: repair, activate: true}
   - {at: 4m2s, do: repair, activate: true}
+expect:
+  - {finally: {on: b2, gives: at 2m193ms}}

@@ -14,3 +14,5 @@ steps:
   - {at: 2m21s, do: repair, activate: false}
   - {at: 2m36s, do: repair, activate: false}
   - {at: 2m51s, do: repair, activate: false}
+expect:
+  - {finally: {envoy: web2.b1.example.com, served_by: b1}}

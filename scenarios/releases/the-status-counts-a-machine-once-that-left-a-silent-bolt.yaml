@@ -16,3 +16,5 @@ steps:
   - {at: 2m35s, do: repair, activate: true}
   - {at: 2m50s, do: repair, activate: true}
   - {at: 3m5s, do: repair, activate: true}
+expect:
+  - {finally: {envoy: web2.b2.example.com, served_by: b4}}

@@ -14,3 +14,6 @@ steps:
   - {at: 3m12s, do: repair, activate: false}
   - {at: 3m27s, do: repair, activate: false}
   - {at: 3m42s, do: repair, activate: false}
+expect:
+  - {finally: {on: b2, owner_of: queued-112981.example.com, is: b3}}
+  - {finally: {on: b1, owner_of: queued-112981.example.com, is: nobody}}

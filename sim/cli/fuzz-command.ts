@@ -52,7 +52,7 @@ Topics:
   harm        versions without a plan harm machines; sites of machines lose their links
   load        work takes time, and bolts and agents get slow
   damage      stored data rots or loses its tail, bits flip, certificates end, addresses pass to other servers
-  releases    servers and agents of ab8d57b0 and of this build are upgraded and go back; needs the git history
+  releases    servers and agents of 0.2.0 and of this build are upgraded and go back; needs the git history
 In each of them bolts also crash, stand still, and are cut off from each other.
 
 Examples:

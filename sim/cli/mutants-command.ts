@@ -5,7 +5,7 @@ import { codedLine } from "../../src/core/kernel/refusal.ts";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { closestWord, quoted, sanitizeForTerminal } from "../../src/core/kernel/text.ts";
-import { isCheckout } from "../mutants/build.ts";
+import { isCheckout } from "../releases/bundle.ts";
 import { aboutWords, readCatalog, shippedCatalog, type Mutant } from "../mutants/catalog.ts";
 import { topFolder } from "../host/files.ts";
 import { topicFor, tryMutant, type MutantReport } from "./mutant-trial.ts";

@@ -149,6 +149,8 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
   const told = [...before, ...(teller === undefined ? [] : drawEpilogues(teller, before, context))];
   const ending = own.length > 0 ? plans[0]?.ending : undefined;
   const groups = [...told, ...(ending === undefined ? [] : drawEnding(ending, told, context))];
+  for (const event of plans.flatMap(({ lastStep }) => lastStep ?? []))
+    groups.push([{ atMs: contextAfter(groups, context).nowMs, event }]);
   return {
     about,
     seed,

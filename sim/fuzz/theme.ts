@@ -1,5 +1,5 @@
 /** A theme is the part of a random scenario that concerns one feature: its settings, first steps and events. */
-import type { EventGenerator, EventGroup, GeneratorContext } from "./event-group.ts";
+import type { EventGenerator, EventGroup, EventInput, GeneratorContext } from "./event-group.ts";
 import type { BoltSettings, RunSettings } from "./world-plan.ts";
 
 export interface ThemePlan {
@@ -24,6 +24,8 @@ export interface ThemePlan {
    * topic tells it, in some seeds. It is drawn after the epilogues, and leaves all other seeds as they are.
    */
   readonly ending?: EventGenerator;
+  /** A step that every seed has after all other events, and before the last repairs. */
+  readonly lastStep?: EventInput;
 }
 
 /** Called once for each scenario, with `nowMs` at the beginning of the faults. Its generators may share state. */

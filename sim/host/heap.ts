@@ -6,7 +6,7 @@ import { quoted } from "../../src/core/kernel/text.ts";
 import { whyUnavailable } from "../releases/bundle.ts";
 import { agentsStartedBy } from "../scenario/bounds.ts";
 import type { Scenario } from "../scenario/grammar.ts";
-import { mixesReleases } from "../scenario/releases.ts";
+import { earlierReleaseOf } from "../scenario/releases.ts";
 import type { ScenarioFile } from "./files.ts";
 
 const mebibyte = 1_048_576;
@@ -54,7 +54,7 @@ export function tooLarge(scenario: Scenario, command: string): Refusal | null {
  */
 export function fittingFiles(files: readonly ScenarioFile[], asked: readonly string[]): readonly ScenarioFile[] | null {
   const fitting = files.filter(({ file, scenario }) => {
-    const unavailable = mixesReleases(scenario) ? whyUnavailable() : null;
+    const unavailable = whyUnavailable(earlierReleaseOf(scenario));
     const refusal =
       unavailable === null ? tooLarge(scenario, `vigosim run ${quoted(file)}`) : { ...unavailable, value: file };
     if (refusal !== null) process.stderr.write(refusalText(refusal));

@@ -38,7 +38,7 @@ import { Restarts } from "./restarts.ts";
 import { RollbackPushes } from "./rollback-pushes.ts";
 import { memberFindings, setName, tokenFindings, type Finding } from "./roster-checks.ts";
 import { Spreading } from "./spreading.ts";
-import { Violations, type Violation } from "./violation.ts";
+import { Violations, type Concern, type Violation } from "./violation.ts";
 import { hasDeparted } from "../../src/core/roster/view.ts";
 
 /** A row that a bolt acknowledged to its operator. */
@@ -66,8 +66,8 @@ export class Checker {
   readonly excused = new Set<LimitationId>();
   /** For each assertion that holds only under a condition, how often it was judged and skipped. */
   readonly assertions = new Map<string, { judged: number; skipped: number }>();
-  /** Where releases are mixed, finds the excuse for a violation that the earlier one causes. */
-  excuseFor: ((violation: Violation) => LimitationId | null) | null = null;
+  /** Where releases are mixed, tells whether a finding is no violation because of the earlier one. */
+  waives: ((oracle: string, concern: Concern | undefined) => boolean) | null = null;
   readonly #violations = new Violations();
   readonly #ages = new Ages((excuse) => this.excuse(excuse));
   readonly #calm = new Calm();
@@ -126,7 +126,7 @@ export class Checker {
     this.#world = world;
     world.onServed = (envoy, by) => this.#onServed(envoy, by, world);
     world.onPlaceSaved = (envoy) => {
-      for (const [oracle, text] of this.#placements.onSaved(envoy)) this.fail(oracle, "", text);
+      for (const [oracle, text] of this.#placements.onSaved(envoy)) this.fail(oracle, "", text, "departures");
     };
     world.onStep = (touched) => {
       for (const process of touched) this.#afterStep(process);
@@ -237,7 +237,7 @@ export class Checker {
       if (recording !== undefined) this.#report(process, replayFindings(recording, world.signatures));
     }
     for (const { process, bug, atUs, event } of world.bugs) {
-      this.#add({ oracle: "bug", atUs, event, bolt: process.name, text: bug.message });
+      this.#violations.add({ oracle: "bug", atUs, event, bolt: process.name, text: bug.message });
     }
     return this.#violations.list();
   }
@@ -269,15 +269,10 @@ export class Checker {
     return this.#violations.list();
   }
 
-  fail(oracle: string, bolt: string, text: string): void {
+  fail(oracle: string, bolt: string, text: string, concern?: Concern): void {
+    if (this.waives?.(oracle, concern) === true) return;
     const loop = this.#world?.loop;
-    this.#add({ oracle, atUs: loop?.nowUs ?? 0, event: loop?.event() ?? 0, bolt, text });
-  }
-
-  #add(violation: Violation): void {
-    const excuse = this.excuseFor?.(violation) ?? null;
-    if (excuse === null) this.#violations.add(violation);
-    else this.excuse(excuse);
+    this.#violations.add({ oracle, atUs: loop?.nowUs ?? 0, event: loop?.event() ?? 0, bolt, text });
   }
 
   /** I1, I2, I8 and I17 for the agents, at the end. */
@@ -327,7 +322,7 @@ export class Checker {
     if (Placements.isUnchanged(envoy, by)) return;
     const { processes } = world;
     this.#report(by, this.#recoveries.onServed(envoy, by, world));
-    this.#report(by, Placements.served(envoy, by));
+    this.#report(by, Placements.served(envoy, by), "authority");
     const hadTwoOwners = this.#placements.hadTwoOwners(envoy, processes);
     // A bolt that was fenced, restored or removed learns of moved envoys later, from the other bolts.
     const view = by.bolt()?.roster.view();
@@ -415,7 +410,11 @@ export class Checker {
           this.excuse("sides-removed-each-other");
         else this.#report(process, [["I2", `lacks ${what} (${row.slice(0, 12)})`]]);
       } else if (!view.counts(row) && !isListed) {
-        this.#report(process, [["I2", `${what} (${row.slice(0, 12)}) does not count and is not listed as undone`]]);
+        this.#report(
+          process,
+          [["I2", `${what} (${row.slice(0, 12)}) does not count and is not listed as undone`]],
+          "departures",
+        );
       }
     }
   }
@@ -508,8 +507,8 @@ export class Checker {
     }
   }
 
-  #report(process: SimProcess, findings: readonly Finding[]): void {
-    for (const [oracle, text] of findings) this.fail(oracle, process.name, text);
+  #report(process: SimProcess, findings: readonly Finding[], concern?: Concern): void {
+    for (const [oracle, text] of findings) this.fail(oracle, process.name, text, concern);
   }
 }
 

@@ -17,7 +17,7 @@ import { whyUnavailable } from "../releases/bundle.ts";
 import { endOf } from "../scenario/bounds.ts";
 import type { ScenarioEvent } from "../scenario/grammar.ts";
 import { beginPlay, type Playing, type PlayOptions, type Verdict } from "../play/play.ts";
-import { mixesReleases } from "../scenario/releases.ts";
+import { earlierReleaseOf } from "../scenario/releases.ts";
 import { simError, wrongCall } from "./misuse.ts";
 import { scriptOf, type Script } from "./script.ts";
 
@@ -105,7 +105,7 @@ export class Course {
 }
 
 function requirePlayable({ scenario }: Script): void {
-  const refusal = tooLarge(scenario, "before your command") ?? (mixesReleases(scenario) ? whyUnavailable() : null);
+  const refusal = tooLarge(scenario, "before your command") ?? whyUnavailable(earlierReleaseOf(scenario));
   if (refusal !== null) throw simError(refusal);
 }
 

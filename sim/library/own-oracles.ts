@@ -22,7 +22,7 @@ const occasions = z.custom((given) => typeof given === "string" && /^(?:event$|e
 
 /** Whether the simulator's own violations can have this name. */
 export function isBuiltIn(oracle: string): boolean {
-  return /^(?:[IPR]\d+|expect|strict|storage|bug)$/u.test(oracle);
+  return /^(?:[IPR]\d+|expect|strict|storage|misread|bug)$/u.test(oracle);
 }
 
 export class OwnOracles {

@@ -1,14 +1,8 @@
 /** Builds a program from the sources of a checkout with a bug planted. No file is written (MU-2). */
-import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type * as Esbuild from "esbuild";
 import type { Mutant } from "./catalog.ts";
-
-/** Whether the folder has the sources and the bundler, both of which an installed package lacks. */
-export function isCheckout(root: string): boolean {
-  return ["src/core", "node_modules/esbuild"].every((path) => existsSync(join(root, path)));
-}
 
 /** The text of a CommonJS script that begins at `entry`. Rejects when the mutant does not compile. */
 export async function buildMutant(root: string, entry: string, { sources }: Pick<Mutant, "sources">): Promise<string> {

@@ -33,7 +33,7 @@ import type { LoadFigures } from "../scenario/load-watch.ts";
 import { observe } from "./observe.ts";
 import { peersOf } from "../scenario/pairs.ts";
 import { refusalsOf, strictViolations, type RunRefusal } from "./refusals.ts";
-import { mixesReleases } from "../scenario/releases.ts";
+import { earlierReleaseOf, mixesReleases } from "../scenario/releases.ts";
 import { serversApart, whyUnjudged } from "./unjudged.ts";
 import { ScenarioRun } from "./scenario-run.ts";
 import { limitations } from "../invariants/gen/limitations.ts";
@@ -270,7 +270,8 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
     made.log("note", process.name, note.detail === undefined ? text : `${text}: ${note.detail}`);
   };
   addBolts(made, signatures);
-  if (mixesReleases(scenario)) mixReleases(scenario, world, checker, made.model.history);
+  const earlier = earlierReleaseOf(scenario);
+  if (earlier !== null) mixReleases(earlier, scenario, world, checker, made.model.history);
   prepareDamage(made);
   if (options.onCopy !== undefined) watchCopies(made, options.onCopy);
   world.loop.probe = options.probeOf?.(made) ?? null;

@@ -90,7 +90,7 @@ export class ScenarioRun {
     this.model = new Model({
       scenario,
       world,
-      fail: (promise, server, text) => checker.fail(promise, server?.name ?? "", text),
+      fail: (promise, server, text, concern) => checker.fail(promise, server?.name ?? "", text, concern),
       excuse: (limitation) => checker.excuse(limitation),
       judges: (assertion, isDue) => checker.judges(assertion, isDue),
     });

@@ -7,6 +7,7 @@ import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
 import type { AppliedRun } from "../../src/core/fleet-model/run.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
+import type { Concern } from "../invariants/violation.ts";
 import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
 import type { AgentAct } from "../world/context.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
@@ -23,7 +24,7 @@ export interface Scene {
   readonly world: SimWorld;
   readonly history: History;
   /** Reports a broken promise. `server` is null when no single one is to blame. */
-  fail(promise: PromiseId, server: SimProcess | null, text: string): void;
+  fail(promise: PromiseId, server: SimProcess | null, text: string, concern?: Concern): void;
   /** Notes that a promise was not kept because of a known limitation. */
   excuse(limitation: LimitationId): void;
   /** Counts an assertion as judged or skipped, and returns `isDue`. */

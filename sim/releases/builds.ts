@@ -5,51 +5,67 @@ import type { Checker } from "../invariants/checker.ts";
 import { thisBuild, type AgentFiles, type Build } from "../world/build.ts";
 import type { SimWorld } from "../world/world.ts";
 import { loadEarlierRelease } from "./earlier-build.ts";
-import { earlierRelease, type ReleaseName } from "../world/release-names.ts";
+import type { EarlierName, ReleaseName } from "../world/release-names.ts";
+import { readingTwice } from "./messages.ts";
 import { ownFormats, partsOf, Storage, type Formats } from "./storage.ts";
 
-export function buildsOf({ signatures }: SimWorld, checker: Checker): Record<ReleaseName, Build> {
-  const earlier = loadEarlierRelease();
+export type Builds = Readonly<Record<"earlier" | "current", Build>>;
+
+export function buildsOf(name: EarlierName, { signatures }: SimWorld, checker: Checker): Builds {
+  const earlier = loadEarlierRelease(name);
+  const { isEarlier } = earlier.build;
   const writtenEarlier = new WeakSet<object>();
   const storageOf = (release: ReleaseName, own: Formats, other: Formats): Storage =>
     new Storage({
       own,
       other,
-      isForeign: (part) => writtenEarlier.has(part) !== (release === earlierRelease),
+      isForeign: (part) => writtenEarlier.has(part) !== (release === name),
+      isBesideOldest: isEarlier,
+      isOlder: release === name,
       verifier: signatures,
       onUnreadable: (what, why) =>
         checker.fail("storage", "", `the release ${release} cannot read ${what} that the other has stored: ${why}`),
     });
-  const then = storageOf(earlierRelease, earlier.formats, ownFormats);
+  const then = storageOf(name, earlier.formats, ownFormats);
   const today = storageOf("current", ownFormats, earlier.formats);
   const noteWriter = (writes: readonly Write[]): void => {
     for (const part of writes.flatMap(partsOf)) writtenEarlier.add(part);
   };
-  // The mark of a policy has a file of its own, which the earlier agent leaves alone. It counts for its catalog.
-  const marks = new WeakMap<AgentFiles, { readonly mark: PolicyMark | undefined; readonly catalog: string }>();
-  const catalogIn = ({ work }: AgentFiles): string => work?.policy?.catalog?.fingerprint ?? "";
+  // An agent of ab8d57b0 leaves these files alone.
+  const marks = new WeakMap<AgentFiles, MarkFile>();
   return {
-    ab8d57b0: {
+    earlier: {
       ...earlier.build,
+      // ab8d57b0 holds some messages in another shape, which cannot be compared.
+      ...(!isEarlier && readingTwice(earlier.build, (text) => checker.fail("misread", "", text))),
       readDatabase: (saved) => then.database(saved),
       createDriver: (parts) => earlier.build.createDriver({ ...parts, ports: then.ports(parts.ports, noteWriter) }),
       readAgentFiles(machine) {
-        marks.set(machine, { mark: machine.work?.mark, catalog: catalogIn(machine) });
-        return then.agentFiles(machine);
+        marks.set(machine, markIn(machine));
+        return withMark(then.agentFiles(machine), isEarlier ? undefined : markIn(machine));
       },
     },
     current: {
       ...thisBuild,
       readDatabase: (saved) => today.database(saved),
       createDriver: (parts) => thisBuild.createDriver({ ...parts, ports: today.ports(parts.ports, () => undefined) }),
-      readAgentFiles(machine) {
-        const { saved, work } = today.agentFiles(machine);
-        const { mark, catalog } = marks.get(machine) ?? {};
-        return {
-          saved,
-          work: work !== null && mark !== undefined && catalog === catalogIn(machine) ? { ...work, mark } : work,
-        };
-      },
+      readAgentFiles: (machine) =>
+        withMark(today.agentFiles(machine), isEarlier ? marks.get(machine) : markIn(machine)),
     },
   };
+}
+
+/** The mark of a policy has a file of its own. It counts for its catalog. */
+interface MarkFile {
+  readonly mark: PolicyMark | undefined;
+  readonly catalog: string;
+}
+
+function markIn({ work }: AgentFiles): MarkFile {
+  return { mark: work?.mark, catalog: work?.policy?.catalog?.fingerprint ?? "" };
+}
+
+function withMark(files: AgentFiles, file: MarkFile | undefined): AgentFiles {
+  if (files.work === null || file?.mark === undefined || file.catalog !== markIn(files).catalog) return files;
+  return { ...files, work: { ...files.work, mark: file.mark } };
 }

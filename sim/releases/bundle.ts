@@ -1,5 +1,5 @@
 /**
- * Takes the sources of the earlier release from the git history, joins what the simulator needs of them into one script
+ * Takes the sources of an earlier release from the git history, joins what the simulator needs of them into one script
  * below .build/released, and loads that. Only two files of the host are replaced; the core is as it was released.
  */
 import { execFileSync } from "node:child_process";
@@ -11,12 +11,10 @@ import type * as Esbuild from "esbuild";
 import * as keys from "../../src/core/driver/keys.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
-import { isCheckout } from "../mutants/build.ts";
-import { earlierRelease } from "../world/release-names.ts";
+import { earlierReleases, lastRelease, type EarlierName } from "../world/release-names.ts";
 
 const exported = {
   "adapters/crypto/install-sha256": "",
-  "adapters/terminal/checks": "runChecks",
   "core/bolt/bolt": "Bolt",
   "core/driver/agent-driver": "AgentDriver",
   "core/driver/codec": "Codec",
@@ -25,46 +23,66 @@ const exported = {
   "core/fleet-model/run-codec": "decodeHealth, decodeRun, encodeHealth, encodeRun",
   "core/kernel/assert": "Bug",
   "core/kernel/bytes": "Malformed",
-  "core/wire/agent-frames": "decodeAgentReply, encodeAgentRequest",
   "core/wire/agent-state": "decodeEnrollment, decodeWork, encodeEnrollment, encodeWork",
   "core/wire/datagram": "trustBeacon",
   "core/wire/envoy-record": "decodeEnvoy, encodeEnvoy",
   "core/wire/rows": "judgedTexts, trustProfile, trustRow",
-  "programs/agent/authors/gate": "AuthorsGate",
+};
+
+const alsoExported: Readonly<Record<EarlierName, Readonly<Record<string, string>>>> = {
+  ab8d57b0: {
+    "adapters/terminal/checks": "runChecks",
+    "core/wire/agent-frames": "decodeAgentReply, encodeAgentRequest",
+    "programs/agent/authors/gate": "AuthorsGate",
+  },
+  "0.2.0": {
+    "adapters/checks/checks": "runChecks",
+    "core/agent/authors-gate": "Gate",
+    "core/wire/agent-frames": "decodeAgentReply, sealAgentRequest as encodeAgentRequest",
+    "core/wire/agent-state": `${exported["core/wire/agent-state"]}, decodeGuard, encodeGuard`,
+  },
 };
 
 /** The name under which the script asks for today's boxes of secrets. */
 const hostKeys = "vigosim:keys";
 
-const written = {
-  "entry.ts": Object.entries(exported)
-    .map(([path, names]) => `${names === "" ? "import" : `export { ${names} } from`} "./src/${path}.ts";`)
-    .join("\n"),
-  // The operator opens the boxes that a bolt has made, and the reverse.
-  "src/core/driver/keys.ts": `export * from "${hostKeys}";`,
-  // The gate gets a simulated disk in the place of its folder.
-  "src/programs/agent/authors/saved.ts": `export const dryRunsKept = 64;
-    export const isSavedWhole = () => true;
-    export const loadAuthors = (disk) => disk.saved;
-    export const saveAuthors = (disk, saved) => disk.save(saved);`,
-};
+/** The files that are written over the sources of a release. */
+function writtenFor(release: EarlierName): Record<string, string> {
+  return {
+    "entry.ts": Object.entries({ ...exported, ...alsoExported[release] })
+      .map(([path, names]) => `${names === "" ? "import" : `export { ${names} } from`} "./src/${path}.ts";`)
+      .join("\n"),
+    // The operator opens the boxes that a bolt has made, and the reverse.
+    "src/core/driver/keys.ts": `export * from "${hostKeys}";`,
+    // The gate of ab8d57b0 gets a simulated disk in the place of its folder.
+    "src/programs/agent/authors/saved.ts": `export const dryRunsKept = 64;
+      export const isSavedWhole = () => true;
+      export const loadAuthors = (disk) => disk.saved;
+      export const saveAuthors = (disk, saved) => disk.save(saved);`,
+  };
+}
 
 /** Thrown by a run whose earlier release cannot be built. */
 export class ReleaseUnavailable extends Error {
   override readonly name: string = "ReleaseUnavailable";
   readonly refusal: Refusal;
 
-  constructor(cause: string, next: string) {
-    const message = `The release ${earlierRelease} is built from the git history, and ${cause}.`;
+  constructor(release: EarlierName, cause: string, next: string) {
+    const message = `The release ${release} is built from the git history, and ${cause}.`;
     super(`${message} Next: ${next}`);
     this.refusal = { code: "RELEASE_UNAVAILABLE", message, next };
   }
 }
 
-/** Builds the earlier release unless it is there. Returns why that is impossible, or null. */
-export function whyUnavailable(root: string = topFolder()): Refusal | null {
+/** Whether the folder has the sources and the bundler, both of which an installed package lacks. */
+export function isCheckout(root: string): boolean {
+  return ["src/core", "node_modules/esbuild"].every((path) => existsSync(join(root, path)));
+}
+
+/** Builds the release, if any, unless it is there. Returns why that is impossible, or null. */
+export function whyUnavailable(release: EarlierName | null = lastRelease, root: string = topFolder()): Refusal | null {
   try {
-    scriptIn(root);
+    if (release !== null) scriptIn(root, release);
     return null;
   } catch (caught) {
     if (caught instanceof ReleaseUnavailable) return caught.refusal;
@@ -73,8 +91,8 @@ export function whyUnavailable(root: string = topFolder()): Refusal | null {
 }
 
 /** Runs the script, and returns what it exports. Throws `ReleaseUnavailable`. */
-export function loadScript(): unknown {
-  const filename = scriptIn(topFolder());
+export function loadScript(release: EarlierName): unknown {
+  const filename = scriptIn(topFolder(), release);
   const module = { exports: {} };
   const builtIn = createRequire(filename);
   const run = compileFunction(readFileSync(filename, "utf8"), ["module", "require"], { filename });
@@ -90,34 +108,43 @@ function topFolder(): string {
   return folder;
 }
 
-function scriptIn(root: string): string {
-  const name = `${earlierRelease}-${sha256Hex(JSON.stringify(written)).slice(0, 12)}.cjs`;
+function scriptIn(root: string, release: EarlierName): string {
+  const written = writtenFor(release);
+  const name = `${release}-${sha256Hex(JSON.stringify(written)).slice(0, 12)}.cjs`;
   const script = join(root, ".build", "released", name);
   if (existsSync(script)) return script;
   if (!isCheckout(root))
-    throw new ReleaseUnavailable("this is no checkout", "clone the repository, run npm ci, and npx vigosim there");
-  const sources = archiveOf(root);
+    throw new ReleaseUnavailable(
+      release,
+      "this is no checkout",
+      "clone the repository, run npm ci, and npx vigosim there",
+    );
+  const sources = archiveOf(root, release);
   try {
-    build(root, sources, script);
+    build(root, sources, written, script);
   } catch (caught) {
     if (!(caught instanceof Error && "syscall" in caught)) throw caught;
-    throw new ReleaseUnavailable(`that failed: ${caught.message}`, "install tar, and let .build/released be written");
+    throw new ReleaseUnavailable(
+      release,
+      `that failed: ${caught.message}`,
+      "install tar, and let .build/released be written",
+    );
   }
   return script;
 }
 
-function archiveOf(root: string): Uint8Array {
+function archiveOf(root: string, release: EarlierName): Uint8Array {
   try {
-    const words = ["archive", earlierRelease, "src/core", "src/adapters", "src/programs/agent"];
+    const words = ["archive", earlierReleases[release].commit, "src/core", "src/adapters", "src/programs/agent"];
     return execFileSync("git", words, { cwd: root, stdio: "pipe", maxBuffer: 64 * 1_048_576 });
   } catch {
     const next = "git fetch --unshallow in a shallow clone; else install git, and clone the repository";
-    throw new ReleaseUnavailable("git does not find it here", next);
+    throw new ReleaseUnavailable(release, "git does not find it here", next);
   }
 }
 
 /** Several threads may build at once: each has a folder of its own, and the script appears whole. */
-function build(root: string, sources: Uint8Array, script: string): void {
+function build(root: string, sources: Uint8Array, written: Readonly<Record<string, string>>, script: string): void {
   mkdirSync(dirname(script), { recursive: true });
   const folder = mkdtempSync(`${script}.`);
   try {

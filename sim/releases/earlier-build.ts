@@ -1,6 +1,6 @@
 /**
- * Puts the code of the earlier release behind the interface of a build. Its driver runs over the ports of today, which
- * have only grown. What the simulator calls, and that release lacks, gets a stand-in here.
+ * Puts the code of an earlier release behind the interface of a build. Its driver runs over the ports of today, which
+ * have only grown. What the simulator calls, and ab8d57b0 lacks, gets a stand-in here.
  */
 import { Gate, type GateHost, type SavedAuthors } from "../../src/core/agent/authors-gate.ts";
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
@@ -12,6 +12,7 @@ import { Malformed } from "../../src/core/kernel/bytes.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
 import type { StatusOutline } from "../../src/core/rooms/status/status.ts";
 import type { Build } from "../world/build.ts";
+import { oldestRelease, type EarlierName } from "../world/release-names.ts";
 import { loadScript } from "./bundle.ts";
 import { answerOfToday, requestOfThen } from "./orders.ts";
 import type { Formats } from "./storage.ts";
@@ -22,6 +23,8 @@ interface Script extends Formats, Pick<Build, "runChecks" | "encodeAgentRequest"
   readonly Driver: typeof Driver;
   readonly Codec: typeof Codec;
   readonly AgentDriver: typeof AgentDriver;
+  readonly Gate: typeof Gate;
+  /** What ab8d57b0 has in place of `Gate`. */
   readonly AuthorsGate: new (disk: Pick<GateHost, "save"> & { readonly saved: SavedAuthors | null }) => Gate;
   readonly Bug: typeof Bug;
 }
@@ -32,24 +35,39 @@ interface EarlierRelease {
   readonly build: Omit<Build, "readDatabase" | "readAgentFiles">;
 }
 
-let loaded: EarlierRelease | null = null;
+const loaded = new Map<EarlierName, EarlierRelease>();
 
 /** Loads it once in a thread. Throws `ReleaseUnavailable`. */
-export function loadEarlierRelease(): EarlierRelease {
+export function loadEarlierRelease(name: EarlierName): EarlierRelease {
   // The release is fixed, and the tests of mixed runs call all that it exports.
-  return (loaded ??= adapt(loadScript() as Script));
+  const release = loaded.get(name) ?? adapt(name, loadScript(name) as Script);
+  loaded.set(name, release);
+  return release;
 }
 
-function adapt(script: Script): EarlierRelease {
+function adapt(release: EarlierName, script: Script): EarlierRelease {
   // So a failed assertion ends its process, as one of today's code does.
   Object.setPrototypeOf(script.Bug.prototype, Bug.prototype);
+  Object.setPrototypeOf(script.Malformed.prototype, Malformed.prototype);
   const build: EarlierRelease["build"] = {
-    isEarlier: true,
-    createBolt: (boot, now) => withStandIns(script.Bolt.create(boot, now), now),
+    release,
+    isEarlier: release === oldestRelease,
+    createBolt: (boot, now) => script.Bolt.create(boot, now),
     createCodec: (verifier, spannerId) => new script.Codec(verifier, spannerId),
-    createDriver: (parts) => forTodaysHost(new script.Driver(parts)),
+    createDriver: (parts) => new script.Driver(parts),
     runChecks: script.runChecks,
     createAgent: (boot, signer, ports) => new script.AgentDriver(boot, signer, ports),
+    createGate: (saved, host) => new script.Gate(saved, host),
+    encodeAgentRequest: script.encodeAgentRequest,
+    decodeAgentReply: script.decodeAgentReply,
+  };
+  return { formats: script, build: build.isEarlier ? { ...build, ...ofOldest(script) } : build };
+}
+
+function ofOldest(script: Script): Pick<Build, "createBolt" | "createDriver" | "createGate"> {
+  return {
+    createBolt: (boot, now) => withStandIns(script.Bolt.create(boot, now), now),
+    createDriver: (parts) => forTodaysHost(new script.Driver(parts)),
     createGate(saved, host) {
       const gate = new script.AuthorsGate({ saved, save: (authors) => host.save(authors) });
       // That release has the same few lines in its program, not in its gate.
@@ -58,13 +76,7 @@ function adapt(script: Script): EarlierRelease {
         whyNotApplied: Gate.prototype.whyNotApplied.bind(gate),
       });
     },
-    encodeAgentRequest: script.encodeAgentRequest,
-    decodeAgentReply(bytes, verifier) {
-      const reply = script.decodeAgentReply(bytes, verifier);
-      return reply instanceof script.Malformed ? new Malformed(reply.message) : reply;
-    },
   };
-  return { formats: script, build };
 }
 
 /** Adds what the oracles read of a bolt. That release keeps no removal log, and warns of no tokens. */

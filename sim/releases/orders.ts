@@ -1,5 +1,5 @@
 /**
- * Stands between today's operator and a bolt of the earlier release, where real ones have vigocli and the REST API. An
+ * Stands between today's operator and a bolt of ab8d57b0, where real ones have vigocli and the REST API. An
  * option that the release lacks is refused, and a list that its answers lack is empty.
  */
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";

@@ -16,12 +16,20 @@ import type { CopiedWrite, LoadPage, SavedState, StoredRun, Write } from "../../
 import type { SavedFleetCopy } from "../../src/core/protocol/fleet.ts";
 import type { SignedProfile } from "../../src/core/roster/profile.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
-import { decodeEnrollment, decodeWork, encodeEnrollment, encodeWork } from "../../src/core/wire/agent-state.ts";
+import {
+  decodeEnrollment,
+  decodeGuard,
+  decodeWork,
+  encodeEnrollment,
+  encodeGuard,
+  encodeWork,
+} from "../../src/core/wire/agent-state.ts";
 import { trustBeacon } from "../../src/core/wire/datagram.ts";
 import { decodeEnvoy, encodeEnvoy } from "../../src/core/wire/envoy-record.ts";
 import { judgedTexts, trustProfile, trustRow, type SignedBytes } from "../../src/core/wire/rows.ts";
 import type { Verifier } from "../../src/core/wire/signatures.ts";
 import type { AgentFiles } from "../world/build.ts";
+import { fieldNotKept } from "../world/equality.ts";
 
 /** The encodings of all that this build stores. The earlier release has them under the same names. */
 export const ownFormats = {
@@ -42,6 +50,8 @@ export const ownFormats = {
   decodeEnrollment,
   encodeWork,
   decodeWork,
+  encodeGuard,
+  decodeGuard,
 };
 export type Formats = typeof ownFormats;
 
@@ -50,6 +60,10 @@ export interface StorageParts {
   readonly other: Formats;
   /** Whether the other release wrote the record that has this object. */
   isForeign(part: object): boolean;
+  /** Whether the earlier release is ab8d57b0, which has no guards and holds records in another shape. */
+  readonly isBesideOldest: boolean;
+  /** Whether `own` is of the earlier release. */
+  readonly isOlder: boolean;
   readonly verifier: Verifier;
   /** Called for a record that cannot be read, which is then left out. A real program would refuse to start. */
   onUnreadable(what: string, why: string): void;
@@ -88,11 +102,16 @@ export class Storage {
 
   /** The files of an agent, which the other release has written. */
   agentFiles({ saved, work }: AgentFiles): AgentFiles {
-    const { own, other } = this.#parts;
-    return {
-      saved: saved && (this.#read("an enrollment", own.decodeEnrollment(other.encodeEnrollment(saved)))[0] ?? null),
-      work: work && (this.#read("the work of an agent", own.decodeWork(other.encodeWork(work)))[0] ?? null),
-    };
+    const { other, isBesideOldest } = this.#parts;
+    const guard = isBesideOldest ? undefined : work?.guard;
+    const [enrollment = null] = saved
+      ? this.#carry("an enrollment", (reader) => reader.decodeEnrollment(other.encodeEnrollment(saved)))
+      : [];
+    const [read = null] = work
+      ? this.#carry("the work of an agent", (reader) => reader.decodeWork(other.encodeWork(work)))
+      : [];
+    const [kept] = guard ? this.#carry("a guard", (reader) => reader.decodeGuard(other.encodeGuard(guard))) : [];
+    return { saved: enrollment, work: read && { ...read, ...(kept && { guard: kept }) } };
   }
 
   /** The ports with which this release loads from its database and its copies. `onWrites` sees all that it stores. */
@@ -142,34 +161,52 @@ export class Storage {
   }
 
   #envoy(entry: SavedState["envoys"][number]): SavedState["envoys"] {
-    const { own, other } = this.#parts;
+    const { other } = this.#parts;
     if (!this.#parts.isForeign(entry.record)) return [entry];
-    return this.#read("the record of an envoy", own.decodeEnvoy(other.encodeEnvoy(entry)));
+    return this.#carry("the record of an envoy", (reader) => reader.decodeEnvoy(other.encodeEnvoy(entry)));
   }
 
   #health<Holder extends { readonly health: Health }>(holder: Holder): Holder[] {
-    const { own, other } = this.#parts;
+    const { other } = this.#parts;
     if (!this.#parts.isForeign(holder.health)) return [holder];
-    const read = this.#read("the health of an envoy", own.decodeHealth(other.encodeHealth(holder.health)));
+    const read = this.#carry("the health of an envoy", (reader) =>
+      reader.decodeHealth(other.encodeHealth(holder.health)),
+    );
     return read.map((health) => ({ ...holder, health }));
   }
 
   #run<Holder extends StoredRun>(holder: Holder): Holder[] {
-    const { own, other } = this.#parts;
+    const { other } = this.#parts;
     if (!this.#parts.isForeign(holder.run.counts)) return [holder];
-    return this.#read("a run", own.decodeRun(other.encodeRun(holder.run))).map((run) => ({ ...holder, run }));
+    return this.#carry("a run", (reader) => reader.decodeRun(other.encodeRun(holder.run))).map((run) => ({
+      ...holder,
+      run,
+    }));
   }
 
   #fleetCopy({ proof, seenMs, chunks }: SavedFleetCopy): SavedFleetCopy[] {
     const { own, other } = this.#parts;
     const what = "the copy of a fleet";
     const read = chunks.flatMap((rows) =>
-      this.#parts.isForeign(rows) ? this.#read(what, own.decodeRows(other.encodeRows(rows), chunkRowsMax)) : [rows],
+      this.#parts.isForeign(rows)
+        ? this.#carry(what, (reader) => reader.decodeRows(other.encodeRows(rows), chunkRowsMax))
+        : [rows],
     );
     const proofs = this.#parts.isForeign(proof)
       ? this.#read(what, own.trustBeacon(bytesOf(proof), proof.message.genesis))
       : [proof];
     return proofs.map((one) => ({ proof: one, seenMs, chunks: read }));
+  }
+
+  /** Both releases have to read the same from the bytes, apart from the fields that have been added since. */
+  #carry<Value>(what: string, decode: (reader: Formats) => Value | Malformed): Value[] {
+    const { own, other, isBesideOldest, isOlder } = this.#parts;
+    const read = this.#read<Value>(what, decode(own));
+    for (const value of isBesideOldest ? [] : read) {
+      const field = isOlder ? fieldNotKept(value, decode(other)) : fieldNotKept(decode(other), value);
+      if (field !== null) this.#parts.onUnreadable(what, `it finds another value in record${field}`);
+    }
+    return read;
   }
 
   #read<Value>(what: string, decoded: Value | Malformed): Value[] {

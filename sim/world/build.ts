@@ -16,12 +16,14 @@ import type { SavedState } from "../../src/core/protocol/durable.ts";
 import type { StatusReport } from "../../src/core/protocol/status.ts";
 import { decodeAgentReply, sealAgentRequest } from "../../src/core/wire/agent-frames.ts";
 import type { Signer, Verifier } from "../../src/core/wire/signatures.ts";
+import type { ReleaseName } from "./release-names.ts";
 
 /** The two state files of an agent. */
 export type AgentFiles = Pick<AgentBoot, "saved" | "work">;
 
 export interface Build {
-  /** Whether it is an earlier release, which records no inputs and keeps no `bolt/member.json`. */
+  readonly release: ReleaseName;
+  /** Whether it is ab8d57b0, which lacks much that later releases have, such as holds and `bolt/member.json`. */
   readonly isEarlier: boolean;
   /** What it finds in a database at its start. */
   readDatabase(saved: SavedState): SavedState;
@@ -38,6 +40,7 @@ export interface Build {
 }
 
 export const thisBuild: Build = {
+  release: "current",
   isEarlier: false,
   readDatabase: (saved) => saved,
   createBolt: (boot, now) => Bolt.create(boot, now),

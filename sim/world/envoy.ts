@@ -260,7 +260,7 @@ export class SimEnvoy implements AgentPorts {
     if (this.#driver !== null) return;
     if (this.unreadable === "key" || (this.unreadable === "place" && rename === undefined)) return;
     const isNew = this.#life++ === 0;
-    if (this.build.isEarlier !== this.installed.isEarlier) Object.assign(this, this.installed.readAgentFiles(this));
+    if (this.build.release !== this.installed.release) Object.assign(this, this.installed.readAgentFiles(this));
     this.build = this.installed;
     const gate = this.authors === null ? null : this.#openGate();
     this.#gate = gate;

@@ -418,7 +418,7 @@ export class SimProcess implements Endpoint {
 
   #observer(): Observer | null {
     const { watch } = this.#context;
-    const recorder = this.build.isEarlier ? null : this.#context.recorderOf(this);
+    const recorder = this.build.release === "current" ? this.#context.recorderOf(this) : null;
     if (watch === null) return recorder;
     return {
       beforeStep: (machine, now) => recorder?.beforeStep(machine, now),

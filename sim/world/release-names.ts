@@ -1,18 +1,25 @@
 /** The releases that a scenario can name. */
 import { z } from "zod";
 
-export const earlierRelease = "ab8d57b0";
-/** What the earlier release can read of a policy. */
-export const earlierLevel = 4;
-const releaseNames = [earlierRelease, "current"] as const;
-export type ReleaseName = (typeof releaseNames)[number];
+/** The release that `downgrade` means unless it names one. */
+export const oldestRelease = "ab8d57b0";
+/** The release that random scenarios mix with. */
+export const lastRelease = "0.2.0";
 
-/** What servers and agents give as their version when releases are mixed. No run depends on the version of a build. */
-export const versions: Readonly<Record<ReleaseName, string>> = { ab8d57b0: "0.1.0+20261226061655", current: "0.1.1" };
+const earlierNames = [oldestRelease, lastRelease] as const;
+export type EarlierName = (typeof earlierNames)[number];
+export type ReleaseName = EarlierName | "current";
 
-const unknownRelease = `The simulator runs the last release of 0.1.0, which is written ${earlierRelease}, and the current build. Older releases are tried only as real processes, by npm run released.`;
+/** `version` is what its programs report, and `successor` what this build reports beside it, whatever its own version. */
+export const earlierReleases = {
+  ab8d57b0: { commit: "ab8d57b0", version: "0.1.0+20261226061655", successor: "0.1.1" },
+  "0.2.0": { commit: "b6c7d851", version: "0.2.0+20261231200208", successor: "0.3.0" },
+} as const satisfies Record<EarlierName, object>;
 
-export const releaseField = z.enum(releaseNames, { error: unknownRelease });
+const error = `The earlier releases that the simulator runs are ${lastRelease} and the last release of 0.1.0, which is written ${oldestRelease}. Older ones are tried only as real processes, by npm run released.`;
+
+export const releaseField = z.enum([...earlierNames, "current"], { error });
+export const earlierField = z.enum(earlierNames, { error });
 
 interface Beginning {
   readonly release?: ReleaseName | undefined;

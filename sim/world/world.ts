@@ -65,6 +65,10 @@ export type SimConfig = Omit<BoltConfig, "addresses" | "tlsPin" | "caCertificate
 export interface Installer {
   installServer(server: SimProcess, release: ReleaseName): boolean;
   installAgent(envoy: SimEnvoy, release: ReleaseName): boolean;
+  /** Machines that come from now on begin with the current build. */
+  upgradeNewcomers(): void;
+  /** Whether a server or agent runs the earlier release, or would at its next start. */
+  isMixed(): boolean;
 }
 
 export class SimWorld {

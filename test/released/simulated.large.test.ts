@@ -1,4 +1,4 @@
-/** The code of ab8d57b0 beside today's in the simulator. scenarios/releases is played with all other scenarios. */
+/** The code of earlier releases beside today's in the simulator. scenarios/releases is played with all other scenarios. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -19,9 +19,9 @@ const root = join(import.meta.dirname, "..", "..");
 const played = (scenario: Scenario): Verdict =>
   play(scenario, { seed: scenario.seed, inBytes: false, realCrypto: false, keepRecords: 0 });
 
-test("RL-4 random scenarios of two releases pass", () => {
-  const failed = [1, 2, 3, 4].flatMap((seed) => played(loadGenerated(generateScenario("releases", seed))).violations);
-  expect(failed).toEqual([]);
+test.each([1, 2, 3, 4])("RL-4 the random scenario %i of two releases passes, and ends upgraded", (seed) => {
+  const { violations, run } = played(loadGenerated(generateScenario("releases", seed)));
+  expect([violations, run.world.installer?.isMixed()]).toEqual([[], false]);
 });
 
 test("the example of the manual passes, and its order upgrades the agents", () => {
@@ -30,7 +30,7 @@ test("the example of the manual passes, and its order upgrades the agents", () =
   const loaded = loadScenario(text, "testbed/mixed-releases.md");
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
   const { scenario } = loaded;
-  const earlierIn = ({ run }: Verdict): boolean[] => run.world.envoys.map(({ build }) => build.isEarlier);
+  const earlierIn = ({ run }: Verdict): boolean[] => run.world.envoys.map(({ build }) => build.release !== "current");
   const whole = played(scenario);
   expect([whole.violations, earlierIn(whole)]).toEqual([[], [true, true, true, true, false, false]]);
   const upgraded = played({ ...scenario, steps: scenario.steps.slice(0, -1) });
@@ -67,32 +67,48 @@ test("a freeze names an earlier bolt and works on an earlier agent, and a hold s
   expect(askSim(verdict, "b1", { type: "pauses" })).toMatchObject({ pauses: [{}, { state: "agent-too-old" }] });
 });
 
-test("a mended fault is back where the earlier release runs, and is named", () => {
-  const scenario = shippedScenario("found/enrollment/tokens-on-a-full-disk.yaml");
-  const earlier = played({ ...scenario, expect: [], bolts: { ...scenario.bolts, release: "ab8d57b0" } });
-  expect(earlier.violations).toEqual([]);
-  expect(earlier.run.checker.excused).toContain("a fault of ab8d57b0: refused orders show among the tokens");
-});
-
-test("a row that an earlier bolt lacks is excused only while that bolt puts off its exchange with the author", () => {
-  const scenario = shippedScenario("releases/ab8d57b0-fetches-a-pin-late.yaml");
-  const { violations, run } = played(scenario);
-  expect(violations).toEqual([]);
-  expect(run.checker.excused).toContain("a fault of ab8d57b0: a new row is fetched late");
-  const text = "lacks a row of the kind pin seconds after b1 wrote it";
-  const afterwards = { oracle: "I19", atUs: run.world.loop.nowUs, event: 0, bolt: "b3", text };
-  expect([run.bolt("b3").build.isEarlier, run.checker.excuseFor?.(afterwards)]).toEqual([true, null]);
+test("only safety is judged while releases are mixed, and everything once all are upgraded", () => {
+  const keptAfter = (upgrade: string): string[] => {
+    const { checker } = playLines([
+      "name: an upgrade",
+      "bolts: {count: 1, tier1: 5s, checkin: 10s, release: 0.2.0}",
+      "agents: {release: 0.2.0}",
+      "settle: 30s",
+      "steps:",
+      "  - {at: 0s, do: found, on: b1}",
+      "  - {at: 5s, do: enrol, on: b1, hostname: early.b1.example.com}",
+      "  - {at: 7s, do: enrol, on: b1, hostname: early.b1.example.com}",
+      `  - {at: 10s, do: upgrade, ${upgrade}}`,
+      "  - {at: 20s, do: enrol, on: b1, hostname: late.b1.example.com}",
+    ]).run;
+    checker.fail("P4", "b1", "miscounts");
+    checker.fail("P6", "b1", "readmits", "withdrawals");
+    const skipped = [...checker.assertions].filter(
+      ([name, counts]) => name.startsWith("P4 a finding") && counts.skipped > 0,
+    );
+    return [...skipped.map(() => "skipped"), ...checker.violations().map(({ text }) => text)];
+  };
+  expect(keptAfter('bolts: b1, envoys: "*"')).toEqual(["skipped", "readmits"]);
+  expect(keptAfter("all: true")).toEqual(["miscounts", "readmits"]);
 });
 
 test.each([
-  ["a machine moves to the losing version", "a-machine-moves-to-an-earlier-bolt-with-the-losing-version", "neither"],
-  ["a new key undoes accepted versions", "an-earlier-bolt-drops-the-versions-of-a-replaced-key", "ab8d57b0 alone"],
-])("the origin of what is excused as %s is found", (excuse, file, origin) => {
-  const needsIt = (alone: Scenario): boolean =>
-    [...played(alone).run.checker.excused].some((name) => name.endsWith(excuse));
-  const scenario = shippedScenario(`releases/${file}.yaml`);
-  expect([needsIt(scenario), originOf(scenario, needsIt)]).toEqual([true, expect.stringContaining(`with ${origin}`)]);
-  expect(originOf(scenario, (alone) => !mixesReleases(alone))).toContain("with this build alone");
+  ["old-release-goes-back", "a-bolt-is-downgraded-during-a-halted-rollout"],
+  ["old-refusal-uncertain", "an-old-bolt-refuses-a-drain-that-has-begun"],
+  ["old-bolt-readmits", "an-enrollment-just-after-a-revocation-at-an-earlier-bolt"],
+  ["old-bolt-shares-hostname", "a-pair-of-two-releases-serves-one-hostname-twice"],
+  ["old-drain-untrue", "ab8d57b0-passes-on-a-machine-that-has-not-arrived"],
+  ["old-bolt-misreads-removal", "two-releases-disagree-about-an-inherited-pin"],
+  ["old-records-incomplete", "the-only-bolt-with-the-files-of-a-version-is-downgraded"],
+])("the limitation %s is met in %s", (id, file) => {
+  expect(played(shippedScenario(`releases/${file}.yaml`)).run.checker.excused).toContain(id);
+});
+
+test("the origin of a failure is found by trying each release alone", () => {
+  const scenario = shippedScenario("releases/going-back-to-the-last-release-in-a-rollout.yaml");
+  expect(originOf(scenario, (alone) => !mixesReleases(alone))).toContain("also fails with this build alone");
+  expect(originOf(scenario, mixesReleases)).toContain("with 0.2.0 alone");
+  expect(originOf(scenario, ({ steps }) => steps.length === scenario.steps.length)).toContain("neither");
 });
 
 test("RL-3 RL-4 planted breaks of compatibility are found", async () => {

@@ -1,8 +1,8 @@
 /**
  * The theme `releases` of random scenarios: servers and agents of two releases, which are upgraded and go back,
- * in some seeds amid rollouts.
+ * in some seeds amid rollouts. In the end all are upgraded, so that everything is judged.
  */
-import { earlierRelease } from "../../world/release-names.ts";
+import { lastRelease } from "../../world/release-names.ts";
 import {
   momentAfter,
   momentText,
@@ -13,9 +13,11 @@ import {
 import type { Theme, ThemePlan } from "../theme.ts";
 import { rolloutsTheme } from "./rollouts.ts";
 
-type Verb = "upgrade" | "downgrade";
+const earlier = { release: lastRelease } as const;
+const upgrade = { do: "upgrade" } as const;
+const downgrade = { do: "downgrade", ...earlier } as const;
 
-const earlier = { release: earlierRelease } as const;
+type Verb = typeof upgrade | typeof downgrade;
 
 /** One machine, those of one bolt, or all. */
 function someMachines({ actors, random }: GeneratorContext): string {
@@ -29,12 +31,12 @@ function ofServer(verb: Verb): EventGenerator {
     const server = random.pick(actors.idle(nowMs));
     server.busyUntilMs = momentAfter(context, 100, random.pick([2_000, 30_000]));
     const takes = momentText(server.busyUntilMs - nowMs);
-    return [{ atMs: nowMs, event: { do: verb, bolts: server.name, takes } }];
+    return [{ atMs: nowMs, event: { ...verb, bolts: server.name, takes } }];
   };
 }
 
 function ofAgents(verb: Verb): EventGenerator {
-  return (context) => [{ atMs: context.nowMs, event: { do: verb, envoys: someMachines(context) } }];
+  return (context) => [{ atMs: context.nowMs, event: { ...verb, envoys: someMachines(context) } }];
 }
 
 const ordered: EventGenerator = (context) => {
@@ -61,53 +63,39 @@ const backForAWhile: EventGenerator = (context) => {
   server.busyUntilMs = backMs + 2_000;
   const push = { do: "push", on: server.name, envoys: someMachines(context) } as const;
   return [
-    { atMs: nowMs, event: { do: "downgrade", bolts: server.name } },
+    { atMs: nowMs, event: { ...downgrade, bolts: server.name } },
     ...(random.percent(30) ? [{ atMs: random.between(nowMs, backMs), event: push }] : []),
     ...(random.percent(70) ? [{ atMs: backMs, event: { do: "upgrade", bolts: server.name } as const }] : []),
   ];
 };
 
-/** The plans, halts and aborts of the theme `rollouts`. Most of its publishes leave bolts of the earlier release behind. */
+/** With the plans, halts and aborts of the theme `rollouts`. */
 function withRollouts(own: ThemePlan, context: GeneratorContext): ThemePlan {
   const { bolts, groups = [], events, epilogues = [] } = rolloutsTheme(context);
-  const leavingBehind = (group: EventGroup): EventGroup =>
-    group.map(({ atMs, event }) => {
-      const isLeft = "do" in event && event.do === "publish-crates" && context.random.percent(90);
-      return { atMs, event: isLeft ? { ...event, leave_behind: true } : event };
-    });
-  const mixed =
-    (generate: EventGenerator): EventGenerator =>
-    (now) => {
-      const group = generate(now);
-      return group && leavingBehind(group);
-    };
   const each = { ...own.bolts?.each };
   for (const [name, settings] of Object.entries(bolts?.each ?? {})) each[name] = { ...each[name], ...settings };
   return {
     ...own,
     bolts: { ...bolts, each },
-    groups: groups.map(leavingBehind),
-    events: [...own.events, backForAWhile, backForAWhile, backForAWhile, ...events.map(mixed)],
-    epilogues: [rollingUpgrade, ...epilogues.map(mixed)],
+    groups,
+    events: [...own.events, backForAWhile, backForAWhile, backForAWhile, ...events],
+    epilogues: [rollingUpgrade, ...epilogues],
   };
 }
 
 export const releasesTheme: Theme = (context) => {
   const { actors, random } = context;
   const hasRollouts = random.percent(40);
-  // Only an upgraded bolt takes a plan.
-  const percent = random.pick(hasRollouts ? [30, 0, 0] : [100, 100, 50, 50, 0]);
+  const percent = random.pick([100, 100, 50, 50, 0]);
   const old = actors.servers.filter(() => random.percent(percent)).map(({ name }) => name);
-  const hasOldAgents = hasRollouts ? random.percent(25) : old.length === 0 || random.percent(60);
-  // A run mixes releases only if something begins with the earlier one.
-  const [first = "*"] = actors.envoys.keys();
-  const fewAgents = old.length === 0 ? { agents: { each: { [first]: earlier } } } : {};
-  const ofServers = [ofServer("upgrade"), ofServer("upgrade"), ofServer("downgrade")];
-  const plan = {
+  const hasOldAgents = old.length === 0 || random.percent(60);
+  const ofServers = [ofServer(upgrade), ofServer(upgrade), ofServer(downgrade)];
+  const plan: ThemePlan = {
     bolts: { each: Object.fromEntries(old.map((name) => [name, earlier])) },
-    run: hasOldAgents ? { agents: earlier } : fewAgents,
-    events: [...(old.length === 0 ? [] : ofServers), ofAgents("upgrade"), ofAgents("downgrade"), ordered],
+    ...(hasOldAgents && { run: { agents: earlier } }),
+    events: [...(old.length === 0 ? [] : ofServers), ofAgents(upgrade), ofAgents(downgrade), ordered],
     epilogues: [rollingUpgrade],
+    lastStep: { ...upgrade, all: true },
   };
   return hasRollouts ? withRollouts(plan, context) : plan;
 };

@@ -66,6 +66,13 @@ export const limitations = {
   "clone-passes-wave": "a wave passes by the word of a bolt's clone",
   "clone-began-move": "a move that a clone began outlives the clone",
   "downgraded-server-founds": "a machine goes back when a server of ab8d57b0 is in another spanner than its staged version",
+  "old-release-goes-back": "a machine or a bolt goes back to an older version beside 0.1.0",
+  "old-refusal-uncertain": "a 0.1.0 bolt calls an order refused that was carried out",
+  "old-bolt-readmits": "a 0.1.0 bolt lets in what was removed, revoked or used up",
+  "old-bolt-shares-hostname": "a 0.1.0 bolt gives a hostname to a second machine",
+  "old-drain-untrue": "a drain that involves a 0.1.0 bolt shows a wrong state",
+  "old-bolt-misreads-removal": "a 0.1.0 bolt draws wrong conclusions from the removal of a bolt",
+  "old-records-incomplete": "records from the time of 0.1.0 stay incomplete",
 } as const;
 
 export type LimitationId = keyof typeof limitations;

@@ -80,7 +80,7 @@ export class Licenses {
     if (owner === null || request.renames !== undefined || !this.#hasOwnKey(owner)) return;
     const terms = this.#termsSince(owner, sinceUs);
     if (terms.every(({ expiresMs }) => clocks.earliestMs(owner, sinceUs) >= (expiresMs ?? Infinity)))
-      scene.fail("P6", owner, `lets ${assignment.hostname} in although its license has ended`);
+      scene.fail("P6", owner, `lets ${assignment.hostname} in although its license has ended`, "authority");
     this.#seats?.onEnrolled(machine, owner, assignment.placement);
     // A reply that comes late may follow those of enrollments that were decided after it.
     if (!request.again) this.#claim(owner, sinceUs, Math.max(...terms.map(mostSeats)), `let ${assignment.hostname} in`);
@@ -180,7 +180,12 @@ export class Licenses {
       taken += Math.min(limit, this.#seats?.count(other, sinceUs - grapevine.spreadUs(server, other), -1, atUs) ?? 0);
     }
     if (taken > seats)
-      scene.fail("P6", server, `${text} at ${atUs / 1e6}s as with ${seats} seats taken, and ${taken} were`);
+      scene.fail(
+        "P6",
+        server,
+        `${text} at ${atUs / 1e6}s as with ${seats} seats taken, and ${taken} were`,
+        "authority",
+      );
   }
 
   #heardBy(server: SimProcess, sinceUs: number): SimProcess[] {

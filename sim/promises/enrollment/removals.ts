@@ -47,7 +47,12 @@ export class Removals {
     const machine = answer.type === "taken-out" ? machines.get(answer.envoy) : undefined;
     if (answer.type !== "taken-out" || machine === undefined) return;
     if (!isNamed(machine, request.envoy) || answer.kind !== request.kind || answer.dryRun !== request.dryRun)
-      scene.fail("P2", to, `was to ${request.kind} ${request.envoy}, and says ${answer.kind} of ${answer.hostname}`);
+      scene.fail(
+        "P2",
+        to,
+        `was to ${request.kind} ${request.envoy}, and says ${answer.kind} of ${answer.hostname}`,
+        "orders",
+      );
     const asked = askedBy(scene, sent, answer.missing);
     const twin = this.#servedUnder(request.envoy, sent, asked).find(({ envoy }) => envoy.id !== answer.envoy);
     if (twin !== undefined) scene.fail("P6", to, `takes one of two keys out by the name ${request.envoy}`);
@@ -73,7 +78,8 @@ export class Removals {
     const undoings = this.#undoings.filter(
       (sent) => mayUndo(scene, sent, envoy.id, removal.order) && !this.#lapses.hasLapsed(sent, machine, by),
     );
-    if (undoings.length === 0) scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`);
+    if (undoings.length === 0)
+      scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`, "withdrawals");
     else if (!undoings.some((sent) => isAimedAt(sent, removal.order))) scene.excuse("removal-undone-by-cut");
   }
 
@@ -84,7 +90,7 @@ export class Removals {
     const orders = machines.takeOutsOf(machine);
     const [order] = orders;
     if (order === undefined)
-      return scene.fail("P2", by, `turns ${machine.envoy.hostname} away, which nobody has taken out`);
+      return scene.fail("P2", by, `turns ${machine.envoy.hostname} away, which nobody has taken out`, "orders");
     // Only an order that is over, and that no enrollment has followed, is now seen to have happened.
     const isOver = orders.every(
       (one) => outcomeOf(one) === "uncertain" && (one.answer !== null || one.to.epoch() !== one.epoch),
@@ -107,7 +113,7 @@ export class Removals {
       const isNameShared = machines.all().some((other) => other !== machine && other.asked.has(envoy.hostname));
       const isUndisturbed = !scene.history.hasRewoundSince(sentUs) && machines.takeOutsOf(machine).length === 1;
       if (envoy.refusal === envoyTakenOut && envoy.isHealthy() && isThere && isUndisturbed && !isNameShared)
-        scene.fail("P2", to, `has undone the removal of ${envoy.hostname}, which is still out`);
+        scene.fail("P2", to, `has undone the removal of ${envoy.hostname}, which is still out`, "orders");
     }
     for (const [machine, { sinceUs, owner }] of this.#comebacks) {
       const { envoy } = machine;
@@ -118,7 +124,7 @@ export class Removals {
         orders.length === 1 && orders.every(({ answeredUs }) => answeredUs !== null && answeredUs <= sinceUs);
       const isRestored = scene.history.events.some((event) => "fault" in event && event.fault === "agent-old-image");
       if (isEnded && !isRestored && !mayHaveForgotten(scene, owner, sinceUs) && !mayBeCut(scene))
-        scene.fail("P2", owner, `has enrolled ${envoy.hostname} anew, which is out of the fleet again`);
+        scene.fail("P2", owner, `has enrolled ${envoy.hostname} anew, which is out of the fleet again`, "orders");
     }
   }
 
@@ -134,11 +140,11 @@ export class Removals {
       const isChosen = orders.some((order) => isAimedAt(sent, order));
       if (listed !== undefined && !isChosen) {
         if (orders.some((order) => mayBeSignedAlone(scene, sent, order))) scene.excuse("removal-undone-by-cut");
-        else scene.fail("P2", to, `undoes a removal of ${envoy.hostname} that is not meant`);
+        else scene.fail("P2", to, `undoes a removal of ${envoy.hostname} that is not meant`, "orders");
       }
       const sides = orders.map((order) => sideOfCut(scene, sent, order));
       if (listed !== undefined && isChosen && sides.every((side) => side === "before"))
-        scene.fail("P2", to, `undoes the removal of ${envoy.hostname}, which was ordered before the cut`);
+        scene.fail("P2", to, `undoes the removal of ${envoy.hostname}, which was ordered before the cut`, "orders");
       const isAfter = request.sinceMs === 0 || sides[0] === "after";
       const isDue = isChosen && orders.length === 1 && isAfter && this.#undoings.every((one) => one === sent);
       if (

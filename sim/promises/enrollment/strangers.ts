@@ -35,7 +35,8 @@ export class Strangers {
     if (request.type !== "envoy-admit" || answer.type !== "envoy-admitted") return;
     const machine = this.#facts.machines.get(answer.envoy);
     if (machine === undefined) return;
-    if (!isNamed(machine, request.envoy)) this.#facts.scene.fail("P2", sent.to, `admits ${answer.hostname} unasked`);
+    if (!isNamed(machine, request.envoy))
+      this.#facts.scene.fail("P2", sent.to, `admits ${answer.hostname} unasked`, "authority");
     if (!request.dryRun) this.#admitted.set(machine, sent);
   }
 
@@ -51,7 +52,12 @@ export class Strangers {
     });
     const hasTwin = scene.world.processes.some((other) => other !== owner && other.id === owner.id);
     if (!mayBeLetIn && !hasTwin && owner.config.peers === undefined)
-      scene.fail("P6", by, `serves ${machine.envoy.hostname}, which only the removed ${owner.name} vouches for`);
+      scene.fail(
+        "P6",
+        by,
+        `serves ${machine.envoy.hostname}, which only the removed ${owner.name} vouches for`,
+        "authority",
+      );
   }
 
   audit({ members, quietUs }: Audit): void {

@@ -60,7 +60,7 @@ export class TokenAnswers {
     const madeMs = expiresMs - asked.ttlMs;
     const isInTime = clocks.earliestMs(to, sentUs) <= madeMs && madeMs <= clocks.latestOfAllMs();
     if (!isCountValid || count !== asked.count || pattern !== asked.pattern.toLowerCase() || !isInTime)
-      scene.fail("P6", to, "makes a token with other terms than it was asked for");
+      scene.fail("P6", to, "makes a token with other terms than it was asked for", "orders");
   }
 
   #judgeRevocation(
@@ -76,7 +76,7 @@ export class TokenAnswers {
         (token) => token.id !== id && this.#isKept(token, sent, []) && token.order.to === sent.to,
       );
       if (!id.startsWith(asked.token) || isAmbiguous)
-        scene.fail("P2", sent.to, "revokes a token that may not be meant");
+        scene.fail("P2", sent.to, "revokes a token that may not be meant", "orders");
     }
     if (answer.type !== "refused") return;
     if (
@@ -94,7 +94,7 @@ export class TokenAnswers {
 
   #judgeList(question: Question, { tokens: listed, more, missing }: AnswerOf<"token-list">): void {
     const { scene } = this.#facts;
-    const fail = (what: string): void => scene.fail("P6", question.to, `lists ${what}`);
+    const fail = (what: string): void => scene.fail("P6", question.to, `lists ${what}`, "records");
     const shown = new Map(listed.map((one) => [one.id, one]));
     for (const token of this.#tokens.byId.values()) {
       const one = shown.get(token.id);
@@ -148,7 +148,8 @@ export class TokenAnswers {
     const { scene, machines, grapevine } = this.#facts;
     const token = this.#tokens.byId.get(id);
     if (token === undefined || machines.isSample()) return;
-    const fail = (what: string): void => scene.fail("P6", question.to, `lists the envoys of a token ${what}`);
+    const fail = (what: string): void =>
+      scene.fail("P6", question.to, `lists the envoys of a token ${what}`, "records");
     for (const { envoy, hostname } of envoys) {
       const machine = machines.get(envoy);
       if (machine === undefined || (!token.askers.has(machine) && machine.askingSinceUs === null))

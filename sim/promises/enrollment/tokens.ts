@@ -5,6 +5,7 @@
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import { matchesText } from "../../../src/core/pattern/glob.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { Concern } from "../../invariants/violation.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import { mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
@@ -122,18 +123,19 @@ export class Tokens {
     if (token === undefined) return;
     const { pattern, expiresMs, issuer } = token.signed.message;
     const deciders = owner === null ? scene.world.processes : [owner];
-    const fail = (what: string): void => scene.fail("P6", owner, `lets ${assignment.hostname} in with a token ${what}`);
+    const fail = (what: string, concern: Concern = "withdrawals"): void =>
+      scene.fail("P6", owner, `lets ${assignment.hostname} in with a token ${what}`, concern);
     const isKnown = (news: News): boolean => deciders.every((one) => news.isKnownTo(one, sinceUs));
     const isFollowed = this.#followsUses && owner !== null && token.signed.message.count <= exactUsesMax;
 
     const news = isFollowed ? grapevine.tell([owner]) : null;
     if (!this.#mayHaveUsedOther(token, admission.machine))
       token.uses.push({ ...admission, atUs: scene.world.loop.nowUs, news });
-    if (!matchesText(pattern, assignment.hostname)) fail("for other hostnames");
-    if (deciders.every((one) => clocks.earliestMs(one, sinceUs) >= expiresMs)) fail("that has expired");
+    if (!matchesText(pattern, assignment.hostname)) fail("for other hostnames", "authority");
+    if (deciders.every((one) => clocks.earliestMs(one, sinceUs) >= expiresMs)) fail("that has expired", "authority");
     const departure = this.#departures.get(issuer);
     const isOut = departure !== undefined && isKnown(departure) && !mayBeCut(scene) && !this.#isMember(issuer, owner);
-    if (isOut && !mayBeInherited(scene, token)) fail("of a bolt that was removed");
+    if (isOut && !mayBeInherited(scene, token)) fail("of a bolt that was removed", "authority");
     if (token.revocations.length > 0) {
       if (token.revocations.some(isKnown)) fail("that was revoked");
       else scene.excuse(ignoranceOf(token.revocations));

@@ -52,7 +52,7 @@ export class DrainsJudge implements Judge {
       answer.refusal.code === "NOT_DRAINING" &&
       !this.#orders.mayBeActive(server, sentUs)
     )
-      this.#scene.fail("P2", server, "says that it is not draining, and its drain was never ended");
+      this.#scene.fail("P2", server, "says that it is not draining, and its drain was never ended", "drains");
     if (answer.type !== "drain") return;
     const { report } = answer;
     this.#judgeCounts(server, report, held);
@@ -141,7 +141,8 @@ export class DrainsJudge implements Judge {
       drained: mayDrain && left + underway === 0,
       rebalancing: false,
     };
-    if (!isAllowed[state]) this.#scene.fail("P2", server, `shows its drain as ${state}, against its confirmed orders`);
+    if (!isAllowed[state])
+      this.#scene.fail("P2", server, `shows its drain as ${state}, against its confirmed orders`, "drains");
   }
 
   /** After a long quiet, only machines that the report names with a true reason hold a drain up (DR-1, DR-3). */

@@ -80,7 +80,7 @@ export class MovesJudge implements Judge {
       this.#sights.ofAll();
     }
     if (answer.type === "reassigned" && answer.placement.owner !== this.#orders.partiesOf(sent).to?.id)
-      this.#scene.fail("P2", sent.to, `has reassigned ${answer.hostname} to another bolt than was ordered`);
+      this.#scene.fail("P2", sent.to, `has reassigned ${answer.hostname} to another bolt than was ordered`, "orders");
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
@@ -126,6 +126,7 @@ export class MovesJudge implements Judge {
       "P8",
       server,
       `${owner === null ? "finds no owner for" : "has enrolled"} ${hostname}, which belongs to ${this.#name(due)}`,
+      "orders",
     );
   }
 
@@ -146,9 +147,10 @@ export class MovesJudge implements Judge {
         "P2",
         by,
         `lets ${envoy.hostname} be adopted from ${this.#name(held.owner)}, which no operator has given up`,
+        "orders",
       );
     else if (placement.owner === by.id && (fencesOf(sight).length > 0 || this.#wasFencedFirst(by, now)))
-      this.#scene.fail("P2", by, `adopts ${envoy.hostname}, although it is fenced`);
+      this.#scene.fail("P2", by, `adopts ${envoy.hostname}, although it is fenced`, "orders");
   }
 
   /** Whether the server has known that it is fenced since before any other bolt was given up. */
@@ -180,10 +182,11 @@ export class MovesJudge implements Judge {
     const what = `${envoy.hostname} to ${this.#name(to)}`;
     const target = world.byId(to);
     if (target !== undefined && !this.#orders.mayBeActive(target, fromUs - handOverUs))
-      this.#scene.fail("P2", by, `has handed ${what}, which is being drained`);
+      this.#scene.fail("P2", by, `has handed ${what}, which is being drained`, "orders");
     if (isReassigned) return;
     if (order === undefined && by.id !== held.owner && this.#wasOffered(envoy, to)) this.#scene.excuse("offer-left");
-    else if (order === undefined) this.#scene.fail("P2", by, `has handed ${what}, and no order in force says so`);
+    else if (order === undefined)
+      this.#scene.fail("P2", by, `has handed ${what}, and no order in force says so`, "orders");
     else if (other === undefined && isDirect) this.#judgeRate(order, by);
   }
 

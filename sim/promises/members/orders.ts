@@ -96,7 +96,7 @@ export class OrdersJudge implements Judge {
       answer.type === "removed" &&
       (request.cut ?? answer.cut).join() !== answer.cut.join()
     )
-      this.#scene.fail("P2", sent.to, "has removed a bolt with another cut than was ordered");
+      this.#scene.fail("P2", sent.to, "has removed a bolt with another cut than was ordered", "orders");
     if (answer.type === "joined") this.#judgeRevocation(sent, answer.sponsor, answer.admit, begun.all);
     const isHere = ({ server }: Sight): boolean => server === sent.to;
     const before = begun.all.find(isHere);
@@ -110,7 +110,7 @@ export class OrdersJudge implements Judge {
       const sure = begun.all.filter((one) => isHere(one) || !mayHaveForgotten(this.#scene, one.server, sent.sentUs));
       wrong.push(...lostByCut(sent, answer, sure, now));
     }
-    for (const text of wrong) this.#scene.fail("P2", sent.to, text);
+    for (const text of wrong) this.#scene.fail("P2", sent.to, text, "orders");
   }
 
   audit({ members, quietUs }: Audit): void {
@@ -124,7 +124,7 @@ export class OrdersJudge implements Judge {
         seen.add(row.id);
         if (row.body.kind === "genesis" || orders.some((sent) => asksFor(sent, row, list))) continue;
         const text = `a row of the kind ${row.body.kind} was written without an order, or against a refusal`;
-        this.#scene.fail("P2", this.#scene.world.byId(row.origin) ?? null, text);
+        this.#scene.fail("P2", this.#scene.world.byId(row.origin) ?? null, text, "refusals");
       }
     }
   }
@@ -151,7 +151,7 @@ export class OrdersJudge implements Judge {
     if (revoked?.type !== "revoked" || !isFirst) return;
     const hasHeard = known.every((list) => list.counting("revoke").some(({ body }) => body.mint === mint));
     if (revoked.invite.mode === "key-bound" && !hasHeard) this.#scene.excuse("invite-revocation-unheard");
-    else this.#scene.fail("P6", to, "has joined by an invite whose revocation was confirmed");
+    else this.#scene.fail("P6", to, "has joined by an invite whose revocation was confirmed", "withdrawals");
   }
 
   #look({ to, request }: SentRequest): Sight[] {
@@ -222,7 +222,7 @@ export class OrdersJudge implements Judge {
       // The dry run of an order for another bolt does not ask that bolt.
       const isAccepted = answer.type !== "refused" && !(isDryRun(request) && request.type === "reassign");
       if (isBarred && isAccepted)
-        this.#scene.fail(promiseOf(request, code), to, `accepts ${request.type} in spite of ${code}`);
+        this.#scene.fail(promiseOf(request, code), to, `accepts ${request.type} in spite of ${code}`, "withdrawals");
       if (!isBarred && answer.type === "refused" && answer.refusal.code === code)
         this.#scene.fail(promiseOf(request, code), to, `refuses ${request.type} with ${code}, which is not true`);
     }

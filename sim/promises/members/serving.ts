@@ -28,12 +28,12 @@ export function servingJudge(scene: Scene, sights: Sights, placements: Placement
       // A check-in with a receipt is answered after a write, and may have been decided long before.
       const isServed = (reply.type === "same" || reply.type === "policy") && request.type === "check-in";
       if (isServed && request.receipt === null && out.includes(by) && isOutside(by))
-        scene.fail("P2", by, `serves ${hostname}, although it knows that it is out of the spanner`);
+        scene.fail("P2", by, `serves ${hostname}, although it knows that it is out of the spanner`, "authority");
       if (by.config.policyAccept === null) return;
       const named = boltsIn(reply);
       const sight = named.length === 0 ? null : sights.of(by);
       if (sight !== null && named.some((bolt) => rejects(sight, bolt)))
-        scene.fail("P2", by, `leads ${hostname} to a bolt whose policy it does not accept`);
+        scene.fail("P2", by, `leads ${hostname} to a bolt whose policy it does not accept`, "authority");
     },
     audit({ members, quietUs }) {
       for (const server of sights.isSmallWorld() ? members : []) {

@@ -59,7 +59,7 @@ export class PausedBolts implements Judge {
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
     if (request.type !== "check-in" || (reply.type !== "same" && reply.type !== "policy")) return;
     const { hostname, fingerprint, holds = [] } = request;
-    const fail = (text: string): void => this.#scene.fail("P2", by, text);
+    const fail = (text: string): void => this.#scene.fail("P2", by, text, "orders");
     const told = reply.pauses?.pauses ?? [];
     const binding = this.#orders.binding(by, { id: envoy.id, hostname });
     for (const { pause } of binding) {

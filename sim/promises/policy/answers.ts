@@ -64,7 +64,7 @@ export class Answers implements Judge {
       const versions = answer?.type === "policy-history" ? answer.versions : [];
       const served = server.status()?.policy ?? null;
       if (!served?.row || !isWhole || server.config.policyAccept !== null || publications.hasAuthors()) continue;
-      const fail = (text: string): void => this.#scene.fail("P2", server, `its history ${text}`);
+      const fail = (text: string): void => this.#scene.fail("P2", server, `its history ${text}`, "records");
       // I17 judges whether the live version may be missing.
       const live = versions.find(({ isLive }) => isLive);
       if (live?.tree !== served.tree && live?.isMissing !== true) fail("does not call the served version live");

@@ -105,7 +105,7 @@ export class Errands implements Judge {
       acceptsFrom(by, sent.to) &&
       isCatalogOf(reply.catalog && { bytes: reply.catalog }, resourcesFor(policy, on.hostname));
     if (!this.#trials.some(isGiven))
-      this.#scene.fail("P3", by, `gives ${envoy.hostname} a dry run that nobody may order`);
+      this.#scene.fail("P3", by, `gives ${envoy.hostname} a dry run that nobody may order`, "authority");
     const list = envoy.authors?.trust.list;
     if (list !== undefined) this.#jobs.set(question.job, { given: reply, list });
   }
@@ -125,7 +125,12 @@ export class Errands implements Judge {
       "do" in event ? event.do === "pin-authors" : event.fault === "agent-old-image",
     );
     if (release === null || !authors.carriesEnough(release, "vigo-dry-run", list) || (used.has(id) && !isForgotten))
-      this.#scene.fail("P3", null, `${envoy.hostname} makes a dry run that its authors have not signed for this use`);
+      this.#scene.fail(
+        "P3",
+        null,
+        `${envoy.hostname} makes a dry run that its authors have not signed for this use`,
+        "authority",
+      );
     this.#usedReleases.set(envoy, used.add(id));
   }
 
@@ -163,7 +168,12 @@ export class Errands implements Judge {
       : publications.all.flatMap(({ tree }) => tree ?? []);
     const mayBeRenamed = hasSteps(this.#scene.history, "rename", "rename-with", "enrol-again");
     if (!mayBeRenamed && !trees.some((tree) => names(publications.contentOf(tree))))
-      this.#scene.fail("P3", by, `gives ${request.hostname} a file that version ${served?.version} does not give it`);
+      this.#scene.fail(
+        "P3",
+        by,
+        `gives ${request.hostname} a file that version ${served?.version} does not give it`,
+        "authority",
+      );
   }
 
   /** With `sync: one`, a publish is confirmed only when the standby has its files. */

@@ -46,13 +46,18 @@ export class Folders implements Judge {
     if (live === undefined || other !== undefined) return;
     const withdrawn = this.#withdrawnBy(live, others, to).find((one) => this.#saysOf(one.tree) === this.#saysOf(tree));
     if (withdrawn !== undefined)
-      this.#scene.fail("P2", to, `publishes again what a rollback has withdrawn, ${described([withdrawn])}`);
+      this.#scene.fail(
+        "P2",
+        to,
+        `publishes again what a rollback has withdrawn, ${described([withdrawn])}`,
+        "versions",
+      );
     // The folder may also be the same as a version that is on its way to this bolt, or a rollback may be.
     const mayCome = others.filter((one) => !live.follows.has(one));
     if (mayCome.some((one) => one.tree === tree || one.answer === null || one.answer.rollback !== undefined)) return;
     if (served.row === null || publications.mayBeCut(live) || this.#hasTakenCopyBack(to)) return;
     if (this.#lastFilledUs(to, sent) < live.sent.sentUs)
-      this.#scene.fail("P2", to, `undoes version ${served.version}, which its folder lacks`);
+      this.#scene.fail("P2", to, `undoes version ${served.version}, which its folder lacks`, "versions");
   }
 
   /** The withdrawn versions of this server whose text no later version has. */

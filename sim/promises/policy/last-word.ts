@@ -38,7 +38,7 @@ export class LastWord implements Judge {
     if (request.type === "config-rollback") this.#judgeRollback(to, request.version, request.push ?? true, answer);
     else if (request.type === "rollout-abort") this.#judgeRollback(to, `${answer.rollback?.to}`, true, answer);
     else if (answer.tree !== policyDigest(bytesOf(request)) && !this.#publications.hasAuthors())
-      this.#scene.fail("P2", to, "confirms other bytes than were published");
+      this.#scene.fail("P2", to, "confirms other bytes than were published", "orders");
     if (answer.isNew && !request.dryRun && !("sent" in request && request.sent === "proposal")) this.#see(to, answer);
   }
 
@@ -52,7 +52,12 @@ export class LastWord implements Judge {
       this.#lastSeen.set(server, key);
       this.#see(server, served);
       if (this.#publications.behind(served).length === 0)
-        this.#scene.fail("P1", server, `serves a version ${served.version} that was refused, or never published`);
+        this.#scene.fail(
+          "P1",
+          server,
+          `serves a version ${served.version} that was refused, or never published`,
+          "orders",
+        );
     }
   }
 
@@ -121,7 +126,12 @@ export class LastWord implements Judge {
     const publications = this.#publications;
     const live = served === null ? [] : publications.behind(served);
     if (live.some(({ sent }) => !acceptsFrom(server, sent.to)) && live.length === 1 && served?.row !== null)
-      this.#scene.fail("P3", server, `serves ${described(live)}, although policy.accept does not name that bolt`);
+      this.#scene.fail(
+        "P3",
+        server,
+        `serves ${described(live)}, although policy.accept does not name that bolt`,
+        "authority",
+      );
     for (const sighting of this.#sightings) {
       const isHeld = sighting.server === server || (peers.includes(sighting.server) && sighting.served.row !== null);
       if (!isHeld || sighting.genesis !== server.genesis() || this.#mayBeLost(sighting)) continue;
@@ -129,7 +139,12 @@ export class LastWord implements Judge {
       if (owed.length === 0 || !owed.every((one) => this.#isOwed(one, server))) continue;
       if (this.#mayDistrust(server, served, sighting.served)) continue;
       if (served === null || publications.replace(owed, live))
-        return this.#scene.fail("P2", server, `ends with ${described(live)}, which ${described(owed)} had replaced`);
+        return this.#scene.fail(
+          "P2",
+          server,
+          `ends with ${described(live)}, which ${described(owed)} had replaced`,
+          "versions",
+        );
     }
   }
 
@@ -165,7 +180,12 @@ export class LastWord implements Judge {
     const isKnown = (one: Publication): boolean =>
       one.tree === served.tree || lives.every((live) => one === live || live.follows.has(one));
     if (warns && publications.all.every(isKnown))
-      return this.#scene.fail("P2", server, `warns of a conflict, although ${described(lives)} knew all others`);
+      return this.#scene.fail(
+        "P2",
+        server,
+        `warns of a conflict, although ${described(lives)} knew all others`,
+        "records",
+      );
     // Such a twin with a higher number may have known the rival, and then stands for it.
     const isLaterTwin = ({ tree, answer }: Publication): boolean =>
       (tree ?? served.tree) === served.tree && (answer?.version ?? Infinity) > served.version;

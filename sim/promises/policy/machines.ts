@@ -104,7 +104,8 @@ export class Machines implements Judge {
     const { catalog, version } = reply;
     const served = this.#publications.givenBy(by, reply);
     if (served === null) {
-      if (version !== rollout?.base) this.#scene.fail("P3", by, `gives version ${version}, neither base nor candidate`);
+      if (version !== rollout?.base)
+        this.#scene.fail("P3", by, `gives version ${version}, neither base nor candidate`, "authority");
       return void watched.offers.delete(catalog?.fingerprint ?? "");
     }
 
@@ -120,7 +121,12 @@ export class Machines implements Judge {
     if (version !== served.version)
       this.#scene.fail("P3", by, `calls its version ${served.version} version ${version}`);
     else if (content !== null && !isCatalogOf(catalog, resourcesFor(content, request.hostname)))
-      this.#scene.fail("P3", by, `gives ${request.hostname} another catalog than version ${version} has for it`);
+      this.#scene.fail(
+        "P3",
+        by,
+        `gives ${request.hostname} another catalog than version ${version} has for it`,
+        "versions",
+      );
   }
 
   onRun(envoy: SimEnvoy, { fingerprint, error, outcomes }: AppliedRun): void {
@@ -174,7 +180,8 @@ export class Machines implements Judge {
     if (open.length === 0 || fingerprintFor(content, hostname) !== envoy.machine.fingerprint) return;
     const wanted = new Set(appliedOn(content, hostname, envoy.machine.facts).map(resourceId));
     const touched = outcomes.find(({ id }) => open.includes(id) && !wanted.has(id));
-    if (touched !== undefined) this.#scene.fail("P3", null, `${hostname} applies ${touched.id} against its condition`);
+    if (touched !== undefined)
+      this.#scene.fail("P3", null, `${hostname} applies ${touched.id} against its condition`, "authority");
   }
 
   /** A server that has founded a spanner makes the version of its machines one of that spanner, unless it has lost it. */
@@ -196,7 +203,12 @@ export class Machines implements Judge {
     if (from.spanner !== to.spanner && to.by.build.isEarlier && publications.contentOf(from.served.tree)?.plan)
       return this.#scene.excuse("downgraded-server-founds");
     const promise = [from, to].some(({ served }) => publications.contentOf(served.tree)?.plan) ? "R4" : "P3";
-    this.#scene.fail(promise, to.by, `${envoy.hostname} goes back from ${described(had)} to ${described(gets)}`);
+    this.#scene.fail(
+      promise,
+      to.by,
+      `${envoy.hostname} goes back from ${described(had)} to ${described(gets)}`,
+      "versions",
+    );
   }
 
   /** No machine is handed to a bolt that serves an older policy than its own bolt did when the move was ordered. */
@@ -219,7 +231,12 @@ export class Machines implements Judge {
     // Any server that runs with the target's key may have taken the offer.
     const copies = world.processes.filter((one) => one.id === owner && one.isUp());
     if ([target, ...copies].every(isOlder) && !had.some((one) => publications.mayBeVoid(one)))
-      this.#scene.fail("P3", by, `hands ${envoy.hostname} to ${target.name}, which serves an older version`);
+      this.#scene.fail(
+        "P3",
+        by,
+        `hands ${envoy.hostname} to ${target.name}, which serves an older version`,
+        "versions",
+      );
   }
 
   /** A machine ends its run of a version that a rollback has withdrawn, so it has to be told of that version. */
@@ -238,6 +255,7 @@ export class Machines implements Judge {
           "P2",
           by,
           `${isTold ? "tells" : "does not tell"} machines that version ${version} is withdrawn`,
+          "records",
         );
     }
   }

@@ -99,7 +99,7 @@ export class Pushes implements Judge {
     const isFirst = envoys.length <= machinesMax && this.#ran.get(envoy)?.life !== life;
     if (trigger === "push" || isFirst) this.#ran.set(envoy, { atUs: loop.nowUs, life });
     if (trigger === "push" && !this.#orders.some(({ sent }) => outcomeOf(sent) !== "refused"))
-      this.#scene.fail("P1", null, `${envoy.hostname} runs for a push that was refused or a dry run`);
+      this.#scene.fail("P1", null, `${envoy.hostname} runs for a push that was refused or a dry run`, "orders");
   }
 
   onAgent(envoy: SimEnvoy, _act: AgentAct, message?: AgentRequest | AgentReply): void {

@@ -57,7 +57,7 @@ export class Signatures implements Judge {
     const { request, to } = sent;
     const before = this.#stateOf(this.#publications.servedBefore.get(sent) ?? null);
     const isOn = (before?.release ?? null) !== null && !this.#isReset(to);
-    const fail = (text: string): void => this.#scene.fail("P3", to, text);
+    const fail = (text: string): void => this.#scene.fail("P3", to, text, "authority");
     // A bolt knows of a version a moment before it serves it, so any list that was sent may count already.
     const mayBeOff = [...this.#authors.lists.values()].some(({ need }) => need === 0);
     if (answer.type === "authors" && isOn && !answer.isOn && !mayBeOff) return fail("says that authors are off");
@@ -94,7 +94,7 @@ export class Signatures implements Judge {
     const { trust, ran } = watched;
     watched.ran = null;
     if (trust === null || !this.#isOn(trust) || held?.catalog?.fingerprint !== run.fingerprint) return;
-    const fail = (text: string): void => this.#scene.fail("P3", null, `${envoy.hostname} ${text}`);
+    const fail = (text: string): void => this.#scene.fail("P3", null, `${envoy.hostname} ${text}`, "authority");
     watched.ran = { held: watched.heldAtStart ?? held, life: envoy.life(), startedMs: run.startedMs };
     if (ran?.held === held && ran.life === envoy.life()) {
       if (1_000 * (run.startedMs - ran.startedMs + 1) < signedPauseUs) fail("runs a signed catalog again at once");
@@ -149,7 +149,7 @@ export class Signatures implements Judge {
     watched.trust = trust;
     if (trust === before || before === null || !this.#isOn(before)) return;
     const authors = this.#authors;
-    const fail = (text: string): void => this.#scene.fail("P3", null, `${envoy.hostname} ${text}`);
+    const fail = (text: string): void => this.#scene.fail("P3", null, `${envoy.hostname} ${text}`, "authority");
     if (trust?.list === before.list) return trust.number < before.number ? fail("takes an older release") : undefined;
     // Once authors are off, a machine takes any list.
     const ends = [...authors.lists.values()].filter(({ need, hash }) => need === 0 || hash === trust?.list);
@@ -166,15 +166,17 @@ export class Signatures implements Judge {
     if (state !== null && state === before?.state) return;
     if (state === null) this.#served.delete(server);
     else this.#served.set(server, { state, atUs: world.loop.nowUs });
-    if (state?.isWhole === false) return this.#scene.fail("P3", server, "serves a version that lacks signatures");
+    if (state?.isWhole === false)
+      return this.#scene.fail("P3", server, "serves a version that lacks signatures", "authority");
     if (!before?.state.release || this.#isReset(server)) return;
     if (history.hasRewoundSince(before.atUs - 1_000_000, [server])) return;
     const isOff = [...this.#authors.lists.values()].some(
       (list) => list.need === 0 && this.#authors.descends(list, before.state.list.hash),
     );
     const follows = state !== null && this.#authors.descends(state.list, before.state.list.hash);
-    if (state !== null && this.#isOlder(state, before.state)) this.#scene.fail("P3", server, "serves an older release");
-    else if (!follows && !isOff) this.#scene.fail("P3", server, "serves what its authors have not signed");
+    if (state !== null && this.#isOlder(state, before.state))
+      this.#scene.fail("P3", server, "serves an older release", "authority");
+    else if (!follows && !isOff) this.#scene.fail("P3", server, "serves what its authors have not signed", "authority");
   }
 
   #isOlder(one: SignedState, than: SignedState): boolean {

@@ -5,6 +5,7 @@ import { drifts, statuses } from "../../../src/core/fleet-model/run-codec.ts";
 import { compareText } from "../../../src/core/kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
 import { envoyPageMax, type EnvoyFilter, type EnvoyReport, type EnvoySort } from "../../../src/core/protocol/envoys.ts";
+import type { Concern } from "../../invariants/violation.ts";
 import type { SimProcess } from "../../world/process.ts";
 import {
   factsOf,
@@ -186,7 +187,8 @@ function valueOf(sort: EnvoySort, facts: Facts, lastRunMs: number | undefined): 
 
 function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"envoys", "envoys">>, view: View): void {
   const { filter, sort, descending, offset, limit } = walk[0].request;
-  const fail = (text: string): void => evidence.scene.fail("P5", view.server, `a list of envoys ${text}`);
+  const fail = (text: string, concern?: Concern): void =>
+    evidence.scene.fail("P5", view.server, `a list of envoys ${text}`, concern);
   const compare = (a: Place, b: Place): number =>
     (descending ? -1 : 1) * (a.value - b.value || compareText(a.hostname, b.hostname) || compareText(a.envoy, b.envoy));
   const placeOf = (standing: Standing): Place | null => {
@@ -217,7 +219,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"envoys", "envoys">>
     const isBeforeEnd = last === null || (last !== undefined && compare(place, last) <= 0);
     const isDue = isAfterStart && isBeforeEnd && fitsFilter(filter, factsIn(view, standing)) === true;
     if (times === 0 && isDue && !isOutranked(standing) && !mayBeRemoved(evidence, machine, view))
-      fail(`lacks ${place.hostname}`);
+      fail(`lacks ${place.hostname}`, "completeness");
   }
   if (isPlain && (offset ?? 0) === 0 && last === null) judgeMoving(evidence, walk, view, listed);
   if (offset === null) return;

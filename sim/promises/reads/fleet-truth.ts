@@ -7,7 +7,7 @@ import type { Reachability } from "../../../src/core/fleet-model/fleet-row.ts";
 import { isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun, Drift, EnvoyStatus, Run } from "../../../src/core/fleet-model/run.ts";
 import type { EnvoyFilter, EnvoyReport } from "../../../src/core/protocol/envoys.ts";
-import { mixesReleases } from "../../scenario/releases.ts";
+import { earlierReleaseOf } from "../../scenario/releases.ts";
 import { epochMs } from "../../world/clock.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
@@ -204,7 +204,7 @@ function hasSpread({ scene, weather }: Evidence, { to, sentUs, answeredUs }: Sen
   const isAmongAll = scene.world.processes.every((one) => (one.genesis() ?? status?.genesis) === status?.genesis);
   const hadTime = (answeredUs ?? Infinity) + 8 * weather.heartbeatUs < atUs;
   const isCalm = weather.isCalm({ fromUs: atUs, toUs: Infinity });
-  return isKept && isAmongAll && hadTime && isCalm && !mixesReleases(scene.scenario);
+  return isKept && isAmongAll && hadTime && isCalm && earlierReleaseOf(scene.scenario) !== "ab8d57b0";
 }
 
 /** The orders that have taken the machine out by the end of the span, or may have. */

@@ -32,12 +32,16 @@ export function readJudges(scene: Scene): Judge[] {
   const outages = new Outages();
   const journals = new JournalJudge(scene);
   const readings: Reading[] = [];
+  /** Those from a time in which releases were mixed. */
+  const mixed: Reading[] = [];
   /** The cursors of pages at which a bolt was silent. The next page does not wait for it, however late it is read. */
   const afterSilence = new Set<string | null>();
   const open = new Map<SentRequest, (answer: AdminAnswer) => void>();
 
   const begin = (server: SimProcess, request: AdminRequest): ((answer: AdminAnswer) => void) => {
     journals.onRequest(request);
+    const isUnmixed =
+      world.installer === null || scene.judges("P5 an answer while releases are mixed", !world.installer.isMixed());
     const end = beginReading(scene, outages, server, request);
     return (answer) => {
       const skips = "cursor" in request && afterSilence.has(request.cursor);
@@ -49,7 +53,7 @@ export function readJudges(scene: Scene): Judge[] {
       )
         afterSilence.add(answer.next);
       const reading = end(answer);
-      readings.push(skips ? { ...reading, areAllThere: false } : reading);
+      (isUnmixed ? readings : mixed).push(skips ? { ...reading, areAllThere: false } : reading);
     };
   };
 
@@ -79,6 +83,12 @@ export function readJudges(scene: Scene): Judge[] {
     judgeRunReadings(evidence, readings);
     judgeFailureReadings(evidence, readings);
     journals.judge(evidence, readings);
+    if (mixed.length === 0) return;
+    const fail: Scene["fail"] = (promise, blamed, text, concern) => {
+      if (concern === "completeness") scene.fail(promise, blamed, text, concern);
+    };
+    for (const judge of [judgeEnvoyReadings, judgeRunReadings])
+      judge({ ...evidence, scene: { ...scene, fail } }, mixed);
   };
 
   return [

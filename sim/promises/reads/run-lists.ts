@@ -187,7 +187,12 @@ export function judgeRunSources(evidence: Evidence, reading: Sourced, envoy: str
   judgeSources(evidence, "P4", withoutLosses(evidence, reading, hasGaps));
   const orders = scene.history.requests.filter(({ sentUs }) => sentUs <= toUs);
   if (answer.complete && !mayHaveDeadBolt(evidence, reading) && answer.bolts.some(({ source }) => source === "cache"))
-    scene.fail("P4", server, "calls runs complete that come from the copy of a bolt that may have more");
+    scene.fail(
+      "P4",
+      server,
+      "calls runs complete that come from the copy of a bolt that may have more",
+      "completeness",
+    );
   // A copy is not searched for the beginning of a key.
   if (/^[0-9a-f]{10,63}$/u.test(envoy ?? "")) return;
   const isPromoted = orders.some(({ to, request, answer: given, answeredUs }) => {

@@ -1,6 +1,7 @@
 /** P5: an answer names every bolt with its true source, and calls itself complete exactly when it is. */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { EnvoyReport, EnvoySource, ReadPreference } from "../../../src/core/protocol/envoys.ts";
+import type { Concern } from "../../invariants/violation.ts";
 import type { PromiseId } from "../judge.ts";
 import type { Evidence } from "./fleet-truth.ts";
 import type { Reading } from "./readings.ts";
@@ -26,19 +27,22 @@ export function judgeSources(
   mayLackOthers = false,
 ): void {
   const { server, request, answer, members, silent } = reading;
-  const fail = (text: string): void => scene.fail(promise, server, `an answer to ${request.type} ${text}`);
+  const fail = (text: string, concern?: Concern): void =>
+    scene.fail(promise, server, `an answer to ${request.type} ${text}`, concern);
   const named = answer.bolts.map(({ bolt }) => bolt);
   const only = request.bolt ?? null;
   const isOfNow = (request.at ?? null) === null;
   if (new Set(named).size < named.length) fail("names a bolt twice");
-  if (only === null && isOfNow && members.some((bolt) => !named.includes(bolt))) fail("leaves out a bolt in silence");
+  if (only === null && isOfNow && members.some((bolt) => !named.includes(bolt)))
+    fail("leaves out a bolt in silence", "completeness");
   if (only !== null && answer.bolts.some(({ bolt, name }) => name !== only && !bolt.startsWith(only)))
     fail("has a bolt that was not asked for");
   for (const { bolt, source, ageMs, isFinal } of answer.bolts) {
     if (isFinal === true && members.includes(bolt)) fail("takes the copy of a member for final");
     if (source === "live" && silent.includes(bolt) && !weather.hasTwin(bolt)) fail("calls a silent bolt live");
     if ((source === "missing") !== (ageMs === null)) fail("gives an age without rows, or rows without an age");
-    if (source === "missing" && answer.complete && members.includes(bolt)) fail("lacks a bolt, and says complete");
+    if (source === "missing" && answer.complete && members.includes(bolt))
+      fail("lacks a bolt, and says complete", "completeness");
   }
   if (!answer.complete && !mayLackOthers && answer.bolts.every(({ source }) => source === "live"))
     fail("is all live, and says partial");
@@ -50,7 +54,8 @@ export function judgeSources(
 export function judgeCopies({ scene, weather }: Evidence, reading: Sourced, wanted: ReadPreference): void {
   const { server, request, answer } = reading;
   if ((request.at ?? null) !== null) return;
-  const fail = (text: string): void => scene.fail("P5", server, `an answer to ${request.type} ${text}`);
+  const fail = (text: string, concern?: Concern): void =>
+    scene.fail("P5", server, `an answer to ${request.type} ${text}`, concern);
   const agesMs = answer.bolts.flatMap(({ source, ageMs, isFinal }) =>
     source === "cache" && !isFinal ? (ageMs ?? 0) : [],
   );
@@ -63,7 +68,8 @@ export function judgeCopies({ scene, weather }: Evidence, reading: Sourced, want
     wanted.maxAgeMs ?? (wanted.source === "fanout" ? -1 : Infinity),
     wanted.fresh ? staleMs : Infinity,
   );
-  if (answer.complete && oldestMs > mostMs) fail("rests on an older copy than was allowed, and says complete");
+  if (answer.complete && oldestMs > mostMs)
+    fail("rests on an older copy than was allowed, and says complete", "completeness");
   const isAnyAge = wanted.source !== "fanout" && wanted.maxAgeMs === null && !wanted.fresh;
   if (!answer.complete && isAnyAge && answer.bolts.every(({ source }) => source !== "missing"))
     fail("has all that was asked for, and says partial");

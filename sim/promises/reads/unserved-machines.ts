@@ -149,6 +149,6 @@ function judgeLeft(
     const [first] = other.stays;
     const isLater = other.knownUs > stay.toUs + spreadHeartbeats * stay.server.config.tier1Us;
     if (other !== machine && first?.hostname === hostname && isLater && witnesses.includes(first.server))
-      scene.fail("P6", first.server, `gives ${hostname} to a second key while nobody serves the first`);
+      scene.fail("P6", first.server, `gives ${hostname} to a second key while nobody serves the first`, "hostnames");
   }
 }

@@ -241,7 +241,12 @@ export class Guards implements Judge {
       return spell.before?.ids.has(id) === false && kind !== undefined && !withoutInverse.has(kind);
     });
     if (left !== undefined && this.#isGuarded(course, spell))
-      this.#scene.fail("P3", null, `${course.hostname} keeps the ${left} of ${spell.rollout.name}, which it has left`);
+      this.#scene.fail(
+        "P3",
+        null,
+        `${course.hostname} keeps the ${left} of ${spell.rollout.name}, which it has left`,
+        "records",
+      );
   }
 
   /** A bolt of the machine's list that has run at the same address since that moment, with no fault in between. */

@@ -9,6 +9,7 @@ import { errorOf } from "../../../src/core/kernel/errors/catalog.ts";
 import { receivedCode, type Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
+import type { Concern } from "../../invariants/violation.ts";
 import { dryRunOf, orderIn } from "../../world/orders.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
@@ -178,13 +179,13 @@ export class NoChange implements Judge {
   #judgeChange(order: Order): void {
     const { sent, changed } = order;
     if (changed === null) return;
-    if (isDryRun(sent.request)) this.#fail(order, `was a dry run, and led to ${changed}`);
+    if (isDryRun(sent.request)) this.#fail(order, `was a dry run, and led to ${changed}`, "orders");
     else if (sent.answer?.type === "refused" && outcomeOf(sent) === "refused")
-      this.#fail(order, `was refused with ${sent.answer.refusal.code}, and led to ${changed}`);
+      this.#fail(order, `was refused with ${sent.answer.refusal.code}, and led to ${changed}`, "refusals");
   }
 
-  #fail({ sent }: Order, text: string): void {
-    this.#scene.fail("P1", sent.to, `the order ${sent.request.type} of ${sent.sentUs / 1e6}s ${text}`);
+  #fail({ sent }: Order, text: string, concern?: Concern): void {
+    this.#scene.fail("P1", sent.to, `the order ${sent.request.type} of ${sent.sentUs / 1e6}s ${text}`, concern);
   }
 }
 

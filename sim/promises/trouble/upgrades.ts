@@ -202,7 +202,12 @@ export class Upgrades implements Judge {
     const needed = [`list ${trust.list}`, `machines ${envoy.saved?.receipt.message.hostname}`, `program ${digest}`];
     const isSigned = list !== undefined && text !== null && authors.carriesEnough(text, "vigo-upgrade", list);
     if (!isSigned || !needed.every((line) => lines.includes(line)))
-      this.#scene.fail("P3", null, `${envoy.hostname} takes a program that its authors have not signed for it`);
+      this.#scene.fail(
+        "P3",
+        null,
+        `${envoy.hostname} takes a program that its authors have not signed for it`,
+        "authority",
+      );
   }
 
   #judgeAnswer(asked: SimProcess, { bolt, order }: UpgradeRequest, answer: AdminAnswer, sentUs: number): void {

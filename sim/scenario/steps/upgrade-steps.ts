@@ -6,7 +6,7 @@ import { sha256Hex } from "../../../src/core/kernel/digest.ts";
 import { after, type Micros } from "../../../src/core/kernel/time.ts";
 import { parseHostname } from "../../../src/core/pattern/hostname.ts";
 import type { Signing } from "../../../src/core/policy/signing.ts";
-import { earlierRelease, type ReleaseName } from "../../world/release-names.ts";
+import { earlierField, oldestRelease, type ReleaseName } from "../../world/release-names.ts";
 import { AgentInstallation, archiveOf, upgradeFates } from "../../world/agent-upgrade.ts";
 import { authorsOf } from "../../world/authors.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -58,9 +58,7 @@ export const upgradeSteps = [
     play: (step, simulator) => {
       for (const machine of simulator.machines(step.envoys)) {
         machine.installation = new AgentInstallation(step.version, step.upgrade, step.trial);
-        if (!machine.isUp()) continue;
-        machine.crash();
-        machine.start();
+        restartIfUp(machine);
       }
     },
   }),
@@ -69,6 +67,7 @@ export const upgradeSteps = [
       "Servers and agents of an earlier release get the current build. With `on`, an operator orders the upgrade of each of these agents instead, all at once.",
     fields: {
       ...installing,
+      all: z.boolean().optional().describe("All servers and agents at once, and the machines that enroll later."),
       on: on.optional(),
       bolt: name("The bolt that is to upgrade them; the owner of each unless given.").optional(),
       named: z.string().max(253).optional().describe("The hostname in the order; that of each unless given."),
@@ -91,10 +90,10 @@ export const upgradeSteps = [
     },
   }),
   simulatedStep("downgrade", {
-    about: `Servers and agents go back to the release ${earlierRelease}, on the same data.`,
-    fields: installing,
+    about: "Servers and agents go back to an earlier release, on the same data.",
+    fields: { ...installing, release: earlierField.optional().describe(`The release; ${oldestRelease} unless given.`) },
     notReal,
-    play: (step, simulator) => install(earlierRelease, step, simulator),
+    play: (step, simulator) => install(step.release ?? oldestRelease, step, simulator),
   }),
   simulatedStep("list-upgrades", {
     about: "Somebody asks how the upgrades of a bolt's agents have gone.",
@@ -105,13 +104,19 @@ export const upgradeSteps = [
   }),
 ] as const;
 
-type Installing = z.output<z.ZodObject<typeof installing>> & { readonly at: Micros; readonly dry_run?: unknown };
+type Installing = z.output<z.ZodObject<typeof installing>> & {
+  readonly at: Micros;
+  readonly all?: boolean | undefined;
+  readonly dry_run?: unknown;
+};
 
 /** Those that have the release already are left alone, and those that are down stay so. */
 function install(release: ReleaseName, step: Installing, simulator: Simulator): void {
   if (step.dry_run === true) return;
-  const { at, bolts = [], envoys, takes } = step;
+  const { at, all = false, takes } = step;
+  const { bolts = [], envoys } = all ? { bolts: simulator.world.processes.map((one) => one.name), envoys: "*" } : step;
   const installer = required(simulator.world.installer, "a step changes a release in a run that mixes none");
+  if (all) installer.upgradeNewcomers();
   for (const bolt of bolts) {
     const server = simulator.server(bolt);
     if (installer.installServer(server, release) && server.isUp())
@@ -121,6 +126,16 @@ function install(release: ReleaseName, step: Installing, simulator: Simulator): 
     if (installer.installAgent(machine, release) && machine.isUp())
       simulator.cause({ at, fault: "agent-restart", envoys: machine.hostname });
   }
+  // No pattern finds a machine whose hostname a later one has too.
+  for (const machine of all ? simulator.world.envoys : []) {
+    if (installer.installAgent(machine, release)) restartIfUp(machine);
+  }
+}
+
+function restartIfUp(machine: SimEnvoy): void {
+  if (!machine.isUp()) return;
+  machine.crash();
+  machine.start();
 }
 
 /** Undefined for a machine without authors. */

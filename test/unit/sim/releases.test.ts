@@ -1,11 +1,10 @@
-/** Mixed releases, as far as they need no git history: what a scenario may say, and what is excused. */
+/** Mixed releases, as far as they need no git history: what a scenario may say, and what is judged. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { whyUnavailable } from "../../../sim/releases/bundle.ts";
-import { findExcuse, type Circumstances } from "../../../sim/releases/earlier-excuse.ts";
-import { knownFaults } from "../../../sim/releases/known-faults.ts";
 import { requestOfThen } from "../../../sim/releases/orders.ts";
+import { isAboutSafety, limitationFor } from "../../../sim/releases/safety.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
 import { listRequest } from "../../../sim/scenario/steps/operator.ts";
 import { allEnvoys } from "../../../src/core/protocol/envoys.ts";
@@ -17,6 +16,9 @@ test.each([
   ["bolts: {count: 2, release: 91571c5}", "do: found, on: b1", "ab8d57b0"],
   ["bolts: {count: 2}", "do: upgrade, bolts: b1", "Nothing runs an earlier release"],
   [mixed, "do: downgrade", "needs bolts or envoys"],
+  ["bolts: {count: 2, release: 0.2.0}", "do: downgrade, bolts: b1", "Say release: 0.2.0 here too"],
+  [mixed, "do: downgrade, bolts: b1, release: current", "0.2.0"],
+  [mixed, "do: upgrade, all: true, bolts: b1", "Leave out"],
   [mixed, "do: upgrade, bolt: b1", "give bolts"],
   [mixed, "do: upgrade, on: b1, bolts: b2", "give only bolts"],
   [mixed, "do: downgrade, bolts: b3", "no bolt of this name"],
@@ -28,18 +30,29 @@ test.each([
 
 test("without a checkout, or without its history, the refusal says what to do", () => {
   const folder = tempFolder();
-  expect(whyUnavailable(folder)?.next).toContain("clone the repository, run npm ci");
+  expect(whyUnavailable("0.2.0", folder)?.next).toContain("clone the repository, run npm ci");
   for (const path of ["src/core", "node_modules/esbuild"]) mkdirSync(join(folder, path), { recursive: true });
-  expect(whyUnavailable(folder)?.next).toContain("git fetch --unshallow");
+  expect(whyUnavailable("0.2.0", folder)?.next).toContain("git fetch --unshallow");
 });
 
-test("a fault of the earlier release excuses only its own violation, of its own culprit, after its own cause", () => {
-  const found = "I1 web1.example.com is served by nobody";
-  const seen: Circumstances = { culprits: ["some bolt", "its owner"], happened: () => ["wipe", "wipe there"] };
-  expect(findExcuse(knownFaults, found, seen)?.name).toContain("a lost disk loses machines");
-  expect(findExcuse(knownFaults, "I1 web1.example.com is served by b1, b2", seen)).toBeNull();
-  expect(findExcuse(knownFaults, found, { ...seen, culprits: ["some bolt"] })).toBeNull();
-  expect(findExcuse(knownFaults, found, { ...seen, happened: () => ["wipe"] })).toBeNull();
+test("safety is told from the rest by the oracle and the concern of a finding", () => {
+  for (const oracle of ["I3", "R1", "expect", "storage", "a user's own"])
+    expect(isAboutSafety(oracle, undefined)).toBe(true);
+  expect(([undefined, "records", "orders"] as const).map((one) => isAboutSafety("P2", one))).toEqual([
+    false,
+    false,
+    true,
+  ]);
+});
+
+test("a limitation of ab8d57b0 needs that release, and covers only its own concern", () => {
+  const history = { requests: [], events: [] };
+  const both = { onServer: true, onAgent: true };
+  expect(limitationFor("P6", "withdrawals", both, history)).toBe("old-bolt-readmits");
+  expect(limitationFor("P6", "withdrawals", { ...both, onServer: false }, history)).toBeNull();
+  expect(limitationFor("P3", "versions", { onServer: false, onAgent: false }, history)).toBeNull();
+  for (const concern of ["authority", "orders", "departures", "completeness"] as const)
+    expect(limitationFor("P4", concern, both, history)).toBeNull();
 });
 
 test("a bolt of the earlier release is not given an option that it would overlook", () => {
