@@ -4,6 +4,8 @@
  * expect a settled spanner.
  */
 import { required } from "../../src/core/kernel/assert.ts";
+import { toBase64 } from "../../src/core/kernel/base64.ts";
+import { fromHex } from "../../src/core/kernel/hex.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
@@ -543,7 +545,7 @@ function isUndoneBy(roster: Roster, witness: SimProcess, row: RowId): boolean {
 /** The forms of secret bytes in a text: hex, and base64 of either alphabet at each of its three alignments. */
 function secretForms(hex: string): string[] {
   const aligned = [0, 1, 2].map((offset) => {
-    const text = Buffer.from("00".repeat(offset) + hex, "hex").toString("base64");
+    const text = toBase64(fromHex("00".repeat(offset) + hex));
     return text.slice(offset === 0 ? 0 : 4, -4);
   });
   return [hex, hex.toUpperCase(), ...aligned, ...aligned.map((text) => text.replaceAll("+", "-").replaceAll("/", "_"))];

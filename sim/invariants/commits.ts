@@ -3,13 +3,13 @@
  * commits form a tree, because restoring the disk begins a new branch. Ancestry is taken from the disks, not from
  * digests or timelines.
  */
-import { isDeepStrictEqual } from "node:util";
 import type { StoredState } from "../../src/adapters/store/stored-state.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import { copiedTables, type CopiedTable, type Position } from "../../src/core/protocol/copy.ts";
 import type { LoadPage, Write } from "../../src/core/protocol/durable.ts";
 import { encodeWrites } from "../../src/core/wire/writes.ts";
 import type { DiskImage } from "../world/disk.ts";
+import { areEqual } from "../world/equality.ts";
 
 export interface Commit {
   readonly position: Position;
@@ -49,5 +49,5 @@ export function differingTables(copy: StoredState, commit: Commit): CopiedTable[
     // A standby of an earlier release keeps the bytes of rows that it cannot read.
     return table === "rows" && page.type === "scan" ? encodeWrites(page.writes) : page;
   };
-  return copiedTables.filter((table) => !isDeepStrictEqual(read(copy, table), read(original, table)));
+  return copiedTables.filter((table) => !areEqual(read(copy, table), read(original, table)));
 }

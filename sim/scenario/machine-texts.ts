@@ -1,5 +1,5 @@
 /** The texts of a resource on a machine, in which harms and expectations look for words. */
-import { textsOf } from "../../src/adapters/config/stacks-check.ts";
+import { textsOf } from "../../src/core/kernel/text.ts";
 import { filesOf } from "../../src/core/policy/file-source.ts";
 import type { FileSource, Resource } from "../../src/core/policy/resource.ts";
 import type { Facts } from "../../src/core/policy/facts.ts";

@@ -14,6 +14,7 @@ import {
   type RunTrigger,
 } from "../../src/core/fleet-model/run.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
+import { utf8Length } from "../../src/core/kernel/utf8.ts";
 import { decodeCatalog } from "../../src/core/policy/codec.ts";
 import { sourcesIn } from "../../src/core/policy/file-source.ts";
 import { irreversibleKinds } from "../../src/core/policy/irreversible.ts";
@@ -277,7 +278,7 @@ export class SimMachine {
 
 /** The outcomes that fit into a report. As on a real machine, failures are the last to be left out. */
 function fitting(outcomes: readonly ResourceOutcome[]): readonly ResourceOutcome[] {
-  const lengthOf = ({ id, detail }: ResourceOutcome): number => Buffer.byteLength(id) + detail.length;
+  const lengthOf = ({ id, detail }: ResourceOutcome): number => utf8Length(id) + detail.length;
   if (outcomes.length <= surelyFitting) return outcomes;
   const kept = new Set<ResourceOutcome>();
   let left = runLimits.bytes / 2;

@@ -3,7 +3,7 @@ import ts from "typescript";
 import { entryPoints, scriptFolders } from "../../src/packaging/bundle/programs.ts";
 import { importsOf, loadText, resolve, walk, type Source } from "./source.ts";
 
-/** Where processes, workers and pages begin. */
+/** Where processes, workers and pages begin, and the files that a bundle for browsers takes in place of others. */
 export const mains: readonly string[] = [
   ...Object.values(entryPoints).flat(),
   ...Object.values(scriptFolders).flatMap((folder) => [`${folder}/main.ts`, `${folder}/launcher.ts`]),
@@ -11,6 +11,7 @@ export const mains: readonly string[] = [
     loadText("package.json").matchAll(/((?:src\/packaging|sim\/cli)\/\S+)\.[jt]s\b/gu),
     ([, path]) => `${path}.ts`,
   ),
+  ...(loadText("package.json").match(/(?:src|sim)\/\S+-browser\.ts/gu) ?? []),
   "src/packaging/bundle/main.ts",
   "src/packaging/single-launcher.ts",
   "src/programs/web/main.tsx",

@@ -24,6 +24,9 @@ test.each([
   ["cli and transports", "src/programs/cli/a.ts", "../../../transports/grpc/b.ts", "only what composes"],
   ["sim and SQLite", "sim/world/a.ts", "../../src/adapters/sqlite/store.ts", "no real disk"],
   ["sim and sim/real", "sim/world/a.ts", "../real/b.ts", "stands above"],
+  ["the world and its oracles", "sim/world/a.ts", "../invariants/b.ts", "stands above"],
+  ["the library and the command line", "sim/library/a.ts", "../cli/b.ts", "one rung"],
+  ["a new folder of sim", "sim/cli/a.ts", "../elsewhere/b.ts", "in no room"],
   ["a room of no name", "src/core/kernel/a.ts", "../elsewhere/b.ts", "in no room"],
 ])("TI-1 the checker refuses: %s", (_what, path, specifier, why) => {
   expect(importing(path, specifier)).toEqual([expect.stringContaining(why)]);

@@ -4,7 +4,7 @@
  */
 import { importsOf, type Source } from "./source.ts";
 
-/** Rooms from the bottom up. A room is the longest path here that a file's path begins with. */
+/** Rooms from the bottom up. A room is the longest path here that a file's path is or begins with. */
 export const ladder: readonly (readonly string[])[] = [
   ["src/core/kernel"],
   ["src/core/pattern"],
@@ -37,7 +37,20 @@ export const ladder: readonly (readonly string[])[] = [
   ["src/adapters/os", "src/adapters/store", "src/adapters/template", "src/adapters/terminal", "src/adapters/yaml"],
   ["src/adapters/config", "src/adapters/crypto", "src/adapters/sqlite"],
   ["src/adapters/backup", "src/adapters/license", "transports/grpc", "transports/join", "transports/udp-multicast"],
-  ["sim"],
+  ["sim/loop"],
+  ["sim/world"],
+  ["sim/invariants"],
+  ["sim/scenario"],
+  ["sim/promises"],
+  ["sim/releases"],
+  ["sim/play"],
+  ["sim/fuzz"],
+  ["sim/report", "sim/rehearsal", "sim/bench"],
+  ["sim/campaign"],
+  ["sim/mutants"],
+  ["sim/host"],
+  ["sim/library", "sim/cli"],
+  ["sim/main.ts"],
   ["src/programs/admin-api"],
   ["src/programs/agent", "src/programs/cli", "src/programs/vigolicense", "src/programs/web"],
   ["src/programs/server"],
@@ -70,8 +83,12 @@ export function ladderFindings(sources: readonly Source[]): string[] {
 }
 
 function roomOf(path: string): string | null {
-  const rooms = [...rungs.keys()].filter((room) => path.startsWith(`${room}/`));
+  const rooms = [...rungs.keys()].filter((room) => `${path}/`.startsWith(`${room}/`));
   return rooms.sort((a, b) => b.length - a.length)[0] ?? null;
+}
+
+function isSimulator(room: string): boolean {
+  return room.startsWith("sim/") && room !== "sim/real";
 }
 
 function whyNot(path: string, from: string, target: string): string | null {
@@ -83,11 +100,12 @@ function whyNot(path: string, from: string, target: string): string | null {
   if (toRung === fromRung) return `${from} and ${to} stand on one rung and do not know each other`;
   if (toRung > fromRung) return `imports point only down, and ${to} stands above ${from}`;
   // The generator describes scenarios too, and is no part of a program.
-  if (to === "sim" && path.startsWith("src/") && from !== "src/packaging/generate") return "nothing in src imports sim";
+  if (isSimulator(to) && path.startsWith("src/") && from !== "src/packaging/generate")
+    return "nothing in src imports sim";
   if (target.startsWith("transports/") && !composers.some((prefix) => path.startsWith(prefix))) {
     return "only what composes a process imports transports";
   }
-  if (from === "sim" && outsideOfSim.some((prefix) => target.startsWith(prefix))) {
+  if (isSimulator(from) && outsideOfSim.some((prefix) => target.startsWith(prefix))) {
     return "the simulator sees no real disk, machine or transport";
   }
   return null;

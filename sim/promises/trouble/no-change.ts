@@ -2,7 +2,6 @@
  * The judge of P1: what was refused, or was a dry run, changed nothing, at any bolt. And a dry run answers as the order
  * does that follows it, unless something came between them. It knows no kind of order, so it holds for all.
  */
-import { isDeepStrictEqual } from "node:util";
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
 import { compareText } from "../../../src/core/kernel/collections.ts";
 import { errorOf } from "../../../src/core/kernel/errors/catalog.ts";
@@ -10,6 +9,7 @@ import { receivedCode, type Refusal } from "../../../src/core/kernel/refusal.ts"
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import type { Concern } from "../../invariants/violation.ts";
+import { areEqual } from "../../world/equality.ts";
 import { dryRunOf, orderIn } from "../../world/orders.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
@@ -161,7 +161,7 @@ export class NoChange implements Judge {
   #dryRunBefore({ to, request, sentUs }: SentRequest): Order | null {
     const last = this.#lastDryRun;
     if (last?.sent.to !== to || last.sent.answeredUs !== sentUs || isDryRun(request)) return null;
-    return isDeepStrictEqual(last.sent.request, dryRunOf(request)) ? last : null;
+    return areEqual(last.sent.request, dryRunOf(request)) ? last : null;
   }
 
   /** Whether another request is under way, whose write may come first. */
@@ -203,7 +203,7 @@ function knownRefusalOf(server: SimProcess): Refusal["code"] | null {
 /** Whether the status differs in something that neither time nor a look at it changes. */
 function isChanged(before: StatusReport | null, server: SimProcess): boolean {
   const after = before === null ? null : server.status();
-  return before !== null && after !== null && !isDeepStrictEqual(settingsIn(before), settingsIn(after));
+  return before !== null && after !== null && !areEqual(settingsIn(before), settingsIn(after));
 }
 
 function settingsIn({ digest, policy, pair, bolts, licence }: StatusReport): unknown {
@@ -226,10 +226,7 @@ export function differenceOf(dry: AdminAnswer, real: AdminAnswer): string | null
   // A removal for a key that signs elsewhere is only drafted; its dry run shows the removal.
   if (dry.type === "removed" && real.type === "removal-draft") return null;
   if (wordOf(dry) !== wordOf(real)) return `${wordOf(real)} after ${wordOf(dry)}`;
-  if (
-    dry.type === "refused" ||
-    ("missing" in dry && "missing" in real && !isDeepStrictEqual(dry.missing, real.missing))
-  )
+  if (dry.type === "refused" || ("missing" in dry && "missing" in real && !areEqual(dry.missing, real.missing)))
     return null;
   const field =
     dry.type === "rebalance" && real.type === "rebalance"

@@ -6,6 +6,7 @@ import { z } from "zod";
 import { usualOfflinePercent } from "../checks/fleet-checks.ts";
 import { duration, percent } from "../yaml/amounts.ts";
 import { rowLimits } from "../../core/roster/row.ts";
+import { pattern } from "./pattern-type.ts";
 import {
   filePath,
   textMatching,
@@ -14,7 +15,6 @@ import {
   listenAddress,
   multicastGroup,
   networkInterface,
-  pattern,
 } from "./value-types.ts";
 import { advertisedAddress } from "./advertise.ts";
 import { peersSection } from "./peers.ts";

@@ -10,7 +10,7 @@
 import { required } from "../../core/kernel/assert.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { memoized } from "../../core/kernel/collections.ts";
-import { closestWord } from "../../core/kernel/text.ts";
+import { closestWord, textsOf } from "../../core/kernel/text.ts";
 import { decodeCatalog, encodeCatalog } from "../../core/policy/codec.ts";
 import { addedFor, placesFor, selectionFor, usualCount } from "../../core/policy/expansion.ts";
 import { envoyVariables, fillText, namesIn } from "../../core/policy/fill.ts";
@@ -407,14 +407,4 @@ function ringProblem(ring: readonly string[], items: readonly Item[]): Problem {
   if (item === undefined) throw new TypeError("a cycle has no resources");
   const message = `These resources depend on each other: ${ring.join(" -> ")}.`;
   return item.from.problemAt(["resources", item.at], { message, value: ring[0] });
-}
-
-export function textsOf(value: unknown): string[] {
-  const texts: string[] = [];
-  const visit = (one: unknown): void => {
-    if (typeof one === "string") texts.push(one);
-    else if (typeof one === "object" && one !== null) Object.values(one).forEach(visit);
-  };
-  visit(value);
-  return texts;
 }

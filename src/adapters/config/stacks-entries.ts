@@ -4,13 +4,13 @@
  * All this follows from the forms of the fields, so it holds for every kind.
  */
 import { z } from "zod";
+import { textsOf } from "../../core/kernel/text.ts";
 import { ConditionFault, parseCondition, usesIn } from "../../core/policy/conditions/grammar.ts";
 import type { Form } from "../../core/policy/kinds/value.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { validateValue, type PathComplaint } from "../yaml/complaints.ts";
 import type { Problem } from "../yaml/problem.ts";
 import { readYaml, type YamlFile, type YamlOptions } from "../yaml/read-yaml.ts";
-import { textsOf } from "./stacks-check.ts";
 import type { StacksFiles } from "./stacks-files.ts";
 import { withAdvice } from "./stacks-habits.ts";
 import { withListAsEach, writtenPath } from "./stacks-lists.ts";

@@ -8,6 +8,7 @@
  */
 import { required } from "../../core/kernel/assert.ts";
 import { append, memoizedByText } from "../../core/kernel/collections.ts";
+import { textsOf } from "../../core/kernel/text.ts";
 import { expansionLimits } from "../../core/policy/expansion.ts";
 import { escapeBraces, namesIn, unescapeBraces } from "../../core/policy/fill.ts";
 import type { Crate, Edit, PolicyLine, Selection, Variables } from "../../core/policy/policy.ts";
@@ -18,7 +19,7 @@ import type { Notation } from "../../core/policy/variable-value.ts";
 import { Template, TemplateFault } from "../template/template.ts";
 import type { Path, Problem } from "../yaml/problem.ts";
 import { ItemKeys } from "./item-keys.ts";
-import { loadCrate, problemsMax, textsOf, type LoadedCrate } from "./stacks-check.ts";
+import { loadCrate, problemsMax, type LoadedCrate } from "./stacks-check.ts";
 import { mentionsOf, namesOfCondition, type Written } from "./stacks-entries.ts";
 import type { StacksFiles } from "./stacks-files.ts";
 import { itemsOf, itemText, make, type Entry, type Fault, type Made, type Making } from "./stacks-make.ts";

@@ -1,9 +1,9 @@
 /**
  * Reviews templates, and plain files that look like one, before a publish. Each may be intended, so these only warn.
  */
+import { textsOf } from "../../core/kernel/text.ts";
 import { namesIn, unescapeBraces } from "../../core/policy/fill.ts";
 import type { Resource } from "../../core/policy/resource.ts";
-import { textsOf } from "./stacks-check.ts";
 import type { StacksFiles } from "./stacks-files.ts";
 import type { Remark, Reviewer } from "./stacks-reviewer.ts";
 

@@ -21,7 +21,7 @@ import type { PolicyLine } from "../../core/policy/policy.ts";
 import { duration, percent } from "../yaml/amounts.ts";
 import { warningText, type Path, type Problem } from "../yaml/problem.ts";
 import { readYaml, type YamlFile } from "../yaml/read-yaml.ts";
-import { pattern } from "./value-types.ts";
+import { pattern } from "./pattern-type.ts";
 
 const bake = duration({ max: "30d" });
 const kinds = ["canaries", "match", "share", "rest"] as const;

@@ -4,13 +4,14 @@
  * reports (SC-1, SC-8). Secrets are filled in like all variables. A resource lists those that it uses, so that its
  * agent knows what to hide.
  */
+import { textsOf } from "../../core/kernel/text.ts";
 import { namesIn, unescapeBraces } from "../../core/policy/fill.ts";
 import type { SourceFile, Variables } from "../../core/policy/policy.ts";
 import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
 import { kindOf, type Resource } from "../../core/policy/resource.ts";
 import { maskOf } from "../../core/policy/secrets.ts";
 import type { Complaint, Path, Position, Problem } from "../yaml/problem.ts";
-import { loadCrate, textsOf, type LoadedCrate } from "./stacks-check.ts";
+import { loadCrate, type LoadedCrate } from "./stacks-check.ts";
 import { secretsFolder, sharedFolderOf } from "../../core/policy/validity.ts";
 
 /** What can define variables and secrets: a crate, or a line (an entry of envoys.vgo). */

@@ -8,13 +8,14 @@
  * is first given every value whose name stands anywhere in it, and later loses those that it has not used.
  */
 import { append } from "../../core/kernel/collections.ts";
+import { textsOf } from "../../core/kernel/text.ts";
 import { noteNames } from "../../core/policy/crate-notes.ts";
 import { namesUsedBy } from "../../core/policy/fill.ts";
 import { policyLimits, type Crate, type PolicyLine, type SourceFile } from "../../core/policy/policy.ts";
 import { cratesFolder, secretsFolder, sharedFolderOf } from "../../core/policy/validity.ts";
 import { createProblem, type Complaint, type Path, type Problem } from "../yaml/problem.ts";
 import { readYaml, type YamlOptions } from "../yaml/read-yaml.ts";
-import { loadCrate, textsOf, type LoadedCrate } from "./stacks-check.ts";
+import { loadCrate, type LoadedCrate } from "./stacks-check.ts";
 import { secretsFile, variablesFile, variablesOf } from "./stacks-schema.ts";
 import type { StacksSecrets } from "./stacks-secrets.ts";
 import type { UnexpandedCrate } from "./stacks-expand.ts";

@@ -1,10 +1,8 @@
 /** Single values of server.yaml as zod types, each with a sentence for wrong ones. */
 import { z } from "zod";
-import { parsePattern } from "../../core/pattern/glob.ts";
-import { isHostname, parseHostname } from "../../core/pattern/hostname.ts";
+import { parseHostname } from "../../core/pattern/hostname.ts";
 import { parseListen, type ListenAddress } from "./listen.ts";
 import { isIpv4, isIpv6, isMulticastGroup } from "../yaml/ip-address.ts";
-import { rangeSlip } from "../../core/pattern/number-range.ts";
 
 /** `:1530`, `127.0.0.1:1530` or `[::1]:1530`. */
 export function listenAddress(): z.ZodType<ListenAddress, string> {
@@ -27,26 +25,6 @@ export function hostAddress(): z.ZodType<string, string> {
       code: "custom",
       message: /^(?:[^:]+|\[.+\]):\d+$/u.test(text) ? withPort : hostname.refusal.message,
     });
-    return z.NEVER;
-  });
-}
-
-/**
- * A hostname pattern in its normal form. A pattern that looks like a range of numbers but does not match as one is
- * refused, unless `takesRanges` is set; then the caller warns of it.
- */
-export function pattern({ takesRanges = false } = {}): z.ZodType<string, string> {
-  return z.string().transform((text, context) => {
-    if (isHostname(text)) return text;
-    const parsed = parsePattern(text);
-    const slip = parsed.ok && takesRanges ? undefined : rangeSlip(text);
-    if (slip !== undefined) {
-      context.addIssue({ code: "custom", message: slip });
-      return z.NEVER;
-    }
-    if (parsed.ok) return parsed.value.text;
-    const allowed = "for example web1.example.com, *.east.example.com or node[0-9].example.com";
-    context.addIssue({ code: "custom", message: parsed.refusal.message, params: { allowed } });
     return z.NEVER;
   });
 }

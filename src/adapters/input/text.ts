@@ -1,5 +1,5 @@
 /** Decodes the text in people's files and pipes: UTF-8, or UTF-16 as Windows saves it. */
-import { isUtf8 } from "node:buffer";
+import { decodeUtf8 } from "../../core/kernel/utf8.ts";
 
 export interface DecodedText {
   /** Without a byte order mark; `undecoded` stands for bytes that are no text. */
@@ -15,7 +15,8 @@ export function decodeText(given: Uint8Array): DecodedText {
   const bytes = Buffer.from(given.buffer, given.byteOffset, given.length);
   const wide = utf16Of(bytes);
   const text = (wide ?? bytes.toString("utf8")).replace(/^\ufeff/u, "");
-  if (wide !== undefined || isUtf8(bytes)) return { text, badLine: null };
+  if (wide !== undefined || !text.includes(undecoded) || decodeUtf8(bytes) !== undefined)
+    return { text, badLine: null };
   return { text, badLine: text.slice(0, text.indexOf(undecoded)).split("\n").length };
 }
 

@@ -2,13 +2,14 @@
  * The Liquid template of a `file` resource. The server parses it to check a policy before a publish, and the agent
  * renders it on the machine (RS-40). Both happen under limits on time and size.
  */
-import { createContext, Script } from "node:vm";
 import { analyzeSync, LiquidError, type Template as Part } from "liquidjs";
+import { utf8Length } from "../../core/kernel/utf8.ts";
 import { factOfVariable, factValue } from "../../core/policy/facts.ts";
 import { unpackValue } from "../../core/policy/variable-value.ts";
 import { engines, parseParts, stepsOf, templateLimits, tooMuchOutput, type Rendering } from "./template-engine.ts";
 import { ExactContext } from "./template-exact.ts";
 import { VariableContext } from "./template-values.ts";
+import { isWatched, runFor } from "./timeout.ts";
 
 /** In a template; both count from 1. */
 export interface Place {
@@ -57,7 +58,7 @@ export class Template {
 
   constructor(text: string, rendering: Rendering) {
     this.#rendering = rendering;
-    if (Buffer.byteLength(text) > templateLimits.bytes) {
+    if (isTooLong(text)) {
       throw new TemplateFault(`it has more than ${templateLimits.bytes} bytes`);
     }
     this.#parts = bounded(() => parseParts(text.replaceAll("{{{{", hiddenBraces), rendering));
@@ -98,22 +99,15 @@ export class Template {
         this.steps += stepsOf(context);
       }
     });
-    if (Buffer.byteLength(output) > templateLimits.bytes) throw new TemplateFault(tooMuchOutput);
+    if (isTooLong(output)) throw new TemplateFault(tooMuchOutput);
     return output;
   }
 }
 
-const call = new Script("work()");
-const caller = createContext();
-
-/** Runs work under Node's timeout, which can interrupt a filter; Liquid checks its own clock only between parts. */
-function runFor<T>(ms: number, work: () => T): T {
-  caller["work"] = work;
-  try {
-    return call.runInContext(caller, { timeout: Math.ceil(ms) }) as T;
-  } finally {
-    caller["work"] = undefined;
-  }
+/** A unit of UTF-16 takes one to three bytes, so most texts need not be counted. */
+function isTooLong(text: string): boolean {
+  const most = templateLimits.bytes;
+  return text.length > most || (3 * text.length > most && utf8Length(text) > most);
 }
 
 /**
@@ -127,11 +121,6 @@ export function renderMany<T>(ms: number, work: () => T): T | null {
     if ((caught as NodeJS.ErrnoException).code === "ERR_SCRIPT_EXECUTION_TIMEOUT") return null;
     throw caught;
   }
-}
-
-/** Whether this code already runs inside `runFor`, and so under a timeout. */
-function isWatched(): boolean {
-  return caller["work"] !== undefined;
 }
 
 /** Runs work under a timeout, and turns every error into a `TemplateFault` with its place and in our words. */

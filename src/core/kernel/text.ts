@@ -77,3 +77,14 @@ export function editsBetween(a: string, b: string): number {
 export function quoted(path: string): string {
   return /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
 }
+
+/** All strings in a value, however deep. */
+export function textsOf(value: unknown): string[] {
+  const texts: string[] = [];
+  const visit = (one: unknown): void => {
+    if (typeof one === "string") texts.push(one);
+    else if (typeof one === "object" && one !== null) Object.values(one).forEach(visit);
+  };
+  visit(value);
+  return texts;
+}
