@@ -85,7 +85,7 @@ function knownToPeers(process: SimProcess, bolt: Bolt, former: Bolt, { processes
   const trees = peers.map((peer) => {
     const isMember = peer.bolt()?.roster.view().byId.get(id)?.standing.status === "member";
     // After a restart of its own, the earlier release has no heartbeat to show, and does not show its copy's proof.
-    const canShow = !peer.build.isEarlier || peer.beaconAgeMs(id) !== null;
+    const canShow = !peer.build.isOldest || peer.beaconAgeMs(id) !== null;
     const copy = isMember && canShow ? peer.bolt()?.replicaOf(id) : undefined;
     return copy?.version.incarnation === former.fleetRows?.version.incarnation ? copy?.tree : undefined;
   });

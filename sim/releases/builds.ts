@@ -13,14 +13,14 @@ export type Builds = Readonly<Record<"earlier" | "current", Build>>;
 
 export function buildsOf(name: EarlierName, { signatures }: SimWorld, checker: Checker): Builds {
   const earlier = loadEarlierRelease(name);
-  const { isEarlier } = earlier.build;
+  const { isOldest } = earlier.build;
   const writtenEarlier = new WeakSet<object>();
   const storageOf = (release: ReleaseName, own: Formats, other: Formats): Storage =>
     new Storage({
       own,
       other,
       isForeign: (part) => writtenEarlier.has(part) !== (release === name),
-      isBesideOldest: isEarlier,
+      isBesideOldest: isOldest,
       isOlder: release === name,
       verifier: signatures,
       onUnreadable: (what, why) =>
@@ -37,20 +37,19 @@ export function buildsOf(name: EarlierName, { signatures }: SimWorld, checker: C
     earlier: {
       ...earlier.build,
       // ab8d57b0 holds some messages in another shape, which cannot be compared.
-      ...(!isEarlier && readingTwice(earlier.build, (text) => checker.fail("misread", "", text))),
+      ...(!isOldest && readingTwice(earlier.build, (text) => checker.fail("misread", "", text))),
       readDatabase: (saved) => then.database(saved),
       createDriver: (parts) => earlier.build.createDriver({ ...parts, ports: then.ports(parts.ports, noteWriter) }),
       readAgentFiles(machine) {
         marks.set(machine, markIn(machine));
-        return withMark(then.agentFiles(machine), isEarlier ? undefined : markIn(machine));
+        return withMark(then.agentFiles(machine), isOldest ? undefined : markIn(machine));
       },
     },
     current: {
       ...thisBuild,
       readDatabase: (saved) => today.database(saved),
       createDriver: (parts) => thisBuild.createDriver({ ...parts, ports: today.ports(parts.ports, () => undefined) }),
-      readAgentFiles: (machine) =>
-        withMark(today.agentFiles(machine), isEarlier ? marks.get(machine) : markIn(machine)),
+      readAgentFiles: (machine) => withMark(today.agentFiles(machine), isOldest ? marks.get(machine) : markIn(machine)),
     },
   };
 }

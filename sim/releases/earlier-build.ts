@@ -51,7 +51,7 @@ function adapt(release: EarlierName, script: Script): EarlierRelease {
   Object.setPrototypeOf(script.Malformed.prototype, Malformed.prototype);
   const build: EarlierRelease["build"] = {
     release,
-    isEarlier: release === oldestRelease,
+    isOldest: release === oldestRelease,
     createBolt: (boot, now) => script.Bolt.create(boot, now),
     createCodec: (verifier, spannerId) => new script.Codec(verifier, spannerId),
     createDriver: (parts) => new script.Driver(parts),
@@ -61,7 +61,7 @@ function adapt(release: EarlierName, script: Script): EarlierRelease {
     encodeAgentRequest: script.encodeAgentRequest,
     decodeAgentReply: script.decodeAgentReply,
   };
-  return { formats: script, build: build.isEarlier ? { ...build, ...ofOldest(script) } : build };
+  return { formats: script, build: build.isOldest ? { ...build, ...ofOldest(script) } : build };
 }
 
 function ofOldest(script: Script): Pick<Build, "createBolt" | "createDriver" | "createGate"> {

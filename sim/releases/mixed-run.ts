@@ -37,14 +37,14 @@ export function mixReleases(
       if (server.installed === buildOf(release)) return false;
       server.installed = buildOf(release);
       server.config = { ...server.config, softwareVersion: versionOf(release) };
-      oldest.onServer ||= server.installed.isEarlier;
+      oldest.onServer ||= server.installed.isOldest;
       return true;
     },
     installAgent(envoy, release) {
       if (envoy.installed === buildOf(release)) return false;
       envoy.installed = buildOf(release);
       envoy.installation = new AgentInstallation(versionOf(release), "works", trialUs);
-      oldest.onAgent ||= envoy.installed.isEarlier;
+      oldest.onAgent ||= envoy.installed.isOldest;
       return true;
     },
     upgradeNewcomers() {
@@ -71,7 +71,7 @@ export function mixReleases(
   };
   history.doubts = ({ to, request, answer }) => {
     const mayBeLost = answer?.type === "refused" && lostAnswerCodes.includes(answer.refusal.code);
-    if (!mayBeLost || !to.build.isEarlier || orderIn(request)?.dryRun !== false) return false;
+    if (!mayBeLost || !to.build.isOldest || orderIn(request)?.dryRun !== false) return false;
     checker.excuse("old-refusal-uncertain");
     return true;
   };

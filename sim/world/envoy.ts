@@ -286,7 +286,7 @@ export class SimEnvoy implements AgentPorts {
   /** Plays `vigo hold`, with the end counted from now, or `vigo release`. An earlier release has neither. */
   holdHere(hold: Pause | null): void {
     const own = hold && { wallMs: this.#wallMs(), pauses: [hold], isRunning: false };
-    if (this.saved !== null && !this.installed.isEarlier) this.#followHoldFiles({ ...this.holdFiles, own }, true);
+    if (this.saved !== null && !this.installed.isOldest) this.#followHoldFiles({ ...this.holdFiles, own }, true);
   }
 
   savePauses(pauses: readonly Pause[], isRunning: boolean): void {
@@ -298,9 +298,9 @@ export class SimEnvoy implements AgentPorts {
     const { nowUs } = this.#context.loop;
     const own = pausesLeft(files.own, this.#wallMs());
     const told = pausesLeft(files.taken, this.#wallMs()).filter(({ kind }) => kind === "hold");
-    const leftMs = this.build.isEarlier ? 0 : (longest([...own, ...told])?.untilMs ?? 0);
+    const leftMs = this.build.isOldest ? 0 : (longest([...own, ...told])?.untilMs ?? 0);
     this.heldUntilUs = leftMs > 0 ? nowUs + 1_000 * leftMs : Math.min(this.heldUntilUs, nowUs);
-    if (tellsAgent && !this.build.isEarlier) this.#driver?.onHold(own[0] ?? null);
+    if (tellsAgent && !this.build.isOldest) this.#driver?.onHold(own[0] ?? null);
   }
 
   /** Crashes now; its disk stays. */

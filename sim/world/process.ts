@@ -398,7 +398,7 @@ export class SimProcess implements Endpoint {
 
   #end(withPower: boolean): void {
     const bolt = this.#state.phase === "down" ? null : this.#state.running.bolt;
-    if (bolt !== null && !this.build.isEarlier) this.#former = belongingIn(bolt.roster, this.id) ?? this.#former;
+    if (bolt !== null && !this.build.isOldest) this.#former = belongingIn(bolt.roster, this.id) ?? this.#former;
     this.#state = { phase: "down" };
     this.#epoch++;
     this.#actions++;

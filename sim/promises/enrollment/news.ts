@@ -28,7 +28,7 @@ export class News {
 
   /** Whether the server passes the news on. The earlier release has no removal log. */
   isSpreadBy(server: SimProcess): boolean {
-    return this.heardUs.has(server) && !(this.#isLogged && server.build.isEarlier);
+    return this.heardUs.has(server) && !(this.#isLogged && server.build.isOldest);
   }
 
   isKnownTo(server: SimProcess, sinceUs: number): boolean {

@@ -96,7 +96,7 @@ export class Tokens {
       const isMember = id !== to.id && !marks.includes("orphaned");
       return isMember && linkUp === false && !unheard.includes(name) && this.#unlinked.get(sent)?.includes(id) === true;
     });
-    if (unnamed !== undefined && !to.build.isEarlier)
+    if (unnamed !== undefined && !to.build.isOldest)
       scene.fail("P6", to, `revokes a token, and does not say that ${unnamed.name} was not told`);
     return [to, ...contacts];
   }

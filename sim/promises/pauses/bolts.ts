@@ -72,14 +72,14 @@ export class PausedBolts implements Judge {
       const why = this.#whyWrong(by, id, envoy, hostname);
       if (why !== null) fail(`tells ${hostname} of a ${kind} ${why}`);
     }
-    for (const { id } of by.build.isEarlier ? [] : holds) {
+    for (const { id } of by.build.isOldest ? [] : holds) {
       const begun = this.#orders.begun.get(id);
       const isReleased = reply.pauses?.released.includes(id) === true;
       if (begun === undefined) continue;
       if (isReleased && !this.#orders.mayBeEnded(begun)) fail(`releases ${hostname}, which nobody ordered`);
       if (!isReleased && this.#orders.whyOver(by, begun) === "after it was ended") fail(`does not release ${hostname}`);
     }
-    const leftMs = by.build.isEarlier ? 0 : (holds.find(({ kind }) => kind === "own-hold")?.untilMs ?? 0);
+    const leftMs = by.build.isOldest ? 0 : (holds.find(({ kind }) => kind === "own-hold")?.untilMs ?? 0);
     const before = this.#shown.get(envoy);
     const isStored =
       (before?.by === by && before.onlyInEpoch === null) || (by.disk.fault === "none" && !by.hasFailedWrite());
@@ -131,7 +131,7 @@ export class PausedBolts implements Judge {
   audit(audit: Audit): void {
     const { world, scenario } = this.#scene;
     if (spareUs(audit) < 2 * scenario.bolts.checkin) return;
-    for (const server of audit.running.filter(({ build }) => !build.isEarlier).slice(0, 8)) {
+    for (const server of audit.running.filter(({ build }) => !build.isOldest).slice(0, 8)) {
       const answer = audit.ask(server, { type: "pauses" });
       if (answer?.type !== "pauses") continue;
       const fail = (text: string): void => this.#scene.fail("P10", server, text);
@@ -156,7 +156,7 @@ export class PausedBolts implements Judge {
         const [own] = envoy.holdFiles.own?.pauses ?? [];
         const home = serverOf(this.#scene, envoy);
         const isSure = own !== undefined && (this.#shown.get(envoy)?.untilMs ?? 0) > (home?.wallMs() ?? 0) + 60_000;
-        if (isSure && isFellow(home) && home?.build.isEarlier === false && !listed.has(own.id))
+        if (isSure && isFellow(home) && home?.build.isOldest === false && !listed.has(own.id))
           fail(`does not list the own hold of ${envoy.hostname}`);
       }
       const warned = new Set(checksOf(server).flatMap(({ check, result }) => (result === "ok" ? [] : check)));

@@ -295,7 +295,7 @@ export class Answers implements Judge {
     const { all, servedBefore } = this.#publications;
     const row = servedBefore.get(sent)?.row ?? null;
     const liveUs = all.find(({ answer }) => answer?.row === row)?.sent.answeredUs ?? null;
-    if (row === null || liveUs === null || sent.to.build.isEarlier || sent.to.status()?.policy?.row !== row)
+    if (row === null || liveUs === null || sent.to.build.isOldest || sent.to.status()?.policy?.row !== row)
       return false;
     const isLater = (bolt: string): boolean =>
       fences.every(

@@ -200,7 +200,7 @@ export class Machines implements Judge {
     if (had.some((one) => publications.mayBeVoid(one) || !acceptsFrom(to.by, one.sent.to))) return;
     if (from.spanner !== to.spanner && this.#scene.history.rewinds.length > 0)
       return this.#scene.excuse("version-of-other-spanner");
-    if (from.spanner !== to.spanner && to.by.build.isEarlier && publications.contentOf(from.served.tree)?.plan)
+    if (from.spanner !== to.spanner && to.by.build.isOldest && publications.contentOf(from.served.tree)?.plan)
       return this.#scene.excuse("downgraded-server-founds");
     const promise = [from, to].some(({ served }) => publications.contentOf(served.tree)?.plan) ? "R4" : "P3";
     this.#scene.fail(

@@ -202,7 +202,7 @@ function noteFacts({ periods, stays }: Machine, agent: SimEnvoy, server: SimProc
   const stay = stays.at(-1);
   if (stay === undefined) return;
   const facts = agent.facts();
-  const isEarlier = agent.build.isEarlier || server.build.isEarlier;
+  const isEarlier = agent.build.isOldest || server.build.isOldest;
   let period = periods.at(-1);
   if (period?.facts !== facts || period.stay !== stay || period.epoch !== stay.epoch || period.isEarlier !== isEarlier)
     periods.push(

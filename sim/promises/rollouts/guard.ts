@@ -136,7 +136,7 @@ export class Guards implements Judge {
     if (given === spell.before?.fingerprint) return;
     const served = by.servedPolicy();
     const isKnown = served !== null && (served.plan !== undefined || fingerprintFor(served, course.hostname) === given);
-    spell.mayBeOver = reply.type === "policy" || isKnown || by.build.isEarlier;
+    spell.mayBeOver = reply.type === "policy" || isKnown || by.build.isOldest;
   }
 
   onRun(envoy: SimEnvoy, run: AppliedRun): void {
@@ -285,7 +285,7 @@ export class Guards implements Judge {
       ({ isSigned, sent }, at, all) =>
         isSigned && all[at - 1]?.isSigned !== true && sent.sentUs > sinceUs - 2 * signedPauseUs,
     );
-    return !mayBeOver && !hasNewAuthors && !envoy.build.isEarlier && !envoy.isSlow() && this.#isPlain(course);
+    return !mayBeOver && !hasNewAuthors && !envoy.build.isOldest && !envoy.isSlow() && this.#isPlain(course);
   }
 
   /** Whether the agent's disk has all that it wrote there. */

@@ -95,7 +95,7 @@ export class Told implements RolloutJudge {
     const isOvertaken = this.#publications.all.some(
       (one) => one.sent !== sent && (one.sent.answeredUs ?? Infinity) > halted.startedUs && one.tree !== served.tree,
     );
-    if (isOvertaken || request.sent === "proposal" || to.build.isEarlier) return;
+    if (isOvertaken || request.sent === "proposal" || to.build.isOldest) return;
     const stands = [...halted.halts.values()].some((halt) => {
       const { why, hostnames } = halt.report;
       const isStillSilent = (hostname: string): boolean => {
@@ -143,9 +143,7 @@ export class Told implements RolloutJudge {
     const changed = all.filter((course) => rollout.changes(course) === true);
     const { processes } = this.#scene.world;
     // A bolt of the earlier release cannot read a plan.
-    const wronged = preview.leftOut.filter(
-      (name) => !processes.some((one) => one.name === name && one.build.isEarlier),
-    );
+    const wronged = preview.leftOut.filter((name) => !processes.some((one) => one.name === name && one.build.isOldest));
     if (wronged.length > 0 && processes.every((one) => one.isUp()))
       return fail("P2", `leaves out ${wronged.join(", ")} without a cause`);
     if (preview.unchanged !== all.length - changed.length) return fail("P2", "miscounts the unchanged machines");

@@ -92,7 +92,7 @@ function judgeLag(look: Look, standby: SimProcess): void {
   const { server, around, history } = look;
   const offUs = standby.isUp() && !standby.isPaused() ? 0 : around.unchangedUs(standby);
   // The earlier release takes the lag from its wall clock.
-  const steadyUs = server.build.isEarlier ? around.clocksSteadyUs() - 31_000_000 : Infinity;
+  const steadyUs = server.build.isOldest ? around.clocksSteadyUs() - 31_000_000 : Infinity;
   const spanUs = Math.min(offUs, around.unchangedUs(server), steadyUs);
   if (spanUs < lagUs) return;
   const isBehind = history.requests.some((sent) => {
@@ -133,7 +133,7 @@ function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void 
   const { server, around } = look;
   const ageMs = copy?.ageMs ?? null;
   const hasOddClock = around.hasHad("clock-jump", "clock-freeze", "clock-drift");
-  if (bolt === null || ageMs === null || (hasOddClock && server.build.isEarlier)) return;
+  if (bolt === null || ageMs === null || (hasOddClock && server.build.isOldest)) return;
   const [primary, ...twins] = around.withKey(bolt);
   if (primary === undefined || twins.length > 0) return;
   const skewMs = Math.abs(primary.clock.wallMs(around.nowUs) - server.clock.wallMs(around.nowUs));
@@ -148,7 +148,7 @@ function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void 
     around.fellowOf(server, bolt) !== null &&
     !mayHaveOverrunLog(primary);
   // A stamp of the primary makes the copy look older if the clocks differed. No clock makes it look younger.
-  const leastUs = offUs * (1 - server.clock.slowness) - (server.build.isEarlier ? slackUs : lateUs);
+  const leastUs = offUs * (1 - server.clock.slowness) - (server.build.isOldest ? slackUs : lateUs);
   const isTrue = 1_000 * ageMs >= leastUs && (!isHealthy || hasOddClock || 1_000 * ageMs <= slackUs);
   look.expect(isTrue, () => `shows the copy of ${name}, which has been off for ${offUs / 1e6} s, as ${ageMs} ms old`);
 }
