@@ -4,6 +4,8 @@
  * expect a settled spanner.
  */
 import { required } from "../../src/core/kernel/assert.ts";
+import { toBase64 } from "../../src/core/kernel/base64.ts";
+import { fromHex } from "../../src/core/kernel/hex.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
@@ -37,7 +39,7 @@ import { Restarts } from "./restarts.ts";
 import { RollbackPushes } from "./rollback-pushes.ts";
 import { memberFindings, setName, tokenFindings, type Finding } from "./roster-checks.ts";
 import { Spreading } from "./spreading.ts";
-import { Violations, type Violation } from "./violation.ts";
+import { Violations, type Concern, type Violation } from "./violation.ts";
 import { hasDeparted } from "../../src/core/roster/view.ts";
 import { fewOf, namerOf, rosterGaps } from "../world/names.ts";
 
@@ -66,8 +68,8 @@ export class Checker {
   readonly excused = new Set<LimitationId>();
   /** For each assertion that holds only under a condition, how often it was judged and skipped. */
   readonly assertions = new Map<string, { judged: number; skipped: number }>();
-  /** Where releases are mixed, finds the excuse for a violation that the earlier one causes. */
-  excuseFor: ((violation: Violation) => LimitationId | null) | null = null;
+  /** Where releases are mixed or disasters pile up, tells whether a finding is no violation there. */
+  waives: ((oracle: string, concern: Concern | undefined) => boolean) | null = null;
   readonly #violations = new Violations();
   readonly #ages = new Ages((excuse) => this.excuse(excuse));
   readonly #spreading = new Spreading(
@@ -128,7 +130,7 @@ export class Checker {
     this.#world = world;
     world.onServed = (envoy, by) => this.#onServed(envoy, by, world);
     world.onPlaceSaved = (envoy) => {
-      for (const [oracle, text] of this.#placements.onSaved(envoy)) this.fail(oracle, "", text);
+      for (const [oracle, text] of this.#placements.onSaved(envoy)) this.fail(oracle, "", text, "departures");
     };
     world.onStep = (touched) => {
       for (const process of touched) this.#afterStep(process);
@@ -276,15 +278,14 @@ export class Checker {
     return this.#violations.list();
   }
 
-  fail(oracle: string, bolt: string, text: string): void {
+  fail(oracle: string, bolt: string, text: string, concern?: Concern): void {
+    if (this.waives?.(oracle, concern) === true) return;
     const loop = this.#world?.loop;
     this.#add({ oracle, atUs: loop?.nowUs ?? 0, event: loop?.event() ?? 0, bolt, text });
   }
 
   #add(violation: Violation): void {
-    const excuse = this.excuseFor?.(violation) ?? null;
-    if (excuse === null) this.#violations.add(violation, this.#world === null ? undefined : namerOf(this.#world));
-    else this.excuse(excuse);
+    this.#violations.add(violation, this.#world === null ? undefined : namerOf(this.#world));
   }
 
   /** I1, I2, I8 and I17 for the agents, at the end. */
@@ -334,7 +335,7 @@ export class Checker {
     if (Placements.isUnchanged(envoy, by)) return;
     const { processes } = world;
     this.#report(by, this.#recoveries.onServed(envoy, by, world));
-    this.#report(by, Placements.served(envoy, by));
+    this.#report(by, Placements.served(envoy, by), "authority");
     const hadTwoOwners = this.#placements.hadTwoOwners(envoy, processes);
     // A bolt that was fenced, restored or removed learns of moved envoys later, from the other bolts.
     const view = by.bolt()?.roster.view();
@@ -423,7 +424,11 @@ export class Checker {
           this.excuse("sides-removed-each-other");
         else this.#report(process, [["I2", `lacks ${what} (${row.slice(0, 12)})`]]);
       } else if (!view.counts(row) && !isListed) {
-        this.#report(process, [["I2", `${what} (${row.slice(0, 12)}) does not count and is not listed as undone`]]);
+        this.#report(
+          process,
+          [["I2", `${what} (${row.slice(0, 12)}) does not count and is not listed as undone`]],
+          "departures",
+        );
       }
     }
   }
@@ -523,8 +528,8 @@ export class Checker {
     }
   }
 
-  #report(process: SimProcess, findings: readonly Finding[]): void {
-    for (const [oracle, text] of findings) this.fail(oracle, process.name, text);
+  #report(process: SimProcess, findings: readonly Finding[], concern?: Concern): void {
+    for (const [oracle, text] of findings) this.fail(oracle, process.name, text, concern);
   }
 }
 
@@ -559,7 +564,7 @@ function isUndoneBy(roster: Roster, witness: SimProcess, row: RowId): boolean {
 /** The forms of secret bytes in a text: hex, and base64 of either alphabet at each of its three alignments. */
 function secretForms(hex: string): string[] {
   const aligned = [0, 1, 2].map((offset) => {
-    const text = Buffer.from("00".repeat(offset) + hex, "hex").toString("base64");
+    const text = toBase64(fromHex("00".repeat(offset) + hex));
     return text.slice(offset === 0 ? 0 : 4, -4);
   });
   return [hex, hex.toUpperCase(), ...aligned, ...aligned.map((text) => text.replaceAll("+", "-").replaceAll("/", "_"))];

@@ -89,7 +89,7 @@ export class Counts {
 
 /** The envoys that a restored bolt has got back from its peers, and has to count although they have not checked in. */
 function rememberedBy(process: SimProcess): EnvoyId[] {
-  const entries = process.build.isEarlier ? [] : [...(process.bolt()?.ledger.entries() ?? [])];
+  const entries = process.build.release !== "current" ? [] : [...(process.bolt()?.ledger.entries() ?? [])];
   return entries.filter(isRemembered).map(({ record }) => record.envoy);
 }
 

@@ -33,8 +33,8 @@ import type { LoadFigures } from "../scenario/load-watch.ts";
 import { observe } from "./observe.ts";
 import { peersOf } from "../scenario/pairs.ts";
 import { refusalsOf, strictViolations, type RunRefusal } from "./refusals.ts";
-import { mixesReleases } from "../scenario/releases.ts";
-import { serversApart, whyUnjudged } from "./unjudged.ts";
+import { earlierReleaseOf, mixesReleases } from "../scenario/releases.ts";
+import { serversApart, survivesPileUps, whyUnjudged } from "./unjudged.ts";
 import { ScenarioRun } from "./scenario-run.ts";
 import { limitations } from "../invariants/gen/limitations.ts";
 import { playExercise } from "./exercise/play-exercise.ts";
@@ -289,7 +289,10 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
     made.log("note", process.name, note.detail === undefined ? text : `${text}: ${note.detail}`);
   };
   addBolts(made, signatures);
-  if (mixesReleases(scenario)) mixReleases(scenario, world, checker, made.model.history);
+  const earlier = earlierReleaseOf(scenario);
+  if (earlier !== null) mixReleases(earlier, scenario, world, checker, made.model.history);
+  if (scenario.pile_up === true)
+    checker.waives = (oracle, concern) => !checker.judges(`${oracle} a finding in a pile-up`, survivesPileUps(oracle, concern));
   prepareDamage(made);
   if (options.onCopy !== undefined) watchCopies(made, options.onCopy);
   world.loop.probe = options.probeOf?.(made) ?? null;

@@ -257,7 +257,7 @@ export class SimProcess implements Endpoint {
     this.build = this.installed;
     this.#links = new PeerLinks();
     const saved = this.build.readDatabase(this.diskWatch.open(loop.nowUs, this.wallMs()));
-    if (this.build.isEarlier || savedRestore(saved.settings)?.notice === this.disk.notice) this.disk.notice = null;
+    if (this.build.release !== "current" || savedRestore(saved.settings)?.notice === this.disk.notice) this.disk.notice = null;
     const boot: Boot = {
       seed: random.word(randomStreams.machine, this.index),
       key: this.id,
@@ -402,7 +402,7 @@ export class SimProcess implements Endpoint {
 
   #end(withPower: boolean): void {
     const bolt = this.#state.phase === "down" ? null : this.#state.running.bolt;
-    if (bolt !== null && !this.build.isEarlier) this.#former = belongingIn(bolt.roster, this.id) ?? this.#former;
+    if (bolt !== null && !this.build.isOldest) this.#former = belongingIn(bolt.roster, this.id) ?? this.#former;
     this.#state = { phase: "down" };
     this.#context.onLife(this);
     this.#epoch++;
@@ -423,7 +423,7 @@ export class SimProcess implements Endpoint {
 
   #observer(): Observer | null {
     const { watch } = this.#context;
-    const recorder = this.build.isEarlier ? null : this.#context.recorderOf(this);
+    const recorder = this.build.release === "current" ? this.#context.recorderOf(this) : null;
     if (watch === null) return recorder;
     return {
       beforeStep: (machine, now) => recorder?.beforeStep(machine, now),

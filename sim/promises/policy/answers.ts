@@ -64,7 +64,7 @@ export class Answers implements Judge {
       const versions = answer?.type === "policy-history" ? answer.versions : [];
       const served = server.status()?.policy ?? null;
       if (!served?.row || !isWhole || server.config.policyAccept !== null || publications.hasAuthors()) continue;
-      const fail = (text: string): void => this.#scene.fail("P2", server, `its history ${text}`);
+      const fail = (text: string): void => this.#scene.fail("P2", server, `its history ${text}`, "records");
       // I17 judges whether the live version may be missing.
       const live = versions.find(({ isLive }) => isLive);
       if (live?.tree !== served.tree && live?.isMissing !== true) fail("does not call the served version live");
@@ -296,7 +296,7 @@ export class Answers implements Judge {
     const { all, servedBefore } = this.#publications;
     const row = servedBefore.get(sent)?.row ?? null;
     const liveUs = all.find(({ answer }) => answer?.row === row)?.sent.answeredUs ?? null;
-    if (row === null || liveUs === null || sent.to.build.isEarlier || sent.to.status()?.policy?.row !== row)
+    if (row === null || liveUs === null || sent.to.build.isOldest || sent.to.status()?.policy?.row !== row)
       return false;
     const isLater = (bolt: string): boolean =>
       fences.every(

@@ -135,7 +135,7 @@ export class Guards implements Judge {
     if (given === spell.before?.fingerprint) return;
     const served = by.servedPolicy();
     const isKnown = served !== null && (served.plan !== undefined || fingerprintFor(served, course.hostname) === given);
-    spell.mayBeOver = reply.type === "policy" || isKnown || by.build.isEarlier;
+    spell.mayBeOver = reply.type === "policy" || isKnown || by.build.isOldest;
   }
 
   onRun(envoy: SimEnvoy, run: AppliedRun): void {
@@ -240,7 +240,12 @@ export class Guards implements Judge {
       return spell.before?.ids.has(id) === false && kind !== undefined && !withoutInverse.has(kind);
     });
     if (left !== undefined && this.#isGuarded(course, spell))
-      this.#scene.fail("P3", null, `${course.hostname} keeps the ${left} of ${spell.rollout.name}, which it has left`);
+      this.#scene.fail(
+        "P3",
+        null,
+        `${course.hostname} keeps the ${left} of ${spell.rollout.name}, which it has left`,
+        "records",
+      );
   }
 
   /** A bolt of the machine's list that has run at the same address since that moment, with no fault in between. */
@@ -280,7 +285,7 @@ export class Guards implements Judge {
       ({ isSigned, sent }, at, all) =>
         isSigned && all[at - 1]?.isSigned !== true && sent.sentUs > sinceUs - 2 * signedPauseUs,
     );
-    return !mayBeOver && !hasNewAuthors && !envoy.build.isEarlier && !envoy.isSlow() && this.#isPlain(course);
+    return !mayBeOver && !hasNewAuthors && !envoy.build.isOldest && !envoy.isSlow() && this.#isPlain(course);
   }
 
   /** Whether the agent's disk has all that it wrote there. */

@@ -14,8 +14,8 @@ const heldOrders = /^(?:pin|invite|leave)$/u;
 
 /** Whether the server's disk has this machine only from the fleet that its peers remembered, and so without a signature. */
 export function hasGotBack({ build, disk }: SimProcess, envoy: EnvoyId): boolean {
-  const entry = build.isEarlier ? undefined : disk.saved().envoys.find(({ record }) => record.envoy === envoy);
-  return entry?.record.state.type === "granted" && entry.record.token === null && entry.assignment === null;
+  const entry = build.release !== "current" ? undefined : disk.saved().envoys.find(({ record }) => record.envoy === envoy);
+  return entry?.record.state.type === "granted" && entry.record.state.how === "enrolled" && entry.record.token === null && entry.assignment === null;
 }
 
 export function restores(scene: Scene): Judge {
@@ -27,7 +27,7 @@ export function restores(scene: Scene): Judge {
       if (input.type !== "start") return;
       const rewind = scene.history.rewinds.findLast((one) => one.server === server);
       if (rewind === undefined) return;
-      if (server.build.isEarlier) rewind.isTold = false;
+      if (server.build.release !== "current") rewind.isTold = false;
       else if (input.boot.restored !== undefined && rewind.isTold === undefined) {
         rewind.isTold = true;
         open.set(server, { atUs: rewind.atUs, count: server.disk.restores });
