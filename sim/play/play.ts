@@ -292,7 +292,8 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
   const earlier = earlierReleaseOf(scenario);
   if (earlier !== null) mixReleases(earlier, scenario, world, checker, made.model.history);
   if (scenario.pile_up === true)
-    checker.waives = (oracle, concern) => !checker.judges(`${oracle} a finding in a pile-up`, survivesPileUps(oracle, concern));
+    checker.waives = (oracle, concern) =>
+      !checker.judges(`${oracle} a finding in a pile-up`, survivesPileUps(oracle, concern));
   prepareDamage(made);
   if (options.onCopy !== undefined) watchCopies(made, options.onCopy);
   world.loop.probe = options.probeOf?.(made) ?? null;

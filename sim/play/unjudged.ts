@@ -34,7 +34,11 @@ const afterHealUs = 300_000_000;
 
 /** Whether a finding is about what has to hold under any number of disasters (docs/concepts/fault-model.md). */
 export function survivesPileUps(oracle: string, concern: Concern | undefined): boolean {
-  return !oracleNames.has(oracle) || ["I6", "I7", "I10", "P11"].includes(oracle) || (oracle === "P3" && concern === "authority");
+  return (
+    !oracleNames.has(oracle) ||
+    ["I6", "I7", "I10", "P11"].includes(oracle) ||
+    (oracle === "P3" && concern === "authority")
+  );
 }
 
 /** The reason why the final state is not judged; null when it is. */

@@ -257,7 +257,8 @@ export class SimProcess implements Endpoint {
     this.build = this.installed;
     this.#links = new PeerLinks();
     const saved = this.build.readDatabase(this.diskWatch.open(loop.nowUs, this.wallMs()));
-    if (this.build.release !== "current" || savedRestore(saved.settings)?.notice === this.disk.notice) this.disk.notice = null;
+    if (this.build.release !== "current" || savedRestore(saved.settings)?.notice === this.disk.notice)
+      this.disk.notice = null;
     const boot: Boot = {
       seed: random.word(randomStreams.machine, this.index),
       key: this.id,

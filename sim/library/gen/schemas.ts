@@ -5,6 +5,7 @@ export type Scenario = {
   /** A short title. */ readonly name: string;
   /** Its purpose. */ readonly about?: string;
   /** The rules of docs/contributing/rules.md without which it fails. */ readonly rules?: ReadonlyArray<string>;
+  /** For contributors: the planted bug of test/support/mended-bugs.yaml with which it fails. */ readonly catches?: string;
   /** Unless --seed is given. */ readonly seed?: number;
   /** Where the folders of stacks that it publishes lie; beside its file unless given. */ readonly stacks_in?: string;
   /** Memory its run takes, when that is more than Node gives a process. */ readonly heap?: string;
@@ -33,7 +34,7 @@ export type Scenario = {
       /** A message of a peer, a timer, a finished write or an operator's request: 220us unless given, by cost_checkin_us and one signature of check_10k_signatures_ms. */ readonly message?: string;
     };
     /** Internal limits that are made tiny, so that a small fleet fills pages and queues. */ readonly tiny?: ReadonlyArray<"roster-page" | "fleet-page" | "policy-page" | "copy-page" | "reconciliation-page" | "envoy-page" | "whole-fleet" | "fleet-commit" | "exchanges" | "reports">;
-    /** The release that it begins with; the current build unless given. */ readonly release?: "ab8d57b0" | "current";
+    /** The release that it begins with; the current build unless given. */ readonly release?: "ab8d57b0" | "0.2.0" | "current";
     /** Settings of single bolts. */ readonly each?: { readonly [name: string]: {
       /** Hostname patterns; {name} stands for the bolt's name. */ readonly patterns?: string | ReadonlyArray<string>;
       /** Interval of beacons. */ readonly tier1?: string;
@@ -56,14 +57,14 @@ export type Scenario = {
       /** How far its wall clock is off at the beginning. */ readonly clock?: string;
       /** The drift of its clock, in ppm. */ readonly drift?: number;
       /** Makes work take time, on a processor with this share of the speed of the benches' machine. */ readonly speed?: string;
-      /** The release that it begins with; the current build unless given. */ readonly release?: "ab8d57b0" | "current";
+      /** The release that it begins with; the current build unless given. */ readonly release?: "ab8d57b0" | "0.2.0" | "current";
       /** Not started at the beginning. */ readonly down?: boolean;
     } };
   };
   readonly agents?: {
-    /** The release that it begins with; the current build unless given. */ readonly release?: "ab8d57b0" | "current";
+    /** The release that it begins with; the current build unless given. */ readonly release?: "ab8d57b0" | "0.2.0" | "current";
     /** Settings by patterns of hostnames; the first that matches counts. */ readonly each?: { readonly [name: string]: {
-      /** The release that it begins with; the current build unless given. */ readonly release?: "ab8d57b0" | "current";
+      /** The release that it begins with; the current build unless given. */ readonly release?: "ab8d57b0" | "0.2.0" | "current";
     } };
     /** With false, enrolled agents ask again a second after a failure or BUSY. */ readonly backoff?: boolean;
     /** With false, agents connect at once after a start or a lost connection. */ readonly spread?: boolean;
@@ -75,6 +76,8 @@ export type Scenario = {
   /** Steps and faults, in any order. */ readonly steps: ReadonlyArray<Step | Fault>;
   /** States that have to hold. */ readonly expect?: ReadonlyArray<Expectation>;
   /** How long everything is left alone after the last step. */ readonly settle?: string;
+  /** Steps that an operator takes in turn after the run has settled. Each has to work. */ readonly exercise?: ReadonlyArray<"repair" | "list" | "enroll" | "publish" | "push" | "drain" | "remove" | "doctor">;
+  /** It holds several disasters, so only what must survive those is judged, and the exercise if it can be. */ readonly pile_up?: boolean;
 };
 
 /** What an operator does. */
@@ -661,16 +664,18 @@ export type Step = {
       /** The servers. One that runs is stopped, and started again. */ readonly bolts?: string | ReadonlyArray<string>;
       /** Hostnames of agents, as a pattern. */ readonly envoys?: string;
       /** How long a server is down for it. */ readonly takes?: string;
+      /** All servers and agents at once, and the machines that enroll later. */ readonly all?: boolean;
       /** The bolt that gets the request. */ readonly on?: string;
       /** The bolt that is to upgrade them; the owner of each unless given. */ readonly bolt?: string;
       /** The hostname in the order; that of each unless given. */ readonly named?: string;
       /** How the authors of each machine sign it; not unless given. */ readonly signed?: "rightly" | "by too few" | "for other machines" | "for another program" | "under another list";
     }
   | {
-      /** Servers and agents go back to the release ab8d57b0, on the same data. */ readonly do: "downgrade";
+      /** Servers and agents go back to an earlier release, on the same data. */ readonly do: "downgrade";
       /** The servers. One that runs is stopped, and started again. */ readonly bolts?: string | ReadonlyArray<string>;
       /** Hostnames of agents, as a pattern. */ readonly envoys?: string;
       /** How long a server is down for it. */ readonly takes?: string;
+      /** The release; ab8d57b0 unless given. */ readonly release?: "ab8d57b0" | "0.2.0";
     }
   | {
       /** Somebody asks how the upgrades of a bolt's agents have gone. */ readonly do: "list-upgrades";
@@ -847,7 +852,7 @@ export type Step = {
       /** The bolt that gets the request. */ readonly on: string;
     }
   | {
-      /** An operator goes on without the writes and records that a server's disk has lost. */ readonly do: "accept-loss";
+      /** An operator goes on without the writes and records that a server's disk or a restore has lost. */ readonly do: "accept-loss";
       /** The bolt that gets the request. */ readonly on: string;
     }
   | {
@@ -1056,6 +1061,7 @@ export type Fault = {
       /** The machine starts from an old copy of its disk. */ readonly fault: "old-image";
       /** The bolt with the fault. */ readonly bolt: string;
       /** The copy. */ readonly image: string;
+      /** The server is told, as after vigocli backup restore; a snapshot leaves no notice. */ readonly notice?: boolean;
     }
   | {
       /** The disk is empty; the key is kept. */ readonly fault: "wipe";
@@ -1483,7 +1489,7 @@ export type State = (
 );
 
 /** What happens in random scenarios. */
-export type Topic = "membership" | "fleet" | "policy" | "invites" | "all" | "authors" | "enrollment" | "claims" | "reads" | "upgrades" | "standby" | "trouble" | "rollouts" | "guard" | "harm" | "load" | "releases" | "damage" | "freezes" | "conditions" | "expansion";
+export type Topic = "membership" | "fleet" | "policy" | "invites" | "all" | "authors" | "enrollment" | "claims" | "reads" | "upgrades" | "standby" | "trouble" | "rollouts" | "guard" | "harm" | "load" | "releases" | "damage" | "freezes" | "conditions" | "expansion" | "pile-ups";
 
 /** What `vigocli spanner status -o json` prints. */
 export type Status = {
@@ -1737,6 +1743,10 @@ export type Status = {
     readonly holds: number;
   };
   /** It serves without having compared removals with a peer. */ readonly removalsUnchecked?: boolean;
+  /** After the restore of a backup, until it has caught up or an operator has dealt with the loss. */ readonly restored?: {
+    /** When and from what. */ readonly notice: string;
+    /** It has yet to catch up with its peers, or it has none. */ readonly state: "behind" | "alone";
+  };
   /** The first hostnames that are served under two keys. */ readonly sharedHostnames?: ReadonlyArray<string>;
   /** Older and simulated servers leave them out. */ readonly findings?: ReadonlyArray<{
     readonly check: string;

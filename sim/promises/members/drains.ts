@@ -108,8 +108,7 @@ export class DrainsJudge implements Judge {
     );
     const rewoundUs = history.rewinds.findLast((one) => one.server === server)?.atUs ?? -1;
     const servedUs = (envoy: SimEnvoy): number => held.get(envoy)?.servedUs ?? 0;
-    const isBack = ({ id }: SimEnvoy): boolean =>
-      hasGotBack(server, id);
+    const isBack = ({ id }: SimEnvoy): boolean => hasGotBack(server, id);
     const remembered = machines.filter((envoy) => servedUs(envoy) > rewoundUs || isBack(envoy));
     const known = remembered.filter((envoy) => servedUs(envoy) > 0 || !this.#isUntold(envoy, server));
     const names = known.slice(0, 5).map(({ hostname }) => hostname);

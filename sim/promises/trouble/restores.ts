@@ -14,8 +14,14 @@ const heldOrders = /^(?:pin|invite|leave)$/u;
 
 /** Whether the server's disk has this machine only from the fleet that its peers remembered, and so without a signature. */
 export function hasGotBack({ build, disk }: SimProcess, envoy: EnvoyId): boolean {
-  const entry = build.release !== "current" ? undefined : disk.saved().envoys.find(({ record }) => record.envoy === envoy);
-  return entry?.record.state.type === "granted" && entry.record.state.how === "enrolled" && entry.record.token === null && entry.assignment === null;
+  const entry =
+    build.release !== "current" ? undefined : disk.saved().envoys.find(({ record }) => record.envoy === envoy);
+  return (
+    entry?.record.state.type === "granted" &&
+    entry.record.state.how === "enrolled" &&
+    entry.record.token === null &&
+    entry.assignment === null
+  );
 }
 
 export function restores(scene: Scene): Judge {
