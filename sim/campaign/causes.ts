@@ -18,6 +18,10 @@ export const causeSchema = z.object({
   /** The shrunk scenario: the name of its file, and its text. */
   file: z.string().regex(/^[a-z0-9-]{1,80}\.yaml$/u),
   scenario: z.string(),
+  /** Set when the file is not a scenario but a history of the roster. */
+  is_history: z.boolean().optional(),
+  /** Set when the search ended before the shrinking did. */
+  is_partly_shrunk: z.boolean().optional(),
   count: z.int().min(1),
   /** The first seeds that failed for this cause. */
   seeds: z.array(z.int()),

@@ -37,6 +37,12 @@ export function addCoverage(to: Coverage, cells: Iterable<readonly [cell: string
   for (const [cell, runs] of cells) to[cell] = (to[cell] ?? 0) + runs;
 }
 
+/** The entries whose keys begin with this word, by the rest of their keys. */
+export function countsOf(kind: string, reached: Coverage): Coverage {
+  const entries = Object.entries(reached).filter(([key]) => key.startsWith(`${kind} `));
+  return Object.fromEntries(entries.map(([key, count]) => [key.slice(kind.length + 1), count]));
+}
+
 /** A fault of agents strikes nothing before the first agent is started. */
 export function canStrike(fault: object, atUs: number, steps: Scenario["steps"]): boolean {
   return !("envoys" in fault) || steps.some((step) => "do" in step && step.do === "enrol" && step.at <= atUs);

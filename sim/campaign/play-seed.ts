@@ -2,7 +2,7 @@
  * Plays the random scenario of one seed, for `vigosim fuzz` and `vigosim campaign`. A campaign keeps a coverage table
  * of which faults have met which phases of the protocols. If the run passes, it may be played again with one more
  * fault, aimed at a gap in that table. A failure whose cause is not known yet is shrunk: events are taken out of the
- * scenario for as long as it still fails in the same way.
+ * scenario for as long as it still fails in the same way. A seed of `convergence` first tries its histories.
  */
 import { inspect } from "node:util";
 import { required } from "../../src/core/kernel/assert.ts";
@@ -16,13 +16,16 @@ import {
   type GeneratedScenario,
   type Topic,
 } from "../fuzz/generated-scenario.ts";
+import { tryHistories, type Breach } from "../fuzz/convergence/histories.ts";
 import { failureKeyOf, shrink } from "../fuzz/shrink.ts";
 import { originOf } from "../releases/origin.ts";
 import type { Scenario } from "../scenario/grammar.ts";
-import { play } from "../play/play.ts";
+import { contentText } from "../scenario/content-text.ts";
+import { beginPlay } from "../play/play.ts";
 import { aim } from "./aim.ts";
 import { findCause, kindsOf, type Cause } from "./causes.ts";
-import { cellsMet, type Coverage } from "./coverage.ts";
+import { watchCounts } from "./counts.ts";
+import { addCoverage, cellsMet, type Coverage } from "./coverage.ts";
 import { phaseOf, phaseOfCopy, type Moment } from "./phases.ts";
 import { reachedIn } from "./reach.ts";
 
@@ -38,9 +41,12 @@ export interface SeedOrder {
 }
 
 export interface SeedResult {
+  readonly topic: Topic;
+  /** The sums that counts.ts names. */
+  readonly counts: Coverage;
   /** The cells of the coverage table that the runs have met. */
   readonly cells: readonly string[];
-  /** The marks, steps, faults and excuses that the runs have reached. */
+  /** The marks, steps, faults and known limitations that the runs have reached. */
   readonly reached: readonly string[];
   readonly wasAimed: boolean;
   readonly failure: Cause | null;
@@ -58,6 +64,7 @@ export interface SeedHost {
 }
 
 interface Played {
+  readonly counts: Coverage;
   readonly moments: readonly Moment[];
   readonly reached: readonly string[];
   readonly report: RunReport;
@@ -69,31 +76,51 @@ const shrinkMs = 240_000;
 const timelessHost: SeedHost = { nowMs: () => 0, isStopped: () => false };
 
 export async function playSeed(order: SeedOrder, host = timelessHost): Promise<SeedResult> {
+  const { topic, seed } = order;
+  const histories = topic === "convergence" ? tryHistories(seed) : { count: 0, failure: null };
+  const result = histories.failure === null ? await playScenario(order, host) : failedHistory(order, histories.failure);
+  return { ...result, counts: { ...result.counts, histories: histories.count } };
+}
+
+async function playScenario(order: SeedOrder, host: SeedHost): Promise<SeedResult> {
   const generated = generateScenario(order.topic, order.seed);
   const scenario = loadGenerated(generated);
-  const { moments, reached, report } = playOnce(scenario, order, host);
-  const cells = cellsMet(scenario, moments);
+  const { moments, reached, counts, report } = playOnce(scenario, order, host);
+  const met = { topic: order.topic, cells: cellsMet(scenario, moments), counts };
   const aimed = order.aimBy === null || !report.ok ? null : aim(generated, scenario, moments, order.aimBy);
-  if (aimed === null) return { cells, reached, wasAimed: false, ...(await judge(generated, report, order, host)) };
+  if (aimed === null) return { ...met, reached, wasAimed: false, ...(await judge(generated, report, order, host)) };
   const again = loadGenerated(aimed);
   const second = playOnce(again, order, host);
-  cells.push(...cellsMet(again, second.moments));
+  met.cells.push(...cellsMet(again, second.moments));
+  addCoverage(counts, Object.entries(second.counts));
   const both = [...new Set([...reached, ...second.reached])];
-  return { cells, reached: both, wasAimed: true, ...(await judge(aimed, second.report, order, host)) };
+  return { ...met, reached: both, wasAimed: true, ...(await judge(aimed, second.report, order, host)) };
+}
+
+const unplayed = { cells: [], reached: [], counts: {}, wasAimed: false, shrunk: null } as const;
+
+function failedHistory({ topic, seed }: SeedOrder, breach: Breach & { readonly history: unknown }): SeedResult {
+  const failure: Cause = {
+    key: `history ${failureKeyOf([breach])}`,
+    needs: [],
+    message: `${breach.oracle}: ${breach.text}`,
+    file: `history-${seed}.yaml`,
+    scenario: contentText({ seed, history: breach.history }, "Replay it with: vigosim fuzz --history FILE"),
+    is_history: true,
+    ...onceIn({ about: topic, seed }),
+  };
+  return { ...unplayed, topic, failure, report: historyReport(seed, breach) };
+}
+
+export function historyReport(seed: number, breach: Breach | null): RunReport {
+  return bareReport({ name: `history ${seed}` }, seed, breach?.oracle ?? "", breach?.text ?? "");
 }
 
 /** The result of a seed whose thread hung or ran out of memory. Such a scenario cannot be shrunk. */
 export function lostSeed({ topic, seed }: SeedOrder, why: string): SeedResult {
   const generated = generateScenario(topic, seed);
   const failure = newCause({ key: `lost: ${why}`, message: why }, generated);
-  return {
-    cells: [],
-    reached: [],
-    wasAimed: false,
-    failure,
-    report: abortedRun(loadGenerated(generated), seed, "lost", why),
-    shrunk: null,
-  };
+  return { ...unplayed, topic, failure, report: bareReport(loadGenerated(generated), seed, "lost", why) };
 }
 
 /** Plays a scenario, and collects the moments at which a bolt was in some phase of a protocol. */
@@ -103,7 +130,7 @@ function playOnce(scenario: Scenario, { seed, inBytes, realCrypto = false }: See
   listenToMarks((mark) => marks.add(mark));
   const startedMs = host.nowMs();
   try {
-    const verdict = play(scenario, {
+    const playing = beginPlay(scenario, {
       seed,
       inBytes,
       realCrypto,
@@ -117,21 +144,33 @@ function playOnce(scenario: Scenario, { seed, inBytes, realCrypto = false }: See
         if (phase !== undefined) for (const bolt of pair) moments.push({ phase, bolt, atUs });
       },
     });
-    return { moments, reached: reachedIn(verdict.run, marks), report: reportOf("", verdict, host.nowMs() - startedMs) };
+    const counted = watchCounts(playing.run);
+    const verdict = playing.finish();
+    const report = reportOf("", verdict, host.nowMs() - startedMs);
+    return { moments, reached: reachedIn(verdict.run, marks), counts: counted(), report };
   } catch (caught) {
     // An exception is a finding like any other: a shard that ended here could never be resumed.
     // Its stack comes second, because the first text decides which failures count as the same.
     const stack = inspect(caught).split("\n").slice(1).join(" ").replace(/\s+/gu, " ").trim();
-    return { moments, reached: [], report: abortedRun(scenario, seed, "exception", String(caught), stack) };
+    return { moments, reached: [], counts: {}, report: bareReport(scenario, seed, "exception", String(caught), stack) };
   }
 }
 
-/** The report of a run that reached no verdict. */
-function abortedRun({ name }: Scenario, seed: number, oracle: string, ...texts: string[]): RunReport {
+/** The report of a history, or of a run that reached no verdict. */
+function bareReport({ name }: Pick<Scenario, "name">, seed: number, oracle: string, ...texts: string[]): RunReport {
   const violations = texts.filter((text) => text !== "").map((text) => ({ oracle, atUs: 0, event: 0, bolt: "", text }));
   return reportOf(
     "",
-    { scenario: name, seed, ok: false, violations, refusals: [], events: 0, simulatedMs: 0, fingerprint: "" },
+    {
+      scenario: name,
+      seed,
+      ok: violations.length === 0,
+      violations,
+      refusals: [],
+      events: 0,
+      simulatedMs: 0,
+      fingerprint: "",
+    },
     0,
   );
 }
@@ -159,7 +198,8 @@ async function judge(
   const failsAlike = (other: Scenario): boolean => failureKeyOf(playOnce(other, order, host).report.violations) === key;
   const isMixed = order.topic === "releases" && !host.isStopped();
   const origin = isMixed ? originOf(loadGenerated(small), failsAlike) : undefined;
-  return { failure: newCause({ key, message: `${oracle}: ${text}` }, small, origin), report, shrunk };
+  const cause = newCause({ key, message: `${oracle}: ${text}` }, small, origin);
+  return { failure: host.isStopped() ? { ...cause, is_partly_shrunk: true } : cause, report, shrunk };
 }
 
 function newCause(failure: Pick<Cause, "key" | "message">, generated: GeneratedScenario, remark?: string): Cause {
@@ -174,6 +214,7 @@ function newCause(failure: Pick<Cause, "key" | "message">, generated: GeneratedS
 }
 
 /** The counts of a cause that has been seen in this one run. */
-function onceIn({ about, seed, isAimed }: GeneratedScenario): Pick<Cause, "count" | "seeds" | "runs"> {
+function onceIn(run: Pick<GeneratedScenario, "about" | "seed" | "isAimed">): Pick<Cause, "count" | "seeds" | "runs"> {
+  const { about, seed, isAimed } = run;
   return { count: 1, seeds: [seed], runs: [{ topic: about, seed, aimed: isAimed === true }] };
 }

@@ -1,13 +1,13 @@
 /**
  * What the runs of a campaign have reached: the kinds of steps, of successful answers and of faults, the marks in rare
- * branches of the core, and the excuses of oracles. A campaign proves nothing about the rest, so it names that.
+ * branches of the core, and the known limitations. A campaign proves nothing about the rest, so it names that.
  */
 import type { Reach } from "../promises/judge.ts";
 import { faultForms } from "../scenario/fault-forms.ts";
 import { wordOf } from "../world/order-words.ts";
 import type { ScenarioRun } from "../play/scenario-run.ts";
 import { stepForms } from "../scenario/steps.ts";
-import type { Coverage } from "./coverage.ts";
+import { countsOf, type Coverage } from "./coverage.ts";
 import { marks } from "./gen/marks.ts";
 import { limitations } from "../invariants/gen/limitations.ts";
 
@@ -52,8 +52,17 @@ export function neverReached(reached: Coverage): NeverReached {
   };
 }
 
+/** The known limitations by title, which is how the files of shards have them. */
 export function excusesIn(reached: Coverage): Coverage {
   return countsOf("excuse", reached);
+}
+
+/** The same by id. A title from another release that has no id here stands for itself. */
+export function limitationsIn(reached: Coverage): Coverage {
+  const ids = new Map<string, string>(Object.entries(limitations).map(([id, title]) => [title, id]));
+  return Object.fromEntries(
+    Object.entries(excusesIn(reached)).map(([title, seeds]) => [ids.get(title) ?? title, seeds]),
+  );
 }
 
 /** Of the bad versions that harm all their machines, and of those that harm some, the one that harmed most. */
@@ -65,9 +74,4 @@ export function worstReaches(reached: Coverage): Reach[] {
     });
     return all.toSorted((a, b) => b.harmed - a.harmed || a.of - b.of).slice(0, 1);
   });
-}
-
-function countsOf(kind: string, reached: Coverage): Coverage {
-  const entries = Object.entries(reached).filter(([key]) => key.startsWith(`${kind} `));
-  return Object.fromEntries(entries.map(([key, count]) => [key.slice(kind.length + 1), count]));
 }

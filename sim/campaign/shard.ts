@@ -31,6 +31,8 @@ export const shardSchema = z.object({
   coverage: z.record(z.string(), count),
   /** The number of seeds that reached each thing that reach.ts names. Files of earlier builds lack this. */
   reached: z.record(z.string(), count).default({}),
+  /** The sums that counts.ts names. Files of earlier builds lack this too. */
+  counts: z.record(z.string(), count).default({}),
   causes: z.array(causeSchema),
 });
 export type Shard = z.infer<typeof shardSchema>;
@@ -46,6 +48,7 @@ export function newShard(plan: Plan, shard: number): Shard {
     versions: [],
     coverage: {},
     reached: {},
+    counts: {},
     causes: [],
   };
 }

@@ -4,14 +4,15 @@
  */
 import type { Reach } from "../promises/judge.ts";
 import { mergeCauses, type Cause } from "./causes.ts";
+import { figuresOf, type Figures } from "./counts.ts";
 import { addCoverage, type Coverage } from "./coverage.ts";
-import { excusesIn, neverReached, worstReaches, type NeverReached } from "./reach.ts";
+import { excusesIn, limitationsIn, neverReached, worstReaches, type NeverReached } from "./reach.ts";
 import { newShard, optionsOf, seedsOf, topicOf, type Shard } from "./shard.ts";
 
 /** A shard with the folder in which it can be resumed. */
 export type LocatedShard = Shard & { readonly folder: string };
 
-export interface Summary {
+export interface Summary extends Figures {
   /** A seed that several campaigns played about one topic counts once. */
   readonly seeds: number;
   readonly aimed: number;
@@ -22,7 +23,9 @@ export interface Summary {
   readonly causes: readonly Cause[];
   readonly coverage: Coverage;
   readonly never_reached: NeverReached;
-  /** For each excuse that was needed, the number of runs that needed it. */
+  /** The number of seeds that met each known limitation, by its id. */
+  readonly limitations: Coverage;
+  /** The same by title. */
   readonly excused: Coverage;
   /** The bad versions with waves that harmed most machines. */
   readonly worst_reach: readonly Reach[];
@@ -42,10 +45,12 @@ export function allShards(found: readonly LocatedShard[]): LocatedShard[] {
 }
 
 export function summaryOf(shards: readonly LocatedShard[]): Summary {
-  const coverage: Coverage = {};
-  for (const shard of shards) addCoverage(coverage, Object.entries(shard.coverage));
-  const reached: Coverage = {};
-  for (const shard of shards) addCoverage(reached, Object.entries(shard.reached));
+  const sumOf = (field: "coverage" | "reached" | "counts"): Coverage => {
+    const sum: Coverage = {};
+    for (const shard of shards) addCoverage(sum, Object.entries(shard[field]));
+    return sum;
+  };
+  const reached = sumOf("reached");
   const causes = mergeCauses(shards.flatMap((shard) => shard.causes));
   const unfinished = shards.map((shard) => {
     const { first, end } = seedsOf(shard);
@@ -59,8 +64,10 @@ export function summaryOf(shards: readonly LocatedShard[]): Summary {
     versions: [...new Set(shards.flatMap(({ versions }) => versions))],
     unfinished: unfinished.filter(({ seeds_left }) => seeds_left > 0),
     causes,
-    coverage,
+    coverage: sumOf("coverage"),
+    ...figuresOf(sumOf("counts")),
     never_reached: neverReached(reached),
+    limitations: limitationsIn(reached),
     excused: excusesIn(reached),
     worst_reach: worstReaches(reached),
   };

@@ -5,26 +5,24 @@
  */
 import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { refusalText } from "../../src/adapters/terminal/refusal-text.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { softwareVersion } from "../../src/core/kernel/software-version.ts";
 import { quoted } from "../../src/core/kernel/text.ts";
-import { findCause, mergeCauses } from "../campaign/causes.ts";
+import { mergeCauses } from "../campaign/causes.ts";
 import { addCoverage } from "../campaign/coverage.ts";
-import type { SeedOrder, SeedResult } from "../campaign/play-seed.ts";
+import type { SeedResult } from "../campaign/play-seed.ts";
 import { isAimed, newShard, optionsOf, seedsOf, shardsMax, topicOf, type Shard } from "../campaign/shard.ts";
 import { allTopics, topics, type Topic } from "../fuzz/generated-scenario.ts";
 import { causeText } from "./campaign-text.ts";
 import { canPlayTopics } from "./earlier-release.ts";
 import { refuse } from "../host/failures.ts";
 import { reportShards, withReportOptions, type ReportOptions } from "./merge-command.ts";
-import { interval, workers, type Interval } from "./option-values.ts";
-import { canWrite, unwrittenText, writePieces } from "../host/out-file.ts";
-import { playSeeds } from "./play-seeds.ts";
-import { withProgress } from "./progress.ts";
+import { interval, minutes, workers, type Interval } from "./option-values.ts";
+import { canWrite, unwrittenText } from "../host/out-file.ts";
+import { playSeeds, type Seed } from "./play-seeds.ts";
 import { readShard, shardPath, writeShard } from "./shard-files.ts";
 import { dieOfSignal, watchSignals } from "./signals.ts";
 
@@ -56,7 +54,7 @@ export function addCampaign(root: Command): void {
       10,
     )
     .option("--bytes", "encode, verify and decode on every hop", false)
-    .option("--minutes <m>", "begin no seed after so long", minutesOf)
+    .option("--minutes <m>", "begin no seed after so long", minutes)
     .addOption(
       new Option("--jobs <n>", "play so many at once").argParser(workers).default(availableParallelism(), "all cores"),
     );
@@ -71,10 +69,8 @@ async function campaign(options: CampaignOptions): Promise<void> {
   const shard = savedShard(asked, options.out);
   if ("code" in shard) return refuse(shard);
   const stop = watchSignals();
-  const endMs = performance.now() + (options.minutes ?? Infinity) * 60_000;
-  const isOver = (): boolean => stop.aborted || performance.now() >= endMs;
   // The shard is saved at once, so that another campaign that starts in this folder is refused.
-  const failure = save(shard, options.out) ?? (await playShard(shard, options, isOver));
+  const failure = save(shard, options.out) ?? (await playShard(shard, options, stop));
   if (failure === null) reportShards([{ ...shard, folder: options.out }], options);
   else {
     process.stderr.write(failure);
@@ -100,17 +96,21 @@ function save(shard: Shard, out: string): string | null {
   return why === null ? null : unwrittenText(why);
 }
 
-/** Plays the remaining seeds until `isOver`, and saves now and then. Returns the message of a failed save, or null. */
-async function playShard(shard: Shard, { out, jobs }: CampaignOptions, isOver: () => boolean): Promise<string | null> {
+/** Plays the remaining seeds, and saves now and then. Returns the message of a failed save, or null. */
+async function playShard(shard: Shard, options: CampaignOptions, stop: AbortSignal): Promise<string | null> {
+  const { out } = options;
   const { first, end } = seedsOf(shard);
-  const results = playSeeds(orders(shard, isOver), { jobs });
+  const search = { ...options, stop, count: end - first - shard.played, causes: shard.causes };
   let countedMs = performance.now();
   let savedMs = performance.now();
-  for await (const result of withProgress(results, end - first - shard.played, true)) {
+  for await (const result of playSeeds(seedsLeft(shard), search)) {
     const nowMs = performance.now();
     shard.wall_ms += nowMs - countedMs;
     countedMs = nowMs;
-    record(shard, result, out);
+    record(shard, result);
+    // A new cause is printed at once, because the end may be hours away.
+    if (result.first !== null && result.first === result.failure)
+      process.stderr.write(causeText(result.first, options));
     if (nowMs - savedMs < saveEveryMs) continue;
     savedMs = nowMs;
     if (save(shard, out) !== null) break;
@@ -118,17 +118,17 @@ async function playShard(shard: Shard, { out, jobs }: CampaignOptions, isOver: (
   return save(shard, out);
 }
 
-function* orders(shard: Shard, isOver: () => boolean): Generator<SeedOrder> {
+function* seedsLeft(shard: Shard): Generator<Seed> {
   const { plan } = shard;
   const { first, end } = seedsOf(shard);
-  for (let seed = first + shard.played; seed < end && !isOver(); seed++) {
+  for (let seed = first + shard.played; seed < end; seed++) {
     const aimBy = isAimed(plan, seed) ? shard.coverage : null;
-    yield { topic: topicOf(plan, seed), seed, inBytes: plan.bytes, aimBy, known: shard.causes };
+    yield { topic: topicOf(plan, seed), seed, aimBy };
   }
 }
 
 /** Adds the result of one seed to the shard. */
-function record(shard: Shard, { cells, reached, wasAimed, failure }: SeedResult, out: string): void {
+function record(shard: Shard, { cells, reached, counts, wasAimed, failure }: SeedResult): void {
   shard.played++;
   if (wasAimed) shard.aimed++;
   if (!shard.versions.includes(softwareVersion)) shard.versions.push(softwareVersion);
@@ -140,13 +140,8 @@ function record(shard: Shard, { cells, reached, wasAimed, failure }: SeedResult,
     shard.reached,
     reached.map((thing) => [thing, 1]),
   );
-  if (failure === null) return;
-  // A new cause is printed at once, because the end may be hours away.
-  if (findCause(shard.causes, failure.key, failure.needs) === undefined) {
-    const why = writePieces(join(out, failure.file), [failure.scenario]);
-    process.stderr.write(why === null ? causeText(failure, out, shard.plan.bytes) : unwrittenText(why));
-  }
-  shard.causes = mergeCauses([...shard.causes, failure]);
+  addCoverage(shard.counts, Object.entries(counts));
+  if (failure !== null) shard.causes = mergeCauses([...shard.causes, failure]);
 }
 
 function shardOf(text: string): [number, number] {
@@ -165,9 +160,4 @@ function topicsOf(text: string): Topic[] {
 function everyOf(text: string): number {
   if (/^\d{1,7}$/u.test(text)) return Number(text);
   throw new InvalidArgumentError("It takes a whole number, such as 10, or 0 for no aimed runs.");
-}
-
-function minutesOf(text: string): number {
-  if (/^\d{1,6}(?:\.\d+)?$/u.test(text) && Number(text) > 0) return Number(text);
-  throw new InvalidArgumentError("Minutes are a number above 0, such as 30 or 0.5.");
 }

@@ -1,33 +1,72 @@
-/** Formats the findings of a campaign for people, and as a JUnit report. */
+/** Formats the findings of random scenarios for people, and as a JUnit report. */
 import { join } from "node:path";
 import { quoted, sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import type { Cause } from "../campaign/causes.ts";
-import { cellOf, faultKinds, type Coverage } from "../campaign/coverage.ts";
+import type { Figures } from "../campaign/counts.ts";
+import { cellOf, faultKinds } from "../campaign/coverage.ts";
 import { phases } from "../campaign/phases.ts";
 import type { Summary } from "../campaign/summary.ts";
 import { junitText } from "./junit.ts";
-import { spanText } from "../report/verdict-text.ts";
+import { linesOf, spanText, type RunReport } from "../report/verdict-text.ts";
 
 const unfinishedMax = 10;
 /** The most names in one line; JSON has all. */
 const namedMax = 30;
 
-export function causeText(cause: Cause, folder: string, inBytes: boolean): string {
-  const { message, count, runs, needs, file } = cause;
+/** Where the files of failures are, how they were played, and what stands before `vigosim` in a command. */
+interface Replay {
+  readonly out: string;
+  readonly bytes: boolean;
+  readonly realCrypto?: boolean;
+  readonly launcher?: string;
+}
+
+/** A failed run, with the command that replays the first failure of its cause. It has no final newline. */
+export function failureText(run: RunReport, first: Cause, replay: Replay): string {
+  const again = againCommand(first, replay);
+  const lines =
+    first.is_history === true
+      ? [`FAIL  ${run.scenario}`, `      ${first.message}`, `      again: ${again}`]
+      : linesOf(run, again).split("\n");
+  return textOf([...lines, ...shrinkLines(first, replay)]).trimEnd();
+}
+
+function againCommand(cause: Cause, replay: Replay): string {
+  const { out, launcher = "" } = replay;
+  const file = join(out, cause.file);
+  if (cause.is_history === true) return `${launcher}vigosim fuzz --history ${quoted(file)}`;
+  return `${launcher}vigosim run ${quoted(file)}${flagsOf(replay)}`;
+}
+
+function shrinkLines({ is_partly_shrunk, runs: [run] }: Cause, replay: Replay): string[] {
+  if (is_partly_shrunk !== true || run === undefined || run.aimed) return [];
+  const command = `${replay.launcher ?? ""}vigosim fuzz --about ${run.topic} --seed ${run.seed}${flagsOf(replay)}`;
+  return [`      shrinking was cut short; to finish it: ${command}`];
+}
+
+function flagsOf({ bytes, realCrypto = false }: Replay): string {
+  return `${bytes ? " --bytes" : ""}${realCrypto ? " --real-crypto" : ""}`;
+}
+
+export function causeText(cause: Cause, replay: Replay): string {
+  const { message, count, runs, needs, is_history: isHistory = false } = cause;
   const named = runs.map(({ topic, seed, aimed }) => `${seed} (${topic}${aimed ? ", aimed" : ""})`);
   const seeds = named.length > 0 ? named : cause.seeds;
   return textOf([
     `FAIL  ${message}`,
     `      seeds: ${seeds.join(", ")}${count > seeds.length ? ` and ${count - seeds.length} more` : ""}`,
-    `      needs: ${needs.join(", ") || "no step or fault"}`,
-    `      again: vigosim run ${quoted(join(folder, file))}${inBytes ? " --bytes" : ""} --report failure.html`,
+    ...(isHistory ? [] : [`      needs: ${needs.join(", ") || "no step or fault"}`]),
+    `      again: ${againCommand(cause, replay)}${isHistory ? "" : " --report failure.html"}`,
+    ...shrinkLines(cause, replay),
   ]);
 }
 
-export function summaryText({ seeds, aimed, failed, wall_ms, causes, unfinished, coverage }: Summary): string {
-  const met = faultKinds.flatMap((kind) => phases.filter((phase) => cellOf(kind, phase) in coverage)).length;
+export function summaryText({ seeds, aimed, failed, wall_ms, causes, unfinished, worst_reach }: Summary): string {
   const why = causes.length === 0 ? "" : `, ${causes.length} ${causes.length === 1 ? "cause" : "causes"}`;
   return textOf([
+    ...worst_reach.map(
+      ({ harms, harmed, of }) => `a version that is bad for ${harms} machines harmed at worst ${harmed} of ${of}`,
+    ),
     ...unfinished
       .slice(0, unfinishedMax)
       .map(
@@ -35,40 +74,54 @@ export function summaryText({ seeds, aimed, failed, wall_ms, causes, unfinished,
           `unfinished, ${seeds_left} seeds left: vigosim campaign ${options} --out ${quoted(folder)}`,
       ),
     ...(unfinished.length > unfinishedMax ? [`and ${unfinished.length - unfinishedMax} more shards`] : []),
-    `${met} of ${faultKinds.length * phases.length} pairs of fault and phase were met`,
     `${seeds} seeds and ${aimed} aimed runs in ${spanText(wall_ms)}: ${failed} failed${why}`,
   ]);
 }
 
-/** What no run has reached, the excuses that runs have needed, and how far bad versions got. */
-export function reachText({ never_reached: never, excused, worst_reach: worst }: Summary): string {
-  const listed = (title: string, names: readonly string[]): string[] =>
-    names.length === 0
-      ? []
-      : [`${title} (${names.length}): ${names.slice(0, namedMax).join("; ")}${names.length > namedMax ? "; ..." : ""}`];
-  return textOf([
-    ...listed("steps never taken", never.steps),
-    ...listed("requests always refused", never.successes),
-    ...listed("faults never injected", never.faults),
-    ...listed("marks never reached", never.marks),
-    ...listed(
-      "excuses needed, with their seeds",
-      Object.entries(excused).map(([name, seeds]) => `${name} ${seeds}`),
-    ),
-    ...worst.map(
-      ({ harms, harmed, of }) => `a version that is bad for ${harms} machines harmed at worst ${harmed} of ${of}`,
-    ),
-  ]);
+/** What was tried, how the rosters converged, and which known limitations were met. */
+export function figuresText({ tried, convergence, limitations }: Figures & Pick<Summary, "limitations">): string {
+  const { diverged, outlasted_faults: outlasted, median_ms: median, worst_ms: worst } = convergence;
+  const histories = tried.histories === 0 ? "" : `${amount(tried.histories)} histories of the roster alone, and `;
+  const scenarios = `${amount(tried.scenarios)} ${tried.scenarios === 1 ? "scenario" : "scenarios"}`;
+  const lines: string[] = [];
+  // Shards of earlier releases have no counts.
+  if (tried.histories + tried.scenarios > 0)
+    lines.push(`tried: ${histories}${scenarios} with ${amount(tried.steps)} steps and ${amount(tried.faults)} faults`);
+  if (diverged > 0)
+    lines.push(`rosters diverged: ${amount(diverged)} times, ${amount(outlasted)} of them until the faults had ended`);
+  if (median !== null && worst !== null)
+    lines.push(
+      `converged after that: in ${spanText(median)} (median), at worst in ${spanText(worst)} of simulated time`,
+    );
+  const met = Object.entries(limitations)
+    .sort(([, a], [, b]) => b - a)
+    .map(([id, seeds]) => `${id} ${seeds}`);
+  return textOf([...lines, ...listed("known limitations, with the seeds that met them", met)]);
 }
 
-/** A table of the number of runs by fault kind and phase. A dash means none. */
-export function coverageText(coverage: Coverage): string {
+export function assertionsText({ assertions }: Figures): string {
+  const rows = Object.entries(assertions).map(
+    ([name, { judged, skipped }]) => `${amount(judged).padStart(11)} ${amount(skipped).padStart(11)}  ${name}`,
+  );
+  return textOf(
+    rows.length === 0 ? ["no conditional assertion was counted"] : ["     JUDGED     SKIPPED  ASSERTION", ...rows],
+  );
+}
+
+/** A table of the number of runs by fault kind and phase, in which a dash means none, and what no run has reached. */
+export function coverageText({ coverage, never_reached: never }: Summary): string {
+  const met = faultKinds.flatMap((kind) => phases.filter((phase) => cellOf(kind, phase) in coverage)).length;
   const width = Math.max(...faultKinds.map((kind) => kind.length));
   const row = (head: string, cell: (phase: (typeof phases)[number]) => string): string =>
     [head.padEnd(width), ...phases.map((phase) => cell(phase).padStart(Math.max(phase.length, 6)))].join(" ");
   return textOf([
     row("FAULT", (phase) => phase.toUpperCase()),
     ...faultKinds.map((kind) => row(kind, (phase) => String(coverage[cellOf(kind, phase)] ?? "-"))),
+    `${met} of ${faultKinds.length * phases.length} pairs of fault and phase were met`,
+    ...listed("steps never taken", never.steps),
+    ...listed("requests always refused", never.successes),
+    ...listed("faults never injected", never.faults),
+    ...listed("marks never reached", never.marks),
   ]);
 }
 
@@ -81,6 +134,17 @@ export function campaignJunit(summary: Summary): string {
     ...causes.map(({ file, message, scenario }) => ({ name: file, failures: [{ message, text: scenario }] })),
   ];
   return junitText({ name: "vigosim campaign", cases: cases.map((one) => ({ classname: "campaign", ...one })) });
+}
+
+function listed(title: string, names: readonly string[]): string[] {
+  if (names.length === 0) return [];
+  return [
+    `${title} (${names.length}): ${names.slice(0, namedMax).join("; ")}${names.length > namedMax ? "; ..." : ""}`,
+  ];
+}
+
+function amount(count: number): string {
+  return count.toLocaleString("en-US");
 }
 
 function textOf(lines: readonly string[]): string {

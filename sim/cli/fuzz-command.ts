@@ -1,85 +1,179 @@
 /**
- * `vigosim fuzz`: plays random scenarios, and writes a small scenario file for each new failure. On a signal it reports
- * its findings before it ends: a failure may have taken all night.
+ * `vigosim fuzz`: plays random scenarios of one topic, for some seeds or for some minutes. On a signal it reports its
+ * findings before it ends: a failure may have taken all night.
  */
+import { readFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
 import { Option, type Command } from "commander";
-import { allTopics } from "../fuzz/generated-scenario.ts";
-import { canPlayTopics } from "./earlier-release.ts";
-import { format, interval, whole, workers, type Interval } from "./option-values.ts";
+import { countText } from "../../src/adapters/wording/amount-text.ts";
+import { problemText } from "../../src/adapters/yaml/problem.ts";
+import { readYaml } from "../../src/adapters/yaml/read-yaml.ts";
+import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
+import { figuresOf } from "../campaign/counts.ts";
+import { addCoverage, type Coverage } from "../campaign/coverage.ts";
+import { historyReport } from "../campaign/play-seed.ts";
+import { limitationsIn } from "../campaign/reach.ts";
+import { historyFileSchema, judgeHistory } from "../fuzz/convergence/histories.ts";
+import { allTopics, type Topic } from "../fuzz/generated-scenario.ts";
 import { canWrite } from "../host/out-file.ts";
-import { fuzzRuns, type FuzzOrder } from "./play-seeds.ts";
-import { withProgress } from "./progress.ts";
 import { linesOf } from "../report/verdict-text.ts";
+import { assertionsText, failureText, figuresText } from "./campaign-text.ts";
+import { canPlayTopics } from "./earlier-release.ts";
+import { format, interval, minutes, whole, workers, type Interval } from "./option-values.ts";
+import { freshSeed, playSeeds, type Seed } from "./play-seeds.ts";
 import { RunOutput, type OutputOptions } from "./run-output.ts";
 import { dieOfSignal, watchSignals } from "./signals.ts";
 
-interface FuzzOptions extends FuzzOrder, OutputOptions {
+interface FuzzOptions extends OutputOptions {
+  readonly about: Topic;
   readonly seed?: number;
-  readonly seeds: Interval;
+  readonly seeds?: Interval;
+  readonly minutes?: number;
+  readonly history?: string;
+  readonly out: string;
+  readonly jobs?: number;
+  readonly assertions: boolean;
 }
+
+const topicTexts = {
+  convergence: "the roster, a CRDT: its merge laws, and bolts under splits, stale peers and races for invites",
+  membership: "servers join, leave, are removed, change their key, lose their disk or get an old one",
+  fleet: "envoys are handed over, drained, adopted and taken out; agents die, lose answers, are put back",
+  policy: "policies are published and rolled back, machines are edited, answers of all bolts compared",
+  invites: "servers race for invites that are revoked, expire, or outlive the process that made them",
+  all: "a mix of the topics that fit into any spanner",
+  authors: "policies are signed, the list of authors changes, and bolts forge offers",
+  enrollment: "tokens are used rightly and wrongly; machines are reinstalled and renamed; licenses run out",
+  claims: "bolts claim patterns that overlap, also across a split, and hostnames are pinned",
+  reads: "lists and other questions are asked with all their options",
+  upgrades: "servers get new versions, and upgrade their agents",
+  standby: "a pair fails over and comes back; disks and copies fill up, are lost or put back",
+  trouble: "one trouble lasts so long that the checks have to show it",
+  rollouts: "harmless and harmful versions go out in waves, and are halted, resumed and aborted",
+  guard: "machines take back a version that has cut them off or made them unhealthy",
+  harm: "versions without a plan harm machines; sites of machines lose their links",
+  load: "work takes time, and bolts and agents get slow",
+  releases: "servers and agents of an earlier release are upgraded and go back; needs the git history",
+  damage: "stored data rots or loses its tail, bits flip, certificates end, addresses pass to other servers",
+  freezes: "fleets are frozen and machines are held, while versions go out",
+  conditions: "policies depend on facts of machines, which differ and change",
+  expansion: "a crate is expanded into resources and files for each of its lines",
+  "pile-ups": "several disasters at once: restores, lost disks, clones and thefts",
+};
 
 export function addFuzz(root: Command): void {
   root
     .command("fuzz")
-    .description("Play random scenarios, and shrink those that fail. Exit 0: all passed, 1: something was violated.")
+    .description("Play random scenarios, and shrink those that fail. Exit 0: all passed, 1: one failed, or none ran.")
     .addOption(new Option("--about <topic>", "what happens in them").choices(allTopics).default("all"))
-    .option("--seed <n>", "play the scenario of this seed", whole)
+    .option("--minutes <m>", "play for so long, with fresh seeds unless some are given", minutes)
+    .option("--seed <n>", "play this seed; with --minutes, begin at it", whole)
+    .option("--seeds <a..b>", "play all these seeds (default: 1..20)", interval)
     .addOption(
-      new Option("--seeds <a..b>", "play those of all these seeds").argParser(interval).default([1, 20], "1..20"),
+      new Option("--history <file>", "replay a history of the roster that has failed").conflicts([
+        "seed",
+        "seeds",
+        "minutes",
+      ]),
     )
     .option("--out <folder>", "where scenarios that failed are written", ".")
     .option("--junit <file>", "write a JUnit report")
+    .option("--assertions", "print how often each conditional assertion was judged and skipped", false)
     .option("--bytes", "encode, verify and decode on every hop", false)
     .option("--real-crypto", "Ed25519 instead of stand-in signatures", false)
-    .option("--jobs <n>", "play so many at once; the output stays in order", workers, 1)
+    .option("--jobs <n>", "play so many at once (default: 1; with --minutes, all cores)", workers)
     .option("-o, --output <format>", "text, json or jsonl", format, "text")
     .addHelpText(
       "after",
       `
-A seed decides the whole scenario: who joins, leaves, dies and is cut off, and when. Every fault ends before the
-scenario does, so whatever the oracles find then is a bug in the bolts. A scenario that fails is shrunk to the steps
-that it needs to fail, and written to a file for vigosim run. Later seeds that fail in the same way name that file.
+A seed decides the whole scenario: who joins, leaves, dies and is cut off, and when. A scenario that fails is shrunk to
+the steps that it needs to fail, and written to a file. Later seeds that fail for the same cause name that file.
+
+A failure is a bug in the bolts or in an oracle. In the broad topics a fresh seed now and then finds one that your
+change did not cause, so let a pull request depend only on convergence or on fixed seeds.
 
 Topics:
-  membership  servers join, leave, are removed, change their key, lose their disk or get an old one
-  fleet       envoys are handed over, drained, adopted and taken out; agents die, lose answers, are put back
-  policy      policies are published and rolled back, machines are edited, answers of all bolts compared
-  invites     servers race for invites that are revoked, expire, or outlive the process that made them
-  all         membership, fleet and policy at once
-  standby     a pair fails over and comes back; disks and copies fill up, are lost or put back
-  rollouts    harmless and harmful versions go out in waves, and are halted, resumed and aborted
-  guard       machines take back a version that has cut them off or made them unhealthy
-  harm        versions without a plan harm machines; sites of machines lose their links
-  load        work takes time, and bolts and agents get slow
-  damage      stored data rots or loses its tail, bits flip, certificates end, addresses pass to other servers
-  releases    servers and agents of ab8d57b0 and of this build are upgraded and go back; needs the git history
+${allTopics.map((topic) => `  ${topic.padEnd(12)} ${topicTexts[topic]}`).join("\n")}
 In each of them bolts also crash, stand still, and are cut off from each other.
 
 Examples:
-  vigosim fuzz --seeds 1..200 --jobs 4
-  vigosim fuzz --about membership --seeds 1..1000 --out failures --junit fuzz.xml
+  vigosim fuzz --about convergence --minutes 2
+  vigosim fuzz --about membership --seeds 1..1000 --jobs 4 --out failures --junit fuzz.xml
   vigosim fuzz --seed 17                 then: vigosim run fuzz-all-17.yaml --report fuzz.html`,
     )
-    .action((options: FuzzOptions) => fuzz(options));
+    .action(async (options: FuzzOptions) => {
+      if (options.history !== undefined) replayHistory(options.history, options);
+      else if (canWrite(options) && canPlayTopics([options.about])) await fuzz(options);
+    });
 }
 
 async function fuzz(options: FuzzOptions): Promise<void> {
-  if (!canWrite(options) || !canPlayTopics([options.about])) return;
-  const stop = watchSignals();
-  const [first, last] = options.seed === undefined ? options.seeds : [options.seed, options.seed];
-  const output = new RunOutput(options);
-  for await (const { run, repeat } of withProgress(
-    fuzzRuns(options, seedsBetween(first, last), stop),
-    last - first + 1,
-  )) {
-    // Random operators are refused all the time, so only a failed run shows its refusals.
-    const shown = run.ok ? { ...run, refusals: [], refusals_total: 0 } : run;
-    output.add({ report: run, timeline: null }, linesOf(shown, repeat));
+  const { about: topic, out } = options;
+  const isTimed = options.minutes !== undefined;
+  const { jobs = isTimed ? availableParallelism() : 1 } = options;
+  const [from, to] = seedsOf(options);
+  function* seeds(): Generator<Seed> {
+    for (let seed = from; seed <= to; seed++) yield { topic, seed, aimBy: null };
   }
-  output.finish();
+  const stop = watchSignals();
+  if (options.minutes !== undefined) {
+    const budget = `${countText(options.minutes, "minute")} with ${countText(jobs, "job")}`;
+    process.stderr.write(`Fuzzing ${topic} for ${budget}, from seed ${from}.\n`);
+  }
+  const output = new RunOutput(options);
+  const counts: Coverage = {};
+  const reached: Coverage = {};
+  let played = 0;
+  const search = { ...options, jobs, stop, count: to - from + 1, printsEach: !isTimed };
+  for await (const result of playSeeds(seeds(), search)) {
+    const { report, shrunk, failure, first } = result;
+    played++;
+    addCoverage(counts, Object.entries(result.counts));
+    addCoverage(
+      reached,
+      result.reached.map((thing) => [thing, 1]),
+    );
+    if (first === null) {
+      // Random operators are refused all the time, so only a failed run shows its refusals.
+      output.add(
+        { report, timeline: null },
+        isTimed ? "" : linesOf({ ...report, refusals: [], refusals_total: 0 }, ""),
+      );
+    } else {
+      const run = { ...(first === failure ? (shrunk ?? report) : report), file: join(out, first.file) };
+      output.add({ report: run, timeline: null }, isTimed && first !== failure ? "" : failureText(run, first, options));
+    }
+  }
+  const summary = { first_seed: from, seeds: played, ...figuresOf(counts), limitations: limitationsIn(reached) };
+  if (played === 0) {
+    process.stderr.write("No seed was played: give it more minutes.\n");
+    process.exitCode = 1;
+  } else if (options.output === "text") {
+    if (options.assertions) process.stdout.write(assertionsText(summary));
+    if (isTimed || topic === "convergence")
+      process.stdout.write(`played: --about ${topic} --seeds ${from}..${from + played - 1}\n${figuresText(summary)}`);
+  }
+  output.finish({ summary });
   dieOfSignal(stop);
 }
 
-function* seedsBetween(first: number, last: number): Generator<number> {
-  for (let seed = first; seed <= last; seed++) yield seed;
+function seedsOf({ seed, seeds, minutes: budget }: FuzzOptions): Interval {
+  if (budget === undefined) return seed === undefined ? (seeds ?? [1, 20]) : [seed, seed];
+  return seed === undefined && seeds !== undefined ? seeds : [seed ?? freshSeed(), Number.MAX_SAFE_INTEGER];
+}
+
+function replayHistory(file: string, options: FuzzOptions): void {
+  const read = readYaml(readFileSync(file, "utf8"), { file, schema: historyFileSchema, code: "SCENARIO_INVALID" });
+  if (!read.ok) {
+    for (const problem of read.problems) process.stderr.write(`${problemText(problem)}\n`);
+    process.exitCode = 2;
+    return;
+  }
+  const breach = judgeHistory(read.value.history);
+  const head = `${sanitizeForTerminal(file)}  (${countText(read.value.history.length, "step")})`;
+  const text = breach === null ? `pass  ${head}` : `FAIL  ${head}\n      ${breach.oracle}: ${breach.text}`;
+  const output = new RunOutput(options);
+  output.add({ report: { ...historyReport(read.value.seed, breach), file }, timeline: null }, text);
+  output.finish();
 }

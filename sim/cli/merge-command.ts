@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import type { Command } from "commander";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
 import { allShards, summaryOf, type LocatedShard } from "../campaign/summary.ts";
-import { campaignJunit, causeText, coverageText, reachText, summaryText } from "./campaign-text.ts";
+import { assertionsText, campaignJunit, causeText, coverageText, figuresText, summaryText } from "./campaign-text.ts";
 import { refuse } from "../host/failures.ts";
 import { format, type OutputFormat } from "./option-values.ts";
 import { canWrite, unwrittenText, writePieces } from "../host/out-file.ts";
@@ -13,6 +13,7 @@ export interface ReportOptions {
   readonly out: string;
   readonly junit?: string;
   readonly coverage: boolean;
+  readonly assertions: boolean;
   readonly output: OutputFormat;
 }
 
@@ -28,7 +29,8 @@ export function withReportOptions(command: Command): Command {
   return command
     .option("--out <folder>", "where results are written", "campaign")
     .option("--junit <file>", "write a JUnit report")
-    .option("--coverage", "print the table of fault kind by protocol phase", false)
+    .option("--coverage", "print the table of fault kind by protocol phase, and what no run has reached", false)
+    .option("--assertions", "print how often each conditional assertion was judged and skipped", false)
     .option("-o, --output <format>", "text, json or jsonl", format, "text")
     .addHelpText(
       "after",
@@ -61,14 +63,16 @@ function merge(paths: readonly string[], options: ReportOptions): void {
 }
 
 /** Prints the sum, writes a scenario for each cause, and sets the exit code. */
-export function reportShards(shards: readonly LocatedShard[], { out, junit, coverage, output }: ReportOptions): void {
+export function reportShards(shards: readonly LocatedShard[], options: ReportOptions): void {
+  const { out, junit, output } = options;
   const summary = summaryOf(shards);
   const { causes, unfinished } = summary;
   if (output === "text") {
-    const inBytes = shards.some(({ plan }) => plan.bytes);
-    if (coverage) process.stdout.write(coverageText(summary.coverage));
-    process.stdout.write(reachText(summary));
-    process.stdout.write(causes.map((cause) => causeText(cause, out, inBytes)).join("") + summaryText(summary));
+    const bytes = shards.some(({ plan }) => plan.bytes);
+    if (options.coverage) process.stdout.write(coverageText(summary));
+    if (options.assertions) process.stdout.write(assertionsText(summary));
+    for (const cause of causes) process.stdout.write(causeText(cause, { out, bytes }));
+    process.stdout.write(figuresText(summary) + summaryText(summary));
   } else process.stdout.write(output === "json" ? jsonText(summary) : jsonLine(summary));
   const why = [
     ...causes.map(({ file, scenario }) => writePieces(join(out, file), [scenario])),

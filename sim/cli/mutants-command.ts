@@ -62,7 +62,7 @@ async function mutants(names: readonly string[], options: MutantsOptions): Promi
     return;
   }
   const labels = ({ area, name, about }: Pick<Mutant, "area" | "name" | "about">): string =>
-    `${area.padEnd(10)} ${name.padEnd(30)} ${about.padEnd(10)}`;
+    `${area.padEnd(10)} ${name.padEnd(30)} ${about.padEnd(11)}`;
   const rows: object[] = [];
   const print = (row: object, lines: readonly string[]): void => {
     rows.push(row);

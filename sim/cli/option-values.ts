@@ -33,6 +33,11 @@ export function interval(text: string): Interval {
   return [from, to];
 }
 
+export function minutes(text: string): number {
+  if (/^\d{1,6}(?:\.\d+)?$/u.test(text) && Number(text) > 0) return Number(text);
+  throw new InvalidArgumentError("Minutes are a number above 0, such as 30 or 0.5.");
+}
+
 export function format(text: string): OutputFormat {
   if (text === "text" || text === "json" || text === "jsonl") return text;
   throw new InvalidArgumentError("Formats are text, json and jsonl.");

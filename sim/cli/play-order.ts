@@ -1,6 +1,8 @@
 /** Plays one run. Its order and its result are plain data, so that they can pass between threads. */
 import { performance } from "node:perf_hooks";
 import { required } from "../../src/core/kernel/assert.ts";
+import { historyReport } from "../campaign/play-seed.ts";
+import { tryHistories } from "../fuzz/convergence/histories.ts";
 import { generateScenario, loadGenerated, type Topic } from "../fuzz/generated-scenario.ts";
 import { replayedTimeline, tracedMax } from "../report/record-history.ts";
 import type { RunTimeline } from "../report/timeline.ts";
@@ -30,6 +32,9 @@ export interface PlayResult {
 
 /** Plays the run in this thread. If the simulator itself fails, the exception names the run. */
 export function playOrder(files: readonly ScenarioFile[], order: PlayOrder, mode: RunMode): PlayResult {
+  const breach = order.file === "convergence" ? tryHistories(order.seed).failure : null;
+  if (breach?.oracle === "exception") throw new Error(`A history of seed ${order.seed} threw. ${breach.text}`);
+  if (breach !== null) return { report: historyReport(order.seed, breach), traceFailure: null, timeline: null };
   const one =
     typeof order.file === "number"
       ? required(files[order.file], "a run names an unknown scenario file")

@@ -28,21 +28,23 @@ export class RunOutput {
     return this.#timelines < timelinesMax;
   }
 
-  /** `text` replaces the usual lines of the text format. */
+  /** `text` replaces the usual lines of the text format, and may be empty. */
   add(run: ReportedRun, text?: string): void {
     const { report } = run;
     const timeline = this.hasRoomForTimeline() ? run.timeline : null;
     if (timeline !== null) this.#timelines++;
     this.#runs.push({ ...run, timeline });
     const { output } = this.#options;
-    if (output === "text") process.stdout.write(`${text ?? linesOf(report, repeatCommand(report, this.#options))}\n`);
+    if (output === "text" && text !== "")
+      process.stdout.write(`${text ?? linesOf(report, repeatCommand(report, this.#options))}\n`);
     if (output === "jsonl") process.stdout.write(jsonLine(report));
   }
 
-  finish(): void {
+  /** `more` has further fields for the format json. */
+  finish(more: object = {}): void {
     const { output, junit, report } = this.#options;
     const runs = this.#runs.map((run) => run.report);
-    if (output === "json") process.stdout.write(jsonText({ runs }));
+    if (output === "json") process.stdout.write(jsonText({ runs, ...more }));
     if (output === "text") process.stdout.write(summaryOf(runs));
     if (junit !== undefined) reportUnwritten(writePieces(junit, [junitOfRuns(runs)]));
     if (report !== undefined)

@@ -2,7 +2,7 @@
  * A pool of worker threads for playing many runs at once. An order is a message that asks a thread for one piece of
  * work. The results come in the sequence in which the orders were given, whichever thread finishes first.
  */
-import { once } from "node:events";
+import { once, setMaxListeners } from "node:events";
 import { parentPort, Worker, type ResourceLimits } from "node:worker_threads";
 import { required } from "../../src/core/kernel/assert.ts";
 import { errorCode } from "../host/failures.ts";
@@ -27,6 +27,8 @@ export class LostOrder extends Error {}
 interface Supervision<Order, Result> {
   /** An order that takes longer counts as lost. */
   readonly afterMs: number;
+  /** Ends the orders that are under way. Its reason is their `LostOrder`. */
+  readonly giveUp?: AbortSignal;
   readonly resultOf: (order: Order, why: string) => Result;
   /** Sees each result of a thread as it arrives, before the next order is taken. */
   readonly onResult?: ((result: Result) => void) | undefined;
@@ -44,6 +46,7 @@ export async function* inThreads<Order, Result>(
   const results: Promise<Result>[] = [];
   const idle: Worker[] = [];
   let isOver = false;
+  if (supervision?.giveUp !== undefined) setMaxListeners(jobs, supervision.giveUp);
   const dispatch = (): void => {
     if (isOver) return;
     while (results.length < aheadMax && (idle.length > 0 || workers.size < jobs)) {
@@ -59,7 +62,7 @@ export async function* inThreads<Order, Result>(
   };
   const work = async (worker: Worker, order: Order): Promise<Result> => {
     try {
-      const result = (await askThread(worker, order, supervision?.afterMs)) as Result;
+      const result = (await askThread(worker, order, supervision?.afterMs, supervision?.giveUp)) as Result;
       supervision?.onResult?.(result);
       idle.push(worker);
       return result;
@@ -85,7 +88,12 @@ export async function* inThreads<Order, Result>(
 }
 
 /** Sends one order and awaits its result. The limit is counted in ticks, so that time in suspension does not count. */
-export async function askThread(worker: Worker, order: unknown, limitMs?: number): Promise<unknown> {
+export async function askThread(
+  worker: Worker,
+  order: unknown,
+  limitMs?: number,
+  giveUp?: AbortSignal,
+): Promise<unknown> {
   const end = new AbortController();
   let left = ticks;
   const tick = (): void => {
@@ -93,6 +101,8 @@ export async function askThread(worker: Worker, order: unknown, limitMs?: number
   };
   const timer = limitMs === undefined ? undefined : setInterval(tick, limitMs / ticks).unref();
   const onExit = (code: number): void => end.abort(new Error(`The thread ended with ${code}.`));
+  const onGiveUp = (): void => end.abort(giveUp?.reason);
+  giveUp?.addEventListener("abort", onGiveUp);
   worker.once("exit", onExit).postMessage(order);
   try {
     return ((await once(worker, "message", { signal: end.signal })) as unknown[])[0];
@@ -102,6 +112,7 @@ export async function askThread(worker: Worker, order: unknown, limitMs?: number
     throw code === "ERR_WORKER_OUT_OF_MEMORY" ? new LostOrder("The run ran out of memory.") : caught;
   } finally {
     clearInterval(timer);
+    giveUp?.removeEventListener("abort", onGiveUp);
     worker.off("exit", onExit);
   }
 }

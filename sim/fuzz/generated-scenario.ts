@@ -8,6 +8,7 @@ import { scenarioSchema, type Scenario } from "../scenario/grammar.ts";
 import { loadScenario } from "../scenario/load.ts";
 import { Actors } from "./actors.ts";
 import { carelessOrders } from "./careless-operator.ts";
+import { convergenceScenario } from "./convergence/scenario.ts";
 import { withDryRuns } from "./dry-run-events.ts";
 import { ScenarioRandom } from "./scenario-random.ts";
 import { admissions, enrollments, growth } from "./first-steps.ts";
@@ -83,10 +84,10 @@ const themesByTopic = {
   expansion: [expansionTheme, policyTheme],
 } as const satisfies Readonly<Record<string, readonly Theme[]>>;
 
-export type Topic = keyof typeof themesByTopic;
-export const allTopics = Object.keys(themesByTopic) as Topic[];
+export type Topic = keyof typeof themesByTopic | "convergence";
+export const allTopics = [...Object.keys(themesByTopic), "convergence"] as Topic[];
 /** The topics that take turns unless some are named. They need no git history, and so are the same on every machine. */
-export const topics: Topic[] = allTopics.filter((topic) => topic !== "releases");
+export const topics: Topic[] = allTopics.filter((topic) => topic !== "releases" && topic !== "convergence");
 
 /** The topics whose themes any seed may draw. A further topic changes neither their turns nor their scenarios. */
 export const basicTopics = Object.keys(mixedTopics) as Topic[];
@@ -120,6 +121,7 @@ const beginMs = 60_000;
 
 /** The same topic and seed always give the same scenario. */
 export function generateScenario(about: Topic, seed: number): GeneratedScenario {
+  if (about === "convergence") return convergenceScenario(seed, beginMs);
   const random = new ScenarioRandom(seed);
   const own: readonly Theme[] = themesByTopic[about];
   const shape = drawShape(own, random);

@@ -78,6 +78,9 @@ const succession: EventGenerator = (context) => {
   ];
 };
 
+/** The changes of members that involve no disaster. */
+export const ordinaryChanges: readonly EventGenerator[] = [newcomer, removal, departure, succession];
+
 /** A lost disk: the bolt joins again with its key, and with its old invite or by a new one (AD-29). */
 const diskWiped: EventGenerator = (context) => {
   const { actors, random, nowMs, faultsEndMs } = context;

@@ -58,7 +58,7 @@ test("a shard does not overwrite another campaign that came meanwhile, and merge
   const replace = (): number | null => (writeFileSync(`${file}~`, other), renameSync(`${file}~`, file), child.exitCode);
   await expect.poll(replace).toBe(2);
   await ended;
-  expect(await err).toMatch(/^CAMPAIGN_DIFFERS: /u);
+  expect(await err).toMatch(/^CAMPAIGN_DIFFERS: /mu);
   mkdirSync(join(cwd, "out", "lost+found"));
   writeFileSync(join(cwd, "out", "lost+found", "shard-1-of-1.json"), "{");
   expect([vigosim(cwd, "merge out").status, existsSync(join(cwd, "campaign"))]).toEqual([0, false]);

@@ -28,6 +28,13 @@ test("MU-2 SM-9 oracles kill planted bugs, which reach no file", () => {
   expect([status, files.map((file) => statSync(file).mtimeMs)]).toEqual([0, before]);
 });
 
+test("SM-9 the topic convergence kills the bugs of merging, views, invites and freshness", () => {
+  const { status, stdout } = mutants(
+    ..."merge view tokens freshness --about convergence --seeds 1..50 --jobs 2".split(" "),
+  );
+  expect([status, stdout]).toEqual([0, expect.stringMatching(/first-profile-stays .* I6: a replica/u)]);
+});
+
 test.for([[], ["--together"]])("a mutant that survives, does not compile or throws is not killed %s", (more) => {
   const catalog = join(tempFolder(), "bugs.yaml");
   const edit = { bug: "A bug.", about: "policy", in: "src/core/rooms/incarnation.ts", replace: "above + 1" };

@@ -1,13 +1,14 @@
 /** Any two rosters of one world become equal by exchanging, cheaply. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import type { GrownRoster } from "../../sim/fuzz/convergence/history.ts";
 import { profileBytes, rowBytes } from "../../src/core/roster/exchange.ts";
 import { Roster } from "../../src/core/roster/roster.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import { headsBytes, vectorOf } from "../../src/core/roster/vector.ts";
 import { exchange } from "../support/exchange-runner.ts";
 import { makeProfile } from "../support/roster-builder.ts";
-import { closedPart, grownRosters, type GrownRoster } from "../support/roster-growth.ts";
+import { closedPart, grownRosters } from "../support/roster-growth.ts";
 import { sampled } from "../support/sampling.ts";
 
 /** Two bolts that hold parts of one world and some profiles each. */
@@ -24,7 +25,7 @@ function rosterOf(
 ): Roster {
   const roster = Roster.create();
   roster.merge(rows);
-  for (const [name, seq] of stamps) roster.mergeProfile(makeProfile(name, grown.script.genesis, { seq }));
+  for (const [name, seq] of stamps) roster.mergeProfile(makeProfile(name, grown.genesis, { seq }));
   return roster;
 }
 

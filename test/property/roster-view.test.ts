@@ -1,6 +1,7 @@
 /** The view against a slow reference, over generated row sets in every order of arrival, whole and with gaps. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import type { GrownRoster } from "../../sim/fuzz/convergence/history.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { ServiceState } from "../../src/core/roster/profile.ts";
 import { Roster } from "../../src/core/roster/roster.ts";
@@ -10,48 +11,12 @@ import type { Alarm, Contest, Member, PublishedPolicy, UndoneRow } from "../../s
 import { hostname, regexOf } from "../support/patterns.ts";
 import { makeProfile } from "../support/roster-builder.ts";
 import { keyOf } from "../support/toy-signatures.ts";
-import { grow, type GrownRoster } from "../support/roster-growth.ts";
+import { busyRosters } from "../support/roster-growth.ts";
 import { mergeable } from "../support/mergeable.ts";
 import { ReferenceView } from "../support/reference-view.ts";
 import { sampled } from "../support/sampling.ts";
 
-type Step = Parameters<typeof grow>[0][number];
-
 const pick = fc.nat({ max: 0xffff });
-const anyStep: fc.Arbitrary<Step> = fc.tuple(fc.nat({ max: 19 }), pick, pick, pick);
-/** Removals, of elders too and by the recovery key, and what they meet. */
-const strife: fc.Arbitrary<Step> = fc.tuple(fc.constantFrom(0, 1, 10, 10, 11, 13, 13, 14, 15), pick, pick, pick);
-/** Invites and admissions, by forked logs too. */
-const joining: fc.Arbitrary<Step> = fc.tuple(fc.constantFrom(0, 1, 3, 5, 6, 7, 9, 13), pick, pick, pick);
-
-/** Takeovers, returns and pins, also by who is removed or leaves. */
-const ruling: fc.Arbitrary<Step> = fc.tuple(
-  fc.constantFrom(0, 1, 10, 11, 16, 16, 17, 17, 18, 18, 18),
-  pick,
-  pick,
-  pick,
-);
-
-/** The founder mints and admits three bolts, and tells each all. */
-const peace: readonly Step[] = [1, 2, 3].flatMap((bolt): Step[] => [
-  [3, 0, 0, bolt],
-  [6, 0, bolt, bolt - 1],
-  ...[1, 2, 3, 5].map((to): Step => [0, 0, to, 0]),
-]);
-
-function worlds(maxSteps: number): fc.Arbitrary<GrownRoster> {
-  const steps = (step: fc.Arbitrary<Step>): fc.Arbitrary<Step[]> =>
-    fc.array(step, { maxLength: maxSteps, size: "max" });
-  return fc
-    .oneof(
-      steps(anyStep),
-      steps(anyStep).map((some) => [...peace, ...some]),
-      steps(fc.oneof(anyStep, strife)).map((some) => [...peace, ...some]),
-      steps(fc.oneof(anyStep, joining)).map((some) => [...peace, ...some]),
-      steps(fc.oneof(anyStep, ruling)).map((some) => [...peace, ...some]),
-    )
-    .map(grow);
-}
 
 /** The view of a set of rows, in one form for the room and its reference. */
 interface Meaning {
@@ -119,7 +84,7 @@ function slowMeaningOf(rows: readonly Row[]): Meaning {
 
 /** A world and the rows that arrive: in any order, or as they were written. */
 function arrivals(maxSteps: number, minShare: number): fc.Arbitrary<{ grown: GrownRoster; order: readonly number[] }> {
-  return worlds(maxSteps).chain((grown) => {
+  return busyRosters(maxSteps).chain((grown) => {
     const all = grown.rows.map((_, at) => at);
     const least = { minLength: Math.ceil(all.length * minShare) };
     const order = fc.oneof(fc.shuffledSubarray(all, least), fc.subarray(all, least));
@@ -227,7 +192,7 @@ const someStates = fc.array(fc.constantFrom<ServiceState>("active", "active", "d
 test("VI-15 VI-16 VI-22 owners, contests and overlaps are what a scan of all claims says", () => {
   const seen = { pinned: 0 };
   fc.assert(
-    fc.property(worlds(60), someStates, (grown, some) => {
+    fc.property(busyRosters(60), someStates, (grown, some) => {
       const roster = Roster.create();
       roster.merge(grown.rows);
       const names = [..."abcde"].slice(0, some.length);
@@ -235,7 +200,7 @@ test("VI-15 VI-16 VI-22 owners, contests and overlaps are what a scan of all cla
       for (const name of names) {
         if (!roster.index.knowsKey(keyOf(name))) continue;
         const state = profiled.get(keyOf(name)) ?? "active";
-        expect(roster.mergeProfile(makeProfile(name, grown.script.genesis, { state }))).toBe(true);
+        expect(roster.mergeProfile(makeProfile(name, grown.genesis, { state }))).toBe(true);
       }
       const fenced = new Set(roster.index.size() === 0 ? [] : slowFenced(roster));
       const states = new Map<BoltId, string>(

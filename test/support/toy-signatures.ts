@@ -1,17 +1,14 @@
 /** Signatures whose keys and secrets anyone can compute: for tests of what bolts do, not of signatures. */
+import { keyOfName } from "../../sim/fuzz/convergence/history.ts";
 import { boxSecret, openSecret, type SignatureScheme } from "../../src/core/driver/keys.ts";
 import { equalBytes } from "../../src/core/kernel/bytes.ts";
-import { sha256 } from "../../src/core/kernel/digest.ts";
 import { boltIdOf, idBytes, type BoltId, type EnvoyId } from "../../src/core/kernel/id.ts";
 import { hashText } from "../../src/core/kernel/random.ts";
-import { encodeUtf8 } from "../../src/core/kernel/utf8.ts";
 import type { Secret } from "../../src/core/kernel/verified.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 
 /** The key of whatever is called so. */
-export function keyOf(name: string): BoltId {
-  return boltIdOf(sha256(encodeUtf8(`key of ${name}`)));
-}
+export const keyOf = keyOfName;
 
 /** The key of the agent on the machine called so. */
 export function envoyOf(name: string): EnvoyId {

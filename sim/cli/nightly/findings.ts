@@ -1,10 +1,11 @@
 /** Collects what `npm run fuzz` has tried and found. A failure is printed at once; the summary and JUnit come last. */
 import { join } from "node:path";
+import { countText } from "../../../src/adapters/wording/amount-text.ts";
 import { quoted } from "../../../src/core/kernel/text.ts";
 import { junitText, secondsOf } from "../junit.ts";
 import { writePieces } from "../../host/out-file.ts";
-import type { FuzzRun } from "../play-seeds.ts";
-import { linesOf } from "../../report/verdict-text.ts";
+import type { PlayedSeed } from "../play-seeds.ts";
+import { failureText } from "../campaign-text.ts";
 
 const suites = ["properties", "scenarios"] as const;
 type Suite = (typeof suites)[number];
@@ -45,23 +46,25 @@ export class Findings {
     const one = this.#case("properties", file, title ?? "the file loads", runs, ms);
     if (why === null || one.failure !== null) return;
     const filter = title === null ? "" : ` -t ${quoted(`^${title.replace(/[\\^$.*+?()[\]{}|]/gu, "\\$&")}$`)}`;
-    const text = failureText(why, `PROPERTY_SEED=${seed} npm test -- ${quoted(file)}${filter}`);
+    const text = indented(why, `PROPERTY_SEED=${seed} npm test -- ${quoted(file)}${filter}`);
     const slug = (one.name.toLowerCase().match(/[a-z0-9]+/gu) ?? []).join("-").slice(0, 60);
     const unkept = writePieces(join(this.#folder, `property-${slug}-${seed}.txt`), [`${one.name}\n${text}\n`]);
     if (unkept !== null) process.stderr.write(`fuzz: a failure was not kept: ${unkept}\n`);
     fail(one, why, text, `FAIL  ${one.name}  (${file}, seed ${seed})\n`);
   }
 
-  addScenario(topic: string, { run, isNewFailure, repeat }: FuzzRun): void {
-    const one = this.#case("scenarios", "vigosim fuzz", topic, 1, run.wall_ms);
-    const [first] = run.violations;
-    if (isNewFailure && first !== undefined)
-      fail(one, `${first.oracle}: ${first.text}`, linesOf(run, `npx ${repeat}`), "");
+  /** A cause that fails many seeds is reported with the first. */
+  addScenario({ topic, report, shrunk, failure, first }: PlayedSeed): void {
+    const one = this.#case("scenarios", "vigosim fuzz", topic, 1, report.wall_ms);
+    if (first === null) return;
+    const text = failureText(shrunk ?? report, first, { out: this.#folder, bytes: false, launcher: "npx " });
+    if (first === failure) fail(one, first.message, text, "");
+    else one.failure ??= { message: first.message, text };
   }
 
   /** Reports that vitest or the simulator itself has failed. */
   addBroken(suite: Suite, name: string, why: string, again: string): void {
-    fail(this.#case(suite, "npm run fuzz", name, 0, 0), why, failureText(why, again), `FAIL  ${name}\n`);
+    fail(this.#case(suite, "npm run fuzz", name, 0, 0), why, indented(why, again), `FAIL  ${name}\n`);
   }
 
   /** Whether both properties and scenarios were tried, and nothing failed. */
@@ -74,7 +77,7 @@ export class Findings {
     const [values, scenarios] = suites.map((suite) => this.#tried(suite).toLocaleString("en-US"));
     const idle = suites.filter((suite) => this.#tried(suite) === 0);
     const advice = idle.length > 0 ? `No ${idle.join(" and no ")} came to an end: give it more minutes.\n` : "";
-    const tried = `properties with ${values} values, ${scenarios} scenarios`;
+    const tried = `properties with ${values} values, ${scenarios} scenarios of ${countText(this.#casesOf("scenarios").length, "topic")}`;
     return `${advice}${this.#cases.size - failed} passed, ${failed} failed: ${tried}`;
   }
 
@@ -116,6 +119,6 @@ function fail(one: Case, why: string, text: string, heading: string): void {
   process.stdout.write(`${heading}${text}\n`);
 }
 
-function failureText(why: string, again: string): string {
+function indented(why: string, again: string): string {
   return `${why.trimEnd().replace(/^(?=.)/gmu, "      ")}\n      again: ${again}`;
 }

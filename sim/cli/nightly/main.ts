@@ -1,38 +1,35 @@
 /**
  * `npm run fuzz` looks for failures with fresh seeds, for as long as it is given (TI-23). Half of the cores run the
- * property tests over and over, and the others play random scenarios of every topic. Each failure is printed at once
- * with a command that repeats it, and kept in a folder.
+ * property tests over and over, and the others play random scenarios whose topics take turns. Each failure is
+ * printed at once with a command that repeats it, and kept in a folder.
  */
 import { spawn } from "node:child_process";
-import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
-import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { allTopics, topics as usualTopics } from "../../fuzz/generated-scenario.ts";
+import { topics as usualTopics, type Topic } from "../../fuzz/generated-scenario.ts";
 import { whyUnavailable } from "../../releases/bundle.ts";
 import { tuneEngine } from "../engine-flags.ts";
 import { topFolder } from "../../host/files.ts";
 import { whyNoFolder, whyUnwritable } from "../../host/out-file.ts";
-import { fuzzRuns } from "../play-seeds.ts";
+import { freshSeed, playSeeds, type Seed } from "../play-seeds.ts";
 import { Findings, type PropertyResult } from "./findings.ts";
 
 const usage = "npm run fuzz -- [--minutes M] [--seed N] [--out DIR] [--junit FILE] [test file...]";
 const minutesMax = 20_000;
-const seedsEnd = 2 ** 31;
-/** When the time is over, vitest and the scenarios under way get so long to report. */
-const graceMs = { properties: 3_000, scenarios: 10_000 };
+/** When the time is over, vitest gets so long to report. */
+const graceMs = 3_000;
 /** So many of the last characters on vitest's stderr are kept. */
 const stderrMax = 4_000;
 
 interface Order {
   readonly minutes: number;
-  /** The first seed of each topic's scenarios; without it, each draws its own. */
-  readonly firstSeed: number | undefined;
+  /** The first seed of each topic's scenarios. */
+  readonly firstSeed: number;
   readonly out: string;
   readonly junit: string | undefined;
   readonly files: readonly string[];
@@ -69,7 +66,7 @@ function orderOf(args: string[]): Order | string {
     }
     if (seed !== undefined && !/^\d{1,9}$/u.test(seed))
       return `--seed takes a whole number of at most nine digits; it was given ${JSON.stringify(seed)}.`;
-    const firstSeed = seed === undefined ? undefined : Number(seed);
+    const firstSeed = seed === undefined ? freshSeed() : Number(seed);
     const why = whyNoFolder(out) ?? (junit === undefined ? null : whyUnwritable(junit));
     if (why !== null) return `Nothing can be written there: ${why}.`;
     return { minutes, firstSeed, out, junit, files: positionals.length > 0 ? positionals : ["test/property"] };
@@ -88,34 +85,27 @@ async function fuzz(asked: Order): Promise<void> {
   const findings = new Findings(asked.out);
   const search = { ...asked, findings, endMs: beganMs + asked.minutes * 60_000, stop: stop.signal };
   const threads = Math.max(1, Math.floor(availableParallelism() / 2));
-  const graceOver = once(stop.signal, "abort").then(() => sleep(graceMs.scenarios));
   await Promise.all([
     tryProperties(search, Math.max(1, availableParallelism() - threads)),
-    Promise.race([playScenarios(search, threads), graceOver]),
+    playScenarios(search, threads),
   ]);
   if (asked.junit !== undefined) writeFileSync(asked.junit, findings.junit());
   const summary = `${findings.summary()}, ${((Date.now() - beganMs) / 1_000).toFixed(1)} s\n`;
-  // The exit also ends a thread whose scenario hangs.
   process.stdout.write(summary, () => process.exit(findings.areGood ? 0 : 1));
 }
 
-/** Plays each topic for its share of the time, and at least one seed of it. */
-async function playScenarios({ findings, firstSeed, out, endMs, stop }: Search, jobs: number): Promise<void> {
-  const topics = whyUnavailable() === null ? allTopics : usualTopics;
-  for (const [at, about] of topics.entries()) {
-    const turnEndMs = Date.now() + (endMs - Date.now()) / (topics.length - at);
-    let seed = firstSeed ?? randomInt(seedsEnd / 2);
-    const seeds = function* (): Generator<number> {
-      do yield seed++;
-      while (Date.now() < turnEndMs);
-    };
-    try {
-      for await (const run of fuzzRuns({ about, out, jobs, bytes: false, realCrypto: false }, seeds(), stop))
-        findings.addScenario(about, run);
-    } catch (error) {
-      const again = `npx vigosim fuzz --about ${about} --seeds ${Math.max(0, seed - 10 * jobs)}..${seed}`;
-      findings.addBroken("scenarios", about, `The simulator failed: ${String(error)}`, again);
-    }
+async function playScenarios({ findings, firstSeed, out, stop }: Search, jobs: number): Promise<void> {
+  const topics: Topic[] = [...usualTopics, "convergence"];
+  if (whyUnavailable() === null) topics.push("releases");
+  function* seeds(): Generator<Seed> {
+    for (let seed = firstSeed; ; seed++) for (const topic of topics) yield { topic, seed, aimBy: null };
+  }
+  process.stderr.write(`Fuzzing properties, and ${topics.length} topics from seed ${firstSeed}.\n`);
+  try {
+    for await (const played of playSeeds(seeds(), { out, jobs, stop, bytes: false })) findings.addScenario(played);
+  } catch (error) {
+    const again = `npm run fuzz -- --seed ${firstSeed}`;
+    findings.addBroken("scenarios", "vigosim", `The simulator failed: ${String(error)}`, again);
   }
 }
 
@@ -123,7 +113,7 @@ async function playScenarios({ findings, firstSeed, out, endMs, stop }: Search, 
 async function tryProperties(search: Search, workers: number): Promise<void> {
   const { findings, files, stop } = search;
   while (!stop.aborted) {
-    const { results, code, stderr } = await runVitest(search, workers, randomInt(1, seedsEnd));
+    const { results, code, stderr } = await runVitest(search, workers, 1 + freshSeed());
     if (results > 0 || stop.aborted) continue;
     const why = `vitest ended with ${code} and reported no property.\n${stderr}`;
     return findings.addBroken("properties", "vitest", why, `npm test -- ${files.join(" ")}`);
@@ -149,7 +139,7 @@ async function runVitest(
   });
   const kill = (): void => {
     const isSignal = typeof stop.reason === "string";
-    setTimeout(() => child.kill("SIGKILL"), isSignal ? 0 : graceMs.properties);
+    setTimeout(() => child.kill("SIGKILL"), isSignal ? 0 : graceMs);
   };
   stop.addEventListener("abort", kill);
   let stderr = "";

@@ -1,0 +1,37 @@
+/** `vigosim fuzz` with a time budget, and with a bug in the roster, as a process without a checkout. */
+import { spawnSync } from "node:child_process";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { plantInBuild } from "../support/planted-violation.ts";
+import { tempFolder } from "../support/temp-folder.ts";
+
+const root = join(import.meta.dirname, "..", "..");
+
+function vigosim(cwd: string, args: string, top = root): { status: number | null; stdout: string; stderr: string } {
+  const program = join(top, ".build", "run", "sim", "main.js");
+  return spawnSync(process.execPath, [program, ...args.split(" ")], { cwd, encoding: "utf8" });
+}
+
+test("when the time is over the exit code is 0, unless nothing ran", () => {
+  const cwd = tempFolder();
+  const { status, stdout } = vigosim(cwd, "fuzz --about convergence --minutes 0.01 --seed 5 --jobs 1");
+  expect([status, stdout]).toEqual([0, expect.stringMatching(/^played: .* --seeds 5\.\.\d+\ntried: \d+00 histories/u)]);
+  const idle = vigosim(cwd, "fuzz --minutes 0.00000000001");
+  expect([idle.status, idle.stderr]).toEqual([1, expect.stringMatching(/from seed \d+\.\nNo seed was played/u)]);
+});
+
+test("a bug in merging shrinks to a few steps, which the printed command replays", () => {
+  const cwd = tempFolder();
+  for (const name of [".build/run", "package.json"]) cpSync(join(root, name), join(cwd, name), { recursive: true });
+  plantInBuild(cwd, /this\.#digester\.forgetProfiles\(\);/u, "");
+  const { status, stdout } = vigosim(cwd, "fuzz --about convergence --seed 1", cwd);
+  expect([status, stdout]).toEqual([1, expect.stringContaining("differs in its digest")]);
+  const file = join(cwd, "history-1.yaml");
+  expect(readFileSync(file, "utf8").match(/do: /gu)?.length).toBeLessThan(8);
+  const again = /again: vigosim (.*)/u.exec(stdout)?.[1] ?? "";
+  expect([vigosim(cwd, again, cwd).status, vigosim(cwd, again).status]).toEqual([1, 0]);
+  writeFileSync(file, "seed: 1\nhistory: [{by: z}]\n");
+  const refused = vigosim(cwd, again);
+  expect([refused.status, refused.stderr]).toEqual([2, expect.stringContaining("SCENARIO_INVALID")]);
+});

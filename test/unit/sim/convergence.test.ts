@@ -1,0 +1,75 @@
+/** The topic `convergence`, and the figures that fuzzing reports. */
+import { expect, test } from "vitest";
+import { figuresOf, watchCounts } from "../../../sim/campaign/counts.ts";
+import { newShard, shardSchema, type Plan } from "../../../sim/campaign/shard.ts";
+import { summaryOf } from "../../../sim/campaign/summary.ts";
+import { assertionsText, figuresText } from "../../../sim/cli/campaign-text.ts";
+import { drawHistory, judgeHistory } from "../../../sim/fuzz/convergence/histories.ts";
+import { grow } from "../../../sim/fuzz/convergence/history.ts";
+import { convergenceScenario } from "../../../sim/fuzz/convergence/scenario.ts";
+import { generateScenario, loadShrunk } from "../../../sim/fuzz/generated-scenario.ts";
+import { ScenarioRandom } from "../../../sim/fuzz/scenario-random.ts";
+import { limitations } from "../../../sim/invariants/gen/limitations.ts";
+import { beginPlay } from "../../../sim/play/play.ts";
+import { scenarioSchema } from "../../../sim/scenario/grammar.ts";
+import { Roster } from "../../../src/core/roster/roster.ts";
+
+const seeds = Array.from({ length: 20 }, (_, at) => at + 1);
+
+test("RO-1 histories with forks, undone rows and profiles keep the laws of merging", () => {
+  const histories = seeds.map((seed) => drawHistory(new ScenarioRandom(seed)));
+  expect(histories.map(judgeHistory)).toEqual(seeds.map(() => null));
+  const rosters = histories.map((history) => Roster.restore({ ...grow(history), waiting: [] }));
+  expect(rosters.flatMap((roster) => roster.view().alarms.map(({ kind }) => kind))).toContain("fork");
+  expect(rosters.flatMap((roster) => roster.view().undone)).not.toEqual([]);
+  expect(rosters.flatMap((roster) => roster.profiles())).not.toEqual([]);
+});
+
+test("the scenarios are valid files, with splits and joins but without machines and lost disks", () => {
+  const events = seeds.flatMap((seed) => convergenceScenario(seed, 60_000).eventGroups.flat());
+  const kinds = events.map(({ event }) => ("do" in event ? event.do : event.fault));
+  expect(kinds).toEqual(expect.arrayContaining(["partition", "join", "revoke", "pause"]));
+  expect(kinds.filter((kind) => ["enrol", "wipe", "old-image", "clone"].includes(kind))).toEqual([]);
+  expect(seeds.filter((seed) => loadShrunk(generateScenario("convergence", seed)) === null)).toEqual([]);
+});
+
+test.each([
+  ["15s", 1],
+  ["5s", 0],
+])("after a write at %s, %i divergences outlast a split from 10s to 40s", (at, outlasted) => {
+  const steps = [
+    { at: "0s", do: "found", on: "b1" },
+    { at: "1s", do: "admit", bolts: "b2", by: "b1" },
+    { at: "10s", fault: "isolate", bolts: "b2", until: "40s" },
+    { at, do: "pin", on: "b1", hostname: "web.example.org", to: "b1" },
+  ];
+  const scenario = scenarioSchema.parse({ name: "split", bolts: { count: 2, tier1: "5s" }, steps });
+  const playing = beginPlay(scenario, { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 });
+  const counted = watchCounts(playing.run);
+  for (const isDue of [true, false, false]) playing.run.checker.judges("P2 planted", isDue);
+  playing.advance(70_000_000);
+  const { convergence, assertions } = figuresOf(counted());
+  expect(convergence.outlasted_faults).toBe(outlasted);
+  expect(convergence.diverged).toBeGreaterThan(outlasted);
+  // From the write it would be 25 s or more.
+  expect(convergence.worst_ms ?? 0).toBeLessThan(20_000);
+  expect(assertions["P2 planted"]).toEqual({ judged: 1, skipped: 2 });
+});
+
+test("the figures of shards add up, also beside a shard that has none", () => {
+  const plan: Plan = { seeds: [1, 3], topics: ["fleet"], shards: 3, aim_every: 0, bytes: false };
+  const title = limitations["order-not-passed-on"];
+  const shards = [
+    { "judged P2 a push": 2, "skipped P2 a push": 1, "converged 12000": 1 },
+    { "judged P2 a push": 0, "skipped P2 a push": 4, "converged 900": 2, "converged 40": 1 },
+    undefined,
+  ].map((counts, at) => shardSchema.parse({ ...newShard(plan, at + 1), counts, reached: { [`excuse ${title}`]: 1 } }));
+  const summary = summaryOf(shards.map((shard) => ({ ...shard, folder: "out" })));
+  expect(summary).toMatchObject({
+    convergence: { outlasted_faults: 4, median_ms: 900, worst_ms: 12_000 },
+    limitations: { "order-not-passed-on": 3 },
+    excused: { [title]: 3 },
+  });
+  expect(assertionsText(summary)).toMatch(/^ +2 +5 +P2 a push$/mu);
+  expect(figuresText(summary)).toContain("order-not-passed-on 3");
+});
