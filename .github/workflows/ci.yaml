@@ -1,4 +1,4 @@
-# All that must hold before a change is taken. The steps are in .ci/run, so that they run the same anywhere.
+# All that must hold before a change is taken. The tests are in .ci/run, so that they run the same anywhere.
 name: ci
 on:
   push: { branches: [main] }
@@ -22,3 +22,16 @@ jobs:
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: chown -R root:root .
       - run: .ci/run
+  convergence:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v7
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@v7
+        with: { node-version: 24, cache: npm }
+      - run: npm ci
+      - run: npx vigosim fuzz --about convergence --minutes 2 --out failures
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with: { name: convergence, path: failures }

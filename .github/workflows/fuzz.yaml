@@ -22,3 +22,16 @@ jobs:
           path: |
             failures
             fuzz.xml
+  pile-ups:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@v7
+        with: { node-version: 24, cache: npm }
+      - run: npm ci
+      - run: npx vigosim fuzz --about pile-ups --minutes 20 --out failures
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with: { name: pile-ups, path: failures }
