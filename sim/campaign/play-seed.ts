@@ -134,6 +134,8 @@ function playOnce(scenario: Scenario, { seed, inBytes, realCrypto = false }: See
       seed,
       inBytes,
       realCrypto,
+      // A broken bolt may write for ever, and its run would then count as hung and hide the violation.
+      failsFast: true,
       keepRecords: 0,
       onRequest: (bolt, request, atUs) => {
         const phase = phaseOf(request);

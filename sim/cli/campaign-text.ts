@@ -35,7 +35,7 @@ function againCommand(cause: Cause, replay: Replay): string {
   const { out, launcher = "" } = replay;
   const file = join(out, cause.file);
   if (cause.is_history === true) return `${launcher}vigosim fuzz --history ${quoted(file)}`;
-  return `${launcher}vigosim run ${quoted(file)}${flagsOf(replay)}`;
+  return `${launcher}vigosim run ${quoted(file)} --fail-fast${flagsOf(replay)}`;
 }
 
 function shrinkLines({ is_partly_shrunk, runs: [run] }: Cause, replay: Replay): string[] {

@@ -27,7 +27,7 @@ export interface MutantReport {
   readonly failing_anyway: readonly number[];
 }
 
-const start: WorkerStart = { files: [], mode: { bytes: false, realCrypto: false, failsFast: true } };
+const start: WorkerStart = { files: [], mode: { bytes: false, realCrypto: false, failFast: true } };
 
 export async function tryMutant(root: string, mutant: Mutant, [first, last]: Interval): Promise<MutantReport> {
   const failing: number[] = [];

@@ -54,11 +54,12 @@ function played({ file, scenario }: ScenarioFile, { seed, traceTo, timeline }: P
     inBytes: mode.bytes,
     realCrypto: mode.realCrypto,
     isStrict: mode.strict === true,
+    failsFast: mode.failFast === true,
     keepRecords: 0,
   };
   const keepRecords = traceTo === null ? 0 : tracedMax;
   const startedMs = performance.now();
-  const verdict = play(scenario, { ...options, keepRecords, failsFast: mode.failsFast === true });
+  const verdict = play(scenario, { ...options, keepRecords });
   const report = reportOf(file, verdict, performance.now() - startedMs);
   const traceFailure = traceTo === null ? null : writeTrace(traceTo, verdict);
   const isExplained = timeline === "always" || (timeline === "if it failed" && !verdict.ok);

@@ -23,6 +23,7 @@ interface RunOptions {
   readonly output: OutputFormat;
   readonly until?: number;
   readonly show?: string;
+  readonly failFast: boolean;
   readonly jobs: number;
 }
 
@@ -41,6 +42,7 @@ export function addRun(root: Command): void {
     .option("--report <file>", "write an HTML page: verdicts, faults, messages, states of bolts, causes")
     .option("--until <time>", "with --show: play one file up to there, judge nothing", moment)
     .option("--show <bolt>", "with --until: show this bolt's spanner status then")
+    .option("--fail-fast", "end each run at its first violation, as fuzzing does", false)
     .option("--jobs <n>", "play so many runs at once; the output stays in order", workers, 1)
     .option("-o, --output <format>", "text, json or jsonl", format, "text")
     .addHelpText(

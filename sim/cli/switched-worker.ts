@@ -16,7 +16,7 @@ serveOrders(({ topic, seed, bugs }: SwitchedOrder): SwitchedResult => {
   Object.assign(globalThis, { plantedBugs: new Set(bugs) });
   const order = { file: topic, seed, traceTo: null, timeline: "never" } as const;
   try {
-    return playOrder([], order, { bytes: false, realCrypto: false, failsFast: true }).report.violations[0] ?? "passed";
+    return playOrder([], order, { bytes: false, realCrypto: false, failFast: true }).report.violations[0] ?? "passed";
   } catch {
     return "threw";
   }

@@ -159,7 +159,7 @@ export function beginPlay(scenario: Scenario, options: PlayOptions): Playing {
     finish() {
       while (checkBy(endUs)) {
         if (options.failsFast === true && checker.violations().length > 0)
-          return verdictOf(run, options, [], world.loop.nowUs);
+          return verdictOf(run, options, refusalsOf(run, world.loop.nowUs), world.loop.nowUs);
       }
       return judgeEnd(run, expectations, options, endUs);
     },

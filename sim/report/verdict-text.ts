@@ -12,7 +12,7 @@ export interface RunMode {
   /** Refusals that no expectation asks for fail a run. */
   readonly strict?: boolean;
   /** A run ends at the first check after a violation. */
-  readonly failsFast?: boolean;
+  readonly failFast?: boolean;
 }
 
 export const realNetworks = ["loopback", "netns"] as const;

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { plantInBuild } from "../support/planted-violation.ts";
+import { plantInBuild, plantViolation } from "../support/planted-violation.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 
 const root = join(import.meta.dirname, "..", "..");
@@ -11,6 +11,12 @@ const root = join(import.meta.dirname, "..", "..");
 function vigosim(cwd: string, args: string, top = root): { status: number | null; stdout: string; stderr: string } {
   const program = join(top, ".build", "run", "sim", "main.js");
   return spawnSync(process.execPath, [program, ...args.split(" ")], { cwd, encoding: "utf8" });
+}
+
+function copyOfBuild(): string {
+  const cwd = tempFolder();
+  for (const name of [".build/run", "package.json"]) cpSync(join(root, name), join(cwd, name), { recursive: true });
+  return cwd;
 }
 
 test("when the time is over the exit code is 0, unless nothing ran", () => {
@@ -22,8 +28,7 @@ test("when the time is over the exit code is 0, unless nothing ran", () => {
 });
 
 test("a bug in merging shrinks to a few steps, which the printed command replays", () => {
-  const cwd = tempFolder();
-  for (const name of [".build/run", "package.json"]) cpSync(join(root, name), join(cwd, name), { recursive: true });
+  const cwd = copyOfBuild();
   plantInBuild(cwd, /this\.#digester\.forgetProfiles\(\);/u, "");
   const { status, stdout } = vigosim(cwd, "fuzz --about convergence --seed 1", cwd);
   expect([status, stdout]).toEqual([1, expect.stringContaining("differs in its digest")]);
@@ -34,4 +39,12 @@ test("a bug in merging shrinks to a few steps, which the printed command replays
   writeFileSync(file, "seed: 1\nhistory: [{by: z}]\n");
   const refused = vigosim(cwd, again);
   expect([refused.status, refused.stderr]).toEqual([2, expect.stringContaining("SCENARIO_INVALID")]);
+});
+
+test("a run ends at its first violation, since a broken bolt may never come to rest", () => {
+  const cwd = copyOfBuild();
+  plantViolation(cwd);
+  const { stdout } = vigosim(cwd, "fuzz --about invites --seed 1", cwd);
+  const again = vigosim(cwd, /again: vigosim (.*)/u.exec(stdout)?.[1] ?? "", cwd);
+  for (const text of [stdout, again.stdout]) expect(text).toMatch(/^FAIL .* \d\.\d s simulated/u);
 });
