@@ -79,10 +79,10 @@ export function reportOf(
 /** The command that repeats the run, quoted for a shell. */
 export function repeatCommand(
   { file, seed, on }: Pick<RunReport, "file" | "seed" | "on">,
-  { bytes, realCrypto, strict }: RunMode,
+  { bytes, realCrypto, strict, failFast }: RunMode,
 ): string {
   const flags = `${bytes ? " --bytes" : ""}${realCrypto ? " --real-crypto" : ""}${strict === true ? " --strict" : ""}`;
-  return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)} --seed ${seed}${flags}`;
+  return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)} --seed ${seed}${flags}${failFast === true ? " --fail-fast" : ""}`;
 }
 
 /** The verdict line; below it a line for each violation and refusal, and the command that repeats the run. */
