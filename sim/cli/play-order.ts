@@ -1,6 +1,8 @@
 /** Plays one run. Its order and its result are plain data, so that they can pass between threads. */
 import { performance } from "node:perf_hooks";
 import { required } from "../../src/core/kernel/assert.ts";
+import { historyReport } from "../campaign/play-seed.ts";
+import { tryHistories } from "../fuzz/convergence/histories.ts";
 import { generateScenario, loadGenerated, type Topic } from "../fuzz/generated-scenario.ts";
 import { replayedTimeline, tracedMax } from "../report/record-history.ts";
 import type { RunTimeline } from "../report/timeline.ts";
@@ -30,6 +32,9 @@ export interface PlayResult {
 
 /** Plays the run in this thread. If the simulator itself fails, the exception names the run. */
 export function playOrder(files: readonly ScenarioFile[], order: PlayOrder, mode: RunMode): PlayResult {
+  const breach = order.file === "convergence" ? tryHistories(order.seed).failure : null;
+  if (breach?.oracle === "exception") throw new Error(`A history of seed ${order.seed} threw. ${breach.text}`);
+  if (breach !== null) return { report: historyReport(order.seed, breach), traceFailure: null, timeline: null };
   const one =
     typeof order.file === "number"
       ? required(files[order.file], "a run names an unknown scenario file")
@@ -49,11 +54,12 @@ function played({ file, scenario }: ScenarioFile, { seed, traceTo, timeline }: P
     inBytes: mode.bytes,
     realCrypto: mode.realCrypto,
     isStrict: mode.strict === true,
+    failsFast: mode.failFast === true,
     keepRecords: 0,
   };
   const keepRecords = traceTo === null ? 0 : tracedMax;
   const startedMs = performance.now();
-  const verdict = play(scenario, { ...options, keepRecords, failsFast: mode.failsFast === true });
+  const verdict = play(scenario, { ...options, keepRecords });
   const report = reportOf(file, verdict, performance.now() - startedMs);
   const traceFailure = traceTo === null ? null : writeTrace(traceTo, verdict);
   const isExplained = timeline === "always" || (timeline === "if it failed" && !verdict.ok);

@@ -13,7 +13,7 @@ export interface RunMode {
   /** Refusals that no expectation asks for fail a run. */
   readonly strict?: boolean;
   /** A run ends at the first check after a violation. */
-  readonly failsFast?: boolean;
+  readonly failFast?: boolean;
 }
 
 export const realNetworks = ["loopback", "netns"] as const;
@@ -96,10 +96,10 @@ export function reportOf(
 /** The command that repeats the run, quoted for a shell. */
 export function repeatCommand(
   { file, seed, on }: Pick<RunReport, "file" | "seed" | "on">,
-  { bytes, realCrypto, strict }: RunMode,
+  { bytes, realCrypto, strict, failFast }: RunMode,
 ): string {
   const flags = `${bytes ? " --bytes" : ""}${realCrypto ? " --real-crypto" : ""}${strict === true ? " --strict" : ""}`;
-  return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)} --seed ${seed}${flags}`;
+  return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)} --seed ${seed}${flags}${failFast === true ? " --fail-fast" : ""}`;
 }
 
 /** The verdict line; below it a line for each violation, refusal and warning, and the command that repeats the run. */
