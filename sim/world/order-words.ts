@@ -7,6 +7,7 @@ import type { Actor, Role } from "../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Order } from "../../src/core/protocol/journal.ts";
 import { orderInput } from "../../src/core/protocol/relayed-orders.ts";
+import type { routes } from "../../src/programs/admin-api/gen/routes.ts";
 import { orderIn } from "./orders.ts";
 
 const formerNames: { readonly [Type in AdminRequest["type"] | AdminAnswer["type"]]?: string } = {
@@ -23,6 +24,7 @@ export function wordOf(type: AdminRequest["type"] | AdminAnswer["type"]): string
 }
 
 const owner: Actor = { name: "operator", role: "owner", address: "local", credential: "socket" };
+const subjects: ReadonlySet<string> = new Set(["envoy", "hostname", "bolt", "from", "to", "pattern"]);
 const actors = new WeakMap<AdminRequest, Actor>();
 
 /** Marks a request as that of somebody with this role. All others are an owner's. */
@@ -33,14 +35,47 @@ export function givenAs(role: Role, request: AdminRequest): AdminRequest {
 
 /** The journal's entry for the request of a simulated operator; undefined for a question or a dry run. */
 export function simulatedOrder(request: AdminRequest): Order | undefined {
-  if (orderIn(request)?.dryRun !== false) return undefined;
-  return { verb: wordOf(request.type), actor: actors.get(request) ?? owner, input: orderInput(subjectsOf(request)) };
+  const verb = orderIn(request)?.dryRun === false ? verbOf(request) : null;
+  if (verb === null) return undefined;
+  return { verb, actor: actors.get(request) ?? owner, input: orderInput(subjectsOf(request)) };
 }
 
-/** The arguments that name a machine, a bolt or a pattern. They have these names in the REST API too. */
-const subjects: ReadonlySet<string> = new Set(["envoy", "hostname", "bolt", "from", "to", "pattern"]);
+/** The verb under which a real server writes an order into its journal. The type admits no other words. */
+function verbOf(request: AdminRequest): keyof typeof routes | "reload" | null {
+  switch (request.type) {
+    case "drain": {
+      const { type } = request.request;
+      return type === "start" ? "drain" : type === "activate" ? type : `drain-${type}`;
+    }
+    case "rebalance":
+      return request.request.type;
+    case "pin":
+      return request.to === null ? "unpin" : "pin";
+    case "push":
+      return request.choice.type === "all" ? "bolt-push" : "envoys-push";
+    case "take-out":
+      return `envoy-${request.kind}`;
+    case "hold":
+    case "release":
+      return `envoy-${request.type}`;
+    case "freeze":
+    case "unfreeze":
+      return `config-${request.type}`;
+    case "config-publish":
+      return request.sent === undefined ? "config-publish" : "config-release";
+    case "upgrades":
+      return "envoy-upgrade";
+    case "reconfigure":
+      return "reload";
+    default:
+      return "dryRun" in request ? request.type : null;
+  }
+}
 
+/** The arguments that name machines, a bolt or a pattern, by their names in the REST API. */
 function subjectsOf(request: AdminRequest): object {
-  const fields = Object.entries({ ...request, ...orderIn(request) });
+  if (request.type === "unfreeze") return { freeze: request.which };
+  if (request.type === "push" && request.choice.type === "names") return { names: request.choice.names };
+  const fields = Object.entries({ ...request, ...(request.type === "push" ? request.choice : orderIn(request)) });
   return Object.fromEntries(fields.filter(([name, value]) => subjects.has(name) && typeof value === "string"));
 }

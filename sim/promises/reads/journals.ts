@@ -34,35 +34,15 @@ const serversMax = 12;
 
 /** The roles that may give a relayed order, by the manual of access. */
 const movers: readonly Role[] = ["operator", "publisher", "owner"];
-const drainVerbs = {
-  start: "drain",
-  pause: "drain-pause",
-  resume: "drain-resume",
-  cancel: "drain-cancel",
-  activate: "activate",
-  status: "",
-};
 
-/** The bolts that carried out a confirmed order, by their keys, with the verb and the roles that it has there. */
-function carriedOut(
-  request: AdminRequest,
-  answer: AdminAnswer,
-): { bolts: string[]; verb: string; roles: readonly Role[] } | null {
-  if (request.type === "drain" && answer.type === "drain")
-    return { bolts: [answer.report.bolt], verb: drainVerbs[request.request.type], roles: movers };
-  if (request.type === "reassign" && answer.type === "reassigned")
-    return { bolts: [request.from], verb: "reassign", roles: movers };
-  if (request.type === "return" && answer.type === "returned")
-    return { bolts: [request.bolt], verb: "return", roles: ["owner"] };
-  if (request.type === "rebalance" && answer.type === "rebalance")
-    return {
-      bolts: answer.bolts.flatMap(({ bolt, report }) => (report === null ? [] : bolt)),
-      verb: request.request.type,
-      roles: movers,
-    };
-  if (request.type === "push" && answer.type === "pushed" && request.bolt !== null && answer.missing.length === 0)
-    return { bolts: [request.bolt], verb: request.choice.type === "all" ? "bolt-push" : "envoys-push", roles: movers };
-  return null;
+/** The keys of the bolts that carried out a confirmed order. */
+function carriedOutBy(request: AdminRequest, answer: AdminAnswer): string[] {
+  if (answer.type === "drain") return [answer.report.bolt];
+  if (answer.type === "rebalance") return answer.bolts.flatMap(({ bolt, report }) => (report === null ? [] : bolt));
+  if (request.type === "reassign" && answer.type === "reassigned") return [request.from];
+  if (request.type === "return" && answer.type === "returned") return [request.bolt];
+  const isPushed = answer.type === "pushed" && answer.missing.length === 0;
+  return isPushed && request.type === "push" && request.bolt !== null ? [request.bolt] : [];
 }
 
 function resultOf(answer: AdminAnswer): string {
@@ -138,7 +118,7 @@ export class JournalJudge {
       return this.#expect(to, { ...request.draft, via: null, row: null, sentUs });
     const order = simulatedOrder(request);
     if (order === undefined) return;
-    const { actor } = order;
+    const { actor, verb } = order;
     const row =
       "row" in answer && typeof answer.row === "string" && /pinned|published|fenced/u.test(answer.type)
         ? answer.row
@@ -148,16 +128,14 @@ export class JournalJudge {
       { ...order, via: null, result: resultOf(answer), row, sentUs },
       answer.type === "left" ? answer.journalKeptBy : [],
     );
-    if (answer.type === "refused" && answer.refusal.code === "FORBIDDEN" && actor !== null) {
-      const mayGive = actor.role === "owner" || (movers.includes(actor.role) && request.type !== "return");
-      if (mayGive) this.#scene.fail("P9", to, `${order.verb} is forbidden to the role ${actor.role}`);
-    }
-    const relayed = carriedOut(request, answer);
-    for (const server of relayed === null ? [] : this.#scene.world.processes) {
-      if (relayed === null || server.id === to.id || !relayed.bolts.includes(server.id)) continue;
-      if (actor !== null && !relayed.roles.includes(actor.role))
-        this.#scene.fail("P9", server, `carried out ${relayed.verb} for the role ${actor.role}`);
-      this.#expect(server, { verb: relayed.verb, actor, via: to.id, result: "done", row: null, sentUs });
+    const role = actor?.role ?? "owner";
+    const mayGive = role === "owner" || (movers.includes(role) && request.type !== "return");
+    if (mayGive && answer.type === "refused" && answer.refusal.code === "FORBIDDEN")
+      this.#scene.fail("P9", to, `${verb} is forbidden to the role ${role}`);
+    const bolts = carriedOutBy(request, answer);
+    for (const server of this.#scene.world.processes.filter(({ id }) => id !== to.id && bolts.includes(id))) {
+      if (!mayGive) this.#scene.fail("P9", server, `carried out ${verb} for the role ${role}`);
+      this.#expect(server, { verb, actor, via: to.id, result: "done", row: null, sentUs });
     }
   }
 

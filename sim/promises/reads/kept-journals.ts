@@ -39,12 +39,16 @@ export interface Due {
 }
 
 /** The orders that a search for another verb finds too, by the manual of the audit log. */
-const alsoFound: Readonly<Record<string, readonly string[]>> = {
+export const alsoFound: Readonly<Record<string, readonly string[]>> = {
   drain: ["takeover"],
   remove: ["remove-signed"],
   push: ["envoys-push", "bolt-push"],
-  publish: ["config-publish"],
-  rollback: ["config-rollback"],
+  publish: ["config-publish", "config-release"],
+  "config-publish": ["config-release"],
+  rollback: ["config-rollback", "rollout-abort"],
+  rollout: ["rollout-halt", "rollout-resume", "rollout-skip", "rollout-abort"],
+  freeze: ["config-freeze", "config-unfreeze"],
+  hold: ["envoy-hold", "envoy-release"],
 };
 
 export function fitsRequest(

@@ -3,14 +3,19 @@ import type { Hostname } from "../../../src/core/pattern/hostname.ts";
 import type { EntryReport, JournalListRequest } from "../../../src/core/protocol/journal.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
+import { isValidPattern } from "../members/globs.ts";
 import { isMatch } from "../policy/catalog-twin.ts";
 
 /** Longer logs and larger spanners are not judged. */
 const pagesMax = 4;
 const serversMax = 12;
+/** The orders that act on the machines which match their pattern. */
+const byPattern = ["envoys-push", "config-freeze", "config-unfreeze"];
 
+/** A machine, with the key of its bolt if the search names that, or a bolt. */
 export type Subject =
-  { readonly hostname: string; readonly key: string } | { readonly bolt: string; readonly name: string };
+  | { readonly hostname: string; readonly key: string; readonly at?: string | null }
+  | { readonly bolt: string; readonly name: string };
 
 /** At the end of a run, one member is asked for the whole log, and then searches it. */
 export function searchJudge(scene: Scene): Judge {
@@ -35,11 +40,13 @@ export function searchJudge(scene: Scene): Judge {
         );
         if (wrong !== null) scene.fail("P9", server, wrong);
       };
-      const envoy = envoys.find((one) => whole.entries.some(({ text }) => text.includes(one.hostname))) ?? envoys[0];
-      if (envoy !== undefined) {
+      const named = envoys.find((one) => whole.entries.some(({ text }) => text.includes(one.hostname)));
+      for (const envoy of new Set([named, envoys[turn % envoys.length]])) {
+        if (envoy === undefined) continue;
+        const at = envoy === named ? null : (envoy.placement()?.owner ?? null);
         // The names of simulated machines are valid hostnames.
         const subject = { hostname: envoy.hostname.toLowerCase() as Hostname, key: envoy.id };
-        judge(subject, { envoy: { ...subject, bolt: null, earlier: [] } });
+        judge({ ...subject, at }, { envoy: { ...subject, bolt: at, earlier: [] } });
       }
       const renamed = envoys.findLast(({ hostname, enrollment }) => hostname !== enrollment.hostname);
       if (renamed !== undefined) {
@@ -107,14 +114,24 @@ function concerns(entry: EntryReport, subject: Subject): boolean {
       (bolt === subject.bolt && isOwn && verb !== "entry-damaged")
     );
   }
-  const isPushed =
-    verb === "envoys-push" && input.some(([field, text]) => field === "pattern" && isMatch(text, subject.hostname));
-  return isPushed || words.includes(subject.hostname) || words.includes(subject.key);
+  const { hostname, key, at = null } = subject;
+  if (verb === "bolt-push") return at !== null && concerns(entry, { bolt: at, name: "" });
+  // A push is listed where it was ordered, and at the machine's bolt.
+  if (verb === "envoys-push" && via !== null && bolt !== (at ?? bolt)) return false;
+  const pattern = input.find(([field]) => field === "pattern" || field === "freeze")?.[1].toLowerCase();
+  const isMatched =
+    pattern === undefined
+      ? verb === "config-unfreeze"
+      : byPattern.includes(verb) && isValidPattern(pattern) && isMatch(pattern, hostname);
+  return isMatched || words.includes(hostname) || words.includes(key);
 }
 
 function mayConcern(entry: EntryReport, subject: Subject): boolean {
   const text = entry.text.toLowerCase();
   if ("bolt" in subject)
     return entry.bolt === subject.bolt || text.includes(subject.bolt) || text.includes(`"${subject.name}"`);
+  // A push may name its bolt by any name that it has had, and a long list of machines is cut.
+  if (entry.verb === "bolt-push") return typeof subject.at === "string";
+  if (entry.verb === "envoys-push" && text.includes(" characters)")) return true;
   return concerns(entry, subject) || text.includes(subject.hostname) || text.includes(subject.key.slice(0, 10));
 }

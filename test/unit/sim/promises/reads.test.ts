@@ -98,7 +98,7 @@ test("SM-9: P9 finds a skipped entry, a false alarm, and an answer that the jour
   };
   expect(findings("journal-verified", alarmed)).toMatch(/doctor says otherwise.*which nobody touched/su);
   const busy = (one: Of<"refused">): AdminAnswer => ({ ...one, refusal: { code: "BUSY", message: "" } });
-  expect(findings("refused", busy)).toContain("P9 its journal lacks drain by some-viewer");
+  expect(findings("refused", busy)).toContain("P9 its journal lacks activate by some-viewer");
 });
 
 test("SM-9: P9 finds that the orders of a removed bolt are left out", () => {

@@ -31,7 +31,7 @@ test("SM-9 a search has to have the entries about its machine or bolt, and no ot
   // The token for the last rename was made for that hostname alone.
   const orders = entries.filter(({ input }) => input.some(([, value]) => value === machine.hostname));
   expect(whySearchWrong(machine, entries, [...orders, ...renames])).toBeNull();
-  expect(whySearchWrong(machine, entries, renames)).toContain("misses voucher");
+  expect(whySearchWrong(machine, entries, renames)).toContain("misses token-create");
   expect(whySearchWrong(machine, entries, [...orders, ...renames.slice(1)])).toContain("misses envoy-renamed");
   expect(whySearchWrong(machine, entries, entries)).toContain("is about another");
   expect(whySearchWrong({ bolt: verdict.run.bolt("b2").id, name: "b2" }, entries, [])).toContain("misses");
