@@ -109,7 +109,7 @@ export class PairCheck {
       this.#wasRestored = true;
       this.#heads.set(writer, this.#commitAt(disk.saved().log?.position));
     };
-    writer.disk.watcher = { onDurable, onRestored };
+    writer.disk.watchers.push({ onDurable, onRestored });
     // A primary that lost writes takes its database back from the standby, as a seed. That is compared too.
     const onPerformed = (bolt: BoltId, operation: CopyOperation): void => {
       const state = writer.copies.stored.whole.get(writer.id);

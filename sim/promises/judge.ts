@@ -13,7 +13,7 @@ import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
 import type { LimitationId } from "../invariants/gen/limitations.ts";
-import type { History, Rewind, SentRequest } from "./history.ts";
+import type { History, SentRequest } from "./history.ts";
 
 export type PromiseId = `P${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11}` | `R${1 | 2 | 3 | 4 | 5}`;
 
@@ -57,8 +57,6 @@ export interface Reach {
 export interface Judge {
   /** Called just before a step or fault begins. */
   onEvent?(event: ScenarioEvent): void;
-  /** A disk goes back to an earlier content, after `onEvent` of the fault that does it. */
-  onRewind?(rewind: Rewind): void;
   /** Called just before the server gets the request. */
   onRequest?(sent: SentRequest): void;
   onAnswer?(sent: SentRequest, answer: AdminAnswer): void;

@@ -38,9 +38,7 @@ export class Model {
       for (const judge of ofReplies) judge.onBoltReply?.(envoy, by, request, reply);
     };
     scene.world.onRewind = (server, toUs) => {
-      const rewind = { server, toUs, atUs: scene.world.loop.nowUs };
-      this.history.rewinds.push(rewind);
-      for (const judge of judges) judge.onRewind?.(rewind);
+      this.history.rewinds.push({ server, toUs, atUs: scene.world.loop.nowUs });
     };
     const ofAgents = judges.filter((judge) => judge.onAgent !== undefined);
     scene.world.onAgent = (envoy, act, message) => {

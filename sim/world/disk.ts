@@ -72,8 +72,8 @@ export class SimDisk {
   isInSlowSync = false;
   /** How often its content was replaced. */
   restores = 0;
-  /** Lets the oracles of a primary follow this disk. Each call gets the content after the change. */
-  watcher: { onDurable(batch: Batch, disk: DiskImage): void; onRestored(disk: DiskImage): void } | null = null;
+  /** The oracles that follow this disk. Each call gets the content after the change. */
+  readonly watchers: { onDurable(batch: Batch, disk: DiskImage): void; onRestored(disk: DiskImage): void }[] = [];
   /** The installed release, which brings the archive of its agent; null for a disk without programs. */
   release: string | null = null;
   /** The number of commits in its database, and what a server keeps beside that to notice lost ones. */
@@ -143,7 +143,7 @@ export class SimDisk {
     this.#discardUnsynced();
     this.#durable = image.copy();
     this.restores++;
-    this.watcher?.onRestored(image);
+    for (const watcher of this.watchers) watcher.onRestored(image);
   }
 
   /** Goes back to an earlier content, and reports that all since then is lost. */
@@ -250,7 +250,7 @@ export class SimDisk {
         this.count++;
         this.tally = null;
       }
-      this.watcher?.onDurable(batch, this.#durable);
+      for (const watcher of this.watchers) watcher.onDurable(batch, this.#durable);
     }
     this.#settled += settled.length;
   }

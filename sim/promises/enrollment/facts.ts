@@ -2,16 +2,17 @@
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
+import { areInTouch } from "../members/sights.ts";
 import type { Clocks } from "./clocks.ts";
 import type { Machines } from "./machines.ts";
-import type { Grapevine } from "./news.ts";
+import { spreadUs, type Knowledge } from "./news.ts";
 
 export type Question = Pick<SentRequest, "to" | "sentUs">;
 
 export interface Facts {
   readonly scene: Scene;
   readonly machines: Machines;
-  readonly grapevine: Grapevine;
+  readonly knowledge: Knowledge;
   readonly clocks: Clocks;
 }
 
@@ -35,6 +36,16 @@ export function mayBeCut({ history }: Scene): boolean {
 export function mayHaveForgotten({ history, world }: Scene, server: SimProcess, sinceUs: number): boolean {
   if (world.processes.some((other) => other !== server && other.id === server.id)) return true;
   return history.hasRewoundSince(sinceUs, [server]);
+}
+
+/** The bolts whose heartbeats this one has had for a while before that moment, and ever since. None unless all is calm. */
+export function heardBy({ world, history }: Scene, server: SimProcess, sinceUs: number): SimProcess[] {
+  return world.processes.filter((other) => {
+    const span = { fromUs: sinceUs - spreadUs(server, other), toUs: world.loop.nowUs };
+    const isNew = ({ request, sentUs, answeredUs }: SentRequest): boolean =>
+      (request.type === "join" || request.type === "repoint") && (answeredUs ?? sentUs) > span.fromUs;
+    return areInTouch(world, server, other) && world.calm.holds(span, "links") && !history.requests.some(isNew);
+  });
 }
 
 /** The bolts that have answered a question to all bolts, if its answer names these as missing. */

@@ -6,25 +6,25 @@ import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit } from "../judge.ts";
-import { mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
+import { heardBy, mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
 import type { Admission, Enroll, Machine } from "./machines.ts";
-import type { News } from "./news.ts";
+import { isOutside, spreadUs } from "./news.ts";
 
 export class Hostnames {
   readonly #facts: Facts;
   /** The last admission under each hostname. */
   readonly #admissions = new Map<string, Admission>();
-  /** The news of each machine's first rename. */
-  readonly #renames = new Map<Machine, News>();
+  /** When each machine was first renamed. */
+  readonly #renamedUs = new Map<Machine, number>();
 
   constructor(facts: Facts) {
     this.#facts = facts;
   }
 
-  onAdmission(admission: Admission, by: SimProcess): void {
-    const { scene, machines, grapevine } = this.#facts;
+  onAdmission(admission: Admission): void {
+    const { scene, machines } = this.#facts;
     const { machine, request, assignment, owner } = admission;
-    if (request.renames !== undefined && machine.given.size === 2) this.#renames.set(machine, grapevine.tell([by]));
+    if (request.renames !== undefined && machine.given.size === 2) this.#renamedUs.set(machine, scene.world.loop.nowUs);
     const before = this.#admissions.get(assignment.hostname);
     this.#admissions.set(assignment.hostname, admission);
     if (before === undefined || before.machine === machine || owner === null || before.owner !== owner) return;
@@ -36,7 +36,7 @@ export class Hostnames {
   onRefusal(machine: Machine, by: SimProcess, { hostname }: Enroll, { code }: Refusal): void {
     const { scene, machines } = this.#facts;
     if (code !== "IDENTITY_CONFLICT" || machines.isSample()) return;
-    if (!machines.all().some((other) => other !== machine && this.#mayHave(other, hostname.toLowerCase())))
+    if (!machines.all().some((other) => other !== machine && this.#mayHave(other, hostname.toLowerCase(), by)))
       scene.fail("P6", by, `refuses ${hostname} as taken, which no other machine has`);
   }
 
@@ -63,15 +63,23 @@ export class Hostnames {
   }
 
   /** Whether some bolt may have this machine on record under the hostname. */
-  #mayHave(machine: Machine, hostname: string): boolean {
-    const { scene, grapevine } = this.#facts;
+  #mayHave(machine: Machine, hostname: string, by: SimProcess): boolean {
+    const { scene, knowledge } = this.#facts;
     const { envoy, asked, removal, askingSinceUs } = machine;
     if (!asked.has(hostname) && !envoy.askedNames.includes(hostname)) return false;
     if (askingSinceUs !== null || mayBeCut(scene)) return true;
     const isRenamed =
       asked.size === 2 && envoy.hostname !== hostname && envoy.saved?.receipt.message.hostname !== hostname;
-    const freed = removal?.news ?? (isRenamed ? this.#renames.get(machine) : undefined);
     // A reply that is on its way may have been decided some seconds ago.
-    return freed === undefined || !grapevine.isKnownToAll(freed, scene.world.loop.nowUs - 10_000_000);
+    const decidedUs = scene.world.loop.nowUs - 10_000_000;
+    if (removal !== null) return !knowledge.isKnownToAll(removal.news, decidedUs);
+    const renamedUs = isRenamed ? this.#renamedUs.get(machine) : undefined;
+    if (renamedUs === undefined || scene.history.hasRewoundSince(renamedUs)) return true;
+    const heard = [by, ...heardBy(scene, by, decidedUs)];
+    const hasHeard = (one: SimProcess): boolean => heard.includes(one) && renamedUs + spreadUs(by, one) < decidedUs;
+    return !scene.judges(
+      "P6 a rename frees the former hostname",
+      scene.world.processes.every((one) => isOutside(one) || hasHeard(one)),
+    );
   }
 }

@@ -9,15 +9,16 @@ import { licenseChoice } from "./license-choice.ts";
 import { hasFewSeats, Licenses } from "./licenses.ts";
 import { Machines, type Enroll, type Machine } from "./machines.ts";
 import { auditNewcomers } from "./newcomers.ts";
-import { Grapevine } from "./news.ts";
+import { Knowledge } from "./news.ts";
 import { Removals } from "./removals.ts";
 import { Strangers } from "./strangers.ts";
 import { TokenAnswers } from "./token-answers.ts";
 import { Tokens } from "./tokens.ts";
 
 export function enrollmentJudges(scene: Scene): Judge[] {
-  const facts = { scene, machines: new Machines(scene), grapevine: new Grapevine(scene), clocks: new Clocks(scene) };
-  const { machines, grapevine, clocks } = facts;
+  const knowledge = new Knowledge(scene);
+  const facts = { scene, knowledge, machines: new Machines(scene, knowledge), clocks: new Clocks(scene) };
+  const { machines, clocks } = facts;
   const tokens = new Tokens(facts);
   const tokenAnswers = new TokenAnswers(facts, tokens);
   const licenses = new Licenses(facts);
@@ -31,7 +32,7 @@ export function enrollmentJudges(scene: Scene): Judge[] {
     tokens.onAsked(machine, request, refusal !== null && machines.isFirstTry(machine, request));
     const admission = machines.onReply(machine, request, reply);
     if (admission !== null)
-      for (const judge of [tokens, hostnames, removals, licenses, strangers]) judge.onAdmission(admission, by);
+      for (const judge of [tokens, hostnames, removals, licenses, strangers]) judge.onAdmission(admission);
   }
 
   const judge: Judge = {
@@ -39,10 +40,11 @@ export function enrollmentJudges(scene: Scene): Judge[] {
       clocks.read();
       licenses.read();
       machines.onEvent(event);
-      grapevine.onEvent(event);
       strangers.check();
     },
-    onRewind: (rewind) => grapevine.onRewind(rewind),
+    onInput(server, { type }) {
+      if (type === "start") knowledge.onStart(server);
+    },
     onRequest(sent) {
       machines.onRequest(sent);
       tokens.onRequest(sent);
@@ -74,7 +76,7 @@ export function enrollmentJudges(scene: Scene): Judge[] {
     check() {
       clocks.read();
       machines.enter();
-      grapevine.check();
+      knowledge.check();
       strangers.check();
     },
     audit(audit) {

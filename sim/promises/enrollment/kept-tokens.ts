@@ -11,7 +11,7 @@ import { askedBy, mayBeCut, mayHaveForgotten, type Facts, type Question } from "
 export interface MadeToken {
   readonly signed: SignedEnrollmentToken;
   readonly order: SentRequest;
-  /** The bolts that were in undisturbed contact with its maker while it was made. */
+  /** The bolts that were in touch with its maker when it was made. */
   readonly contacts: readonly SimProcess[];
 }
 
@@ -26,11 +26,10 @@ function ordersOf({ history }: Scene, types: RegExp): SentRequest[] {
   );
 }
 
-/** Whether no fault of a server or a link had begun by this moment. */
-function isBeforeFaults({ history }: Scene, atUs: number): boolean {
-  return history.events.every(
-    (event) => !("fault" in event) || "envoys" in event || /keep-image|capture/u.test(event.fault) || event.at > atUs,
-  );
+/** Whether all was calm while the token was made and passed on. */
+function isMadeInCalm(scene: Scene, { sentUs, answeredUs }: SentRequest): boolean {
+  const span = { fromUs: sentUs, toUs: (answeredUs ?? sentUs) + keptUs };
+  return scene.judges("P6 a token outlives its maker", scene.world.calm.holds(span, "servers"));
 }
 
 /** Whether a bolt that has answered the question was told of the token, and it has not expired. */
@@ -44,7 +43,7 @@ export function mustOutliveMaker(
   const { order, contacts, signed } = token;
   const knownUs = (order.answeredUs ?? Infinity) + keptUs;
   if (scene.world.processes.length > allKeepMax || knownUs > question.sentUs || mayBeCut(scene)) return false;
-  if (signed.message.expiresMs <= clocks.latestOfAllMs() || !isBeforeFaults(scene, knownUs)) return false;
+  if (signed.message.expiresMs <= clocks.latestOfAllMs() || !isMadeInCalm(scene, order)) return false;
   if (question.to.status()?.genesis !== signed.message.genesis || mayHaveForgotten(scene, question.to, 0)) return false;
   if (ordersOf(scene, /^(?:remove|leave)/u).some(({ sentUs }) => sentUs < knownUs)) return false;
   const answered = askedBy(scene, question, missing);
@@ -65,7 +64,8 @@ export function isSurelyInherited(scene: Scene, { order, contacts }: MadeToken, 
   if (promotion?.answer?.type !== "promoted" || promotion.answer.target !== order.to.id || promotion.to !== to)
     return false;
   const isInTime =
-    isBeforeFaults(scene, (order.answeredUs ?? Infinity) + keptUs) &&
+    isMadeInCalm(scene, order) &&
+    order.sentUs < promotion.sentUs &&
     (promotion.answeredUs ?? Infinity) + keptUs < (removal?.sentUs ?? 0);
   const isSpared = scene.history.events.every(
     (one) => !("fault" in one && "bolt" in one) || one.bolt === order.to.name,

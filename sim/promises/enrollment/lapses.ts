@@ -26,11 +26,11 @@ export class Lapses {
   }
 
   onUndoing(undoing: SentRequest): void {
-    const { scene, machines } = this.#facts;
+    const { scene, machines, knowledge } = this.#facts;
     for (const machine of machines.all()) {
       const { envoy, removal } = machine;
       const owner = scene.world.processes.find(({ id }) => id === envoy.placement()?.owner);
-      if (owner !== undefined && !envoy.isUp() && removal?.news.isKnownTo(owner, undoing.sentUs) === true)
+      if (owner !== undefined && !envoy.isUp() && removal !== null && knowledge.knows(owner, removal.news))
         this.#sleepers.push({ undoing, machine, life: envoy.life(), owner, hasLapsed: false });
     }
   }

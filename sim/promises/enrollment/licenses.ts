@@ -11,9 +11,10 @@ import { epochMs } from "../../world/clock.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
-import { mayHaveForgotten, type Facts } from "./facts.ts";
+import { heardBy, mayHaveForgotten, type Facts } from "./facts.ts";
 import { dayMs, freeTier, graceMs, mostSeats, stageOf, termsOf, type Terms } from "./license-terms.ts";
 import type { Admission, Machine } from "./machines.ts";
+import { spreadUs } from "./news.ts";
 import { Seats } from "./seats.ts";
 
 /** Licenses with more seats than this are never full in the worlds that are followed. */
@@ -53,7 +54,6 @@ export class Licenses {
   constructor(facts: Facts) {
     this.#facts = facts;
     this.#seats = hasFewSeats(facts.scene.scenario) ? new Seats(facts.scene) : null;
-    if (this.#seats !== null) facts.grapevine.watch();
   }
 
   /** Notes the license of each server. Call it before each step, which may replace one. */
@@ -173,22 +173,20 @@ export class Licenses {
   }
 
   #judgeClaim({ server, sinceUs, atUs, seats, heard, text }: Claim): void {
-    const { scene, grapevine } = this.#facts;
+    const { scene } = this.#facts;
     let taken = this.#seats?.count(server, sinceUs, atUs, atUs) ?? 0;
     for (const other of heard) {
       const limit = Math.min(freeTier.nodes, ...this.#termsSince(other, 0).map(({ nodes }) => nodes));
-      taken += Math.min(limit, this.#seats?.count(other, sinceUs - grapevine.spreadUs(server, other), -1, atUs) ?? 0);
+      taken += Math.min(limit, this.#seats?.count(other, sinceUs - spreadUs(server, other), -1, atUs) ?? 0);
     }
     if (taken > seats)
       scene.fail("P6", server, `${text} at ${atUs / 1e6}s as with ${seats} seats taken, and ${taken} were`);
   }
 
   #heardBy(server: SimProcess, sinceUs: number): SimProcess[] {
-    const { scene, grapevine } = this.#facts;
-    return scene.world.processes.filter(
-      (other) =>
-        other !== server && grapevine.contactSinceUs(server, other) + grapevine.spreadUs(server, other) <= sinceUs,
-    );
+    const { scene } = this.#facts;
+    const heard = heardBy(scene, server, sinceUs);
+    return scene.judges("P6 a license counts the machines of other bolts", heard.length > 0) ? heard : [];
   }
 
   #hasOwnKey(server: SimProcess): boolean {

@@ -16,7 +16,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
-import type { News } from "./news.ts";
+import type { Knowledge, News } from "./news.ts";
 
 /** Only the first machines of a large world are followed. */
 const machinesMax = 2_000;
@@ -62,13 +62,15 @@ export interface Admission {
 
 export class Machines {
   readonly #scene: Scene;
+  readonly #knowledge: Knowledge;
   readonly #byKey = new Map<EnvoyId, Machine>();
   readonly #takeOuts: SentRequest[] = [];
   readonly #undoings: SentRequest[] = [];
   /** The machines that were made since this moment are not entered yet. */
   #enteredUs = 0;
 
-  constructor(scene: Scene) {
+  constructor(scene: Scene, knowledge: Knowledge) {
+    this.#knowledge = knowledge;
     this.#scene = scene;
   }
 
@@ -165,7 +167,10 @@ export class Machines {
     const issuer = world.byId(assignment.issuer);
     const sinceUs = askingSinceUs ?? removal?.order.answeredUs ?? 0;
     const wasOut =
-      issuer !== undefined && removal?.news.isKnownTo(issuer, sinceUs) === true && !this.#mayBeUndone(machine);
+      issuer !== undefined &&
+      removal !== null &&
+      this.#knowledge.binds(issuer, removal.news, sinceUs) &&
+      !this.#mayBeUndone(machine);
     const isNew = wasOut || !machine.given.has(assignment.hostname);
     machine.given.add(assignment.hostname);
     // The key is on record under a name that another request, with another token, has asked for.

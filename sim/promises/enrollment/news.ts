@@ -1,188 +1,179 @@
 /**
- * Which bolts must have heard of something, such as a removal. A bolt knows what it has confirmed, and what a bolt
- * knew with which it was in undisturbed contact for a while. It forgets what a backup or an empty disk lacks.
+ * A bolt knows of a removal, a revocation or the use of a token when its disk has it. Three rules keep a bolt that forgets
+ * from excusing itself: what is confirmed is stored, a bolt that starts catches up before it serves, and while nothing
+ * disturbs them, members get what another one has.
  */
-import type { ScenarioEvent } from "../../scenario/grammar.ts";
-import { boltsMax } from "../../world/link-conditions.ts";
-import type { SimProcess } from "../../world/process.ts";
-import { isDryRun, outcomeOf, type Rewind } from "../history.ts";
-import type { Scene } from "../judge.ts";
+import type { RemovalEntry } from "../../../src/core/fleet-model/removal-page.ts";
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { SignedRow } from "../../../src/core/roster/row.ts";
 import type { LimitationId } from "../../invariants/gen/limitations.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Scene } from "../judge.ts";
+import { MemberList } from "../members/member-list.ts";
+import { areInTouch, canWrite } from "../members/sights.ts";
+import { StoredLog } from "./stored-log.ts";
 
-/** Links that are slower than this one way count as disturbed. */
-const slowUs = 500_000;
-/** The time that a stream needs to open again after a long break. */
-const reconnectUs = 10_000_000;
-
-/** One piece of news, and since when each bolt has it. */
-export class News {
-  readonly heardUs = new Map<SimProcess, number>();
-  /** Restored bolts that can fetch it from any peer before they serve, and when they were restored. */
-  readonly recalledUs = new Map<SimProcess, number>();
-
-  readonly #isLogged: boolean;
-
-  constructor(isLogged: boolean) {
-    this.#isLogged = isLogged;
-  }
-
-  /** Whether the server passes the news on. The earlier release has no removal log. */
-  isSpreadBy(server: SimProcess): boolean {
-    return this.heardUs.has(server) && !(this.#isLogged && server.build.isEarlier);
-  }
-
-  isKnownTo(server: SimProcess, sinceUs: number): boolean {
-    const heardUs = this.recalledUs.get(server) ?? this.heardUs.get(server);
-    return heardUs !== undefined && heardUs <= sinceUs;
-  }
-
-  /** Whether no bolt is left that is sure to have it. */
-  isLost(): boolean {
-    return ![...this.heardUs.keys()].some((one) => this.isSpreadBy(one) && one.isUp() && !isOutside(one));
-  }
+/** Something that has an entry in the removal log. */
+export interface News {
+  /** Such as "the removal of web1". */
+  readonly text: string;
+  /** The key of its machine, or else the id of its token. */
+  readonly subject: string;
+  readonly isEntry: (entry: RemovalEntry) => boolean;
+  readonly atUs: number;
+  /** The bolts that have confirmed it. */
+  readonly told: readonly SimProcess[];
+  /** The bolt that has to log it, unless it dies first. */
+  readonly writer?: SimProcess;
 }
 
-export class Grapevine {
+/** The disks are compared at every so many checks. */
+const compareEvery = 5;
+/** The time in which a bolt logs what it has decided itself. */
+const writeUs = 4_000_000;
+
+export class Knowledge {
   readonly #scene: Scene;
-  readonly #news: News[] = [];
-  /** For each pair of bolts in contact, since when, and the sum of their epochs. */
-  readonly #contacts = new Map<number, { readonly sinceUs: number; readonly epochs: number }>();
-  #isWatching = false;
-  /** The bolts that were in contact with the one that the last fault struck. */
-  #cutOff: readonly SimProcess[] = [];
+  readonly #logs = new Map<SimProcess, StoredLog>();
+  readonly #starts = new Map<
+    SimProcess,
+    { readonly atUs: number; readonly waitUs: number; readonly rows: readonly SignedRow[] }
+  >();
+  /** For all news, since when each bolt has lacked it that could have it. */
+  readonly #lacking = new Map<News, Map<SimProcess, number>>();
+  #checks = 0;
 
   constructor(scene: Scene) {
     this.#scene = scene;
   }
 
-  /** News that these bolts have from this moment on. `isLogged` says that it travels only in the removal log. */
-  tell(knowers: readonly (SimProcess | undefined)[], { isLogged = false } = {}): News {
-    const news = new News(isLogged);
-    for (const one of knowers) if (one !== undefined) news.heardUs.set(one, this.#scene.world.loop.nowUs);
-    this.#news.push(news);
-    this.watch();
+  logOf(server: SimProcess): StoredLog {
+    const log = this.#logs.get(server) ?? new StoredLog(server.disk, this.#scene.world.loop);
+    this.#logs.set(server, log);
+    return log;
+  }
+
+  onStart(server: SimProcess): void {
+    const { nowUs } = this.#scene.world.loop;
+    this.logOf(server);
+    this.#starts.set(server, { atUs: nowUs, waitUs: waitAfterStartUs(server), rows: server.disk.saved().rows });
+  }
+
+  startedUs(server: SimProcess): number {
+    return this.#starts.get(server)?.atUs ?? 0;
+  }
+
+  /** Follows something that has just happened. */
+  tell(what: Omit<News, "atUs">): News {
+    const scene = this.#scene;
+    const news = { ...what, atUs: scene.world.loop.nowUs };
+    this.#lacking.set(news, new Map());
+    const areLogging = news.told.every(({ build }) => !build.isEarlier);
+    // A bolt that has waited for its standby answers when it has the machine's tombstone, and logs the removal then.
+    const isStored = (server: SimProcess): boolean =>
+      this.knows(server, news) ||
+      (server === news.writer &&
+        server.disk
+          .saved()
+          .envoys.some(({ record }) => record.envoy === news.subject && record.state.type === "removed"));
+    for (const server of new Set(news.told))
+      if (
+        scene.judges("P2 a confirmed removal or revocation is stored", areLogging && canWrite(server)) &&
+        !isStored(server)
+      )
+        scene.fail("P2", server, `has confirmed ${news.text}, which is not on its disk`);
     return news;
   }
 
-  /** Begins to follow the contacts, which costs time in large worlds. */
-  watch(): void {
-    this.#isWatching = true;
+  /** Whether the server had the news by that moment. An earlier release is held only to what it has confirmed. */
+  knows(server: SimProcess, news: News, byUs: number = this.#scene.world.loop.nowUs): boolean {
+    if (!server.build.isEarlier) return Math.max(news.atUs, this.#storedUs(server, news)) <= byUs;
+    return news.told.includes(server) && news.atUs <= byUs && !this.#scene.history.hasForgotten(server, news.atUs);
   }
 
-  /** The time in which news passes between two bolts in contact: three heartbeats. */
-  spreadUs(a: SimProcess, b: SimProcess): number {
-    return 3 * Math.max(a.config.tier1Us, b.config.tier1Us) + reconnectUs;
+  isKnownToAll(news: News, byUs: number): boolean {
+    return this.#scene.world.processes.every((one) => this.knows(one, news, byUs) || isOutside(one));
   }
 
-  /** Since when two bolts are in undisturbed contact; Infinity when they are not. */
-  contactSinceUs(a: SimProcess, b: SimProcess): number {
-    const contact = this.#contacts.get(pairKey(a, b));
-    return contact?.epochs === a.epoch() + b.epoch() ? contact.sinceUs : Infinity;
-  }
-
-  /** The bolts that have been in contact with this one since a moment, and so were told of an order given then. */
-  contactsOf(server: SimProcess, sinceUs: number): SimProcess[] {
-    return this.#scene.world.processes.filter((other) => this.contactSinceUs(server, other) <= sinceUs);
-  }
-
-  /** Whether every server that belongs to a spanner had the news by this moment. */
-  isKnownToAll(news: News, sinceUs: number): boolean {
-    return this.#scene.world.processes.every((one) => news.isKnownTo(one, sinceUs) || isOutside(one));
-  }
-
-  /** A fault may begin and end between two checks, so it ends contacts at once. */
-  onEvent(event: ScenarioEvent): void {
-    if (!("fault" in event) || "envoys" in event || event.fault === "keep-image") return;
-    for (const news of this.#news) news.recalledUs.clear();
+  /** Whether the server has had to answer machines by the news since then: it had it, or had to wait for it. */
+  binds(server: SimProcess, news: News, sinceUs: number = this.#scene.world.loop.nowUs): boolean {
+    if (this.knows(server, news, sinceUs)) return true;
     const { processes, loop } = this.#scene.world;
-    const struck = "bolt" in event ? processes.filter(({ name }) => name === event.bolt) : processes;
-    this.#cutOff = struck === processes ? [] : struck.flatMap((one) => this.contactsOf(one, loop.nowUs));
-    if (struck === processes) this.#contacts.clear();
-    else for (const one of struck) for (const other of processes) this.#contacts.delete(pairKey(one, other));
+    const start = this.#starts.get(server);
+    if (start === undefined || start.atUs > sinceUs || start.atUs < news.atUs) return false;
+    // Its clock may be a tenth fast.
+    const isWithinWait = 1.1 * (Math.min(loop.nowUs, this.#storedUs(server, news)) - start.atUs) < start.waitUs;
+    const [before = [], now = []] = [start.rows, server.disk.saved().rows].map((rows) =>
+      livingPeers(MemberList.of(rows.map(({ message }) => message)), server),
+    );
+    const isAtAllPeers = processes.every((one) => {
+      const isPeer = one !== server && !isOutside(one) && one.outline()?.phase !== "unadmitted";
+      return !one.build.isEarlier && (!isPeer || this.knows(one, news, start.atUs));
+    });
+    return isWithinWait && isAtAllPeers && before.some((peer) => now.includes(peer));
   }
 
-  /** The server forgets what it has heard since, and gets it back at its start if all its peers are at hand. */
-  onRewind({ server, toUs, atUs }: Rewind): void {
-    const peers = this.#scene.world.processes.filter((one) => one !== server && !isOutside(one));
-    for (const news of this.#news) {
-      if ((news.heardUs.get(server) ?? -1) < toUs) continue;
-      news.heardUs.delete(server);
-      const isAtHand = peers.every((one) => news.isSpreadBy(one) && this.#cutOff.includes(one));
-      if (toUs > 0 && isAtHand && peers.some((one) => this.#isAwaited(one, toUs))) news.recalledUs.set(server, atUs);
-    }
+  /** The limitation by which a bolt need not know any of this news. */
+  ignoranceOf(all: readonly News[]): LimitationId {
+    const members = this.#scene.world.processes.filter((one) => one.isUp() && !isOutside(one));
+    return all.some((news) => members.some((one) => this.knows(one, news))) ? "removal-unheard" : "removal-lost";
   }
 
   check(): void {
-    if (!this.#isWatching) return;
-    const { processes, loop } = this.#scene.world;
-    const ready = processes.filter((one) => this.#isReady(one));
-    for (const a of ready) for (const b of ready) if (a.index < b.index) this.#noteContact(a, b);
-    for (const one of processes.filter((process) => !ready.includes(process)))
-      for (const other of processes) this.#contacts.delete(pairKey(one, other));
-    for (const news of this.#news) {
-      if (news.heardUs.size === processes.length) continue;
-      for (const one of ready) {
-        if (!news.heardUs.has(one) && this.#hasHeard(one, news)) news.heardUs.set(one, loop.nowUs);
+    if (++this.#checks % compareEvery !== 0 || this.#lacking.size === 0) return;
+    const scene = this.#scene;
+    const { world } = scene;
+    const { nowUs } = world.loop;
+    const isClear = world.calm.isClear({ fromUs: nowUs, toUs: nowUs }, "links");
+    if (!scene.judges("P2 members get each other's removals", isClear))
+      return this.#lacking.forEach((one) => one.clear());
+    const servers = world.processes.filter((one) => !one.build.isEarlier && one.genesis() !== null);
+    for (const [news, lacking] of this.#lacking) {
+      const holders = new Set(servers.filter((one) => this.knows(one, news)));
+      for (const server of servers) {
+        const isWriter = server === news.writer && this.startedUs(server) < news.atUs && canWrite(server);
+        const source = holders.has(server)
+          ? undefined
+          : isWriter
+            ? server
+            : [...holders].find((one) => areInTouch(world, server, one));
+        if (source === undefined) {
+          lacking.delete(server);
+          continue;
+        }
+        const span = { fromUs: nowUs - (isWriter ? writeUs : spreadUs(server, source)), toUs: nowUs };
+        if (!lacking.has(server)) lacking.set(server, nowUs);
+        if ((lacking.get(server) ?? nowUs) < span.fromUs && world.calm.isClear(span, "links"))
+          scene.fail(
+            "P2",
+            server,
+            isWriter ? `does not store ${news.text}` : `does not get ${news.text} from ${source.name}`,
+          );
       }
     }
   }
 
-  #hasHeard(server: SimProcess, news: News): boolean {
-    const { nowUs } = this.#scene.world.loop;
-    for (const [knower, sinceUs] of news.heardUs)
-      if (
-        news.isSpreadBy(knower) &&
-        Math.max(sinceUs, this.contactSinceUs(server, knower)) + this.spreadUs(server, knower) <= nowUs
-      )
-        return true;
-    return false;
-  }
-
-  /** Whether a bolt with a backup of this moment waits for the peer: it knows it, and does not take it for dead. */
-  #isAwaited(peer: SimProcess, backupUs: number): boolean {
-    return !this.#scene.history.requests.some((sent) => {
-      const { request, to, answeredUs } = sent;
-      if (isDryRun(request) || outcomeOf(sent) === "refused") return false;
-      if (request.type === "join") return to === peer && (answeredUs ?? Infinity) + reconnectUs > backupUs;
-      return request.type === "promote" || (request.type === "takeover" && [peer.id, peer.name].includes(request.bolt));
-    });
-  }
-
-  #isReady(server: SimProcess): boolean {
-    const { id, disk } = server;
-    if (!server.isUp() || server.isSlow() || disk.fault !== "none" || disk.slowUs > slowUs) return false;
-    const outline = server.outline();
-    if (outline?.phase !== "member" || outline.storeFailed !== null || outline.isStalled) return false;
-    return this.#scene.world.processes.every((other) => other === server || other.id !== id || !other.isUp());
-  }
-
-  #noteContact(a: SimProcess, b: SimProcess): void {
-    const isInContact = this.#reaches(a, b) && this.#reaches(b, a);
-    if (!isInContact) this.#contacts.delete(pairKey(a, b));
-    else if (this.contactSinceUs(a, b) === Infinity)
-      this.#contacts.set(pairKey(a, b), { sinceUs: this.#scene.world.loop.nowUs, epochs: a.epoch() + b.epoch() });
-  }
-
-  #reaches(from: SimProcess, to: SimProcess): boolean {
-    const { cutsStreams, streamLossPerMillion, minUs, spanUs } = this.#scene.world.conditions.link(
-      from.index,
-      to.index,
-    );
-    if (cutsStreams || streamLossPerMillion > 0 || minUs + spanUs > slowUs) return false;
-    return from.outline()?.links.has(to.id) === true;
+  #storedUs(server: SimProcess, { subject, isEntry }: News): number {
+    return this.logOf(server).storedUs(subject, isEntry);
   }
 }
 
-/** The limitation by which a bolt need not know these news. */
-export function ignoranceOf(news: readonly News[]): LimitationId {
-  return news.every((one) => one.isLost()) ? "removal-lost" : "removal-unheard";
+/** The time in which news passes between two bolts: three heartbeats, and the time to open a stream again. */
+export function spreadUs(a: SimProcess, b: SimProcess): number {
+  return 3 * Math.max(a.config.tier1Us, b.config.tier1Us) + 10_000_000;
+}
+
+/** How long a bolt that has started waits for a peer: `stale_after`, and at most five minutes. */
+export function waitAfterStartUs({ config }: SimProcess): number {
+  return Math.min(config.staleAfterUs ?? 3 * config.tier1Us, 300_000_000);
+}
+
+/** The other members that are not declared dead. */
+export function livingPeers(list: MemberList | null, server: SimProcess): BoltId[] {
+  return list?.members.flatMap(({ id }) => (id === server.id || list.isFenced(id) ? [] : id)) ?? [];
 }
 
 export function isOutside(server: SimProcess): boolean {
   const phase = server.outline()?.phase;
   return phase === "removed" || phase === "left";
-}
-
-function pairKey({ index: a }: SimProcess, { index: b }: SimProcess): number {
-  return Math.min(a, b) * boltsMax + Math.max(a, b);
 }

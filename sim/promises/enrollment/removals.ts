@@ -3,6 +3,7 @@
  * The answers to `envoys remove`, `replace` and `admit` name the machine that was meant.
  */
 import { envoyTakenOut } from "../../../src/core/fleet-model/agent.ts";
+import { compareHeights } from "../../../src/core/fleet-model/placement.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
@@ -10,10 +11,9 @@ import type { RemovalsUndone } from "../../../src/core/protocol/removals.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
-import { askedBy, mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
+import { askedBy, heardBy, mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
 import { Lapses } from "./lapses.ts";
 import { isNamed, type Admission, type Machine } from "./machines.ts";
-import { ignoranceOf } from "./news.ts";
 
 export class Removals {
   readonly #facts: Facts;
@@ -37,7 +37,7 @@ export class Removals {
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
-    const { scene, machines, grapevine } = this.#facts;
+    const { scene, machines } = this.#facts;
     const { request, to } = sent;
     this.#lapses.onAnswer(sent, answer);
     if (answer.type === "removals-undone") return this.#judgeUndoing(sent, answer);
@@ -55,20 +55,34 @@ export class Removals {
     const mayBeBack = machine.enrolledUs >= sent.sentUs && machine.last?.request.again === true;
     // A bolt whose disk has failed passes the order on, and forgets it at its next start.
     const knowers = [to, ...asked].filter((one) => one !== to || to.status()?.storeFailed === null);
-    if (!request.dryRun && !mayBeBack)
-      machine.removal = { order: sent, news: grapevine.tell(knowers, { isLogged: true }) };
+    if (!request.dryRun && !mayBeBack) this.#follow(machine, sent, knowers);
+  }
+
+  /** A machine may be removed more than once. The entry that counts is one that ends the placements which it has now. */
+  #follow(machine: Machine, order: SentRequest, told: readonly SimProcess[]): void {
+    const { envoy, last } = machine;
+    const held = [envoy.placement(), last?.reply.type === "enrolled" ? last.reply.assignment.message.placement : null];
+    const news = this.#facts.knowledge.tell({
+      text: `the removal of ${envoy.hostname}`,
+      subject: envoy.id,
+      isEntry: (entry) =>
+        entry.type === "removal" && held.every((one) => one === null || compareHeights(entry.last, one) >= 0),
+      told,
+      ...(told.includes(order.to) && { writer: order.to }),
+    });
+    machine.removal = { order, news };
   }
 
   onServed(machine: Machine, by: SimProcess): void {
     const { envoy, removal } = machine;
     if (removal === null) return;
-    const { scene } = this.#facts;
-    if (!removal.news.isKnownTo(by, Infinity)) {
+    const { scene, knowledge } = this.#facts;
+    if (!knowledge.binds(by, removal.news)) {
       // It may have compared its removals during a stream that carried no heartbeat, and this one came later.
       const restoredUs = scene.history.rewinds.findLast(({ server }) => server === by)?.atUs ?? -1;
       if (restoredUs > removal.order.sentUs && servesBlindly(scene, by, restoredUs))
         scene.fail("P2", by, `serves ${envoy.hostname} without any news, and does not say so`);
-      return scene.excuse(ignoranceOf([removal.news]));
+      return scene.excuse(knowledge.ignoranceOf([removal.news]));
     }
     const undoings = this.#undoings.filter(
       (sent) => mayUndo(scene, sent, envoy.id, removal.order) && !this.#lapses.hasLapsed(sent, machine, by),
@@ -80,7 +94,7 @@ export class Removals {
   /** Called when a bolt tells a machine that it is out. */
   onTurnedAway(machine: Machine, by: SimProcess): void {
     if (machine.removal !== null) return;
-    const { scene, machines, grapevine } = this.#facts;
+    const { scene, machines } = this.#facts;
     const orders = machines.takeOutsOf(machine);
     const [order] = orders;
     if (order === undefined)
@@ -89,8 +103,7 @@ export class Removals {
     const isOver = orders.every(
       (one) => outcomeOf(one) === "uncertain" && (one.answer !== null || one.to.epoch() !== one.epoch),
     );
-    if (isOver && machine.enrolledUs < order.sentUs)
-      machine.removal = { order, news: grapevine.tell([by], { isLogged: true }) };
+    if (isOver && machine.enrolledUs < order.sentUs) this.#follow(machine, order, []);
   }
 
   onAdmission(admission: Admission): void {
@@ -145,7 +158,8 @@ export class Removals {
         listed === undefined &&
         isDue &&
         machine.askingSinceUs === null &&
-        removal?.news.isKnownTo(to, sentUs) === true
+        removal !== null &&
+        this.#facts.knowledge.knows(to, removal.news, sentUs)
       )
         scene.fail("P2", to, `does not undo the removal of ${envoy.hostname}`);
       if (listed?.isNameTaken === false && !dryRun) this.#undone.set(machine, sent);
@@ -154,10 +168,10 @@ export class Removals {
 
   /** A machine that is being served is neither unknown nor out already. */
   #judgeRefusal(sent: SentRequest, text: string, { code, message }: Refusal): void {
-    const { scene, grapevine } = this.#facts;
+    const { scene } = this.#facts;
     if (code !== envoyTakenOut && (code !== "ENVOY_UNKNOWN" || message.includes("did not answer"))) return;
     const asked =
-      code === envoyTakenOut ? [sent.to, ...grapevine.contactsOf(sent.to, sent.sentUs)] : askedBy(scene, sent, []);
+      code === envoyTakenOut ? [sent.to, ...heardBy(scene, sent.to, sent.sentUs)] : askedBy(scene, sent, []);
     for (const { envoy } of this.#servedUnder(text, sent, asked))
       scene.fail("P2", sent.to, `answers ${code} for ${envoy.hostname}, which is being served`);
   }

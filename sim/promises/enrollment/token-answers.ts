@@ -117,7 +117,7 @@ export class TokenAnswers {
     shown: UsedEnrollmentToken,
     missing: readonly string[],
   ): string | null {
-    const { scene, clocks, machines } = this.#facts;
+    const { scene, clocks, machines, knowledge } = this.#facts;
     const { to, sentUs } = question;
     const { pattern, count, expiresMs, issuer } = token.signed.message;
     if (shown.pattern !== pattern || shown.count !== count || shown.expiresMs !== expiresMs || shown.issuer !== issuer)
@@ -131,7 +131,7 @@ export class TokenAnswers {
       return isWrong ? "as cancelled that is good" : shown.isRevoked ? null : "as cancelled and open";
     }
     if (shown.isRevoked && !this.#tokens.mayBeRevoked(token)) return "as revoked that nobody has revoked";
-    if (!shown.isRevoked && token.revocations.some((news) => news.isKnownTo(to, sentUs)))
+    if (!shown.isRevoked && token.revocations.some((news) => knowledge.knows(to, news, sentUs)))
       return "as open that was revoked";
     if (shown.used === null || machines.isSample()) return null;
     if (shown.used < this.#visible(this.#tokens.lastingUses(token), question, missing).length)
@@ -145,7 +145,7 @@ export class TokenAnswers {
   }
 
   #judgeEnvoys(question: Question, id: string, { envoys, next, missing }: AnswerOf<"token-envoys">): void {
-    const { scene, machines, grapevine } = this.#facts;
+    const { scene, machines, knowledge } = this.#facts;
     const token = this.#tokens.byId.get(id);
     if (token === undefined || machines.isSample()) return;
     const fail = (what: string): void => scene.fail("P6", question.to, `lists the envoys of a token ${what}`);
@@ -155,7 +155,7 @@ export class TokenAnswers {
         fail(`with ${hostname}, which never used it`);
       else if (
         machine.removal !== null &&
-        grapevine.isKnownToAll(machine.removal.news, question.sentUs) &&
+        knowledge.isKnownToAll(machine.removal.news, question.sentUs) &&
         !mayBeCut(scene) &&
         machine.askingSinceUs === null
       )

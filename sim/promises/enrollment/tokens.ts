@@ -7,13 +7,16 @@ import { matchesText } from "../../../src/core/pattern/glob.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
-import { mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
+import { areInTouch } from "../members/sights.ts";
+import { askedBy, mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
 import { mayBeInherited, type MadeToken } from "./kept-tokens.ts";
 import { idOf, type Admission, type Enroll, type Machine } from "./machines.ts";
-import { ignoranceOf, type News } from "./news.ts";
+import type { News } from "./news.ts";
 
 /** A restored bolt gets back each use of a token for at most this many machines. */
 const exactUsesMax = 100;
+/** With more machines than this, their uses are not followed from disk to disk. */
+const followedMax = 200;
 
 export interface Use extends Admission {
   readonly atUs: number;
@@ -41,21 +44,9 @@ export class Tokens {
   readonly #unanswered = new Map<Machine, Enroll>();
   /** For each of those orders, the bolts to which its server had no link when it was given. */
   readonly #unlinked = new Map<SentRequest, readonly string[]>();
-  /** When each bolt was seen to be out of the spanner, which cancels its tokens. */
-  readonly #departures = new Map<string, News>();
-
-  /** Whether other bolts may have to know of a use: to give it back after a restore, or as a standby. */
-  readonly #followsUses: boolean;
 
   constructor(facts: Facts) {
     this.#facts = facts;
-    const { steps, bolts } = facts.scene.scenario;
-    const kinds = new Set<string>(steps.map((step) => ("do" in step ? step.do : step.fault)));
-    const hasPair = Object.values(bolts.each).some(({ peers }) => peers !== undefined);
-    this.#followsUses =
-      hasPair ||
-      ["restore", "old-image", "wipe", "lose-disk", "disk-rot", "disk-lose-tail"].some((kind) => kinds.has(kind));
-    if (kinds.has("revoke-token") || kinds.has("take-out") || kinds.has("make-token")) facts.grapevine.watch();
   }
 
   onRequest(sent: SentRequest): void {
@@ -65,10 +56,13 @@ export class Tokens {
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
-    const { grapevine } = this.#facts;
+    const {
+      scene: { world },
+      knowledge,
+    } = this.#facts;
     if (answer.type === "token-created" && answer.token !== null) {
       const id = idOf(answer.token);
-      const contacts = grapevine.contactsOf(sent.to, sent.sentUs);
+      const contacts = world.processes.filter((other) => areInTouch(world, sent.to, other));
       this.byId.set(id, {
         id,
         signed: answer.token,
@@ -80,24 +74,31 @@ export class Tokens {
         isOfSpanner: sent.to.config.mode === "spanner",
         contacts,
       });
-    } else if (answer.type === "token-revoked" && !isDryRun(sent.request))
-      this.byId.get(answer.token.id)?.revocations.push(grapevine.tell(this.#toldOf(sent, answer.unheard ?? [])));
-    else if (answer.type === "removed" && !answer.dryRun && this.byId.size > 0 && !this.#departures.has(answer.target))
-      this.#departures.set(answer.target, grapevine.tell([sent.to]));
+    } else if (answer.type === "token-revoked" && !isDryRun(sent.request)) {
+      const { id: subject } = answer.token;
+      const told = this.#toldOf(sent, answer.unheard ?? []);
+      const news = knowledge.tell({
+        text: "the revocation of a token",
+        subject,
+        isEntry: ({ type }) => type === "revocation",
+        told,
+      });
+      this.byId.get(subject)?.revocations.push(news);
+    }
   }
 
   /** The bolts that have to know a revocation: all that its answer does not name. The earlier release names none. */
   #toldOf(sent: SentRequest, unheard: readonly string[]): SimProcess[] {
-    const { scene, grapevine } = this.#facts;
-    const { to, sentUs } = sent;
-    const contacts = grapevine.contactsOf(to, sentUs).filter(({ config }) => !unheard.includes(config.name));
+    const { scene } = this.#facts;
+    const { to } = sent;
+    if (to.build.isEarlier) return [to];
     const unnamed = to.status()?.bolts.find(({ id, name, linkUp, marks }) => {
       const isMember = id !== to.id && !marks.includes("orphaned");
       return isMember && linkUp === false && !unheard.includes(name) && this.#unlinked.get(sent)?.includes(id) === true;
     });
-    if (unnamed !== undefined && !to.build.isEarlier)
+    if (unnamed !== undefined)
       scene.fail("P6", to, `revokes a token, and does not say that ${unnamed.name} was not told`);
-    return [to, ...contacts];
+    return [to, ...askedBy(scene, sent, unheard).filter((one) => one !== to && !one.build.isEarlier)];
   }
 
   /** A request that is given up for one with another token may have been carried out all the same. */
@@ -116,29 +117,41 @@ export class Tokens {
   }
 
   onAdmission(admission: Admission): void {
-    const { scene, clocks, grapevine } = this.#facts;
+    const { scene, clocks, knowledge } = this.#facts;
     const { request, assignment, owner, sinceUs } = admission;
     const token = this.byId.get(idOf(request.token));
     if (token === undefined) return;
     const { pattern, expiresMs, issuer } = token.signed.message;
     const deciders = owner === null ? scene.world.processes : [owner];
     const fail = (what: string): void => scene.fail("P6", owner, `lets ${assignment.hostname} in with a token ${what}`);
-    const isKnown = (news: News): boolean => deciders.every((one) => news.isKnownTo(one, sinceUs));
-    const isFollowed = this.#followsUses && owner !== null && token.signed.message.count <= exactUsesMax;
-
-    const news = isFollowed ? grapevine.tell([owner]) : null;
+    const isKnown = (news: News): boolean => deciders.every((one) => knowledge.binds(one, news, sinceUs));
     if (!this.#mayHaveUsedOther(token, admission.machine))
-      token.uses.push({ ...admission, atUs: scene.world.loop.nowUs, news });
+      token.uses.push({ ...admission, atUs: scene.world.loop.nowUs, news: this.#newsOf(token, admission) });
     if (!matchesText(pattern, assignment.hostname)) fail("for other hostnames");
     if (deciders.every((one) => clocks.earliestMs(one, sinceUs) >= expiresMs)) fail("that has expired");
-    const departure = this.#departures.get(issuer);
-    const isOut = departure !== undefined && isKnown(departure) && !mayBeCut(scene) && !this.#isMember(issuer, owner);
+    const hasRemoval = (one: SimProcess): boolean => (knowledge.logOf(one).removedUs.get(issuer) ?? Infinity) < sinceUs;
+    const isOut = deciders.every(hasRemoval) && !mayBeCut(scene) && !this.#isMember(issuer, owner);
     if (isOut && !mayBeInherited(scene, token)) fail("of a bolt that was removed");
     if (token.revocations.length > 0) {
       if (token.revocations.some(isKnown)) fail("that was revoked");
-      else scene.excuse(ignoranceOf(token.revocations));
+      else scene.excuse(knowledge.ignoranceOf(token.revocations));
     }
     if (owner !== null) this.#judgeCount(token, owner, sinceUs, fail);
+  }
+
+  #newsOf({ id, signed }: Token, { machine, request, owner, sinceUs }: Admission): News | null {
+    const { scene, knowledge } = this.#facts;
+    if (owner === null || signed.message.count > exactUsesMax || scene.world.envoys.length > followedMax) return null;
+    // A repeated request may have been decided by a process that died before it had logged the use.
+    const isFresh =
+      request.renames === undefined ? !request.again : knowledge.startedUs(owner) < sinceUs && machine.asked.size === 2;
+    return knowledge.tell({
+      text: `the use of a token by ${request.hostname}`,
+      subject: machine.envoy.id,
+      isEntry: (entry) => entry.type === "use" && entry.token === id,
+      told: [],
+      ...(isFresh && !machine.isCloned && { writer: owner }),
+    });
   }
 
   /** Whether a new machine may have got in with an earlier token, and missed the reply. Then it spends no second one. */
@@ -270,13 +283,18 @@ export class Tokens {
       );
     });
     if (here.length - forgotten.length > count) fail("whose uses are spent");
-    else if (here.length > count) scene.excuse(ignoranceOf(forgotten.flatMap(({ news }) => news ?? [])));
+    else if (here.length > count)
+      scene.excuse(this.#facts.knowledge.ignoranceOf(forgotten.flatMap(({ news }) => news ?? [])));
     else if (here.length + lasting.filter((use) => this.#isInherited(use, owner, sinceUs)).length > count)
       fail("whose uses were spent at its primary");
   }
 
   #isRecalled({ news }: Use, owner: SimProcess, sinceUs: number): boolean {
-    return news?.isKnownTo(owner, sinceUs) === true && !mayHaveForgotten(this.#facts.scene, owner, Infinity);
+    return (
+      news !== null &&
+      this.#facts.knowledge.binds(owner, news, sinceUs) &&
+      !mayHaveForgotten(this.#facts.scene, owner, Infinity)
+    );
   }
 
   /** Whether a standby that has taken over must count this use at its primary (SB-35). */
@@ -293,7 +311,13 @@ export class Tokens {
     const isInCharge =
       first?.answer?.type === "promoted" && first.to === standby && (first.answeredUs ?? Infinity) < sinceUs;
     const isFenced = status.bolts.some(({ id, marks }) => id === primary.id && marks.includes("fenced"));
-    return isInCharge && isFenced && orders.length === 1 && news?.isKnownTo(standby, first.sentUs) === true;
+    return (
+      isInCharge &&
+      isFenced &&
+      orders.length === 1 &&
+      news !== null &&
+      this.#facts.knowledge.knows(standby, news, first.sentUs)
+    );
   }
 
   /** Whether `envoys replace` has surely given back the one use of this machine, at every bolt. */

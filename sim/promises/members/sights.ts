@@ -77,6 +77,22 @@ export function stateOf(sight: Sight, bolt: BoltId): "active" | "draining" | "fe
   return reportOf(sight, bolt)?.marks.includes("draining") === true ? "draining" : "active";
 }
 
+/** Whether two servers are members that can write, have keys of their own, and have a stream to each other. */
+export function areInTouch({ processes }: SimWorld, a: SimProcess, b: SimProcess): boolean {
+  const reaches = (from: SimProcess, to: SimProcess): boolean => {
+    const outline = from.outline();
+    if (outline?.phase !== "member" || !outline.links.has(to.id) || !canWrite(from) || from.isSlow()) return false;
+    return processes.every((other) => other === from || other.id !== from.id || !other.isUp());
+  };
+  return reaches(a, b) && reaches(b, a);
+}
+
+/** Whether the server runs, and neither its disk nor its standby keeps it from writing. */
+export function canWrite(server: SimProcess): boolean {
+  const outline = server.outline();
+  return outline?.storeFailed === null && !outline.isStalled;
+}
+
 /** Whether the server has a `policy.accept` that names this bolt neither by its key nor by its name. */
 export function rejects({ server, list }: Sight, bolt: BoltId): boolean {
   const { policyAccept } = server.config;
