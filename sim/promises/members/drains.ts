@@ -11,6 +11,7 @@ import type { Audit, Judge, Scene } from "../judge.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import { targetsOf } from "./bars.ts";
 import type { MoveOrders } from "./move-orders.ts";
+import { isPretext } from "./obstacles.ts";
 import type { Placements } from "./placements.ts";
 import { reportOf, type Sights } from "./sights.ts";
 
@@ -157,8 +158,11 @@ export class DrainsJudge implements Judge {
       const envoy = this.#scene.world.envoys.find((one) => one.id === id);
       if (why === "NO_TARGET" && hasTarget)
         this.#scene.fail("P2", server, `finds no target for ${hostname}, and there is one`);
-      if (why !== "NOT_ARRIVED" || envoy === undefined) continue;
-      if (!this.#placements.isSettled(envoy) || envoy.placement()?.owner === server.id) continue;
+      if (envoy === undefined || !this.#placements.isSettled(envoy)) continue;
+      const isHere = envoy.placement()?.owner === server.id;
+      if (isHere && hasTarget && targets.every((to) => isPretext(this.#scene, sight, to, why)))
+        this.#scene.fail("P2", server, `does not drain ${hostname} because of ${why}, which is not true`);
+      if (isHere || why !== "NOT_ARRIVED") continue;
       if (envoy.hasForgottenAdoption) this.#scene.excuse("restored-while-moving");
       else this.#scene.fail("P7", server, `is never drained: it waits for ${hostname}, which another bolt serves`);
     }

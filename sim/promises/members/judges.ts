@@ -4,11 +4,13 @@ import { DrainsJudge } from "./drains.ts";
 import { LocationsJudge } from "./locations.ts";
 import { MoveOrders } from "./move-orders.ts";
 import { MovesJudge } from "./moves.ts";
+import { absenceJudge } from "./obstacles.ts";
 import { OrdersJudge } from "./orders.ts";
 import { Placements } from "./placements.ts";
 import { servingJudge } from "./serving.ts";
 import { shownJudge } from "./shown.ts";
 import { Sights } from "./sights.ts";
+import { WaitsJudge } from "./waits.ts";
 
 export function memberJudges(scene: Scene): Judge[] {
   const sights = new Sights(scene.world);
@@ -17,6 +19,8 @@ export function memberJudges(scene: Scene): Judge[] {
   return [
     shownJudge(scene, sights),
     servingJudge(scene, sights, placements),
+    absenceJudge(scene, sights),
+    new WaitsJudge(scene, sights),
     new OrdersJudge(scene, sights),
     new DrainsJudge(scene, sights, orders, placements),
     new MovesJudge(scene, sights, orders, placements),

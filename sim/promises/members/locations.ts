@@ -2,9 +2,11 @@
  * P2 for `where`, `expected` and rebalances. A bolt that is asked for a machine names the bolt that serves it, and says truly
  * whether it belongs there. A confirmed rebalance brings every machine home, also across restarts (DR-1).
  */
+import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import { comparePlacements, type Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
-import type { WhereReport } from "../../../src/core/protocol/moves.ts";
+import type { MoveReport, WhereReport } from "../../../src/core/protocol/moves.ts";
 import type { Row } from "../../../src/core/roster/row.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import { shareKey, type SimProcess } from "../../world/process.ts";
@@ -12,9 +14,10 @@ import type { SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { MoveOrders } from "./move-orders.ts";
+import { isPretext } from "./obstacles.ts";
 import { ownerOf } from "./owners.ts";
 import type { Placements } from "./placements.ts";
-import { differences, type Sight, type Sights } from "./sights.ts";
+import { canWrite, differences, type Sight, type Sights } from "./sights.ts";
 
 /** The machines that the audit asks for. */
 const askedMax = 4;
@@ -37,6 +40,8 @@ export class LocationsJudge implements Judge {
     SentRequest,
     { readonly served: readonly Served[]; readonly sights: readonly Sight[] }
   >();
+  /** The machines that a bolt should have handed over when it ended its rebalance, with the life of its process. */
+  readonly #due = new Map<SimEnvoy, { readonly placement: Placement; readonly epoch: number }>();
 
   constructor(scene: Scene, sights: Sights, orders: MoveOrders, placements: Placements) {
     this.#scene = scene;
@@ -75,38 +80,67 @@ export class LocationsJudge implements Judge {
     }
   }
 
+  /** A rebalance is judged when its bolt stores the end of it, since any later order may change where machines belong. */
+  onInput(server: SimProcess, { type }: Input, effects: readonly Effect[]): void {
+    if (type !== "due" || this.#rebalanced.size === 0) return;
+    const writes = effects.flatMap((effect) => (effect.type === "store" ? effect.writes : []));
+    if (!writes.some((write) => write.type === "setting" && write.name === "rebalance" && write.value === "")) return;
+    for (const { envoy, placement } of this.#leftBehind(server))
+      if (this.#placements.ordersAbout(envoy, "reassign").length === 0)
+        this.#due.set(envoy, { placement, epoch: server.epoch() });
+  }
+
+  onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, { type }: AgentReply): void {
+    const due = this.#due.get(envoy);
+    if (due === undefined || request.type !== "check-in" || (type !== "same" && type !== "policy")) return;
+    this.#due.delete(envoy);
+    if (comparePlacements(request.held, due.placement) === 0 && due.epoch === by.epoch() && !by.hasFailedWrite())
+      this.#scene.fail(
+        "P2",
+        by,
+        `has ended its rebalance, and still serves ${envoy.hostname}, which belongs elsewhere`,
+      );
+  }
+
   audit(audit: Audit): void {
     const { members, quietUs } = audit;
     const [first] = members;
     if (first === undefined || !this.#sights.isSmallWorld()) return;
     if (quietUs >= restUs) this.#judgeExpected(first, audit);
-    const left = members.flatMap((server) => this.#leftBehind(server));
     const status =
       quietUs < restUs || this.#rebalanced.size === 0
         ? null
         : audit.ask(first, { type: "rebalance", request: { type: "rebalance-status" } });
-    // The bolts whose rebalance has nothing to wait for, and has had time for all its machines.
-    const unhindered = (status?.type === "rebalance" ? status.bolts : []).flatMap(({ bolt, report }) => {
-      const server = members.find(({ id }) => id === bolt);
-      if (server === undefined || report === null || report.stragglers.length > 0 || report.left * 2_000_000 > quietUs)
-        return [];
-      const mayWait = this.#orders.drains(server, this.#scene.world.loop.nowUs - quietUs).length > 0;
-      if (report.state === "rebalancing" && !mayWait)
-        this.#scene.fail("P2", server, "does not go on with its rebalance, and does not say why");
-      return server;
+    const left = (status?.type === "rebalance" ? status.bolts : []).flatMap(({ bolt, report }) => {
+      const sight = this.#sights.of(members.find(({ id }) => id === bolt));
+      if (sight === null || report === null) return [];
+      if (report.state !== "rebalancing") return this.#leftBehind(sight.server);
+      this.#judgeStandstill(sight, report, quietUs);
+      return [];
     });
     for (const served of [...left, ...this.#served()].slice(0, askedMax)) {
       const answer = audit.ask(first, { type: "where", envoy: served.envoy.id });
       if (answer?.type !== "where") continue;
       this.#judgeWhere(first, answer.where, served);
-      const keeper = unhindered.find(({ id }) => id === served.placement.owner);
-      if (keeper !== undefined && left.includes(served) && (answer.where.found?.misplaced ?? null) !== null)
-        this.#scene.fail(
-          "P2",
-          keeper,
-          `has confirmed a rebalance, and keeps ${served.envoy.hostname} without a reason`,
-        );
+      if (!left.includes(served) || (answer.where.found?.misplaced ?? null) === null) continue;
+      const keeper = this.#scene.world.byId(served.placement.owner) ?? null;
+      this.#scene.fail("P2", keeper, `has confirmed a rebalance, and keeps ${served.envoy.hostname} without a reason`);
     }
+  }
+
+  /** A rebalance that has had time for all its machines goes on only for one whose target really refuses it. */
+  #judgeStandstill(sight: Sight, { left, stragglers }: MoveReport, quietUs: number): void {
+    const scene = this.#scene;
+    const { server } = sight;
+    const mayWait =
+      left * 2_000_000 > quietUs || this.#orders.drains(server, scene.world.loop.nowUs - quietUs).length > 0;
+    if (!scene.judges("P2 a rebalance stands still only for a true reason", !mayWait)) return;
+    const isHeldUp = stragglers.some(({ hostname, why }) => {
+      const to = ownerOf(sight, hostname)?.bolt ?? server.id;
+      return why !== "NOT_ARRIVED" && to !== server.id && !isPretext(scene, sight, to, why);
+    });
+    if (!isHeldUp && canWrite(server))
+      scene.fail("P2", server, "does not go on with its rebalance, and gives no true reason");
   }
 
   /** When all is quiet, `envoys expected` lists no machine that a member serves. */
@@ -155,7 +189,8 @@ export class LocationsJudge implements Judge {
     const mayHaveDrained = this.#scene.world.processes.some(
       (one) => this.#orders.drains(one, order.sent.sentUs).length > 0,
     );
-    if (mayHaveDrained || [...sight.list.rows.values()].some(isRouting)) return [];
+    const isSteady = !mayHaveDrained && ![...sight.list.rows.values()].some(isRouting);
+    if (!this.#scene.judges("P2 a rebalance leaves no machine behind", isSteady)) return [];
     return then.served.filter(({ envoy, placement }) => {
       const isStill =
         placement.owner === server.id && envoy.placement() === placement && this.#placements.isSettled(envoy);

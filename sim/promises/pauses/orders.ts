@@ -36,7 +36,6 @@ export function ordersFor({ requests }: History, hostname: string, type: "freeze
 export class Orders {
   readonly begun = new Map<string, Begun>();
   readonly #scene: Scene;
-  readonly #wrongClocks: ReadonlySet<string>;
   /** The orders that end pauses, and those that remove bolts. */
   readonly #ends: SentRequest[] = [];
   readonly #removals: SentRequest[] = [];
@@ -45,11 +44,6 @@ export class Orders {
 
   constructor(scene: Scene) {
     this.#scene = scene;
-    this.#wrongClocks = new Set(
-      scene.scenario.steps.flatMap((step) =>
-        "fault" in step && step.fault.startsWith("clock-") && "bolt" in step ? (step.bolt ?? []) : [],
-      ),
-    );
   }
 
   onRequest(sent: SentRequest): void {
@@ -117,7 +111,9 @@ export class Orders {
 
   /** Whether its clock was ever wrong, so that nobody knows when a time is up there. */
   hasWrongClock(server: SimProcess): boolean {
-    return this.#wrongClocks.has(server.name);
+    return this.#scene.history.events.some(
+      (one) => "fault" in one && one.fault.startsWith("clock-") && "bolt" in one && one.bolt === server.name,
+    );
   }
 
   /** A restore, a second server with its key, another spanner, or a cut may have taken an order from a server. */

@@ -41,17 +41,19 @@ export class Folders implements Judge {
     const isBehind = answer.type === "refused" ? answer.refusal.code === "STACKS_BEHIND" : isHeldBack && !isHalted;
     if (isBehind && this.#hasAll(sent, tree, served, others))
       this.#scene.fail("P2", to, "calls a folder behind that has all versions");
-    if (isHeldBack || tree === served.tree) return;
+    if (tree === served.tree) return;
     const [live, other] = publications.behind(served);
     if (live === undefined || other !== undefined) return;
     const withdrawn = this.#withdrawnBy(live, others, to).find((one) => this.#saysOf(one.tree) === this.#saysOf(tree));
-    if (withdrawn !== undefined)
+    if (withdrawn !== undefined && !isHeldBack)
       this.#scene.fail("P2", to, `publishes again what a rollback has withdrawn, ${described([withdrawn])}`);
     // The folder may also be the same as a version that is on its way to this bolt, or a rollback may be.
     const mayCome = others.filter((one) => !live.follows.has(one));
     if (mayCome.some((one) => one.tree === tree || one.answer === null || one.answer.rollback !== undefined)) return;
     if (served.row === null || publications.mayBeCut(live) || this.#hasTakenCopyBack(to)) return;
-    if (this.#lastFilledUs(to, sent) < live.sent.sentUs)
+    const folder = this.#scene.history.hasRewoundSince(0, [to]) ? "a restored folder" : "a folder";
+    const isOld = this.#lastFilledUs(to, sent) < live.sent.sentUs;
+    if (this.#scene.judges(`P2 ${folder} undoes no version that it lacks`, isOld) && !isHeldBack)
       this.#scene.fail("P2", to, `undoes version ${served.version}, which its folder lacks`);
   }
 

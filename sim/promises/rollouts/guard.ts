@@ -62,7 +62,11 @@ class Watched {
   /** The run that took the version back, while runs are of the catalog before it. */
   back: { readonly atUs: number } | null = null;
   isRefusing = false;
-  /** Whether its last run of the catalog that it holds had a `health` resource that did not hold. */
+  /** When it was given the first of the guarded versions that it has had in a row. */
+  guardedUs: number | null = null;
+  /** The `health` resources that failed in its last run, each with the time since which it has failed in all. */
+  sickUs = new Map<string, number>();
+  /** Whether its last run of the catalog that it holds had such a failure that is no older than the guard. */
   isUnhealthy = false;
   /** The check-ins on a connection from before its last guarded change; null if it has no such connection. */
   oldCheckIns: number | null = null;
@@ -95,6 +99,8 @@ export class Guards implements Judge {
     if (act === "starts") Object.assign(watched, { startedUs: nowUs, trialsUs: [] });
     this.#judgeConnection(course, watched, act, message);
     if (act === "is answered") Object.assign(watched, { heardUs: nowUs, trials: 0 });
+    if (act === "is answered" && message?.type === "policy")
+      watched.guardedUs = message.guard === undefined ? null : (watched.guardedUs ?? nowUs);
     if (act === "is restored" && watched.spell !== null) watched.spell.mayBeOver = true;
     if (act !== "asks" || message?.type !== "check-in") return;
     const wasRefusing = watched.isRefusing;
@@ -141,8 +147,11 @@ export class Guards implements Judge {
   onRun(envoy: SimEnvoy, run: AppliedRun): void {
     const course = this.#courses.of(envoy);
     const watched = course && this.#watched.get(course);
-    if (course === undefined || watched === undefined || run.error !== null) return;
+    if (course === undefined || watched === undefined) return;
     const { fingerprint, counts, outcomes } = run;
+    const sick = outcomes.filter(({ id, result }) => id.startsWith("health ") && result !== "changed");
+    watched.sickUs = new Map(sick.map(({ id }) => [id, watched.sickUs.get(id) ?? this.#around.nowUs]));
+    if (run.error !== null) return;
     const { spell, back } = watched;
     // After an abort to a version without a line for it, a machine runs the empty catalog by order.
     const isBack = isOwnTakeBack(envoy, fingerprint) && envoy.work?.guard?.phase !== "aborted";
@@ -154,7 +163,7 @@ export class Guards implements Judge {
       return;
     }
     watched.back = null;
-    watched.isUnhealthy = outcomes.some(({ id }) => id.startsWith("health "));
+    watched.isUnhealthy = [...watched.sickUs.values()].some((sinceUs) => sinceUs + runUs > (watched.guardedUs ?? 0));
     const isWatched =
       ["new", "applied", "proven"].includes(envoy.work?.guard?.phase ?? "") &&
       envoy.work?.policy?.catalog?.fingerprint === fingerprint;
@@ -211,6 +220,7 @@ export class Guards implements Judge {
     if (spell === null) return fail("from a version without waves");
     const silentUs = this.#around.nowUs - heardUs;
     const leastUs = Math.min(...this.#rollouts.all().map(guardUsOf));
+    if (silentUs < leastUs && watched.sickUs.size > 0) return fail("for a health resource that was failing before");
     if (silentUs < leastUs) return fail(`after only ${Math.round(silentUs / 1e6)}s without an answer`);
     const { trialsUs } = watched;
     const restedUs = this.#around.nowUs - (trialsUs.at(-1) ?? -Infinity);
