@@ -109,14 +109,18 @@ export const restoredFolder: EventGenerator = (context) => {
   const { random, nowMs, faultsEndMs } = context;
   const { name: bolt } = random.pick(unpaired(context));
   const image = `folder-${bolt}-${nowMs}`;
-  const old = { ...publishing(context), on: bolt, stacks: "checked" } as const;
+  const old = { ...publishing(context), on: bolt, stacks: "forced" } as const;
+  const edited = { ...old, says: `${old.says} edited`, stacks: "checked" } as const;
   const events: EventInput[] = [
-    { ...old, stacks: "forced" },
+    old,
     { fault: "keep-image", bolt, as: image },
-    ...random.pick([["lost"], ["lost"], ["lost", "gone"]]).map((word) => ({ ...old, says: `${old.says} ${word}` })),
+    ...random
+      .pick([["lost"], ["lost"], ["lost"], ["lost", "gone"]])
+      .map((word) => ({ ...old, says: `${old.says} ${word}` })),
     { fault: "old-image", bolt, image },
-    ...(random.percent(25) ? [{ do: "pull", on: bolt } as const] : []),
-    { ...old, says: `${old.says} edited` },
+    { do: "ask-config", on: bolt, what: "status" },
+    edited,
+    ...(random.percent(40) ? [{ do: "pull", on: bolt } as const, edited] : []),
   ];
   const timed = events.map((event, at) => ({ atMs: nowMs + 1_500 * at, event }));
   return timed.every(({ atMs }) => atMs < faultsEndMs) ? timed : null;

@@ -68,7 +68,7 @@ const drain: EventGenerator = (context) => {
   return events;
 };
 
-/** A takeover of a bolt, dead or only cut off, and its return. */
+/** A takeover of a bolt, dead or only cut off, and its return. Another bolt may restart meanwhile. */
 const fencing: EventGenerator = (context) => {
   const { actors, random, nowMs, faultsEndMs } = context;
   const server = random.pickAny(actors.idle(nowMs));
@@ -80,12 +80,12 @@ const fencing: EventGenerator = (context) => {
   const gone: EventInput = random.percent(50)
     ? { fault: "power-cut", bolt, until }
     : { fault: "isolate", bolts: bolt, until };
+  const on = random.pick(actors.others(server)).name;
+  const fencedMs = momentAfter(context, 18_000, 60_000);
   return [
     { atMs: nowMs, event: gone },
-    {
-      atMs: momentAfter(context, 18_000, 60_000),
-      event: { do: "takeover", on: random.pick(actors.others(server)).name, bolt },
-    },
+    { atMs: fencedMs, event: { do: "takeover", on, bolt } },
+    ...(random.percent(30) ? [{ atMs: fencedMs + 2_000, event: { fault: "restart", bolt: on } as const }] : []),
     ...(random.percent(40)
       ? [{ atMs: endMs + random.between(0, 9_000), event: { do: "return", on: bolt, bolt } as const }]
       : []),
@@ -188,6 +188,25 @@ const targetAway: EventGenerator = ({ actors, random, nowMs }) => {
   ];
 };
 
+/** The target of a rebalance or a drain cannot take a machine at first. */
+const targetRefuses: EventGenerator = ({ actors, random, nowMs, faultsEndMs }) => {
+  const source = random.pick(actors.idle(nowMs));
+  const target = random.pick(actors.idle(nowMs).filter((one) => one !== source));
+  const { name: on } = source;
+  const { name: to } = target;
+  const hostname = random.pick([...actors.envoys].filter(([, bolt]) => bolt === on))[0];
+  const endMs = nowMs + random.between(5_000, 20_000);
+  if (endMs > faultsEndMs) return null;
+  target.busyUntilMs = endMs;
+  actors.envoys.set(hostname, to);
+  const fault = random.pick(["crash", "stop", "disk-full"] as const);
+  return [
+    { atMs: nowMs, event: { do: "pin", on, hostname, to } },
+    { atMs: nowMs + 1_000, event: random.percent(75) ? { do: "rebalance", on } : { do: "drain", on, bolt: on, to } },
+    { atMs: nowMs + 1_500, event: { fault, bolt: to, until: momentText(endMs) } },
+  ];
+};
+
 const question: EventGenerator = ({ actors, random, nowMs, world }) => {
   const on = random.pick(actors.members()).name;
   const hostname = random.pick([...actors.envoys.keys()]);
@@ -282,6 +301,7 @@ export const fleetTheme: Theme = () => ({
     pinned,
     question,
     slowMoves,
+    targetRefuses,
     hastyTakeover,
     envoyRemoval,
     agentsFail,

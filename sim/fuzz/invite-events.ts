@@ -10,7 +10,8 @@ const contested: EventGenerator = (context) => {
   const on = minter.name;
   const invite = `at-${nowMs}-${random.between(0, 999)}`;
   const bound = random.percent(25) ? { for: random.pick(strangers) } : {};
-  const events: TimedEvent[] = [{ atMs: nowMs, event: { do: "invite", on, as: invite, ttl: "1m", ...bound } }];
+  const ttl = random.pick(["1m", "1m", "1m", "1h"]);
+  const events: TimedEvent[] = [{ atMs: nowMs, event: { do: "invite", on, as: invite, ttl, ...bound } }];
   const usedMs = momentAfter(context, 100, 90_000);
   const aroundUse = (): number => usedMs + random.between(0, random.pick([5, 3_000]));
   if (random.percent(30)) events.push({ atMs: aroundUse(), event: { do: "revoke", on, invite } });

@@ -5,6 +5,7 @@
  */
 import type { Server } from "./actors.ts";
 import {
+  at,
   marked,
   momentAfter,
   type EventGenerator,
@@ -30,6 +31,19 @@ const newcomer: EventGenerator = ({ actors, random, nowMs }) => {
   return [{ atMs: nowMs, event: { do: "admit", bolts: server.name, by } }];
 };
 
+/** Often a bolt has made an invite just before it goes. Afterwards that is listed, and used at another member. */
+function lastInvite({ actors, random, nowMs }: GeneratorContext, minter: string, goneMs: number): TimedEvent[] {
+  const bolt = random.pickAny(actors.servers.filter(({ phase }) => phase === "out"))?.name;
+  if (bolt === undefined || random.percent(30)) return [];
+  const invite = `last-of-${minter}`;
+  const via = actors.anchor.name;
+  return [
+    at(nowMs - 1_000, { do: "invite", on: minter, as: invite, ttl: "1h", ...(random.percent(70) && { for: bolt }) }),
+    at(goneMs + 3_000, { do: "list-invites", on: via }),
+    at(goneMs + 4_000, { do: "join", bolt, with: invite, via }),
+  ];
+}
+
 /** A removal. The bolt that orders it may not be entitled to, so it is repeated at the end with the recovery key. */
 const removal: EventGenerator = (context) => {
   const { actors, random, nowMs, faultsEndMs } = context;
@@ -39,6 +53,7 @@ const removal: EventGenerator = (context) => {
   const on = random.pick(actors.others(server)).name;
   server.phase = "gone";
   return [
+    ...lastInvite(context, bolt, nowMs),
     { atMs: nowMs, event: { do: "remove", on, bolt } },
     { atMs: faultsEndMs + removeAgainMs, event: { do: "remove", on: actors.anchor.name, bolt, recovery: true } },
     ...switchedOff(server, momentAfter(context, 0, 60_000), context),
@@ -53,9 +68,11 @@ const departure: EventGenerator = (context) => {
   const { name: bolt } = server;
   const on = random.pick(actors.members()).name;
   server.phase = "gone";
+  const leftMs = momentAfter(context, 1_000, 120_000);
   return [
+    ...lastInvite(context, bolt, leftMs),
     { atMs: nowMs, event: { do: "drain", on, bolt } },
-    { atMs: momentAfter(context, 1_000, 120_000), event: { do: "leave", bolt } },
+    { atMs: leftMs, event: { do: "leave", bolt } },
     { atMs: faultsEndMs + removeAgainMs, event: { do: "leave", bolt } },
   ];
 };
@@ -70,6 +87,7 @@ const succession: EventGenerator = (context) => {
   join(heir, nowMs);
   const by = actors.anchor.name;
   return [
+    ...lastInvite(context, server.name, nowMs),
     { atMs: nowMs, event: { do: "leave", bolt: server.name, successor: heir.name } },
     { atMs: momentAfter(context, 1_000, 20_000), event: { do: "admit", bolts: heir.name, by } },
     { atMs: faultsEndMs + joinAgainMs, event: { do: "admit", bolts: heir.name, by } },
@@ -134,6 +152,7 @@ const cutOff: EventGenerator = (context) => {
   return [
     ...marked(context, bolt, cut, nowMs),
     ...orders.filter(() => random.percent(50)).map((event) => ({ atMs: nowMs + random.between(1, 900), event })),
+    ...lastInvite({ ...context, nowMs: nowMs + random.pick([0, 1_500]) }, bolt, cutMs),
     { atMs: cutMs, event: removed },
     // A mark of one bolt is no cut for another.
     ...(random.percent(15) ? [{ atMs: cutMs, event: { do: "remove", ...removal, bolt: other() } as const }] : []),

@@ -1,10 +1,12 @@
 /** Generates the events of the topic `policy`: publications, edited machines, failing resources, compared answers. */
+import { sampleIds } from "../scenario/sample-crates.ts";
 import { choosyMoves } from "./choosy-moves.ts";
 import { broughtBack, configEvents, restoredFolder, restoredSlowly } from "./config-events.ts";
 import { momentText, momentAfter, type EventGenerator } from "./event-group.ts";
 import { lostVersion } from "./lost-version.ts";
 import { missedPublishes } from "./missed-publishes.ts";
 import { pushEvents } from "./push-events.ts";
+import { ifItFits } from "./swarm.ts";
 import type { Theme } from "./theme.ts";
 
 const published: EventGenerator = ({ actors, random, nowMs }) => [
@@ -17,7 +19,9 @@ const rolledBack: EventGenerator = ({ actors, random, nowMs }) => {
   return [{ atMs: nowMs, event: { do: "rollback", on, version: `${version}`, push: version < 4 } }];
 };
 
-const edited: EventGenerator = ({ nowMs }) => [{ atMs: nowMs, event: { do: "edit", envoys: "*" } }];
+const edited: EventGenerator = ({ random, nowMs }) => [
+  { atMs: nowMs, event: { do: "edit", envoys: "*", ...(random.percent(30) && { resource: "file /etc/scenario" }) } },
+];
 
 const pushed: EventGenerator = ({ actors, random, nowMs }) => {
   const on = random.pick(actors.members()).name;
@@ -29,7 +33,7 @@ const broken: EventGenerator = (context) => {
   const { nowMs } = context;
   const endMs = momentAfter(context, 10_000, 90_000);
   if (endMs <= nowMs) return null;
-  const resource = "file /etc/scenario";
+  const resource = context.random.percent(60) ? "file /etc/scenario" : context.random.pick(sampleIds);
   return [{ atMs: nowMs, event: { fault: "resource-fails", envoys: "*", resource, until: momentText(endMs) } }];
 };
 
@@ -75,10 +79,11 @@ export const policyTheme: Theme = (context) => {
     ...configEvents,
     ...pushEvents,
     // After a restore less can be known of any answer, so most runs have none.
-    ...(random.percent(20) ? [restoredFolder, restoredFolder, restoredSlowly, restoredSlowly] : []),
+    ...(random.percent(20) ? [restoredFolder, restoredSlowly, restoredSlowly] : []),
   ];
-  // What a rollback has withdrawn is known best before the faults begin.
-  const early = random.percent(30) ? broughtBack({ ...context, nowMs: context.nowMs - 20_000 }) : null;
+  // What a rollback has withdrawn, or a restore has lost, is known best before the faults begin.
+  const opening = random.percent(65) ? random.pick([broughtBack, restoredFolder]) : null;
+  const early = opening && ifItFits(() => opening({ ...context, nowMs: context.nowMs - 20_000 }));
   const groups = early === null ? [] : [early];
   const ending = lostVersion(({ nowMs }) => ({
     do: "publish",

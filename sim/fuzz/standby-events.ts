@@ -83,10 +83,19 @@ const failover: EventGenerator = (context) => {
   return [
     ...sometimes(50, nowMs, { do: "take-out", on: primary, envoy: known() }),
     { atMs: nowMs + random.between(0, 150), event: gone },
-    { atMs: promotedMs, event: { do: "promote", on: standby, without_copy: random.percent(20) } },
+    {
+      atMs: promotedMs,
+      event: {
+        do: "promote",
+        on: standby,
+        without_copy: random.percent(20),
+        ...(random.percent(30) && { bolt: primary }),
+      },
+    },
     ...sometimes(60, promotedMs + random.between(0, 6_000), { do: "enrol", on: standby, hostname }),
     ...sometimes(40, promotedMs + random.between(0, 6_000), { do: "publish", on: standby, says: `fix at ${nowMs}` }),
     ...sometimes(25, promotedMs + random.between(0, 6_000), { do: "take-out", on: standby, envoy: known() }),
+    ...sometimes(20, promotedMs + random.between(500, 8_000), { fault: "restart", bolt: standby }),
     ...sometimes(40, momentAfter(context, 200, 12_000), write(context)),
     ...(random.percent(50) ? spentBefore(nowMs, promotedMs + random.between(100, 6_000)) : []),
     ...sometimes(30, momentAfter(context, 16_000, 25_000), { do: "takeover", on: last, bolt: primary }),

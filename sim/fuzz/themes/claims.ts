@@ -12,20 +12,22 @@ import {
   type TimedEvent,
 } from "../event-group.ts";
 import type { ScenarioRandom } from "../scenario-random.ts";
+import { ifItFits } from "../swarm.ts";
 import type { Theme } from "../theme.ts";
 
-export const claimsTheme: Theme = ({ random }) => {
+export const claimsTheme: Theme = (opening) => {
+  const { random } = opening;
   const hostnames = Array.from({ length: random.between(2, 8) }, () => drawHostname(random));
   const hostname = (): string => (random.percent(80) ? random.pick(hostnames) : drawHostname(random));
   const claimed = new Map<string, string[]>();
 
   /** A claim that keeps some of the bolt's patterns, so that their ages differ. */
-  const claimOf = (bolt: string, fitting = hostname()): EventInput => {
+  const claimOf = (bolt: string): EventInput => {
     const kept = (claimed.get(bolt) ?? []).filter(() => random.percent(70)).slice(0, 20);
     const more = Array.from({ length: random.pick([0, 0, 0, 1, 2, 12]) }, () =>
       patternFor(drawHostname(random), random),
     );
-    const drawn = [patternFor(fitting, random), ...kept, ...more];
+    const drawn = [patternFor(hostname(), random), ...kept, ...more];
     claimed.set(bolt, drawn);
     return { do: "claim", bolt, patterns: [...drawn, `*.${bolt}.example.com`] };
   };
@@ -50,20 +52,7 @@ export const claimsTheme: Theme = ({ random }) => {
     ];
   };
 
-  /** Two bolts that cannot hear each other claim one hostname. */
-  const conflict: EventGenerator = (context) => {
-    const { actors, nowMs } = context;
-    const one = random.pick(actors.members());
-    const other = random.pick(actors.others(one));
-    const endMs = momentAfter(context, 2_000, 20_000);
-    if (endMs <= nowMs + 1_000) return null;
-    const shared = hostname();
-    return [
-      { atMs: nowMs, event: { fault: "isolate", bolts: one.name, until: momentText(endMs) } },
-      ...[one, other].map(({ name }) => ({ atMs: nowMs + random.between(1, 900), event: claimOf(name, shared) })),
-      explained(context, endMs + random.between(0, 15_000), shared),
-    ];
-  };
+  const conflict: EventGenerator = (context) => contested(context, hostname(), claimed);
 
   /** A server joins with patterns of its own, or under the name of a member, and then as it should. */
   const newcomer: EventGenerator = (context) => {
@@ -89,7 +78,11 @@ export const claimsTheme: Theme = ({ random }) => {
     ];
   };
 
+  // Later most claims overlap an earlier one, and are refused.
+  const early = { ...opening, nowMs: opening.nowMs - 14_000, faultsEndMs: opening.nowMs - 11_000 };
+  const first = random.percent(35) ? ifItFits(() => conflict(early)) : null;
   return {
+    groups: first === null ? [] : [first],
     events: [
       claim,
       claim,
@@ -104,6 +97,31 @@ export const claimsTheme: Theme = ({ random }) => {
     ],
   };
 };
+
+/** Two bolts that cannot hear each other claim one hostname. Once they have met, each may add another pattern. */
+function contested(context: GeneratorContext, shared: string, claimed: Map<string, string[]>): TimedEvent[] | null {
+  const { actors, random, nowMs } = context;
+  const one = random.pick(actors.members());
+  const other = random.pick(actors.others(one));
+  const endMs = momentAfter(context, 2_000, 20_000);
+  if (endMs <= nowMs + 1_000) return null;
+  // A pattern with an open end overlaps those that all bolts have, and is refused on either side.
+  const rivals = [one, other].map(({ name: bolt }) => {
+    const pattern = patternFor(shared.slice(0, -4), random) + shared.slice(-4);
+    claimed.set(bolt, [pattern]);
+    return { do: "claim" as const, bolt, patterns: [pattern, `*.${bolt}.example.com`] };
+  });
+  return [
+    { atMs: nowMs, event: { fault: "isolate", bolts: one.name, until: momentText(endMs) } },
+    ...rivals.map((event) => ({ atMs: nowMs + random.between(1, 900), event })),
+    explained(context, endMs + random.between(0, 15_000), shared),
+    ...(random.percent(70) ? rivals : []).flatMap((rival, place) => {
+      const atMs = endMs + 4_000 * (place + 1);
+      const patterns = [...rival.patterns, `at${nowMs}.${rival.bolt}.example.com`];
+      return [{ atMs, event: { ...rival, patterns } }, explained(context, atMs + 1_000, shared)];
+    }),
+  ];
+}
 
 /** The events that use the hostnames for which bolts have patterns. */
 function hostnameEvents(hostname: () => string, random: ScenarioRandom): EventGenerator[] {

@@ -1,6 +1,7 @@
 /** The theme `freezes` of random scenarios: freezes and holds, with and without an end, beside the publishes of rollouts. */
 import { inTurn, someBolt, someMachines } from "../config-events.ts";
 import {
+  at,
   momentAfter,
   momentText,
   type EventGenerator,
@@ -59,8 +60,32 @@ const maintained: EventGenerator = (context) => {
   return endMs <= nowMs + 9_000 ? null : inTurn(context, hold, { do: "edit", envoys }, off);
 };
 
+/** Freezes and holds that begin together, and end by themselves one after the other, in any order. */
+const overlapping: EventGenerator = (context) => {
+  const { random, nowMs } = context;
+  const spans = random.pick([
+    ["2s", "14s"],
+    ["14s", "2s", "12s"],
+    ["2s", "14s", "12s"],
+  ]);
+  const patterns = ["web1.*", "*", "web*"];
+  return spans.map((span, place) => {
+    const order = { on: someBolt(context), for: span };
+    const hold = { do: "hold", envoy: someMachine(context), ...order } as const;
+    return at(
+      nowMs + 300 * place,
+      random.percent(30) ? hold : { do: "freeze", pattern: patterns[place] ?? "*", ...order },
+    );
+  });
+};
+
 export const freezesTheme: Theme = (context) => {
   // A freeze from before the first rollout is left out by it, and a standalone server's is carried into its spanner.
   const early = context.random.percent(30) ? frozen({ ...context, nowMs: context.nowMs - 12_000 }) : null;
-  return { groups: early === null ? [] : [early], events: [frozen, frozen, held, heldThere, maintained] };
+  // Any new row makes a bolt look at its pauses again, so the end of one shows best while nothing else happens.
+  const quiet = context.random.percent(70) ? overlapping({ ...context, nowMs: context.nowMs - 21_000 }) : null;
+  return {
+    groups: [quiet, early].filter((group) => group !== null),
+    events: [frozen, frozen, overlapping, held, heldThere, maintained],
+  };
 };

@@ -1,6 +1,7 @@
 /**
  * The theme `guard` of random scenarios: rollouts with a short `guard`, whose versions cut machines off, make them
- * unhealthy, are aborted, or are harmless while bolts are down. Agents die in each phase of their guard.
+ * unhealthy, are aborted, or are harmless while bolts are down. Agents die in each phase of their guard, and one machine
+ * may have been failing before.
  */
 import { authorKeys } from "../../world/authors.ts";
 import { someBolt } from "../config-events.ts";
@@ -90,7 +91,10 @@ function story(context: GeneratorContext, versions: Versions): EventGroup {
     if (random.percent(50)) return [atMs, { fault: "agent-restart", envoys }];
     return [atMs, { fault: "agent-crash-at-write", envoys, ...atWrite }, 3 * checkinMs];
   });
-  const events = [...deaths, ...told].map(([afterMs, event, lastsMs]) => {
+  const resource = random.pick(["health site", "health site", "health site", "package nginx"]);
+  const failing = { fault: "resource-fails", envoys: "web1.b1.example.com", resource } as const;
+  const sickBefore = random.percent(50) ? [[-3 * checkinMs, failing, 3 * checkinMs + endMs] as const] : [];
+  const events = [...sickBefore, ...deaths, ...told].map(([afterMs, event, lastsMs]) => {
     const atMs = nowMs + 3 * checkinMs + afterMs;
     return { atMs, event: lastsMs === undefined ? event : { ...event, until: momentText(atMs + lastsMs) } };
   });

@@ -18,7 +18,7 @@ const explained: EventGenerator = ({ actors, random, nowMs }) => [
 ];
 
 const replaced: EventGenerator = ({ actors, random, nowMs }) => {
-  const bolt = random.pick(actors.members()).name;
+  const bolt = random.pick(actors.idle(nowMs)).name;
   const nodes = random.pick([...seats, 1_000]);
   const ends = random.pick(["3650d", "3650d", "20d", momentText(nowMs + random.between(1, 60) * 1_000)]);
   const file = random.percent(50) ? "genuine" : random.pick(licenseFiles);
@@ -39,7 +39,7 @@ const crowd: EventGenerator = ({ actors, random, nowMs }) => {
 
 /** A bolt's clock passes the days of grace, and a machine asks there. */
 const weeksLater: EventGenerator = ({ actors, random, nowMs }) => {
-  const bolt = random.pick(actors.members()).name;
+  const bolt = random.pick(actors.idle(nowMs)).name;
   return [
     { atMs: nowMs, event: { fault: "clock-jump", bolt, by: random.pick(["13d", "15d"]) } },
     { atMs: nowMs + 35_000, event: { do: "enrol", on: bolt, hostname: `weeks${nowMs}.${bolt}.example.com` } },
@@ -53,7 +53,8 @@ const weeksLater: EventGenerator = ({ actors, random, nowMs }) => {
 function dipped({ actors, random, nowMs }: GeneratorContext): EventGroup {
   const server = random.pickAny(actors.idle(nowMs));
   if (server === undefined) return [];
-  server.busyUntilMs = nowMs + 8_000;
+  // A restart would move the next count, and another license would end the grace.
+  server.busyUntilMs = nowMs + 65_000;
   const { name: bolt } = server;
   const countMs = nowMs - (nowMs % 60_000);
   const install = (afterS: number, seats: { spare: number } | { nodes: number }): TimedEvent => {
@@ -89,7 +90,7 @@ export function licensePlan(context: GeneratorContext): ThemePlan {
       return [name, { nodes: random.pick(seats), license_mode: random.pick(["local", "aggregate"] as const), ...ends }];
     }),
   );
-  const groups = faultsEndMs - nowMs >= 60_000 && random.percent(80) ? [dipped(context)] : [];
+  const groups = random.percent(80) ? [dipped(context)] : [];
   return {
     bolts: { each },
     groups,

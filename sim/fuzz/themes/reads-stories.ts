@@ -18,6 +18,7 @@ const compared: EventGenerator = ({ actors, random, nowMs }) => {
     { hostname: "*1.*" },
     { status: random.pick(statuses) },
     { drift: random.pick(drifts) },
+    { policy_state: random.pick(["applied", "pending", "no-policy"]) },
   ]);
   return countAndList(nowMs, random.pick(actors.members()).name, filter);
 };

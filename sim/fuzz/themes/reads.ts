@@ -2,6 +2,7 @@
 import { drifts, statuses } from "../../../src/core/fleet-model/run-codec.ts";
 import { roles } from "../../../src/core/protocol/access.ts";
 import { envoySorts } from "../../../src/core/protocol/envoys.ts";
+import { alsoFound } from "../../promises/reads/kept-journals.ts";
 import { tamperings } from "../../scenario/journal-tampering.ts";
 import { resourceIds } from "../../scenario/publish.ts";
 import {
@@ -146,7 +147,7 @@ const entries: Question = (context) => ({
   ...whom(context),
   ...maybe(context, 30, { kind: context.random.pick(["order", "event"]) }),
   ...maybe(context, 15, { actor: context.random.pick(["operator", "some-viewer"]) }),
-  ...maybe(context, 15, { verb: context.random.pick(["voucher", "drain", "config-publish", "reassign"]) }),
+  ...maybe(context, 30, { verb: context.random.pick(["token-create", "reassign", ...Object.keys(alsoFound)]) }),
   ...maybe(context, 15, { result: context.random.pick(["done", "partial", "FORBIDDEN"]) }),
   ...maybe(context, 50, context.random.percent(70) ? { forward: true } : { follow: true }),
   ...times(context),

@@ -306,7 +306,19 @@ const receiverLost: Story = ({ first, home, other, publish, when }) => {
   ];
 };
 
+/** Nothing goes wrong, and the first wave bakes much longer or shorter than the others. */
+const ownBake: Story = ({ random, versions, first, home, publish, when }) => {
+  const long = { bake: momentText(7 * versions.checkinMs) };
+  const [own, others] = random.percent(75) ? [long, {}] : [{ bake: momentText(2 * versions.checkinMs) }, long];
+  return [
+    [when(0), { ...publish, plan: { waves: [{ match: [first], ...own }, "rest"], ...others } }],
+    [when(2, 4), { do: "rollout-status", on: home }],
+  ];
+};
+
 const stories: readonly Story[] = [
+  ownBake,
+  ownBake,
   handedOver,
   handedOver,
   giverRestarted,

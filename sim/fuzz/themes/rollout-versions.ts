@@ -57,7 +57,7 @@ export class Versions {
   plan(context: GeneratorContext): PlanInput {
     const { random } = context;
     const bake = (): { bake?: string } =>
-      random.percent(25) ? { bake: momentText(random.pick([2, 3, 4]) * this.checkinMs) } : {};
+      random.percent(25) ? { bake: momentText(random.pick([2, 4, 6]) * this.checkinMs) } : {};
     const patterns = ["web1.*", "web2.*", `*.${someBolt(context)}.example.com`, random.pick(this.machines), "none.*"];
     let share = 0;
     const middle = Array.from({ length: random.pick([0, 1, 1, 2]) }, () => {
