@@ -1245,3 +1245,94 @@ drawn:
     in: src/core/agent/pauses.ts
     replace: 'lastOf([...kept, ...named], "hold")'
     with: 'lastOf(named, "hold")'
+
+# Written from the manual and the core alone. Each names the page that rules it out.
+manual:
+  seed-replays-from-last-page:
+    bug: "Writes made during the first copy are missing from a copy that is called complete. Against standby.md: no confirmed change is lost."
+    in: src/core/copy/sender.ts
+    replace: "const base = phase.base ?? head;"
+    with: "const base = head;"
+  one-return-lifts-all-takeovers:
+    bug: "After a bolt has returned once, a second failover or drain --dead is confirmed and has no effect. Against promises.md P2."
+    in: src/core/roster/computed-view.ts
+    replace: "body.takeovers.includes(takeover) && this.counts(id)"
+    with: "this.counts(id)"
+  not-of-a-fact-is-true:
+    bug: "A resource whose condition negates a fact is applied on every machine. Against conditions.md and promises.md P3."
+    in: src/core/policy/conditions/truth.ts
+    replace: "return inner === undefined ? undefined : !inner;"
+    with: "return !inner;"
+  rollback-pushes-first-page-only:
+    bug: "A rollback pushes only the first 50 machines of a bolt. Against rolling-back.md: every bolt tells its affected machines to check in immediately."
+    in: src/core/rooms/envoys/push/rollback-push.ts
+    replace: "if (this.#left.length === 0) this.#replaced = [];"
+    with: "this.#replaced = [];"
+  pin-skips-successor:
+    bug: "Pins stop working when their bolt hands over to a named successor. Against moving-envoys.md, which asks for a new pin only without a successor."
+    in: src/core/roster/routing.ts
+    replace: "const bolt = successorOf(pinned, this.input.byId);"
+    with: "const bolt = pinned;"
+  bake-of-wave-ignored:
+    bug: "The bake time of a single wave is ignored in favor of the plan's. Against rollouts.md, Your own plan, and promises.md R1."
+    in: src/core/policy/plan.ts
+    replace: "Math.max(plan.waves[wave]?.bakeMs ?? plan.bakeMs, 2 * checkinMs)"
+    with: "Math.max(plan.bakeMs, 2 * checkinMs)"
+  start-waits-for-dead-bolts:
+    bug: "A promoted standby that restarts serves nobody for 90 s, and its check removals warns. Against removals.md: it does not wait for bolts that are declared dead."
+    in: src/core/rooms/envoys/removals/catch-up.ts
+    replace: "(id === self || fenced.has(id) ? [] : [id])"
+    with: "(id === self ? [] : [id])"
+  rebalance-gives-up-on-refusal:
+    bug: "A rebalance ends without the machines whose hand-over was refused once. Against moving-envoys.md: it keeps trying a target that refuses."
+    in: src/core/rooms/envoys/moves/rebalance.ts
+    replace: "room.moves.toRebalance = [...room.moves.refused.keys()].filter("
+    with: "room.moves.toRebalance = room.moves.toRebalance.filter("
+  guard-blames-old-sickness:
+    bug: "A machine whose health resource was failing already reverts every staged version. Against guard.md: it acts when a health resource starts to fail."
+    in: src/core/agent/guard.ts
+    replace: "sickIn(run).find(({ id }) => !sickBefore.includes(id));"
+    with: "sickIn(run).at(0);"
+  audit-misses-freezes-by-pattern:
+    bug: "audit log --envoy leaves out the freezes whose pattern matches the machine. Against reference/audit.md, Filters, and promises.md P9."
+    in: src/core/rooms/journal/search.ts
+    replace: "const pattern = byPattern.has(entry.verb) ?"
+    with: 'const pattern = entry.verb === "envoys-push" ?'
+  bound-invite-dies-with-minter:
+    bug: "A key-bound invite is void once its minter has left. Against taking-a-server-away.md: they stay valid after it has left."
+    in: src/core/rooms/membership/invite-state.ts
+    replace: "return bound === null && isMinterOut ?"
+    with: "return isMinterOut ?"
+
+# A bolt that forgets, or names an obstacle, must not switch its judge off by that.
+pretexts:
+  offered-removal-not-stored:
+    bug: A bolt confirms the removal that a peer offers, and keeps it only in memory.
+    in: src/core/rooms/envoys/removals/exchange.ts
+    replace: 'return ctx.store(writes, [], { type: "offered-page", call });'
+    with: 'return ctx.store([], [], { type: "offered-page", call });'
+  missed-removals-not-fetched:
+    bug: A bolt fetches no part of the removal log of which it has nothing yet.
+    in: src/core/rooms/envoys/removals/exchange.ts
+    replace: own.get(bucket) !== digest
+    with: (own.get(bucket) ?? digest) !== digest
+  start-does-not-wait:
+    bug: A bolt that has started serves machines before it has compared its removals with a peer.
+    in: src/core/rooms/envoys/removals/catch-up.ts
+    replace: return catchUp.holdUntil !== null;
+    with: return false;
+  start-waits-too-long:
+    bug: A bolt that starts alone serves nobody for five minutes, whatever stale_after says.
+    in: src/core/rooms/envoys/removals/catch-up.ts
+    replace: Math.min(staleAfter(world), holdMax)
+    with: Math.max(staleAfter(world), holdMax)
+  removal-names-all-as-missing:
+    bug: A removal says that no other bolt has confirmed it, although all have.
+    in: src/core/rooms/envoys/removals/log-writer.ts
+    replace: new Set(others.filter((bolt) => !ctx.world.links.has(bolt)))
+    with: new Set(others)
+  refused-move-never-tried-again:
+    bug: A drain or rebalance goes on naming a refusal whose cause is long over.
+    in: src/core/rooms/envoys/moves/drain.ts
+    replace: refused !== undefined && refused.until > now
+    with: refused !== undefined
