@@ -159,6 +159,8 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
     ...withDryRuns([...first, ...kept, ...careless], random),
     ...late.filter((group) => !surplus.has(group)),
   ];
+  for (const event of plans.flatMap(({ lastStep }) => lastStep ?? []))
+    groups.push([{ atMs: contextAfter(groups, context).nowMs, event }]);
   return {
     about,
     seed,

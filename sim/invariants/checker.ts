@@ -4,6 +4,8 @@
  * expect a settled spanner.
  */
 import { required } from "../../src/core/kernel/assert.ts";
+import { toBase64 } from "../../src/core/kernel/base64.ts";
+import { fromHex } from "../../src/core/kernel/hex.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
@@ -37,8 +39,9 @@ import { Restarts } from "./restarts.ts";
 import { RollbackPushes } from "./rollback-pushes.ts";
 import { memberFindings, setName, tokenFindings, type Finding } from "./roster-checks.ts";
 import { Spreading } from "./spreading.ts";
-import { Violations, type Violation } from "./violation.ts";
+import { Violations, type Concern, type Violation } from "./violation.ts";
 import { hasDeparted } from "../../src/core/roster/view.ts";
+import { fewOf, namerOf, rosterGaps } from "../world/names.ts";
 
 /** A row that a bolt acknowledged to its operator. */
 export interface Acknowledged {
@@ -65,8 +68,8 @@ export class Checker {
   readonly excused = new Set<LimitationId>();
   /** For each assertion that holds only under a condition, how often it was judged and skipped. */
   readonly assertions = new Map<string, { judged: number; skipped: number }>();
-  /** Where releases are mixed, finds the excuse for a violation that the earlier one causes. */
-  excuseFor: ((violation: Violation) => LimitationId | null) | null = null;
+  /** Where releases are mixed or disasters pile up, tells whether a finding is no violation there. */
+  waives: ((oracle: string, concern: Concern | undefined) => boolean) | null = null;
   readonly #violations = new Violations();
   readonly #ages = new Ages((excuse) => this.excuse(excuse));
   readonly #spreading = new Spreading(
@@ -81,8 +84,8 @@ export class Checker {
   readonly #fleets = new Fleets();
   readonly #acknowledged: (Acknowledged & { readonly atUs: number })[] = [];
   readonly #secrets: { readonly label: string; readonly forms: readonly string[] }[] = [];
-  /** The digest of each set of rows that a roster has held, by `setName`. */
-  readonly #digests = new Map<string, string>();
+  /** The digest of each set of rows that a roster has held, by `setName`, and the bolt that held it first. */
+  readonly #digests = new Map<string, { readonly digest: string; readonly bolt: string }>();
   /** The roster of each bolt as it was after its last step. */
   readonly #seen = new Map<
     SimProcess,
@@ -127,7 +130,7 @@ export class Checker {
     this.#world = world;
     world.onServed = (envoy, by) => this.#onServed(envoy, by, world);
     world.onPlaceSaved = (envoy) => {
-      for (const [oracle, text] of this.#placements.onSaved(envoy)) this.fail(oracle, "", text);
+      for (const [oracle, text] of this.#placements.onSaved(envoy)) this.fail(oracle, "", text, "departures");
     };
     world.onStep = (touched) => {
       for (const process of touched) this.#afterStep(process);
@@ -275,15 +278,14 @@ export class Checker {
     return this.#violations.list();
   }
 
-  fail(oracle: string, bolt: string, text: string): void {
+  fail(oracle: string, bolt: string, text: string, concern?: Concern): void {
+    if (this.waives?.(oracle, concern) === true) return;
     const loop = this.#world?.loop;
     this.#add({ oracle, atUs: loop?.nowUs ?? 0, event: loop?.event() ?? 0, bolt, text });
   }
 
   #add(violation: Violation): void {
-    const excuse = this.excuseFor?.(violation) ?? null;
-    if (excuse === null) this.#violations.add(violation);
-    else this.excuse(excuse);
+    this.#violations.add(violation, this.#world === null ? undefined : namerOf(this.#world));
   }
 
   /** I1, I2, I8 and I17 for the agents, at the end. */
@@ -333,7 +335,7 @@ export class Checker {
     if (Placements.isUnchanged(envoy, by)) return;
     const { processes } = world;
     this.#report(by, this.#recoveries.onServed(envoy, by, world));
-    this.#report(by, Placements.served(envoy, by));
+    this.#report(by, Placements.served(envoy, by), "authority");
     const hadTwoOwners = this.#placements.hadTwoOwners(envoy, processes);
     // A bolt that was fenced, restored or removed learns of moved envoys later, from the other bolts.
     const view = by.bolt()?.roster.view();
@@ -396,8 +398,9 @@ export class Checker {
     const name = setName(roster);
     const digest = roster.digest();
     const before = this.#digests.get(name);
-    if (before === undefined) this.#digests.set(name, digest);
-    else if (before !== digest) this.#report(process, [["I6", `one set of rows has two digests`]]);
+    if (before === undefined) this.#digests.set(name, { digest, bolt: process.name });
+    else if (before.digest !== digest)
+      this.fail("I6", process.name, `one set of rows has two digests; ${before.bolt} had the other`);
     return before === undefined;
   }
 
@@ -421,7 +424,11 @@ export class Checker {
           this.excuse("sides-removed-each-other");
         else this.#report(process, [["I2", `lacks ${what} (${row.slice(0, 12)})`]]);
       } else if (!view.counts(row) && !isListed) {
-        this.#report(process, [["I2", `${what} (${row.slice(0, 12)}) does not count and is not listed as undone`]]);
+        this.#report(
+          process,
+          [["I2", `${what} (${row.slice(0, 12)}) does not count and is not listed as undone`]],
+          "departures",
+        );
       }
     }
   }
@@ -457,7 +464,10 @@ export class Checker {
       if (first === undefined) groups.set(genesis, { process, digest: roster.digest() });
       else if (first.digest !== roster.digest()) {
         if (areSevered(first.process, process)) this.excuse("sides-removed-each-other");
-        else this.#report(process, [["I12", `its roster still differs from that of ${first.process.name}`]]);
+        else {
+          const gaps = rosterGaps([process, first.process]);
+          this.fail("I12", process.name, `its roster still differs from that of ${first.process.name}; ${gaps}`);
+        }
       }
       this.#checkFreshness(process, members);
     }
@@ -493,7 +503,7 @@ export class Checker {
   #compareOwners(processes: readonly SimProcess[], most: number): void {
     const first = new Map<
       string,
-      { readonly probes: readonly Hostname[]; readonly owners: ReturnType<typeof ownersOf> }
+      { readonly bolt: string; readonly probes: readonly Hostname[]; readonly owners: ReturnType<typeof ownersOf> }
     >();
     for (const process of processes) {
       const roster = process.bolt()?.roster;
@@ -503,19 +513,23 @@ export class Checker {
         const asked = probesOf(roster, most);
         const owners = ownersOf(roster, asked);
         this.#report(process, scanFindings(roster, asked, owners));
-        first.set(roster.digest(), { probes: asked, owners });
+        first.set(roster.digest(), { bolt: process.name, probes: asked, owners });
       } else {
         const owners = ownersOf(roster, before.probes);
         const differing = before.probes.filter((_, at) => owners[at] !== before.owners[at]);
         if (differing.length === 0) continue;
         const which = differing.every((one) => roster.view().pins.has(one)) ? "pinned hostnames" : "hostnames";
-        this.#report(process, [["I7", `owns other ${which} than a bolt with an equal roster`]]);
+        this.fail(
+          "I7",
+          process.name,
+          `owns other ${which} than ${before.bolt} with an equal roster; ${fewOf(differing)}`,
+        );
       }
     }
   }
 
-  #report(process: SimProcess, findings: readonly Finding[]): void {
-    for (const [oracle, text] of findings) this.fail(oracle, process.name, text);
+  #report(process: SimProcess, findings: readonly Finding[], concern?: Concern): void {
+    for (const [oracle, text] of findings) this.fail(oracle, process.name, text, concern);
   }
 }
 
@@ -550,7 +564,7 @@ function isUndoneBy(roster: Roster, witness: SimProcess, row: RowId): boolean {
 /** The forms of secret bytes in a text: hex, and base64 of either alphabet at each of its three alignments. */
 function secretForms(hex: string): string[] {
   const aligned = [0, 1, 2].map((offset) => {
-    const text = Buffer.from("00".repeat(offset) + hex, "hex").toString("base64");
+    const text = toBase64(fromHex("00".repeat(offset) + hex));
     return text.slice(offset === 0 ? 0 : 4, -4);
   });
   return [hex, hex.toUpperCase(), ...aligned, ...aligned.map((text) => text.replaceAll("+", "-").replaceAll("/", "_"))];

@@ -7,6 +7,7 @@ import { shareKey, type SimProcess } from "../world/process.ts";
 import { endOfFault } from "../scenario/bounds.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 import { limitations } from "../invariants/gen/limitations.ts";
+import { oracleNames, type Concern } from "../invariants/violation.ts";
 
 /** Faults that keep bolts apart or stopped while they last; under all others everything has to settle. */
 const blockingFaults: ReadonlySet<string> = new Set([
@@ -30,6 +31,15 @@ const blockingFaults: ReadonlySet<string> = new Set([
  * `heal`, may leave less.
  */
 const afterHealUs = 300_000_000;
+
+/** Whether a finding is about what has to hold under any number of disasters (docs/concepts/fault-model.md). */
+export function survivesPileUps(oracle: string, concern: Concern | undefined): boolean {
+  return (
+    !oracleNames.has(oracle) ||
+    ["I6", "I7", "I10", "P11"].includes(oracle) ||
+    (oracle === "P3" && concern === "authority")
+  );
+}
 
 /** The reason why the final state is not judged; null when it is. */
 export function whyUnjudged({ scenario, world, checker }: ScenarioRun): string | null {

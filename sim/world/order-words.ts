@@ -11,6 +11,7 @@ import type { routes } from "../../src/programs/admin-api/gen/routes.ts";
 import { orderIn } from "./orders.ts";
 
 const formerNames: { readonly [Type in AdminRequest["type"] | AdminAnswer["type"]]?: string } = {
+  "restore-accepted": "loss-accepted",
   "token-create": "voucher",
   "token-created": "voucher",
   "token-list": "vouchers",

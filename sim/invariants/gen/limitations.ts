@@ -51,7 +51,7 @@ export const limitations = {
   "removed-primary-waits": "a removed primary waits for its standby",
   "leave-forgotten": "all bolts that knew of a leave were restored",
   "restored-to-standalone": "a bolt is restored to when it was standalone",
-  "silent-machine-forgotten": "a restored bolt does not count a machine that is off",
+  "silent-machine-forgotten": "a restored bolt does not count a machine that is off, unless it gets it back from a peer",
   "drain-misses-forgotten": "a bolt that has lost its records is drained of those that it knows",
   "invite-listed-void": "a server remembers an invite's maker from before its restore",
   "version-of-other-spanner": "a machine goes back when a restored server is in another spanner than its version",
@@ -66,6 +66,13 @@ export const limitations = {
   "clone-passes-wave": "a wave passes by the word of a bolt's clone",
   "clone-began-move": "a move that a clone began outlives the clone",
   "downgraded-server-founds": "a machine goes back when a server of ab8d57b0 is in another spanner than its staged version",
+  "old-release-goes-back": "a machine or a bolt goes back to an older version beside 0.1.0",
+  "old-refusal-uncertain": "a 0.1.0 bolt calls an order refused that was carried out",
+  "old-bolt-readmits": "a 0.1.0 bolt lets in what was removed, revoked or used up",
+  "old-bolt-shares-hostname": "a 0.1.0 bolt gives a hostname to a second machine",
+  "old-drain-untrue": "a drain that involves a 0.1.0 bolt shows a wrong state",
+  "old-bolt-misreads-removal": "a 0.1.0 bolt draws wrong conclusions from the removal of a bolt",
+  "old-records-incomplete": "records from the time of 0.1.0 stay incomplete",
 } as const;
 
 export type LimitationId = keyof typeof limitations;

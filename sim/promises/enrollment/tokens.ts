@@ -5,6 +5,7 @@
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import { matchesText } from "../../../src/core/pattern/glob.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { Concern } from "../../invariants/violation.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import { areInTouch } from "../members/sights.ts";
@@ -91,14 +92,14 @@ export class Tokens {
   #toldOf(sent: SentRequest, unheard: readonly string[]): SimProcess[] {
     const { scene } = this.#facts;
     const { to } = sent;
-    if (to.build.isEarlier) return [to];
+    if (to.build.isOldest) return [to];
     const unnamed = to.status()?.bolts.find(({ id, name, linkUp, marks }) => {
       const isMember = id !== to.id && !marks.includes("orphaned");
       return isMember && linkUp === false && !unheard.includes(name) && this.#unlinked.get(sent)?.includes(id) === true;
     });
     if (unnamed !== undefined)
       scene.fail("P6", to, `revokes a token, and does not say that ${unnamed.name} was not told`);
-    return [to, ...askedBy(scene, sent, unheard).filter((one) => one !== to && !one.build.isEarlier)];
+    return [to, ...askedBy(scene, sent, unheard).filter((one) => one !== to && !one.build.isOldest)];
   }
 
   /** A request that is given up for one with another token may have been carried out all the same. */
@@ -123,15 +124,16 @@ export class Tokens {
     if (token === undefined) return;
     const { pattern, expiresMs, issuer } = token.signed.message;
     const deciders = owner === null ? scene.world.processes : [owner];
-    const fail = (what: string): void => scene.fail("P6", owner, `lets ${assignment.hostname} in with a token ${what}`);
+    const fail = (what: string, concern: Concern = "withdrawals"): void =>
+      scene.fail("P6", owner, `lets ${assignment.hostname} in with a token ${what}`, concern);
     const isKnown = (news: News): boolean => deciders.every((one) => knowledge.binds(one, news, sinceUs));
     if (!this.#mayHaveUsedOther(token, admission.machine))
       token.uses.push({ ...admission, atUs: scene.world.loop.nowUs, news: this.#newsOf(token, admission) });
-    if (!matchesText(pattern, assignment.hostname)) fail("for other hostnames");
-    if (deciders.every((one) => clocks.earliestMs(one, sinceUs) >= expiresMs)) fail("that has expired");
+    if (!matchesText(pattern, assignment.hostname)) fail("for other hostnames", "authority");
+    if (deciders.every((one) => clocks.earliestMs(one, sinceUs) >= expiresMs)) fail("that has expired", "authority");
     const hasRemoval = (one: SimProcess): boolean => (knowledge.logOf(one).removedUs.get(issuer) ?? Infinity) < sinceUs;
     const isOut = deciders.every(hasRemoval) && !mayBeCut(scene) && !this.#isMember(issuer, owner);
-    if (isOut && !mayBeInherited(scene, token)) fail("of a bolt that was removed");
+    if (isOut && !mayBeInherited(scene, token)) fail("of a bolt that was removed", "authority");
     if (token.revocations.length > 0) {
       if (token.revocations.some(isKnown)) fail("that was revoked");
       else scene.excuse(knowledge.ignoranceOf(token.revocations));

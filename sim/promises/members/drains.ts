@@ -14,6 +14,7 @@ import type { MoveOrders } from "./move-orders.ts";
 import { isPretext } from "./obstacles.ts";
 import type { Placements } from "./placements.ts";
 import { reportOf, type Sights } from "./sights.ts";
+import { hasGotBack } from "../trouble/restores.ts";
 
 /** A machine at the moment of a request. Its bolt may count long before the answer arrives. */
 interface Held {
@@ -53,7 +54,7 @@ export class DrainsJudge implements Judge {
       answer.refusal.code === "NOT_DRAINING" &&
       !this.#orders.mayBeActive(server, sentUs)
     )
-      this.#scene.fail("P2", server, "says that it is not draining, and its drain was never ended");
+      this.#scene.fail("P2", server, "says that it is not draining, and its drain was never ended", "drains");
     if (answer.type !== "drain") return;
     const { report } = answer;
     this.#judgeCounts(server, report, held);
@@ -108,7 +109,8 @@ export class DrainsJudge implements Judge {
     );
     const rewoundUs = history.rewinds.findLast((one) => one.server === server)?.atUs ?? -1;
     const servedUs = (envoy: SimEnvoy): number => held.get(envoy)?.servedUs ?? 0;
-    const remembered = machines.filter((envoy) => servedUs(envoy) > rewoundUs);
+    const isBack = ({ id }: SimEnvoy): boolean => hasGotBack(server, id);
+    const remembered = machines.filter((envoy) => servedUs(envoy) > rewoundUs || isBack(envoy));
     const known = remembered.filter((envoy) => servedUs(envoy) > 0 || !this.#isUntold(envoy, server));
     const names = known.slice(0, 5).map(({ hostname }) => hostname);
     if (known.length > counted)
@@ -142,7 +144,8 @@ export class DrainsJudge implements Judge {
       drained: mayDrain && left + underway === 0,
       rebalancing: false,
     };
-    if (!isAllowed[state]) this.#scene.fail("P2", server, `shows its drain as ${state}, against its confirmed orders`);
+    if (!isAllowed[state])
+      this.#scene.fail("P2", server, `shows its drain as ${state}, against its confirmed orders`, "drains");
   }
 
   /** After a long quiet, only machines that the report names with a true reason hold a drain up (DR-1, DR-3). */

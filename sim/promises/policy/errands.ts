@@ -17,7 +17,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { isCatalogOf, leftOutCount, resourcesFor } from "./catalog-twin.ts";
+import { catalogGap, isCatalogOf, leftOutCount, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";
 import { hasSteps, serverOf } from "./patience.ts";
 import type { Publications } from "./publications.ts";
@@ -105,12 +105,15 @@ export class Errands implements Judge {
     if (question.type === "result") return this.#judgeReport(envoy, question);
     if (reply.type !== "dry-run") return;
     if (question.type === "published") return this.#judgeVersion(by, question, reply);
-    const isGiven = ({ on, policy, sent }: Trial): boolean =>
-      on.envoy === envoy.id &&
-      acceptsFrom(by, sent.to) &&
-      isCatalogOf(reply.catalog && { bytes: reply.catalog }, resourcesFor(policy, on.hostname));
-    if (!this.#trials.some(isGiven))
-      this.#scene.fail("P3", by, `gives ${envoy.hostname} a dry run that nobody may order`);
+    const catalog = reply.catalog && { bytes: reply.catalog };
+    const ordered = this.#trials
+      .filter(({ on, sent }) => on.envoy === envoy.id && acceptsFrom(by, sent.to))
+      .map(({ on, policy }) => resourcesFor(policy, on.hostname));
+    if (!ordered.some((wanted) => isCatalogOf(catalog, wanted))) {
+      const last = ordered.at(-1);
+      const what = last === undefined ? "that nobody may order" : `of the wrong catalog; ${catalogGap(catalog, last)}`;
+      this.#scene.fail("P3", by, `gives ${envoy.hostname} a dry run ${what}`, "authority");
+    }
     const list = envoy.authors?.trust.list;
     if (list !== undefined) this.#jobs.set(question.job, { given: reply, list });
   }
@@ -130,7 +133,12 @@ export class Errands implements Judge {
       "do" in event ? event.do === "pin-authors" : event.fault === "agent-old-image",
     );
     if (release === null || !authors.carriesEnough(release, "vigo-dry-run", list) || (used.has(id) && !isForgotten))
-      this.#scene.fail("P3", null, `${envoy.hostname} makes a dry run that its authors have not signed for this use`);
+      this.#scene.fail(
+        "P3",
+        null,
+        `${envoy.hostname} makes a dry run that its authors have not signed for this use`,
+        "authority",
+      );
     this.#usedReleases.set(envoy, used.add(id));
   }
 
@@ -168,7 +176,12 @@ export class Errands implements Judge {
       : publications.all.flatMap(({ tree }) => tree ?? []);
     const mayBeRenamed = hasSteps(this.#scene.history, "rename", "rename-with", "enrol-again");
     if (!mayBeRenamed && !trees.some((tree) => names(publications.contentOf(tree))))
-      this.#scene.fail("P3", by, `gives ${request.hostname} a file that version ${served?.version} does not give it`);
+      this.#scene.fail(
+        "P3",
+        by,
+        `gives ${request.hostname} a file that version ${served?.version} does not give it`,
+        "authority",
+      );
   }
 
   /** With `sync: one`, a publish is confirmed only when the standby has its files. */

@@ -5,6 +5,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import { serverOf } from "../policy/patience.ts";
+import { hasGotBack } from "../trouble/restores.ts";
 
 export function enrolledAs({ saved, hostname }: SimEnvoy): string {
   return saved?.receipt.message.hostname ?? hostname;
@@ -57,7 +58,18 @@ export class Spanner {
       if (why !== null) return why;
     }
     const [stray] = unmatched.values();
-    return stray === undefined ? null : `has ${stray.hostname}, which is not in the fleet`;
+    return stray === undefined ? this.#whyMiscounted(rows) : `has ${stray.hostname}, which is not in the fleet`;
+  }
+
+  #whyMiscounted(rows: readonly EnvoyReport[]): string | null {
+    for (const server of this.members) {
+      const own = rows.filter(({ bolt, moving }) => bolt === server.id && moving === undefined);
+      const listed = `${own.length} machines, ${own.filter(({ reachability }) => reachability !== "online").length} offline`;
+      const { envoys, offline } = server.status()?.bolts.find(({ id }) => id === server.id)?.counters ?? {};
+      const counted = `${envoys} machines, ${offline} offline`;
+      if (listed !== counted) return `has ${listed} at ${server.name}, whose status counts ${counted}`;
+    }
+    return null;
   }
 
   #whyNotServed(envoy: SimEnvoy, row: EnvoyReport | undefined): string | null {
@@ -90,7 +102,8 @@ export class Spanner {
       return answer?.type !== "taken-out" || answer.envoy === envoy.id;
     });
     if (!isSilent || owner === undefined || mayBeRemoved) return null;
-    if (history.rewinds.length === 0 && !this.scene.world.hasTwin(owner.id)) return `lacks ${hostname}, which is off`;
+    const mayBeForgotten = history.hasRewoundSince(0, [owner]) || this.scene.world.hasTwin(owner.id);
+    if (!mayBeForgotten || hasGotBack(owner, envoy.id)) return `lacks ${hostname}, which is off`;
     this.scene.excuse("silent-machine-forgotten");
     return null;
   }

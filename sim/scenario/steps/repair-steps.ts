@@ -9,6 +9,7 @@ import type { SimProcess } from "../../world/process.ts";
 import type { Simulator } from "./operator.ts";
 import { simulatedStep } from "./step.ts";
 import { repairDamage } from "./damage-steps.ts";
+import { repairRestores } from "./after-restore.ts";
 
 const notReal = "It reads what only the simulator can see at once.";
 const inviteTtl = ofMs(30 * 86_400_000);
@@ -20,6 +21,7 @@ export const repairSteps = [
     notReal,
     play: (step, simulator) => {
       repairDamage(simulator);
+      repairRestores(simulator);
       const running = simulator.world.processes.filter((server) => server.isUp() && !server.isPaused());
       const members = running.filter((server) => server.status()?.phase === "member");
       for (const server of running) {
@@ -54,7 +56,7 @@ function endWaiting(server: SimProcess, simulator: Simulator): void {
   });
 }
 
-function repairMember(server: SimProcess, status: StatusReport, activates: boolean, simulator: Simulator): void {
+export function repairMember(server: SimProcess, status: StatusReport, activates: boolean, simulator: Simulator): void {
   const ask = (request: AdminRequest): void => simulator.ask(server.name, undefined, request);
   for (const { id: bolt, marks } of status.bolts) {
     const other = simulator.world.byId(bolt);
@@ -98,7 +100,7 @@ function bringBack(
 ): void {
   const lists = (one: SimProcess): boolean => one.status()?.bolts.some(({ id }) => id === server.id) === true;
   // A bolt of an earlier release lets no member join again.
-  const sponsors = members.filter(lists).sort((a, b) => Number(a.build.isEarlier) - Number(b.build.isEarlier));
+  const sponsors = members.filter(lists).sort((a, b) => Number(a.build.isOldest) - Number(b.build.isOldest));
   const [first] = members;
   const found = (): void =>
     simulator.give(server.name, undefined, { request: { type: "init", dryRun: false }, command: [] });
