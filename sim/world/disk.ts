@@ -76,8 +76,8 @@ export class SimDisk {
   restores = 0;
   /** What `vigocli backup restore` has left beside the database, until a server has taken it. */
   notice: string | null = null;
-  /** Lets the oracles of a primary follow this disk. Each call gets the content after the change. */
-  watcher: { onDurable(batch: Batch, disk: DiskImage): void; onRestored(disk: DiskImage): void } | null = null;
+  /** The oracles that follow this disk. Each call gets the content after the change. */
+  readonly watchers: { onDurable(batch: Batch, disk: DiskImage): void; onRestored(disk: DiskImage): void }[] = [];
   /** The installed release, which brings the archive of its agent; null for a disk without programs. */
   release: string | null = null;
   /** The number of commits in its database, and what a server keeps beside that to notice lost ones. */
@@ -160,7 +160,7 @@ export class SimDisk {
     this.#discardUnsynced();
     this.#durable = image.copy();
     this.restores++;
-    this.watcher?.onRestored(image);
+    for (const watcher of this.watchers) watcher.onRestored(image);
   }
 
   /** Goes back to an earlier content, and reports that all since then is lost. */
@@ -269,7 +269,7 @@ export class SimDisk {
         this.count++;
         this.tally = null;
       }
-      this.watcher?.onDurable(batch, this.#durable);
+      for (const watcher of this.watchers) watcher.onDurable(batch, this.#durable);
     }
     this.#settled += settled.length;
   }
