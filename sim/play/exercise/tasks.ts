@@ -1,10 +1,8 @@
 /** The steps of an exercise: what the operator orders in each, and the result that he has to see. */
 import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import { acceptsFrom } from "../../promises/policy/last-word.ts";
-import { mayRefuse } from "../../promises/policy/signatures.ts";
 import { enrolledAs } from "../../promises/repaired/spanner.ts";
 import { listRequest } from "../../scenario/steps/operator.ts";
-import { authorsOf } from "../../world/authors.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { ExerciseFailed, type Exercise } from "./exercise.ts";
@@ -74,7 +72,7 @@ export function push(exercise: Exercise): void {
   awaitEach(exercise, machines, "does not apply the version of its bolt", (envoy) => {
     const server = spanner.serverOf(envoy);
     if (server === undefined) return false;
-    if (server.config.policyAccept !== null || mayRefuse(authorsOf(spanner.scene.world), envoy, server.servedPolicy()))
+    if (server.config.policyAccept !== null || spanner.distrusts(envoy))
       return true;
     const policy = server.servedPolicy();
     return policy === null || [null, envoy.machine.fingerprint].includes(fingerprintFor(policy, enrolledAs(envoy)));

@@ -6,6 +6,8 @@ import { outcomeOf } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import { serverOf } from "../policy/patience.ts";
 import { hasGotBack } from "../trouble/restores.ts";
+import { mayRefuse } from "../policy/signatures.ts";
+import { authorsOf } from "../../world/authors.ts";
 
 export function enrolledAs({ saved, hostname }: SimEnvoy): string {
   return saved?.receipt.message.hostname ?? hostname;
@@ -37,6 +39,11 @@ export class Spanner {
   serverOf(envoy: SimEnvoy): SimProcess | undefined {
     const server = serverOf(this.scene, envoy);
     return this.members.find((one) => one === server);
+  }
+
+  /** Whether the machine trusts other authors than those of its bolt's policy. */
+  distrusts(envoy: SimEnvoy): boolean {
+    return mayRefuse(authorsOf(this.scene.world), envoy, this.serverOf(envoy)?.servedPolicy() ?? null);
   }
 
   /** The machines that are off, cut off or refused. */

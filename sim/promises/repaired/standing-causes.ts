@@ -45,6 +45,9 @@ const wasClockAhead: Cause = ({ spanner }) =>
 
 const hasAbsentMachines: Cause = ({ spanner }) => spanner.absentMachines().length > 0;
 
+/** Only root on the machine can change whom it trusts. */
+const trustsOtherAuthors: Cause = ({ spanner }) => spanner.machines().some((envoy) => spanner.distrusts(envoy));
+
 const isChoosy: Cause = ({ spanner }) => spanner.members.some(({ config }) => config.policyAccept !== null);
 
 const causes: readonly (readonly [check: RegExp, ...Cause[]])[] = [
@@ -56,6 +59,7 @@ const causes: readonly (readonly [check: RegExp, ...Cause[]])[] = [
   [/^time$/u, wasClockAhead],
   [/^(?:standby|primary|copy|role of)\b/u, lacksPartner],
   [/^(?:fleet|unserved|unconfirmed|convergence)$/u, hasAbsentMachines],
+  [/^convergence$/u, trustsOtherAuthors],
   [/^policy/u, isChoosy],
 ];
 

@@ -192,7 +192,8 @@ export class Told implements RolloutJudge {
     }
     const passed = status.waves.findLastIndex(({ state }) => state === "passed") + 1;
     if (brief !== undefined && passed > brief.wave) return fail(`calls wave ${passed} passed in wave ${brief.wave}`);
-    if (brief !== undefined && this.#isPlain(server, isAtEnd ? this.#scene.world.loop.nowUs : rollout.startedUs))
+    if (brief === undefined || !this.#isUnmoved(server, rollout.startedUs)) return;
+    if (this.#isPlain(server, isAtEnd ? this.#scene.world.loop.nowUs : rollout.startedUs))
       this.#judgeCounts(rollout, status, fail);
   }
 
@@ -272,6 +273,8 @@ export class Told implements RolloutJudge {
   /** Whether all machines have stayed with their bolts, and all those are in the spanner of this server. */
   #isUnmoved(server: SimProcess, sinceUs: number): boolean {
     const { world, history } = this.#scene;
+    // A rollout leaves out the machines of a bolt that was declared dead.
+    if (server.status()?.bolts.some(({ marks }) => marks.includes("fenced")) === true) return false;
     const isFellow = (one: SimProcess): boolean =>
       one.config.policyAccept === null && (one === server || (one.genesis() ?? "") === server.genesis());
     const owners = world.envoys.map((envoy) => world.byId(envoy.placement()?.owner ?? server.id));
