@@ -72,8 +72,7 @@ export function push(exercise: Exercise): void {
   awaitEach(exercise, machines, "does not apply the version of its bolt", (envoy) => {
     const server = spanner.serverOf(envoy);
     if (server === undefined) return false;
-    if (server.config.policyAccept !== null || spanner.distrusts(envoy))
-      return true;
+    if (server.config.policyAccept !== null || spanner.distrusts(envoy)) return true;
     const policy = server.servedPolicy();
     return policy === null || [null, envoy.machine.fingerprint].includes(fingerprintFor(policy, enrolledAs(envoy)));
   });
