@@ -5,7 +5,14 @@
  */
 import type { Actors } from "./actors.ts";
 import type { ScenarioRandom } from "./scenario-random.ts";
-import { momentText, momentAfter, type EventInput, type EventGenerator, type TimedEvent } from "./event-group.ts";
+import {
+  type EventGroup,
+  momentText,
+  momentAfter,
+  type EventInput,
+  type EventGenerator,
+  type TimedEvent,
+} from "./event-group.ts";
 import type { Theme } from "./theme.ts";
 
 /** How long after the last fault the operators let fenced bolts return, and activate drained ones. */
@@ -189,7 +196,7 @@ const targetAway: EventGenerator = ({ actors, random, nowMs }) => {
 };
 
 /** The target of a rebalance or a drain cannot take a machine at first. */
-const targetRefuses: EventGenerator = ({ actors, random, nowMs, faultsEndMs }) => {
+const targetRefuses: EventGenerator = ({ actors, random, nowMs, faultsEndMs }): EventGroup | null => {
   const source = random.pick(actors.idle(nowMs));
   const target = random.pick(actors.idle(nowMs).filter((one) => one !== source));
   const { name: on } = source;

@@ -89,7 +89,9 @@ const themesByTopic = {
 export type Topic = keyof typeof themesByTopic | "convergence";
 export const allTopics = [...Object.keys(themesByTopic), "convergence"] as Topic[];
 /** The topics that take turns unless some are named. They need no git history, and hold one disaster at most. */
-export const topics: Topic[] = allTopics.filter((topic) => !["releases", "pile-ups", "convergence"].includes(topic));
+export const topics = allTopics.filter(
+  (topic) => topic !== "releases" && topic !== "pile-ups" && topic !== "convergence",
+);
 
 /** The topics whose themes any seed may draw. A further topic changes neither their turns nor their scenarios. */
 export const basicTopics = Object.keys(mixedTopics) as Topic[];

@@ -126,7 +126,16 @@ const moved: EventGenerator = (context) => {
   return [{ atMs: nowMs, event: { fault: "move", bolts: name } }];
 };
 
-export const lastingFaults: readonly EventGenerator[] = [diskLost, restored, restored, restoredFounder, cloned, stolen, flooded, moved];
+export const lastingFaults: readonly EventGenerator[] = [
+  diskLost,
+  restored,
+  restored,
+  restoredFounder,
+  cloned,
+  stolen,
+  flooded,
+  moved,
+];
 
 /** Two to four disasters, beside those that the other themes draw. */
 export const pileUpTheme: Theme = (context) => {

@@ -149,7 +149,8 @@ function loadLines({ agents, agents_waiting, all_served_at_ms, all_served_after_
 
 function figuresOf({ on, simulated_ms, wall_ms, events, fingerprint }: RunReport): string {
   if (on !== undefined) return `real on ${on}, ${spanText(simulated_ms)} played in ${spanText(wall_ms)}`;
-  const speed = wall_ms > 0 ? `${Math.round(simulated_ms / wall_ms).toLocaleString("en-US")} x` : "at once";
+  const speed =
+    wall_ms > 0 ? `${String(Math.round(simulated_ms / wall_ms)).replaceAll(/\B(?=(?:\d{3})+$)/gu, ",")} x` : "at once";
   return `${spanText(simulated_ms)} simulated, ${events} events, ${speed}, ${fingerprint}`;
 }
 

@@ -243,7 +243,10 @@ export const faultForms = [
   form("old-image", disaster(ofServer), "The machine starts from an old copy of its disk.", {
     bolt,
     image: name("The copy."),
- notice: z.boolean().optional().describe("The server is told, as after vigocli backup restore; a snapshot leaves no notice."),
+    notice: z
+      .boolean()
+      .optional()
+      .describe("The server is told, as after vigocli backup restore; a snapshot leaves no notice."),
   }),
   form("wipe", disaster(ofServer), "The disk is empty; the key is kept.", { bolt }),
   form(

@@ -7,7 +7,6 @@ import type { Actor, Role } from "../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Order } from "../../src/core/protocol/journal.ts";
 import { orderInput } from "../../src/core/protocol/relayed-orders.ts";
-import type { routes } from "../../src/programs/admin-api/gen/routes.ts";
 import { orderIn } from "./orders.ts";
 
 const formerNames: { readonly [Type in AdminRequest["type"] | AdminAnswer["type"]]?: string } = {
@@ -41,8 +40,8 @@ export function simulatedOrder(request: AdminRequest): Order | undefined {
   return { verb, actor: actors.get(request) ?? owner, input: orderInput(subjectsOf(request)) };
 }
 
-/** The verb under which a real server writes an order into its journal. The type admits no other words. */
-function verbOf(request: AdminRequest): keyof typeof routes | "reload" | null {
+/** The verb under which a real server writes an order into its journal. */
+function verbOf(request: AdminRequest): string | null {
   switch (request.type) {
     case "drain": {
       const { type } = request.request;
@@ -64,6 +63,8 @@ function verbOf(request: AdminRequest): keyof typeof routes | "reload" | null {
       return `config-${request.type}`;
     case "config-publish":
       return request.sent === undefined ? "config-publish" : "config-release";
+    case "restore-accept":
+      return "database-accept-loss";
     case "upgrades":
       return "envoy-upgrade";
     case "reconfigure":

@@ -11,12 +11,14 @@ import { authorsOf, type WrittenList } from "../../world/authors.ts";
 import { publish, remove } from "./tasks.ts";
 import { repairMember } from "../../scenario/steps/repair-steps.ts";
 import { simOperator } from "../sim-operator.ts";
+import { noPeers } from "../../../src/core/protocol/pair.ts";
 
 export function repairAll(exercise: Exercise): void {
   const { members, scene } = exercise.spanner;
   for (const server of members) setClock(exercise, server);
   mendMachines(exercise);
   for (const server of members) withdrawClaims(exercise, server);
+  for (const server of members) raiseJournal(exercise, server);
   // The step `repair` leaves the servers of a standalone pair as they are.
   for (const server of members) {
     const status = server.status();
@@ -56,6 +58,14 @@ function withdrawClaims(exercise: Exercise, server: SimProcess): void {
   const isOdd = warningsOf(server).includes(`patterns of ${server.config.name}`);
   if (isRefused || isOdd || contested.some(({ loser }) => loser === server.id))
     exercise.play({ do: "claim", bolt: server.name, patterns: [`only.${server.name}.test`] });
+}
+
+/** With a tiny `peers.journal`, every burst of writes makes the standby start over. */
+function raiseJournal(exercise: Exercise, server: SimProcess): void {
+  const { peers } = server.config;
+  if (peers === undefined || peers.journalBytes >= noPeers.journalBytes) return;
+  server.config = { ...server.config, peers: { ...peers, journalBytes: noPeers.journalBytes } };
+  exercise.play({ do: "set-sync", bolt: server.name, sync: peers.sync });
 }
 
 /** Replaces a version that may do harm, and brings bolts that trust different lists of authors under one. */

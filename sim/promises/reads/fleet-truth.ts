@@ -104,7 +104,7 @@ function distinctRuns(taken: readonly Acknowledged[]): Run[] {
 
 /** What the runs up to the one that a row names say, however old the row is; null if nobody acknowledged that run. */
 export function healthAt(
-  { scene, calm }: Evidence,
+  { scene }: Evidence,
   { acknowledged, stays, knownUs }: Machine,
   row: EnvoyReport,
 ): Pick<Standing, "status" | "drift"> | null {

@@ -211,7 +211,7 @@ export function judgeRunSources(evidence: Evidence, reading: Sourced, envoy: str
 
 /** Whether the answer claims to have read a disk, or a copy, that has this run. */
 function hasSource(evidence: Evidence, taken: Acknowledged, { answer, request, fromUs, toUs }: Sourced): boolean {
-  const { scene, calm } = evidence;
+  const { scene } = evidence;
   const { server, atUs, isSynced } = taken;
   const source = answer.bolts.find(({ bolt }) => bolt === server.id);
   if (source?.source === "missing" || scene.world.hasTwin(server.id)) return false;

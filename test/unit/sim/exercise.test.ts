@@ -5,6 +5,8 @@ import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin
 import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import { playLines } from "../../support/play-lines.ts";
 import { dryRunOf } from "../../../sim/world/orders.ts";
+import { simulatedOrder } from "../../../sim/world/order-words.ts";
+import { routes } from "../../../src/programs/admin-api/gen/routes.ts";
 
 const spanner = [
   "name: exercise",
@@ -56,6 +58,8 @@ test("a spanner gets through the exercise with a bolt and a machine off, and a p
   expect(violations).toEqual([]);
   for (const assertion of ["P11 the exercise", "P11 a drain", "P2 a push leaves no machine out"])
     expect(run.checker.assertions.get(assertion), assertion).toEqual({ judged: 1, skipped: 0 });
+  const verbs = run.model.history.requests.flatMap(({ request }) => simulatedOrder(request)?.verb ?? []);
+  expect(Object.keys(routes), "the verbs of real journals").toEqual(expect.arrayContaining(verbs));
 });
 
 test("a scenario that asks for no exercise gets none", () => {
