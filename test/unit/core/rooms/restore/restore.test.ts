@@ -56,3 +56,15 @@ test("BK-104 a remembered machine takes one seat, and is offline until it checks
   expect(b2.bolt()?.counters()).toMatchObject({ envoys: 3, offline: 1 });
   expect(b2.status()?.licence.counted).toBe(3);
 });
+
+test("BK-103 an operator's halt is written beside that of the restore, once", () => {
+  const b2 = restoredAfter(
+    "at: 21s, do: publish, on: b1, says: new, plan: {waves: [rest], bake: 30s}",
+    "at: 30s, do: restore, bolt: b2, backup: night",
+    "at: 45s, do: rollout-halt, on: b1",
+    "at: 50s, do: rollout-halt, on: b2",
+  );
+  expect(checksOf(b2).find(({ check }) => check === "rollout")?.says).toMatch(
+    /: the restored server b2 halted it; an operator halted it on server b1$/u,
+  );
+});
