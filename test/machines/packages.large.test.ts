@@ -70,6 +70,7 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
 
     await site.setUpServer("alpha");
     await site.follow("operating/restore.md", { part: "Restore the server" });
+    await site.follow("operating/restore.md", { part: "Afterwards, on a standalone server" });
 
     await site.setUpServer("beta");
     await site.follow("operating/standby.md");
