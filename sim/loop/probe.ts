@@ -33,7 +33,7 @@ export interface Probe {
   afterEvent(): void;
   onInput(bolt: number, input: Input, effects: readonly Effect[]): void;
   onAgentOutcome(hostname: string, outcome: AgentOutcome): void;
-  /** `step` is the index of the step or fault in the scenario. */
+  /** `step` is the index of the step or fault among those played so far, which include those of an exercise. */
   onScenarioStep(step: number): void;
   readonly network?: NetworkProbe;
 }

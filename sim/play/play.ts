@@ -206,7 +206,12 @@ function judgeEnd(playing: Playing, expectations: Expectations, options: PlayOpt
   const whole = apart.length === 0 ? healthy : [];
   if (options.skipsAudit !== true) run.model.audit(whole, scenario.settle);
   if (exercise !== undefined && checker.violations().length === 0) {
-    playExercise(playing, exercise, whole.length > 0);
+    // Its steps are events of the loop, so that traces and reports have them as causes.
+    const insert = (event: ScenarioEvent): void => {
+      world.at(event.at, () => applyEvent(run, event, options));
+      playing.advance(event.at);
+    };
+    warnings.push(...playExercise({ ...playing, insert }, exercise, whole.length > 0));
     checker.reportBugs();
   }
   const verdict = settled ?? verdictOf(run, options, refusals, 1_000 * Math.ceil(world.loop.nowUs / 1_000));
@@ -357,7 +362,7 @@ function configOf(scenario: Scenario, name: string, signatures: SignatureScheme)
 function applyEvent(run: ScenarioRun, event: ScenarioEvent, { onEvent }: PlayOptions): void {
   onEvent?.(event, run);
   run.model.onEvent(event);
-  run.world.loop.probe?.onScenarioStep(run.scenario.steps.indexOf(event));
+  run.world.loop.probe?.onScenarioStep(run.model.history.events.length - 1);
   run.log("do" in event ? "step" : "fault", "", eventText(event));
   if ("do" in event) run.dryRuns.during(event.dry_run, () => playStep(event, simOperator(run)));
   else applyFault(run, event, run.strikes.begin(event));

@@ -19,7 +19,7 @@ export interface EventLine {
 }
 
 /** A probe that writes one line for each event. Secrets are written as their labels, as in recordings. */
-export function lineProbe({ world, scenario }: ScenarioRun, write: (line: string) => void): Probe {
+export function lineProbe({ world, model }: ScenarioRun, write: (line: string) => void): Probe {
   const nameOf = (bolt: number): string => world.processes[bolt]?.name ?? world.conditions.sites.get(bolt) ?? "nobody";
   const plain = (value: unknown): unknown => JSON.parse(recordedText(value));
   let line = { event: 0, at_ms: 0, of: 0, text: "", inputs: [] as unknown[], effects: [] as unknown[] };
@@ -28,7 +28,7 @@ export function lineProbe({ world, scenario }: ScenarioRun, write: (line: string
       const text = recordText(event, nameOf);
       line = { event: event.sequence, at_ms: event.timeUs / 1_000, of: event.parent, text, inputs: [], effects: [] };
     },
-    onScenarioStep: (at) => line.inputs.push(...scenario.steps.slice(at, at + 1).map(eventText)),
+    onScenarioStep: (at) => line.inputs.push(...model.history.events.slice(at, at + 1).map(eventText)),
     onAgentOutcome: (agent, outcome) => line.inputs.push(plain({ agent, ...outcome })),
     onInput(bolt, input, effects) {
       line.inputs.push(plain({ bolt: nameOf(bolt), ...input }));

@@ -74,7 +74,7 @@ export class HistoryProbe implements Probe {
   }
 
   onScenarioStep(at: number): void {
-    const step = required(this.#run.scenario.steps[at], "a step is not in its scenario");
+    const step = required(this.#run.model.history.events[at], "a step has not been played");
     if ("fault" in step) this.#faults.begin(step);
     else this.#steps.push({ ...stepMarkOf(step, this.#run), event: this.#run.world.loop.event() });
     this.machines.onScenarioStep(step);

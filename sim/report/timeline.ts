@@ -8,7 +8,7 @@ import type { TraceRecord } from "../loop/trace.ts";
 import type { LogEntry } from "../play/event-log.ts";
 import { eventText } from "../scenario/event-text.ts";
 import { faultForms } from "../scenario/fault-forms.ts";
-import type { Scenario } from "../scenario/grammar.ts";
+import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
 import type { Verdict } from "../play/play.ts";
 import type { ScenarioRun } from "../play/scenario-run.ts";
 import type { Step } from "../scenario/steps.ts";
@@ -103,6 +103,8 @@ export function timelineOf(scenario: Scenario, verdict: Verdict): RunTimeline {
   const fromUs = isWhole ? 0 : (shown[0]?.timeUs ?? 0);
   const untilUs = isWhole ? verdict.simulatedMs * 1_000 : (shown.at(-1)?.timeUs ?? 0);
   const isInside = ({ atUs }: { readonly atUs: number }): boolean => atUs >= fromUs && atUs <= untilUs;
+  // The steps of an exercise are not among those of the scenario.
+  const events = [...new Set([...scenario.steps, ...verdict.run.model.history.events])];
   return {
     bolts,
     fromUs,
@@ -110,10 +112,10 @@ export function timelineOf(scenario: Scenario, verdict: Verdict): RunTimeline {
     isWhole,
     messages: shown.map((record) => messageOf(record, trace)),
     processEvents: processEvents.filter(isInside),
-    faults: faultSpans(scenario, verdict.simulatedMs * 1_000)
+    faults: faultSpans(events, verdict.simulatedMs * 1_000)
       .filter((fault) => fault.fromUs <= untilUs && fault.untilUs >= fromUs)
       .slice(0, faultsMax),
-    steps: scenario.steps
+    steps: events
       .flatMap((event) => ("do" in event && isInside({ atUs: event.at }) ? stepMarkOf(event, verdict.run) : []))
       .sort((a, b) => a.atUs - b.atUs)
       .slice(0, stepsMax),
@@ -185,8 +187,8 @@ export const lasting: ReadonlySet<string> = new Set(
   faultForms.filter(({ shape }) => "until" in shape).map(({ shape }) => shape.fault.value),
 );
 
-function faultSpans(scenario: Scenario, endUs: number): FaultSpan[] {
-  return scenario.steps.flatMap((event) => {
+function faultSpans(events: readonly ScenarioEvent[], endUs: number): FaultSpan[] {
+  return events.flatMap((event) => {
     if (!("fault" in event)) return [];
     const given = "until" in event ? event.until : undefined;
     const untilUs = given ?? (lasting.has(event.fault) ? endUs : event.at);

@@ -16,17 +16,29 @@ const tasks: Record<ExerciseStep, (exercise: Exercise) => void> = {
   doctor: (exercise) => exercise.await(() => warningWithoutCause(exercise.spanner)),
 };
 
-/** Plays the steps up to the first that fails. `isSettled` says whether the run has ended in a state that allows it. */
-export function playExercise(stage: Stage, steps: readonly ExerciseStep[], isSettled: boolean): void {
+/**
+ * Plays the steps up to the first that fails, and returns a warning for what was skipped. `isSettled` says whether the
+ * run has ended in a state that allows an exercise.
+ */
+export function playExercise(stage: Stage, steps: readonly ExerciseStep[], isSettled: boolean): string[] {
   const exercise = new Exercise(stage);
   const { scene, members } = exercise.spanner;
-  if (!scene.judges("P11 the exercise", isSettled && members.length > 0)) return;
+  if (!scene.judges("P11 the exercise", isSettled && members.length > 0))
+    return [`the exercise was skipped: ${isSettled ? "no member of a spanner runs" : "the spanner has not recovered"}`];
+  const warnings: string[] = [];
   for (const step of steps) {
+    const lacksMachines = ["push", "drain", "remove"].includes(step) && exercise.spanner.machines().length === 0;
+    const played = scene.history.events.length;
     try {
       tasks[step](exercise);
     } catch (caught) {
       if (!(caught instanceof ExerciseFailed)) throw caught;
-      return scene.fail("P11", null, `in the exercise, at ${step}: ${caught.message}`);
+      scene.fail("P11", null, `in the exercise, at ${step}: ${caught.message}`);
+      break;
     }
+    if (lacksMachines) warnings.push(`in the exercise, ${step} met no machine; put enroll before it`);
+    else if (step === "drain" && scene.history.events.length === played)
+      warnings.push("in the exercise, drain was skipped: no machine can move to another bolt");
   }
+  return warnings;
 }
