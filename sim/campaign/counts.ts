@@ -3,6 +3,7 @@
  * judged. All are plain sums by name, so those of runs and of shards simply add up.
  */
 import { hasDeparted } from "../../src/core/roster/view.ts";
+import type { Tier } from "../fuzz/tiers.ts";
 import type { ScenarioRun } from "../play/scenario-run.ts";
 import { endOfFault } from "../scenario/bounds.ts";
 import type { SimProcess } from "../world/process.ts";
@@ -10,6 +11,8 @@ import { addCoverage, countsOf, type Coverage } from "./coverage.ts";
 
 export interface Figures {
   readonly tried: Readonly<Record<"scenarios" | "steps" | "faults" | "histories", number>>;
+  /** The scenarios by their tier of the fault model. */
+  readonly tiers: Readonly<Partial<Record<Tier, number>>>;
   readonly convergence: {
     /** How often the running members went from equal rosters to different ones. */
     readonly diverged: number;
@@ -82,6 +85,7 @@ export function figuresOf(counts: Coverage): Figures {
     .map((name) => [name, { judged: counts[`judged ${name}`] ?? 0, skipped: counts[`skipped ${name}`] ?? 0 }] as const);
   return {
     tried: { scenarios, steps, faults, histories },
+    tiers: countsOf("tier", counts),
     convergence: {
       diverged,
       outlasted_faults: outlasted,

@@ -13,6 +13,7 @@ import {
   loadGenerated,
   loadShrunk,
   scenarioText,
+  tierOf,
   type GeneratedScenario,
   type Topic,
 } from "../fuzz/generated-scenario.ts";
@@ -87,13 +88,14 @@ async function playScenario(order: SeedOrder, host: SeedHost): Promise<SeedResul
   const generated = generateScenario(order.topic, order.seed);
   const scenario = loadGenerated(generated);
   const { moments, reached, counts, report } = playOnce(scenario, order, host);
+  addCoverage(counts, [[`tier ${tierOf(generated)}`, 1]]);
   const met = { topic: order.topic, cells: cellsMet(scenario, moments), counts };
   const aimed = order.aimBy === null || !report.ok ? null : aim(generated, scenario, moments, order.aimBy);
   if (aimed === null) return { ...met, reached, wasAimed: false, ...(await judge(generated, report, order, host)) };
   const again = loadGenerated(aimed);
   const second = playOnce(again, order, host);
   met.cells.push(...cellsMet(again, second.moments));
-  addCoverage(counts, Object.entries(second.counts));
+  addCoverage(counts, [...Object.entries(second.counts), [`tier ${tierOf(aimed)}`, 1]]);
   const both = [...new Set([...reached, ...second.reached])];
   return { ...met, reached: both, wasAimed: true, ...(await judge(aimed, second.report, order, host)) };
 }
@@ -155,7 +157,12 @@ function playOnce(scenario: Scenario, { seed, inBytes, realCrypto = false }: See
     // An exception is a finding like any other: a shard that ended here could never be resumed.
     // Its stack comes second, because the first text decides which failures count as the same.
     const stack = inspect(caught).split("\n").slice(1).join(" ").replace(/\s+/gu, " ").trim();
-    return { moments, reached: [], counts: {}, report: bareReport(scenario, seed, "exception", String(caught), stack) };
+    return {
+      moments,
+      reached: [],
+      counts: { scenarios: 1 },
+      report: bareReport(scenario, seed, "exception", String(caught), stack),
+    };
   }
 }
 

@@ -6,12 +6,20 @@ import type { Figures } from "../campaign/counts.ts";
 import { cellOf, faultKinds } from "../campaign/coverage.ts";
 import { phases } from "../campaign/phases.ts";
 import type { Summary } from "../campaign/summary.ts";
+import type { Tier } from "../fuzz/tiers.ts";
 import { junitText } from "./junit.ts";
 import { linesOf, spanText, type RunReport } from "../report/verdict-text.ts";
 
 const unfinishedMax = 10;
 /** The most names in one line; JSON has all. */
 const namedMax = 30;
+
+const tierTexts: readonly (readonly [Tier, string])[] = [
+  ["ordinary", "ordinary"],
+  ["disaster", "with one disaster"],
+  ["pile-up", "with a pile-up"],
+  ["mixed", "with mixed releases"],
+];
 
 /** Where the files of failures are, how they were played, and what stands before `vigosim` in a command. */
 interface Replay {
@@ -79,7 +87,8 @@ export function summaryText({ seeds, aimed, failed, wall_ms, causes, unfinished,
 }
 
 /** What was tried, how the rosters converged, and which known limitations were met. */
-export function figuresText({ tried, convergence, limitations }: Figures & Pick<Summary, "limitations">): string {
+export function figuresText(figures: Figures & Pick<Summary, "limitations">): string {
+  const { tried, convergence, limitations } = figures;
   const { diverged, outlasted_faults: outlasted, median_ms: median, worst_ms: worst } = convergence;
   const histories = tried.histories === 0 ? "" : `${amount(tried.histories)} histories of the roster alone, and `;
   const scenarios = `${amount(tried.scenarios)} ${tried.scenarios === 1 ? "scenario" : "scenarios"}`;
@@ -87,6 +96,7 @@ export function figuresText({ tried, convergence, limitations }: Figures & Pick<
   // Shards of earlier releases have no counts.
   if (tried.histories + tried.scenarios > 0)
     lines.push(`tried: ${histories}${scenarios} with ${amount(tried.steps)} steps and ${amount(tried.faults)} faults`);
+  lines.push(...tierLines(figures));
   if (diverged > 0)
     lines.push(`rosters diverged: ${amount(diverged)} times, ${amount(outlasted)} of them until the faults had ended`);
   if (median !== null && worst !== null)
@@ -97,6 +107,14 @@ export function figuresText({ tried, convergence, limitations }: Figures & Pick<
     .sort(([, a], [, b]) => b - a)
     .map(([id, seeds]) => `${id} ${seeds}`);
   return textOf([...lines, ...listed("known limitations, with the seeds that met them", met)]);
+}
+
+/** One line, or none if no scenario was counted. */
+export function tierLines({ tiers, assertions }: Figures): string[] {
+  const counts = tierTexts.flatMap(([tier, text]) => (tier in tiers ? `${amount(tiers[tier] ?? 0)} ${text}` : []));
+  const skipped = assertions["P11 the exercise"]?.skipped ?? 0;
+  const remark = skipped === 0 ? "" : `; the exercise was skipped in ${amount(skipped)}`;
+  return counts.length === 0 ? [] : [`tiers: ${counts.join(", ")}${remark}`];
 }
 
 export function assertionsText({ assertions }: Figures): string {

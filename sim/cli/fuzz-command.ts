@@ -6,11 +6,12 @@ import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Option, type Command } from "commander";
+import { decodeText } from "../../src/adapters/input/text.ts";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { readYaml } from "../../src/adapters/yaml/read-yaml.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
-import { figuresOf } from "../campaign/counts.ts";
+import { figuresOf, type Figures } from "../campaign/counts.ts";
 import { addCoverage, type Coverage } from "../campaign/coverage.ts";
 import { historyReport } from "../campaign/play-seed.ts";
 import { limitationsIn } from "../campaign/reach.ts";
@@ -18,11 +19,11 @@ import { historyFileSchema, judgeHistory } from "../fuzz/convergence/histories.t
 import { allTopics, type Topic } from "../fuzz/generated-scenario.ts";
 import { canWrite } from "../host/out-file.ts";
 import { linesOf } from "../report/verdict-text.ts";
-import { assertionsText, failureText, figuresText } from "./campaign-text.ts";
+import { assertionsText, failureText, figuresText, tierLines } from "./campaign-text.ts";
 import { canPlayTopics } from "./earlier-release.ts";
 import { format, interval, minutes, whole, workers, type Interval } from "./option-values.ts";
 import { freshSeed, playSeeds, type Seed } from "./play-seeds.ts";
-import { RunOutput, type OutputOptions } from "./run-output.ts";
+import { canWriteAll, RunOutput, type OutputOptions } from "./run-output.ts";
 import { dieOfSignal, watchSignals } from "./signals.ts";
 
 interface FuzzOptions extends OutputOptions {
@@ -34,6 +35,12 @@ interface FuzzOptions extends OutputOptions {
   readonly out: string;
   readonly jobs?: number;
   readonly assertions: boolean;
+}
+
+interface FuzzSummary extends Figures {
+  readonly first_seed: number;
+  readonly seeds: number;
+  readonly limitations: Coverage;
 }
 
 const topicTexts = {
@@ -149,13 +156,17 @@ async function fuzz(options: FuzzOptions): Promise<void> {
   if (played === 0) {
     process.stderr.write("No seed was played: give it more minutes.\n");
     process.exitCode = 1;
-  } else if (options.output === "text") {
-    if (options.assertions) process.stdout.write(assertionsText(summary));
-    if (isTimed || topic === "convergence")
-      process.stdout.write(`played: --about ${topic} --seeds ${from}..${from + played - 1}\n${figuresText(summary)}`);
-  }
+  } else if (options.output === "text") printSummary(summary, options);
   output.finish({ summary });
   dieOfSignal(stop);
+}
+
+function printSummary(summary: FuzzSummary, { about, assertions, minutes: budget }: FuzzOptions): void {
+  const { first_seed: from, seeds } = summary;
+  if (assertions) process.stdout.write(assertionsText(summary));
+  if (budget !== undefined || about === "convergence")
+    process.stdout.write(`played: --about ${about} --seeds ${from}..${from + seeds - 1}\n${figuresText(summary)}`);
+  else if (seeds > 1) for (const line of tierLines(summary)) process.stdout.write(`${line}\n`);
 }
 
 function seedsOf({ seed, seeds, minutes: budget }: FuzzOptions): Interval {
@@ -164,7 +175,12 @@ function seedsOf({ seed, seeds, minutes: budget }: FuzzOptions): Interval {
 }
 
 function replayHistory(file: string, options: FuzzOptions): void {
-  const read = readYaml(readFileSync(file, "utf8"), { file, schema: historyFileSchema, code: "SCENARIO_INVALID" });
+  if (!canWriteAll([options.junit])) return;
+  const read = readYaml(decodeText(readFileSync(file)).text, {
+    file,
+    schema: historyFileSchema,
+    code: "SCENARIO_INVALID",
+  });
   if (!read.ok) {
     for (const problem of read.problems) process.stderr.write(`${problemText(problem)}\n`);
     process.exitCode = 2;

@@ -19,6 +19,7 @@ export class RunOutput {
   readonly #options: OutputOptions;
   readonly #runs: ReportedRun[] = [];
   #timelines = 0;
+  #hasUnprinted = false;
 
   constructor(options: OutputOptions) {
     this.#options = options;
@@ -34,6 +35,7 @@ export class RunOutput {
     const timeline = this.hasRoomForTimeline() ? run.timeline : null;
     if (timeline !== null) this.#timelines++;
     this.#runs.push({ ...run, timeline });
+    if (text === "") this.#hasUnprinted = true;
     const { output } = this.#options;
     if (output === "text" && text !== "")
       process.stdout.write(`${text ?? linesOf(report, repeatCommand(report, this.#options))}\n`);
@@ -45,7 +47,7 @@ export class RunOutput {
     const { output, junit, report } = this.#options;
     const runs = this.#runs.map((run) => run.report);
     if (output === "json") process.stdout.write(jsonText({ runs, ...more }));
-    if (output === "text") process.stdout.write(summaryOf(runs));
+    if (output === "text") process.stdout.write(summaryOf(runs, this.#hasUnprinted));
     if (junit !== undefined) reportUnwritten(writePieces(junit, [junitOfRuns(runs)]));
     if (report !== undefined)
       reportUnwritten(writePieces(report, [reportPage(this.#runs, this.#options, viewerScript())]));

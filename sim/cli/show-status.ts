@@ -5,6 +5,8 @@ import type { Paint } from "../../src/adapters/terminal/colors.ts";
 import { statusListing } from "../../src/adapters/terminal/status-listing.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { playUntil } from "../play/play.ts";
+import { spanText } from "../report/verdict-text.ts";
+import { endOf } from "../scenario/bounds.ts";
 import { boltNames } from "../scenario/load.ts";
 import type { ScenarioFile } from "../host/files.ts";
 
@@ -25,6 +27,10 @@ export function showStatus(files: readonly ScenarioFile[], options: ShowOptions)
     return refuse("USAGE_INVALID", "--until and --show go together, and with one file.", "vigosim run --help");
   }
   const { scenario } = one;
+  if (scenario.exercise !== undefined && until > endOf(scenario)) {
+    const text = `--until does not reach into the exercise, which follows the first ${spanText(endOf(scenario) / 1_000)}.`;
+    return refuse("USAGE_INVALID", text, "an earlier time, or --report FILE.html, which has the states of all bolts");
+  }
   const play = { inBytes: options.bytes, realCrypto: options.realCrypto, keepRecords: 0 };
   const run = playUntil(scenario, { seed: options.seed ?? scenario.seed, ...play }, until);
   const bolt = run.find(show);

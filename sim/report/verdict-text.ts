@@ -154,10 +154,10 @@ function figuresOf({ on, simulated_ms, wall_ms, events, fingerprint }: RunReport
   return `${spanText(simulated_ms)} simulated, ${events} events, ${speed}, ${fingerprint}`;
 }
 
-/** The summary line, for two or more runs. */
-export function summaryOf(runs: readonly RunReport[]): string {
+/** The summary line, unless the line of a single run says it all. */
+export function summaryOf(runs: readonly RunReport[], hasUnprinted = false): string {
   const failed = runs.filter(({ ok }) => !ok).length;
-  return runs.length < 2 ? "" : `${runs.length - failed} passed, ${failed} failed\n`;
+  return runs.length < 2 && !hasUnprinted ? "" : `${runs.length - failed} passed, ${failed} failed\n`;
 }
 
 /** A duration, for people. */

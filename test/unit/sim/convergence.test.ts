@@ -56,6 +56,18 @@ test.each([
   expect(assertions["P2 planted"]).toEqual({ judged: 1, skipped: 2 });
 });
 
+test("one line has the tiers, and the exercises that were skipped", () => {
+  const counts = {
+    "tier disaster": 1,
+    "tier ordinary": 2,
+    "judged P11 the exercise": 2,
+    "skipped P11 the exercise": 1,
+  };
+  expect(figuresText({ ...figuresOf(counts), limitations: {} })).toBe(
+    "tiers: 2 ordinary, 1 with one disaster; the exercise was skipped in 1\n",
+  );
+});
+
 test("the figures of shards add up, also beside a shard that has none", () => {
   const plan: Plan = { seeds: [1, 3], topics: ["fleet"], shards: 3, aim_every: 0, bytes: false };
   const title = limitations["order-not-passed-on"];
