@@ -11,7 +11,7 @@ const disasterCounts = (about: readonly Topic[]): number[] =>
   drawn(about).map(({ eventGroups }) => JSON.stringify(eventGroups).match(disaster)?.length ?? 0);
 
 test("the default topics hold one disaster at most, mixed releases none, and most pile-ups several", () => {
-  expect(Math.max(...disasterCounts(topics))).toBe(1);
+  expect(Math.max(...disasterCounts([...topics, "convergence"]))).toBe(1);
   expect(drawn(topics).filter((one) => tierOf(one) === "ordinary").length).toBeGreaterThan(50);
   expect(Math.max(...disasterCounts(["releases"]))).toBe(0);
   expect(disasterCounts(["pile-ups"]).filter((count) => count > 1).length).toBeGreaterThan(70);
