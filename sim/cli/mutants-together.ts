@@ -74,12 +74,20 @@ async function culpritsAmong(
   play: Play,
 ): Promise<Map<Mutant, Exclude<SwitchedResult, "passed">> | null> {
   const culprits = new Map<Mutant, Exclude<SwitchedResult, "passed">>();
-  const narrow = async (some: readonly Mutant[], result: SwitchedResult): Promise<void> => {
-    if (result === "passed") return;
+  const narrow = async (some: readonly Mutant[], known?: SwitchedResult): Promise<void> => {
     const [only] = some;
-    if (only !== undefined && some.length === 1) return void culprits.set(only, result);
-    const middle = some.length >> 1;
-    for (const half of [some.slice(0, middle), some.slice(middle)]) await narrow(half, await play(half));
+    if (known === "passed") return;
+    if (only !== undefined && some.length === 1) {
+      const result = known ?? (await play(some));
+      if (result !== "passed") culprits.set(only, result);
+      return;
+    }
+    const first = some.slice(0, some.length >> 1);
+    const second = some.slice(first.length);
+    const ofFirst = await play(first);
+    await narrow(first, ofFirst);
+    // If the first half passes, the culprit is in the second, which need not be played as a whole.
+    await narrow(second, ofFirst === "passed" ? undefined : await play(second));
   };
   const result = await play(bugs);
   if (result !== "passed" && (await play([])) !== "passed") return null;

@@ -29,10 +29,11 @@ const repeating = (traits: FaultTraits): FaultTraits => ({ ...traits, repeats: t
 const disaster = (traits: FaultTraits): FaultTraits => ({ ...traits, isDisaster: true });
 const ofServer: FaultTraits = { scope: "server" };
 const ofMachine: FaultTraits = { scope: "machine" };
+const outage: FaultTraits = { scope: "outage" };
 const onlyShown: FaultTraits = { scope: "other" };
 const indirect: FaultTraits = { scope: null };
 const untilHeal: FaultTraits = { ...ofServer, lasts: "until heal" };
-const impairing = disaster(lasting({ scope: "outage" }));
+const impairing = disaster(lasting(outage));
 
 const declared = new Map<string, FaultTraits>();
 
@@ -202,8 +203,8 @@ export const faultForms = [
     from,
     to,
   }),
-  form("crash", ofServer, "The process dies; some of its unsynced writes may survive.", { until, bolt }),
-  form("power-cut", ofServer, "The machine dies without closing its connections.", { until, bolt }),
+  form("crash", outage, "The process dies; some of its unsynced writes may survive.", { until, bolt }),
+  form("power-cut", outage, "The machine dies without closing its connections.", { until, bolt }),
   form("crash-at-effect", ofServer, "The process dies between two effects, counted from here.", {
     until,
     bolt,
@@ -224,7 +225,7 @@ export const faultForms = [
     every: span("1s").describe("The time from each start to the next crash."),
   }),
   form("restart", ofServer, "The process dies and starts again at once.", { bolt }),
-  form("stop", ofServer, "The process shuts down in order, as on SIGTERM.", { until, bolt }),
+  form("stop", outage, "The process shuts down in order, as on SIGTERM.", { until, bolt }),
   form("pause", untilHeal, "The process is suspended, as by SIGSTOP, and continues later.", { until, bolt }),
   form("slow", untilHeal, "The process is short of processor time, so all its work takes longer.", {
     until,

@@ -251,6 +251,7 @@ test("SM-9 I21 a restored bolt that lacks a machine which its peers know is repo
     b1.disk.rewind(required(run.images.get("old"), "no backup was taken"));
     b1.start();
     recoveries.onStart(b1, world);
+    world.run(world.loop.nowUs + 1);
     if (isDisturbed) run.bolt("b2").restart();
     return recoveries.onServed(required(world.envoys[0], "no agent enrolled"), b1, world);
   };
