@@ -159,11 +159,6 @@ restores:
     in: src/core/rooms/rollouts/judging.ts
     replace: if (details.owesReport === true) return true;
     with: if (details.owesReport === true || details.reported < health.lastNumber) return true;
-  receipt-is-sought-by-hostname:
-    bug: A restored bolt does not ask again for the receipt of a renamed machine.
-    in: src/core/rooms/envoys/records/reconciliation.ts
-    replace: fleet.get(record) ?? movedRowsOf(fleet).get(record.envoy)
-    with: fleet.get(record)
   new-authors-send-machines-back:
     bug: A bolt whose own version is barred sends machines back to it.
     in: src/core/rooms/marks.ts

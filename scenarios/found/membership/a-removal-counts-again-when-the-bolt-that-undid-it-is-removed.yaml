@@ -23,3 +23,4 @@ steps:
   - {at: 3m38s, do: repair, activate: false}
   - {at: 3m53s, do: repair, activate: false}
   - {at: 4m8s, do: repair, activate: false}
+exercise: [list]

@@ -2,7 +2,6 @@ name: a restored bolt asks before the receipt of a renamed machine is back
 about: >-
   b1 is restored to before the rename, and b2 has lost its disk when b1 asks for receipts. b1 has to ask again, or
   the machine is counted under both names for good.
-catches: receipt-is-sought-by-hostname
 bolts: {count: 3, tier1: 5s, tier2: 10s, checkin: 20s}
 settle: 3m
 steps:

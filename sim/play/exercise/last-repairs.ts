@@ -26,6 +26,8 @@ export function repairAll(exercise: Exercise): void {
   }
   exercise.play({ do: "repair", activate: true });
   exercise.awaitEqualRosters();
+  // The patterns of a drained or dead bolt count again.
+  for (const server of members) withdrawClaims(exercise, server);
   mendPolicy(exercise);
   removeNamesakes(exercise);
   for (const server of members) followChecks(exercise, server);

@@ -98,6 +98,7 @@ export class Spanner {
     const hostname = enrolledAs(envoy);
     const isSilent = !envoy.isUp() || envoy.isCutOff();
     if (row !== undefined) {
+      if (!isSilent && envoy.refusal === "ENVOY_REMOVED") return `has ${hostname}, which is refused as removed`;
       const isOnline = row.reachability === "online" && row.unserved === undefined && row.moving === undefined;
       return isOnline && isSilent ? `has ${hostname} as online, and it is off` : null;
     }

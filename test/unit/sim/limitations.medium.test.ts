@@ -36,7 +36,7 @@ const cases: [id: LimitationId, scenario: string, second?: number][] = [
   ["earlier-failure-forgotten", "found/rollouts/a-late-halt-meets-a-machine-that-was-failing-before"],
   ["slow-clock", "limits/a-clock-runs-slow", 560],
   ["clone-passes-wave", "found/rollouts/a-clone-passes-a-wave"],
-  ["machines-never-announced", "found/standby/a-restored-standby-finds-machines-in-its-old-copy"],
+  ["machines-never-announced", "limits/only-the-standby-knows-a-machine"],
   ["version-out-of-reach", "found/restores/a-restored-bolt-publishes-below-its-lost-version"],
   ["run-aged-by-other-clock", "found/standby/a-standby-with-a-slow-clock-shows-runs-from-its-copy"],
   ["key-used-twice", "gossip/cloned-identity"],
