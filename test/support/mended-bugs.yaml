@@ -233,3 +233,8 @@ standby:
     in: src/core/driver/driver.ts
     replace: if (failure !== null) ports.note(afterCommits.ifFailed);
     with: ""
+  refused-bolt-waits-for-its-audit:
+    bug: A bolt that its peers take for a stranger does not ask why.
+    in: src/core/rooms/gossip/gossip.ts
+    replace: requestExchange(room, continuation.from, micros(0), ctx);
+    with: return;

@@ -82,8 +82,8 @@ export class Spanner {
   #whyNotServed(envoy: SimEnvoy, row: EnvoyReport | undefined): string | null {
     const hostname = enrolledAs(envoy);
     if (row === undefined) return `lacks ${hostname}`;
-    if (row.moving !== undefined && envoy.hasForgottenAdoption) {
-      this.scene.excuse("restored-while-moving");
+    if (row.moving !== undefined && (envoy.hasForgottenAdoption || this.scene.world.hasTwin(row.moving.from))) {
+      this.scene.excuse(envoy.hasForgottenAdoption ? "restored-while-moving" : "clone-began-move");
       return null;
     }
     if (row.hostname !== hostname) return `has ${hostname} as ${row.hostname}`;

@@ -9,7 +9,7 @@
  */
 import { assertNever } from "../../kernel/assert.ts";
 import { clonePlain } from "../../kernel/collections.ts";
-import { NextDeadline, after, between, type Deadline, type Micros } from "../../kernel/time.ts";
+import { micros, NextDeadline, after, between, type Deadline, type Micros } from "../../kernel/time.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { SavedState } from "../../protocol/durable.ts";
 import type { Beacon, SignedBeacon } from "../../protocol/fleet.ts";
@@ -21,6 +21,7 @@ import { ageOf, markOf, sendsBeacons, staleAfter, writeMarks } from "./peer.ts";
 import { heldUs, onBeacon, onOwnBeacon } from "./received-beacons.ts";
 import { onExchangeNotStored, onExchangeReply, onExchangeStored, onExchangesDue } from "./exchange.ts";
 import {
+  requestExchange,
   updatePeers,
   onAuditDue,
   onHearingReport,
@@ -286,6 +287,9 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     const beacon = found?.beacon ?? null;
     const isNews = beacon !== null && onBeacon(room, beacon, path, heldUs(found?.heldMs ?? 0), ctx);
     onQueryReply(room, continuation, isNews, ctx);
+    // A peer that takes this bolt for a stranger sends no beacon whose digest would start an exchange.
+    if (outcome.ok && outcome.reply.type === "refused" && outcome.reply.refusal.code === "NOT_A_MEMBER")
+      requestExchange(room, continuation.from, micros(0), ctx);
   }
 
   #eventHandlers(ctx: GossipContext): EventHandlers {
