@@ -53,7 +53,7 @@ export const boltsMax = 1_024;
 
 export class LinkConditions {
   /** How many rules of faults have been added. */
-  changes = 0;
+  #added = 0;
   /** The names of the ends that are sites of machines, and no bolts. */
   readonly sites = new Map<number, string>();
   readonly #rules = new Map<number, LinkRule>();
@@ -71,7 +71,7 @@ export class LinkConditions {
 
   /** Adds a rule. Returns its number for `remove`. */
   add(rule: LinkRule): number {
-    const number = ++this.changes;
+    const number = ++this.#added;
     this.#rules.set(number, rule);
     this.#forgetLinks();
     return number;
