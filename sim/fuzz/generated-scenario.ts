@@ -39,7 +39,7 @@ import { rolloutsTheme } from "./themes/rollouts.ts";
 import { troubleTheme } from "./themes/trouble.ts";
 import { upgradesTheme } from "./themes/upgrades.ts";
 import { drawWorld, usualIntervals, type BoltSettings, type RunSettings, type Shape } from "./world-plan.ts";
-import { disastersIn, surplusDisasters, type Tier } from "./tiers.ts";
+import { disastersIn, remainsOf, surplusDisasters, type Tier } from "./tiers.ts";
 
 const standbyTheme: Theme = (context) => {
   const { world, random } = context;
@@ -156,7 +156,9 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
   const ending = own.length > 0 ? plans[0]?.ending : undefined;
   const late = [...epilogues, ...(ending === undefined ? [] : drawEnding(ending, [...planned, ...epilogues], context))];
   const surplus = surplusDisasters(about === "pile-ups" ? [] : [...planned, ...late], disasterPercent(about), random);
-  const kept = planned.filter((group) => !surplus.has(group));
+  const kept = planned
+    .map((group) => (surplus.has(group) ? remainsOf(group) : group))
+    .filter(({ length }) => length > 0);
   const careless = carelessOrders(kept, random.pick([0, 0, 15, 50]), context);
   const activates = random.percent(60);
   const groups = [

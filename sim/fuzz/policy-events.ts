@@ -1,8 +1,8 @@
 /** Generates the events of the topic `policy`: publications, edited machines, failing resources, compared answers. */
-import { sampleIds } from "../scenario/sample-crates.ts";
+import { sampleIds, usualCrates } from "../scenario/sample-crates.ts";
 import { choosyMoves } from "./choosy-moves.ts";
 import { broughtBack, configEvents, restoredFolder, restoredSlowly } from "./config-events.ts";
-import { momentText, momentAfter, type EventGenerator } from "./event-group.ts";
+import { type EventGroup, momentText, momentAfter, type EventGenerator } from "./event-group.ts";
 import { lostVersion } from "./lost-version.ts";
 import { missedPublishes } from "./missed-publishes.ts";
 import { pushEvents } from "./push-events.ts";
@@ -29,12 +29,18 @@ const pushed: EventGenerator = ({ actors, random, nowMs }) => {
   return [{ atMs: nowMs, event: { do: "push", on, ...whom } }];
 };
 
-const broken: EventGenerator = (context) => {
+const broken: EventGenerator = (context): EventGroup | null => {
   const { nowMs } = context;
   const endMs = momentAfter(context, 10_000, 90_000);
   if (endMs <= nowMs) return null;
-  const resource = context.random.percent(60) ? "file /etc/scenario" : context.random.pick(sampleIds);
-  return [{ atMs: nowMs, event: { fault: "resource-fails", envoys: "*", resource, until: momentText(endMs) } }];
+  const fault = { fault: "resource-fails", envoys: "*", until: momentText(endMs) } as const;
+  if (context.random.percent(60)) return [{ atMs: nowMs, event: { ...fault, resource: "file /etc/scenario" } }];
+  // A scenario file may name only resources that one of its versions has.
+  const version = { says: `all crates at ${momentText(nowMs)}`, lines: [{ match: "*", crates: [...usualCrates] }] };
+  return [
+    { atMs: nowMs, event: { ...fault, resource: context.random.pick(sampleIds) } },
+    { atMs: nowMs, event: { do: "publish-crates", on: context.actors.anchor.name, ...version } },
+  ];
 };
 
 const compared: EventGenerator = ({ actors, random, nowMs }) => {

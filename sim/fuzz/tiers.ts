@@ -1,6 +1,6 @@
 /** The tiers of the fault model (docs/concepts/fault-model.md): how many disasters a random scenario may hold. */
 import { traitsOf } from "../scenario/fault-forms.ts";
-import type { EventGroup, EventInput, TimedEvent } from "./event-group.ts";
+import type { EventGroup, EventInput } from "./event-group.ts";
 import type { ScenarioRandom } from "./scenario-random.ts";
 
 export type Tier = "ordinary" | "disaster" | "pile-up" | "mixed";
@@ -32,13 +32,14 @@ export function surplusDisasters(
 ): Set<EventGroup> {
   const lots = groups.flatMap((group) => (disastersIn(group) === 1 ? group.map(() => group) : []));
   const kept = random.percent(percent) ? random.pickAny(lots) : undefined;
-  const surplus = new Set(groups.filter((group) => group !== kept && disastersIn(group) > 0));
-  // With a group go those that use what it has named, such as a token.
-  for (const group of surplus) {
-    const names = group.flatMap(({ event }) => ("as" in event ? event.as : []));
-    const usesOne = ({ event }: TimedEvent): boolean =>
-      names.some((name) => Object.values(event).flat().includes(name));
-    for (const other of groups) if (other.some(usesOne)) surplus.add(other);
-  }
-  return surplus;
+  return new Set(groups.filter((group) => group !== kept && disastersIn(group) > 0));
+}
+
+/** What stays of a surplus group: the ordinary steps that bring tokens, machines and resources, which others name. */
+export function remainsOf(group: EventGroup): EventGroup {
+  const clones = group.flatMap(({ event }) => ("fault" in event && "as" in event ? event.as : []));
+  const namesClone = (event: EventInput): boolean => clones.some((name) => Object.values(event).flat().includes(name));
+  return group.filter(
+    ({ event }) => "do" in event && /^(?:make-token|enrol|rename|publish)/u.test(event.do) && !namesClone(event),
+  );
 }

@@ -107,7 +107,8 @@ function contested(context: GeneratorContext, shared: string, claimed: Map<strin
   if (endMs <= nowMs + 1_000) return null;
   // A pattern with an open end overlaps those that all bolts have, and is refused on either side.
   const rivals = [one, other].map(({ name: bolt }) => {
-    const pattern = patternFor(shared.slice(0, -4), random) + shared.slice(-4);
+    const blurred = patternFor(shared.slice(0, -4), random) + shared.slice(-4);
+    const pattern = blurred.length > 253 ? shared : blurred;
     claimed.set(bolt, [pattern]);
     return { do: "claim" as const, bolt, patterns: [pattern, `*.${bolt}.example.com`] };
   });

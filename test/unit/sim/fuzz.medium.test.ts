@@ -24,8 +24,10 @@ test("SM-2 each seed gives one valid scenario of each topic, and another seed an
     expect(new Set(texts).size).toBe(seeds.length);
     for (const [seed, text] of texts.entries()) {
       const loaded = loadScenario(text, "fuzz.yaml");
-      // A random operator also freezes patterns that match no machine.
-      const warnings = loaded.ok ? loaded.warnings.filter(({ message }) => message.endsWith("none is frozen.")) : [];
+      // A random operator also freezes patterns that match no machine, and a harmful version may change no line.
+      const warnings = loaded.ok
+        ? loaded.warnings.filter(({ message }) => /(?:none is frozen|may harm nobody)\.$/u.test(message))
+        : [];
       expect(loaded).toEqual({ ok: true, warnings, scenario: loadGenerated(generateScenario(about, seed)) });
     }
   }
