@@ -38,7 +38,7 @@ const broken: EventGenerator = (context): EventGroup | null => {
   // A scenario file may name only resources that one of its versions has.
   const version = { says: `all crates at ${momentText(nowMs)}`, lines: [{ match: "*", crates: [...usualCrates] }] };
   return [
-    { atMs: nowMs, event: { ...fault, resource: context.random.pick(sampleIds) } },
+    { atMs: nowMs, event: { ...fault, resource: context.random.pick(sampleIds).replace("{{ port }}", "80") } },
     { atMs: nowMs, event: { do: "publish-crates", on: context.actors.anchor.name, ...version } },
   ];
 };
