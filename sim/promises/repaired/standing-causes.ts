@@ -40,6 +40,9 @@ const hearsNoMulticast: Cause = ({ spanner, server }) => {
 const hasTwoHistories: Cause = ({ spanner: { scene } }) =>
   scene.history.rewinds.length > 0 || scene.world.calm.had(/^(?:clone|thief|flood)$/u);
 
+const hasOtherSpanner: Cause = ({ spanner, server }) =>
+  spanner.scene.world.processes.some((one) => (one.genesis() ?? server.genesis()) !== server.genesis());
+
 const wasClockAhead: Cause = ({ spanner }) =>
   spanner.scene.history.events.some((one) => "fault" in one && one.fault === "clock-jump" && one.by < 0);
 
@@ -55,7 +58,7 @@ const causes: readonly (readonly [check: RegExp, ...Cause[]])[] = [
   [/^bolt (.+)$/u, isGone, hasTwoHistories],
   [/^isolation$/u, isAlone],
   [/^multicast$/u, hearsNoMulticast],
-  [/^roster$/u, hasTwoHistories],
+  [/^roster$/u, hasTwoHistories, hasOtherSpanner],
   [/^time$/u, wasClockAhead],
   [/^(?:standby|primary|copy|role of)\b/u, lacksPartner],
   [/^(?:fleet|unserved|unconfirmed|convergence)$/u, hasAbsentMachines],
