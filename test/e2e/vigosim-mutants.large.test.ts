@@ -22,7 +22,7 @@ test("MU-2 SM-9 oracles kill planted bugs, which reach no file", () => {
     "page-skips-a-row": "P5",
     "push-runs-nothing": "P2",
   };
-  const { status, stdout } = mutants(...Object.keys(oracles), "--seeds", "1..20", "--jobs", "2", "-o", "json");
+  const { status, stdout } = mutants(...Object.keys(oracles), "--seeds", "1..200", "--jobs", "2", "-o", "json");
   expect(Object.fromEntries(reportsIn(stdout).map(({ name, oracle }) => [name, oracle]))).toEqual(oracles);
   for (const report of reportsIn(stdout)) expect(report.seeds_to_kill).toBe(report.seed);
   expect([status, files.map((file) => statSync(file).mtimeMs)]).toEqual([0, before]);
@@ -32,7 +32,7 @@ test("SM-9 the topic convergence kills the bugs of merging, views, invites and f
   const { status, stdout } = mutants(
     ..."merge view tokens freshness --about convergence --seeds 1..50 --jobs 2".split(" "),
   );
-  expect([status, stdout]).toEqual([0, expect.stringMatching(/first-profile-stays .* I6: a replica/u)]);
+  expect([status, stdout]).toEqual([0, expect.stringMatching(/first-profile-stays .* I6 equal-digests: a replica/u)]);
 });
 
 test.for([[], ["--together"]])("a mutant that survives, does not compile or throws is not killed %s", (more) => {

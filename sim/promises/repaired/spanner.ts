@@ -70,6 +70,8 @@ export class Spanner {
 
   #whyMiscounted(rows: readonly EnvoyReport[]): string | null {
     for (const server of this.members) {
+      // Whether a machine may be listed as moving is judged with that machine.
+      if (rows.some(({ moving }) => moving?.from === server.id)) continue;
       const own = rows.filter(({ bolt, moving }) => bolt === server.id && moving === undefined);
       const listed = `${own.length} machines, ${own.filter(({ reachability }) => reachability !== "online").length} offline`;
       const { envoys, offline } = server.status()?.bolts.find(({ id }) => id === server.id)?.counters ?? {};

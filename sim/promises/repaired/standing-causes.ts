@@ -51,6 +51,11 @@ const hasAbsentMachines: Cause = ({ spanner }) => spanner.absentMachines().lengt
 /** Only root on the machine can change whom it trusts. */
 const trustsOtherAuthors: Cause = ({ spanner }) => spanner.machines().some((envoy) => spanner.distrusts(envoy));
 
+/** The known limitations `clone-began-move` and `restored-while-moving`, which the step `list` cites. */
+const hasLingeringMove: Cause = ({ spanner: { scene, members }, server }) =>
+  server.status()?.overdue !== undefined &&
+  (members.some(({ id }) => scene.world.hasTwin(id)) || scene.world.envoys.some((one) => one.hasForgottenAdoption));
+
 const isChoosy: Cause = ({ spanner }) => spanner.members.some(({ config }) => config.policyAccept !== null);
 
 const causes: readonly (readonly [check: RegExp, ...Cause[]])[] = [
@@ -63,6 +68,7 @@ const causes: readonly (readonly [check: RegExp, ...Cause[]])[] = [
   [/^(?:standby|primary|copy|role of)\b/u, lacksPartner],
   [/^(?:fleet|unserved|unconfirmed|convergence)$/u, hasAbsentMachines],
   [/^convergence$/u, trustsOtherAuthors],
+  [/^fleet$/u, hasLingeringMove],
   [/^policy/u, isChoosy],
 ];
 
