@@ -5,6 +5,7 @@
  */
 import type { Server } from "./actors.ts";
 import {
+  type EventGroup,
   at,
   marked,
   momentAfter,
@@ -217,7 +218,22 @@ const anywhere: EventGenerator = ({ actors, random, nowMs }) => {
   return events.filter(() => random.percent(35)).map((event) => ({ atMs: nowMs, event }));
 };
 
+/** Once all is calm, a bolt is restored to before some machines came, of which one is off by then. */
+const restoredInCalm: EventGenerator = ({ actors, random, nowMs, world }): EventGroup => {
+  const { name: bolt } = random.pick(actors.members());
+  const image = `${bolt}-calm-${nowMs}`;
+  const offMs = nowMs + 5_000 + world.tier1Ms;
+  return [
+    { atMs: nowMs, event: { fault: "keep-image", bolt, as: image } },
+    { atMs: nowMs + 1_000, event: { do: "enrol", on: bolt, envoys: 2, hostname: `calm{n}.${bolt}.example.com` } },
+    { atMs: offMs, event: { fault: "agent-crash", envoys: `calm1.${bolt}.example.com` } },
+    { atMs: offMs + 2 * world.tier1Ms, event: { fault: "old-image", bolt, image, notice: random.percent(70) } },
+    { atMs: offMs + 2 * world.tier1Ms + world.staleMs, event: { do: "list-envoys", on: actors.anchor.name } },
+  ];
+};
+
 export const membershipTheme: Theme = () => ({
+  epilogues: [restoredInCalm],
   events: [
     newcomer,
     removal,

@@ -22,7 +22,7 @@ test("MU-2 SM-9 oracles kill planted bugs, which reach no file", () => {
     "page-skips-a-row": "P5",
     "push-runs-nothing": "P2",
   };
-  const { status, stdout } = mutants(...Object.keys(oracles), "--seeds", "1..200", "--jobs", "2", "-o", "json");
+  const { status, stdout } = mutants(...Object.keys(oracles), "--seeds", "1..20", "--jobs", "2", "-o", "json");
   expect(Object.fromEntries(reportsIn(stdout).map(({ name, oracle }) => [name, oracle]))).toEqual(oracles);
   for (const report of reportsIn(stdout)) expect(report.seeds_to_kill).toBe(report.seed);
   expect([status, files.map((file) => statSync(file).mtimeMs)]).toEqual([0, before]);

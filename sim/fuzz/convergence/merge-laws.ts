@@ -8,7 +8,7 @@ import { Roster, type RosterImage } from "../../../src/core/roster/roster.ts";
 import { ownersOf, scanFindings } from "../../invariants/owners.ts";
 import { memberFindings, tokenFindings, type Finding } from "../../invariants/roster-checks.ts";
 import { MemberList } from "../../promises/members/member-list.ts";
-import { historyHostnames, idsOf, type GrownRoster } from "./history.ts";
+import { historyBolts, keyOfName, historyHostnames, idsOf, type GrownRoster } from "./history.ts";
 
 const deliveries: Readonly<Record<string, (grown: GrownRoster) => Roster>> = {
   "took the rows one by one": (grown) => delivered(grown, 1),
@@ -33,7 +33,10 @@ export function brokenLaw(grown: GrownRoster): Finding | undefined {
   if (grown.profiles.some((profile) => isLost(profile, whole)))
     return ["I6", "a roster does not hold the newest profile of a bolt"];
   if (!meansWhatTheModelSays(whole)) return ["I4", "the members, claims or counting rows differ from the slow model"];
-  return [...tokenFindings(whole.view()), ...memberFindings(whole), ...scanFindings(whole, historyHostnames)][0];
+  const [found] = [...tokenFindings(whole.view()), ...memberFindings(whole), ...scanFindings(whole, historyHostnames)];
+  return (
+    found && [found[0], historyBolts.reduce<string>((text, name) => text.replaceAll(keyOfName(name), name), found[1])]
+  );
 }
 
 /** Everything is overtaken by fewer than `delayMax` later writes. Its own step decides, so shrinking keeps the rest. */
