@@ -207,6 +207,9 @@ export class JournalJudge {
       result,
     }: Pick<Due, "verb" | "actor" | "result"> & { via: string | null }): string =>
       `${verb} by ${actor?.name} as ${actor?.role}${via === null ? "" : ` via ${via.slice(0, 10)}`}: ${result}`;
+    const asked = history.requests.filter(({ to }) => to === server);
+    const verbOf = ({ request }: SentRequest): string | undefined =>
+      (request.type === "journal-record" ? request.draft : simulatedOrder(request))?.verb;
     const written = groupBy(entries, nameOf);
     const own = this.#due.filter((due) => due.server === server);
     const kept = own.filter(
@@ -219,8 +222,10 @@ export class JournalJudge {
       );
       const found = written.get(name) ?? [];
       if (isPaced) this.#judgePace(evidence, server, due, found.length);
-      // Refusals share their pace with those of the same order that other bolts have relayed, or a restore has taken.
-      const lost = own.filter((one) => nameOf(one) === name).length - due.length;
+      // Refusals share their pace with those of the same order that other bolts have relayed, or a restore has taken,
+      // or that a crash has taken before their answer.
+      const unanswered = asked.filter((sent) => sent.answer === null && verbOf(sent) === due[0]?.verb);
+      const lost = own.filter((one) => nameOf(one) === name).length - due.length + unanswered.length;
       const isFlood =
         isPaced && entries.filter((entry) => nameOf({ ...entry, via: null }) === name).length + lost >= refusalsAtOnce;
       if (found.length < due.length && !isFlood) fail(`lacks ${name}`);
@@ -230,9 +235,7 @@ export class JournalJudge {
         fail(`lacks the arguments of ${name}`);
     }
     // An order may have two entries, but only one of them says `done`. Questions and dry runs have none.
-    const given = history.requests
-      .filter(({ to }) => to === server)
-      .map(({ request }) => (request.type === "journal-record" ? request.draft : simulatedOrder(request))?.verb);
+    const given = asked.map(verbOf);
     const done = entries.filter(({ via, result }) => via === null && result === "done");
     for (const [verb, { length }] of groupBy(done, (entry) => entry.verb))
       if (length > given.filter((one) => one === verb).length) fail(`has ${verb} more often than it was ordered`);
