@@ -8,4 +8,4 @@ steps:
   - {at: 10s, do: sign-in, on: b1, role: viewer, times: 25, id: flood}
   - {at: 11s, fault: power-cut, bolt: b1, until: 15s}
 expect:
-  - {finally: {step: flood, answer: journal-recorded}}
+  - {finally: {answer: flood, is: [journal-recorded]}}
