@@ -56,6 +56,12 @@ const hasLingeringMove: Cause = ({ spanner: { scene, members }, server }) =>
   server.status()?.overdue !== undefined &&
   (members.some(({ id }) => scene.world.hasTwin(id)) || scene.world.envoys.some((one) => one.hasForgottenAdoption));
 
+/** Accepting the loss does not delete a damaged run. */
+const hasDamagedRun: Cause = ({ spanner, server }) =>
+  spanner.scene.history.events.some(
+    (one) => "fault" in one && one.fault === "disk-rot" && one.in === "runs" && one.bolt === server.name,
+  );
+
 const isChoosy: Cause = ({ spanner }) => spanner.members.some(({ config }) => config.policyAccept !== null);
 
 const causes: readonly (readonly [check: RegExp, ...Cause[]])[] = [
@@ -69,6 +75,7 @@ const causes: readonly (readonly [check: RegExp, ...Cause[]])[] = [
   [/^(?:fleet|unserved|unconfirmed|convergence)$/u, hasAbsentMachines],
   [/^convergence$/u, trustsOtherAuthors],
   [/^fleet$/u, hasLingeringMove],
+  [/^run history$/u, hasDamagedRun],
   [/^policy/u, isChoosy],
 ];
 
