@@ -26,6 +26,7 @@ export function repairAll(exercise: Exercise): void {
   }
   exercise.play({ do: "repair", activate: true });
   exercise.awaitEqualRosters();
+  exercise.spanner.addReturned();
   // The patterns of a drained or dead bolt count again.
   for (const server of members) withdrawClaims(exercise, server);
   mendPolicy(exercise);

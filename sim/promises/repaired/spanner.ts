@@ -16,7 +16,7 @@ export function enrolledAs({ saved, hostname }: SimEnvoy): string {
 export class Spanner {
   readonly scene: Scene;
   /** The running members. If the run has left several spanners, this is the largest. */
-  readonly members: readonly SimProcess[];
+  readonly members: SimProcess[];
   /** The machines that the exercise has removed. */
   readonly removed = new Set<SimEnvoy>();
   readonly #served = new Set<SimEnvoy>();
@@ -28,6 +28,12 @@ export class Spanner {
     );
     this.scene = scene;
     this.members = spanners.toSorted((a, b) => b.length - a.length)[0] ?? [];
+  }
+
+  /** Takes in the servers that a repair has brought back. */
+  addReturned(): void {
+    for (const server of new Spanner(this.scene).members)
+      if (!this.members.includes(server) && this.members.some((one) => lists(one, server))) this.members.push(server);
   }
 
   /** The machines that a member serves. Whoever was among them once has to stay so, until it is removed. */
