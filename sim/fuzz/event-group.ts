@@ -5,12 +5,11 @@
 import type { z } from "zod";
 import { durationText } from "../../src/adapters/yaml/units.ts";
 import { ofMs } from "../../src/core/kernel/time.ts";
-import type { eventSchema } from "../scenario/grammar.ts";
+import type { eventSchema, WithoutMoment } from "../scenario/grammar.ts";
 import type { Actors } from "./actors.ts";
 import type { ScenarioRandom } from "./scenario-random.ts";
 import type { WorldPlan } from "./world-plan.ts";
 
-type WithoutMoment<Event> = Event extends unknown ? Omit<Event, "at"> : never;
 /** A step or fault as it is written in a scenario file, without its `at`. */
 export type EventInput = WithoutMoment<z.input<typeof eventSchema>>;
 

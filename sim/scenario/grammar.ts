@@ -105,6 +105,7 @@ const network = z.strictObject({
 /** An operator's step or a fault. */
 export const eventSchema = z.union([stepSchema, faultSchema]);
 export type ScenarioEvent = z.infer<typeof eventSchema>;
+export type WithoutMoment<Event> = Event extends unknown ? Omit<Event, "at"> : never;
 
 export const exerciseSteps = ["repair", "list", "enroll", "publish", "push", "drain", "remove", "doctor"] as const;
 export type ExerciseStep = (typeof exerciseSteps)[number];

@@ -7,13 +7,12 @@ import { micros } from "../../../src/core/kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import { Spanner } from "../../promises/repaired/spanner.ts";
 import { faultSchema } from "../../scenario/fault-forms.ts";
-import type { eventSchema, ScenarioEvent } from "../../scenario/grammar.ts";
+import type { eventSchema, ScenarioEvent, WithoutMoment } from "../../scenario/grammar.ts";
 import { stepSchema, successOf } from "../../scenario/steps.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { OperatorAnswer, ScenarioRun } from "../scenario-run.ts";
 
-type Untimed<Event> = Event extends unknown ? Omit<Event, "at"> : never;
-type EventInput = Untimed<z.input<typeof eventSchema>>;
+type EventInput = WithoutMoment<z.input<typeof eventSchema>>;
 
 /** The run, as far as an exercise moves it on. */
 export interface Stage {

@@ -12,6 +12,7 @@ import { publish, remove } from "./tasks.ts";
 import { repairMember } from "../../scenario/steps/repair-steps.ts";
 import { simOperator } from "../sim-operator.ts";
 import { noPeers } from "../../../src/core/protocol/pair.ts";
+import { problemsOf } from "../../../src/adapters/status/finding.ts";
 
 export function repairAll(exercise: Exercise): void {
   const { members, scene } = exercise.spanner;
@@ -119,5 +120,5 @@ function acceptBreaks(exercise: Exercise, server: SimProcess): void {
 }
 
 function warningsOf(server: SimProcess): string[] {
-  return checksOf(server).flatMap(({ check, result }) => (result === "ok" ? [] : check));
+  return problemsOf(checksOf(server)).map(({ check }) => check);
 }

@@ -8,6 +8,7 @@ import { serverOf } from "../policy/patience.ts";
 import { hasGotBack } from "../trouble/restores.ts";
 import { mayRefuse } from "../policy/signatures.ts";
 import { authorsOf } from "../../world/authors.ts";
+import { envoyTakenOut } from "../../../src/core/fleet-model/agent.ts";
 
 export function enrolledAs({ saved, hostname }: SimEnvoy): string {
   return saved?.receipt.message.hostname ?? hostname;
@@ -106,7 +107,7 @@ export class Spanner {
     const hostname = enrolledAs(envoy);
     const isSilent = !envoy.isUp() || envoy.isCutOff();
     if (row !== undefined) {
-      if (!isSilent && envoy.refusal === "ENVOY_REMOVED") return `has ${hostname}, which is refused as removed`;
+      if (!isSilent && envoy.refusal === envoyTakenOut) return `has ${hostname}, which is refused as removed`;
       const isOnline = row.reachability === "online" && row.unserved === undefined && row.moving === undefined;
       return isOnline && isSilent ? `has ${hostname} as online, and it is off` : null;
     }
