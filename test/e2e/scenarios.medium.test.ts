@@ -36,13 +36,13 @@ test(
     expect(examples.flatMap(({ file, warnings }) => warnings.map((text) => `${file}: ${text}`))).toEqual([]);
     expect(first.length).toBeGreaterThanOrEqual(20);
     expect(second.length).toBeGreaterThanOrEqual(40);
-    const told = new Map(first.map(({ scenario, fingerprint }) => [scenario, fingerprint]));
-    const odd = second.find(({ scenario, fingerprint }) => told.get(scenario) !== fingerprint);
+    const told = new Map(first.map(({ file, fingerprint }) => [file, fingerprint]));
+    const odd = second.find(({ file, fingerprint }) => told.get(file) !== fingerprint);
     const where = odd === undefined ? "" : (await vigosim(["compare", odd.file])).stdout;
     expect(
       second.map(({ fingerprint }) => fingerprint),
       where,
-    ).toEqual(second.map(({ scenario }) => told.get(scenario)));
+    ).toEqual(second.map(({ file }) => told.get(file)));
     expect([one.code, two.code]).toEqual([0, 0]);
     expect(one.stderr).not.toMatch(/warning/iu);
     for (const run of first) {

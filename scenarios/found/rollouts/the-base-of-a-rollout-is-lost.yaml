@@ -1,4 +1,4 @@
-name: the base of a rollout is lost
+name: the base of a rollout is lost before a machine enrolls
 about: >-
   Version 2 is lost, and version 3 goes in waves from it. A new machine gets no policy until its wave, and an abort is
   refused. The check of the policy warns until the rollout has finished.
