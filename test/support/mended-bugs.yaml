@@ -238,3 +238,8 @@ standby:
     in: src/core/rooms/gossip/gossip.ts
     replace: requestExchange(room, continuation.from, micros(0), ctx);
     with: return;
+  files-go-before-the-newest-policy-is-here:
+    bug: A bolt deletes the files of its oldest version before it knows which ones the newest names.
+    in: src/core/rooms/policy/kept-files.ts
+    replace: "!isAwaited &&"
+    with: ""

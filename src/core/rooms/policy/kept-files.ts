@@ -70,9 +70,10 @@ export function keepFiles(room: PolicyRoom, accepted: readonly PolicyVersion[], 
   if ((files.named.size === 0 && files.held.size === 0) || ctx.world.storeFailed !== null) return;
   const publishing = [...files.importing.values(), ...room.publishing.values()].map(({ tree }) => tree);
   const served = [ctx.world.policy?.digest ?? "", ...baseTrees(ctx.world)];
+  const newest = accepted.at(-1)?.tree;
   const trees = [...new Set([...treesToHold(accepted), ...room.held.keys()])].filter((tree) => room.held.has(tree));
   // The wanted files depend only on these policies, so nothing is computed while they stay the same.
-  const key = [...trees, "/", ...served, ...publishing].join();
+  const key = [newest, ...trees, "/", ...served, ...publishing].join();
   if (key === files.wantedFor) return;
   files.wantedFor = key;
   for (const tree of files.named.keys()) {
@@ -87,9 +88,10 @@ export function keepFiles(room: PolicyRoom, accepted: readonly PolicyVersion[], 
   }
   for (const digest of files.unavailable.keys()) if (!files.wanted.has(digest)) files.unavailable.delete(digest);
   beginRound(files);
-  // Nothing is deleted if this build cannot read the newest policy. That policy may name any of the files, and the bolt
-  // will need them after an upgrade.
-  if (files.named.get(trees[0] ?? "") !== null) removeUnwanted(files, publishing, ctx);
+  // The newest policy may name any of the files, so none is deleted while it is on its way, or this build cannot read it.
+  // A primary may already have confirmed the publish because its standby had them (SB-39).
+  const isAwaited = newest !== undefined && !room.held.has(newest);
+  if (!isAwaited && files.named.get(trees[0] ?? "") !== null) removeUnwanted(files, publishing, ctx);
 }
 
 /** Every wanted file that is not here is asked for once more, those of the newest version first. */
