@@ -6,6 +6,7 @@ import { ofMs } from "../../src/core/kernel/time.ts";
 import { planFault, planPath, type Plan, type Wave } from "../../src/core/policy/plan.ts";
 import type { Policy } from "../../src/core/policy/policy.ts";
 import type { PublishOptions } from "../../src/core/protocol/policy.ts";
+import { writtenTolerance } from "../../src/core/policy/plan-review.ts";
 
 const soundPlan = rolloutFile.transform((file, context) => {
   const plan = planOf(file);
@@ -17,7 +18,9 @@ const soundPlan = rolloutFile.transform((file, context) => {
 });
 
 export const stagingFields = {
-  plan: soundPlan.optional().describe("The content of rollout.vgo: waves, and perhaps bake, tolerate and guard."),
+  plan: soundPlan
+    .optional()
+    .describe("The content of rollout.vgo: waves, and perhaps bake, tolerate, budgets and guard."),
   staged: z.boolean().optional().describe("As --staged: without a plan it takes canaries, 10%, 50% and the rest."),
   now: z.boolean().optional().describe("As --now: all machines get it at once, whatever its plan says."),
   leave_behind: z.boolean().optional().describe("As --leave-behind: also if bolts are too old to read it."),
@@ -41,10 +44,9 @@ export function planFile({ plan }: Staging): Readonly<Record<string, string>> {
 }
 
 /** As rollout.vgo could have it: JSON is YAML. */
-export function planText({ waves, bakeMs, tolerate: { unit, amount }, guardMs }: Plan): string {
-  const tolerate = unit === "machines" ? amount : `${amount / 100}%`;
+export function planText({ waves, bakeMs, tolerate, guardMs }: Plan): string {
   const guard = guardMs === undefined ? undefined : durationText(ofMs(guardMs));
-  return JSON.stringify({ waves: waves.map(writtenWave), ...bakeOf(bakeMs), tolerate, guard });
+  return JSON.stringify({ waves: waves.map(writtenWave), ...bakeOf(bakeMs), ...writtenTolerance(tolerate), guard });
 }
 
 function writtenWave({ machines, bakeMs }: Wave): object {

@@ -53,8 +53,12 @@ export const rolloutFile = z.strictObject({
   bake: bake.optional().describe("How long each machine has to stay healthy; at least two check-ins."),
   tolerate: z
     .union([z.int().min(0).max(1_000_000), percent().transform((share) => ({ share }))])
-    .prefault(0)
+    .optional()
     .describe("How many machines of a wave may fail without a halt: a number, or a share such as 2%."),
+  budgets: z
+    .boolean()
+    .optional()
+    .describe("Whether reboots and passing failures leave the rollout running; true unless tolerate is given."),
   guard: duration({ min: "5s", max: "1d" })
     .optional()
     .describe("How long a machine may reach no bolt before it takes the version back; 10m unless given."),
@@ -91,7 +95,7 @@ export function readPlan({ file, text }: PlanFile): PlanRead {
 }
 
 /** The plan that a file says; `planFault` may still find fault with it. */
-export function planOf({ waves, bake: bakeUs, tolerate, guard }: RolloutFile): Plan {
+export function planOf({ waves, bake: bakeUs, tolerate, budgets, guard }: RolloutFile): Plan {
   const written = waves?.map(longForm).map((wave) => ({
     machines: machinesOf(wave),
     bakeMs: wave.bake === undefined ? null : Math.ceil(toMs(wave.bake)),
@@ -99,7 +103,7 @@ export function planOf({ waves, bake: bakeUs, tolerate, guard }: RolloutFile): P
   return {
     waves: written ?? defaultPlan.waves,
     bakeMs: bakeUs === undefined ? 0 : Math.ceil(toMs(bakeUs)),
-    tolerate: toleranceOf(tolerate),
+    tolerate: { ...toleranceOf(tolerate), ...((budgets ?? tolerate === undefined) && { hasBudgets: true }) },
     ...(guard !== undefined && { guardMs: Math.ceil(toMs(guard)) }),
   };
 }
@@ -117,9 +121,10 @@ function machinesOf({ canaries, match, share }: LongWave): WaveMachines {
   return basisPoints < wholeShare ? { type: "share", basisPoints } : { type: "rest" };
 }
 
-function toleranceOf(tolerate: RolloutFile["tolerate"]): Tolerance {
+function toleranceOf(tolerate: RolloutFile["tolerate"] = 0): Tolerance {
   if (typeof tolerate === "number") return { unit: "machines", amount: tolerate };
-  return { unit: "basisPoints", amount: Math.round(tolerate.share * wholeShare) };
+  const amount = Math.round(tolerate.share * wholeShare);
+  return { unit: amount === 0 ? "machines" : "basisPoints", amount };
 }
 
 function shapeProblems({ value, problemAt }: YamlFile<RolloutFile>): Problem[] {

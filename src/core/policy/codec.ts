@@ -126,7 +126,7 @@ export function policyLevel({
   plan,
   signing,
 }: Pick<Policy, "crates" | "minLevel" | "plan" | "signing">): number {
-  const least = Math.max(minLevel, signing === undefined ? 1 : signedLevel, plan === undefined ? 1 : planLevel);
+  const least = Math.max(minLevel, signing === undefined ? 1 : signedLevel, plan === undefined ? 1 : planLevel(plan));
   return crates.reduce((highest, one) => Math.max(highest, crateLevel(one)), least);
 }
 

@@ -55,10 +55,10 @@ export function changesWithPlan(before: Policy | null, after: Policy): PolicyCha
   return [...allChanges(before, after), ...ofPlan.map((change) => (isDefault ? { ...change, isDefault } : change))];
 }
 
+/** The default plan of 0.2.0 was strict. */
 function hasDefaultPlan({ plan, sources }: Policy): boolean {
-  return (
-    plan !== undefined && planText(plan) === planText(defaultPlan) && !sources.some(({ path }) => path === planPath)
-  );
+  if (plan?.tolerate.amount !== 0 || sources.some(({ path }) => path === planPath)) return false;
+  return planText({ ...plan, tolerate: defaultPlan.tolerate }) === planText(defaultPlan);
 }
 
 export function policyDifference(before: Policy | null, after: Policy): PolicyDifference {

@@ -2,7 +2,7 @@
 import { sliceEnds, type Sliced } from "../kernel/slices.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { LineTable } from "./line-table.ts";
-import type { Plan, WaveMachines } from "./plan.ts";
+import { type Tolerance, type Plan, type WaveMachines } from "./plan.ts";
 
 export interface PlanFit {
   /** The check-in interval of the bolt. */
@@ -33,10 +33,21 @@ export function planText({ waves, bakeMs, tolerate, guardMs }: Plan): string {
       ...(wave.bakeMs === null ? [] : [`    bake: ${spanText(wave.bakeMs)}`]),
     ]),
     ...(bakeMs === 0 ? [] : [`bake: ${spanText(bakeMs)}`]),
-    `tolerate: ${tolerate.unit === "machines" ? tolerate.amount : percentText(tolerate.amount)}`,
+    ...Object.entries(writtenTolerance(tolerate)).map(([key, value]) => `${key}: ${value}`),
     ...(guardMs === undefined ? [] : [`guard: ${spanText(guardMs)}`]),
   ];
   return lines.map((line) => `${line}\n`).join("");
+}
+
+/** The keys of rollout.vgo that say this. */
+export function writtenTolerance({
+  unit,
+  amount,
+  hasBudgets,
+}: Tolerance): Readonly<Record<string, string | number | true>> {
+  const tolerate = unit === "machines" ? amount : percentText(amount);
+  if (hasBudgets === undefined) return { tolerate };
+  return amount === 0 ? {} : { tolerate, budgets: true };
 }
 
 function selectorText(machines: WaveMachines): string {

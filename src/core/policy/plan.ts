@@ -29,7 +29,21 @@ export interface Wave {
 export interface Tolerance {
   readonly unit: "machines" | "basisPoints";
   readonly amount: number;
+  /** A passing failure or silence uses up none of it, within `budgets`. Without this, the plan is "strict". */
+  readonly hasBudgets?: true;
 }
+
+/** How much everyday noise a rollout takes, if its plan has budgets. */
+export const budgets = {
+  /** One machine and this share of those that have the version may be in doubt without a pause, in basis points. */
+  shares: { failed: 200, silent: 50 },
+  /** A failure, or more silence than its budget, counts against the tolerance after so many check-in intervals. */
+  lastingCheckins: 2.5,
+  /** So does a machine that begins to fail for this time. */
+  spells: 3,
+  /** The machines of the first wave, and of one with fewer machines than this, are "early". */
+  smallWave: 10,
+} as const;
 
 export interface Plan {
   readonly waves: readonly Wave[];
@@ -40,8 +54,11 @@ export interface Plan {
   readonly guardMs?: number | undefined;
 }
 
-/** The level from which bolts read plans. Agents need none. */
-export const planLevel = 5;
+/** The level from which bolts read a plan. Agents need none. */
+export function planLevel({ tolerate }: Plan): number {
+  return tolerate.hasBudgets === true && tolerate.amount > 0 ? 6 : 5;
+}
+
 /** The file of the plan, below stacks/. */
 export const planPath = "rollout.vgo";
 /** 100%, in basis points. */
@@ -60,7 +77,7 @@ export const defaultPlan: Plan = {
     { machines: { type: "rest" }, bakeMs: null },
   ],
   bakeMs: 0,
-  tolerate: { unit: "machines", amount: 0 },
+  tolerate: { unit: "machines", amount: 0, hasBudgets: true },
 };
 
 /** Why a plan cannot work. `wave` is the index of the wave at fault; null if it is none of them. */
@@ -174,12 +191,27 @@ const machines: Codec<WaveMachines> = {
 
 const nonZero = (value: number): number | undefined => (value === 0 ? undefined : value);
 
+/**
+ * Budgets alone are written as zero basis points, which 0.2.0 reads as a strict plan. Budgets beside an amount have two
+ * further units, of level 6.
+ */
+const tolerance: Codec<Tolerance> = {
+  write: (to, { unit, amount, hasBudgets = false }) => {
+    to.byte(amount === 0 ? Number(hasBudgets) : units.indexOf(unit) + (hasBudgets ? units.length : 0)).varint(amount);
+  },
+  read: (from) => {
+    const code = from.byte();
+    const amount = from.varint();
+    const unit = [...units, ...(amount === 0 ? [] : units)][code];
+    if (unit === undefined) throw new Malformed("a tolerance of an unknown kind");
+    if (amount === 0 && unit === "basisPoints") return defaultPlan.tolerate;
+    return code < units.length ? { unit, amount } : { unit, amount, hasBudgets: true };
+  },
+};
+
 export const planCodec: Codec<Plan> = record<Plan>({
   waves: listOf(record<Wave>({ machines, bakeMs: nullable(number) }), planLimits.waves),
   bakeMs: number,
-  tolerate: record<Tolerance>({
-    unit: { write: (to, unit) => to.byte(units.indexOf(unit)), read: (from) => from.oneOf(units) },
-    amount: number,
-  }),
+  tolerate: tolerance,
   guardMs: { write: (to, ms) => to.varint(ms ?? 0), read: (from) => nonZero(from.varint()) },
 });

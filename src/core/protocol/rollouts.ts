@@ -90,6 +90,18 @@ export interface HaltReport {
 export const canaryStates = ["waiting", "baking", "healthy", "troubled", "excused", "unfit"] as const;
 export type CanaryState = (typeof canaryStates)[number];
 
+/** A pause needs no order: it ends by itself, or turns into a halt. */
+export interface RolloutPause {
+  /**
+   * `failed`, `silent`: more machines are in that doubt than the budget takes. `hurt`: machines that an earlier version
+   * has hurt are trying this one first.
+   */
+  readonly why: "failed" | "silent" | "hurt";
+  /** The number of those machines at all bolts, and the first ten of the answering bolt. */
+  readonly machines: number;
+  readonly hostnames: readonly Hostname[];
+}
+
 /** A rollout in a bolt's status, for checks and metrics. */
 export interface RolloutBrief {
   readonly version: number;
@@ -120,6 +132,8 @@ export interface RolloutBrief {
   readonly blockedOn?: readonly string[];
   /** The first machines that hold it since they check in, and their run does not end or is not reported; else left out. */
   readonly overdue?: readonly Hostname[];
+  /** Set while a running rollout gives no further machine the version; else left out. */
+  readonly pause?: RolloutPause;
 }
 
 export interface RolloutStatus extends RolloutBrief {
