@@ -3,6 +3,7 @@ about: >-
   Only the oldest kept version names one of the files, and the publish that displaces it names it again. The primary finds it
   at its standby, which must not delete it while it fetches the new policy.
 catches: files-go-before-the-newest-policy-is-here
+seed: 7
 bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {peers: {standby: b2, sync: one}}}}
 settle: 30s
 steps:
