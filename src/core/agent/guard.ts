@@ -6,20 +6,21 @@
  *   new --run--> applied --a bolt answers on a new connection--> proven --the rollout is over--> no guard
  *   new, applied, proven --no bolt answers for long--> undoing --run--> trying --a bolt answers--> refusing
  *                                                                         '--none does--> new, with a longer wait
- *                        --a `health` resource fails--> refusing --an operator pushes--> new
+ *                        --a `health` resource fails in the first run, or in two in a row--> refusing --a push--> new
  *   any --the version is withdrawn--> aborted --run--> no guard
  *
  * Silence counts only once the time is up and the agent has then asked every bolt that it knows, one after the other.
  * Its own bolt alone may be down, and the first answer of another would then blame the version.
  */
 import type { GuardTerms } from "../fleet-model/agent.ts";
-import { dependsOnText, runLimits, type AppliedRun } from "../fleet-model/run.ts";
+import { dependsOnText, runLimits, type AppliedRun, type ResourceOutcome } from "../fleet-model/run.ts";
 import { mark } from "../kernel/mark.ts";
 import { codedLine } from "../kernel/refusal.ts";
 import { toMs, type Micros } from "../kernel/time.ts";
 import { encodeCatalog } from "../policy/codec.ts";
 import { catalogFingerprint, type Catalog } from "../policy/live.ts";
 import type { GuardOrder, GuardPhase, HeldPolicy, SavedGuard } from "./machine.ts";
+import { guardLimits } from "../policy/plan.ts";
 
 /** The most time for contact to return once a version is taken back. */
 const trialMsMax = 60_000;
@@ -121,7 +122,7 @@ export class Guard {
     const { phase, unheardMs, trials } = this.saved;
     if (phase === "trying" || (phase === "undoing" && isUndoing)) {
       mark("a machine took back the version that had cut it off");
-      this.#refuse(held, "it reached no bolt while it had that version");
+      this.#refuse(held, "it reached no bolt until it had done so");
     } else if (phase === "undoing") this.#enter("new");
     else if (phase === "applied" && this.#isConnectionNew) this.#enter("proven", { trials: 0 });
     else if (unheardMs > 0 || trials > 0) this.#enter(phase, { trials: 0 });
@@ -165,8 +166,14 @@ export class Guard {
     return watchedPhases.has(phase) ? waitMs - unheardMs : Infinity;
   }
 
-  /** A run of the target has ended. Returns it with a word on what the guard did by it. */
-  onApplied(held: HeldPolicy, run: AppliedRun): AppliedRun {
+  /** The bolt names a longer wait once the machine has completed its bake. One that lacks the rollout knows no better. */
+  onTerms({ silenceMs, base }: GuardTerms): void {
+    const isGuess = base === "" && silenceMs === guardLimits.usualMs;
+    if (!isGuess && silenceMs !== this.saved.silenceMs) this.saved = { ...this.saved, silenceMs };
+  }
+
+  /** A run of the target has ended, after the run `previous`. Returns it with a word on what the guard did by it. */
+  onApplied(held: HeldPolicy, run: AppliedRun, previous: AppliedRun | null): AppliedRun {
     const { phase, sickBefore, trials } = this.saved;
     if (phase === "undoing") {
       this.#enter("trying");
@@ -174,8 +181,10 @@ export class Guard {
       return withRemark(run, `version ${held.version} is taken back on trial, since no bolt answers`);
     }
     if (!watchedPhases.has(phase)) return run;
-    const sick = sickIn(run).find(({ id }) => !sickBefore.includes(id));
-    if (sick !== undefined) {
+    const isNew = ({ id }: ResourceOutcome): boolean => !sickBefore.includes(id);
+    const sick = sickIn(run).find(isNew);
+    // After a good first run, one failure is more likely the restart of something that the machine depends on.
+    if (sick !== undefined && (phase === "new" || (previous !== null && sickIn(previous).some(isNew)))) {
       mark("a machine took back the version that had made it unhealthy");
       this.#refuse(held, `its resource "${sick.id}" failed (${sick.detail.split("\n")[0]})`);
     } else if (phase === "new" || run.counts.changed > 0) {
@@ -187,13 +196,14 @@ export class Guard {
     return withRemark(run, `version ${held.version} is taken again, since no bolt answered without it either`);
   }
 
-  /** An operator wants the refused version tried again. */
+  /** An operator or the bolt wants the refused version tried again. */
   retry(): void {
     this.#enter("new", { trials: 0 });
   }
 
   #refuse({ version }: HeldPolicy, why: string): void {
-    const next = "publish a fix, or run `vigocli rollout abort`. To retry this version, use vigocli force-push";
+    const next =
+      "publish a fix, or run `vigocli rollout abort`. To retry this version, use vigocli rollout resume or vigocli force-push";
     const cause = `This machine reverted version ${version}, because ${why.slice(0, runLimits.errorBytes / 4)}`;
     this.#enter("refusing", { why: codedLine("POLICY_TAKEN_BACK", `${cause}. Next: ${next}`) });
   }

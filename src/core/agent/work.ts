@@ -14,7 +14,7 @@ import { codedLine } from "../kernel/refusal.ts";
 import { extended } from "../kernel/collections.ts";
 import { after, micros, ofMs, toMs, type Micros } from "../kernel/time.ts";
 import { Malformed } from "../kernel/bytes.ts";
-import { withFailure, type AppliedRun, type Run, type RunTrigger } from "../fleet-model/run.ts";
+import { refusalId, withFailure, type AppliedRun, type Run, type RunTrigger } from "../fleet-model/run.ts";
 import type { RowId } from "../kernel/id.ts";
 import { decodeCatalog } from "../policy/codec.ts";
 import { signedPause } from "../policy/signing.ts";
@@ -184,15 +184,16 @@ export class Work {
   }
 
   /**
-   * Ends the guard once the rollout is over, and has a refused version tried again for an operator who can know of the
-   * refusal. Returns whether it did either. A frozen or held machine would not have heard of an abort, and tries nothing.
+   * Ends the guard once the rollout is over, and has a refused version tried again after a push that can know of the
+   * refusal. Returns whether the guard has changed. A frozen or held machine would not have heard of an abort, and tries nothing.
    */
   #guardSameCatalog(guard: Guard, reply: Served): boolean {
     const isPushed = reply.push > 0 && !this.hasHold && (reply.pauses?.pauses.length ?? 0) === 0;
+    const { saved } = guard;
+    if (reply.guard !== undefined) guard.onTerms(reply.guard);
     if (guard.saved.phase === "proven" && reply.guard === undefined) this.#guard = null;
     else if (guard.refusal() !== null && isPushed && this.#last?.refusedPolicy !== undefined) guard.retry();
-    else return false;
-    return true;
+    return this.#guard?.saved !== saved;
   }
 
   /** Authors have vouched for nothing that was kept before they were on. */
@@ -394,7 +395,7 @@ export class Work {
     if (held === null || guard.target(held).catalog?.fingerprint !== run.fingerprint) return run;
     if (this.#isUndoing !== (guard.order(held).type === "undo")) return run;
     if (guard.saved.phase === "aborted") this.#guard = null;
-    return guard.onApplied(held, run);
+    return guard.onApplied(held, run, this.#queue.at(-1) ?? this.#last);
   }
 
   /** The next run to report. */
@@ -448,7 +449,7 @@ function refusalOf(version: number, held: number, reason: string): RefusedPolicy
 }
 
 function withRefusal(applied: AppliedRun, { why, version }: RefusedPolicy): AppliedRun {
-  return { ...withFailure(applied, "policy", why), refusedPolicy: version };
+  return { ...withFailure(applied, refusalId, why), refusedPolicy: version };
 }
 
 /** A run is reported if it is the first, if it or the run before changed something, or if its result differs. */

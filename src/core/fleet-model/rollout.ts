@@ -86,6 +86,10 @@ export interface OwnMachines {
   all(): EnvoyId[];
   /** Whether an operator has taken it out of the fleet here. */
   isRemoved(envoy: EnvoyId): boolean;
+  /** False for one that has come from another bolt. */
+  hasEnrolledHere(envoy: EnvoyId): boolean;
+  /** The ids of the resources that failed in its last run; null if none did, or this bolt does not know them all. */
+  failedResources(envoy: EnvoyId): readonly string[] | null;
 }
 
 /** What a machine gets at a check-in during a rollout. */

@@ -18,6 +18,9 @@ export interface ResourceOutcome {
 /** How the detail begins of a resource that was skipped because one that it depends on failed or was skipped. */
 export const dependsOnText = "depends on";
 
+/** The id of the failure by which a run says that its agent refuses a version. */
+export const refusalId = "policy";
+
 export interface RunCounts {
   readonly ok: number;
   readonly changed: number;

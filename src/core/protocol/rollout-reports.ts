@@ -30,7 +30,7 @@ export interface ReportedWave extends WaveCounts {
 export interface Progress {
   /** The POLICY row of the candidate. Its number would not do: concurrent publishes share one. */
   readonly of: RowId;
-  /** How many waves have passed at this bolt. It falls only while a machine that was tolerated bakes again. */
+  /** How many waves have passed at this bolt. It falls only while a machine that was tolerated, or has reverted, bakes again. */
   readonly passed: number;
   /** The bolts that it takes for gone, by `shortKey`. */
   readonly gone: readonly string[];
@@ -51,7 +51,10 @@ export interface Progress {
   readonly overdue: readonly Hostname[];
   /** Machines that it answers for, and that have left it. */
   readonly asked: readonly EnvoyId[];
-  /** Machines that other bolts ask for and that it serves, by `shortKey`: those that still bake, and the others. */
+  /**
+   * Machines that other bolts ask for and that it serves, by `shortKey`: those that still bake, and the others. One that
+   * bakes and that nobody asks for was hurt by an earlier version, and goes first; 0.2.0 ignores it.
+   */
   readonly baking: readonly string[];
   readonly judged: readonly string[];
 }

@@ -53,10 +53,10 @@ export interface WaveCounts {
   readonly applied: number;
   /** Those that were heard healthy after the bake. */
   readonly healthy: number;
-  /** Those with any trouble but silence. */
+  /** Those with any trouble but silence, and the silent ones. Both include those that are only in doubt. */
   readonly failed: number;
   readonly silent: number;
-  /** Those that nobody waits for: offline before they were given it, or failing before. */
+  /** Those that nobody waits for: offline before they were given it, or failing before in unknown resources. */
   readonly off: number;
   readonly failingBefore: number;
   /** Those that are held, or frozen without it; left out without any. */

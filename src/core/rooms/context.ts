@@ -294,6 +294,8 @@ export type Fact =
   /** A watched machine has checked in while there is no rollout. `shown` and `given` are fingerprints. */
   | { readonly type: "heard"; readonly envoy: EnvoyId; readonly shown: string; readonly given: string }
   | { readonly type: "recorded"; readonly checkIns: readonly WaitingCheckIn[] }
+  /** These machines refuse the candidate of a rollout, and are to try it again. */
+  | { readonly type: "retry"; readonly envoys: readonly EnvoyId[] }
   /** A run is on disk during a rollout. `before` is the health that the machine had without it. */
   | { readonly type: "reported"; readonly envoy: EnvoyId; readonly run: Run; readonly before: Health }
   /** A request for a ROLLOUT row; `acted` follows. `call` is null when no operator waits for it. */

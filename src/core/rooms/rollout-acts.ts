@@ -14,8 +14,8 @@ export type RecordedHalt = RecordedAct & { readonly act: Halt };
 export interface Orders {
   /** The halts that stand, oldest first, each without the machines for which it has lapsed. */
   readonly halts: readonly RecordedHalt[];
-  /** The machines of the halts that were resumed. */
-  readonly excused: ReadonlySet<EnvoyId>;
+  /** The machines of the halts that were resumed, each with the number of those halts. */
+  readonly excused: ReadonlyMap<EnvoyId, number>;
   readonly excusedNames: ReadonlySet<Hostname>;
   /** The same by `shortKey`, as reports name them. */
   readonly excusedKeys: ReadonlySet<string>;
@@ -47,7 +47,7 @@ export function ordersOf(version: Version, world: World): Orders {
   const acts = actsOf(version, world);
   const all = new Map(acts.filter((one): one is RecordedHalt => one.act.type === "halt").map((one) => [one.id, one]));
   const standing = new Map(all);
-  const resumed: Halt[] = [];
+  const resumed = new Set<Halt>();
   const skipped = new Set<BoltId>();
   let hasFinish = false;
   for (const { author, act } of acts) {
@@ -59,15 +59,17 @@ export function ordersOf(version: Version, world: World): Orders {
     for (const id of act.type === "resume" ? act.halts.filter(mayEnd) : []) {
       standing.delete(id);
       const halt = all.get(id);
-      if (halt !== undefined) resumed.push(halt.act);
+      if (halt !== undefined) resumed.add(halt.act);
     }
   }
   if (hasFinish && standing.size > 0) mark("a finish of a rollout met a halt");
-  const machines = resumed.flatMap((halt) => halt.machines);
+  const machines = [...resumed].flatMap((halt) => halt.machines);
+  const excused = new Map<EnvoyId, number>();
+  for (const { envoy } of machines) excused.set(envoy, (excused.get(envoy) ?? 0) + 1);
   return {
     halts: [...standing.values()],
     // WV-110: a resume excuses the machines of the halts that it names.
-    excused: new Set(machines.map(({ envoy }) => envoy)),
+    excused,
     excusedNames: new Set(machines.map(({ hostname }) => hostname)),
     excusedKeys: new Set(machines.map(({ envoy }) => shortKey(envoy))),
     skipped,

@@ -88,7 +88,7 @@ import { continueFetches, fetchLeft, followArrival, onFetchEnded, want } from ".
 import { countEnvoys, storeHour } from "./runs/hours.ts";
 import { savedRuns } from "./runs/runs-state.ts";
 import { runsView } from "./runs/runs-view.ts";
-import { untraced } from "./runs/series.ts";
+import { failedResources, untraced } from "./runs/series.ts";
 import type { RunsView } from "../../protocol/runs.ts";
 import { SharedHostnames } from "./records/shared-hostnames.ts";
 
@@ -150,6 +150,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       get: (envoy) => this.#room.served.get(envoy),
       all: () => [...ledger.heldEnvoys()],
       isRemoved: (envoy) => ledger.get(envoy)?.record.state.type === "removed",
+      hasEnrolledHere: (envoy) => (ledger.get(envoy)?.record.token ?? null) !== null,
+      failedResources: (envoy) => failedResources(this.#room, envoy),
     };
     this.duplicates = new Duplicates(this.#room);
   }
@@ -332,6 +334,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         "primary-away": () => fetchLeft(room, ctx),
         "served-elsewhere": (fact) => onServedElsewhere(room, fact, ctx),
         recorded: ({ checkIns }) => serveRecorded(room, checkIns, ctx),
+        retry: ({ envoys }) => pushes.pushForRetry(room, envoys, ctx),
         "rolled-back": ({ before }) => this.#rollbackPush.begin(room, before, ctx.world.now),
         linked: ({ bolt }) => {
           room.pair.asking.delete(bolt);

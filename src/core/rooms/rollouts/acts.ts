@@ -48,13 +48,21 @@ export function silencedIn({ room, orders }: Scene): ReadonlySet<EnvoyId> {
   ));
 }
 
-/** Writes the next act that this bolt owes, if any. `troubled` are its machines with a trouble that is not excused. */
-export function actIfDue(scene: Scene, troubled: readonly Watch[], ctx: RolloutsContext): void {
+/**
+ * Writes the next act that this bolt owes, if any. `troubled` are its machines with a trouble that is not excused, and
+ * `relieved` those whose silence no longer counts.
+ */
+export function actIfDue(
+  scene: Scene,
+  troubled: readonly Watch[],
+  relieved: readonly Watch[],
+  ctx: RolloutsContext,
+): void {
   const { state, machines } = scene.room;
   for (const envoy of state.recovered)
     if (!silencedIn(scene).has(envoy) || machines.get(envoy)?.isOffline !== false) state.recovered.delete(envoy);
   if (state.isActing || whyNoWrites(scene.world) !== null) return;
-  const act = haltForRestore(scene, ctx) ?? haltFor(scene, troubled) ?? lapseOf(scene) ?? finishOf(scene);
+  const act = haltForRestore(scene, ctx) ?? haltFor(scene, troubled) ?? lapseOf(scene, relieved) ?? finishOf(scene);
   if (act === null) return;
   state.isActing = true;
   state.actedAt = scene.world.now;
@@ -92,7 +100,8 @@ function haltFor(scene: Scene, troubled: readonly Watch[]): Act | null {
   const alike = unnamed.filter(({ wave, trouble }) => wave === first.wave && trouble === first.trouble);
   const machines = firstThatFit(alike);
   if (halts.length > 0 && machines.length === alike.length && !hasRested(scene)) return null;
-  return { type: "halt", why: first.trouble, wave: first.wave ?? 0, machines, detail: first.detail };
+  const detail = first.trouble === "silent" ? "" : first.detail;
+  return { type: "halt", why: first.trouble, wave: first.wave ?? 0, machines, detail };
 }
 
 function firstThatFit(watches: readonly Watch[]): readonly HaltedMachine[] {
@@ -106,10 +115,11 @@ function firstThatFit(watches: readonly Watch[]): readonly HaltedMachine[] {
   return machines;
 }
 
-/** WV-116: a halt for silence ends when its machines are heard healthy, at whichever bolt. */
-function lapseOf(scene: Scene): Act | null {
+/** WV-116: a halt for silence ends when its machines are heard healthy, at whichever bolt, or no longer count. */
+function lapseOf(scene: Scene, relieved: readonly Watch[]): Act | null {
+  const ended = new Set([...scene.room.state.recovered, ...relieved.map(({ envoy }) => envoy)]);
   for (const { id, act } of scene.orders.halts) {
-    const envoys = act.machines.map(({ envoy }) => envoy).filter((envoy) => scene.room.state.recovered.has(envoy));
+    const envoys = act.machines.map(({ envoy }) => envoy).filter((envoy) => ended.has(envoy));
     if (act.why !== "silent" || envoys.length === 0) continue;
     mark("a machine of a halt for silence was heard healthy");
     if (envoys.length === act.machines.length || hasRested(scene)) return { type: "lapse", halt: id, envoys };

@@ -8,7 +8,15 @@ import type { EnvoyId } from "../../kernel/id.ts";
 import type { Draft, Write } from "../../protocol/durable.ts";
 import { encodeReport } from "../../protocol/rollout-reports.ts";
 import type { WaitingCheckIn } from "../context.ts";
-import type { RolloutsContext, RolloutsState, SavedProgress, SavedWatch, Watch } from "./state.ts";
+import {
+  noDoubts,
+  type Past,
+  type RolloutsContext,
+  type RolloutsState,
+  type SavedProgress,
+  type SavedWatch,
+  type Watch,
+} from "./state.ts";
 
 const progressSetting = "rollout";
 const actsSetting = "rollout-acts";
@@ -36,6 +44,8 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
     parked: [],
     own: null,
     unsigned: null,
+    ownDoubts: noDoubts,
+    tooSilentSince: null,
     reports: new Map(),
     told: null,
     askedAt: null,
@@ -57,32 +67,58 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
 }
 
 /** Times are not stored, because no clock can be trusted across a restart: a bake that had not ended begins anew. */
-function watchOf(
-  { envoy, hostname, given, shown, before, isHealthy, trouble = null, harmedBy, isPassedOver }: SavedWatch,
-  page: number,
-  isSaved: boolean,
-): Watch {
+function watchOf(saved: SavedWatch, page: number, isSaved: boolean): Watch {
+  const {
+    isHealthy,
+    trouble = null,
+    past = isHealthy ? { hasReached: true, hasRunWell: true, hasBaked: true } : {},
+  } = saved;
+  return { ...savedPart(saved), ...unstored, trouble, past, page, isSaved, wave: null, missedSince: null };
+}
+
+const unstored = {
+  givenAt: null,
+  failingSince: null,
+  silentSince: null,
+  isRetryPushed: false,
+  appliedAt: null,
+  bakedAt: null,
+  awaitedSince: null,
+  restarts: 0,
+  detail: "",
+  pushedAt: null,
+} as const;
+
+function savedPart(watch: SavedWatch): SavedWatch {
+  const { envoy, hostname, given, shown, before, baseline, isHealthy } = watch;
+  const { harmedBy, hurtBy, resumesUsed, isNewcomer, isPassedOver } = watch;
   return {
     envoy,
     hostname,
     given,
     shown,
     before,
+    baseline,
     isHealthy,
-    page,
-    isSaved,
-    wave: null,
-    appliedAt: null,
-    bakedAt: null,
-    awaitedSince: null,
-    restarts: 0,
-    trouble,
-    ...(harmedBy !== undefined && { harmedBy }),
-    ...(isPassedOver && { isPassedOver }),
-    detail: "",
-    pushedAt: null,
-    missedSince: null,
+    harmedBy,
+    hurtBy,
+    resumesUsed,
+    isNewcomer,
+    isPassedOver,
   };
+}
+
+/** The machine is given another catalog, of which nothing is known yet. */
+export function beginAnew(watch: Watch, given: string): void {
+  Object.assign(watch, unstored, { given, isSaved: false, isHealthy: false, trouble: null, past: {} });
+}
+
+/** Adds to the past of a machine. Its page is written only if that is news. */
+export function remember(state: RolloutsState, watch: Watch, news: Past): void {
+  const names = Object.keys(news) as (keyof Past)[];
+  if (names.every((name) => (watch.past[name] ?? false) === news[name])) return;
+  watch.past = { ...watch.past, ...news };
+  touch(state, watch);
 }
 
 export function addWatch(state: RolloutsState, saved: SavedWatch): Watch {
@@ -149,16 +185,10 @@ function release(checkIns: readonly WaitingCheckIn[], ctx: RolloutsContext): voi
 function pageText({ watches }: RolloutsState, envoys: readonly EnvoyId[] | undefined): string {
   const saved = envoys
     ?.flatMap((envoy) => watches.get(envoy) ?? [])
-    .map(({ envoy, hostname, given, shown, before, isHealthy, trouble, harmedBy, isPassedOver }) => ({
-      envoy,
-      hostname,
-      given,
-      shown,
-      before,
-      isHealthy,
-      ...(trouble !== null && trouble !== "silent" && { trouble }),
-      harmedBy,
-      isPassedOver,
+    .map((watch) => ({
+      ...savedPart(watch),
+      past: watch.past,
+      ...(watch.trouble !== null && watch.trouble !== "silent" && { trouble: watch.trouble }),
     }));
   return saved === undefined ? "" : JSON.stringify(saved);
 }

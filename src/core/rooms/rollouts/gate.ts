@@ -5,14 +5,15 @@
 import type { BoltId } from "../../kernel/id.ts";
 import { mark } from "../../kernel/mark.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
-import { toleratedIn } from "../../policy/plan.ts";
+import { budgets, toleratedIn, wholeShare } from "../../policy/plan.ts";
 import type { Progress } from "../../protocol/rollout-reports.ts";
 import { shortKey } from "../../roster/rollout-rows.ts";
 import { isLost } from "../../roster/view.ts";
 import { lastDeparted } from "../gone-bolts.ts";
 import type { Scene } from "./rollout.ts";
+import { doubts, type Doubt } from "./state.ts";
 
-/** The number of waves that are open. It is 0 during a halt, and above the number of all waves once they have passed. */
+/** The number of waves that are open. It is 0 during a halt or a pause, and above the number of all waves once they have passed. */
 export function openWaves(scene: Scene): number {
   const { restore } = scene.world;
   // BK-103: a machine that the candidate has cut off since the backup would pass for switched off.
@@ -22,7 +23,9 @@ export function openWaves(scene: Scene): number {
 
 function countOpen(scene: Scene): number {
   if (scene.orders.halts.length > 0 || wavesOverTolerance(scene).length > 0) return 0;
-  return passedWaves(scene) + 1;
+  if (overBudget(scene) === undefined) return passedWaves(scene) + 1;
+  mark("a rollout paused for machines in doubt");
+  return 0;
 }
 
 /** The number of waves that have passed at all bolts. */
@@ -170,6 +173,41 @@ function troubledIn({ orders }: Scene, reports: readonly Progress[], wave: numbe
 
 export function toleranceOf({ rollout: { plan, version } }: Scene, wave: number): number {
   return toleratedIn(plan, wave, version.stage.sizes[wave] ?? 0);
+}
+
+/** The doubt in which more machines are than its budget takes (WV-121). */
+export function overBudget(scene: Scene): Doubt | undefined {
+  if (!scene.rollout.hasBudgets) return undefined;
+  return doubts.find((doubt) => inDoubt(scene, doubt) > budgetFor(scene, doubt));
+}
+
+export function budgetFor(scene: Scene, doubt: Doubt): number {
+  return 1 + Math.floor((sumAt(scene, heededBolts(scene), "given") * budgets.shares[doubt]) / wholeShare);
+}
+
+/**
+ * The machines in this doubt at all bolts. A report counts them together with troubled and excused ones, and does not say
+ * of which kind those are. So all are taken off, and the sum may be too low; each bolt knows its own machines exactly.
+ */
+export function inDoubt(scene: Scene, doubt: Doubt): number {
+  const elsewhere = countedElsewhere(scene, doubt) - sumAt(scene, otherBolts(scene), "troubled");
+  return scene.room.state.ownDoubts[doubt].length + Math.max(0, elsewhere);
+}
+
+/** The failed or silent machines of other bolts, less as many as resumes have named there. */
+export function countedElsewhere(scene: Scene, doubt: Doubt): number {
+  const resumed = scene.orders.excused.size - scene.room.state.ownDoubts.resumed;
+  return Math.max(0, sumAt(scene, otherBolts(scene), doubt) - resumed);
+}
+
+function otherBolts(scene: Scene): readonly BoltId[] {
+  return heededBolts(scene).filter((bolt) => bolt !== scene.world.self);
+}
+
+function sumAt(scene: Scene, bolts: readonly BoltId[], count: Doubt | "given" | "troubled"): number {
+  let sum = 0;
+  for (const { waves } of progressOfAll(scene, bolts)) for (const wave of waves) sum += wave[count];
+  return sum;
 }
 
 /** The wave with which this bolt gives the candidate to a machine of the wave `wave`. */

@@ -3,8 +3,8 @@
  *
  *   given --its run is reported--> baking --heard healthy twice after the bake--> healthy
  *   baking, healthy --a run had to start a service--> baking from the start --another had to--> restarting
- *   any --a run fails--> failed        any --it refuses the version--> taken back
- *   any --offline--> silent --heard--> baking, for two more check-ins
+ *   any --it fails, refuses the version or goes offline--> in doubt, or troubled (doubt.ts)
+ *   silent --heard--> baking, for two more check-ins
  */
 import { servedRelease } from "../../authors/served-release.ts";
 import type { CheckInDetails, Machine, Offer } from "../../fleet-model/rollout.ts";
@@ -12,35 +12,27 @@ import { healthAfter, isFailing, statusOfRun, type Health, type Run } from "../.
 import type { EnvoyId } from "../../kernel/id.ts";
 import { mark } from "../../kernel/mark.ts";
 import { signedPause } from "../../policy/signing.ts";
-import { secondUs } from "../../kernel/time.ts";
-import type { Trouble } from "../../roster/rollout-rows.ts";
+import { secondUs, toMs } from "../../kernel/time.ts";
+import { failedIn } from "../../fleet-model/run-series.ts";
 import { whyNoWrites } from "../storage.ts";
-import { addWatch, touch } from "./disk.ts";
+import { addWatch, beginAnew, dropWatch, remember, touch } from "./disk.ts";
+import { endSilence, onFailing, onRefusing, onRunningWell, onSilent, setTrouble } from "./doubt.ts";
 import { wavesOverTolerance } from "./gate.ts";
-import { conditionBy, hasLastRun } from "./offer.ts";
-import type { Rollout, Scene } from "./rollout.ts";
+import { conditionBy, hasLastRun, hasRunBase } from "./offer.ts";
+import { judgeRefusing } from "./retries.ts";
+import type { Scene } from "./rollout.ts";
 import type { Watch } from "./state.ts";
+import { areOldFailures, baselineFrom, failsAnew, isBaking, waveOfWatch } from "./watch.ts";
 
 /** So many later runs that have to start a service are a trouble. One alone may follow a reboot. */
 const restartsMax = 2;
 /** Within so many check-in intervals, a machine has sent the reports that it owes, or is offline. */
 const doubtedCheckins = 3;
-/** The characters of a failure that a halt quotes. */
-const detailMax = 600;
+/** A machine is out of doubt after so many check-in intervals without a failure: the shortest bake, and its proof. */
+const recoveryCheckins = 3.5;
 
 /** A machine is overdue after so many check-in intervals, and no sooner than a run with packages may take. */
 const overdueAfter = { checkins: 4, leastUs: 300 * secondUs } as const;
-
-/** The wave in which a watched machine is judged: by its catalog, whichever unfinished version brought it (WV-107). */
-export function waveOfWatch(rollout: Rollout, { hostname, given, shown }: Watch): number | null {
-  const wanted = rollout.wanted(hostname);
-  return rollout.changes(hostname) && (given === wanted || shown === wanted) ? rollout.waveOf(hostname) : null;
-}
-
-/** Whether a watched machine keeps its wave from passing. A troubled one is counted against the tolerance instead. */
-export function isBaking(watch: Watch, { orders }: Scene): boolean {
-  return !watch.isHealthy && watch.trouble === null && watch.before !== "failing" && !orders.excused.has(watch.envoy);
-}
 
 /** Whether a watched machine is judged, and has no trouble or one that the plan tolerates. */
 export function letsWavePass(watch: Watch, scene: Scene): boolean {
@@ -70,26 +62,46 @@ export function onCheckIn(scene: Scene, machine: Machine, details: CheckInDetail
   const isSame =
     watch.given === given && watch.shown === shown && watch.before === before && watch.hostname === hostname;
   if (!isSame) touch(room.state, watch);
+  const isNew = known?.given !== given || known.before !== before;
+  if (before !== "failing") watch.baseline = undefined;
+  else if (isNew && details.isTakenBack === undefined && hasRunBase(scene, machine, details))
+    watch.baseline = baselineFrom(room.machines.failedResources(envoy), machine.health);
   if (watch.given !== given) beginAnew(watch, given);
+  if (given !== shown) watch.givenAt = scene.world.now;
   watch.hostname = hostname;
   watch.shown = shown;
   watch.before = before;
   watch.wave = waveOfWatch(rollout, watch);
   watch.missedSince = null;
-  if (watch.trouble === "silent") {
-    // It may be heard only because somebody has undone the version under the hold.
-    if (isHeld(scene, envoy, details)) blame(scene, watch, shown);
-    else watch.trouble = null;
-  }
+  // It may be heard only because somebody has undone the version under the hold.
+  if (watch.trouble === "silent" && isHeld(scene, envoy, details)) blame(scene, watch, shown);
+  else endSilence(watch);
   if (watch.wave === null) return null;
   judgeByRecord(scene, watch, machine);
-  // Its report may have gone to another bolt, or have named an earlier candidate with the same catalog.
-  if (details.isTakenBack && shown === rollout.wanted(hostname)) setTrouble(scene, watch, "taken-back");
-  const isWell =
-    shown === rollout.wanted(hostname) && hasLastRun(machine, details) && !isFailing(machine.health.status);
-  if (isWell && watch.trouble === null && !mayOweReport(scene, watch, machine, details))
-    onHeardWell(scene, watch, watch.wave);
+  if (shown === rollout.wanted(hostname)) judgeByCheckIn(scene, watch, machine, details);
   return watch;
+}
+
+/** Judges a machine that shows the catalog of the candidate. */
+function judgeByCheckIn(scene: Scene, watch: Watch, machine: Machine, details: CheckInDetails): void {
+  if (details.isTakenBack) {
+    // Its report may have gone to another bolt, or have named an earlier candidate with the same catalog. But runs that
+    // are on their way have to come first: one from before the revert would pass for the retry.
+    if (details.owesReport === undefined || !scene.rollout.hasBudgets) onRefusing(scene, watch);
+    return;
+  }
+  if (!hasLastRun(machine, details) || mayOweReport(scene, watch, machine, details)) return;
+  endRefusal(scene, watch);
+  remember(scene.room.state, watch, { hasReached: true });
+  if (watch.trouble === null && !failsAnew(machine, watch, scene)) onHeardWell(scene, watch, watch.wave ?? 0);
+}
+
+/** The machine runs the candidate again, which has used up its retry. */
+function endRefusal({ room, world }: Scene, watch: Watch): void {
+  if (watch.past.isRefusing !== true) return;
+  remember(room.state, watch, { isRefusing: false, isFailing: false, retry: "spent" });
+  watch.appliedAt = world.now;
+  watch.failingSince = null;
 }
 
 /**
@@ -107,9 +119,24 @@ export function isHeld({ world }: Scene, envoy: EnvoyId, { holds }: CheckInDetai
   return holds !== undefined || world.pauses().isHeld(envoy);
 }
 
+/** Takes a watch over from the candidate before. What still holds of a failure is found again, but it may have passed. */
+export function carryOver(scene: Scene, watch: Watch): void {
+  const { room, world } = scene;
+  if (room.machines.isRemoved(watch.envoy)) return dropWatch(room.state, watch);
+  if (watch.trouble !== null || watch.resumesUsed !== undefined || watch.isNewcomer) touch(room.state, watch);
+  Object.assign(watch, { resumesUsed: undefined, isNewcomer: undefined });
+  if (watch.trouble === null || watch.trouble === "restarting") return;
+  // The silence of a machine that has another catalog halts nothing, and counts if it is next heard under a hold.
+  if (watch.trouble === "silent" && watch.wave === null) return;
+  // A held machine makes no run that would show its trouble again.
+  if (world.pauses().isHeld(watch.envoy) && !hasRecovered(watch, scene)) return;
+  watch.trouble = null;
+}
+
 /** Whether a machine that has failed has since run the same catalog well. A run says nothing about silence. */
-export function hasRecovered({ trouble, given }: Watch, machine: Machine | undefined): boolean {
-  return trouble !== "silent" && machine?.health.fingerprint === given && !isFailing(machine.health.status);
+function hasRecovered(watch: Watch, scene: Scene): boolean {
+  const machine = scene.room.machines.get(watch.envoy);
+  return watch.trouble !== "silent" && machine?.health.fingerprint === watch.given && !failsAnew(machine, watch, scene);
 }
 
 function blame({ room }: Scene, watch: Watch, fingerprint: string): void {
@@ -117,19 +144,17 @@ function blame({ room }: Scene, watch: Watch, fingerprint: string): void {
   watch.harmedBy = fingerprint;
 }
 
-export function beginAnew(watch: Watch, given: string): void {
-  Object.assign(watch, { given, isSaved: false, isHealthy: false, appliedAt: null, bakedAt: null });
-  Object.assign(watch, { awaitedSince: null, restarts: 0, trouble: null, detail: "", pushedAt: null });
-}
-
 function onHeardWell(scene: Scene, watch: Watch, wave: number): void {
   const { room, rollout, world } = scene;
-  if (watch.isHealthy || watch.appliedAt === null || world.now < watch.appliedAt + rollout.bakeUs(wave, world)) return;
+  if (watch.isHealthy || watch.appliedAt === null) return;
+  // If doubt lasted as long as a bake of hours, everyday noise would always be over its budget.
+  if (world.now - watch.appliedAt >= recoveryCheckins * world.config.checkinUs)
+    remember(room.state, watch, { isInDoubt: false });
+  if (world.now < watch.appliedAt + rollout.bakeUs(wave, world)) return;
   watch.bakedAt ??= world.now;
   if (world.now < healthyFrom(scene, watch, wave)) return;
-  watch.isHealthy = true;
-  delete watch.harmedBy;
-  delete watch.isPassedOver;
+  Object.assign(watch, { isHealthy: true, harmedBy: undefined, hurtBy: undefined, isPassedOver: undefined });
+  remember(room.state, watch, { hasBaked: true });
   touch(room.state, watch);
 }
 
@@ -148,55 +173,54 @@ export function healthyFrom({ rollout, world }: Scene, { appliedAt, bakedAt }: W
 }
 
 /** Judges by what the bolt has on record, which also holds after its restart and for a catalog of an earlier candidate. */
-export function judgeByRecord(scene: Scene, watch: Watch, { health, isOffline }: Machine): void {
-  const hasRun = health.fingerprint === scene.rollout.wanted(watch.hostname);
+export function judgeByRecord(scene: Scene, watch: Watch, machine: Machine): void {
+  const hasRun = machine.health.fingerprint === scene.rollout.wanted(watch.hostname);
   if (hasRun) watch.appliedAt ??= scene.world.now;
   // A bolt that cannot write refuses runs, so it proves nothing that none was reported.
   if (whyNoWrites(scene.world) !== null) watch.bakedAt = null;
-  if (hasRun && isFailing(health.status)) setTrouble(scene, watch, "failed");
-  else if (isOffline) setTrouble(scene, watch, "silent");
-}
-
-/** A machine that was failing before has no troubles: it cannot speak against the version. */
-export function setTrouble({ room }: Scene, watch: Watch, trouble: Trouble, detail = ""): void {
-  if (watch.isHealthy) touch(room.state, watch);
-  watch.isHealthy = false;
-  watch.bakedAt = null;
-  if (watch.before === "failing" || (watch.trouble !== null && watch.trouble !== "silent")) return;
-  watch.trouble = trouble;
-  watch.detail = quotable(detail);
-  if (trouble !== "silent") touch(room.state, watch);
-}
-
-/** A text as a halt has room for it. A long one loses its middle, since the cause of a failure tends to come last. */
-export function quotable(text: string): string {
-  const characters = Array.from(text);
-  if (characters.length <= detailMax) return text;
-  return `${characters.slice(0, detailMax / 3).join("")} ... ${characters.slice((-2 * detailMax) / 3).join("")}`;
+  if (watch.past.isRefusing === true) judgeRefusing(scene, watch, machine);
+  else if (hasRun && failsAnew(machine, watch, scene)) onFailing(scene, watch);
+  else if (hasRun && !watch.isHealthy) onRunningWell(scene, watch);
+  if (machine.isOffline) onSilent(scene, watch);
 }
 
 /** Judges a run. `before` is the machine's health without it. */
 export function onRun(scene: Scene, envoy: EnvoyId, run: Run, before: Health): void {
-  const { room, rollout, world } = scene;
+  const { room, rollout } = scene;
   const watch = room.state.watches.get(envoy);
   if (watch === undefined || watch.wave === null) return;
-  if (run.refusedPolicy === rollout.version.version) return setTrouble(scene, watch, "taken-back", failureIn(run));
-  if (run.fingerprint !== rollout.wanted(watch.hostname)) {
-    if (run.fingerprint === watch.given) {
-      // It had the candidate's catalog from an earlier version, and has now left it.
-      watch.shown = run.fingerprint;
-      watch.wave = null;
-      return touch(room.state, watch);
-    }
-    if (watch.appliedAt !== null || run.refusedPolicy !== undefined || !rollout.isOfBase(watch.hostname, run)) return;
-    mark("a run of the base was reported after the candidate was given");
-    watch.before = conditionBy(healthAfter(before, run));
+  const isRefusedAgain = watch.isRetryPushed && run.trigger === "push" && run.refusedPolicy !== undefined;
+  if (isRefusedAgain) remember(room.state, watch, { retry: "spent" });
+  if (run.refusedPolicy === rollout.version.version) return onRefusing(scene, watch, failureIn(run));
+  if (run.fingerprint === rollout.wanted(watch.hostname)) return onRunOfCandidate(scene, watch, run, before);
+  if (run.fingerprint === watch.given) {
+    // It had the candidate's catalog from an earlier version, and has now left it.
+    watch.shown = run.fingerprint;
+    watch.wave = null;
     return touch(room.state, watch);
   }
+  const hasRun = watch.appliedAt !== null || watch.past.hasReached === true;
+  if (hasRun || run.refusedPolicy !== undefined || !rollout.isOfBase(watch.hostname, run)) return;
+  mark("a run of the base was reported after the candidate was given");
+  const health = healthAfter(before, run);
+  watch.before = conditionBy(health);
+  watch.baseline = baselineFrom([...failedIn(run).keys()], health);
+  touch(room.state, watch);
+}
+
+function onRunOfCandidate(scene: Scene, watch: Watch, run: Run, before: Health): void {
+  const { room, rollout, world } = scene;
+  if (run.refusedPolicy === undefined) endRefusal(scene, watch);
   watch.appliedAt ??= world.now;
-  if (isFailing(statusOfRun(run))) return setTrouble(scene, watch, "failed", failureIn(run));
+  // A machine that the run has cut off reports it too, but only after its guard has waited and reverted.
+  if (watch.givenAt !== null && toMs(world.now) - toMs(watch.givenAt) < rollout.guardMs)
+    remember(room.state, watch, { hasReached: true });
+  const isOld = watch.baseline !== undefined && areOldFailures([...failedIn(run).keys()], watch);
+  if (isFailing(statusOfRun(run)) && !isOld) return onFailing(scene, watch, failureIn(run, watch.baseline?.failed));
+  onRunningWell(scene, watch);
   const started = run.outcomes.find(({ id, result }) => result === "changed" && id.startsWith("service "));
-  if (started === undefined || before.fingerprint !== run.fingerprint || watch.before !== "well") return;
+  const wasSteady = watch.before === "well" || watch.baseline?.isDrifting === false;
+  if (started === undefined || before.fingerprint !== run.fingerprint || !wasSteady) return;
   if (++watch.restarts >= restartsMax) {
     blame(scene, watch, run.fingerprint);
     return setTrouble(scene, watch, "restarting", `${started.id}: ${started.detail}`);
@@ -205,8 +229,8 @@ export function onRun(scene: Scene, envoy: EnvoyId, run: Run, before: Health): v
   touch(room.state, watch);
 }
 
-function failureIn({ error, outcomes }: Run): string {
-  const failure = outcomes.find(({ result }) => result === "failed");
+function failureIn({ error, outcomes }: Run, old: readonly string[] = []): string {
+  const failure = outcomes.find(({ id, result }) => result === "failed" && !old.includes(id));
   return error ?? (failure === undefined ? "" : `${failure.id}: ${inOneLine(failure.detail)}`);
 }
 

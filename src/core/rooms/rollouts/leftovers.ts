@@ -5,8 +5,7 @@
  */
 import { after, ofMs } from "../../kernel/time.ts";
 import type { Fact, World } from "../context.ts";
-import { addWatch, dropAllWatches, dropWatch, touch } from "./disk.ts";
-import { beginAnew } from "./judging.ts";
+import { addWatch, beginAnew, dropAllWatches, dropWatch, touch } from "./disk.ts";
 import type { RolloutsRoom, RolloutsState } from "./state.ts";
 
 /** Thousands of machines may return at once after an abort, so their pages are written together. */

@@ -6,10 +6,9 @@ import type { FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { isFailing } from "../../fleet-model/run.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import type { Progress } from "../../protocol/rollout-reports.ts";
-import type { WaveCounts } from "../../protocol/rollouts.ts";
+import type { Progress, ReportedWave } from "../../protocol/rollout-reports.ts";
 import { heededBolts, progressOf } from "./gate.ts";
-import type { Scene } from "./rollout.ts";
+import type { Rollout, Scene } from "./rollout.ts";
 
 /** The machines of one wave that are known by name, and those of them that have run the candidate. */
 interface Named {
@@ -29,7 +28,7 @@ export function lowestMissing(scene: Scene, bolt: BoltId): number {
   const pauses = world.pauses();
   const last = progressOf(scene, bolt);
   // Last fleets are kept for good, so all rows are read only where a baking machine has to be accounted for.
-  const report = last?.waves.some(hasBaking) === true ? last : undefined;
+  const report = last?.waves.some((counts) => hasBaking(counts, rollout)) === true ? last : undefined;
   const named = rollout.plan.waves.map((): Named => ({ all: 0, applied: 0 }));
   let lowest = Infinity;
   for (const row of report === undefined ? (unserved?.rows() ?? []) : rowsCountedBy(scene, report, fleet)) {
@@ -45,7 +44,7 @@ export function lowestMissing(scene: Scene, bolt: BoltId): number {
     counts.all++;
     if (fingerprint === rollout.wanted(hostname) && !isHeld) counts.applied++;
   }
-  return report === undefined ? lowest : Math.min(lowest, lowestNameless(report, named));
+  return report === undefined ? lowest : Math.min(lowest, lowestNameless(report, named, rollout));
 }
 
 /** The last fleet of a bolt, and the machines that it still answered for after they had moved to a living bolt. */
@@ -62,17 +61,21 @@ function* rowsCountedBy(scene: Scene, report: Progress, fleet: FleetTree): Gener
  * machine, so the wave waits until the bolt is back or is skipped. A report does not count its online waiters by wave, so
  * a machine too many among all of them may be in any wave.
  */
-function lowestNameless({ waves, keeping }: Progress, named: readonly Named[]): number {
+function lowestNameless({ waves, keeping }: Progress, named: readonly Named[], rollout: Rollout): number {
   const reported = waves.reduce((sum, { given }) => sum + given, keeping);
   const hasMore = reported > named.reduce((sum, { all }) => sum + all, 0);
   const lowest = waves.findIndex((counts, wave) => {
     const { all = 0, applied = 0 } = named[wave] ?? {};
     const { given, off, paused = 0 } = counts;
-    return hasBaking(counts) && given > applied && (hasMore || given + off + paused > all);
+    return hasBaking(counts, rollout) && given > applied && (hasMore || given + off + paused > all);
   });
   return lowest < 0 ? Infinity : lowest;
 }
 
-function hasBaking({ given, healthy, failed, silent, failingBefore }: WaveCounts): boolean {
-  return given > healthy + failed + silent + failingBefore;
+/** A machine in doubt is counted as failed, and bakes all the same. */
+function hasBaking(
+  { given, healthy, failed, silent, failingBefore, troubled }: ReportedWave,
+  rollout: Rollout,
+): boolean {
+  return given > healthy + (rollout.hasBudgets ? Math.min(failed, troubled) : failed) + silent + failingBefore;
 }

@@ -16,11 +16,13 @@ import { whyNoWrites } from "../storage.ts";
 import { openWaves, turnOf } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import { unlessPaused, type Paused } from "../../fleet-model/pauses.ts";
+import { invariant } from "../../kernel/assert.ts";
+import { goesFirst, waitsForHurt } from "./hurt.ts";
+import type { Watch } from "./state.ts";
+import { driftingAfter, failsAnew, isExempt } from "./watch.ts";
 
 /** A turn is put off for at most so many check-in intervals. */
 const deferralMax = 2;
-/** So many runs in a row with changes make a machine `drifting`. */
-const driftingAfter = 2;
 
 export function offerFor(
   scene: Scene,
@@ -30,10 +32,14 @@ export function offerFor(
   paused: Paused | null,
 ): Offer {
   const offer = versionFor(scene, machine, details, isAhead, paused);
-  const { base: policy, plan } = scene.rollout;
+  const { base: policy, guardMs } = scene.rollout;
   const base = policy?.fingerprintFor(machine.hostname) ?? "";
-  if ((offer.policy?.fingerprintFor(machine.hostname) ?? details.fingerprint) === base) return offer;
-  return { ...offer, guard: { silenceMs: plan.guardMs ?? guardLimits.usualMs, base } };
+  const held = offer.policy?.fingerprintFor(machine.hostname) ?? details.fingerprint;
+  if (held === base) return offer;
+  const watch = scene.room.state.watches.get(machine.envoy);
+  const hasBaked = watch?.given === held && (watch.past.hasBaked === true || watch.bakedAt !== null);
+  const silenceMs = hasBaked ? guardLimits.bakedFactor * guardMs : guardMs;
+  return { ...offer, guard: { silenceMs, base } };
 }
 
 function versionFor(
@@ -61,26 +67,85 @@ function versionFor(
   };
 }
 
-function stepOf(scene: Scene, machine: Machine, details: CheckInDetails, before: Condition): Offer["step"] {
-  const { room, rollout, world } = scene;
-  const { envoy, hostname, health } = machine;
-  if (rollout.candidate.levelFor(hostname) > levelOfAgent(details.software)) return "apart";
-  const wanted = rollout.wanted(hostname);
-  const isChanged = rollout.changes(hostname);
-  const holds = details.fingerprint === wanted;
-  if (holds && (details.mark?.startsWith(markOf(rollout.candidate, world)) ?? isChanged)) return "give";
-  // A machine that an earlier candidate has harmed gets the next one first: that may be the fix.
-  const watch = room.state.watches.get(envoy);
-  const isUnwell = isFailing(health.status) || watch?.harmedBy === details.fingerprint;
-  const isHarmed = isUnwell && before !== "failing" && (details.isTakenBack ?? !hasRunBase(scene, machine, details));
-  if (openWaves(scene) <= (isHarmed ? 0 : turnOf(scene, hostname, rollout.waveOf(hostname)))) return "wait";
-  if (holds || !isChanged) return "give";
+/** A check-in, as the cases below look at it. */
+interface Asking {
+  readonly scene: Scene;
+  readonly machine: Machine;
+  readonly details: CheckInDetails;
+  readonly watch: Watch | undefined;
+  /** The candidate changes the machine; it shows the candidate's catalog; its watch says that it is given that. */
+  readonly isChanged: boolean;
+  readonly holds: boolean;
+  readonly isRecorded: boolean;
+  /** An earlier candidate has harmed it, so it gets this one ahead of its wave: that may be the fix. */
+  readonly isFirst: boolean;
+}
+
+/** The first case that holds decides. If none does, the machine waits for the pace of its wave. */
+const cases: readonly (readonly [Offer["step"], (asking: Asking) => boolean])[] = [
+  ["apart", cannotRead],
+  // A halt takes nothing away.
+  ["give", hasCandidate],
+  ["wait", (asking) => !isItsTurn(asking)],
+  // Only its mark changes, which can harm nothing.
+  ["give", ({ holds, isChanged }) => holds || !isChanged],
   // WV-114: what a bolt gives is on its disk first.
-  if (watch?.given === wanted && watch.isSaved) return "give";
-  if (!canGive(world)) return "wait";
-  if (watch?.given === wanted || isHarmed) return "record";
-  if (isUnknown(scene, machine, details)) return "defer";
-  return rollout.isCanary(hostname) || (room.state.ramp?.allowance ?? 0) > 0 ? "record" : "wait";
+  ["give", ({ isRecorded, watch }) => isRecorded && watch?.isSaved === true],
+  ["wait", ({ scene }) => !canGive(scene.world)],
+  ["record", ({ isRecorded, isFirst }) => isRecorded || isFirst],
+  // WV-125: the candidate may still have the change that has hurt others.
+  ["wait", ({ scene }) => waitsForHurt(scene)],
+  ["defer", isUnknown],
+  ["record", ({ scene, machine }) => scene.rollout.isCanary(machine.hostname)],
+  ["record", ({ scene }) => (scene.room.state.ramp?.allowance ?? 0) > 0],
+];
+
+function stepOf(scene: Scene, machine: Machine, details: CheckInDetails, before: Condition): Offer["step"] {
+  const { room, rollout } = scene;
+  invariant(!rollout.isLoading, "a machine is compared with a base that is not read yet");
+  const wanted = rollout.wanted(machine.hostname);
+  const watch = room.state.watches.get(machine.envoy);
+  const isUnwell = failsAnew(machine, watch, scene) || watch?.harmedBy === details.fingerprint;
+  const isJudged = !isExempt({ before, baseline: watch?.baseline });
+  const isHarmed = isUnwell && isJudged && (details.isTakenBack ?? !hasRunBase(scene, machine, details));
+  const asking: Asking = {
+    scene,
+    machine,
+    details,
+    watch,
+    isChanged: rollout.changes(machine.hostname),
+    holds: details.fingerprint === wanted,
+    isRecorded: watch?.given === wanted,
+    isFirst: isHarmed || (watch !== undefined && goesFirst(scene, watch, machine)),
+  };
+  const step = cases.find(([, isMet]) => isMet(asking))?.[0] ?? "wait";
+  // The answer to `record` is decided anew after the write, and would wait for ever if that changed nothing.
+  invariant(step !== "record" || !asking.isRecorded || watch?.isSaved === false, "a watch on disk is recorded again");
+  return step;
+}
+
+function cannotRead({ scene, machine, details }: Asking): boolean {
+  return scene.rollout.candidate.levelFor(machine.hostname) > levelOfAgent(details.software);
+}
+
+/** An agent of 0.1.0 shows no mark, so only a changed catalog tells that it has the candidate. */
+function hasCandidate({ scene: { rollout, world }, details, holds, isChanged }: Asking): boolean {
+  return holds && (details.mark?.startsWith(markOf(rollout.candidate, world)) ?? isChanged);
+}
+
+function isItsTurn({ scene, machine, details, isFirst }: Asking): boolean {
+  const { rollout } = scene;
+  const wave = isNewcomer(scene, machine, details) ? rollout.lastWave : rollout.waveOf(machine.hostname);
+  return openWaves(scene) > (isFirst ? 0 : turnOf(scene, machine.hostname, wave));
+}
+
+/** Whether a machine has enrolled here during the rollout. It goes with the last wave, which does not wait for it (WV-126). */
+export function isNewcomer({ room, rollout }: Scene, { envoy, hostname }: Machine, details: CheckInDetails): boolean {
+  const { waiters, watches, unsorted } = room.state;
+  const known = waiters.get(envoy) ?? watches.get(envoy);
+  if (known !== undefined) return known.isNewcomer === true;
+  const isBlank = details.fingerprint === "" && (details.mark ?? "") === "";
+  return isBlank && unsorted.length === 0 && !rollout.isCanary(hostname) && room.machines.hasEnrolledHere(envoy);
 }
 
 /** A bolt has to record whom it gives the candidate. And without its files, a harmless version would fail. */
@@ -92,7 +157,7 @@ export function canGive(world: World): boolean {
  * Whether this bolt has yet to see how a machine does without the candidate: its last run is not here, or it has not run
  * the base. If it then failed, nobody could tell that the candidate is the cause.
  */
-function isUnknown(scene: Scene, machine: Machine, details: CheckInDetails): boolean {
+function isUnknown({ scene, machine, details }: Asking): boolean {
   const { now, config } = scene.world;
   const since = scene.room.state.waiters.get(machine.envoy)?.deferredAt ?? now;
   if (now - since >= deferralMax * config.checkinUs) return false;
@@ -128,7 +193,7 @@ function conditionOf(scene: Scene, machine: Machine, details: CheckInDetails): C
  * Whether a machine's last run was of the base, or of something older. A run names the version that first brought its
  * catalog, so only the mark tells that a candidate above the base has brought the same one again.
  */
-function hasRunBase({ rollout, world }: Scene, { hostname, health }: Machine, details: CheckInDetails): boolean {
+export function hasRunBase({ rollout, world }: Scene, { hostname, health }: Machine, details: CheckInDetails): boolean {
   const { fingerprint, policyVersion } = health;
   const isInDoubt = policyVersion < rollout.baseVersion && fingerprint === details.fingerprint;
   const marked = isInDoubt ? readMark(details.mark ?? "", world)?.version : undefined;

@@ -4,7 +4,7 @@ import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { LivePolicy } from "../../policy/live.ts";
-import { bakeOf, waveFinder, type Plan } from "../../policy/plan.ts";
+import { bakeOf, guardLimits, waveFinder, type Plan } from "../../policy/plan.ts";
 import { shortKey } from "../../roster/rollout-rows.ts";
 import type { World } from "../context.ts";
 import { keyOf, ordersOf, type Orders } from "../rollout-acts.ts";
@@ -20,6 +20,10 @@ export class Rollout {
   /** The number of the base; 0 without one. */
   readonly baseVersion: number;
   readonly isLoading: boolean;
+  /** Whether unfinished versions lie between the base and the candidate. */
+  readonly isSuccessor: boolean;
+  readonly hasBudgets: boolean;
+  readonly guardMs: number;
   readonly lastWave: number;
   readonly waveOf: (hostname: Hostname) => number;
   readonly #canaries: ReadonlySet<Hostname>;
@@ -34,6 +38,9 @@ export class Rollout {
     this.base = base;
     this.baseVersion = staged.base?.version ?? 0;
     this.isLoading = staged.isLoading;
+    this.isSuccessor = staged.candidate.version > this.baseVersion + 1;
+    this.hasBudgets = this.plan.tolerate.hasBudgets === true;
+    this.guardMs = this.plan.guardMs ?? guardLimits.usualMs;
     this.lastWave = this.plan.waves.length - 1;
     this.waveOf = waveFinder(this.plan, canaries);
     this.#canaries = new Set(canaries);

@@ -30,18 +30,25 @@ import { keyOf, ordersOf } from "../rollout-acts.ts";
 import type { Handlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { silencedIn } from "./acts.ts";
-import { onSaved, save, savedState, touch } from "./disk.ts";
+import { onSaved, save, savedState } from "./disk.ts";
 import { heededBolts } from "./gate.ts";
-import { hasRecovered, isHeld, letsWavePass, onCheckIn, onRun, waveOfWatch } from "./judging.ts";
+import { carryOver, isHeld, letsWavePass, onCheckIn, onRun } from "./judging.ts";
 import { inheritLeftovers, keepLeftovers, onLeftoverHeard } from "./leftovers.ts";
-import { offerFor } from "./offer.ts";
+import { isNewcomer, offerFor } from "./offer.ts";
 import { takeOrder } from "./orders.ts";
 import { onSigned, reportsOf, takeReports, tellOwn } from "./reports.ts";
 import { sceneOf, type Scene } from "./rollout.ts";
 import { addWaiter, makeRound, roundSoon } from "./round.ts";
-import type { RolloutsContext, RolloutsContinuations, RolloutsRoom, RolloutsState } from "./state.ts";
+import {
+  noDoubts,
+  type RolloutsContext,
+  type RolloutsContinuations,
+  type RolloutsRoom,
+  type RolloutsState,
+} from "./state.ts";
 import { briefOf, endedStatus, isBlocked, statusOf, summed, versionFor } from "./status.ts";
 import type { Paused } from "../../fleet-model/pauses.ts";
+import { waveOfWatch } from "./watch.ts";
 
 /** What this room reads of the policy room. */
 export interface History {
@@ -207,24 +214,17 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
   #follow(ctx: RolloutsContext): void {
     const { state, machines } = this.#room;
     this.#forget(ctx.world);
-    const rollout = sceneOf(this.#room, ctx.world)?.rollout;
-    if (rollout === undefined) return this.#end(ctx);
+    const scene = sceneOf(this.#room, ctx.world);
+    if (scene === null) return this.#end(ctx);
+    const { rollout } = scene;
     const followed = `${rollout.key} ${rollout.base?.digest ?? ""}`;
     if (followed === state.followed) return;
     const isNew = state.progress?.of !== rollout.key;
     inheritLeftovers(this.#room);
     if (isNew) state.progress = { of: rollout.key, passed: 0, witnessed: [], passedMs: [], isHalted: false };
-    const pauses = ctx.world.pauses();
     for (const watch of state.watches.values()) {
       watch.wave = waveOfWatch(rollout, watch);
-      // What still holds of a failure is found again, but a machine may have recovered from it.
-      if (!isNew || watch.trouble === null || watch.trouble === "restarting") continue;
-      // The silence of a machine that has another catalog halts nothing, and counts if it is next heard under a hold.
-      if (watch.trouble === "silent" && watch.wave === null) continue;
-      // A held machine makes no run that would show its trouble again.
-      if (pauses.isHeld(watch.envoy) && !hasRecovered(watch, machines.get(watch.envoy))) continue;
-      watch.trouble = null;
-      touch(state, watch);
+      if (isNew) carryOver(scene, watch);
     }
     state.waiters.clear();
     state.recovered.clear();
@@ -233,6 +233,8 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       followed,
       unsorted: machines.all(),
       own: null,
+      ownDoubts: noDoubts,
+      tooSilentSince: null,
       ramp: null,
       passedAllAt: null,
     });
@@ -281,8 +283,9 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     if (wasJudged && state.watches.get(envoy)?.wave === null) addWaiter(scene, envoy, watch.hostname);
     const waiter = state.waiters.get(envoy);
     if (waiter !== undefined) waiter.pushedAt = null;
-    // Nobody is given the candidate before the round has counted this trouble.
-    if (state.ramp !== null && (state.watches.get(envoy)?.trouble ?? null) !== null) state.ramp.allowance = 0;
+    // Nobody is given the candidate before the round has counted this failure.
+    const isUnwell = watch !== undefined && (watch.trouble !== null || watch.past.isFailing === true);
+    if (state.ramp !== null && isUnwell) state.ramp.allowance = 0;
     roundSoon(state, world);
   }
 
@@ -307,10 +310,13 @@ function noteCheckIn(scene: Scene, machine: Machine, details: CheckInDetails, of
   const { state } = room;
   const { envoy, hostname } = machine;
   const wasHealthy = state.watches.get(envoy)?.isHealthy === true;
+  const isNew = isNewcomer(scene, machine, details);
   const watch = onCheckIn(scene, machine, details, offer);
   const isWaiting = offer.step === "wait" || offer.step === "defer";
   if (watch === null && isWaiting) addWaiter(scene, envoy, hostname);
   const waiter = state.waiters.get(envoy);
+  const entry = watch ?? waiter;
+  if (isNew && entry !== undefined) entry.isNewcomer = true;
   if (waiter !== undefined && offer.step === "record" && state.ramp !== null) {
     state.ramp.given++;
     state.ramp.allowance--;

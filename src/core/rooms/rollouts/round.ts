@@ -24,6 +24,9 @@ import type { Scene } from "./rollout.ts";
 import type { RolloutsContext, RolloutsState, SavedProgress, Watch } from "./state.ts";
 import { answersFor, namesOfTroubled, tallyOf, type Tally } from "./tally.ts";
 import { isRestoreHalt } from "../../protocol/restore.ts";
+import { noteHurt, waitsForHurt } from "./hurt.ts";
+import { pushRetries } from "./retries.ts";
+import { applySilenceBudget, silentWithinBudget } from "./silence.ts";
 
 /** The machines that are sorted into waves in one step, for each of which two catalogs may have to be made. */
 const sortedMax = 200;
@@ -55,10 +58,10 @@ export function makeRound(scene: Scene, ctx: RolloutsContext): void {
   const usual = Math.min(world.config.checkinUs / 10, 10 * secondUs);
   state.roundAt = micros(Math.ceil(world.now + Math.max(usual, restOf(state))));
   const progress = required(state.progress, "a rollout is followed without its progress");
-  const tally = tallyOf(scene);
-  noteWitnesses(state, progress, tally);
   noteReturns(scene, progress);
-  setOwn(scene, progress, tally);
+  let tally = countMachines(scene, progress);
+  if (applySilenceBudget(scene, tally)) tally = countMachines(scene, progress);
+  noteHurt(scene, tally.troubled, tally.doubted.failed);
   while (mayClose(scene, progress.passed, tally)) {
     notePassedOver(state, progress.passed, tally);
     progress.passed++;
@@ -67,9 +70,21 @@ export function makeRound(scene: Scene, ctx: RolloutsContext): void {
   }
   pushMachines(scene, setPace(scene, progress, tally), tally, ctx);
   noteNews(scene, progress, ctx);
-  actIfDue(scene, tally.troubled, ctx);
+  actIfDue(scene, tally.troubled, [...tally.retired, ...silentWithinBudget(scene, tally)], ctx);
+  pushRetries(scene, tally.baking, ctx);
   tellIfNew(scene);
   askForReports(scene, ctx);
+}
+
+function countMachines(scene: Scene, progress: SavedProgress): Tally {
+  const { state } = scene.room;
+  const tally = tallyOf(scene);
+  const { doubted, hurt, resumed } = tally;
+  const names = (watches: readonly Watch[]): Hostname[] => watches.map(({ hostname }) => hostname);
+  state.ownDoubts = { failed: names(doubted.failed), silent: names(doubted.silent), hurt: names(hurt), resumed };
+  noteWitnesses(state, progress, tally);
+  setOwn(scene, progress, tally);
+  return tally;
 }
 
 /** Returns whether all served machines are in their waves. */
@@ -121,6 +136,7 @@ function mayClose(scene: Scene, wave: number, tally: Tally): boolean {
   return (
     tally.due[wave]?.length === 0 &&
     !tally.frozen.has(wave) &&
+    tally.hurt.length === 0 &&
     lowestWave(tally.baking) > wave &&
     openWaves(scene) > wave
   );
@@ -137,10 +153,12 @@ function notePassedOver(state: RolloutsState, wave: number, { troubled }: Tally)
 /**
  * The closed waves that this bolt stands by. A tolerated machine that bakes again no longer counts against the tolerance,
  * so other bolts could use that up a second time. It holds its wave instead, unless that has passed at all bolts (WV-120).
+ * And a machine that has reverted holds the last wave until it has baked again, or is tolerated (WV-124).
  */
-function standingWaves({ passed, passedMs }: SavedProgress, { baking }: Tally): number {
+function standingWaves({ rollout }: Scene, { passed, passedMs }: SavedProgress, { baking }: Tally): number {
   const back = baking.filter(({ isPassedOver, wave }) => isPassedOver && (wave ?? 0) >= passedMs.length);
-  return Math.min(passed, lowestWave(back));
+  const isRetrying = baking.some(({ past }) => past.retry !== undefined);
+  return Math.min(passed, lowestWave(back), isRetrying ? rollout.lastWave : Infinity);
 }
 
 function setOwn(scene: Scene, progress: SavedProgress, tally: Tally): void {
@@ -150,7 +168,7 @@ function setOwn(scene: Scene, progress: SavedProgress, tally: Tally): void {
   const missing = gone.map((bolt) => lowestMissing(scene, bolt));
   const own: Progress = {
     of,
-    passed: standingWaves(progress, tally),
+    passed: standingWaves(scene, progress, tally),
     gone: gone.map(shortKey),
     settled: gone.length === 0 ? 0 : Math.min(passed, lowestWave(tally.baking), ...missing),
     waves: tally.waves,
@@ -165,7 +183,7 @@ function setOwn(scene: Scene, progress: SavedProgress, tally: Tally): void {
     }),
     overdue: firstTexts(tally.overdue, reportLimits.overdue),
     asked: tally.asked,
-    ...answersFor(scene),
+    ...answersFor(scene, tally),
   };
   room.state.own = own;
   room.derived.open = null;
@@ -184,11 +202,16 @@ function ignoresOrder(scene: Scene, passed: number): boolean {
  * in for it. A wave is spread over one bake, so that a late failure leaves the rest untouched. And at most a tenth of it
  * has been given the candidate without having run it, so that a version which cuts machines off stops there.
  */
-function setPace(scene: Scene, { passed }: SavedProgress, { due, baking, frozen }: Tally): readonly EnvoyId[] {
+function setPace(scene: Scene, { passed }: SavedProgress, tally: Tally): readonly EnvoyId[] {
+  const { due, newcomers, unapplied, frozen, hurt } = tally;
   const { room, rollout, world } = scene;
   const { state } = room;
   const wave = Math.min(passed, rollout.lastWave);
   const open = canGive(world) ? openWaves(scene) : 0;
+  if (open > 0 && waitsForHurt(scene)) {
+    state.ramp = null;
+    return hurt.map(({ envoy }) => envoy);
+  }
   const hasCanaries = rollout.plan.waves[0]?.machines.type === "canaries";
   const canaries = hasCanaries && open > 0 ? (due[0] ?? []) : [];
   // The time of a freeze does not count for the pace.
@@ -198,10 +221,10 @@ function setPace(scene: Scene, { passed }: SavedProgress, { due, baking, frozen 
     return canaries;
   }
   const ramp = state.ramp?.wave === wave ? state.ramp : { wave, from: world.now, given: 0, allowance: 0 };
-  const waiting = due[wave] ?? [];
+  const waiting = [...(due[wave] ?? []), ...(wave === rollout.lastWave ? newcomers : [])];
   const size = waiting.length + ramp.given;
   const byTime = 1 + Math.floor((size * (world.now - ramp.from)) / rollout.bakeUs(wave, world)) - ramp.given;
-  const byRuns = Math.max(1, Math.ceil(size / 10)) - baking.filter(({ appliedAt }) => appliedAt === null).length;
+  const byRuns = Math.max(1, Math.ceil(size / 10)) - unapplied;
   ramp.allowance = Math.max(0, Math.min(byTime, byRuns));
   state.ramp = ramp;
   const unpushed = waiting.filter((envoy) => mayPush(state.waiters.get(envoy), world));

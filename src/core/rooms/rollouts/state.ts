@@ -12,6 +12,31 @@ import type { Trouble } from "../../roster/rollout-rows.ts";
 import type { CallId, RoomContext, WaitingCheckIn } from "../context.ts";
 import type { Orders } from "../rollout-acts.ts";
 
+/** The two budgets, named as the counts of a report in which their machines stand. */
+export const doubts = ["failed", "silent"] as const;
+export type Doubt = (typeof doubts)[number];
+
+/** The resources that failed on the base, and whether each run changed something there. */
+export interface Baseline {
+  readonly failed: readonly string[];
+  readonly isDrifting: boolean;
+}
+
+/** What a machine has been through since it was given its catalog. It is on disk, under these names. */
+export interface Past {
+  /** It has reached a bolt after a run of that catalog; has had a run without a new failure; has been healthy. */
+  readonly hasReached?: boolean;
+  readonly hasRunWell?: boolean;
+  readonly hasBaked?: boolean;
+  /** How often it has begun to fail, whether it still does, and whether that is too recent to be forgotten. */
+  readonly spells?: number;
+  readonly isFailing?: boolean;
+  readonly isInDoubt?: boolean;
+  readonly isRefusing?: boolean;
+  /** Set from its first refusal on. `granted`, `ordered`: it is to try again, by the plan or by a resume. */
+  readonly retry?: "granted" | "ordered" | "spent";
+}
+
 /** The part of a watch that is on disk, under these names. */
 export interface SavedWatch {
   readonly envoy: EnvoyId;
@@ -20,22 +45,39 @@ export interface SavedWatch {
   given: string;
   shown: string;
   before: Condition;
+  /** Set if `before` is `failing`, and this bolt has seen in what. */
+  baseline?: Baseline | undefined;
+  /** Missing in what 0.2.0 has stored. */
+  past?: Past;
+  /** The first candidate that has hurt it since it was last healthy (hurt.ts). */
+  hurtBy?: RowId | undefined;
+  /** So many resumes of this candidate have had it try again. */
+  resumesUsed?: number | undefined;
+  /** It has enrolled during this rollout. */
+  isNewcomer?: true | undefined;
   /** It was heard healthy after the bake. */
   isHealthy: boolean;
   /** Any trouble but silence, which shows anew. A held machine makes no run that would show a failure again. */
   trouble?: Trouble | null;
   /** The fingerprint of a catalog that has harmed it without a failed run. It outlasts the giving of another one. */
-  harmedBy?: string;
+  harmedBy?: string | undefined;
   /** This bolt has closed its wave over its trouble, and has not heard it healthy since. */
-  isPassedOver?: true;
+  isPassedOver?: true | undefined;
 }
 
 export interface Watch extends SavedWatch {
   readonly page: number;
+  past: Past;
   /** Whether `given` is on disk. */
   isSaved: boolean;
   /** Null while it has no catalog by which the candidate changes it. */
   wave: number | null;
+  /** When it was last sent that catalog. */
+  givenAt: Micros | null;
+  /** Since when it has been failing, and offline, as far as this process knows. */
+  failingSince: Micros | null;
+  silentSince: Micros | null;
+  isRetryPushed: boolean;
   /** When its bake began, and when it was first heard healthy after the end of that. */
   appliedAt: Micros | null;
   bakedAt: Micros | null;
@@ -57,6 +99,8 @@ export interface Waiter {
   pushedAt: Micros | null;
   /** When its turn was first put off. */
   deferredAt: Micros | null;
+  /** It has enrolled during this rollout, as far as this process knows. */
+  isNewcomer?: true;
 }
 
 /** How far the newest rollout has come here. It is on disk, under these names. */
@@ -95,6 +139,14 @@ export interface Ramp {
   allowance: number;
 }
 
+/** What the last round has found, and a report cannot say: this bolt's machines in doubt, and the hurt ones that go first. */
+export interface OwnDoubts extends Readonly<Record<Doubt | "hurt", readonly Hostname[]>> {
+  /** The number of its machines that a resume has named. */
+  readonly resumed: number;
+}
+
+export const noDoubts: OwnDoubts = { failed: [], silent: [], hurt: [], resumed: 0 };
+
 export interface RolloutsState {
   /** Identifies the candidate and the base that `waiters` and the waves of watches refer to; empty without a rollout. */
   followed: string;
@@ -122,6 +174,9 @@ export interface RolloutsState {
   /** What the last round found, and the report that waits to be signed. */
   own: Progress | null;
   unsigned: Report | null;
+  ownDoubts: OwnDoubts;
+  /** Since when more machines have been silent than the budget takes. */
+  tooSilentSince: Micros | null;
   /** The newest report of each bolt, this one included. */
   readonly reports: Map<BoltId, HeldReport>;
   /** This bolt's last report: its number, its time, and digests of its counts and of all else. */

@@ -21,6 +21,8 @@ import type { World } from "../context.ts";
 import { keyOf, ordersOf, type RecordedHalt } from "../rollout-acts.ts";
 import { whyNoWrites } from "../storage.ts";
 import {
+  inDoubt,
+  overBudget,
   awaitedBolts,
   heededBolts,
   isBack,
@@ -34,6 +36,8 @@ import {
 } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsState } from "./state.ts";
+import { hurtInFleet } from "./hurt.ts";
+import { firstTexts } from "../../kernel/collections.ts";
 
 const haltsNamed = 20;
 const namedMax = 10;
@@ -75,7 +79,15 @@ export function briefOf(scene: Scene): RolloutBrief {
     ...(ignoring.length > 0 && { ignoredOn: namesOf(ignoring, world).slice(0, namedMax) }),
     ...(blocked.length > 0 && { blockedOn: namesOf(blocked, world).slice(0, namedMax) }),
     ...(overdue.length > 0 && { overdue: overdue.toSorted().slice(0, namedMax) }),
+    ...pauseIn(scene),
   };
+}
+
+function pauseIn(scene: Scene): Pick<RolloutBrief, "pause"> {
+  const why = overBudget(scene) ?? "hurt";
+  const machines = why === "hurt" ? hurtInFleet(scene) : inDoubt(scene, why);
+  if (scene.orders.halts.length > 0 || machines === 0) return {};
+  return { pause: { why, machines, hostnames: firstTexts(scene.room.state.ownDoubts[why], namedMax) } };
 }
 
 /**

@@ -9,10 +9,14 @@ import type { CanaryState } from "../../protocol/rollouts.ts";
 import { shortKey } from "../../roster/rollout-rows.ts";
 import { dropWatch } from "./disk.ts";
 import { allBolts, heededBolts, isReporting, progressOf, toleranceOf, turnOf } from "./gate.ts";
-import { isBaking, isOverdue, judgeByRecord, setTrouble } from "./judging.ts";
+import { doubtAbout, endSilence, onSilent } from "./doubt.ts";
+import { hurtHere } from "./hurt.ts";
+import { isOverdue, judgeByRecord } from "./judging.ts";
+import { isAwaited, isBaking, isExcused, isExempt } from "./watch.ts";
 import type { Scene } from "./rollout.ts";
-import type { Watch } from "./state.ts";
+import type { Doubt, Waiter, Watch } from "./state.ts";
 import type { PausesView } from "../../protocol/pauses.ts";
+import { required } from "../../kernel/assert.ts";
 
 /** A machine that has left this bolt is silent once no other has had it for so many check-in intervals. */
 const missedMax = 4;
@@ -25,10 +29,20 @@ export interface Tally {
   /** The watches that keep a wave from passing, and those with a trouble that is not excused. */
   readonly baking: Watch[];
   readonly troubled: Watch[];
+  readonly doubted: Readonly<Record<Doubt, Watch[]>>;
+  /** The machines that go first, since an earlier candidate has hurt them. */
+  hurt: readonly Watch[];
+  /** The machines that were removed after their bake. They count nowhere, and no halt for silence stands for them. */
+  readonly retired: Watch[];
+  /** The number of machines whose first run of the candidate is expected, and of those that a resume has named. */
+  unapplied: number;
+  resumed: number;
   /** The baking machines whose good news is late. */
   readonly overdue: Hostname[];
   /** For each wave, the online machines whose turn it is. */
   readonly due: readonly EnvoyId[][];
+  /** The online newcomers, whose turn comes with the last wave. */
+  readonly newcomers: EnvoyId[];
   /** The waves in which it is the turn of an online machine under a freeze that came after the publish. */
   readonly frozen: Set<number>;
   /** The machines that have left this bolt, and that it still answers for. */
@@ -38,12 +52,18 @@ export interface Tally {
 }
 
 export function tallyOf(scene: Scene): Tally {
-  const { room, rollout, orders } = scene;
+  const { room, rollout } = scene;
   const tally: Tally = {
     waves: rollout.plan.waves.map(noCounts),
     canaries: new Map(),
     baking: [],
     troubled: [],
+    doubted: { failed: [], silent: [] },
+    hurt: [],
+    retired: [],
+    unapplied: 0,
+    resumed: 0,
+    newcomers: [],
     overdue: [],
     due: rollout.plan.waves.map(() => []),
     frozen: new Set(),
@@ -53,50 +73,61 @@ export function tallyOf(scene: Scene): Tally {
   const answers = answersOfOthers(scene);
   const pauses = scene.world.pauses();
   for (const watch of room.state.watches.values()) {
-    const counts = watch.wave === null ? undefined : tally.waves[watch.wave];
-    if (counts === undefined) continue;
-    if (watch.trouble === null && pauses.isHeld(watch.envoy)) {
+    const { envoy, hostname, wave } = watch;
+    if (wave === null) continue;
+    // A hold hides no failure and no silence, since the version may be why somebody works on the machine.
+    const isClean = watch.trouble === null && watch.silentSince === null && watch.past.isFailing !== true;
+    if (isClean && pauses.isHeld(envoy)) {
       mark("a machine was held after it had got the candidate");
       // It is judged anew at its first check-in after the hold.
       dropWatch(room.state, watch);
-      room.state.waiters.set(watch.envoy, {
-        hostname: watch.hostname,
-        wave: watch.wave ?? 0,
-        pushedAt: null,
-        deferredAt: null,
-      });
+      room.state.waiters.set(envoy, { hostname, wave, pushedAt: null, deferredAt: null });
       continue;
     }
-    const machine = room.machines.get(watch.envoy);
+    const machine = room.machines.get(envoy);
     if (machine !== undefined) judgeByRecord(scene, watch, machine);
-    else if (!followDeparted(scene, watch, answers, tally.asked)) continue;
-    const isTroubled = watch.trouble !== null && !orders.excused.has(watch.envoy);
-    // A machine that has left, and that the report has no room to name, would be taken for an unknown one (missing.ts).
-    if (machine !== undefined || isTroubled || tally.asked.at(-1) === watch.envoy) count(counts, watch, isTroubled);
-    if (isTroubled) tally.troubled.push(watch);
-    const isAwaited = isBaking(watch, scene);
-    if (isAwaited) tally.baking.push(watch);
-    watch.awaitedSince = isAwaited && machine !== undefined ? (watch.awaitedSince ?? scene.world.now) : null;
-    if (isOverdue(watch, scene)) tally.overdue.push(watch.hostname);
-    if (rollout.isCanary(watch.hostname)) tally.canaries.set(watch.hostname, canaryState(watch, machine));
+    else if (!followDeparted(scene, watch, answers, tally)) continue;
+    countWatch(scene, watch, machine, tally);
   }
-  for (const [envoy, { hostname, wave }] of room.state.waiters) {
-    const isOffline = room.machines.get(envoy)?.isOffline;
-    const counts = tally.waves[wave];
-    if (isOffline === undefined || counts === undefined) {
-      room.state.waiters.delete(envoy);
-      continue;
-    }
-    const isPaused = pauses.isPaused({ envoy, hostname });
-    const isAwaited = !isOffline && (!isPaused || isFrozenLater(scene, pauses, envoy, hostname));
-    if (!isPaused || room.machines.get(envoy)?.health.fingerprint !== rollout.wanted(hostname)) tally.keeping++;
-    if (isOffline) counts.off++;
-    else if (isPaused) counts.paused = (counts.paused ?? 0) + 1;
-    else tally.due[turnOf(scene, hostname, wave)]?.push(envoy);
-    if (isAwaited && isPaused) tally.frozen.add(turnOf(scene, hostname, wave));
-    if (rollout.isCanary(hostname)) tally.canaries.set(hostname, isAwaited ? "waiting" : "unfit");
-  }
+  for (const [envoy, waiter] of room.state.waiters) countWaiter(scene, envoy, waiter, pauses, tally);
+  tally.hurt = hurtHere(scene);
   return tally;
+}
+
+function countWatch(scene: Scene, watch: Watch, machine: Machine | undefined, tally: Tally): void {
+  const counts = required(tally.waves[watch.wave ?? -1], "a watch has a wave that the plan lacks");
+  const isTroubled = watch.trouble !== null && !isExcused(watch, scene);
+  const doubt = doubtAbout(watch, scene);
+  // A machine that has left, and that the report has no room to name, would be taken for an unknown one (missing.ts).
+  if (machine !== undefined || isTroubled || doubt !== null || tally.asked.at(-1) === watch.envoy)
+    count(counts, watch, doubt, isTroubled);
+  if (isTroubled) tally.troubled.push(watch);
+  if (doubt !== null) tally.doubted[doubt].push(watch);
+  if (scene.orders.excused.has(watch.envoy)) tally.resumed++;
+  if (watch.appliedAt === null && watch.silentSince === null && isBaking(watch, scene)) tally.unapplied++;
+  const holdsWave = isAwaited(watch, scene);
+  if (holdsWave) tally.baking.push(watch);
+  watch.awaitedSince = holdsWave && machine !== undefined ? (watch.awaitedSince ?? scene.world.now) : null;
+  if (isOverdue(watch, scene)) tally.overdue.push(watch.hostname);
+  if (scene.rollout.isCanary(watch.hostname)) tally.canaries.set(watch.hostname, canaryState(watch, machine));
+}
+
+function countWaiter(scene: Scene, envoy: EnvoyId, waiter: Waiter, pauses: PausesView, tally: Tally): void {
+  const { room, rollout } = scene;
+  const { hostname, wave, isNewcomer = false } = waiter;
+  const machine = room.machines.get(envoy);
+  const counts = tally.waves[wave];
+  if (machine === undefined || counts === undefined) return void room.state.waiters.delete(envoy);
+  const { isOffline, health } = machine;
+  const isPaused = pauses.isPaused({ envoy, hostname });
+  const holdsWave = !isOffline && !isNewcomer && (!isPaused || isFrozenLater(scene, pauses, envoy, hostname));
+  if (!isPaused || health.fingerprint !== rollout.wanted(hostname)) tally.keeping++;
+  if (isOffline) counts.off++;
+  else if (isPaused) counts.paused = (counts.paused ?? 0) + 1;
+  else if (isNewcomer) tally.newcomers.push(envoy);
+  else tally.due[turnOf(scene, hostname, wave)]?.push(envoy);
+  if (holdsWave && isPaused) tally.frozen.add(turnOf(scene, hostname, wave));
+  if (rollout.isCanary(hostname)) tally.canaries.set(hostname, holdsWave ? "waiting" : "unfit");
 }
 
 /**
@@ -112,20 +143,23 @@ function noCounts(): Counts {
   return { given: 0, applied: 0, healthy: 0, failed: 0, silent: 0, off: 0, failingBefore: 0, troubled: 0 };
 }
 
-function count(counts: Counts, { appliedAt, isHealthy, trouble, before }: Watch, isTroubled: boolean): void {
+function count(counts: Counts, watch: Watch, doubt: Doubt | null, isTroubled: boolean): void {
+  const wrong = watch.trouble ?? doubt;
   counts.given++;
-  if (appliedAt !== null) counts.applied++;
-  if (isHealthy) counts.healthy++;
-  else if (before === "failing") counts.failingBefore++;
-  if (trouble !== null) counts[trouble === "silent" ? "silent" : "failed"]++;
+  if (watch.appliedAt !== null) counts.applied++;
+  if (watch.isHealthy) counts.healthy++;
+  else if (wrong !== null) counts[wrong === "silent" ? "silent" : "failed"]++;
+  else if (isExempt(watch)) counts.failingBefore++;
   if (isTroubled) counts.troubled++;
 }
 
-function canaryState({ isHealthy, trouble, before, appliedAt }: Watch, machine: Machine | undefined): CanaryState {
-  if (isHealthy) return "healthy";
-  if (trouble !== null) return "troubled";
-  const isUnwell = machine?.isOffline !== false || (appliedAt !== null && isFailing(machine.health.status));
-  return before === "failing" && isUnwell ? "unfit" : "baking";
+function canaryState(watch: Watch, machine: Machine | undefined): CanaryState {
+  if (watch.isHealthy) return "healthy";
+  if (watch.trouble !== null) return "troubled";
+  // A canary that has baked this catalog for an earlier candidate has a budget for silence, and gives no news meanwhile.
+  if (watch.silentSince !== null) return "unfit";
+  const isUnwell = machine?.isOffline !== false || (watch.appliedAt !== null && isFailing(machine.health.status));
+  return isExempt(watch) && isUnwell ? "unfit" : "baking";
 }
 
 interface Answers {
@@ -148,37 +182,48 @@ function answersOfOthers(scene: Scene): Answers {
  * The bolt that gave a machine the candidate answers for it until the next bolt has judged it, since that one may have
  * passed the wave already (WV-115). Returns whether this bolt still does.
  */
-function followDeparted(scene: Scene, watch: Watch, answers: Answers, asked: EnvoyId[]): boolean {
-  const { room, orders, world } = scene;
+function followDeparted(scene: Scene, watch: Watch, answers: Answers, { asked, retired }: Tally): boolean {
+  const { room, rollout, world } = scene;
   const { envoy } = watch;
-  const isSettled = watch.isHealthy || watch.before === "failing" || orders.excused.has(envoy);
-  if (isSettled || room.machines.isRemoved(envoy) || answers.judged.has(shortKey(envoy))) {
+  const isRemoved = room.machines.isRemoved(envoy);
+  if (isRemoved && watch.past.hasBaked === true) {
+    retired.push(watch);
+    return false;
+  }
+  const isSettled = watch.isHealthy || isExempt(watch) || isExcused(watch, scene);
+  if (isSettled || (isRemoved && !rollout.hasBudgets) || answers.judged.has(shortKey(envoy))) {
     dropWatch(room.state, watch);
     return false;
+  }
+  if (isRemoved) {
+    // An autoscaler removes exactly the machines that a version has broken.
+    onSilent(scene, watch);
+    return true;
   }
   if (asked.length === reportLimits.asked) return true;
   mark("a machine left its bolt before it was judged");
   asked.push(envoy);
   if (answers.baking.has(shortKey(envoy))) {
     watch.missedSince = null;
-    if (watch.trouble === "silent") watch.trouble = null;
+    endSilence(watch);
   } else if (world.now - (watch.missedSince ??= world.now) > missedMax * world.config.checkinUs) {
-    setTrouble(scene, watch, "silent");
+    onSilent(scene, watch);
   }
   return true;
 }
 
-/** The troubled machines that a report names. A wave that tolerates none needs no names. */
+/** The troubled machines that a report names. A wave that tolerates none needs no names, and a name that a resume has would not count. */
 export function namesOfTroubled(scene: Scene, { troubled }: Tally): Pick<Progress, "troubledKeys"> {
   const troubledKeys = troubled
+    .filter(({ envoy }) => !scene.orders.excused.has(envoy))
     .flatMap(({ wave, envoy }) => (wave !== null && toleranceOf(scene, wave) > 0 ? { wave, key: shortKey(envoy) } : []))
     .toSorted((a, b) => b.wave - a.wave)
     .slice(0, reportLimits.troubledKeys);
   return troubledKeys.length === 0 ? {} : { troubledKeys };
 }
 
-/** What this bolt answers for the machines that other bolts ask for. */
-export function answersFor(scene: Scene): { readonly baking: readonly string[]; readonly judged: readonly string[] } {
+/** What this bolt answers for the machines that other bolts ask for, and for the hurt ones that they wait for. */
+export function answersFor(scene: Scene, { hurt }: Tally): Pick<Progress, "baking" | "judged"> {
   const { room, world } = scene;
   const asked = allBolts(scene).flatMap((bolt) => (bolt === world.self ? [] : (progressOf(scene, bolt)?.asked ?? [])));
   const baking: string[] = [];
@@ -186,8 +231,8 @@ export function answersFor(scene: Scene): { readonly baking: readonly string[]; 
   for (const envoy of asked) {
     if (room.machines.get(envoy)?.isOffline !== false) continue;
     const watch = room.state.watches.get(envoy);
-    const answers = watch !== undefined && watch.wave !== null && isBaking(watch, scene) ? baking : judged;
+    const answers = watch !== undefined && watch.wave !== null && isAwaited(watch, scene) ? baking : judged;
     if (answers.length < reportLimits.answers) answers.push(shortKey(envoy));
   }
-  return { baking, judged };
+  return { baking: [...baking, ...hurt.map(({ envoy }) => shortKey(envoy))].slice(0, reportLimits.answers), judged };
 }

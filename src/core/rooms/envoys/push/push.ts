@@ -107,6 +107,14 @@ export function onPushStored(room: EnvoysRoom, number: number, envoys: readonly 
   if (job !== undefined) answerIfDone(room, number, job, ctx);
 }
 
+/** Pushes machines for a rollout. Nothing waits for the disk, since the rollouts room asks again after a restart. */
+export function pushForRetry(room: EnvoysRoom, envoys: readonly EnvoyId[], ctx: EnvoysContext): void {
+  for (const envoy of envoys) {
+    room.served.setPushed(envoy, true, ctx.world.now);
+    ctx.push(envoy, pushTimeout, null);
+  }
+}
+
 export function onPushNotStored(
   room: EnvoysRoom,
   { job: number, envoys }: StoredPage,

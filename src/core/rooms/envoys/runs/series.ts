@@ -40,6 +40,11 @@ export function fetchedFailures(runs: RunsState, { envoy, lastRun }: FleetRow): 
   return failures !== undefined && failures.number === lastRun ? failures : undefined;
 }
 
+export function failedResources(room: EnvoysRoom, envoy: EnvoyId): readonly string[] | null {
+  const failures = currentFailures(room, envoy);
+  return failures === undefined || failures.isCut === true ? null : failures.series.flatMap((one) => one.resources);
+}
+
 /** The served envoys that fail, and of which the disk does not say on what. */
 export function untraced(room: EnvoysRoom): EnvoyId[] {
   return [...room.ledger.heldEnvoys()].filter((envoy) => {

@@ -1,0 +1,125 @@
+/**
+ * Decides what a failure, a silence or a revert of one machine means. Under a strict plan it is a "trouble" at once, which
+ * counts against the tolerance. Under a plan with budgets it mostly raises "doubt" first, which counts against those.
+ *
+ *   a run fails --> in doubt --it runs well for a few check-ins--> no doubt
+ *                            --the failure lasts, or is its third--> failed
+ *   it reverts  --> in doubt --well on the base, and pushed (retries.ts)--> baking --it reverts again--> taken back
+ *   it is offline --> in doubt --too many are, for too long (silence.ts)--> silent
+ *
+ * An early machine gets no such grace for its first run, or for silence before the end of its bake (WV-122): too few
+ * machines have the version for a budget to tell a bad one from noise.
+ */
+import { invariant } from "../../kernel/assert.ts";
+import { mark } from "../../kernel/mark.ts";
+import type { Micros } from "../../kernel/time.ts";
+import { budgets } from "../../policy/plan.ts";
+import type { Trouble } from "../../roster/rollout-rows.ts";
+import { remember, touch } from "./disk.ts";
+import type { Scene } from "./rollout.ts";
+import type { Doubt, Watch } from "./state.ts";
+import { isExcused, isExempt, wasHurtEarlier } from "./watch.ts";
+
+/** The characters of a failure that a halt quotes. */
+const detailMax = 600;
+
+/** The budget that a machine counts against; null if it is not in doubt. */
+export function doubtAbout(watch: Watch, scene: Scene): Doubt | null {
+  if (!scene.rollout.hasBudgets || watch.trouble !== null || isExcused(watch, scene)) return null;
+  if (watch.silentSince !== null) return "silent";
+  return watch.past.isInDoubt === true ? "failed" : null;
+}
+
+export function hasLasted(since: Micros | null, { world }: Scene): boolean {
+  return since !== null && world.now - since > budgets.lastingCheckins * world.config.checkinUs;
+}
+
+function isEarly(watch: Watch, { rollout }: Scene): boolean {
+  invariant(watch.wave !== null, "a machine is judged that lacks the candidate");
+  const wave = watch.isNewcomer === true ? rollout.lastWave : watch.wave;
+  return wave === 0 || (rollout.version.stage.sizes[wave] ?? 0) < budgets.smallWave || wasHurtEarlier(watch, rollout);
+}
+
+/** The machine's last run of the candidate has a new failure. Agents do not report it again, so each round calls this too. */
+export function onFailing(scene: Scene, watch: Watch, detail = ""): void {
+  setUnwell(scene, watch);
+  if (isExempt(watch)) return;
+  beginSpell(scene, watch, detail);
+  const { hasRunWell = false, spells = 0 } = watch.past;
+  const isAtOnce = !scene.rollout.hasBudgets || (!hasRunWell && isEarly(watch, scene));
+  if (isAtOnce || spells >= budgets.spells || hasLasted(watch.failingSince, scene)) setTrouble(scene, watch, "failed");
+}
+
+function beginSpell({ room, world }: Scene, watch: Watch, detail: string): void {
+  watch.failingSince ??= world.now;
+  if (watch.past.isFailing === true) return;
+  remember(room.state, watch, { isFailing: true, isInDoubt: true, spells: (watch.past.spells ?? 0) + 1 });
+  if (!hasFailed(watch)) watch.detail = quotable(detail);
+}
+
+/** The machine's last run of the candidate has no new failure. After one that had, its bake begins anew. */
+export function onRunningWell({ room, world }: Scene, watch: Watch): void {
+  if (watch.past.isFailing === true) {
+    mark("a failure of a machine passed during a rollout");
+    watch.appliedAt = world.now;
+  }
+  watch.failingSince = null;
+  remember(room.state, watch, { hasRunWell: true, isFailing: false });
+}
+
+/** The machine says that it does not run the candidate. That counts also if it was failing before. */
+export function onRefusing(scene: Scene, watch: Watch, detail = ""): void {
+  const { room, rollout } = scene;
+  const { isRefusing = false, hasReached = false, hasBaked = false, retry } = watch.past;
+  if (!isRefusing) {
+    const isBakingCanary = rollout.isCanary(watch.hostname) && !hasBaked;
+    const mayRetry = rollout.hasBudgets && hasReached && retry === undefined && !isBakingCanary && !hasFailed(watch);
+    setUnwell(scene, watch);
+    beginSpell(scene, watch, detail);
+    watch.isRetryPushed = false;
+    remember(room.state, watch, { isRefusing: true, hasBaked: false, retry: mayRetry ? "granted" : "spent" });
+  }
+  if (watch.past.retry === "spent") setTrouble(scene, watch, "taken-back", detail);
+}
+
+export function hasSilenceBudget(watch: Watch, scene: Scene): boolean {
+  return scene.rollout.hasBudgets && (watch.past.hasBaked === true || !isEarly(watch, scene));
+}
+
+export function onSilent(scene: Scene, watch: Watch): void {
+  setUnwell(scene, watch);
+  if (isExempt(watch) && watch.past.isRefusing !== true) return;
+  watch.silentSince ??= scene.world.now;
+  if (!hasSilenceBudget(watch, scene)) setTrouble(scene, watch, "silent");
+}
+
+export function endSilence(watch: Watch): void {
+  watch.silentSince = null;
+  if (watch.trouble === "silent") watch.trouble = null;
+}
+
+export function setUnwell({ room }: Scene, watch: Watch): void {
+  if (watch.isHealthy) touch(room.state, watch);
+  watch.isHealthy = false;
+  watch.bakedAt = null;
+}
+
+/** The first trouble stays, unless it is silence. Without a detail, that of the failure which raised the doubt stays. */
+export function setTrouble(scene: Scene, watch: Watch, trouble: Trouble, detail = ""): void {
+  setUnwell(scene, watch);
+  if (hasFailed(watch)) return;
+  watch.trouble = trouble;
+  if (detail !== "") watch.detail = quotable(detail);
+  if (trouble !== "silent") touch(scene.room.state, watch);
+}
+
+function hasFailed({ trouble }: Watch): boolean {
+  return trouble !== null && trouble !== "silent";
+}
+
+/** A text as a halt has room for it. A long one loses its middle, since the cause of a failure tends to come last. */
+export function quotable(text: string): string {
+  const characters = Array.from(text);
+  if (characters.length <= detailMax) return text;
+  return `${characters.slice(0, detailMax / 3).join("")} ... ${characters.slice((-2 * detailMax) / 3).join("")}`;
+}

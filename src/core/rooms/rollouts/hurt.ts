@@ -1,0 +1,62 @@
+/**
+ * A successor of an unfinished version has its changes too, unless they were taken out. So the machines which that version
+ * has hurt go first, and no other machine gets the successor until they are healthy (WV-125). Their bolt keeps the first
+ * wave open meanwhile, and reports them as `baking` although nobody has asked for them.
+ */
+import type { Machine } from "../../fleet-model/rollout.ts";
+import { shortKey } from "../../roster/rollout-rows.ts";
+import { touch } from "./disk.ts";
+import { allBolts, awaitedBolts, heededBolts, progressOf, progressOfAll, wavesOverTolerance } from "./gate.ts";
+import type { Scene } from "./rollout.ts";
+import type { Watch } from "./state.ts";
+import { failsAnew, isBaking, wasHurtEarlier } from "./watch.ts";
+
+/** Notes the machines that halt this candidate, and those of the first wave whose failure is in doubt. */
+export function noteHurt(scene: Scene, troubled: readonly Watch[], doubted: readonly Watch[]): void {
+  const over = troubled.length === 0 ? [] : wavesOverTolerance(scene);
+  const hurt = [
+    ...troubled.filter(({ wave }) => over.includes(wave ?? -1)),
+    ...doubted.filter(({ wave }) => wave === 0),
+  ];
+  for (const watch of hurt.filter(({ hurtBy }) => hurtBy === undefined)) {
+    watch.hurtBy = scene.rollout.key;
+    touch(scene.room.state, watch);
+  }
+}
+
+/** Whether a hurt machine gets the candidate ahead of all others. One of a later wave that has recovered has nothing to gain. */
+export function goesFirst(scene: Scene, watch: Watch, machine: Machine): boolean {
+  const { rollout } = scene;
+  if (!wasHurtEarlier(watch, rollout)) return false;
+  return rollout.waveOf(watch.hostname) === 0 || failsAnew(machine, watch, scene) || watch.harmedBy === watch.shown;
+}
+
+/** The hurt machines of this bolt that all others wait for. One that cannot try the candidate must not keep a fix back. */
+export function hurtHere(scene: Scene): readonly Watch[] {
+  const { room, rollout, world } = scene;
+  const { state, machines } = room;
+  if (!rollout.isSuccessor || state.progress?.passed !== 0) return [];
+  const pauses = world.pauses();
+  return [...state.watches.values()].filter((watch) => {
+    const machine = wasHurtEarlier(watch, rollout) ? machines.get(watch.envoy) : undefined;
+    if (machine?.isOffline !== false) return false;
+    if (watch.wave !== null) return isBaking(watch, scene);
+    return state.waiters.has(watch.envoy) && !pauses.isPaused(watch) && goesFirst(scene, watch, machine);
+  });
+}
+
+/** The number of such machines at all bolts that have reported. */
+export function hurtInFleet(scene: Scene): number {
+  if (!scene.rollout.isSuccessor) return 0;
+  const asked = new Set(progressOfAll(scene, allBolts(scene)).flatMap((one) => one.asked.map(shortKey)));
+  const reports = progressOfAll(scene, heededBolts(scene)).filter(({ passed }) => passed === 0);
+  return reports.flatMap(({ baking }) => baking).filter((key) => !asked.has(key)).length;
+}
+
+/** Whether the other machines of the first wave have to wait. A bolt that has not reported yet may have hurt ones. */
+export function waitsForHurt(scene: Scene): boolean {
+  if (!scene.rollout.isSuccessor || (scene.room.state.progress?.passedMs.length ?? 0) > 0) return false;
+  const heeded = new Set(heededBolts(scene));
+  const isUnheard = awaitedBolts(scene).some((bolt) => heeded.has(bolt) && progressOf(scene, bolt) === undefined);
+  return isUnheard || hurtInFleet(scene) > 0;
+}

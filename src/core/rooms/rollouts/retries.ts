@@ -1,0 +1,60 @@
+/**
+ * Has machines that refuse the candidate try it again (WV-123). An agent does so after a push, as for an operator. A first
+ * revert may be granted a retry (doubt.ts), since an outage of the bolts or of a shared database causes one too. And a
+ * resume orders one, in place of excusing the machine.
+ */
+import type { Machine } from "../../fleet-model/rollout.ts";
+import { refusalId } from "../../fleet-model/run.ts";
+import { mark } from "../../kernel/mark.ts";
+import { remember, touch } from "./disk.ts";
+import { hasLasted, onRefusing } from "./doubt.ts";
+import { canGive } from "./offer.ts";
+import type { Scene } from "./rollout.ts";
+import type { RolloutsContext, Watch } from "./state.ts";
+import { areOldFailures, isExcused, isExempt } from "./watch.ts";
+
+/** The share of the refusing machines that try again at once, in case the version is to blame. */
+const retriedAtOnce = 0.1;
+
+/** Judges a refusing machine by its record. A failure that goes on without the candidate may be harm without an undo. */
+export function judgeRefusing(scene: Scene, watch: Watch, machine: Machine): void {
+  const { room, orders, world } = scene;
+  if (isExcused(watch, scene) && !machine.isOffline && !world.pauses().isHeld(watch.envoy)) {
+    mark("a resume had a machine try a version again");
+    const resumesUsed = orders.excused.get(watch.envoy);
+    Object.assign(watch, { resumesUsed, trouble: null, detail: "", isRetryPushed: false, restarts: 0 });
+    watch.past = { isRefusing: true, retry: "ordered" };
+    touch(room.state, watch);
+  }
+  const isFailingOn = watch.past.retry === "granted" && !watch.isRetryPushed && !isReady(scene, watch);
+  watch.failingSince = isFailingOn ? (watch.failingSince ?? world.now) : null;
+  remember(room.state, watch, { isFailing: isFailingOn });
+  if (hasLasted(watch.failingSince, scene)) remember(room.state, watch, { retry: "spent" });
+  onRefusing(scene, watch);
+}
+
+/** An agent heeds a push only once it has reported its refusal. Without an order, it also has to be well on the base. */
+function isReady({ room }: Scene, watch: Watch): boolean {
+  const failed = room.machines.failedResources(watch.envoy) ?? [];
+  const others = failed.filter((id) => id !== refusalId);
+  if (others.length === failed.length) return false;
+  return watch.past.retry === "ordered" || isExempt(watch) || areOldFailures(others, watch);
+}
+
+/** A pause, or a halt for silence, does not stop retries: only they can end it. */
+export function pushRetries(scene: Scene, awaited: readonly Watch[], ctx: RolloutsContext): void {
+  const { room, orders, world } = scene;
+  const isHalted = room.state.isActing || orders.halts.some(({ act }) => act.why !== "silent");
+  const isOnline = ({ envoy }: Watch): boolean => room.machines.get(envoy)?.isOffline === false;
+  const refusing = awaited.filter((watch) => watch.past.isRefusing === true && isOnline(watch));
+  if (refusing.length === 0 || isHalted || !canGive(world) || world.restore.isBehind()) return;
+  const pauses = world.pauses();
+  const free = Math.ceil(retriedAtOnce * refusing.length) - refusing.filter((one) => one.isRetryPushed).length;
+  const due = refusing
+    .filter((watch) => !watch.isRetryPushed && !pauses.isPaused(watch) && isReady(scene, watch))
+    .slice(0, Math.max(0, free));
+  if (due.length === 0) return;
+  mark("a bolt had a machine try a version again");
+  for (const watch of due) watch.isRetryPushed = true;
+  ctx.offer({ type: "retry", envoys: due.map(({ envoy }) => envoy) });
+}

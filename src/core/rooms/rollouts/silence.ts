@@ -1,0 +1,40 @@
+/**
+ * Applies the budget for silence to this bolt's machines (WV-121). While the fleet has more silent machines than that, the
+ * rollout pauses (gate.ts). Once this has lasted they count against the tolerance, until few enough are left.
+ */
+import { mark } from "../../kernel/mark.ts";
+import { silencedIn } from "./acts.ts";
+import { hasLasted, hasSilenceBudget, setTrouble } from "./doubt.ts";
+import { budgetFor, countedElsewhere, heededBolts, inDoubt, progressOf } from "./gate.ts";
+import type { Scene } from "./rollout.ts";
+import type { Watch } from "./state.ts";
+import type { Tally } from "./tally.ts";
+
+/** Returns whether the trouble of any machine has changed, so that the tally is out of date. */
+export function applySilenceBudget(scene: Scene, tally: Tally): boolean {
+  const { room, rollout, world } = scene;
+  const { state } = room;
+  const all = rollout.hasBudgets ? inDoubt(scene, "silent") : 0;
+  const excess = all - budgetFor(scene, "silent");
+  state.tooSilentSince = excess > 0 ? (state.tooSilentSince ?? world.now) : null;
+  if (!hasLasted(state.tooSilentSince, scene)) {
+    const relieved = silentWithinBudget(scene, tally).filter(({ trouble }) => trouble !== null);
+    for (const watch of relieved) watch.trouble = null;
+    return relieved.length > 0;
+  }
+  const lasting = tally.doubted.silent.filter(({ silentSince }) => hasLasted(silentSince, scene));
+  // A tolerance comes on top of the budget, so only this bolt's share of the excess counts. Without one, a halt names all.
+  const share = rollout.plan.tolerate.amount > 0 ? Math.ceil((excess * lasting.length) / all) : lasting.length;
+  for (const watch of lasting.slice(0, share)) setTrouble(scene, watch, "silent");
+  if (share > 0) mark("more machines stayed silent than the budget takes");
+  return share > 0;
+}
+
+/** This bolt's silent machines that have a budget, if it takes all those of the fleet. No halt stands for them then. */
+export function silentWithinBudget(scene: Scene, { doubted, troubled }: Tally): readonly Watch[] {
+  const own = [...doubted.silent, ...troubled.filter(({ trouble }) => trouble === "silent")];
+  if (own.length === 0 || heededBolts(scene).some((bolt) => progressOf(scene, bolt) === undefined)) return [];
+  // A bolt that has restarted finds its machines silent one by one, while the halts still name them all.
+  const all = Math.max(own.length + countedElsewhere(scene, "silent"), silencedIn(scene).size);
+  return all > budgetFor(scene, "silent") ? [] : own.filter((watch) => hasSilenceBudget(watch, scene));
+}

@@ -1,0 +1,73 @@
+/** What a watch says of its machine: whether it is judged, by what, and whether its wave waits. Nothing here changes state. */
+import type { Machine } from "../../fleet-model/rollout.ts";
+import { wholeRun } from "../../fleet-model/run-series.ts";
+import { isFailing, type Health } from "../../fleet-model/run.ts";
+import type { Rollout, Scene } from "./rollout.ts";
+import type { Baseline, Watch } from "./state.ts";
+
+/** So many runs in a row with changes make a machine `drifting`. */
+export const driftingAfter = 2;
+/** The characters of the ids in a baseline, since a page of watches is written whole. */
+const baselineMax = 2_000;
+
+/** The wave in which a watched machine is judged: by its catalog, whichever unfinished version brought it (WV-107). */
+export function waveOfWatch(rollout: Rollout, { hostname, given, shown }: Watch): number | null {
+  const wanted = rollout.wanted(hostname);
+  return rollout.changes(hostname) && (given === wanted || shown === wanted) ? rollout.waveOf(hostname) : null;
+}
+
+/** The baseline of a machine whose run of the base has failed in these resources; undefined if they cannot serve as one. */
+export function baselineFrom(failed: readonly string[] | null, { changedInRow }: Health): Baseline | undefined {
+  if (failed === null || failed.length === 0 || failed.includes(wholeRun)) return undefined;
+  return failed.join().length > baselineMax ? undefined : { failed, isDrifting: changedInRow >= driftingAfter };
+}
+
+/** Whether a machine was failing before, and this bolt does not know in what. Only a refusal of it counts (WV-108). */
+export function isExempt({ before, baseline }: Pick<Watch, "before" | "baseline">): boolean {
+  return before === "failing" && baseline === undefined;
+}
+
+/** Whether all these resources failed on the base too. */
+export function areOldFailures(failed: readonly string[], { baseline }: Watch): boolean {
+  return failed.every((id) => baseline?.failed.includes(id) === true);
+}
+
+/** Whether a machine's last run has a failure that it is not known to have had on the base. */
+export function failsAnew(
+  { envoy, health }: Machine,
+  watch: Watch | undefined,
+  { room }: Pick<Scene, "room">,
+): boolean {
+  if (!isFailing(health.status)) return false;
+  if (watch?.baseline === undefined) return true;
+  const failed = room.machines.failedResources(envoy);
+  return failed === null || !areOldFailures(failed, watch);
+}
+
+/** A resume excuses a machine (WV-110), unless it was used up for a retry. */
+export function isExcused({ envoy, resumesUsed = 0 }: Watch, { orders }: Scene): boolean {
+  return (orders.excused.get(envoy) ?? 0) > resumesUsed;
+}
+
+/** Whether good news of a machine is missing. A troubled one is counted against the tolerance instead. */
+export function isBaking(watch: Watch, scene: Scene): boolean {
+  const isJudged = !isExempt(watch) && !isExcused(watch, scene);
+  return !watch.isHealthy && watch.trouble === null && isJudged;
+}
+
+/**
+ * Whether a machine keeps its wave from passing. In a large fleet some machine is always new, away or recovering, so a
+ * wave that waited for those would never pass.
+ */
+export function isAwaited(watch: Watch, scene: Scene): boolean {
+  if (watch.silentSince !== null) return false;
+  // WV-124: finished means delivered.
+  if (watch.past.isRefusing === true) return watch.trouble === null && !isExcused(watch, scene);
+  const hasPassedOnce = scene.rollout.hasBudgets && watch.past.hasBaked === true;
+  return isBaking(watch, scene) && !hasPassedOnce && watch.isNewcomer !== true;
+}
+
+/** Whether an earlier candidate has hurt a machine, which has not been healthy since. */
+export function wasHurtEarlier({ hurtBy }: Watch, rollout: Rollout): boolean {
+  return rollout.isSuccessor && hurtBy !== undefined && hurtBy !== rollout.key;
+}
