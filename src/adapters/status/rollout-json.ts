@@ -1,6 +1,6 @@
 /** The JSON of a rollout: as a publish foresees it, in a bolt's status, and in full. Waves are numbered from 1. */
 import { z } from "zod";
-import { canaryStates } from "../../core/protocol/rollouts.ts";
+import { canaryStates, missingReasons } from "../../core/protocol/rollouts.ts";
 import { troubles } from "../../core/roster/rollout-rows.ts";
 import { strings, type Json } from "./json.ts";
 
@@ -97,6 +97,18 @@ const brief = {
     .exactOptional()
     .describe("Up to ten bolts that hold the rollout because they cannot write, or lack a file."),
   overdue: strings.exactOptional().describe("The first machines whose run of it does not end, or is not reported."),
+  pause: z
+    .object({
+      why: z
+        .enum(["failed", "silent", "hurt"])
+        .describe(
+          "Too many machines have failed lately or are silent, or those that an earlier version hurt go first.",
+        ),
+      machines: z.number().describe("The number of those machines at all bolts."),
+      hostnames: strings.describe("The first ten of the answering bolt."),
+    })
+    .exactOptional()
+    .describe("Set while a running rollout gives no further machine the version. It goes on or halts by itself."),
 };
 
 export const rolloutBriefSchema = z.object(brief).meta({ id: "RolloutBrief" });
@@ -138,6 +150,20 @@ export const rolloutSchema = z
     takenBack: strings
       .exactOptional()
       .describe("Those named in `halts` that have taken the version back by themselves."),
+    checkinMs: z.number().exactOptional().describe("The check-in interval of the answering bolt."),
+    expectedEndMs: z
+      .number()
+      .exactOptional()
+      .describe("When it will finish if nothing goes wrong. Left out while it is halted, held or paused."),
+    missing: z
+      .object({
+        machines: z.number(),
+        first: z
+          .array(z.object({ hostname: z.string(), why: z.enum(missingReasons) }))
+          .describe("The first ten for each reason."),
+      })
+      .exactOptional()
+      .describe("The machines that a finished version changes, and that lack it or are not known to be well on it."),
   })
   .meta({ id: "Rollout", description: "How far a version has got on its way through the waves." });
 export type RolloutJson = Json<typeof rolloutSchema>;

@@ -4,6 +4,7 @@ import { percentText, spanText } from "../../core/policy/plan-review.ts";
 import { countText, namesText } from "../wording/amount-text.ts";
 import type { HaltJson, RolloutBriefJson, RolloutJson, RolloutPreviewJson, WaveJson } from "./rollout-json.ts";
 import { isRestoreHalt } from "../../core/protocol/restore.ts";
+import { missingReasons, type MissingReason } from "../../core/protocol/rollouts.ts";
 
 export function isUnderWay({ state }: RolloutBriefJson): boolean {
   return state === "running" || state === "halted";
@@ -147,6 +148,43 @@ function holdsOf(rollout: RolloutBriefJson): { readonly says: string; readonly n
 /** Why a rollout does not go on, without the halts. */
 export function holdTexts(rollout: RolloutBriefJson): string[] {
   return holdsOf(rollout).map(({ says }) => says);
+}
+
+/** Why a running rollout gives no further machine the version; null if it does. */
+export function pauseLine({ pause }: RolloutBriefJson): string | null {
+  if (pause === undefined) return null;
+  const { why, machines, hostnames } = pause;
+  const names = hostnames.length === 0 ? "" : ` (${namesText(hostnames.slice(0, 3), machines)})`;
+  const who = `${countText(machines, "machine")}${names}`;
+  const cause = {
+    failed: `${who} recently failed or reverted`,
+    silent: `${who} fell silent`,
+    hurt: `an earlier version hurt ${who}, which must pass this one first`,
+  }[why];
+  return `The rollout is paused because ${cause}. No action is needed: it continues by itself, or halts if the trouble lasts.`;
+}
+
+const missingTexts: Readonly<Record<MissingReason, string>> = {
+  refuses: "Refusing the version (to try again, use vigocli force-push)",
+  failing: "Failing on the version",
+  silent: "Silent, possibly because of the version",
+  "too old": "Agent too old for the version",
+  held: "Held",
+  frozen: "Frozen",
+  off: "Offline, without a run of the version",
+  pending: "Online, and yet to run the version",
+};
+
+/** The machines that a finished rollout has left out: their number, and a line for each reason. */
+export function missingLines({ missing }: RolloutJson): string[] {
+  if (missing === undefined) return [];
+  const { machines, first } = missing;
+  const lines = missingReasons.flatMap((reason) => {
+    const names = first.flatMap(({ hostname, why }) => (why === reason ? hostname : []));
+    return names.length === 0 ? [] : `${missingTexts[reason]}: ${names.join(", ")}.`;
+  });
+  const among = machines > first.length ? ", among them" : "";
+  return [`The rollout finished without ${countText(machines, "machine")}${among}:`, ...lines];
 }
 
 /** What has happened and what holds, a line each: the causes first. */

@@ -136,6 +136,17 @@ export interface RolloutBrief {
   readonly pause?: RolloutPause;
 }
 
+/** Why a finished rollout has left a machine out, the gravest reason first. `pending`: it is online, and has yet to run it. */
+export const missingReasons = ["refuses", "failing", "silent", "too old", "held", "frozen", "off", "pending"] as const;
+export type MissingReason = (typeof missingReasons)[number];
+
+/** The machines that a finished version changes, and that lack it or are not known to be well on it. */
+export interface MissingMachines {
+  readonly machines: number;
+  /** The first ten for each reason. */
+  readonly first: readonly { readonly hostname: Hostname; readonly why: MissingReason }[];
+}
+
 export interface RolloutStatus extends RolloutBrief {
   /** Null on a standalone server. */
   readonly row: RowId | null;
@@ -157,6 +168,12 @@ export interface RolloutStatus extends RolloutBrief {
   readonly keeping: number;
   /** Those of the machines named in `halts` that have taken the version back by themselves; left out without any. */
   readonly takenBack?: readonly Hostname[];
+  /** The check-in interval of the answering bolt. */
+  readonly checkinMs?: number;
+  /** When it will finish if nothing goes wrong; left out unless it is going on. */
+  readonly expectedEndMs?: number;
+  /** Set while a finished version is the newest, unless it has left no machine out. */
+  readonly missing?: MissingMachines;
 }
 
 /** With `version`, an order is refused unless that is the number of the candidate. */

@@ -234,8 +234,16 @@ export function endedStatus(
   };
 }
 
-function identityOf({ row, comment, author }: Version, world: World): Pick<RolloutStatus, "row" | "comment" | "bolt"> {
-  return { row, comment, bolt: author === null ? ownName(world) : nameOf(world, author) };
+function identityOf(
+  { row, comment, author }: Version,
+  world: World,
+): Pick<RolloutStatus, "row" | "comment" | "bolt" | "checkinMs"> {
+  return {
+    row,
+    comment,
+    bolt: author === null ? ownName(world) : nameOf(world, author),
+    checkinMs: toMs(world.config.checkinUs),
+  };
 }
 
 /** The counts of several bolts together, for each of `length` waves. */
