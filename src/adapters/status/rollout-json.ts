@@ -131,12 +131,15 @@ const waveSchema = z
   .meta({ id: "Wave" });
 export type WaveJson = Json<typeof waveSchema>;
 
+export const commitSchema = z.string().exactOptional().describe("The git commit that the version was published from.");
+
 export const rolloutSchema = z
   .object({
     ...brief,
     row: z.string().nullable().describe("Null on a standalone server."),
     baseRow: z.string().exactOptional().describe("The row of the base while the rollout is under way, if it has one."),
     comment: z.string(),
+    commit: commitSchema,
     bolt: z.string().describe("The bolt that published it."),
     by: z.string().nullable().exactOptional().describe("The person who did; null if no journal that can be read says."),
     waves: z.array(waveSchema).describe("Empty once a later version is served."),

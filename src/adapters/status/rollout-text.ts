@@ -5,6 +5,7 @@ import { countText, namesText } from "../wording/amount-text.ts";
 import type { HaltJson, RolloutBriefJson, RolloutJson, RolloutPreviewJson, WaveJson } from "./rollout-json.ts";
 import { isRestoreHalt } from "../../core/protocol/restore.ts";
 import { missingReasons, type MissingReason } from "../../core/protocol/rollouts.ts";
+import { versionText } from "../wording/publish-text.ts";
 
 export function isUnderWay({ state }: RolloutBriefJson): boolean {
   return state === "running" || state === "halted";
@@ -24,8 +25,8 @@ export function progressText({ state, wave, waveCount }: RolloutBriefJson): stri
 }
 
 /** `version 12 "new TLS settings", by anna` */
-export function subjectText({ version, comment, by, bolt }: RolloutJson): string {
-  return `version ${version}${comment === "" ? "" : ` "${comment}"`}, ${typeof by === "string" ? `by ${by}` : `at ${bolt}`}`;
+export function subjectText({ by, bolt, ...version }: RolloutJson): string {
+  return `${versionText(version)}, ${typeof by === "string" ? `by ${by}` : `at ${bolt}`}`;
 }
 
 /** For the field `unserved` of the status. */

@@ -1,6 +1,8 @@
 /** The changes of a version and what became of it, in the words of the terminal and the pages. */
 import type { PolicyChange } from "../../core/policy/difference.ts";
-import type { Published, Setback } from "../../core/protocol/policy.ts";
+import type { ListedVersion, Published, Setback } from "../../core/protocol/policy.ts";
+import { shortId } from "./amount-text.ts";
+import { publisherText } from "./explanation-text.ts";
 
 export function changeName({ what, name, isDefault }: Pick<PolicyChange, "what" | "name" | "isDefault">): string {
   if (isDefault !== true) return name;
@@ -18,4 +20,21 @@ const setbackTexts: Readonly<Record<Setback, string>> = {
 export function setbackWarning({ rollback, setbacks }: Pick<Published, "rollback" | "setbacks">): string | null {
   if (rollback === undefined || setbacks === undefined) return null;
   return `Version ${rollback.to} may be a bad one: ${setbacks.map((one) => setbackTexts[one]).join(", and ")}.`;
+}
+
+type Listed = Pick<ListedVersion, "version" | "comment" | "commit" | "authorName"> & { readonly by?: string | null };
+
+/** `version 12 "new TLS settings" (commit 4f2a9c01de)` */
+export function versionText({ version, comment, commit }: Omit<Listed, "authorName">): string {
+  return `version ${version}${comment === "" ? "" : ` "${comment}"`}${commit === undefined ? "" : ` (commit ${shortId(commit)})`}`;
+}
+
+/** A line for each version that a publish withdraws, or takes past its waves. */
+export function otherVersionLines(published: {
+  readonly withdraws?: readonly Listed[];
+  readonly ridesAlong?: readonly Listed[];
+}): (readonly [label: string, text: string])[] {
+  const lines = (label: string, versions: readonly Listed[] = []) =>
+    versions.map((one) => [label, `${versionText(one)}, by ${publisherText(one)}`] as const);
+  return [...lines("withdraws", published.withdraws), ...lines("rides along", published.ridesAlong)];
 }

@@ -27,8 +27,8 @@ import type { PausesBrief } from "./pauses.ts";
 /** What speaks against a version: a halt of its rollout stands, or an abort or a rollback has withdrawn it. */
 export type Setback = "halted" | "withdrawn";
 
-/** A published version of the policy. */
-export interface VersionReport {
+/** A published version of the policy, as a list names it. */
+export interface ListedVersion {
   /** Null on a standalone server. */
   readonly row: RowId | null;
   readonly author: BoltId | null;
@@ -36,7 +36,15 @@ export interface VersionReport {
   readonly version: number;
   readonly tree: string;
   readonly comment: string;
+  /** The git commit that it was published from. */
+  readonly commit?: string;
   readonly wallMs: number;
+}
+
+/** A version with all that this bolt knows of it. */
+export interface VersionReport extends ListedVersion {
+  /** Set if it was published in waves, and its rollout has not finished. */
+  readonly isUnfinished?: true;
   readonly rollback?: Rollback;
   /** Left out without any. */
   readonly setbacks?: readonly Setback[];
@@ -85,6 +93,8 @@ export interface Elsewhere {
    */
   readonly withdrew?: {
     readonly version: number;
+    /** The earlier versions that it withdrew too, where those changes may come from; left out without any. */
+    readonly earlier?: readonly number[];
     readonly by: string | null;
     readonly changes: readonly string[];
     readonly more: number;
@@ -218,6 +228,12 @@ export interface PublishOptions {
   /** The digests that a dry run reported: `tree` of the new policy (or a prefix of it), and `after` of the live one. */
   readonly tree?: string | undefined;
   readonly after?: string | undefined;
+  /** The number of the live version as the publisher saw it, or 0. Unlike `after`, it tells equal policies apart. */
+  readonly afterVersion?: number | undefined;
+  /** Makes a new version even if the same policy is live. */
+  readonly again?: boolean | undefined;
+  /** The withdrawn versions whose changes may come back. */
+  readonly reinstates?: readonly number[] | undefined;
   /**
    * Set when the policy comes from a stacks/ folder, which may lack a version that was published elsewhere. `checked`
    * refuses to undo such a version; `forced` publishes all the same.
@@ -300,6 +316,12 @@ export type PolicyAnswer =
       readonly setbacks?: readonly Setback[];
       readonly rollout?: RolloutPreview;
       readonly overtakes?: number;
+      /** Beside `overtakes`: all unfinished versions since the base. */
+      readonly ridesAlong?: readonly ListedVersion[];
+      /** The versions that a rollback or an abort withdraws. */
+      readonly withdraws?: readonly ListedVersion[];
+      /** The git commit that a new version records. */
+      readonly commit?: string;
       /** The freezes and holds that keep it from machines; left out without any. */
       readonly pauses?: PausesBrief;
       /** Set only in a dry run. */
@@ -402,11 +424,13 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
         `${force}. For the cause of the halt and any way back, run vigocli rollout status`,
     };
   if (withdrew !== undefined) {
-    const { by, changes, more } = withdrew;
+    const { by, earlier, changes, more } = withdrew;
+    const origin =
+      earlier === undefined ? "" : ` They may come from version ${earlier.join(" or ")}, which was withdrawn with it.`;
     const who = by === null ? `on ${server}` : `by user ${by} on ${server}`;
     return {
       code: "STACKS_BEHIND",
-      message: `Version ${withdrew.version} was rolled back ${who}${said}, but stacks/ still contains its changes, and a publish would bring them back.`,
+      message: `Version ${withdrew.version} was rolled back ${who}${said}, but stacks/ still contains its changes, and a publish would bring them back.${origin}`,
       details: changeLines("still in stacks/", changes, more),
       next:
         `correct or undo the listed changes in stacks/. ${force}. ` +

@@ -153,6 +153,7 @@ export interface RolloutStatus extends RolloutBrief {
   /** The row of the base while the rollout is under way, if it has one. Concurrent versions share a number. */
   readonly baseRow?: RowId;
   readonly comment: string;
+  readonly commit?: string;
   /** The name of the bolt that published it. */
   readonly bolt: string;
   /** Empty once a later version is served. */

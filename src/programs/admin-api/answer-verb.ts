@@ -126,7 +126,7 @@ async function carryOut(asked: Asked, input: object): Promise<AnswerJson> {
   const { url, tlsPin } = answerer.bootstrap;
   if (answer.answer === "voucher" || answer.answer === "vouchers")
     return { ...answer, install: installCommand(url(), tlsPin()) };
-  if (answer.answer === "published") return withWarnings(answer, built);
+  if (answer.answer === "published") return withWarnings(await answerer.questions.withPersons(answer), built);
   return ordersHidden !== null && answer.answer === "journal" ? eventsOnly(answer) : answer;
 }
 

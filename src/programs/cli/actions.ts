@@ -191,7 +191,7 @@ export function unanswered(names: readonly string[]): Refused {
  * shown and tried again; others end the command.
  */
 
-const everyMs = 1_000;
+export const everyMs = 1_000;
 
 /** What one round of reading printed, and the refusal that it ended with, if any. */
 interface Frame {
@@ -254,12 +254,15 @@ async function frameOf(session: Session, read: () => Promise<void> | void, isFir
   } catch (caught) {
     if (!(caught instanceof Refused || caught instanceof ClientRefused)) throw caught;
     const { refusal } = caught;
-    const isServerAway = caught instanceof ClientRefused && refusal.code !== "PIN_MISMATCH";
     // The watch goes on after an error if the command printed something, or if the server cannot be reached. Any other
     // refusal ends it, unless an earlier round has run and the refusal is a temporary one.
-    if (text === "" && !isServerAway && (isFirst || !isTemporary(refusal.code))) throw caught;
+    if (text === "" && !isServerAway(caught) && (isFirst || !isTemporary(refusal.code))) throw caught;
     return { text, changeKey: `${changeKey}${refusal.code}`, refusal };
   }
+}
+
+export function isServerAway(caught: unknown): boolean {
+  return caught instanceof ClientRefused && caught.refusal.code !== "PIN_MISMATCH";
 }
 
 /** Whether the same request may succeed later. */

@@ -71,10 +71,10 @@ export class Session {
   #sink: Sink | null = null;
   #hasNotedTokenEnd = false;
 
-  /** `files` name a local server as if they had been typed. */
-  constructor(host: CliHost, command: Command, files: Pick<GlobalOptions, "config" | "dataDir"> = {}) {
+  /** The `given` options count as if they had been typed. */
+  constructor(host: CliHost, command: Command, given: Pick<GlobalOptions, "config" | "dataDir" | "yes"> = {}) {
     this.host = host;
-    const typed = { ...command.optsWithGlobals<GlobalOptions>(), ...files };
+    const typed = { ...command.optsWithGlobals<GlobalOptions>(), ...given };
     this.namedServer = typed.server;
     this.options = { ...typed, server: chosenServer(typed, host) };
     this.format = formatOf(this.options.output);

@@ -3,7 +3,7 @@
  * what one machine gets. A rollout stands above them all.
  */
 import type { JSX } from "preact";
-import { countText } from "../../adapters/wording/amount-text.ts";
+import { shortId, countText } from "../../adapters/wording/amount-text.ts";
 import { publisherText, unknownPublisherText } from "../../adapters/wording/explanation-text.ts";
 import { appliedText, unmatchedText } from "../../adapters/wording/applied-text.ts";
 import { changeName, setbackWarning } from "../../adapters/wording/publish-text.ts";
@@ -25,7 +25,7 @@ import { Action } from "./orders/action.tsx";
 import type { Order } from "./orders/use-order.ts";
 import { AllPauses, freeze, KeptBack } from "./pauses.tsx";
 import { Rollout } from "./rollout.tsx";
-import { ChangeTable, VersionChanges } from "./version-changes.tsx";
+import { Withdrawn, ChangeTable, VersionChanges } from "./version-changes.tsx";
 import { view } from "./view.ts";
 import { When } from "./when.tsx";
 
@@ -246,6 +246,7 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
       </p>
       {warning !== null && <p class="state warn">{warning}</p>}
       {of.rollout !== undefined && <Facts kind="stack" of={previewLines(of.rollout)} />}
+      <Withdrawn by={of} />
       <KeptBack by={of.pauses} />
       {of.unseen !== null && <State shape="warn">Version {of.unseen} has not arrived here, and is not compared.</State>}
       <ChangeTable changes={of.changes} more={of.more} />
@@ -297,7 +298,7 @@ function History(props: { history: Live<Versions>; chosen: string | null }): JSX
 }
 
 function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: string | null }): JSX.Element {
-  const { version, wallMs, comment, isMissing, refusedFor, setbacks } = props.of;
+  const { version, wallMs, comment, commit, isMissing, refusedFor, setbacks } = props.of;
   const word = versionWord(props.of);
   const name = nameOf(props.of, props.all);
   const isChosen = name === props.chosen;
@@ -318,6 +319,7 @@ function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: strin
           <When ms={wallMs} />, by {publisherText(props.of)}
         </small>
         {comment}
+        {commit !== undefined && <span class="muted"> (commit {shortId(commit)})</span>}
         {setbacks !== undefined && (
           <p>
             <State shape="warn">{setbacks.join(", ")}</State>

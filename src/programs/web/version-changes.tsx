@@ -2,7 +2,7 @@
 import type { JSX } from "preact";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import { linesText, noChangeText, publisherText } from "../../adapters/wording/explanation-text.ts";
-import { changeName } from "../../adapters/wording/publish-text.ts";
+import { otherVersionLines, changeName } from "../../adapters/wording/publish-text.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor, optionText } from "./command.ts";
@@ -90,5 +90,18 @@ function Lines({ lines, more }: { lines: readonly string[]; more: number }): JSX
       })}
       {more > 0 && <span class="muted">({countText(more, "line")} more; vigocli config pull has all)</span>}
     </pre>
+  );
+}
+
+/** The versions that a rollback or an abort withdraws. */
+export function Withdrawn({ by }: { by: VerbAnswer<"config-rollback"> }): JSX.Element {
+  return (
+    <>
+      {otherVersionLines(by).map(([what, text]) => (
+        <p key={text}>
+          This {what} {text}.
+        </p>
+      ))}
+    </>
   );
 }

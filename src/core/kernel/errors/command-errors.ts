@@ -175,6 +175,22 @@ export const policyErrors = {
     "A file in stacks/ changed while it was published.",
     "publish again when it is complete",
   ],
+  COMMIT_DIVERGED: ["conflict", "A queued commit and the live one are on different branches.", "merge the live commit"],
+  COMMIT_NEEDED: [
+    "misused",
+    "The folder of a queued publish is not a clean git checkout.",
+    "publish from a fresh clone",
+  ],
+  COMMIT_UNKNOWN: [
+    "conflict",
+    "The clone cannot tell whether a queued commit is newer than the live one.",
+    "clone with the full history, and let `git fetch` work in the job",
+  ],
+  VERSION_OVERTAKEN: [
+    "conflict",
+    "The version that a publish was to follow is not the live one.",
+    "vigocli config history",
+  ],
   STACKS_BEHIND: [
     "conflict",
     "Publishing stacks/ would undo a later version or a rollback.",

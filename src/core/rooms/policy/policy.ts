@@ -86,6 +86,7 @@ import { exportVersion, notePull, onExportLoaded } from "./export.ts";
 import { onStandbyDue, onStandbyReply, standbyDeadline } from "./standby-files.ts";
 import { noteForgotten, noteForgottenSince, savedBase, saveRestoredBase } from "./stacks-base.ts";
 import { recentVersions, serveLive, versionsBeforeFounding, withdrawnNumbers } from "./rollbacks.ts";
+import { splitComment } from "../../protocol/version-comment.ts";
 
 type Outcomes = OutcomeHandlers<PolicyContinuations>;
 
@@ -245,7 +246,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         standalone: ({ call, version }) => {
           room.standaloneHistory = [...room.standaloneHistory, version];
           room.firstPublishedAlone ??= version.version;
-          onPublished(room, call, version, ctx);
+          onPublished(room, call, { ...version, ...splitComment(version.comment) }, ctx);
           this.#update(ctx);
         },
       },

@@ -8,7 +8,7 @@ import { filesOf } from "../../policy/file-source.ts";
 import type { Policy } from "../../policy/policy.ts";
 import { planChanged, stacksBehind, type Elsewhere, type Preview } from "../../protocol/policy.ts";
 import type { World } from "../context.ts";
-import { publishingBusy } from "./refusals.ts";
+import { publishingBusy, versionOvertaken } from "./refusals.ts";
 import { publishedElsewhere } from "./stacks-base.ts";
 import type { PolicyRoom, PublishRequest } from "./state.ts";
 import { countingVersions } from "./versions.ts";
@@ -49,6 +49,14 @@ export function whyNotAsMeant(room: PolicyRoom, tree: string, request: PublishRe
   // The versions that a rollback withdraws are known only once it is in the history, so a checked publish waits.
   const isRollingBack = [...room.publishing.values()].some(({ rollback }) => rollback !== undefined);
   return isRollingBack && request.stacks === "checked" ? publishingBusy : null;
+}
+
+/** Refuses a publish that was decided on before another version came, or while one is being written (PO-120). */
+export function whyNotItsTurn(room: PolicyRoom, { afterVersion }: PublishRequest, world: World): Refusal | null {
+  if (afterVersion === undefined) return null;
+  const live = countingVersions(room, world).at(-1)?.version ?? 0;
+  if (live !== afterVersion) return versionOvertaken(afterVersion, live);
+  return room.publishing.size > 0 || room.loading !== null ? publishingBusy : null;
 }
 
 /** Refuses a publish from a stacks/ folder that is out of date. The newest policy passes, but not past its own halt. */

@@ -55,13 +55,14 @@ import { packed, unpacked } from "../../kernel/packed.ts";
 import { advanceHeld, initialAuthors, learnSigning, mayServe, whyNotSigned } from "./authors.ts";
 import { baseOf, firstBaseWrites, noteForgottenSince, noteLacking, saveBase } from "./stacks-base.ts";
 import { answerPublished } from "./standby-files.ts";
-import { findVersion, isDisputed, isStandaloneServer, setbackFinder } from "./versions.ts";
-import { previewOf, whyBehind, whyNotAsMeant } from "./preview.ts";
+import { findVersion, isDisputed, isStandaloneServer, setbackFinder, versionsSince } from "./versions.ts";
+import { previewOf, whyBehind, whyNotAsMeant, whyNotItsTurn } from "./preview.ts";
 import { needsWithdrawnCheck, onCheckStep, startWithdrawnCheck, type CheckInput } from "./withdrawn-check.ts";
 import { draftStaging, isRestaged, planOf, type Staging } from "./staging.ts";
 import { noRollout, type RolloutRequest } from "../../protocol/rollouts.ts";
 import type { Stage } from "../../roster/rollout-rows.ts";
 import type { Rollback } from "../../roster/row.ts";
+import { splitComment } from "../../protocol/version-comment.ts";
 
 /** Begins the publish of the bytes that an operator has given, or that a rollback has loaded. */
 export function beginPublish(room: PolicyRoom, call: CallId, request: PublishRequest, ctx: PolicyContext): void {
@@ -112,6 +113,7 @@ export function publish(
   if (!validated.ok) return refuse(call, validated.refusal, ctx);
   const history = historyOf(world, room.standaloneHistory);
   const unwanted =
+    whyNotItsTurn(room, request, world) ??
     whyNotSigned(room.authors, validated.value, request, acceptedOf(world, history)) ??
     whyNotAsMeant(room, tree, request, world);
   if (unwanted !== null) return refuse(call, unwanted, ctx);
@@ -199,10 +201,12 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
   const displaced = displacedBy(room, acceptedOf(world, history), filesOf(policy));
   const pauses = world.pauses().brief();
   const target = rollbackTarget(history, rollback?.to, tree);
+  const { commit } = splitComment(comment);
   const difference = {
     ...report.difference,
     ...(target && setbackFinder(room, world)(target)),
-    ...(isLive ? {} : rolloutFields(staging, request, world)),
+    ...(isLive ? {} : rolloutFields(room, checked, request, world)),
+    ...(!isLive && commit !== undefined && { commit }),
     ...(pauses && { pauses }),
   };
   if (isLive || dryRun) {
@@ -289,10 +293,22 @@ function unheardField({ authors }: PolicyRoom, version: number, world: World): {
   return unheard === 0 ? {} : { unheard };
 }
 
-/** `overtakes`: the candidate whose changes an immediate version may bring to all machines. */
-function rolloutFields(staging: Staging | null, { rollback }: PublishRequest, { rollout }: World): RolloutFields {
-  if (staging !== null) return { rollout: staging.preview };
-  return rollout === null || rollback !== undefined ? {} : { overtakes: rollout.staged.candidate.version };
+/** What a new version means for rollouts and for the versions before it. */
+function rolloutFields(
+  room: PolicyRoom,
+  { tree, staging }: Checked,
+  { rollback }: PublishRequest,
+  world: World,
+): RolloutFields {
+  const waves = staging === null ? {} : { rollout: staging.preview };
+  if (rollback !== undefined) {
+    const target = rollbackTarget(historyOf(world, room.standaloneHistory), rollback.to, tree);
+    return { ...waves, withdraws: versionsSince(room, target ?? { version: rollback.to, tree }, world) };
+  }
+  const staged = world.rollout?.staged;
+  // The base's own policy has none of the candidate's changes.
+  if (staging !== null || staged === undefined || staged.base?.tree === tree) return waves;
+  return { overtakes: staged.candidate.version, ridesAlong: versionsSince(room, staged.base, world) };
 }
 
 function rollbackField(rollback: Rollback | undefined): { readonly rollback?: Rollback } {

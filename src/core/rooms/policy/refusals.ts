@@ -63,6 +63,14 @@ export function versionIsLive(version: number): Refusal {
   };
 }
 
+export function versionOvertaken(expected: number, live: number): Refusal {
+  return {
+    code: "VERSION_OVERTAKEN",
+    message: `This publish was to follow version ${expected}, but version ${live} is live; nothing was published.`,
+    next: "vigocli config history",
+  };
+}
+
 export function versionGone(version: number): Refusal {
   return {
     code: "VERSION_GONE",

@@ -21,6 +21,7 @@ import { historyOf, keptPolicies, type PolicyVersion } from "./history.ts";
 import { recentVersions, servedVersions, withdrawalsIn } from "./rollbacks.ts";
 import type { PolicyContext, PolicyRoom, StacksBase } from "./state.ts";
 import { countingVersions } from "./versions.ts";
+import { splitComment } from "../../protocol/version-comment.ts";
 
 const setting = "stacks-base";
 
@@ -154,5 +155,9 @@ function judgedByContent(room: PolicyRoom, world: World): readonly PolicyVersion
 }
 
 export function elsewhereOf({ version, author, comment }: PolicyVersion, world: World): Elsewhere {
-  return { version, bolt: author === null ? "this server" : nameOf(world, author), comment };
+  return {
+    version,
+    bolt: author === null ? "this server" : nameOf(world, author),
+    comment: splitComment(comment).comment,
+  };
 }

@@ -60,9 +60,9 @@ export function planOf(
   return base !== null && allChanges(base.policy, policy).length === 0 ? null : policy.plan;
 }
 
-/** Whether publishing the candidate's own bytes makes a new version: to skip its plan, or to get past what holds it. */
-export function isRestaged({ staging }: PublishOptions, world: World): boolean {
-  return world.rollout !== null && (staging === "now" || world.isRolloutStuck());
+/** Whether publishing the live bytes makes a new version: on request, to skip its plan, or to get past what holds it. */
+export function isRestaged({ staging, again }: PublishOptions, world: World): boolean {
+  return again === true || (world.rollout !== null && (staging === "now" || world.isRolloutStuck()));
 }
 
 export interface Staging {

@@ -46,7 +46,10 @@ export interface PolicyFetch {
   readonly receivedBytes: number;
 }
 
-export type RolloutFields = Pick<Published, "rollout" | "overtakes" | "setbacks">;
+export type RolloutFields = Pick<
+  Published,
+  "rollout" | "overtakes" | "ridesAlong" | "withdraws" | "setbacks" | "commit"
+>;
 
 /** A policy that is being written to disk, with all that the answer to its publish needs. */
 export interface PendingPublish {

@@ -3,20 +3,21 @@ import type { BaseLack } from "../../fleet-model/rollout.ts";
 import { extended } from "../../kernel/collections.ts";
 import { done, refused, type Outcome } from "../../kernel/refusal.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
-import type { VersionReport, Setback, SignatureReport } from "../../protocol/policy.ts";
+import type { ListedVersion, VersionReport, Setback, SignatureReport } from "../../protocol/policy.ts";
 import type { NamedVersion, StatusReport } from "../../protocol/status.ts";
 import { nameOf } from "../../roster/names.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { World } from "../context.ts";
 import { isUnsettledTakeover } from "../marks.ts";
-import { keyOf, ordersOf } from "../rollout-acts.ts";
+import { isDone, keyOf, ordersOf } from "../rollout-acts.ts";
 import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { PolicyRoom } from "./state.ts";
 import { missingFiles } from "./kept-files.ts";
 import { mayBeServed, signatureReport } from "./authors.ts";
 import { rivalsOf } from "./rivals.ts";
-import { recentVersions, withdrawalsIn } from "./rollbacks.ts";
+import { recentVersions, servedVersions, withdrawalsIn } from "./rollbacks.ts";
+import { splitComment } from "../../protocol/version-comment.ts";
 
 /** Maximum number of versions in an answer. */
 const historyMax = 200;
@@ -83,8 +84,9 @@ export function versionReports(room: PolicyRoom, world: World, versions: readonl
   const setbacksOf = setbackFinder(room, world);
   return versions.map((version) => {
     const key = keyOf(version);
-    return extended(withoutStage(version), {
-      authorName: version.author === null ? null : nameOf(world, version.author),
+    return extended(listed(version, world), {
+      ...(version.rollback && { rollback: version.rollback }),
+      ...(isDone(version, world) ? {} : { isUnfinished: true as const }),
       ...setbacksOf(version),
       isLive: key === liveKey,
       ...(rivals.has(key) ? { isRival: true } : {}),
@@ -110,8 +112,23 @@ export function setbackFinder(
   };
 }
 
-function withoutStage({ stage: _stage, ...version }: PolicyVersion): Omit<PolicyVersion, "stage"> {
-  return version;
+function listed({ row, author, version, tree, comment, wallMs }: PolicyVersion, world: World): ListedVersion {
+  const authorName = author === null ? null : nameOf(world, author);
+  return { row, author, version, tree, ...splitComment(comment), wallMs, authorName };
+}
+
+/** The versions after `base` that differ from it and are not withdrawn, the oldest first. */
+export function versionsSince(
+  room: PolicyRoom,
+  base: Pick<PolicyVersion, "version" | "tree"> | null,
+  world: World,
+): ListedVersion[] {
+  const served = servedVersions(room, world).slice(-historyMax);
+  const withdrawn = new Set(withdrawalsIn(served).map(({ version }) => version));
+  return served
+    .slice(served.findLastIndex(({ version, tree }) => version === base?.version && tree === base.tree) + 1)
+    .filter((one) => one.tree !== base?.tree && !withdrawn.has(one))
+    .map((one) => listed(one, world));
 }
 
 /** Adds to a status the rivals of the live version and the machines that are ahead of this bolt, if there are any. */

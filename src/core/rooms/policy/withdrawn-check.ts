@@ -40,6 +40,7 @@ import type {
   PolicyRoom,
   PublishRequest,
   Returning,
+  Withdrawal,
   WithdrawnCheck,
 } from "./state.ts";
 
@@ -58,7 +59,7 @@ export function needsWithdrawnCheck(room: PolicyRoom, tree: string, request: Pub
   const versions = versionsToCheck(room, tree, request, world);
   const isNeeded =
     firstRepeat(versions, world) !== undefined ||
-    withdrawalsIn(versions).length > 0 ||
+    barredIn(versions, request).length > 0 ||
     haltedFor(room, tree, request, world) !== null;
   return isNeeded && request.checked?.at !== momentOf(room, world);
 }
@@ -74,6 +75,10 @@ function versionsToCheck(
   return versions.at(-1)?.tree === tree ? [] : versions;
 }
 
+function barredIn(versions: readonly PolicyVersion[], { reinstates = [] }: PublishRequest): Withdrawal[] {
+  return withdrawalsIn(versions).filter(({ version }) => !reinstates.includes(version.version));
+}
+
 /** Puts the publish aside; `onCheckStep` returns its request when the check is over. */
 export function startWithdrawnCheck(
   room: PolicyRoom,
@@ -85,7 +90,7 @@ export function startWithdrawnCheck(
   const versions = versionsToCheck(room, tree, request, ctx.world);
   const suspect = firstRepeat(versions, ctx.world);
   const halted = haltedFor(room, tree, request, ctx.world);
-  const left = [...withdrawalsIn(versions), ...(halted === null ? [] : [halted])];
+  const left = [...barredIn(versions, request), ...(halted === null ? [] : [halted])];
   const at = momentOf(room, ctx.world);
   const check = { request, tree, at, left, halted, policies: [], unread: [], read: [], found: null };
   room.withdrawnChecks.set(call, check);
@@ -176,7 +181,7 @@ function compareNext(
     if (page.bytes === null && !isBase) return goOn(call, check, ctx);
     check.policies.push(page.bytes ?? emptyPolicy());
   } else {
-    const withdrawals = withdrawalsIn(withJournaled(recentVersions(room, ctx.world), page, ctx.world));
+    const withdrawals = barredIn(withJournaled(recentVersions(room, ctx.world), page, ctx.world), check.request);
     check.left = check.halted === null ? withdrawals : [...withdrawals, check.halted];
   }
   if (check.policies.length < 2 || check.unread.length > 0) return loadNext(call, check, ctx);
@@ -270,7 +275,11 @@ function askName(call: CallId, check: WithdrawnCheck, changes: readonly string[]
     return "over";
   }
   const { version, rollback } = last;
-  check.found = { ...elsewhereOf(rollback, world), withdrew: { version: version.version, by: null, ...named } };
+  const earlier = check.left
+    .slice(0, -1)
+    .flatMap((one) => ("rollback" in one && one.rollback === rollback ? one.version.version : []));
+  const withdrew = { version: version.version, ...(earlier.length > 0 && { earlier }), by: null, ...named };
+  check.found = { ...elsewhereOf(rollback, world), withdrew };
   const query = { ...entriesSince(rollback, rollback.tree), beforeMs: Math.floor(rollback.wallMs) + 1 };
   const { author } = rollback;
   if (author === null || author === world.self) ctx.load(query, { type: "withdrawn", call });

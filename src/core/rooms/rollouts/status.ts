@@ -38,6 +38,7 @@ import type { Scene } from "./rollout.ts";
 import type { RolloutsState } from "./state.ts";
 import { hurtInFleet } from "./hurt.ts";
 import { firstTexts } from "../../kernel/collections.ts";
+import { splitComment } from "../../protocol/version-comment.ts";
 
 const haltsNamed = 20;
 const namedMax = 10;
@@ -237,10 +238,10 @@ export function endedStatus(
 function identityOf(
   { row, comment, author }: Version,
   world: World,
-): Pick<RolloutStatus, "row" | "comment" | "bolt" | "checkinMs"> {
+): Pick<RolloutStatus, "row" | "comment" | "commit" | "bolt" | "checkinMs"> {
   return {
     row,
-    comment,
+    ...splitComment(comment),
     bolt: author === null ? ownName(world) : nameOf(world, author),
     checkinMs: toMs(world.config.checkinUs),
   };

@@ -6,9 +6,7 @@ import { setTimeout } from "node:timers/promises";
 import { journalLimits, type EntryReport } from "../../../core/protocol/journal.ts";
 import { inTurns } from "../access/makers.ts";
 import type { AskBolt } from "../server-parts.ts";
-import type { VerbAnswer } from "../verbs.ts";
-
-type Version = VerbAnswer<"config-history">["versions"][number];
+import type { ListedVersionJson as Version } from "../verbs/policy.ts";
 
 /** A search that finds nothing is repeated after a pause, which doubles from the first of these to the second. */
 const pausesMs = { first: 2_000, longest: 300_000 } as const;
@@ -31,7 +29,7 @@ export class Publishers {
   }
 
   /** The versions with `by`, which is null where no journal that can be read says it. */
-  async addTo(versions: readonly Version[]): Promise<Version[]> {
+  async addTo<One extends Version>(versions: readonly One[]): Promise<One[]> {
     // One search at a time; it may find these versions too.
     if (this.#searching !== null) await this.#searching;
     if (this.#known.size > rememberedMax) this.#known.clear();

@@ -2,7 +2,7 @@
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
 import type { AdminAnswer, AdminRequest } from "../../../core/protocol/admin.ts";
 import type { AskBolt } from "../server-parts.ts";
-import { unfilteredJson, type AnswerJson } from "../verbs.ts";
+import { unfilteredJson, type AnswerJson, type VerbAnswer } from "../verbs.ts";
 import { JournalPages, searchNotes } from "./journal-pages.ts";
 import { showRun } from "./newest-run.ts";
 import { Publishers } from "./publishers.ts";
@@ -32,6 +32,16 @@ export class Questions {
     const json = unfilteredJson(page);
     const notes = page.type === "journal-entries" ? searchNotes(request, page) : [];
     return json.answer === "journal" && notes.length > 0 ? { ...json, notes } : json;
+  }
+
+  /** Adds the persons to the versions that the answer to a publish lists. */
+  async withPersons(answer: VerbAnswer<"config-publish">): Promise<VerbAnswer<"config-publish">> {
+    const { withdraws, ridesAlong } = answer;
+    return {
+      ...answer,
+      ...(withdraws && { withdraws: await this.#publishers.addTo(withdraws) }),
+      ...(ridesAlong && { ridesAlong: await this.#publishers.addTo(ridesAlong) }),
+    };
   }
 
   async #withPublishers(answer: AdminAnswer): Promise<AnswerJson> {

@@ -14,6 +14,7 @@ import { dryRun, noInput } from "./fields.ts";
 import {
   after,
   bodyBytes,
+  gitInputs,
   hasAuthors,
   overlapRefusal,
   leaveBehind,
@@ -25,6 +26,7 @@ import {
   staging,
   targetOf,
 } from "./policy.ts";
+import { joinComment } from "../../../core/protocol/version-comment.ts";
 
 const authorsSchema = answer("authors", { isOn: z.boolean(), signing: z.string().nullable() });
 
@@ -95,6 +97,7 @@ export const authorVerbs = {
       on,
       after,
       staging,
+      ...gitInputs,
       aborts: z.int().positive().optional().describe("For the audit log: the version whose rollout it aborts."),
       onSigning: z
         .string()
@@ -116,7 +119,7 @@ export const authorVerbs = {
     bodyBytes,
     output: publishedSchema,
     request: async (
-      { policy, message: comment, on: machine, onSigning: signed, isProposal, aborts: _, ...rest },
+      { policy, message: text, commit, on: machine, onSigning: signed, isProposal, aborts: _, ...rest },
       tools,
     ) => {
       const overlap = rest.stacks === undefined ? null : overlapRefusal(tools);
@@ -125,6 +128,7 @@ export const authorVerbs = {
       if (!target.ok) return target;
       const onSigning = signed === undefined ? undefined : decodeSigning(bytesOfHex(signed));
       if (onSigning instanceof Malformed) return refused(policyInvalid("the signatures of the dry run cannot be read"));
+      const comment = joinComment(text, commit);
       const sent = isProposal ? "proposal" : "release";
       return { type: "config-publish", policy: bytesOfHex(policy), comment, sent, onSigning, ...rest, ...target.value };
     },

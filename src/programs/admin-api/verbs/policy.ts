@@ -2,7 +2,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { z } from "zod";
 import { strings, type Json } from "../../../adapters/status/json.ts";
-import { rolloutPreviewSchema } from "../../../adapters/status/rollout-json.ts";
+import { commitSchema, rolloutPreviewSchema } from "../../../adapters/status/rollout-json.ts";
 import { aheadSchema, policySchema } from "../../../adapters/status/status-json.ts";
 import { Bug } from "../../../core/kernel/assert.ts";
 import { Malformed } from "../../../core/kernel/bytes.ts";
@@ -22,6 +22,8 @@ import { answer, serverVerb, verb } from "../verb.ts";
 import { bytesOfHex, hexOfBytes } from "../words.ts";
 import { askedBolt, dryRun, noInput } from "./fields.ts";
 import { pausesBriefSchema } from "../../../adapters/status/pause-json.ts";
+import { commitPattern, joinComment } from "../../../core/protocol/version-comment.ts";
+import { keptPolicies } from "../../../core/rooms/policy/history.ts";
 
 const changeSchema = z
   .object({
@@ -52,20 +54,28 @@ const signaturesSchema = z.object({
   missing: z.number().describe("How many more authors have to sign, at least."),
 });
 
+const listed = {
+  row: z.string().nullable().describe("Null on a standalone server."),
+  author: z.string().nullable(),
+  authorName: z.string().nullable(),
+  by: z
+    .string()
+    .nullable()
+    .exactOptional()
+    .describe("The person who published it; null if no journal that can be read has the order."),
+  version: z.number(),
+  tree: z.string(),
+  comment: z.string(),
+  commit: commitSchema,
+  wallMs: z.number(),
+};
+const listedSchema = z.object(listed).meta({ id: "ListedVersion" });
+export type ListedVersionJson = Json<typeof listedSchema>;
+
 const versionSchema = z
   .object({
-    row: z.string().nullable().describe("Null on a standalone server."),
-    author: z.string().nullable(),
-    authorName: z.string().nullable(),
-    by: z
-      .string()
-      .nullable()
-      .exactOptional()
-      .describe("The person who published it; null if no journal that can be read has the order."),
-    version: z.number(),
-    tree: z.string(),
-    comment: z.string(),
-    wallMs: z.number(),
+    ...listed,
+    isUnfinished: z.literal(true).exactOptional().describe("It was published in waves, and has not passed them all."),
     rollback: rollbackSchema.exactOptional(),
     setbacks: setbacks.describe("A halt of its rollout stands, or an abort or a rollback has withdrawn it."),
     isLive: z.boolean().describe("It is the last of the versions that this bolt accepts and may serve."),
@@ -105,7 +115,13 @@ const undoneSchema = z.object({
   bolt: z.string(),
   comment: z.string(),
   withdrew: z
-    .object({ version: z.number(), by: z.string().nullable(), changes: strings, more: z.number() })
+    .object({
+      version: z.number(),
+      earlier: z.array(z.number()).exactOptional().describe("The versions before it that were withdrawn with it."),
+      by: z.string().nullable(),
+      changes: strings,
+      more: z.number(),
+    })
     .exactOptional()
     .describe("For a rollback: the version that it withdrew, the person if known, and the changes that would return."),
   halted: z
@@ -244,6 +260,9 @@ export const publishedSchema = answer("published", {
     .number()
     .exactOptional()
     .describe("A version whose rollout is unfinished, and whose changes this one gives to all machines at once."),
+  ridesAlong: z.array(listedSchema).exactOptional().describe("Beside `overtakes`: all unfinished versions."),
+  withdraws: z.array(listedSchema).exactOptional().describe("The versions that a rollback or an abort withdraws."),
+  commit: commitSchema,
   pauses: pausesBriefSchema.exactOptional().describe("The freezes and holds whose machines do not get it yet."),
   planFit: z
     .object({ checkinMs: z.number(), idlePatterns: strings.describe("Patterns of waves that take no machine.") })
@@ -331,6 +350,25 @@ export const after = z
   .max(64)
   .optional()
   .describe("`preview.after` of a dry run; refused when another version has come since.");
+/** What a publish from a git checkout adds. */
+export const gitInputs = {
+  commit: z
+    .string()
+    .regex(commitPattern, "A commit has 40 or 64 hex digits.")
+    .optional()
+    .describe("The git commit of the files. It is recorded if the message leaves 15 bytes more than its length free."),
+  afterVersion: z
+    .int()
+    .nonnegative()
+    .optional()
+    .describe("Refuse with VERSION_OVERTAKEN unless this version is live; 0 stands for none."),
+  again: z.boolean().optional().describe("Make a new version even if the same policy is live."),
+  reinstates: z
+    .array(z.int().positive())
+    .max(keptPolicies)
+    .optional()
+    .describe("Withdrawn versions whose changes may come back without force."),
+};
 export const push = z.boolean().default(true).describe("Ask the machines that it changes to apply it now.");
 
 export const staging = z
@@ -375,13 +413,14 @@ export const policyVerbs = {
       after,
       force,
       staging,
+      ...gitInputs,
       policy: z.string().optional().describe("An encoded policy, as hex; needs policy.remote_publish in server.yaml."),
       folder: z.string().max(300).optional().describe("With `policy`: where it was read, for the audit log."),
     }),
     secretInputs: ["policy"],
     bodyBytes,
     output: publishedSchema,
-    request: async ({ message: comment, on: machine, force, policy: sent, folder: _, ...rest }, tools) => {
+    request: async ({ message: text, commit, on: machine, force, policy: sent, folder: _, ...rest }, tools) => {
       const overlap = overlapRefusal(tools);
       if (overlap !== null) return refused(overlap);
       const target = await targetOf(machine, rest.dryRun, tools);
@@ -392,7 +431,7 @@ export const policyVerbs = {
       const request = {
         type: "config-publish",
         policy: read.value,
-        comment,
+        comment: joinComment(text, commit),
         stacks,
         isRemote: sent !== undefined,
         withMachines: rest.dryRun,

@@ -40,10 +40,11 @@ function nextDraft({ host }: Session, policy: Policy, { lists, standing }: Signe
 /** Signs and publishes the user's stacks/. If that equals the live policy, it only reports that nothing changes. */
 export async function publishFolder(
   session: Session,
-  options: PublishOptions,
+  given: PublishOptions,
   isProposal: boolean,
 ): Promise<Published | null> {
   const live = withAuthors(await fetchLive(session));
+  const options = given.isRestaging === true ? { ...given, tree: bodyDigest(live.policy) } : given;
   const path = ownStacks(session, options.stacks).folder;
   const { policy: written, warned } = readOwnStacks(path);
   // Authors sign the plan too, so that of --staged is added before the signing.
@@ -59,6 +60,7 @@ export async function publishFolder(
   if (
     bodyDigest(policy) !== bodyDigest(live.policy) ||
     options.on !== undefined ||
+    options.git?.again === true ||
     !isSound ||
     (await needsNewRollout(session, options, policy))
   )
@@ -138,7 +140,8 @@ export async function publishProposal(
   const proposed = versions.find(({ tree }) => tree === proposal.tree);
   const message = options.message || (proposed?.comment ?? "");
   const draft = { ...policy, signing: changesList ? signing : { ...signing, lists: live.lists } };
-  return release(session, { live, draft, options: { ...options, message }, rollback: proposed?.rollback });
+  const git = proposed?.commit === undefined ? {} : { git: { commit: proposed.commit } };
+  return release(session, { live, draft, options: { ...options, ...git, message }, rollback: proposed?.rollback });
 }
 
 /** The current authors who have signed the release of this version. */

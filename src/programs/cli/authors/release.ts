@@ -29,6 +29,7 @@ import { hexOfBytes } from "../../admin-api/words.ts";
 import { sendFiles } from "../policy/folder-publish.ts";
 import { serverReader } from "../policy/policy-diff.ts";
 import {
+  askWithGit,
   askWithNewer,
   confirmPublish,
   showDryRun,
@@ -89,7 +90,9 @@ export async function release(session: Session, order: Order): Promise<Published
   const send = async (policy: Policy, more: object): Promise<Published> => {
     const known = { ...input, policy: hexOfBytes(encodePolicy(policy)), ...more };
     const newer = rollback === undefined ? undefined : { rollback };
-    const answer = await askWithNewer(newer, (rest) => session.ask("config-release", { ...known, ...rest }));
+    const answer = await askWithGit(options, (git) =>
+      askWithNewer(newer, (rest) => session.ask("config-release", { ...known, ...git, ...rest })),
+    );
     return withWarnings({ ...answer, ...policyDifference(live.policy, draft) }, order.warned ?? {});
   };
   // --tree takes the digest without signatures, because that of the whole policy changes with each signature.
@@ -122,6 +125,8 @@ function chooseSigners({ host }: Session, { options, isProposal }: Order, duties
   const signers = signersFor(host, options.key, duties);
   if (isProposal === true) return missingSignatures(duties, signers) > 0 ? signers : signers.slice(0, -1);
   if (signers.length === 0) throw noAuthor(duties);
+  if (options.isRestaging === true && missingSignatures(duties, signers) > 0)
+    throw noAuthor(duties, "A new release needs another signature");
   return signers;
 }
 

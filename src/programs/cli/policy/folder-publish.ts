@@ -16,6 +16,7 @@ import { readOwnStacks } from "../authors/live.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { serverReader } from "./policy-diff.ts";
 import {
+  askWithGit,
   confirmPublish,
   showDryRun,
   showPublished,
@@ -42,7 +43,9 @@ export async function publishFromHere(
     ...stagingOf(options),
   };
   const send = async (more: object): Promise<Published> => {
-    const answer = await session.ask("config-publish", { ...input, ...more }).catch(explain);
+    const answer = await askWithGit(options, (git) =>
+      session.ask("config-publish", { ...input, ...git, ...more }),
+    ).catch(explain);
     return withWarnings(answer, warned);
   };
   const readFile: FileReader = async (file) => (await stacksReader(path)(file)) ?? serverReader(session)(file);

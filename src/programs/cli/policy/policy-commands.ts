@@ -26,10 +26,13 @@ import { isUnderWay, progressText } from "../../../adapters/status/rollout-text.
 import { noneLiveText, refusedAbove } from "../../../adapters/status/trouble-text.ts";
 import { rivalLines, versionTroubleLines, versionWord } from "../../../adapters/status/version-lines.ts";
 import { addFreezeCommands } from "../pauses/pause-commands.ts";
+import { commitHistory, type Version } from "../git/commit-history.ts";
 
 export interface Outputs {
   readonly "config status": Answer<"config-status"> & {
     readonly refused: Answer<"config-history">["versions"];
+    /** The git commit of the live version, if it has one. */
+    readonly commit?: string;
     /** Only while one is running or halted. */
     readonly rollout?: RolloutJson;
   } & AppliedJson;
@@ -37,7 +40,6 @@ export interface Outputs {
   readonly "config diff": Answer<"config-diff">;
 }
 
-type Version = Answer<"config-history">["versions"][number];
 type Serving = Answer<"config-status">["bolts"][number];
 
 export function addPolicyCommands(group: Command, host: CliHost): void {
@@ -69,6 +71,7 @@ async function showStatus(session: Session): Promise<void> {
   const { versions } = await session.ask("config-history", {});
   const counts = live === null ? null : await askApplied(session);
   const rollout = live === null ? undefined : await rolloutUnderWay(session);
+  const commit = commitHistory(versions).live?.commit;
   const refused = refusedAbove(versions, live?.version ?? 0);
   const bolts = unsorted.toSorted((a, b) => compareText(a.name, b.name) || compareText(a.bolt, b.bolt));
   const isSame = ({ serves }: Serving): boolean =>
@@ -92,6 +95,7 @@ async function showStatus(session: Session): Promise<void> {
   ];
   const json = (rows: readonly Serving[]): unknown => ({
     live,
+    commit,
     refused,
     ahead,
     rollout,
@@ -101,6 +105,7 @@ async function showStatus(session: Session): Promise<void> {
   });
   const heading: readonly HeadingLine[] = [
     ["live", live === null ? noneLiveText(versions) : `version ${live.version}, tree ${shortId(live.tree)}`],
+    ...(commit === undefined ? [] : [["commit", commit] as const]),
     ...(rollout === undefined ? [] : [["rollout", `${progressText(rollout)} (vigocli rollout status)`] as const]),
     ...appliedLines(counts),
     ...versionTroubleLines(versions, ahead, live?.version ?? null),
@@ -116,6 +121,7 @@ async function rolloutUnderWay(session: Session): Promise<RolloutJson | undefine
 }
 
 const signedBy: Column<Version> = { name: "SIGNED BY", of: ({ signatures }) => signatures?.by.join(", ") || "-" };
+const fromCommit: Column<Version> = { name: "COMMIT", of: ({ commit }) => shortId(commit ?? null) };
 
 async function showHistory(session: Session): Promise<void> {
   const { versions, older } = await session.ask("config-history", {});
@@ -137,6 +143,8 @@ async function showHistory(session: Session): Promise<void> {
     },
     ...(versions.some(({ signatures }) => signatures !== undefined) ? [signedBy] : []),
     { name: "PERSON", of: ({ by }) => by ?? "", wide: true },
+    // Without headers, scripts find the message by its place.
+    ...(session.options.headers && versions.some(({ commit }) => commit !== undefined) ? [fromCommit] : []),
     { name: "MESSAGE", of: ({ comment }) => comment },
   ];
   const cut: readonly HeadingLine[] = older === 0 ? [] : [["older", `${countText(older, "version")} not shown`]];
@@ -167,6 +175,7 @@ async function showChanges(session: Session, text: string, envoy: string | undef
     ["compared with", before === null ? "nothing: it is the first" : `version ${before}`],
     ["published", `${wallText(version.wallMs)} by ${publisherText(version)}`],
     ["message", version.comment],
+    ...(version.commit !== undefined && session.options.headers ? [["commit", version.commit] as const] : []),
     ...ofMachine,
     ...changesOf({ unseen: null, changes, more }),
   ];

@@ -11,6 +11,7 @@ import type { CliHost } from "../host.ts";
 import { prepareOn } from "./machine-dry-run.ts";
 import { serverReader } from "./policy-diff.ts";
 import {
+  askWithGit,
   askWithNewer,
   asSigning,
   confirmPublish,
@@ -22,9 +23,10 @@ import {
   type PublishedJson,
   type PublishOptions,
 } from "./publish-output.ts";
-import { badUsage, refusalIn, type Session } from "../session.ts";
+import { badUsage, refusalIn, Session } from "../session.ts";
 import { waitForVersion, waitHelp } from "../rollout/waiting.ts";
 import { nameForOrder } from "../envoys/envoy-names.ts";
+import type { Publisher } from "../git/queue.ts";
 
 export interface Outputs {
   readonly "config publish": PublishedJson;
@@ -35,6 +37,7 @@ export interface Outputs {
 type AskPublish = (input: Omit<VerbInput<"config-rollback">, "version" | "push">) => Promise<Published>;
 
 const signing = () => import("../authors/publish.ts");
+const ownCommit = () => import("../git/own-commit.ts");
 const inWaves = "in waves, also without rollout.vgo: canaries, 10%, 50%, the rest";
 const overOthers = "although that undoes a rollback, a halt, or a version that stacks/ does not know";
 
@@ -45,6 +48,7 @@ export function addPublishCommands(group: Command, host: CliHost): void {
     )
     .argument("[version]", "with authors: a proposal to add your signature to")
     .option("--staged", inWaves)
+    .option("--queue", "for CI: publish the git commit in its turn, never undo a newer one, and wait as --wait does")
     .option("--force", overOthers);
   withExample(
     publish,
@@ -52,15 +56,18 @@ export function addPublishCommands(group: Command, host: CliHost): void {
     "vigocli config publish --dry-run --on web1.example.com",
     'vigocli config publish --message "motd for web"',
     "vigocli config publish --stacks ./stacks --staged --wait --yes",
+    "vigocli config publish --stacks ./stacks --queue --yes",
   );
-  attachPublish(publish, host, publishPolicy);
+  attach<PublishOptions>(withDelivery(publish), host, (session, typed, [version]) =>
+    runPublish(publish, session, typed, version),
+  );
   const propose = asPublish(group.command("propose"))
     .description("With authors: put your stacks/ up for another author to sign. No machine gets it before that.")
     .option("--staged", inWaves)
     .option("--force", overOthers);
   withExample(propose, 'vigocli config propose --message "tls 1.3 only"');
   attach<PublishOptions>(propose, host, async (session, typed) => {
-    const options = await prepare(session, typed);
+    const options = await (await ownCommit()).withCommit(session, await prepare(session, typed));
     await (await signing()).publishFolder(session, options, true);
   });
   const rollback = asPublish(group.command("rollback"))
@@ -68,30 +75,51 @@ export function addPublishCommands(group: Command, host: CliHost): void {
     .argument("<version>", "its number, or the beginning of its row")
     .option("--no-push", "leave it to the next check-in of each machine");
   withExample(rollback, "vigocli config rollback 3 --dry-run");
-  attachPublish(rollback, host, async (session, options, version = "") => {
+  attach<PublishOptions>(withDelivery(rollback), host, async (session, typed, [version = ""]) => {
+    const options = await prepare(session, typed);
     const push = options.push === false ? { push: false } : undefined;
     const ask: AskPublish = (input) =>
       askWithNewer(push, (more) => session.ask("config-rollback", { version, ...input, ...more }));
-    const published = await publishUnsigned(session, options, ask);
-    return published === "authors" ? (await signing()).rollBack(session, options, version) : published;
+    const unsigned = await publishUnsigned(session, options, ask);
+    const published = unsigned === "authors" ? await (await signing()).rollBack(session, options, version) : unsigned;
+    if (options.wait === true && !options.dryRun) await waitForVersion(session, published);
   });
+}
+
+function withDelivery(command: Command): Command {
+  return command
+    .option("--now", "to all machines at once, in spite of rollout.vgo; the audit log says so")
+    .option("--wait", waitHelp, false);
+}
+
+async function runPublish(command: Command, session: Session, typed: PublishOptions, version?: string): Promise<void> {
+  if (typed.queue === true && version !== undefined)
+    throw badUsage("--queue publishes a commit, and cannot sign a proposal.", version, "use --wait instead");
+  const prepared = await prepare(session, typed);
+  const waits = typed.wait === true && !typed.dryRun;
+  if (version !== undefined) {
+    const signed = await (await signing()).publishProposal(session, prepared, version);
+    return waits ? waitForVersion(session, signed) : undefined;
+  }
+  // The user has confirmed this policy, and stdout has its outcome already.
+  const restage: Publisher["restage"] = ({ force: _, ...options }, live) => {
+    const silent = new Session({ ...session.host, out: () => undefined, err: () => undefined }, command, { yes: true });
+    silent.timeoutMs = session.timeoutMs;
+    const git = { ...options.git, afterVersion: live.version };
+    return publishPolicy(silent, { ...options, git, tree: live.tree, isRestaging: true });
+  };
+  if (typed.queue === true) {
+    const { publishInTurn } = await import("../git/queue.ts");
+    return publishInTurn(session, prepared, { publish: (options) => publishPolicy(session, options), restage });
+  }
+  const options = await (await ownCommit()).withCommit(session, prepared);
+  const published = await publishPolicy(session, options);
+  if (waits)
+    await waitForVersion(session, published, published === null ? undefined : () => restage(options, published));
 }
 
 /** Returns the version that machines will get: null after a dry run or a proposal. */
-type Publish = (session: Session, options: PublishOptions, version?: string) => Promise<Published | null>;
-
-function attachPublish(command: Command, host: CliHost, publish: Publish): void {
-  command
-    .option("--now", "to all machines at once, in spite of rollout.vgo; the audit log says so")
-    .option("--wait", waitHelp, false);
-  attach<PublishOptions>(command, host, async (session, typed, [version]) => {
-    const published = await publish(session, await prepare(session, typed), version);
-    if (typed.wait === true && !typed.dryRun) await waitForVersion(session, published);
-  });
-}
-
-const publishPolicy: Publish = async (session, options, version) => {
-  if (version !== undefined) return (await signing()).publishProposal(session, options, version);
+async function publishPolicy(session: Session, options: PublishOptions): Promise<Published | null> {
   const { askAuthors, ownStacks } = await import("../authors/live.ts");
   const own = options.stacks === undefined ? null : ownStacks(session, options.stacks);
   if (own?.isServers === false) {
@@ -102,7 +130,9 @@ const publishPolicy: Publish = async (session, options, version) => {
   }
   const force = options.force === true ? { force: true } : undefined;
   const ask: AskPublish = (input) =>
-    askWithNewer(force, (more) => session.ask("config-publish", { ...input, ...more }));
+    askWithNewer(force, (more) =>
+      askWithGit(options, (git) => session.ask("config-publish", { ...input, ...git, ...more })),
+    );
   const published = await publishUnsigned(session, options, ask).catch((caught: unknown) => {
     // The refusal is about the server's folder, so editing one on this machine would not help.
     if (refusalIn(caught).code === "STACKS_BEHIND") noteServersFolder(session);
@@ -111,7 +141,7 @@ const publishPolicy: Publish = async (session, options, version) => {
   if (published === "authors") return (await signing()).publishFolder(session, options, false);
   noteServersFolder(session);
   return published;
-};
+}
 
 function noteServersFolder(session: Session): void {
   if (remoteServer(session) !== null)

@@ -24,7 +24,9 @@ import { diffText } from "./policy-diff.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
 import { repeated } from "../option-values.ts";
 import { pauseLines } from "../../../adapters/wording/pause-text.ts";
-import { changeName, setbackWarning } from "../../../adapters/wording/publish-text.ts";
+import { changeName, otherVersionLines, setbackWarning } from "../../../adapters/wording/publish-text.ts";
+import type { VerbInput } from "../../admin-api/verbs.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
 
 export type Published = Answer<"config-publish">;
 
@@ -44,6 +46,11 @@ export interface PublishOptions extends MutationOptions {
   readonly staged?: true;
   readonly now?: true;
   readonly wait?: boolean;
+  readonly queue?: true;
+  /** Not typed: the commit of the folder, and what a queued job has found out about it. */
+  readonly git?: Pick<VerbInput<"config-publish">, "commit" | "afterVersion" | "again" | "reinstates">;
+  /** Not typed: the live policy is published again for other canaries, and `tree` is its digest with any signatures. */
+  readonly isRestaging?: true;
   /** Not typed: the version whose rollout this rollback aborts. */
   readonly aborts?: number;
 }
@@ -86,6 +93,25 @@ export async function askWithNewer<Newer extends object>(
   }
 }
 
+export const tooOldToQueue: Refusal = {
+  code: "BOLT_TOO_OLD",
+  message: "This server is too old to keep overlapping publishes in order.",
+  next: "upgrade the server, or publish without --queue",
+};
+
+/** Asks with the inputs about git. A server that does not know them goes without the commit, but not without its turn. */
+export async function askWithGit(
+  { git }: PublishOptions,
+  ask: (more: PublishOptions["git"]) => Promise<Published>,
+): Promise<Published> {
+  if (git?.afterVersion === undefined) return askWithNewer(git, ask);
+  return ask(git).catch((caught: unknown) => {
+    const { code, message } = refusalIn(caught);
+    if (code === "REQUEST_INVALID" && /commit|afterVersion/u.test(message)) throw new Refused(tooOldToQueue);
+    throw caught;
+  });
+}
+
 /**
  * Shows what the dry run `planned` has found, and asks whether to publish. Returns if the publish may go on, and throws
  * `Refused` otherwise. `action` begins the question, such as "Publish"; `facts` are further lines to show before it.
@@ -116,6 +142,7 @@ export async function confirmPublish(
     ...rolloutOf(planned),
     ...pausesOf(planned),
     ...warningsOf(planned),
+    ...otherVersionLines(planned),
     ...facts,
   ])
     session.complain(sanitizeForTerminal(`  ${what}: ${text}`, lineMax));
@@ -303,6 +330,7 @@ export function showPublished(
       ...warningsOf(published),
       ...facts,
       ...(signatures === undefined ? [] : signedOf(signatures)),
+      ...(session.options.headers ? otherVersionLines(published) : []),
     ],
     json: {
       version,
@@ -320,6 +348,9 @@ export function showPublished(
       ...(published.machines === undefined ? {} : { machines: published.machines }),
       ...(published.rollout === undefined ? {} : { rollout: published.rollout }),
       ...(published.overtakes === undefined ? {} : { overtakes: published.overtakes }),
+      ...(published.commit === undefined ? {} : { commit: published.commit }),
+      ...(published.withdraws === undefined ? {} : { withdraws: published.withdraws }),
+      ...(published.ridesAlong === undefined ? {} : { ridesAlong: published.ridesAlong }),
       ...(published.pauses === undefined ? {} : { pauses: published.pauses }),
       ...(published.warnings === undefined ? {} : { warnings: published.warnings }),
       ...(published.on === undefined ? {} : { on: published.on }),

@@ -26,6 +26,9 @@ import {
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import { showRollout } from "./rollout-listing.ts";
 import { waitForNewest, waitForRollout, waitForVersion, waitHelp } from "./waiting.ts";
+import { Wait } from "./wait.ts";
+import { otherVersionLines } from "../../../adapters/wording/publish-text.ts";
+import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
 
 type Ordered = Answer<"rollout-halt">;
 
@@ -45,24 +48,26 @@ export function addRolloutCommands(root: Command, host: CliHost): void {
   const status = group
     .command("status")
     .description("How far the newest rollout has got, and why it has halted.")
-    .option("--wait", "first wait until it has finished; exit 7 at a halt", false);
+    .option("--wait", "first wait until it has finished; exit 7 at a halt that lasts", false);
   withExample(status, "vigocli rollout status --watch");
   attachList<{ wait: boolean }>(status, host, async (session, { wait }) => {
     if (wait && session.options.watch)
       throw badUsage("--wait and --watch exclude each other.", "--wait", "use only one of them");
     const first = await session.ask("rollout-status", {});
-    const { rollout, unserved } = wait && first.unserved !== undefined ? await waitForNewest(session) : first;
+    const waiting = new Wait(session);
+    const { rollout, unserved } = wait && first.unserved !== undefined ? await waitForNewest(waiting) : first;
     if (!wait || rollout === null) return showRollout(session, rollout, unserved);
-    const last = await waitForRollout(session, rollout);
-    if (last.version === rollout.version) return showRollout(session, last);
+    const { status: last } = await waitForRollout(waiting, rollout);
+    if (last !== null) return showRollout(session, last);
     // The next rollout has begun already, so the counts of this one are gone.
-    const { version, base, row, comment, bolt, startedMs, waveCount, leftOut } = rollout;
+    const { version, base, row, comment, commit, bolt, startedMs, waveCount, leftOut } = rollout;
     const none = { waves: [], halts: [], heldBy: [], unfitCanaries: [], canaries: [], waitingFor: [], keeping: 0 };
     showRollout(session, {
       version,
       base,
       row,
       comment,
+      ...(commit !== undefined && { commit }),
       bolt,
       startedMs,
       waveCount,
@@ -143,8 +148,9 @@ function showOrdered(session: Session, ordered: Ordered, would: string, done: st
 }
 
 /** Returns the rollback, or null after a dry run or a proposal. With authors it is signed here, like any rollback. */
-async function abortRollout(session: Session, options: PublishOptions, version?: number): Promise<Published | null> {
+async function abortRollout(session: Session, options: PublishOptions, named?: number): Promise<Published | null> {
   const { message, dryRun } = options;
+  const version = (dryRun ? undefined : await confirmAbort(session, named)) ?? named;
   const published = await session.ask("rollout-abort", { message, version, dryRun }).catch(refusalIn);
   if (!("code" in published))
     return dryRun ? showDryRun(session, published, serverReader(session)) : showPublished(session, published);
@@ -153,6 +159,22 @@ async function abortRollout(session: Session, options: PublishOptions, version?:
   const { rollBack } = await import("../authors/publish.ts");
   // As the bolt's own abort: at once, and also beside bolts that have gone without the base before.
   return rollBack(session, { ...options, aborts, now: true, leaveBehind: true }, base);
+}
+
+/**
+ * An abort is urgent, and scripts give it without --yes. So it asks only on a terminal, and only if it withdraws more than
+ * the rollout's own version. Returns the version that the question was about.
+ */
+async function confirmAbort(session: Session, version: number | undefined): Promise<number | undefined> {
+  if (!session.host.canConfirm || session.options.yes === true) return undefined;
+  const planned = await session.ask("rollout-abort", { version, dryRun: true }).catch(refusalIn);
+  if ("code" in planned || planned.withdraws === undefined) return undefined;
+  const { withdraws } = planned;
+  if (withdraws.length > 1) {
+    for (const [what, text] of otherVersionLines(planned)) session.complain(sanitizeForTerminal(`  ${what}: ${text}`));
+    await session.confirm(`Withdraw these ${withdraws.length} versions?`, false);
+  }
+  return withdraws.at(-1)?.version;
 }
 
 function abortable(rollout: RolloutJson | null, version: number | undefined): { version: number; base: string } {

@@ -1,18 +1,28 @@
 /**
- * `--wait` after a publish: asks once a second until the machines have the version, and goes on asking while the server
- * is away. It returns when they have it, and throws `Refused` at a halt, after --timeout, and at Ctrl-C. Progress goes
- * to stderr, a line for each change.
+ * `--wait`: follows one version until the machines have it, and sits out what ends by itself (patience.ts). It throws
+ * `Refused` at any other halt, and when the version is replaced.
  */
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
-import { holdTexts, nextStepOf, progressText, remarksOf } from "../../../adapters/status/rollout-text.ts";
+import {
+  haltText,
+  holdTexts,
+  missingLines,
+  nextStepOf,
+  pauseLine,
+  progressText,
+  remarksOf,
+} from "../../../adapters/status/rollout-text.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
-import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { spanText } from "../../../core/policy/plan-review.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
-import { missingIn, unanswered, watch } from "../actions.ts";
+import { missingIn, unanswered } from "../actions.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
 import { pauseWords } from "../../../adapters/wording/pause-text.ts";
+import type { Published } from "../policy/publish-output.ts";
+import { isStillSilent, rebootMs, type Patience } from "./patience.ts";
+import { Wait, type Progress } from "./wait.ts";
 
 export const waitHelp = "wait until the machines have it; exit 7 if its rollout halts";
 
@@ -22,21 +32,37 @@ const examinedMax = 100;
 
 type Named = Pick<RolloutJson, "version" | "row">;
 
-/** The result once the wait is over, or else a line about its progress. */
-type Look<Result> = { readonly result: Result } | { readonly progress: string };
+/** Publishes the awaited version once more, for other canaries. */
+type Restage = () => Promise<Published | null>;
+
+export const onlyProposed: Refusal = {
+  code: "AUTHOR_NEEDED",
+  message: "The proposal is stored, but no machine gets it until another author has signed it.",
+  next: "vigocli config history",
+};
 
 /** `published` is null for a proposal. */
-export async function waitForVersion(session: Session, published: Answer<"config-publish"> | null): Promise<void> {
-  if (published === null) {
-    const message = "The proposal is stored, but no machine gets it until another author has signed it.";
-    throw new Refused({ code: "AUTHOR_NEEDED", message, next: "vigocli config history" });
-  }
+export async function waitForVersion(session: Session, published: Published | null, restage?: Restage): Promise<void> {
+  if (published === null) throw new Refused(onlyProposed);
+  const wait = new Wait(session);
   // A version that was live already may be in the midst of its rollout.
   const isStaged = published.rollout !== undefined || (!published.isNew && (await hasRollout(session, published)));
-  if (!isStaged) return waitForMachines(session, published);
-  const { waves } = await waitForRollout(session, published);
-  const off = waves.reduce((sum, wave) => sum + wave.off, 0);
-  session.note(`The rollout of version ${published.version} has finished.`);
+  if (isStaged) {
+    const { version, status } = await waitForRollout(wait, published, restage);
+    return status === null ? session.note(finishedText(version)) : noteFinished(session, status);
+  }
+  if (await waitForMachines(wait, published)) return;
+  const message = `Version ${published.version} was replaced by another version before all machines were seen to have it.`;
+  throw new Refused({ code: "ROLLOUT_ENDED", message, next: "vigocli config history" });
+}
+
+const finishedText = (version: number): string => `The rollout of version ${version} has finished.`;
+
+export function noteFinished(session: Session, rollout: RolloutJson): void {
+  session.note(finishedText(rollout.version));
+  for (const line of missingLines(rollout)) session.note(line);
+  // A server of 0.2.0 only counts them.
+  const off = rollout.checkinMs === undefined ? rollout.waves.reduce((sum, wave) => sum + wave.off, 0) : 0;
   if (off > 0) session.note(`Offline machines get this version on reconnecting: ${countText(off, "machine")}.`);
 }
 
@@ -45,40 +71,83 @@ async function hasRollout(session: Session, named: Named): Promise<boolean> {
   return "rollout" in answer && answer.rollout !== null && isOf(answer.rollout, named);
 }
 
-function isOf(rollout: RolloutJson, { version, row }: Named): boolean {
-  return rollout.version === version && rollout.row === row;
+export function isOf(one: Named, { version, row }: Named): boolean {
+  return one.version === version && one.row === row;
 }
 
 /** Waits until the server serves the newest version with waves, so that an older rollout is not taken for it. */
-export function waitForNewest(session: Session): Promise<Answer<"rollout-status">> {
-  return waitUntil<Answer<"rollout-status">>(session, "vigocli doctor", async () => {
-    const answer = await session.ask("rollout-status", {});
+export function waitForNewest(wait: Wait): Promise<Answer<"rollout-status">> {
+  return wait.until<Answer<"rollout-status">>("vigocli doctor", async () => {
+    const answer = await wait.session.ask("rollout-status", {});
     return answer.unserved === undefined
       ? { result: answer }
       : { progress: `Version ${answer.unserved} is not served yet.` };
   });
 }
 
-/** Returns the status of the finished rollout. */
-export async function waitForRollout(session: Session, named: Named): Promise<RolloutJson> {
-  const { version } = named;
-  const last = await waitUntil<RolloutJson>(session, "vigocli rollout status --wait", async () => {
+/** The version that has finished. Its status is gone if the next rollout has begun between two questions. */
+interface Finished {
+  readonly version: number;
+  readonly status: RolloutJson | null;
+}
+
+export function waitForRollout(wait: Wait, first: Named, restage?: Restage): Promise<Finished> {
+  const { session, patience } = wait;
+  let named = first;
+  return wait.until<Finished>("vigocli rollout status --wait", async () => {
     const { rollout } = await session.ask("rollout-status", {});
-    if (rollout === null || rollout.version < version) return { progress: `Version ${version} is not served yet.` };
-    return isOf(rollout, named) && rollout.state === "running"
-      ? { progress: runningText(rollout) }
-      : { result: rollout };
+    if (rollout === null || rollout.version < named.version)
+      return { progress: `Version ${named.version} is not served yet.` };
+    if (!isOf(rollout, named)) {
+      if (rollout.base === named.version) return { result: { version: named.version, status: null } };
+      if (!(await isRestaged(session, named, rollout))) throw rolloutEnded(named.version, "superseded");
+      named = rollout;
+    }
+    const { version, state } = rollout;
+    if (state === "finished") return { result: { version, status: rollout } };
+    if (state === "aborted" || state === "superseded") throw rolloutEnded(version, state);
+    patience.see(rollout);
+    if (restage !== undefined) named = (await wait.restageIfDue(rollout, restage)) ?? named;
+    return sitOut(rollout, patience);
   });
-  if (isOf(last, named) && last.state === "finished") return last;
-  // It has finished between two questions, and the next rollout has begun.
-  if (last.version > version && last.base === version) return { ...last, waves: [] };
-  if (isOf(last, named) && last.state === "halted") {
-    const message = `The rollout of version ${version} is ${progressText(last)}.`;
-    throw new Refused({ code: "ROLLOUT_HALTED", message, details: remarksOf(last), next: nextStepOf(last) ?? "" });
-  }
-  const how = isOf(last, named) && last.state === "aborted" ? "aborted" : "replaced by another version";
+}
+
+/** Whether a later rollout has the same policy, as after another command has replaced its canaries. */
+async function isRestaged(session: Session, named: Named, later: Named): Promise<boolean> {
+  const answer = await session.ask("config-history", {}).catch(refusalIn);
+  const versions = "versions" in answer ? answer.versions : [];
+  const own = versions.find((one) => isOf(one, named));
+  return own?.setbacks === undefined && versions.some((one) => isOf(one, later) && one.tree === own?.tree);
+}
+
+export function rolloutEnded(version: number, state: "aborted" | "superseded"): Refused {
+  const how = state === "aborted" ? state : "replaced by another version";
   const message = `The rollout of version ${version} was ${how} before it had finished.`;
-  throw new Refused({ code: "ROLLOUT_ENDED", message, next: "vigocli config history" });
+  return new Refused({ code: "ROLLOUT_ENDED", message, next: "vigocli config history" });
+}
+
+/** The progress of a rollout under way, which `patience` has seen. Throws `Refused` at a halt that will not end by itself. */
+export function sitOut(rollout: RolloutJson, patience: Patience): Progress {
+  const progress = progressOf(rollout, patience);
+  if (rollout.state !== "halted") return { progress };
+  const message = `The rollout of version ${rollout.version} is ${progressText(rollout)}.`;
+  const halt: Refusal = {
+    code: "ROLLOUT_HALTED",
+    message,
+    details: remarksOf(rollout),
+    next: nextStepOf(rollout) ?? "",
+  };
+  if (patience.hasLastingHalt()) throw new Refused(halt);
+  return { progress, halt };
+}
+
+export function progressOf(rollout: RolloutJson, patience: Patience): string {
+  if (rollout.state !== "halted") return pauseLine(rollout) ?? runningText(rollout);
+  const halted = `The rollout is ${progressText(rollout)}: ${rollout.halts.map(haltText).join("; ")}.`;
+  if (patience.hasLastingHalt()) return halted;
+  return rollout.halts.some((halt) => isStillSilent(halt, rollout))
+    ? `${halted} Waiting up to ${spanText(rebootMs(rollout))}, in case it is a reboot.`
+    : `${halted} The silence is over, and the halt ends after the bake.`;
 }
 
 function runningText(rollout: RolloutJson): string {
@@ -90,12 +159,19 @@ function runningText(rollout: RolloutJson): string {
   return `Wave ${wave} of ${waveCount}: ${applied} of ${machines} applied, ${healthy} healthy${bake}${held}.`;
 }
 
-/** For a version without waves: waits until all bolts that answer serve it, and their online machines have run it. */
-async function waitForMachines(session: Session, { version, tree }: Answer<"config-publish">): Promise<void> {
+/**
+ * For a version without waves: waits until all bolts that answer serve it, and their online machines have run it. Returns
+ * false if another version replaces it first.
+ */
+export async function waitForMachines(
+  wait: Wait,
+  { version, tree }: Pick<Published, "version" | "tree">,
+): Promise<boolean> {
+  const { session } = wait;
   const some = (filter: VerbInput<"envoys">): Promise<Answer<"envoys">> =>
     session.ask("envoys", { source: "fanout", limit: namedMax, ...filter });
   const verdicts = new Map<string, boolean>();
-  const last = await waitUntil<Answer<"envoys"> | "replaced">(session, "vigocli config status", async () => {
+  const last = await wait.until<Answer<"envoys"> | "replaced">("vigocli config status", async () => {
     const { bolts, live } = await session.ask("config-status", {});
     if (live !== null && live.version >= version && live.tree !== tree) return { result: "replaced" };
     const behind = bolts.filter(({ missing, serves }) => missing === null && (serves?.version ?? 0) < version);
@@ -115,16 +191,14 @@ async function waitForMachines(session: Session, { version, tree }: Answer<"conf
     if (envoys.length === 0) return { result: pending };
     return { progress: `Waiting for ${hostnamesIn({ ...failing, envoys, next: null })}.` };
   });
-  if (last === "replaced") {
-    const message = `Version ${version} was replaced by another version before all machines were seen to have it.`;
-    throw new Refused({ code: "ROLLOUT_ENDED", message, next: "vigocli config history" });
-  }
+  if (last === "replaced") return false;
   if (!last.complete) throw unanswered(missingIn(last));
   session.note(`The online machines have version ${version}.`);
   const off = await some({ policyState: "pending" });
   if (off.envoys.length > 0) session.note(`Offline machines get this version on reconnecting: ${hostnamesIn(off)}.`);
   const failing = await some({ status: ["failed", "degraded"] });
   if (failing.envoys.length > 0) session.note(`Failing: ${hostnamesIn(failing)}. See vigocli runs failures.`);
+  return true;
 }
 
 /**
@@ -158,22 +232,4 @@ function hostnamesIn({ envoys, next }: Answer<"envoys">): string {
       .map(({ hostname, pauses }) => hostname + (pauses === undefined ? "" : ` (${pauseWords(pauses).join(", ")})`))
       .join(", ") + (next === null ? "" : " and others")
   );
-}
-
-/** `next`: the command that shows how it goes on. */
-async function waitUntil<Result>(session: Session, next: string, look: () => Promise<Look<Result>>): Promise<Result> {
-  let last: Look<Result> = { progress: "" };
-  const read = async (): Promise<void> => {
-    const now = await look();
-    const isNews = "progress" in now && "progress" in last && now.progress !== last.progress;
-    // `watch` holds notes back, so this is written past it.
-    if (isNews && session.isTable && !session.options.quiet) session.host.err(`${sanitizeForTerminal(now.progress)}\n`);
-    last = now;
-  };
-  const lastLook = (): Look<Result> => last;
-  const ended = await watch(session, read, { isShown: false, isOver: () => "result" in last });
-  const end = lastLook();
-  if ("result" in end) return end.result;
-  const why = ended === "interrupted" ? "The wait was interrupted" : "The wait exceeded --timeout";
-  throw new Refused({ code: "TIMEOUT", message: `${why}; the version stays published. ${end.progress}`.trim(), next });
 }

@@ -5,7 +5,7 @@ import { haltText } from "../../../adapters/status/rollout-text.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { commandFor, optionText } from "../command.ts";
 import { KeptBack } from "../pauses.tsx";
-import { ChangeTable } from "../version-changes.tsx";
+import { ChangeTable, Withdrawn } from "../version-changes.tsx";
 import { Action } from "./action.tsx";
 import type { Order } from "./use-order.ts";
 
@@ -89,6 +89,7 @@ function abort({ version, base, lacksBase }: RolloutJson): Order<"rollout-abort"
           </b>{" "}
           The machines that have version {version} go back at once.
         </p>
+        <Withdrawn by={answer} />
         <KeptBack by={answer.pauses} />
         <ChangeTable changes={answer.changes} more={answer.more} />
       </>

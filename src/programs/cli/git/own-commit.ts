@@ -1,0 +1,50 @@
+/** Finds the commit that `config publish` or `propose` records, and the commits that ride along with `--now`. */
+import { join } from "node:path";
+import { shortId } from "../../../adapters/wording/amount-text.ts";
+import { hasRoomForCommit } from "../../../core/protocol/version-comment.ts";
+import { ownStacks } from "../authors/live.ts";
+import type { PublishOptions } from "../policy/publish-output.ts";
+import { localConfig } from "../server/local-server.ts";
+import { refusalIn, type Session } from "../session.ts";
+import { Checkout, checkoutOf, type NoCommit } from "./checkout.ts";
+import { commitHistory } from "./commit-history.ts";
+
+/** The checkout of the folder that will be published. Without --stacks, that is ./stacks only if authors are on. */
+export async function publishedCheckout(session: Session, { stacks }: PublishOptions): Promise<Checkout | NoCommit> {
+  const { host, options } = session;
+  const { folder, isServers } = ownStacks(session, stacks);
+  const own = checkoutOf(host, folder);
+  if (stacks !== undefined || isServers) return own;
+  const servers =
+    options.server === undefined
+      ? checkoutOf(host, join(localConfig(options, host).dataDir, "stacks"))
+      : { why: "it is the server's own stacks/", next: "name your checkout with --stacks DIR", isInGit: false };
+  const matters = [own, servers].some((one) => one instanceof Checkout || one.isInGit);
+  // The earliest release does not know this request.
+  const authors = matters ? await session.ask("authors", {}).catch(refusalIn) : null;
+  return authors !== null && "isOn" in authors && authors.isOn ? own : servers;
+}
+
+/** The options with the folder's commit, if it has one. Nothing about git keeps such a publish from going on. */
+export async function withCommit(session: Session, options: PublishOptions): Promise<PublishOptions> {
+  const found = await publishedCheckout(session, options);
+  const without = (why: string): PublishOptions => {
+    if (session.isTable) session.note(`No git commit is recorded for this folder: ${why}.`);
+    return options;
+  };
+  if (!(found instanceof Checkout)) return found.isInGit ? without(found.why) : options;
+  await noteRiders(session, options, found);
+  if (!hasRoomForCommit(options.message, found.commit)) return without("the message leaves no room for it");
+  return { ...options, git: { commit: found.commit } };
+}
+
+/** The server names the unfinished versions. Only git knows the earlier commits that have no version of their own. */
+export async function noteRiders(session: Session, { now }: PublishOptions, checkout: Checkout): Promise<void> {
+  const answer = now === true && session.isTable ? await session.ask("config-history", {}).catch(refusalIn) : null;
+  if (answer === null || "code" in answer) return;
+  const { done, unfinished } = commitHistory(answer.versions);
+  const named = new Set([checkout, ...unfinished].map(({ commit }) => commit));
+  const commits = done === undefined ? [] : checkout.log(done.commit, checkout.commit);
+  for (const { commit, subject, author } of commits.filter((one) => !named.has(one.commit)).reverse())
+    session.note(`rides along: commit ${shortId(commit)} "${subject}", by ${author}`);
+}

@@ -1,0 +1,80 @@
+/** Decides where the commit of a queued publish stands among the published ones (PO-120). */
+import { Refused } from "../../../adapters/os/refused.ts";
+import { shortId } from "../../../adapters/wording/amount-text.ts";
+import { isOf, rolloutEnded } from "../rollout/waiting.ts";
+import type { Checkout } from "./checkout.ts";
+import { isDone, type CommitHistory, type Committed, type Version } from "./commit-history.ts";
+import { revertedCommit } from "./reverts.ts";
+
+export interface Job {
+  readonly checkout: Checkout;
+  readonly isForced: boolean;
+  /** The last version that the job has published, or has found to contain its commit. */
+  readonly followed: Pick<Version, "version" | "row"> | null;
+}
+
+/**
+ * The version that delivers the job's commit: a finished one, or else the live one. Null if the job is to publish in its
+ * turn. Throws `Refused` if it can do neither. A job that has followed a version never publishes over what came later.
+ */
+export async function carrierOf(job: Job, history: CommitHistory): Promise<Version | null> {
+  const { checkout, isForced, followed } = job;
+  const { standing, live, newest, done, withdrawn } = history;
+  const carries = ({ commit }: Committed): Promise<boolean> => checkout.contains(commit, checkout.commit);
+  const known = standing.find((one) => followed !== null && isOf(one, followed));
+  if (known !== undefined && known === live) return known;
+  if (known?.setbacks?.includes("halted") === true) {
+    const message = `The rollout of version ${known.version} was halted, and a later version has replaced it.`;
+    throw new Refused({ code: "ROLLOUT_HALTED", message, next: "vigocli rollout status" });
+  }
+  // The live version has no commit, and the server's own checks decide whether the newest commit may replace it.
+  if (followed === null && newest !== live && newest?.commit === checkout.commit) return null;
+  if (done !== undefined && (await carries(done))) return done;
+  if (known !== undefined && isDone(known)) return known;
+  if (newest !== undefined && (await carries(newest))) {
+    if (newest === live) return newest;
+    throw rolloutEnded(newest.version, "superseded");
+  }
+  if (isForced && followed === null) return null;
+  for (const one of withdrawn) {
+    if (!(await carries(one))) continue;
+    const message = `Commit ${shortId(checkout.commit)} is part of version ${one.version}, which an abort or a rollback has withdrawn.`;
+    const next = "merge a commit that reverts the bad one. To publish this commit again, add --force";
+    throw new Refused({ code: "ROLLOUT_ENDED", message, next });
+  }
+  if (newest !== undefined && !(await checkout.contains(checkout.commit, newest.commit)))
+    throw await unrelated(job, newest);
+  if (followed !== null) throw rolloutEnded(followed.version, "superseded");
+  return null;
+}
+
+async function unrelated({ checkout, followed }: Job, { version, commit }: Committed): Promise<Refused> {
+  const own = `Commit ${shortId(checkout.commit)}`;
+  const other = `commit ${shortId(commit)} of version ${version}`;
+  const unsure = await checkout.whyUnsure(commit);
+  if (unsure !== null) {
+    const message = `${own} cannot be compared with ${other}, because ${unsure.why}.`;
+    return new Refused({ code: "COMMIT_UNKNOWN", message, value: commit, next: unsure.next });
+  }
+  if (followed !== null) return rolloutEnded(followed.version, "superseded");
+  const message = `${own} does not contain ${other}, so this publish would undo that version.`;
+  const next = "merge that commit into your branch. To overwrite it instead, add --force";
+  return new Refused({ code: "COMMIT_DIVERGED", message, value: commit, next });
+}
+
+/**
+ * An abort withdraws good commits together with the bad one. Once one of them is reverted, the others may come back
+ * (PO-121). Returns the numbers of their versions, or none without a revert.
+ */
+export async function reinstatedBy(checkout: Checkout, { newest, withdrawn }: CommitHistory): Promise<number[]> {
+  const open: Committed[] = [];
+  for (const one of withdrawn) {
+    const isSettled = newest !== undefined && (await checkout.contains(newest.commit, one.commit));
+    if (!isSettled && (await checkout.contains(checkout.commit, one.commit))) open.push(one);
+  }
+  const [first] = open;
+  const last = open.at(-1);
+  if (first === undefined || last === undefined) return [];
+  const base = newest?.commit ?? checkout.parentOf(first.commit);
+  return revertedCommit(checkout, base, last.commit) === undefined ? [] : open.map(({ version }) => version);
+}

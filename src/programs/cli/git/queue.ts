@@ -1,0 +1,251 @@
+/**
+ * `config publish --queue`. Jobs cannot see each other, so each looks at the history once a second, and the server takes a
+ * publish only if the newest version is still the one that its job has seen.
+ *
+ *   waiting --its turn--> publishing --> following --a version with its commit has finished--> done
+ *   waiting --another job has published a commit that contains its own--> following
+ */
+import { Refused } from "../../../adapters/os/refused.ts";
+import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
+import { isUnderWay } from "../../../adapters/status/rollout-text.ts";
+import { shortId } from "../../../adapters/wording/amount-text.ts";
+import { errorOf } from "../../../core/kernel/errors/catalog.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
+import { planChanged } from "../../../core/protocol/policy.ts";
+import { hasRoomForCommit } from "../../../core/protocol/version-comment.ts";
+import { rowLimits } from "../../../core/roster/row.ts";
+import { isServerAway, showOutcome } from "../actions.ts";
+import { readOwnStacks } from "../authors/live.ts";
+import { tooOldToQueue, type Published, type PublishOptions } from "../policy/publish-output.ts";
+import { rebootMs } from "../rollout/patience.ts";
+import { Wait, type Look } from "../rollout/wait.ts";
+import {
+  isOf,
+  noteFinished,
+  onlyProposed,
+  progressOf,
+  rolloutEnded,
+  sitOut,
+  waitForMachines,
+} from "../rollout/waiting.ts";
+import { refusalIn, type Session } from "../session.ts";
+import { Checkout, checkoutOf } from "./checkout.ts";
+import { commitHistory, isDone, type CommitHistory, type Version } from "./commit-history.ts";
+import { noteRiders, publishedCheckout } from "./own-commit.ts";
+import { carrierOf, reinstatedBy, type Job } from "./queue-place.ts";
+
+/** For so long after the base was left, a later commit may replace the rollout. So the newest of several waiters wins. */
+const boardingMs = 60_000;
+/** A waiter leaves a halt in place for so long, so that the jobs which follow that rollout can print the cause. */
+const haltShownMs = 3_000;
+const retryMs = 5_000;
+
+export interface Publisher {
+  /** Publishes the folder, and prints the outcome. Null after a dry run or a proposal. */
+  readonly publish: (options: PublishOptions) => Promise<Published | null>;
+  /** Publishes the live version of the folder once more, for other canaries. */
+  readonly restage: (options: PublishOptions, live: Pick<Version, "version" | "tree">) => Promise<Published | null>;
+}
+
+export async function publishInTurn(session: Session, typed: PublishOptions, publisher: Publisher): Promise<void> {
+  const checkout = await publishedCheckout(session, typed);
+  if (!(checkout instanceof Checkout)) {
+    const message = `--queue publishes a git commit, and the folder is not one: ${checkout.why}.`;
+    throw new Refused({ code: "COMMIT_NEEDED", message, next: checkout.next });
+  }
+  const { commit } = checkout;
+  const options = { ...typed, message: shortened(typed.message, commit), git: { commit } };
+  await new QueuedJob(session, options, checkout, publisher).run();
+}
+
+function shortened(message: string, commit: string): string {
+  if (hasRoomForCommit(message, commit)) return message;
+  const characters = Array.from(message).slice(0, rowLimits.commentBytes);
+  while (!hasRoomForCommit(`${characters.join("")}...`, commit)) characters.pop();
+  return `${characters.join("")}...`;
+}
+
+/** What one look at the server has found. */
+interface Seen {
+  readonly history: CommitHistory;
+  readonly rollout: RolloutJson | null;
+}
+
+/** `carrier` is a finished version with the job's commit, or null if the job is to publish now. */
+type Step = Seen & { readonly carrier: Version | null };
+
+class QueuedJob implements Job {
+  readonly checkout: Checkout;
+  readonly isForced: boolean;
+  followed: Job["followed"] = null;
+  readonly #session: Session;
+  readonly #options: PublishOptions;
+  readonly #publisher: Publisher;
+  readonly #wait: Wait;
+  readonly #hasWaves: boolean;
+  #hasPublished = false;
+  /** The last refusal that may pass: the live version of that time, and when it came first and last. */
+  #refused: { readonly after: number; readonly firstMs: number; readonly lastMs: number; readonly why: string } | null =
+    null;
+
+  constructor(session: Session, options: PublishOptions, checkout: Checkout, publisher: Publisher) {
+    this.checkout = checkout;
+    this.isForced = options.force === true;
+    this.#session = session;
+    this.#options = options;
+    this.#publisher = publisher;
+    this.#wait = new Wait(session);
+    // This also refuses a folder with mistakes before the job has waited.
+    const { plan } = readOwnStacks(checkout.folder).policy;
+    this.#hasWaves = options.now !== true && (options.staged === true || plan !== undefined);
+  }
+
+  async run(): Promise<void> {
+    if (this.#options.dryRun) return this.#dryRun();
+    let isReplaced = false;
+    for (;;) {
+      const step = await this.#wait.until("run the same command again", () => this.#look());
+      const { carrier, history } = step;
+      if (carrier === null) {
+        await this.#publish(step);
+        continue;
+      }
+      if (isReplaced && carrier !== history.standing.findLast(isDone))
+        throw rolloutEnded(carrier.version, "superseded");
+      if (await this.#isDelivered(carrier, step)) return this.#showCarrier(carrier);
+      isReplaced = true;
+    }
+  }
+
+  async #dryRun(): Promise<void> {
+    const { history } = await this.#see();
+    const carrier = await carrierOf(this, history);
+    if (carrier !== null && !this.#isRerun(carrier)) return this.#showCarrier(carrier);
+    await this.#publisher.publish(await this.#optionsAfter(history));
+    if (history.live !== undefined && !isDone(history.live) && this.#options.now !== true)
+      this.#session.note(
+        `The rollout of version ${history.live.version} is unfinished, so the publish may have to wait.`,
+      );
+  }
+
+  async #see(): Promise<Seen> {
+    const history = commitHistory((await this.#session.ask("config-history", {})).versions);
+    const { rollout } = await this.#session.ask("rollout-status", {});
+    if (rollout !== null && rollout.checkinMs === undefined) throw new Refused(tooOldToQueue);
+    return { history, rollout };
+  }
+
+  async #look(): Promise<Look<Step>> {
+    const seen = await this.#see();
+    const { history, rollout } = seen;
+    const { live } = history;
+    const carrier = await carrierOf(this, history);
+    this.followed = carrier;
+    const mayPublish = carrier === null || this.#isRerun(carrier);
+    if (!mayPublish && isDone(carrier)) return { result: { ...seen, carrier } };
+    if (live === undefined || isDone(live) || (mayPublish && this.#options.now === true)) return this.#takeTurn(seen);
+    const isUnpublished = carrier === null;
+    if (rollout === null || !isOf(rollout, live) || !isUnderWay(rollout))
+      return { progress: `Waiting for the status of version ${live.version}.`, isUnpublished };
+    const { patience } = this.#wait;
+    patience.see(rollout);
+    const isStopped = patience.hasStopped(haltShownMs) || patience.hasLostCanary();
+    if (mayPublish && (isStopped || (isUnpublished && this.#mayBoard(history, rollout)))) return this.#takeTurn(seen);
+    if (mayPublish)
+      return { progress: `Waiting for version ${live.version}. ${progressOf(rollout, patience)}`, isUnpublished };
+    if (live.commit === this.checkout.commit)
+      await this.#wait.restageIfDue(rollout, () => this.#publisher.restage(this.#options, live));
+    const look = sitOut(rollout, patience);
+    return { ...look, progress: `Version ${live.version} contains this commit. ${look.progress}` };
+  }
+
+  /** The live commit is published once more, since the secrets beside it may have changed. If not, that changes nothing. */
+  #isRerun({ isLive, commit, rollback }: Version): boolean {
+    return !this.#hasPublished && isLive && commit === this.checkout.commit && rollback === undefined;
+  }
+
+  /** A clock that differs from the server's shifts this time, and does not make it unbounded. */
+  #mayBoard({ unfinished: [first] }: CommitHistory, { state, wave, pause }: RolloutJson): boolean {
+    const isEarly = first !== undefined && Math.abs(this.#session.host.nowMs() - first.wallMs) < boardingMs;
+    return isEarly && this.#hasWaves && state === "running" && wave === 1 && pause === undefined;
+  }
+
+  #takeTurn(seen: Seen): Look<Step> {
+    const refused = this.#refused;
+    if (refused?.after === liveNumber(seen.history) && this.#session.host.nowMs() - refused.lastMs < retryMs)
+      return { progress: `The publish will be tried again. ${refused.why}`, isUnpublished: this.followed === null };
+    return { result: { ...seen, carrier: null } };
+  }
+
+  async #publish({ history, rollout }: Seen): Promise<void> {
+    const { host } = this.#session;
+    const present = checkoutOf(host, this.checkout.folder);
+    if (!(present instanceof Checkout) || present.commit !== this.checkout.commit)
+      throw new Refused({
+        ...planChanged("the checkout has changed while the job waited"),
+        next: "give each job its own clone",
+      });
+    try {
+      this.followed = await this.#publisher.publish(await this.#optionsAfter(history));
+    } catch (caught) {
+      const refusal = refusalIn(caught);
+      const after = liveNumber(history);
+      const firstMs = this.#refused?.after === after ? this.#refused.firstMs : host.nowMs();
+      if (!(isServerAway(caught) || mayPass(refusal)) || host.nowMs() - firstMs > rebootMs(rollout)) throw caught;
+      // If only the answer was lost, the next look finds the version.
+      this.#refused = { after, firstMs, lastMs: host.nowMs(), why: refusal.message };
+      return;
+    }
+    if (this.followed === null) throw new Refused(onlyProposed);
+    this.#hasPublished = true;
+  }
+
+  async #optionsAfter(history: CommitHistory): Promise<PublishOptions> {
+    const { checkout } = this;
+    const { commit } = checkout;
+    await noteRiders(this.#session, this.#options, checkout);
+    // The wrong commit may have been reverted, so the others come back only in waves.
+    const reinstates = this.#hasWaves ? await reinstatedBy(checkout, history) : [];
+    // A commit gets a version even if it changes nothing. Otherwise the late job of a commit that it reverts would publish.
+    const again = history.live?.commit !== commit;
+    return { ...this.#options, git: { commit, afterVersion: liveNumber(history), again, reinstates } };
+  }
+
+  /** False if the version had no waves, and another one has replaced it before the machines had it. */
+  async #isDelivered(carrier: Version, { history: { standing }, rollout }: Seen): Promise<boolean> {
+    const since = standing.filter(({ version }) => version >= (rollout?.version ?? 0) && version <= carrier.version);
+    const isRolledOut = rollout?.state === "finished" && since[0] !== undefined && isOf(since[0], rollout);
+    if (isRolledOut && since.every(({ tree }) => tree === carrier.tree)) noteFinished(this.#session, rollout);
+    else if (carrier.isLive) return waitForMachines(this.#wait, carrier);
+    else
+      this.#session.note(
+        `Version ${carrier.version} has finished. For machines that lack it, see vigocli envoys list.`,
+      );
+    return true;
+  }
+
+  /** Stdout has one outcome: that of the job's own publish, or else this one. */
+  #showCarrier({ version, row, tree, commit }: Version): void {
+    const contains = `${version} contains commit ${shortId(this.checkout.commit)}`;
+    if (this.#hasPublished) return this.#session.note(`Version ${contains}.`);
+    showOutcome(this.#session, {
+      would: `publish nothing: version ${contains}`,
+      done: `Version ${contains}, so nothing was published.`,
+      facts: [
+        ["version", String(version)],
+        ["tree", shortId(tree)],
+      ],
+      json: { version, row, tree, commit, isNew: false, unseen: null, changes: [], more: 0 },
+      name: String(version),
+    });
+  }
+}
+
+function liveNumber({ live }: CommitHistory): number {
+  return live?.version ?? 0;
+}
+
+/** Another job was quicker, the server is busy, or the only machines that could be canaries are rebooting. */
+function mayPass({ code }: Refusal): boolean {
+  return code === "VERSION_OVERTAKEN" || code === "ROLLOUT_NO_CANARY" || errorOf(code).retry !== "no";
+}
