@@ -1,10 +1,12 @@
 name: an outage ends during a trial
-about: The machine blames a harmless version, and the rollout halts.
+about: A baking canary blames a harmless version, and the rollout halts.
 bolts: {count: 1, tier1: 5s, checkin: 10s}
 settle: 3m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 10s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
-  - {at: 60s, do: publish, on: b1, says: harmless, plan: {waves: [{match: [web1.b1.example.com]}, rest], bake: 60s, guard: 40s}}
+  - {at: 60s, do: publish, on: b1, says: harmless, plan: {waves: [{canaries: 1}, rest], bake: 60s, guard: 40s}}
   - {at: 75s, fault: power-cut, bolt: b1, until: 130s}
+expect:
+  - {finally: {on: b1, rollout: halted}}

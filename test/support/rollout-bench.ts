@@ -43,6 +43,8 @@ export class BenchMachine {
   losesReports = false;
   /** What its runs do, by the text of its policy. */
   does: (says: string) => "well" | "fails" | "restarts" | "dies" = () => "well";
+  /** A further resource that fails in every run. */
+  broken: string | null = null;
   /** What its runs say of their one resource. */
   detail = "it is down";
   /** The text of the policy that it holds. */
@@ -96,11 +98,16 @@ export class BenchMachine {
   #run(): void {
     const does = this.does(this.says);
     if (does === "dies") return void (this.isOn = false);
-    const failed = Number(does === "fails");
+    const old = this.broken === null ? [] : [{ id: this.broken, result: "failed", detail: "as ever" } as const];
+    const failed = Number(does === "fails") + old.length;
     const changed = Number(does === "restarts");
     const last = this.#last;
     if (last?.fingerprint === this.fingerprint && last.counts.failed === failed && changed === 0) return;
-    const outcome = { id: "service web", result: failed > 0 ? "failed" : "changed", detail: this.detail } as const;
+    const outcome = {
+      id: "service web",
+      result: does === "fails" ? "failed" : "changed",
+      detail: this.detail,
+    } as const;
     const number = (last?.number ?? 0) + 1;
     this.#last = {
       number,
@@ -110,7 +117,7 @@ export class BenchMachine {
       startedMs: 1_800_000_000_000 + number,
       tookMs: 1,
       counts: { ok: 1, changed, failed, skipped: 0 },
-      outcomes: does === "well" ? [] : [outcome],
+      outcomes: does === "well" ? old : [...old, outcome],
       error: null,
     };
     this.#report(this.#last);

@@ -34,6 +34,7 @@ function answer(stage: Stage, atMs: number): ReturnType<Story> {
   return stage.random.pick<ReturnType<Story>>([
     [[atMs, { do: "rollout-abort", on }]],
     [[atMs, stage.staged()]],
+    [0, 6, 12].map((later) => [atMs + later * checkinMs, { do: "rollout-resume", on }]),
     [
       [atMs, { do: "rollout-resume", on }],
       [atMs + checkinMs, { do: "push", on, envoys: "web1.*" }],

@@ -111,7 +111,7 @@ const inherited: Story = (stage) => {
   ];
 };
 
-/** A machine was failing before. It falls silent, or goes on to a process that has not seen it fail. */
+/** A machine was failing before. The version harms it, or it goes on to a process that has not seen it fail. */
 const failingBefore: Story = (stage) => {
   const { random, versions, first, home, other, publish, when } = stage;
   const failing = {
@@ -120,12 +120,12 @@ const failingBefore: Story = (stage) => {
     resource: "package nginx",
     until: momentText(when(15)),
   } as const;
-  // Nobody waits for this machine, so the others have to keep the rollout going.
+  // After a move nobody waits for this machine, so the others have to keep the rollout going.
   const plan = { ...publish.plan, bake: momentText(4 * versions.checkinMs) };
-  if (random.percent(35))
+  if (random.percent(50))
     return [
       [when(-5.5), failing],
-      [when(0), { ...harming(stage, "cuts-off", 0), plan }],
+      [when(0), { ...harming(stage, random.pick(["cuts-off", "fails"]), 0), plan }],
     ];
   return [
     [when(-5.5), failing],
@@ -270,7 +270,18 @@ const publishedBesideHalt: Story = (stage) => {
   ];
 };
 
-/** The same after a halt for silence, which the first machine cannot repeat if the next version changes it too. */
+/** The next version begins with further machines, and changes the one that has halted the last. */
+const widenedAfterHalt: Story = (stage) => {
+  const { random, versions, when } = stage;
+  const bad = harming(stage, "fails", 0);
+  const plan: PlanInput = { waves: [random.pick([{ canaries: 2 }, { match: ["web*"] }]), "rest"] };
+  return [
+    [when(0), bad],
+    [when(2, 3), { ...versions.next(stage), plan }],
+  ];
+};
+
+/** Somebody publishes after a halt for silence, which the first machine cannot repeat if the next version changes it too. */
 const publishedBesideSilence: Story = (stage) => {
   const { versions, first, home, publish, when } = stage;
   const bad = { ...harming(stage, "cuts-off", 0), on: home };
@@ -353,6 +364,8 @@ const stories: readonly Story[] = [
   versionForgotten,
   publishedBesideHalt,
   publishedBesideSilence,
+  widenedAfterHalt,
+  widenedAfterHalt,
   repairedUnderHold,
   receiverLost,
   canaryHeld,

@@ -65,7 +65,7 @@ export class Versions {
       return { share: `${(share += random.pick([10, 25, 45]))}%`, ...bake() };
     });
     const canaries = random.percent(70) ? [{ canaries: random.pick([1, 1, 2]), ...bake() }] : [];
-    const tolerate = random.percent(20) ? { tolerate: random.pick([1, 2, "50%"]) } : {};
+    const tolerate = random.percent(35) ? { tolerate: random.pick([0, 0, 1, 2, "50%"]) } : {};
     return { waves: [...canaries, ...middle, "rest"], ...bake(), ...tolerate };
   }
 }

@@ -53,6 +53,8 @@ export class Pushes implements Judge {
   /** When a machine last got a placement from another bolt than its own. */
   readonly #failedOverUs = new Map<SimEnvoy, number>();
   readonly #owed = new Map<SimEnvoy, readonly Owed[]>();
+  /** The machines that have refused a version, which a rollout may push without an order. */
+  readonly #refusers = new Set<SimEnvoy>();
 
   constructor(scene: Scene, publications: Publications) {
     this.#scene = scene;
@@ -98,11 +100,16 @@ export class Pushes implements Judge {
     const life = envoy.life();
     const isFirst = envoys.length <= machinesMax && this.#ran.get(envoy)?.life !== life;
     if (trigger === "push" || isFirst) this.#ran.set(envoy, { atUs: loop.nowUs, life });
-    if (trigger === "push" && !this.#orders.some(({ sent }) => outcomeOf(sent) !== "refused"))
+    if (
+      trigger === "push" &&
+      !this.#refusers.has(envoy) &&
+      !this.#orders.some(({ sent }) => outcomeOf(sent) !== "refused")
+    )
       this.#scene.fail("P1", null, `${envoy.hostname} runs for a push that was refused or a dry run`, "orders");
   }
 
   onAgent(envoy: SimEnvoy, _act: AgentAct, message?: AgentRequest | AgentReply): void {
+    if (message?.type === "report" && message.run.refusedPolicy !== undefined) this.#refusers.add(envoy);
     if (message === undefined || this.#owed.size === 0) return;
     for (const owed of this.#owed.get(envoy) ?? []) {
       if (message.type === "check-in" && owed.checkIn === "none") owed.checkIn = "asked";

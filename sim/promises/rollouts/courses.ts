@@ -8,6 +8,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, type SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { isMatch } from "../policy/catalog-twin.ts";
+import { wholeRun } from "../../../src/core/fleet-model/run-series.ts";
 
 /** A larger fleet is judged by its first machines. */
 const followedMax = 2_000;
@@ -37,6 +38,9 @@ export interface Stint {
   failingSinceUs: number | null;
   /** The last run that failed. */
   failedUs: number | null;
+  /** The resources that failed in its last run, each with the time since which it has; and those that ever did. */
+  failing: ReadonlyMap<string, number>;
+  readonly everFailed: Set<string>;
   /** Whether a service has kept dying in it, or the machine came back from a silence under a hold. */
   wasHarmed: boolean;
   /** The runs after its first that had to start a service, as after an edit by hand. */
@@ -50,6 +54,11 @@ export class Course {
   readonly givings = new Map<string, Giving>();
   readonly stints: Stint[] = [];
   askedUs = 0;
+  /** When a bolt first served it. */
+  firstServedUs = Infinity;
+  /** Whether it has ever reported a refusal, and since when its check-ins say that it has reverted a version. */
+  hasRefused = false;
+  refusingSinceUs: number | null = null;
   /** When a bolt last served a check-in at which it showed no hold. */
   heardUnheldUs = 0;
   /** The process that served it last, and since when that has served each check-in of one agent's process. */
@@ -134,12 +143,15 @@ export class Courses implements Judge {
       this.#confuse(({ hostname }) => hostname === request.hostname);
     // An agent that has refused a version reports that as an error of its next run.
     if (request.type === "report" && request.run.refusedPolicy !== undefined) {
+      course.hasRefused = true;
       const stint = course.stints.findLast(({ fingerprint }) => fingerprint === request.run.fingerprint);
       if (stint !== undefined) stint.failedUs = nowUs;
     }
     if (reply.type !== "same" && reply.type !== "policy") return;
     if (request.type === "check-in") {
       const { service, standing } = course;
+      course.firstServedUs = Math.min(course.firstServedUs, nowUs);
+      course.refusingSinceUs = request.isTakenBack ? (course.refusingSinceUs ?? nowUs) : null;
       const placement = `${request.held.fence} ${request.held.generation} ${by.index}`;
       const unheardUs = nowUs - (service?.lastUs ?? 0);
       const wasOffline = unheardUs > offlineAfter * this.#scene.scenario.bolts.checkin;
@@ -168,6 +180,8 @@ export class Courses implements Judge {
         sinceUs: nowUs,
         failingSinceUs: null,
         failedUs: null,
+        failing: new Map(),
+        everFailed: new Set(),
         wasHarmed: false,
         starts: 0,
       };
@@ -176,6 +190,10 @@ export class Courses implements Judge {
     const hasFailed = error !== null || counts.failed > 0;
     stint.failingSinceUs = hasFailed ? (stint.failingSinceUs ?? nowUs) : null;
     if (hasFailed) stint.failedUs = nowUs;
+    const { failing } = stint;
+    const ids = error === null ? outcomes.flatMap(({ id, result }) => (result === "failed" ? id : [])) : [wholeRun];
+    if (hasFailed || failing.size > 0) stint.failing = new Map(ids.map((id) => [id, failing.get(id) ?? nowUs]));
+    for (const id of ids) stint.everFailed.add(id);
     stint.wasHarmed ||= stint.starts > 1 || envoy.machine.suffers("restarts");
   }
 

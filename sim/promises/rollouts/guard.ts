@@ -4,7 +4,7 @@
  * once a version is taken back or aborted, nothing is left of what it added, except what has no inverse.
  */
 import { requestMs } from "../../../src/core/agent/delays.ts";
-import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { AgentReply, AgentRequest, GuardTerms } from "../../../src/core/fleet-model/agent.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -55,6 +55,8 @@ class Watched {
   heardUs = 0;
   /** When it has waited as long as a bolt last told it to. Until then it asks nobody, and so notices no silence. */
   waitedUs = 0;
+  /** How long a bolt has last told it to wait before a trial. */
+  toldUs = 0;
   /** The trials since that answer. */
   trials = 0;
   /** When those began that have followed its start and the last word of any bolt. */
@@ -101,11 +103,24 @@ export class Guards implements Judge {
     if (act === "is answered") Object.assign(watched, { heardUs: nowUs, trials: 0 });
     if (act === "is answered" && message?.type === "policy")
       watched.guardedUs = message.guard === undefined ? null : (watched.guardedUs ?? nowUs);
+    if (act === "is answered" && (message?.type === "same" || message?.type === "policy") && message.guard)
+      this.#judgeTerms(course, watched, message.guard);
     if (act === "is restored" && watched.spell !== null) watched.spell.mayBeOver = true;
     if (act !== "asks" || message?.type !== "check-in") return;
     const wasRefusing = watched.isRefusing;
     watched.isRefusing = message.isTakenBack === true;
     if (watched.isRefusing && !wasRefusing && this.#isPlain(course)) this.#judgeBlame(course, watched);
+  }
+
+  /** Only a machine that has completed its bake is told to wait longer than a plan says. */
+  #judgeTerms(course: Course, watched: Watched, { silenceMs, base }: GuardTerms): void {
+    if (base === "" && 1_000 * silenceMs === usualGuardUs) return;
+    watched.toldUs = 1_000 * silenceMs;
+    const isAllowed = (rollout: Rollout): boolean =>
+      guardUsOf(rollout) === watched.toldUs || rollout.mayHaveBaked(course, this.#around.nowUs);
+    const isLong = watched.spell !== null && watched.toldUs === 12 * guardUsOf(watched.spell.rollout);
+    if (isLong && this.#isPlain(course) && !this.#rollouts.all().some(isAllowed))
+      this.#scene.fail("R1", null, `${course.hostname} is told to wait for long before it has completed its bake`);
   }
 
   /** A closed firewall may spare an open connection, so only a new one proves that a change has not cut the machine off. */
@@ -205,10 +220,12 @@ export class Guards implements Judge {
     const freeUs = Math.max(watched.startedUs, course.envoy.freeFromUs());
     const sufferedUs = this.#around.nowUs - Math.max(harm.sinceUs, freeUs, watched.heardUs, watched.waitedUs);
     if (harm.kind === "cuts-off")
-      return sufferedUs > guardUsOf(rollout) * 4 ** watched.trials + this.#roundUs() + lagUs;
+      return sufferedUs > Math.max(guardUsOf(rollout), watched.toldUs) * 4 ** watched.trials + this.#roundUs() + lagUs;
     const isTold = harm.kind === "fails" && harm.shownIn.startsWith("health ") && rollout.wasFailing(course) === false;
     const isFirst = course.stints.every((stint) => stint.sinceUs >= sinceUs || stint.failingSinceUs === null);
-    return isTold && isFirst && this.#around.nowUs - Math.max(harm.sinceUs, freeUs) > lagUs;
+    // After a good first run, it takes two failed ones.
+    const runs = harm.sinceUs > harm.placedUs ? 2 : 1;
+    return isTold && isFirst && this.#around.nowUs - Math.max(harm.sinceUs, freeUs) > runs * lagUs;
   }
 
   /** A machine that is healthy goes back only after the plan's time, and if no bolt that it knows is in reach. */
@@ -231,14 +248,14 @@ export class Guards implements Judge {
     if (near !== undefined) fail(`for want of a bolt, though ${near.name} is in reach`);
   }
 
-  #judgeBlame(course: Course, { back, heardUs, startedUs, isUnhealthy, spell }: Watched): void {
+  #judgeBlame(course: Course, { back, heardUs, startedUs, isUnhealthy, spell, toldUs }: Watched): void {
     if (isUnhealthy || spell === null || this.#wasCutOff(course, spell.sinceUs)) return;
     const fail = (text: string): void =>
       this.#scene.fail("R3", null, `${course.hostname} blames ${spell.rollout.name} ${text}`);
     if (back === null) return fail("without a cause");
     const triedUs =
       Math.min(heardUs > back.atUs ? heardUs : Infinity, this.#around.nowUs) - Math.max(back.atUs, startedUs);
-    const mostUs = Math.min(guardUsOf(spell.rollout), trialUsMax) + 2 * this.#roundUs();
+    const mostUs = Math.min(Math.max(guardUsOf(spell.rollout), toldUs), trialUsMax) + 2 * this.#roundUs();
     if (triedUs > mostUs + 2 * this.#scene.scenario.bolts.checkin) fail("for an outage that outlasted its trial");
     else this.#scene.excuse("outage-blamed-on-version");
   }

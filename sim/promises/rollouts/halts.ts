@@ -1,5 +1,5 @@
 /**
- * The judge of halts. R3: each has a true cause, in a machine that the version changes and that was well before. R1: it
+ * The judge of halts. R3: each has a true cause, in a machine that the version changes, and is no old failure. R1: it
  * stands until a resume names it, or its silent machines are heard, and a harm that shows late makes one too. R2: a
  * resume excuses its machines. P10: the check `rollout` shows it.
  */
@@ -15,6 +15,7 @@ import type { Course, Courses } from "./courses.ts";
 import { listedMax, type Rollout, type SeenHalt } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
 import { isRestoreHalt } from "../../../src/core/protocol/restore.ts";
+import type { Suffered } from "../../world/harms.ts";
 
 /** What a bolt has shown of one rollout. */
 interface Shown {
@@ -71,7 +72,7 @@ export class Halts implements RolloutJudge {
   check(): void {
     const { nowUs } = this.#around;
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
-    const withinUs = 6 * this.#scene.scenario.bolts.checkin + 2 * pauseUs + 15_000_000;
+    const withinUs = 8 * this.#scene.scenario.bolts.checkin + 2 * pauseUs + 15_000_000;
     if (!this.#scene.judges("R1 harm halts a rollout in time", this.#around.calm.clearForUs("links") >= withinUs))
       return;
     for (const course of this.#courses.all()) {
@@ -87,7 +88,8 @@ export class Halts implements RolloutJudge {
       if (envoy.placement()?.owner !== server.id || rollout.plan.tolerate.amount > 0 || rollout.mayBeHeld(course))
         continue;
       const isRemembered = !this.#scene.history.hasRewoundSince(giving.atUs, [server]);
-      if (this.#counts(rollout, course) && !rollout.mayBeExcused(course) && isRemembered)
+      if (harm.kind === "cuts-off" && this.#isWithinBudget(rollout, course, nowUs - withinUs)) continue;
+      if (this.#counts(rollout, course, harm) && !rollout.mayBeExcused(course) && isRemembered)
         this.#scene.fail(
           "R1",
           server,
@@ -108,8 +110,33 @@ export class Halts implements RolloutJudge {
     }
   }
 
-  #counts(rollout: Rollout, course: Course): boolean {
-    return !course.isConfused && rollout.changes(course) === true && rollout.wasFailing(course) === false;
+  #counts(rollout: Rollout, course: Course, harm: Suffered): boolean {
+    const isJudged = rollout.wasFailing(course) === false || rollout.isNewHarm(course, harm);
+    return !course.isConfused && rollout.changes(course) === true && isJudged;
+  }
+
+  /** Whether the budget takes a machine that is cut off, and the others that this version has cut off before `sinceUs`. */
+  #isWithinBudget(rollout: Rollout, course: Course, sinceUs: number): boolean {
+    const cutOf = ({ envoy }: Course): Suffered | undefined =>
+      envoy.machine.harms().find(({ kind }) => kind === "cuts-off");
+    const isAlone =
+      rollout.orders("rollout-resume", "rollout-skip").length > 0 || !this.#around.calm.holdsSince(sinceUs, "members");
+    const counted = this.#courses.all().filter((one) => {
+      const cut = cutOf(one);
+      const giver = rollout.stintOf(one)?.giving?.by;
+      if (cut === undefined || cut.sinceUs >= sinceUs || giver === undefined || giver !== one.service?.by) return false;
+      const isKnown = giver === course.service?.by || (!isAlone && this.#shown.get(giver)?.sight.rollout === rollout);
+      const isLeftOut = rollout.mayBeExcused(one) || rollout.mayBeHeld(one);
+      return (
+        isKnown &&
+        !isLeftOut &&
+        this.#counts(rollout, one, cut) &&
+        !this.#scene.history.hasRewoundSince(cut.placedUs, [giver])
+      );
+    });
+    return (
+      rollout.mayHaveBudget(course, cutOf(course)?.sinceUs ?? Infinity) && counted.length <= rollout.silenceBudget()
+    );
   }
 
   /** A hostname, with the number of machines served under it so far: a resume does not excuse a later namesake. */
@@ -128,7 +155,9 @@ export class Halts implements RolloutJudge {
     if (isRestoreHalt(halt.report)) return wasRestored ? undefined : fail("R3", "for a restore, and there was none");
     if (why === "order")
       return rollout.orders("rollout-halt").length === 0 ? fail("R3", "that nobody ordered") : undefined;
-    if (bolt === server.name && machines.every((machine) => excused.has(machine)))
+    // A resume has a refusing machine try again instead.
+    const wasRetried = this.#courses.all().some((one) => one.hasRefused && one.hostname === hostnames[0]);
+    if (bolt === server.name && !wasRetried && machines.every((machine) => excused.has(machine)))
       return fail("R2", `for ${hostnames[0]}, which a resume has excused`);
     for (const hostname of hostnames) {
       const course = this.#courses.named(hostname);
@@ -151,7 +180,7 @@ export class Halts implements RolloutJudge {
     const { history } = this.#scene;
     const fingerprint = rollout.fingerprintFor(course) ?? "";
     if (rollout.changes(course) === false) return "it does not change";
-    if (rollout.wasFailing(course) === true) {
+    if (why === "failed" && rollout.wasFailing(course) === true && rollout.hasOnlyOldFailures(course)) {
       if (rollout.opened <= rollout.lastWave || rollout.halts.size < 2) return "was failing before";
       this.#scene.excuse("earlier-failure-forgotten");
     }
@@ -179,7 +208,7 @@ export class Halts implements RolloutJudge {
     const silentUs = Math.min(...halt.seenUs.values()) - 2 * this.#scene.scenario.bolts.checkin;
     const isHeard = (hostname: string): boolean => {
       const course = this.#courses.named(hostname);
-      if (course === undefined) return true;
+      if (course === undefined || this.#isWithinBudget(rollout, course, silentUs)) return true;
       // A held machine may be back only because somebody has undone the version.
       if (
         course.envoy.heldUntilUs >= 0 &&

@@ -4,6 +4,7 @@ import type { Judge, Scene } from "../judge.ts";
 import type { Publications } from "../policy/publications.ts";
 import { Surroundings } from "../trouble/surroundings.ts";
 import { Courses } from "./courses.ts";
+import { Delivery } from "./delivery.ts";
 import { Guards } from "./guard.ts";
 import { Halts } from "./halts.ts";
 import { Progress } from "./progress.ts";
@@ -19,7 +20,13 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
   const rollouts = new Rollouts(scene, publications, courses);
   const halts = new Halts(scene, publications, courses, around);
   const told = new Told(scene, publications, courses, rollouts);
-  rollouts.judges.push(new Waves(scene, courses), halts, new Progress(scene, publications, courses, around), told);
+  rollouts.judges.push(
+    new Waves(scene, courses),
+    halts,
+    new Progress(scene, publications, courses, around),
+    told,
+    new Delivery(scene, courses, rollouts),
+  );
   const observer: Judge = {
     onEvent: (event) => around.onEvent(event),
     check: () => around.sample(),

@@ -35,7 +35,9 @@ export class Progress implements RolloutJudge {
     const { nowUs } = this.#around;
     if (brief === undefined) return void this.#standing.delete(server);
     const { state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn } = brief;
-    const text = [state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn].join(" ");
+    const text = [state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn, brief.pause?.why].join(
+      " ",
+    );
     const standing = this.#standing.get(server);
     if (standing?.rollout !== rollout || standing.text !== text)
       return void this.#standing.set(server, { rollout, text, sinceUs: nowUs });

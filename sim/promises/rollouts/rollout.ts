@@ -10,12 +10,17 @@ import { fingerprintFor } from "../policy/catalog-twin.ts";
 import type { Course, Stint } from "./courses.ts";
 import { bakeUsOf, waveOf } from "./plan-twin.ts";
 import { ordersFor } from "../pauses/orders.ts";
+import { wholeRun } from "../../../src/core/fleet-model/run-series.ts";
+import type { Suffered } from "../../world/harms.ts";
 
 /** Statuses are read once a second, so a bolt may have had a halt for so long before it was seen there. */
 const unseenUs = 1_100_000;
 /** How long a bolt may take to hear that a hold has ended, and how long a publish may take. */
 const heardUs = 120_000_000;
 const publishUs = 7_000_000;
+
+/** The clock of a bolt may be a tenth fast. */
+export const bakeShare = 0.88;
 
 /** A status lists so many halts. */
 export const listedMax = 20;
@@ -87,6 +92,62 @@ export class Rollout {
     return Math.floor(((this.preview?.waves[wave - 1]?.machines ?? Infinity) * tolerate.amount) / 10_000);
   }
 
+  /** The most machines that may be silent without a pause, if all have the version. */
+  silenceBudget(): number {
+    return this.plan.tolerate.hasBudgets ? 1 + Math.floor(this.#scene.world.envoys.length / 200) : 0;
+  }
+
+  /** Whether a machine that fell silent then may have a budget: it had baked, or its wave is neither the first nor small. */
+  mayHaveBudget(course: Course, silentUs: number): boolean {
+    if (this.plan.tolerate.hasBudgets === undefined) return false;
+    const wave = this.mayBeNewcomer(course) ? this.lastWave : (this.waveOf(course) ?? this.lastWave);
+    const isLate = wave > 1 && (this.preview?.waves[wave - 1]?.machines ?? Infinity) >= 10;
+    return isLate || this.mayHaveBaked(course, silentUs);
+  }
+
+  /** An earlier candidate with the same catalog may have had the shortest bake. */
+  mayHaveBaked(course: Course, atUs: number): boolean {
+    const { sinceUs = Infinity } = course.stints.find((one) => one.fingerprint === this.fingerprintFor(course)) ?? {};
+    const wave = sinceUs < this.startedUs ? null : this.waveOf(course);
+    return atUs - sinceUs >= bakeShare * (wave === null ? 2 * this.#scene.scenario.bolts.checkin : this.bakeUs(wave));
+  }
+
+  mayBeNewcomer({ firstServedUs }: Course): boolean {
+    return firstServedUs >= this.startedUs;
+  }
+
+  /** Whether all that has failed on this version had been failing for a while when the machine got it. */
+  hasOnlyOldFailures(course: Course): boolean {
+    const own = course.stints.filter(({ fingerprint }) => fingerprint === this.fingerprintFor(course));
+    const before = course.stints.findLast((one) => this.#isBefore(course, one) && one.sinceUs < (own[0]?.sinceUs ?? 0));
+    const leftUs = course.stints.find((one) => one.sinceUs > (before?.sinceUs ?? 0))?.sinceUs ?? 0;
+    const recentUs = Math.min(leftUs, this.startedUs) - 3 * this.#scene.scenario.bolts.checkin;
+    return own.every(({ everFailed }) =>
+      [...everFailed].every((id) => (before?.failing.get(id) ?? Infinity) < recentUs),
+    );
+  }
+
+  /**
+   * Whether this harm has to count although the machine was failing before: one process of today's release has seen it go
+   * from the base to this version, and the harm is silence or shows in another resource.
+   */
+  isNewHarm(course: Course, { kind, shownIn }: Suffered): boolean {
+    const [before, stint] = course.stints.slice(-2);
+    const { service } = course;
+    if (before === undefined || !stint?.giving || service === null || !this.#isBefore(course, before)) return false;
+    const isSeen = service.sinceUs < stint.giving.atUs - 2 * this.#scene.scenario.bolts.checkin;
+    if (!isSeen || service.by.build.release !== "current" || before.everFailed.has(wholeRun) || course.hasRefused)
+      return false;
+    return kind === "cuts-off" || (stint.failing.has(shownIn) && !before.everFailed.has(shownIn));
+  }
+
+  /** Whether these runs were of the base, or of something older. */
+  #isBefore(course: Course, { fingerprint, giving }: Stint): boolean {
+    if (fingerprint === this.fingerprintFor(course)) return false;
+    const isOfBase = [...this.bases].some((base) => fingerprintFor(base ?? null, course.hostname) === fingerprint);
+    return isOfBase || !giving?.staged || giving.staged.version < (this.preview?.base ?? 0);
+  }
+
   fingerprintFor({ hostname }: Course): string | null {
     return fingerprintFor(this.content, hostname);
   }
@@ -112,13 +173,8 @@ export class Rollout {
    * since the trouble began or ended about then.
    */
   wasFailing(course: Course): boolean | null {
-    const { stints, envoy, hostname } = course;
-    const own = this.fingerprintFor(course);
-    const ofBases = Array.from(this.bases, (base) => fingerprintFor(base ?? null, hostname));
-    const baseVersion = this.preview?.base ?? 0;
-    const isBefore = ({ fingerprint, giving }: Stint): boolean =>
-      fingerprint !== own && (ofBases.includes(fingerprint) || !giving?.staged || giving.staged.version < baseVersion);
-    const at = stints.findLastIndex(isBefore);
+    const { stints, envoy } = course;
+    const at = stints.findLastIndex((one) => this.#isBefore(course, one));
     const before = stints[at];
     if (before === undefined) return false;
     const next = stints[at + 1];

@@ -13,11 +13,8 @@ import { acceptsFrom } from "../policy/last-word.ts";
 import { hasSteps } from "../policy/patience.ts";
 import { keyOf } from "../policy/publications.ts";
 import type { Course, Courses, Stint } from "./courses.ts";
-import type { Rollout } from "./rollout.ts";
+import { bakeShare, type Rollout } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
-
-/** The clock of a bolt may be a tenth fast. */
-const bakeShare = 0.88;
 
 export class Waves implements RolloutJudge {
   readonly #scene: Scene;
@@ -80,8 +77,7 @@ export class Waves implements RolloutJudge {
       }
       const turn = isCanary ? 1 : this.#turnOf(rollout, course, stint);
       const why = turn < rollout.opened ? this.#whyNoGoodNews(rollout, course, stint, turn) : null;
-      if (why === null || rollout.mayBeExcused(course) || rollout.wasFailing(course) !== false) continue;
-      if (!isCanary && rollout.mayBeHeld(course)) continue;
+      if (why === null || !this.#isAwaited(rollout, course, stint, turn)) continue;
       const excuse = isCanary ? null : this.#whyUnwatched(rollout, course, stint);
       // A latecomer counts against the tolerance of its own wave.
       const wave = isCanary ? turn : (rollout.waveOf(course) ?? turn);
@@ -90,6 +86,16 @@ export class Waves implements RolloutJudge {
     }
     for (const [wave, [first, ...more]] of troubles)
       if (more.length >= rollout.tolerated(wave)) fail("R1", `${first}${more.length > 0 ? ", like others" : ""}`);
+  }
+
+  /** Whether a wave needs good news of this machine. Halts judges whether the silent ones are few enough. */
+  #isAwaited(rollout: Rollout, course: Course, { sinceUs, giving }: Stint, turn: number): boolean {
+    const hasNewHarm = course.envoy.machine.harms().some((harm) => rollout.isNewHarm(course, harm));
+    if (rollout.mayBeExcused(course) || (rollout.wasFailing(course) !== false && !hasNewHarm)) return false;
+    if (rollout.canaries.includes(course.hostname)) return true;
+    if (rollout.mayBeHeld(course) || (turn === rollout.lastWave && rollout.mayBeNewcomer(course))) return false;
+    const wasSilent = this.#courses.steadyUs(course) < this.#scene.world.loop.nowUs - (giving?.atUs ?? sinceUs);
+    return !wasSilent || !rollout.mayHaveBudget(course, sinceUs);
   }
 
   #turnOf(rollout: Rollout, course: Course, { giving }: Stint): number {
@@ -103,8 +109,9 @@ export class Waves implements RolloutJudge {
   #whyNoGoodNews(rollout: Rollout, course: Course, { sinceUs, fingerprint }: Stint, turn: number): string | null {
     const bakeUs = bakeShare * Math.min(rollout.bakeUs(turn), rollout.bakeUs(rollout.waveOf(course) ?? 1));
     const hadUs = this.#scene.world.loop.nowUs - sinceUs;
-    // A push or a downgraded bolt may have put it back after a whole bake, which need not be repeated. R4 judges that.
-    const mayBePutBack = rollout.orders("push").length > 0 || hasSteps(this.#scene.history, "downgrade");
+    // A revert, a push or a downgraded bolt may have put it back after a whole bake, which need not be repeated. R4 judges that.
+    const mayBePutBack =
+      course.hasRefused || rollout.orders("push").length > 0 || hasSteps(this.#scene.history, "downgrade");
     const hasBaked =
       mayBePutBack &&
       course.stints.some((one, at) => {

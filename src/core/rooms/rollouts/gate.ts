@@ -185,22 +185,26 @@ export function budgetFor(scene: Scene, doubt: Doubt): number {
   return 1 + Math.floor((sumAt(scene, heededBolts(scene), "given") * budgets.shares[doubt]) / wholeShare);
 }
 
-/**
- * The machines in this doubt at all bolts. A report counts them together with troubled and excused ones, and does not say
- * of which kind those are. So all are taken off, and the sum may be too low; each bolt knows its own machines exactly.
- */
+/** The machines in this doubt at all bolts. */
 export function inDoubt(scene: Scene, doubt: Doubt): number {
-  const elsewhere = countedElsewhere(scene, doubt) - sumAt(scene, otherBolts(scene), "troubled");
-  return scene.room.state.ownDoubts[doubt].length + Math.max(0, elsewhere);
+  return scene.room.state.ownDoubts[doubt].length + inDoubtAt(scene, otherBolts(scene), doubt);
 }
 
-/** The failed or silent machines of other bolts, less as many as resumes have named there. */
-export function countedElsewhere(scene: Scene, doubt: Doubt): number {
+/**
+ * Those at some other bolts. A report counts them together with troubled and excused ones, and does not say of which kind
+ * those are. So all are taken off, and the sum may be too low; each bolt knows its own machines exactly.
+ */
+export function inDoubtAt(scene: Scene, others: readonly BoltId[], doubt: Doubt): number {
+  return Math.max(0, countedAt(scene, others, doubt) - sumAt(scene, others, "troubled"));
+}
+
+/** The failed or silent machines of some other bolts, less as many as resumes have named outside this bolt. */
+export function countedAt(scene: Scene, others: readonly BoltId[], doubt: Doubt): number {
   const resumed = scene.orders.excused.size - scene.room.state.ownDoubts.resumed;
-  return Math.max(0, sumAt(scene, otherBolts(scene), doubt) - resumed);
+  return Math.max(0, sumAt(scene, others, doubt) - resumed);
 }
 
-function otherBolts(scene: Scene): readonly BoltId[] {
+export function otherBolts(scene: Scene): readonly BoltId[] {
   return heededBolts(scene).filter((bolt) => bolt !== scene.world.self);
 }
 

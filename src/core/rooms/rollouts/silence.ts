@@ -5,7 +5,7 @@
 import { mark } from "../../kernel/mark.ts";
 import { silencedIn } from "./acts.ts";
 import { hasLasted, hasSilenceBudget, setTrouble } from "./doubt.ts";
-import { budgetFor, countedElsewhere, heededBolts, inDoubt, progressOf } from "./gate.ts";
+import { budgetFor, countedAt, heededBolts, inDoubt, inDoubtAt, otherBolts, progressOf } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { Watch } from "./state.ts";
 import type { Tally } from "./tally.ts";
@@ -14,8 +14,8 @@ import type { Tally } from "./tally.ts";
 export function applySilenceBudget(scene: Scene, tally: Tally): boolean {
   const { room, rollout, world } = scene;
   const { state } = room;
-  const all = rollout.hasBudgets ? inDoubt(scene, "silent") : 0;
-  const excess = all - budgetFor(scene, "silent");
+  if (!rollout.hasBudgets) return false;
+  const excess = inDoubt(scene, "silent") - budgetFor(scene, "silent");
   state.tooSilentSince = excess > 0 ? (state.tooSilentSince ?? world.now) : null;
   if (!hasLasted(state.tooSilentSince, scene)) {
     const relieved = silentWithinBudget(scene, tally).filter(({ trouble }) => trouble !== null);
@@ -23,11 +23,14 @@ export function applySilenceBudget(scene: Scene, tally: Tally): boolean {
     return relieved.length > 0;
   }
   const lasting = tally.doubted.silent.filter(({ silentSince }) => hasLasted(silentSince, scene));
-  // A tolerance comes on top of the budget, so only this bolt's share of the excess counts. Without one, a halt names all.
-  const share = rollout.plan.tolerate.amount > 0 ? Math.ceil((excess * lasting.length) / all) : lasting.length;
-  for (const watch of lasting.slice(0, share)) setTrouble(scene, watch, "silent");
-  if (share > 0) mark("more machines stayed silent than the budget takes");
-  return share > 0;
+  // A tolerance comes on top of the budget, so only the excess counts, first at the bolts with the lowest keys. Without
+  // one, the halt names all.
+  const lower = heededBolts(scene).filter((bolt) => bolt < (world.self ?? ""));
+  const most = rollout.plan.tolerate.amount > 0 ? excess - inDoubtAt(scene, lower, "silent") : Infinity;
+  const counted = lasting.slice(0, Math.max(0, most));
+  for (const watch of counted) setTrouble(scene, watch, "silent");
+  if (counted.length > 0) mark("more machines stayed silent than the budget takes");
+  return counted.length > 0;
 }
 
 /** This bolt's silent machines that have a budget, if it takes all those of the fleet. No halt stands for them then. */
@@ -35,6 +38,6 @@ export function silentWithinBudget(scene: Scene, { doubted, troubled }: Tally): 
   const own = [...doubted.silent, ...troubled.filter(({ trouble }) => trouble === "silent")];
   if (own.length === 0 || heededBolts(scene).some((bolt) => progressOf(scene, bolt) === undefined)) return [];
   // A bolt that has restarted finds its machines silent one by one, while the halts still name them all.
-  const all = Math.max(own.length + countedElsewhere(scene, "silent"), silencedIn(scene).size);
+  const all = Math.max(own.length + countedAt(scene, otherBolts(scene), "silent"), silencedIn(scene).size);
   return all > budgetFor(scene, "silent") ? [] : own.filter((watch) => hasSilenceBudget(watch, scene));
 }

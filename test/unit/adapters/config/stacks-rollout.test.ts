@@ -8,6 +8,10 @@ import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import { atOnce } from "../../../../src/core/kernel/slices.ts";
 import { changedTexts } from "../../../../src/core/policy/changed-texts.ts";
 import { planFit, planText } from "../../../../src/core/policy/plan-review.ts";
+import { Writer } from "../../../../src/core/kernel/bytes.ts";
+import { decodePolicy, encodePolicy, policyLevel } from "../../../../src/core/policy/codec.ts";
+import { planCodec } from "../../../../src/core/policy/plan.ts";
+import { policySaying } from "../../../../sim/scenario/publish.ts";
 
 const text = `waves:
   - canaries: 2
@@ -60,4 +64,24 @@ test("patterns that take no machine, and bakes below two check-ins, are warned o
   const lines = ["db1.west.example.com", "*.east.example.com"].map((match) => ({ match, crates: [], variables: [] }));
   expect(patternsBesideLines(plan, lines)).toEqual(["*.wset.example.com"]);
   expect(readPlan({ ...file, text: "waves: [rest]\ntolerate: 100%" }).warnings).toHaveLength(2);
+});
+
+test.each([
+  { written: "", hasBudgets: true, bytes: [1, 0], level: 5 },
+  { written: "tolerate: 0", bytes: [0, 0], level: 5 },
+  { written: "tolerate: 0%", bytes: [0, 0], level: 5 },
+  { written: "budgets: false", bytes: [0, 0], level: 5 },
+  { written: "tolerate: 0\nbudgets: true", hasBudgets: true, bytes: [1, 0], level: 5 },
+  { written: "tolerate: 0.2%", bytes: [1, 20], level: 5 },
+  { written: "tolerate: 0.2%\nbudgets: true", hasBudgets: true, bytes: [3, 20], level: 6 },
+])("a plan with $written has budgets: $hasBudgets, at level $level", ({ written, hasBudgets, bytes, level }) => {
+  const read = readPlan({ ...file, text: `bake: 1h\n${written}` }).plan;
+  expect(read.tolerate.hasBudgets).toBe(hasBudgets);
+  const writer = new Writer();
+  planCodec.write(writer, read);
+  expect([...writer.finish().slice(-3, -1)]).toEqual(bytes);
+  const policy = { ...policySaying("any"), plan: read };
+  expect(policyLevel(policy)).toBe(level);
+  expect(decodePolicy(encodePolicy(policy))).toMatchObject({ plan: read });
+  expect(readPlan({ ...file, text: planText(read) }).plan).toEqual(read);
 });

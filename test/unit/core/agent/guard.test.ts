@@ -235,3 +235,17 @@ test("an abort takes the version back, although a crash came between the writes 
   site.pass(2 * intervalMs);
   expect(site.runs.slice(0, 3)).toEqual(["1 plain", "b keep", "1 undo"]);
 });
+
+test("after a good first run, only the second failed run in a row takes a version back", () => {
+  const site = new Site(true);
+  const startWith = (harm: Site["harm"]): void => {
+    site.harm = harm;
+    site.restart();
+    site.pass(1);
+  };
+  site.stage(2, "b");
+  for (const harm of [null, "unhealthy", null, "unhealthy"] as const) startWith(harm);
+  expect(site.runs).toEqual(["1 plain", "b keep"]);
+  startWith("unhealthy");
+  expect(site.refused?.why).toContain('"health web" failed');
+});

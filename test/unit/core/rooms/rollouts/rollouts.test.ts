@@ -143,7 +143,7 @@ test("WV-103 a bolt's report of one version opens no wave of the next", () => {
   fleet.publish("west", "second", inOrder);
   fleet.connect("east", false);
   fleet.pass(6);
-  expect(fleet.holding("second")).toEqual(["a"]);
+  expect(fleet.holding("second")).toEqual([]);
 });
 
 test("WV-104 a canary that is switched off holds the rollout, and the same publish then chooses another", () => {

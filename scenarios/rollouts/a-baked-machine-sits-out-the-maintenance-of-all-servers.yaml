@@ -1,0 +1,17 @@
+name: a baked machine sits out the maintenance of all servers
+about: Both bolts are down for longer than the guard. A machine that has completed its bake waits twelve times as long.
+bolts: {count: 2, tier1: 5s, checkin: 10s}
+settle: 4m
+steps:
+  - {at: 0s, do: found, on: b1}
+  - {at: 1s, do: admit, bolts: [b2], by: b1}
+  - {at: 10s, do: enrol, on: [b1, b2], envoys: 2, hostname: "web{n}.{name}.example.com"}
+  - {at: 20s, do: publish-crates, on: b1, says: ports, lines: [{match: "*", crates: [web, checks], port: 1}]}
+  - {at: 1m, do: publish-crates, on: b1, says: ports, lines: [{match: "*", crates: [web, checks], port: 2}], plan: {waves: [{match: ["web1.*"]}, {rest: true, bake: 90s}], guard: 20s}}
+  - {at: 150s, fault: stop, bolt: b1, until: 190s}
+  - {at: 150s, fault: stop, bolt: b2, until: 190s}
+expect:
+  - {never: {on: b2, rollout: halted}}
+  - {at: 189s, expect: {envoy: web1.b1.example.com, has: symlink /opt/port-2}}
+  - {finally: {on: b2, rollout: finished}}
+  - {finally: {envoy: web1.b1.example.com, has: symlink /opt/port-2}}
