@@ -1,4 +1,5 @@
 /** Publishing from real git checkouts to a bolt of the bench: commits, `--queue`, and what a wait sits out. */
+import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -256,4 +257,19 @@ test("status --wait follows the same policy to its new canaries", async () => {
   await site.publish(site.main.commit(crate("web", "w2")), "");
   site.canary().isOn = false;
   expect(await site.cli("rollout status --wait", { 8: () => site.publish(site.main, "") })).toMatch(/^0 version 4/u);
+});
+
+test("an author's job signs each commit, also to replace a canary, and a signed abort names what it withdraws", async () => {
+  const site = await Site.running();
+  const key = join(tempFolder(), "key");
+  execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
+  expect(await site.cli(`authors init --key ${key} --stacks ${site.main.stacks} --yes`)).toMatch(/^0 /u);
+  const signed = `--queue --key ${key}`;
+  const old = site.main.commit(crate("web", "w2")).clone();
+  expect(await site.publish(old, signed, { 0: () => (site.canary().isOn = false) })).toMatch(/^0 .*other canaries/su);
+  expect(await site.publish(site.main.commit({}), signed)).toMatch(/^0 .*signed by/su);
+  expect(await site.publish(old, signed)).toMatch(/^0 .*nothing was published/su);
+  await site.publish(site.main.commit(crate("db", "d2")), `--key ${key}`);
+  const aborted = await site.cli(`rollout abort --yes --key ${key}`);
+  expect(aborted.match(/withdraws:.*/gu)).toEqual([expect.stringContaining(site.main.head().slice(0, 10))]);
 });
