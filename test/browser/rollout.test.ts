@@ -29,6 +29,7 @@ test("a halt shows with its cause, and the rollout is resumed, halted, freed of 
   writeFileSync(join(stacks, "rollout.vgo"), "waves: [{canaries: 1}, {share: 50%}, rest]\nbake: 1h\n");
   expectAnswer(await east.ask("config-publish", { message: "a greeting" }), "published");
   await ann.sees("Halted in wave 1 of 3");
+  await ann.sees("Version 2 has reached 1 of the 2 machines that it changes.");
   await ann.sees("or publish a fix with --staged");
   await ann.sees(/failed: .*greeting\.sh.*CHECK_FAILED/u);
   expect(await ann.page.locator(".waves > li").first().innerText()).toMatch(
@@ -42,6 +43,8 @@ test("a halt shows with its cause, and the rollout is resumed, halted, freed of 
   appendFileSync(join(stacks, "configcrates", "welcome.vgo"), "  - {file: /etc/issue, content: fixed}\n");
   expectAnswer(await east.ask("config-publish", { message: "a fix" }), "published");
   await ann.sees("1 baking");
+  await ann.sees(/The canary \w+\.west\.example\.com is baking/u);
+  await ann.sees("expected to finish in about");
   await ann.begin("Halt", { Reason: "latency is up" });
   await ann.confirm("The rollout is halted.");
   await ann.expectSound();

@@ -90,6 +90,23 @@ tests:
           - { labels: '{alertname="VigoCheckFailed",instance="b",check="disk"}', value: 1 }
           - { labels: '{alertname="VigoCheckWarns",instance="b",check="licence"}', value: 1 }
 
+  - name: a halt for silence fires only if it lasts, or if a failure joins it
+    interval: 1m
+    input_series:
+      - { series: 'vigo_build_info{job="dead",instance="a"}', values: 1x40 }
+      - { series: 'vigo_check_result{job="dead",instance="a",check="rollout"}', values: 2x40 }
+      - { series: 'vigo_rollout_halted_for_silence{job="dead",instance="a"}', values: 1x40 }
+      - { series: 'vigo_check_result{job="reboot",instance="b",check="rollout"}', values: 2x20 0x19 }
+      - { series: 'vigo_rollout_halted_for_silence{job="reboot",instance="b"}', values: 1x20 0x19 }
+      - { series: 'vigo_check_result{job="revert",instance="c",check="rollout"}', values: 2x40 }
+      - { series: 'vigo_rollout_halted_for_silence{job="revert",instance="c"}', values: 1x10 0x29 }
+    promql_expr_test:
+      - expr: count by (alertname, job) (count_over_time(ALERTS{alertstate="firing"}[40m]))
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="VigoRolloutSilent",job="dead"}', value: 1 }
+          - { labels: '{alertname="VigoRolloutHalted",job="revert"}', value: 1 }
+
   - name: the only server is down
     interval: 1m
     input_series:

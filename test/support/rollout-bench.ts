@@ -39,6 +39,7 @@ export class BenchMachine {
   isOn = true;
   /** An agent of an earlier release keeps no mark. */
   isOld = false;
+  level = ownSoftware.level;
   /** Its check-ins arrive, and its reports do not. */
   losesReports = false;
   /** What its runs do, by the text of its policy. */
@@ -88,7 +89,7 @@ export class BenchMachine {
 
   #checkIn(): AgentReply {
     const { held, fingerprint, mark } = this;
-    const shown = { held, fingerprint, reported: this.#noted, software: ownSoftware };
+    const shown = { held, fingerprint, reported: this.#noted, software: { ...ownSoftware, level: this.level } };
     const owed = (this.#last?.number ?? 0) > this.#noted && this.losesReports ? ({ owesReport: true } as const) : {};
     return checkIn(this.bolt, this.name, this.isOld ? shown : { ...shown, mark, ...owed });
   }

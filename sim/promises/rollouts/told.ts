@@ -192,9 +192,25 @@ export class Told implements RolloutJudge {
     }
     const passed = status.waves.findLastIndex(({ state }) => state === "passed") + 1;
     if (brief !== undefined && passed > brief.wave) return fail(`calls wave ${passed} passed in wave ${brief.wave}`);
+    if (brief === undefined && this.#isPlain(server, rollout.startedUs)) this.#judgeMissing(rollout, status, fail);
     if (brief === undefined || !this.#isUnmoved(server, rollout.startedUs)) return;
     if (this.#isPlain(server, isAtEnd ? this.#scene.world.loop.nowUs : rollout.startedUs))
       this.#judgeCounts(rollout, status, fail);
+  }
+
+  /** A finished rollout names no machine that it does not change, and each older one that has still not run it. */
+  #judgeMissing(rollout: Rollout, { missing, unlistedOn }: RolloutStatus, fail: (text: string) => void): void {
+    const named = new Set<string>(missing?.first.map(({ hostname }) => hostname));
+    const isWhole = unlistedOn === undefined && named.size === (missing?.machines ?? 0);
+    for (const course of this.#courses.all()) {
+      const { hostname, stints } = course;
+      const isChanged = rollout.changes(course);
+      if (isChanged === false && named.has(hostname)) return fail(`misses ${hostname}, which it does not change`);
+      const isOlder = (stints[0]?.sinceUs ?? Infinity) < rollout.startedUs;
+      const hasRun = stints.some(({ fingerprint }) => fingerprint === rollout.fingerprintFor(course));
+      if (isChanged === true && isOlder && !hasRun && isWhole && !named.has(hostname))
+        return fail(`does not say that ${hostname} was left out`);
+    }
   }
 
   /** A bolt that has seen the waves before `open` pass has had reports that count each machine which they waited for. */

@@ -96,7 +96,9 @@ const brief = {
   blockedOn: strings
     .exactOptional()
     .describe("Up to ten bolts that hold the rollout because they cannot write, or lack a file."),
-  overdue: strings.exactOptional().describe("The first machines whose run of it does not end, or is not reported."),
+  overdue: strings
+    .exactOptional()
+    .describe("The first machines whose run of it does not end or is not reported, or whose retry is late."),
   pause: z
     .object({
       why: z
@@ -120,10 +122,12 @@ const waveSchema = z
     given: z.number().describe("The machines that were given the version."),
     applied: z.number().describe("Those that have run it."),
     healthy: z.number().describe("Those that were heard healthy after the bake."),
-    failed: z.number(),
-    silent: z.number(),
+    failed: z.number().describe("Includes those whose failure is too recent to halt the rollout, or has just passed."),
+    silent: z.number().describe("Includes those within the budget for silence."),
     off: z.number().describe("Left out: offline before they were given it."),
-    failingBefore: z.number().describe("Left out: they failed before."),
+    failingBefore: z
+      .number()
+      .describe("Left out: they failed before, and their bolt does not know in which resources."),
     paused,
     state: z.enum(["not begun", "running", "halted", "passed"]),
     passedMs: z.number().nullable(),
@@ -154,7 +158,9 @@ export const rolloutSchema = z
     expectedEndMs: z
       .number()
       .exactOptional()
-      .describe("When it will finish if nothing goes wrong. Left out while it is halted, held or paused."),
+      .describe(
+        "When it will finish if nothing goes wrong. Left out while it is halted, held, or paused for failures or silence.",
+      ),
     missing: z
       .object({
         machines: z.number(),
@@ -163,7 +169,12 @@ export const rolloutSchema = z
           .describe("The first ten for each reason."),
       })
       .exactOptional()
-      .describe("The machines that a finished version changes, and that lack it or are not known to be well on it."),
+      .describe("The machines that it changes, and that lacked it or were not known to be well on it at the finish."),
+    unlistedOn: strings
+      .exactOptional()
+      .describe(
+        "The bolts whose machines `missing` does not cover: they do not answer, are too old, or missed the rollout.",
+      ),
   })
   .meta({ id: "Rollout", description: "How far a version has got on its way through the waves." });
 export type RolloutJson = Json<typeof rolloutSchema>;

@@ -18,9 +18,30 @@ export function clockText(ms: number, nowMs: number): string {
 }
 
 /** `halted in wave 2 of 4` */
-export function progressText({ state, wave, waveCount }: RolloutBriefJson): string {
+export function progressText({ state, wave, waveCount, pause }: RolloutBriefJson): string {
+  if (pause !== undefined) return `paused in wave ${wave} of ${waveCount}`;
   if (state === "finished") return "finished";
   return `${state === "superseded" ? "replaced by a later version" : state} in wave ${wave} of ${waveCount}`;
+}
+
+/** `has reached 40 of the 3613 machines that it changes`. Machines may have enrolled since the publish. */
+export function reachText({ waves }: RolloutJson): string {
+  const reached = waves.reduce((sum, { applied }) => sum + applied, 0);
+  const all = waves.reduce((sum, { machines, given }) => sum + Math.max(machines, given), 0);
+  return `has reached ${reached} of the ${countText(all, "machine")} that it changes`;
+}
+
+/** `expected to finish in about 82 minutes, at 15:40 UTC`; null if nobody can tell. */
+export function expectedEndText({ expectedEndMs }: RolloutJson, nowMs: number): string | null {
+  if (expectedEndMs === undefined) return null;
+  const minutes = Math.max(1, Math.round((expectedEndMs - nowMs) / 60_000));
+  const left = minutes < 180 ? countText(minutes, "minute") : countText(Math.round(minutes / 60), "hour");
+  return `expected to finish in about ${left}, at ${clockText(expectedEndMs, nowMs)}`;
+}
+
+/** Whether a rollout is halted, and goes on by itself if its silent machines return. */
+export function isHaltedForSilence({ state, halts }: RolloutBriefJson): boolean {
+  return state === "halted" && halts.every(({ why }) => why === "silent");
 }
 
 /** `version 12 "new TLS settings", by anna` */
@@ -123,9 +144,9 @@ const holdKinds: readonly Hold[] = [
   },
   {
     of: ({ overdue }) => overdue,
-    says: (machines) => `it waits for ${machines.join(", ")}, whose run does not end or is not reported`,
+    says: (machines) => `it waits for ${machines.join(", ")}, from which a good run of this version is overdue`,
     next: (machine) =>
-      `run vigo status on ${machine} to see whether this version makes its run hang. ` +
+      `run vigo status on ${machine} to see whether this version makes its run hang, or was reverted and awaits a retry. ` +
       "To continue without that machine, use vigocli envoys hold",
   },
   {
@@ -151,7 +172,8 @@ export function holdTexts(rollout: RolloutBriefJson): string[] {
 }
 
 /** Why a running rollout gives no further machine the version; null if it does. */
-export function pauseLine({ pause }: RolloutBriefJson): string | null {
+export function pauseLine(rollout: RolloutBriefJson): string | null {
+  const { pause } = rollout;
   if (pause === undefined) return null;
   const { why, machines, hostnames } = pause;
   const names = hostnames.length === 0 ? "" : ` (${namesText(hostnames.slice(0, 3), machines)})`;
@@ -161,43 +183,78 @@ export function pauseLine({ pause }: RolloutBriefJson): string | null {
     silent: `${who} fell silent`,
     hurt: `an earlier version hurt ${who}, which must pass this one first`,
   }[why];
-  return `The rollout is paused because ${cause}. No action is needed: it continues by itself, or halts if the trouble lasts.`;
+  const outlook = " No action is needed: it continues by itself, or halts if the trouble lasts.";
+  return `The rollout is paused because ${cause}.${holdsOf(rollout).length === 0 ? outlook : ""}`;
 }
 
 const missingTexts: Readonly<Record<MissingReason, string>> = {
-  refuses: "Refusing the version (to try again, use vigocli force-push)",
-  failing: "Failing on the version",
-  silent: "Silent, possibly because of the version",
+  refuses: "Refused the version (vigocli force-push tries it again)",
+  failing: "Failed on the version",
+  silent: "Fell silent after getting the version",
   "too old": "Agent too old for the version",
-  held: "Held",
-  frozen: "Frozen",
-  off: "Offline, without a run of the version",
-  pending: "Online, and yet to run the version",
+  held: "Held (the version arrives when the hold ends)",
+  frozen: "Frozen (the version arrives when the freeze ends)",
+  off: "Offline (the version arrives at the next check-in)",
+  pending: "Had yet to run the version",
 };
 
 /** The machines that a finished rollout has left out: their number, and a line for each reason. */
-export function missingLines({ missing }: RolloutJson): string[] {
-  if (missing === undefined) return [];
+export function missingLines({ missing, unlistedOn }: RolloutJson): string[] {
+  const unknown = unlistedOn === undefined ? [] : [unlistedText(unlistedOn)];
+  if (missing === undefined) return unknown;
   const { machines, first } = missing;
   const lines = missingReasons.flatMap((reason) => {
     const names = first.flatMap(({ hostname, why }) => (why === reason ? hostname : []));
     return names.length === 0 ? [] : `${missingTexts[reason]}: ${names.join(", ")}.`;
   });
   const among = machines > first.length ? ", among them" : "";
-  return [`The rollout finished without ${countText(machines, "machine")}${among}:`, ...lines];
+  return [`The rollout finished without ${countText(machines, "machine")}${among}:`, ...lines, ...unknown];
 }
+
+function unlistedText(bolts: readonly string[]): string {
+  return (
+    `It is not known whether machines of ${namesText(bolts.slice(0, 5), bolts.length)} were left out. ` +
+    "To see which machines lack the version, run vigocli envoys list --pending."
+  );
+}
+
+/** What a running rollout is busy with, and why its failed and silent machines do not halt it. */
+function runningTexts(rollout: RolloutJson): string[] {
+  const baking = rollout.canaries.flatMap(({ hostname, state }) => (state === "baking" ? hostname : []));
+  const names = namesText(baking.slice(0, 5), baking.length);
+  const doubt = rollout.waves.some(({ failed, silent }) => failed + silent > 0) ? doubtText : [];
+  const bakes = baking.length === 1 ? `The canary ${names} is baking.` : `The canaries ${names} are baking.`;
+  return [pauseLine(rollout) ?? doubt, baking.length === 0 ? [] : bakes].flat();
+}
+
+const doubtText =
+  "The failed or silent machines do not halt the rollout so far: their trouble is brief, within the plan's limits, or excused.";
+
+/** Servers of 0.2.0, which give no interval, excuse a refusing machine instead. */
+export function retryTexts({ halts, takenBack, checkinMs }: RolloutJson): string[] {
+  const isRefused = takenBack !== undefined || halts.some(({ why }) => why === "taken-back");
+  return isRefused && checkinMs !== undefined ? [retryText] : [];
+}
+
+const retryText =
+  "A resume makes machines that refuse the version try it again. To continue without one, first hold it with vigocli envoys hold.";
 
 /** What has happened and what holds, a line each: the causes first. */
 export function remarksOf(rollout: RolloutJson): string[] {
   const { halts, keeping, leftOut, returned, waitingFor, state } = rollout;
-  if (state === "finished" && rollout.waves.some(({ paused = 0 }) => paused > 0))
-    return ["Machines that are frozen or held get no new version until their freeze or hold ends."];
-  if (!isUnderWay(rollout)) return [];
+  // Servers of 0.2.0 name no machines.
+  if (state === "finished" && rollout.missing === undefined && rollout.waves.some(({ paused = 0 }) => paused > 0))
+    return [
+      ...missingLines(rollout),
+      "Machines that are frozen or held get no new version until their freeze or hold ends.",
+    ];
+  if (!isUnderWay(rollout)) return missingLines(rollout);
   const holds = holdTexts(rollout);
-  const isWaiting = state === "running" && holds.length === 0 && waitingFor.length > 0;
+  const isWaiting = state === "running" && rollout.pause === undefined && holds.length === 0 && waitingFor.length > 0;
   return [
     ...halts.map((halt) => `${haltText(halt)}${halt.detail === "" ? "" : `: ${halt.detail}`}`),
     ...takenBackTexts(rollout),
+    ...(state === "running" ? runningTexts(rollout) : retryTexts(rollout)),
     ...holds.map((text) => `The rollout is held: ${text}.`),
     ...(isWaiting
       ? [
@@ -249,7 +306,10 @@ export function nextStepOf(rollout: RolloutBriefJson): string | null {
   if (rollout.state === "running") return holdsOf(rollout)[0]?.next ?? null;
   if (rollout.state !== "halted") return null;
   const steps = [wayBackOf(rollout) ?? [], "publish a fix with --staged"].flat();
-  return `${steps.join(" or ")}. To continue anyway, run vigocli rollout resume`;
+  const wait = isHaltedForSilence(rollout)
+    ? "wait, because this halt ends by itself once the silent machines are back and healthy. If they stay silent, "
+    : "";
+  return `${wait}${steps.join(" or ")}. To continue anyway, run vigocli rollout resume`;
 }
 
 function baselessText(base: number): string {

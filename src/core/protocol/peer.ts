@@ -38,7 +38,7 @@ import type { FilePart, FilePartRequest } from "./files.ts";
 import type { DuplicateNotice } from "./duplicates.ts";
 import type { MoveNotice } from "./moving.ts";
 import type { RemovalPeerReply, RemovalPeerRequest } from "./removals.ts";
-import type { ReportsReply, ReportsRequest } from "./rollout-reports.ts";
+import type { MissingReply, MissingRequest, ReportsReply, ReportsRequest } from "./rollout-reports.ts";
 import type { DiskState } from "./disk.ts";
 import type { InheritedReply, InheritedRequest } from "./unserved.ts";
 import type { PausePeerRequest } from "./pauses.ts";
@@ -111,6 +111,7 @@ type BareRequest =
   | JournalPeerRequest
   | RemovalPeerRequest
   | ReportsRequest
+  | MissingRequest
   | PausePeerRequest
   | ({ readonly type: "reconcile" } & ReconcileRequest)
   | ({ readonly type: "fetch" } & FetchRequest)
@@ -225,6 +226,7 @@ export type PeerReply =
   | JournalPeerReply
   | RemovalPeerReply
   | ReportsReply
+  | MissingReply
   | ({ readonly type: "reconcile" } & ReconcileReply)
   | ({ readonly type: "fetch" } & FetchReply)
   | { readonly type: "accepted" }

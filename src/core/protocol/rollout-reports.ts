@@ -7,7 +7,7 @@ import { boltIdOf, envoyIdOf, rowIdOf, type BoltId, type EnvoyId, type RowId } f
 import type { Hostname } from "../pattern/hostname.ts";
 import { planLimits } from "../policy/plan.ts";
 import { readHostname, readShortKey } from "../roster/rollout-rows.ts";
-import { canaryStates, type CanaryState, type WaveCounts } from "./rollouts.ts";
+import { type MissingMachines, canaryStates, type CanaryState, type WaveCounts } from "./rollouts.ts";
 
 export const reportDomain = "vigo.rollout-report.1";
 
@@ -87,6 +87,18 @@ export interface ReportsReply {
   readonly isIdle?: true;
   /** The called bolt cannot write, or lacks a file. No report can say so, since signing one takes a write. */
   readonly isBlocked?: true;
+}
+
+/** Asks for the machines of the called bolt that a finished rollout has left out. Bolts of 0.2.0 refuse it. */
+export interface MissingRequest {
+  readonly type: "rollout-missing";
+  readonly of: RowId;
+}
+
+export interface MissingReply {
+  readonly type: "rollout-missing";
+  /** Null if the called bolt has not followed that rollout. */
+  readonly missing: MissingMachines | null;
 }
 
 export function encodeReport(report: Report): Uint8Array {

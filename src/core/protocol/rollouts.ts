@@ -130,7 +130,7 @@ export interface RolloutBrief {
   readonly ignoredOn?: readonly string[];
   /** The names of the first bolts that hold it since they cannot write, or lack a file; else left out. */
   readonly blockedOn?: readonly string[];
-  /** The first machines that hold it since they check in, and their run does not end or is not reported; else left out. */
+  /** The first machines that hold it since they check in, and a good run of it is overdue; else left out. */
   readonly overdue?: readonly Hostname[];
   /** Set while a running rollout gives no further machine the version; else left out. */
   readonly pause?: RolloutPause;
@@ -140,10 +140,12 @@ export interface RolloutBrief {
 export const missingReasons = ["refuses", "failing", "silent", "too old", "held", "frozen", "off", "pending"] as const;
 export type MissingReason = (typeof missingReasons)[number];
 
-/** The machines that a finished version changes, and that lack it or are not known to be well on it. */
+export const missingNamed = 10;
+
+/** The machines that a version changes, and that lacked it or were not known to be well on it when its rollout finished. */
 export interface MissingMachines {
   readonly machines: number;
-  /** The first ten for each reason. */
+  /** The first `missingNamed` for each reason. */
   readonly first: readonly { readonly hostname: Hostname; readonly why: MissingReason }[];
 }
 
@@ -174,6 +176,8 @@ export interface RolloutStatus extends RolloutBrief {
   readonly expectedEndMs?: number;
   /** Set while a finished version is the newest, unless it has left no machine out. */
   readonly missing?: MissingMachines;
+  /** The names of the bolts whose machines `missing` does not cover; else left out. */
+  readonly unlistedOn?: readonly string[];
 }
 
 /** With `version`, an order is refused unless that is the number of the candidate. */
@@ -185,7 +189,7 @@ interface RolloutOrder {
 export type RolloutRequest =
   | { readonly type: "rollout-status" }
   | ({ readonly type: "rollout-halt"; readonly reason: string } & RolloutOrder)
-  /** Ends all halts that this bolt knows of, and excuses their machines. */
+  /** Ends all halts that this bolt knows of, and excuses their machines. Those that refuse the version try it again instead. */
   | ({ readonly type: "rollout-resume" } & RolloutOrder)
   /** Goes on without a bolt, which is named by its name or key. */
   | ({ readonly type: "rollout-skip"; readonly bolt: string } & RolloutOrder)

@@ -78,11 +78,24 @@ groups:
           description: "vigocli envoys list --no-policy"
 
       - alert: VigoRolloutHalted
-        expr: max by (job, check) (vigo_check_result{check="rollout"}) == 2
+        expr: >-
+          max by (job, check)
+          (vigo_check_result{check="rollout"} unless on (job, instance) vigo_rollout_halted_for_silence == 1) == 2
         labels: { severity: critical }
         annotations:
           summary: "A rollout in {{ $labels.job }} is halted."
           description: "vigocli rollout status names the cause; vigocli rollout abort goes back."
+
+      # A canary that reboots halts the rollout until it is back and has completed its bake.
+      - alert: VigoRolloutSilent
+        expr: >-
+          max by (job, check)
+          (vigo_check_result{check="rollout"} and on (job, instance) vigo_rollout_halted_for_silence == 1) == 2
+        for: 30m
+        labels: { severity: critical }
+        annotations:
+          summary: "A rollout in {{ $labels.job }} is halted because machines fell silent."
+          description: "vigocli rollout status names them; vigocli rollout abort goes back."
 
       - alert: VigoRolloutHeld
         expr: max by (job, check) (vigo_check_result{check="rollout"}) == 1

@@ -3,12 +3,13 @@
  * what one machine gets. A rollout stands above them all.
  */
 import type { JSX } from "preact";
+import { useEffect } from "preact/hooks";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import { publisherText, unknownPublisherText } from "../../adapters/wording/explanation-text.ts";
 import { appliedText, unmatchedText } from "../../adapters/wording/applied-text.ts";
 import { changeName, setbackWarning } from "../../adapters/wording/publish-text.ts";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
-import { previewLines } from "../../adapters/status/rollout-text.ts";
+import { isUnderWay, reachText, previewLines } from "../../adapters/status/rollout-text.ts";
 import { noneLiveText } from "../../adapters/status/trouble-text.ts";
 import { versionTroubleLines, versionWord } from "../../adapters/status/version-lines.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
@@ -28,6 +29,7 @@ import { Rollout } from "./rollout.tsx";
 import { ChangeTable, VersionChanges } from "./version-changes.tsx";
 import { view } from "./view.ts";
 import { When } from "./when.tsx";
+import type { RolloutJson } from "../../adapters/status/rollout-json.ts";
 
 /** Asks all bolts, so not often. */
 const statusEveryMs = 10_000;
@@ -39,9 +41,16 @@ type Version = Versions["versions"][number];
 export function Policy(): JSX.Element {
   const serving = useLive(() => ask("config-status", {}), "", statusEveryMs);
   const history = useLive(() => ask("config-history", {}), "");
+  const staged = useLive(() => ask("rollout-status", {}), "");
+  const rollout = staged.value.value?.rollout ?? null;
   const current = serving.value.value;
   const known = history.value.value;
   const versions = known?.versions ?? null;
+  const newest = versions?.findLast(({ isLive }) => isLive)?.version ?? null;
+  // The first line must not name an older version than the rollout below it.
+  useEffect(() => {
+    if (current !== null && newest !== null && current.live?.version !== newest) serving.again();
+  }, [newest]);
   const chosen = printable(view.value.get("version")) ?? chosenIn(versions ?? []);
   const envoy = chosenMachine();
   const shown = versions?.find((one) => nameOf(one, versions) === chosen);
@@ -49,7 +58,7 @@ export function Policy(): JSX.Element {
     <>
       <Head
         title="Policy"
-        basis={current === null ? "" : <Basis serving={current} versions={versions ?? []} />}
+        basis={current === null ? "" : <Basis serving={current} versions={versions ?? []} rollout={rollout} />}
         cli="vigocli config status"
         about={serving}
         acts={
@@ -61,7 +70,7 @@ export function Policy(): JSX.Element {
       />
       {current !== null && versions !== null && <Troubles serving={current} versions={versions} />}
       <AllPauses />
-      <Rollout live={versions?.findLast(({ isLive }) => isLive)?.version ?? null} />
+      <Rollout answer={staged} live={newest} />
       {versions?.length === 0 ? (
         <Nothing />
       ) : (
@@ -110,7 +119,8 @@ function nameOf({ version, row }: Version, versions: readonly Version[]): string
   return isAlone || row === null ? String(version) : row.slice(0, 12);
 }
 
-function Basis({ serving, versions }: { serving: Serving; versions: readonly Version[] }): JSX.Element {
+function Basis(props: { serving: Serving; versions: readonly Version[]; rollout: RolloutJson | null }): JSX.Element {
+  const { serving, versions, rollout } = props;
   const { live: current, bolts } = serving;
   if (current === null) return <>No policy is served: {noneLiveText(versions)}.</>;
   const silent = bolts.filter(({ missing }) => missing !== null);
@@ -121,7 +131,7 @@ function Basis({ serving, versions }: { serving: Serving; versions: readonly Ver
       Version {current.version} is current on {count} of {countText(bolts.length, "bolt")}.{" "}
       {behind.length > 0 && <b>Not on {namesOf(behind)}. </b>}
       {silent.length > 0 && <b>{namesOf(silent)} did not respond. </b>}
-      <Applied />
+      {rollout !== null && isUnderWay(rollout) ? `Version ${rollout.version} ${reachText(rollout)}.` : <Applied />}
     </>
   );
 }

@@ -3,6 +3,7 @@ import type { JSX } from "preact";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import type { RolloutJson, WaveJson } from "../../adapters/status/rollout-json.ts";
 import {
+  expectedEndText,
   isUnderWay,
   leftOutText,
   nextStepOf,
@@ -13,8 +14,8 @@ import {
   waveMachinesText,
   waveStateText,
 } from "../../adapters/status/rollout-text.ts";
-import { ask } from "./ask.ts";
-import { useLive } from "./live.ts";
+import type { VerbAnswer } from "../admin-api/verbs.ts";
+import type { Live } from "./live.ts";
 import { RolloutActions } from "./orders/rollout-orders.tsx";
 import { Cli, countOf, Mix, Name, Part, State, Trouble, type Share } from "./parts.tsx";
 import { When } from "./when.tsx";
@@ -39,8 +40,11 @@ const canaryShapes: Readonly<Record<RolloutJson["canaries"][number]["state"], Sh
 };
 
 /** A rollout that has ended stays until a second version has come after it. `live` is the number of the newest. */
-export function Rollout({ live }: { live: number | null }): JSX.Element | null {
-  const answer = useLive(() => ask("rollout-status", {}), "");
+export function Rollout(props: {
+  answer: Live<VerbAnswer<"rollout-status">>;
+  live: number | null;
+}): JSX.Element | null {
+  const { answer, live } = props;
   const { rollout = null, unserved } = answer.value.value ?? {};
   const newer = unserved !== undefined && (
     <p>
@@ -52,6 +56,7 @@ export function Rollout({ live }: { live: number | null }): JSX.Element | null {
   const halt = rollout.state === "halted" ? rollout.halts[0] : undefined;
   const next = nextStepOf(rollout);
   const [troubled] = rollout.halts.flatMap(({ hostnames }) => hostnames);
+  const end = expectedEndText(rollout, Date.now());
   const progress = progressText(rollout);
   return (
     <Part title="Rollout" note={subjectText(rollout)}>
@@ -68,6 +73,7 @@ export function Rollout({ live }: { live: number | null }): JSX.Element | null {
               </>
             )}
             · begun <When ms={rollout.startedMs} />
+            {end !== null && ` · ${end}`}
           </span>{" "}
           <Trouble about={answer} />
         </p>
@@ -104,7 +110,7 @@ function envoyPath(hostname: string): string {
 const canariesShown = 5;
 
 function Wave({ wave, number, rollout }: { wave: WaveJson; number: number; rollout: RolloutJson }): JSX.Element {
-  const parts = partsOf(wave);
+  const parts = partsOf(wave, rollout);
   const counts = parts.flatMap(({ count, word }) => (count > 0 ? `${countOf(count)} ${word}` : []));
   const all = wave.selects.type === "canaries" ? rollout.canaries : [];
   const canaries = all.toSorted((a, b) => Number(a.state === "healthy") - Number(b.state === "healthy"));
@@ -131,13 +137,13 @@ function Wave({ wave, number, rollout }: { wave: WaveJson; number: number; rollo
 }
 
 /** The machines that the wave waits for, each in one part. */
-function partsOf(wave: WaveJson): readonly (Share & { readonly word: string })[] {
+function partsOf(wave: WaveJson, { state }: RolloutJson): readonly (Share & { readonly word: string })[] {
   const { machines, given, healthy, failed, silent, off, failingBefore, paused = 0 } = wave;
-  const judged = healthy + failed + silent;
-  const waiting = wave.state === "passed" ? 0 : machines - Math.max(given, judged) - off - failingBefore - paused;
+  const judged = healthy + failed + silent + failingBefore;
+  const waiting = wave.state === "passed" ? 0 : machines - Math.max(given, judged) - off - paused;
   return [
     { shape: "good", word: "healthy", count: healthy },
-    { shape: "fail", word: "failed", count: failed },
+    { shape: state === "running" ? "warn" : "fail", word: "failed", count: failed },
     { shape: "gone", word: "silent", count: silent },
     { shape: "moves", word: "baking", count: Math.max(0, given - judged) },
     { shape: "none", word: "waiting", count: Math.max(0, waiting) },

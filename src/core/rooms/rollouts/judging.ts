@@ -31,6 +31,9 @@ const doubtedCheckins = 3;
 /** A machine is out of doubt after so many check-in intervals without a failure: the shortest bake, and its proof. */
 const recoveryCheckins = 3.5;
 
+/** The check-in intervals from the end of a bake until a machine counts as healthy. */
+export const proofCheckins = 1.5;
+
 /** A machine is overdue after so many check-in intervals, and no sooner than a run with packages may take. */
 const overdueAfter = { checkins: 4, leastUs: 300 * secondUs } as const;
 
@@ -169,7 +172,10 @@ export function healthyFrom({ rollout, world }: Scene, { appliedAt, bakedAt }: W
   const { checkinUs } = world.config;
   // A version that turns authors off may take over a bake that began under them.
   const pauseUs = [rollout.candidate, rollout.base].some((one) => servedRelease(one)?.isOn) ? signedPause : 0;
-  return Math.max(bakedAt + pauseUs + checkinUs / 2, appliedAt + rollout.bakeUs(wave, world) + 1.5 * checkinUs);
+  return Math.max(
+    bakedAt + pauseUs + checkinUs / 2,
+    appliedAt + rollout.bakeUs(wave, world) + proofCheckins * checkinUs,
+  );
 }
 
 /** Judges by what the bolt has on record, which also holds after its restart and for a catalog of an earlier candidate. */

@@ -124,7 +124,7 @@ function stepOf(scene: Scene, machine: Machine, details: CheckInDetails, before:
   return step;
 }
 
-function cannotRead({ scene, machine, details }: Asking): boolean {
+export function cannotRead({ scene, machine, details }: Pick<Asking, "scene" | "machine" | "details">): boolean {
   return scene.rollout.candidate.levelFor(machine.hostname) > levelOfAgent(details.software);
 }
 

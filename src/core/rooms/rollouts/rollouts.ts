@@ -20,7 +20,7 @@ import type {
 } from "../../fleet-model/rollout.ts";
 import { required } from "../../kernel/assert.ts";
 import { clonePlain } from "../../kernel/collections.ts";
-import type { EnvoyId } from "../../kernel/id.ts";
+import type { EnvoyId, RowId } from "../../kernel/id.ts";
 import type { Deadline } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import { isStuck, type RolloutBrief, type RolloutStatus } from "../../protocol/rollouts.ts";
@@ -34,7 +34,7 @@ import { onSaved, save, savedState } from "./disk.ts";
 import { heededBolts } from "./gate.ts";
 import { carryOver, isHeld, letsWavePass, onCheckIn, onRun } from "./judging.ts";
 import { inheritLeftovers, keepLeftovers, onLeftoverHeard } from "./leftovers.ts";
-import { isNewcomer, offerFor } from "./offer.ts";
+import { cannotRead, isNewcomer, offerFor } from "./offer.ts";
 import { takeOrder } from "./orders.ts";
 import { onSigned, reportsOf, takeReports, tellOwn } from "./reports.ts";
 import { sceneOf, type Scene } from "./rollout.ts";
@@ -49,6 +49,7 @@ import {
 import { briefOf, endedStatus, isBlocked, statusOf, summed, versionFor } from "./status.ts";
 import type { Paused } from "../../fleet-model/pauses.ts";
 import { waveOfWatch } from "./watch.ts";
+import { boltsToAsk, listMissing, missingHere, missingInFleet, takeLists } from "./left-out.ts";
 
 /** What this room reads of the policy room. */
 export interface History {
@@ -80,13 +81,20 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       start: () => (state.pages.length > 0 ? roundSoon(state, world) : undefined),
       due: () => this.#onDue(ctx),
       admin: {
-        "rollout-status": (_, call) =>
-          ctx.respond(call, { type: "rollout", rollout: this.status(world), ...this.#unserved(world) }),
+        "rollout-status": (_, call) => this.#onStatus(call, ctx),
         "rollout-halt": order,
         "rollout-resume": order,
         "rollout-skip": order,
       },
+      gathered: {
+        missing: ({ of }, call, replies) => {
+          if (of === this.#finished(world)) takeLists(state, replies, world);
+          this.#answerStatus(call, ctx);
+        },
+      },
       member: {
+        "rollout-missing": ({ of }, call) =>
+          ctx.respond(call, { type: "rollout-missing", missing: missingHere(room, of, world) }),
         "rollout-reports": ({ reports, wanted }, call, from) => {
           if (takeReports(room, reports, from, world)) this.#reconsider(world);
           ctx.respond(call, {
@@ -186,6 +194,28 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     return scene === null ? endedStatus(this.#room.state, this.#history.recent(world), world) : statusOf(scene);
   }
 
+  #onStatus(call: CallId, ctx: RolloutsContext): void {
+    const of = this.#finished(ctx.world);
+    const bolts = of === null ? [] : boltsToAsk(this.#room.state, ctx.world);
+    if (of === null || bolts.length === 0) return this.#answerStatus(call, ctx);
+    ctx.gather(call, { kind: "envoys", bolts, request: { type: "rollout-missing", of } }, { type: "missing", of });
+  }
+
+  #answerStatus(call: CallId, ctx: RolloutsContext): void {
+    const { world } = ctx;
+    const of = this.#finished(world);
+    const status = this.status(world);
+    const rollout = status === null || of === null ? status : { ...status, ...missingInFleet(this.#room, of, world) };
+    ctx.respond(call, { type: "rollout", rollout, ...this.#unserved(world) });
+  }
+
+  /** The key of the newest version, if it is served and its rollout has finished. */
+  #finished(world: World): RowId | null {
+    const newest = world.rollout === null ? this.#history.recent(world).at(-1) : undefined;
+    const isServed = newest?.stage !== undefined && newest.tree === world.policy?.digest;
+    return isServed && ordersOf(newest, world).isFinished ? keyOf(newest) : null;
+  }
+
   /** The newest version, if it goes in waves and its content is still on its way to this bolt, or lost. */
   #unserved(world: World): { readonly unserved?: number } {
     const newest = this.#history.recent(world).at(-1);
@@ -214,6 +244,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
   #follow(ctx: RolloutsContext): void {
     const { state, machines } = this.#room;
     this.#forget(ctx.world);
+    state.missingLists.clear();
     const scene = sceneOf(this.#room, ctx.world);
     if (scene === null) return this.#end(ctx);
     const { rollout } = scene;
@@ -227,6 +258,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       if (isNew) carryOver(scene, watch);
     }
     state.waiters.clear();
+    state.oldAgents.clear();
     state.recovered.clear();
     state.followedAt = ctx.world.now;
     Object.assign(state, {
@@ -252,12 +284,14 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       const bolts = orders === undefined ? [...state.reports.keys()] : heededBolts({ orders, world });
       const others = bolts.flatMap((bolt) => (bolt === world.self ? [] : (state.reports.get(bolt)?.report ?? [])));
       progress.final = summed([own, ...others.filter(({ of }) => of === own.of)], own.waves.length);
+      if (orders?.isFinished === true) progress.missing = listMissing(this.#room, world);
       state.isProgressDirty = true;
     }
     if (version !== undefined && orders?.isFinished === true)
       ctx.note({ what: "rollout-finished", detail: `version ${version.version}` });
     keepLeftovers(this.#room, world);
     state.waiters.clear();
+    state.oldAgents.clear();
     Object.assign(state, { followed: "", unsorted: [], own: null, ramp: null, roundAt: null });
     save(state, ctx);
   }
@@ -324,6 +358,9 @@ function noteCheckIn(scene: Scene, machine: Machine, details: CheckInDetails, of
   if (watch !== null || !isWaiting) state.waiters.delete(envoy);
   else if (waiter !== undefined && offer.step === "defer") waiter.deferredAt ??= world.now;
   else if (waiter !== undefined) waiter.pushedAt = null;
+  if (offer.step === "apart" && cannotRead({ scene, machine, details }) && scene.rollout.changes(hostname))
+    state.oldAgents.add(envoy);
+  else state.oldAgents.delete(envoy);
   const isRecovered =
     silencedIn(scene).has(envoy) && !isHeld(scene, envoy, details) && (watch === null || letsWavePass(watch, scene));
   if (isRecovered) state.recovered.add(envoy);

@@ -27,6 +27,7 @@ import { isRestoreHalt } from "../../protocol/restore.ts";
 import { noteHurt, waitsForHurt } from "./hurt.ts";
 import { pushRetries } from "./retries.ts";
 import { applySilenceBudget, silentWithinBudget } from "./silence.ts";
+import { lastBakeOf } from "./expected-end.ts";
 
 /** The machines that are sorted into waves in one step, for each of which two catalogs may have to be made. */
 const sortedMax = 200;
@@ -82,6 +83,7 @@ function countMachines(scene: Scene, progress: SavedProgress): Tally {
   const { doubted, hurt, resumed } = tally;
   const names = (watches: readonly Watch[]): Hostname[] => watches.map(({ hostname }) => hostname);
   state.ownDoubts = { failed: names(doubted.failed), silent: names(doubted.silent), hurt: names(hurt), resumed };
+  state.lastBakeFrom = lastBakeOf(tally.baking, scene.world.now);
   noteWitnesses(state, progress, tally);
   setOwn(scene, progress, tally);
   return tally;

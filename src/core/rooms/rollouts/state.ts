@@ -7,7 +7,7 @@ import type { BoltId, EnvoyId, RowId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { Progress, Report, SignedReport } from "../../protocol/rollout-reports.ts";
-import type { RolloutStatus, WaveCounts } from "../../protocol/rollouts.ts";
+import type { MissingMachines, RolloutStatus, WaveCounts } from "../../protocol/rollouts.ts";
 import type { Trouble } from "../../roster/rollout-rows.ts";
 import type { CallId, RoomContext, WaitingCheckIn } from "../context.ts";
 import type { Orders } from "../rollout-acts.ts";
@@ -117,6 +117,8 @@ export interface SavedProgress {
   isHalted: boolean;
   /** The counts of all bolts, once it has ended. */
   final?: readonly WaveCounts[];
+  /** The machines of this bolt that it has left out, once it has finished. */
+  missing?: MissingMachines;
   /** It has ended, and the watches on disk are those that were kept then. */
   hasLeftovers?: true;
 }
@@ -155,6 +157,12 @@ export interface RolloutsState {
   progress: SavedProgress | null;
   readonly watches: Map<EnvoyId, Watch>;
   readonly waiters: Map<EnvoyId, Waiter>;
+  /** The machines that the candidate changes, and whose agents cannot read it. */
+  readonly oldAgents: Set<EnvoyId>;
+  /** What other bolts have said of the machines that the served version has left out, and when. */
+  readonly missingLists: Map<BoltId, { readonly at: Micros; readonly missing: MissingMachines | null }>;
+  /** When the last of the bakes began that this bolt waits for. */
+  lastBakeFrom: Micros | null;
   /** The served machines that have yet to be sorted into their waves. */
   unsorted: EnvoyId[];
   ramp: Ramp | null;
@@ -220,6 +228,7 @@ export interface RolloutsContinuations {
       }
     | { readonly type: "act"; readonly call: CallId | null; readonly acts: readonly RecordedAct[] };
   readonly call: { readonly type: "reports"; readonly bolt: BoltId };
+  readonly gather: { readonly type: "missing"; readonly of: RowId };
 }
 
 export type RolloutsContext = RoomContext<RolloutsContinuations>;

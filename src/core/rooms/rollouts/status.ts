@@ -38,6 +38,7 @@ import type { Scene } from "./rollout.ts";
 import type { RolloutsState } from "./state.ts";
 import { hurtInFleet } from "./hurt.ts";
 import { firstTexts } from "../../kernel/collections.ts";
+import { expectedEndOf } from "./expected-end.ts";
 
 const haltsNamed = 20;
 const namedMax = 10;
@@ -150,7 +151,7 @@ export function statusOf(scene: Scene): RolloutStatus {
   const returned = away.filter((bolt) => isBack(scene, bolt));
   const takenBack = takenBackBy(scene);
   const baseRow = world.rollout?.staged.base?.row ?? null;
-  return {
+  const status: RolloutStatus = {
     ...briefOf(scene),
     ...identityOf(version, world),
     ...(baseRow !== null && { baseRow }),
@@ -165,6 +166,8 @@ export function statusOf(scene: Scene): RolloutStatus {
     keeping: reports.reduce((sum, { keeping }) => sum + keeping, 0),
     ...(takenBack.length > 0 && { takenBack }),
   };
+  const expectedEndMs = expectedEndOf(status, reports, scene);
+  return expectedEndMs === null ? status : { ...status, expectedEndMs };
 }
 
 /**

@@ -86,6 +86,7 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   "policy-page": named("policyPage", status.policyPage),
   "file-part": named("filePart", part.filePartRequest),
   "rollout-reports": named("rolloutReports", rollouts.reports),
+  "rollout-missing": named("rolloutMissing", only("of", part.rowId)),
   "pause-heard": named("pauseHeard", status.pauseHeard),
   "shown-holds": named("shownHolds", only("holds", shownHolds)),
 
@@ -157,6 +158,7 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
   "policy-page": named("policyPage", status.policyPageReply),
   "file-part": named("filePart", part.filePart),
   "rollout-reports": named("rolloutReports", rollouts.reportsReply),
+  "rollout-missing": named("rolloutMissing", rollouts.missingReply),
 
   journal: journal.page,
   testimonies: journal.testimonies,

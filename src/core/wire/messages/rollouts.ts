@@ -1,14 +1,15 @@
-/** The messages by which bolts exchange their reports of a rollout. */
+/** The messages by which bolts exchange their reports of a rollout, and the machines that it has left out. */
 import { Malformed, readOrThrow } from "../../kernel/bytes.ts";
 import { inDomain } from "../../kernel/digest.ts";
 import { idBytes } from "../../kernel/id.ts";
 import { decodeReport, reportDomain, reportLimits, type SignedReport } from "../../protocol/rollout-reports.ts";
 import { codec, type Codec, type MessageCodec } from "../codec.ts";
-import { flag, list, trueOrAbsent } from "../fields.ts";
+import { flag, list, nullable, oneOf, trueOrAbsent, uint32 } from "../fields.ts";
 import { SealedSchema, type Sealed } from "../gen/parts_pb.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { boltId } from "./parts.ts";
+import { boltId, hostname } from "./parts.ts";
 import type { Reply, Request } from "./peer-parts.ts";
+import { missingNamed, missingReasons, type MissingMachines, type MissingReason } from "../../protocol/rollouts.ts";
 
 const report: MessageCodec<SignedReport, Sealed> = {
   pack: ({ payload, signature }) => ({ $typeName: SealedSchema.typeName, payload, signature }),
@@ -32,4 +33,28 @@ export const reports: Codec<Request<"rollout-reports">, wire.RolloutReports> = c
 export const reportsReply: Codec<Reply<"rollout-reports">, wire.RolloutReportsReply> = codec(
   wire.RolloutReportsReplySchema,
   { reports: list(report, reportLimits.reports), acceptsCaller: flag, isIdle: trueOrAbsent, isBlocked: trueOrAbsent },
+);
+
+const reasonWord = oneOf(wire.MissingMachines_Reason);
+const reason: Codec<MissingReason, wire.MissingMachines_Reason> = {
+  pack: (why) => reasonWord.pack(why === "too old" ? "too-old" : why),
+  unpack: (packed, context) => {
+    const word = reasonWord.unpack(packed, context);
+    return word === "too-old" ? "too old" : word;
+  },
+};
+
+const missingMachine: Codec<MissingMachines["first"][number], wire.MissingMachines_Machine> = codec(
+  wire.MissingMachines_MachineSchema,
+  { hostname, why: reason },
+);
+
+const missing: Codec<MissingMachines, wire.MissingMachines> = codec(wire.MissingMachinesSchema, {
+  machines: uint32,
+  first: list(missingMachine, missingNamed * missingReasons.length),
+});
+
+export const missingReply: Codec<Reply<"rollout-missing">, wire.RolloutMissingReply> = codec(
+  wire.RolloutMissingReplySchema,
+  { missing: nullable(missing) },
 );

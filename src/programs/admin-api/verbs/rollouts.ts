@@ -42,7 +42,7 @@ export const rolloutVerbs = {
   "rollout-resume": verb({
     route: "POST /rollout/resume",
     role: "publisher",
-    about: "Ends the halts that this bolt knows of, and excuses their machines.",
+    about: "Ends the halts that this bolt knows of, and excuses their machines or has those that reverted try again.",
     input: z.strictObject({ version, dryRun }),
     output: orderedSchema,
     request: (input) => ({ type: "rollout-resume", ...input }),

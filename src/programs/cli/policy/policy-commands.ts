@@ -22,7 +22,7 @@ import { appliedJson, appliedLines, askApplied, type AppliedJson } from "./appli
 import { addPull } from "./pull-command.ts";
 import { changesOf } from "./publish-output.ts";
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
-import { isUnderWay, progressText } from "../../../adapters/status/rollout-text.ts";
+import { reachText, isUnderWay, progressText } from "../../../adapters/status/rollout-text.ts";
 import { noneLiveText, refusedAbove } from "../../../adapters/status/trouble-text.ts";
 import { rivalLines, versionTroubleLines, versionWord } from "../../../adapters/status/version-lines.ts";
 import { addFreezeCommands } from "../pauses/pause-commands.ts";
@@ -101,7 +101,9 @@ async function showStatus(session: Session): Promise<void> {
   });
   const heading: readonly HeadingLine[] = [
     ["live", live === null ? noneLiveText(versions) : `version ${live.version}, tree ${shortId(live.tree)}`],
-    ...(rollout === undefined ? [] : [["rollout", `${progressText(rollout)} (vigocli rollout status)`] as const]),
+    ...(rollout === undefined
+      ? []
+      : [["rollout", `${progressText(rollout)}; ${reachText(rollout)} (vigocli rollout status)`] as const]),
     ...appliedLines(counts),
     ...versionTroubleLines(versions, ahead, live?.version ?? null),
   ];

@@ -97,7 +97,7 @@ function addOrders(group: Command, host: CliHost): void {
   });
   const resume = group
     .command("resume")
-    .description("Go on after a halt. The machines that caused it are excused; others can halt it again.")
+    .description("Go on after a halt. The machines that caused it are excused, or try again if they have reverted.")
     .argument("[version]", versionHelp);
   withExample(resume, "vigocli rollout resume --dry-run");
   attachMutation(resume, host, async (session, { dryRun }: MutationOptions, [version]) => {

@@ -1,6 +1,9 @@
 /** Prints the status of a rollout: a headline, a row for each wave, and then the causes and the next step. */
 import type { RolloutJson, WaveJson } from "../../../adapters/status/rollout-json.ts";
 import {
+  expectedEndText,
+  isUnderWay,
+  reachText,
   clockText,
   leftOutText,
   nextStepOf,
@@ -39,12 +42,14 @@ export function showRollout(session: Session, rollout: RolloutJson | null, unser
   }
   const rows = rollout.waves.map((wave, at) => ({ number: at + 1, wave }));
   const next = nextStepOf(rollout);
+  const end = expectedEndText(rollout, nowMs);
+  const reach = isUnderWay(rollout) ? [`It ${reachText(rollout)}${end === null ? "" : `, and is ${end}`}.`] : [];
   const below = [
     ...remarksOf(rollout),
     ...(next === null ? [] : [`Next: ${next}.`]),
     ...(newer === null ? [] : [newer]),
   ];
-  session.showLines([headline(rollout, nowMs), ...(rows.length > 0 ? [""] : [])]);
+  session.showLines([headline(rollout, nowMs), ...reach, ...(rows.length > 0 ? [""] : [])]);
   session.show<Row>({
     rows,
     columns: columnsOf(rollout, nowMs),
@@ -68,9 +73,10 @@ function columnsOf(rollout: RolloutJson, nowMs: number): readonly Column<Row>[] 
     of: ({ wave }) => String(of(wave)),
     sortKey: ({ wave }) => of(wave),
   });
+  const troubleTone = rollout.state === "running" ? "warning" : "bad";
   const trouble = (name: string, of: (wave: WaveJson) => number): Column<Row> => ({
     ...count(name, of),
-    tone: ({ wave }) => (of(wave) > 0 ? "bad" : undefined),
+    tone: ({ wave }) => (of(wave) > 0 ? troubleTone : undefined),
   });
   return [
     { name: "WAVE", of: ({ number }) => String(number), sortKey: ({ number }) => number },

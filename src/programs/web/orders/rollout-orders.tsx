@@ -1,7 +1,7 @@
 /** The orders about a rollout: halt, resume, abort, and going on without a bolt. Each names the version on the page. */
 import type { JSX } from "preact";
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
-import { haltText } from "../../../adapters/status/rollout-text.ts";
+import { haltText, retryTexts } from "../../../adapters/status/rollout-text.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { commandFor, optionText } from "../command.ts";
 import { KeptBack } from "../pauses.tsx";
@@ -46,7 +46,7 @@ function resume({ version }: RolloutJson): Order<"rollout-resume"> {
     preview: ({ rollout }) => (
       <p>
         <b>The version will go on to {countText(rollout.keeping, "more machine")},</b> although{" "}
-        {rollout.halts.map(haltText).join(", and ")}. Other machines can halt it again.
+        {rollout.halts.map(haltText).join(", and ")}. Other machines can halt it again. {retryTexts(rollout)}
       </p>
     ),
     objection: ({ isNew }) => (isNew ? null : "The rollout is not halted."),

@@ -8,6 +8,7 @@ import { shortKey } from "../../../../src/core/roster/rollout-rows.ts";
 import { decodeFrame, encodeFrame } from "../../../../src/core/wire/frames.ts";
 import { hostOf } from "../../../support/bench-agents.ts";
 import { envoyOf, keyOf, signerOf, toySignatures } from "../../../support/toy-signatures.ts";
+import { missingReasons } from "../../../../src/core/protocol/rollouts.ts";
 
 const report: Report = {
   bolt: keyOf("west"),
@@ -45,4 +46,12 @@ test("a report comes back from its bytes, and passes the wire only if the bolt t
     return !(decodeFrame(encodeFrame({ type: "request", request }), toySignatures) instanceof Malformed);
   });
   expect(isRead).toEqual([true, false]);
+});
+
+test("the machines that a rollout has left out pass the wire with each reason", () => {
+  const first = missingReasons.map((why) => ({ hostname: hostOf("a"), why }));
+  for (const missing of [null, { machines: 0, first: [] }, { machines: 20, first }]) {
+    const frame = { type: "reply", reply: { type: "rollout-missing", missing } } as const;
+    expect(decodeFrame(encodeFrame(frame), toySignatures)).toEqual(frame);
+  }
 });

@@ -23,6 +23,7 @@ test("the status of a halt has the waves, the cause and the way back", async () 
   expect([code, ...out.split("\n").map((line) => line.trimEnd())]).toEqual([
     0,
     'version 12 "new TLS settings", at east-1: HALTED in wave 2 of 3 at 00:37 UTC',
+    "It has reached 40 of the 3613 machines that it changes.",
     "",
     "WAVE  MACHINES                   APPLIED  HEALTHY  FAILED  SILENT  LEFT OUT  STATE",
     "1     2 canaries                 2        2        0       0       0         passed 00:21 UTC",
