@@ -39,6 +39,7 @@ import type { RolloutsState } from "./state.ts";
 import { hurtInFleet } from "./hurt.ts";
 import { firstTexts } from "../../kernel/collections.ts";
 import { splitComment } from "../../protocol/version-comment.ts";
+import { expectedEndOf } from "./expected-end.ts";
 
 const haltsNamed = 20;
 const namedMax = 10;
@@ -151,7 +152,7 @@ export function statusOf(scene: Scene): RolloutStatus {
   const returned = away.filter((bolt) => isBack(scene, bolt));
   const takenBack = takenBackBy(scene);
   const baseRow = world.rollout?.staged.base?.row ?? null;
-  return {
+  const status: RolloutStatus = {
     ...briefOf(scene),
     ...identityOf(version, world),
     ...(baseRow !== null && { baseRow }),
@@ -166,6 +167,8 @@ export function statusOf(scene: Scene): RolloutStatus {
     keeping: reports.reduce((sum, { keeping }) => sum + keeping, 0),
     ...(takenBack.length > 0 && { takenBack }),
   };
+  const expectedEndMs = expectedEndOf(status, reports, scene);
+  return expectedEndMs === null ? status : { ...status, expectedEndMs };
 }
 
 /**
