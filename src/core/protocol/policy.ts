@@ -426,12 +426,12 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
   if (withdrew !== undefined) {
     const { by, earlier, changes, more } = withdrew;
     const origin =
-      earlier === undefined ? "" : ` They may come from version ${earlier.join(" or ")}, which was withdrawn with it.`;
+      earlier === undefined ? [] : [`These may come from version ${earlier.join(" or ")}, which was withdrawn too.`];
     const who = by === null ? `on ${server}` : `by user ${by} on ${server}`;
     return {
       code: "STACKS_BEHIND",
-      message: `Version ${withdrew.version} was rolled back ${who}${said}, but stacks/ still contains its changes, and a publish would bring them back.${origin}`,
-      details: changeLines("still in stacks/", changes, more),
+      message: `Version ${withdrew.version} was rolled back ${who}${said}, but stacks/ still contains its changes, and a publish would bring them back.`,
+      details: [...changeLines("still in stacks/", changes, more), ...origin],
       next:
         `correct or undo the listed changes in stacks/. ${force}. ` +
         "To replace stacks/ with the live version instead, run vigocli config pull",

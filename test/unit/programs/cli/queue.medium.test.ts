@@ -213,7 +213,7 @@ test.each(["db", "web"])(
     expect([declined[0], declined]).toEqual(["2", expect.stringMatching(both)]);
     expect(await site.cli("rollout abort -o json")).toMatch(/^0 .*"withdraws".*"leaver".*"by": "ann".*"tune"/su);
     expect(await site.publish(good)).toMatch(/^7 ROLLOUT_ENDED.*withdrawn/u);
-    expect(await site.publish(site.main.commit(plan("3m")))).toMatch(/^6 .*STACKS_BEHIND.*from version 3/su);
+    expect(await site.publish(site.main.commit(plan("3m")))).toMatch(/^6 .*from version 3.*STACKS_BEHIND/su);
     expect(await site.publish(site.main.revert(bad).revert("HEAD"))).toMatch(/^6 .*STACKS_BEHIND/su);
     expect(await site.publish(site.main.revert(bad), "--queue --now")).toMatch(/^6 .*STACKS_BEHIND/su);
     expect(await site.publish(site.main)).toMatch(/^0 /u);
