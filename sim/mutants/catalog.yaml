@@ -223,9 +223,9 @@ policy:
   agent-keeps-first-catalog:
     bug: An agent that has any catalog is told that nothing is new.
     about: policy
-    in: src/core/rooms/envoys/check-in/check-in.ts
-    replace: wanted === fingerprint
-    with: Boolean(fingerprint)
+    in: src/core/rooms/envoys/check-in/delivery.ts
+    replace: const isSame = fingerprint === details.fingerprint
+    with: const isSame = !isReadable || Boolean(details.fingerprint)
   diff-ignores-values-of-the-line:
     bug: The diff for a machine has the defaults of its crates in place of the values of its line.
     about: policy

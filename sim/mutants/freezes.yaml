@@ -3,7 +3,7 @@ freezes:
   frozen-machine-gets-version:
     bug: Without a rollout, a frozen machine gets the live version.
     about: freezes
-    in: src/core/rooms/envoys/check-in/check-in.ts
+    in: src/core/rooms/envoys/check-in/delivery.ts
     replace: unlessPaused(live, paused)
     with: live
   frozen-machine-gets-candidate:

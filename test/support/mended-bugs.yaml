@@ -208,9 +208,9 @@ rollouts:
     with: rows.upToDate(world)
   bolt-without-a-policy-ends-a-guard:
     bug: A bolt that has no policy yet ends the guard of a machine.
-    in: src/core/rooms/envoys/check-in/check-in.ts
-    replace: isAhead || live === null ?
-    with: isAhead ?
+    in: src/core/rooms/envoys/check-in/delivery.ts
+    replace: if (isAhead || world.policy === null)
+    with: if (!isAhead && world.policy === null) return undefined; if (isAhead)
   crash-loses-the-guard:
     bug: An agent that crashes between two writes forgets its guard.
     in: src/core/agent/work.ts

@@ -1,17 +1,15 @@
 /**
- * Carries out what decision.ts decides about a check-in, serves the agents of this bolt their policy, and stores when
- * they were last seen.
+ * Carries out what decision.ts and delivery.ts decide about a check-in, and stores when the agents of this bolt
+ * were last seen.
  */
 import { servedRelease } from "../../../authors/served-release.ts";
-import { levelOfAgent, type CheckIn, type GuardTerms, type ServedReply } from "../../../fleet-model/agent.ts";
-import { unlessPaused } from "../../../fleet-model/pauses.ts";
+import type { AgentReply, CheckIn, GuardTerms } from "../../../fleet-model/agent.ts";
 import type { CheckInDetails } from "../../../fleet-model/rollout.ts";
 import { assertNever, required } from "../../../kernel/assert.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
 import { toMs } from "../../../kernel/time.ts";
-import { guardLimits } from "../../../policy/plan.ts";
 import type { CallId, WaitingCheckIn } from "../../context.ts";
-import { conditionIn, markOf } from "../../marks.ts";
+import { markOf } from "../../marks.ts";
 import { hasPush } from "../push/push.ts";
 import type { CheckedInEnvoy } from "../records/presence.ts";
 import * as refusals from "../refusals.ts";
@@ -21,9 +19,10 @@ import { noteAsking } from "../standby/pair-duties.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import { noteShown } from "./ahead.ts";
 import { decideCheckIn, type CheckInDecision } from "./decision.ts";
+import { decideDelivery, decideGuard, type Delivery, type Visit } from "./delivery.ts";
 import { fallbackFor } from "./fallback-list.ts";
 import { spreadOf, waitReply } from "./replies.ts";
-import { lacksRelease, policyReply, signedReply } from "./signed-reply.ts";
+import { policyReply, signedReply } from "./signed-reply.ts";
 import { takeFacts } from "./told-facts.ts";
 import { believeFormerBolt, heldBackReply, keepUnconfirmed } from "./unconfirmed.ts";
 
@@ -83,9 +82,8 @@ function detailsOf(checkIn: CheckIn): CheckInDetails {
 
 /**
  * Answers an agent that this bolt serves. Nearly always nothing is new, and the reply is one that was made before: such
- * a check-in costs a few look-ups and one comparison of fingerprints. An agent that could not read its catalog keeps
- * the one it has (SK-4), and so does one that is ahead of this bolt (PO-103), frozen or held. During a rollout the
- * rollouts room says which version the agent gets, and may have the answer wait for the disk.
+ * a check-in costs a few look-ups and one comparison of fingerprints. During a rollout the answer may have to wait for
+ * the disk, and `serveRecorded` then takes the check-in up again.
  */
 export function serve(
   room: EnvoysRoom,
@@ -94,77 +92,89 @@ export function serve(
   details: CheckInDetails,
   ctx: EnvoysContext,
 ): void {
-  const { fingerprint, reported, push: received, software } = details;
-  const { now, wallMs, config, policy: live, rollout } = ctx.world;
+  const { world } = ctx;
+  const visit = noteVisit(room, call, envoy, details, ctx);
+  if (visit.offer?.step === "record") return;
+  const delivery = decideDelivery(visit, world);
+  if (visit.offer === null && world.isWatched(envoy)) {
+    const shown = details.fingerprint;
+    ctx.offer({ type: "heard", envoy, shown, given: delivery.type === "nothing" ? shown : delivery.fingerprint });
+  }
+  const plain = plainReply(room, visit, decideGuard(visit, world), ctx);
+  ctx.respond(call, withDelivery(plain, delivery, visit, ctx));
+}
+
+/** Notes that the machine was seen, and tells the rooms of pauses and rollouts if it concerns them. */
+function noteVisit(room: EnvoysRoom, call: CallId, envoy: EnvoyId, details: CheckInDetails, ctx: EnvoysContext): Visit {
+  const { now, config, policy, rollout } = ctx.world;
   const seen = required(
-    room.served.checkIn(envoy, now, config.checkinUs, live, software),
+    room.served.checkIn(envoy, now, config.checkinUs, policy, details.software),
     "a served envoy has no entry",
   );
-  const { lastNumber } = seen.health;
-  // A restored agent compares its runs with an older one than this bolt has. Of two clones one is always behind.
-  const wantsRun = reported > lastNumber || (reported < lastNumber && reported > 0 && !room.duplicates.has(envoy));
-  if (wantsRun) room.runs.askedAgain.set(envoy, reported);
-  const push = seen.isPushed ? room.served.nextPush(envoy, received, now, wallMs) : 0;
   const isAhead = isAheadOfBolt(room, seen, details, ctx);
   const paused = ctx.world.pausedAt(seen, details);
   if (paused !== null) ctx.offer({ type: "paused-check-in", machine: { envoy, hostname: seen.hostname }, details });
   const offer = rollout === null ? null : ctx.world.offerFor(seen, details, isAhead, paused);
   if (offer !== null) ctx.offer({ type: "checked-in", call, envoy, details, offer });
-  if (offer?.step === "record") return;
+  return { seen, details, isAhead, paused, offer };
+}
+
+type PlainReply = EnvoysRoom["unchangedReply"];
+
+/** The reply with all that the agent is asked and told beside its policy. */
+function plainReply(room: EnvoysRoom, visit: Visit, guard: GuardTerms | undefined, ctx: EnvoysContext): PlainReply {
+  const { seen, details, paused } = visit;
+  const { now, wallMs, config } = ctx.world;
+  const wantsRun = askForRun(room, seen, details);
+  const push = seen.isPushed ? room.served.nextPush(seen.envoy, details.push, now, wallMs) : 0;
   const wantsFacts = takeFacts(room, seen, details, ctx.world);
-  const policy = offer === null ? unlessPaused(live, paused) : offer.policy;
-  const isReadable = policy !== null && policy.levelFor(seen.hostname) <= levelOfAgent(software);
-  const wanted = policy === live ? seen.fingerprint : policy?.fingerprintFor(seen.hostname);
-  const isSame = !isReadable || wanted === fingerprint;
-  if (offer === null && ctx.world.isWatched(envoy))
-    ctx.offer({ type: "heard", envoy, shown: fingerprint, given: isSame || isAhead ? fingerprint : (wanted ?? "") });
-  const fallback = fallbackFor(room, envoy, details, ctx);
+  const fallback = fallbackFor(room, seen.envoy, details, ctx);
   const nextMs = Math.round(toMs(config.checkinUs));
-  const spreadMs = spreadOf(room.ledger.held(), nextMs);
-  const unchanged = unchangedReply(room, nextMs, spreadMs);
-  const release = servedRelease(policy);
-  const mark = offer?.mark ?? (policy === null ? undefined : markOf(policy, ctx.world));
-  const hasMark = mark !== undefined && details.mark === mark;
-  const lacksMark = isReadable && !hasMark && details.mark !== undefined;
-  const isCurrent = isAhead || (isSame && !lacksMark && (release === null || !lacksRelease(release, software)));
-  // A paused machine with another catalog than the live one needs its guard if that is because of an abort.
-  const isKeptBack = paused?.keeps === true && policy === null && seen.fingerprint !== fingerprint;
-  const guard =
-    offer !== null
-      ? offer.guard
-      : isAhead || live === null
-        ? guardElsewhere(details)
-        : isKeptBack
-          ? guardGoesOn
-          : undefined;
-  if (isCurrent && !wantsRun && push === 0 && fallback === null && guard === undefined && paused === null)
-    return ctx.respond(call, wantsFacts ? { ...unchanged, wantsFacts } : unchanged);
-  const served: ServedReply = {
-    nextMs,
-    spreadMs,
+  const unchanged = unchangedReply(room, nextMs, spreadOf(room.ledger.held(), nextMs));
+  const isAsked = wantsRun || wantsFacts || push !== 0;
+  if (!isAsked && fallback === null && guard === undefined && paused === null) return unchanged;
+  return {
+    ...unchanged,
     fallback,
     wantsRun,
-    ...(wantsFacts && { wantsFacts }),
     push,
-    ...standbyMark(room),
+    ...(wantsFacts && { wantsFacts }),
     ...(guard && { guard }),
     ...(paused && { pauses: paused.told }),
   };
-  if (isCurrent || policy === null) return ctx.respond(call, { type: "same", ...served });
-  const { hostname } = seen;
-  // An older agent shows no mark, and is sent none.
-  const given = isReadable && mark !== undefined && details.mark !== undefined ? { mark } : {};
-  if (release !== null)
-    return ctx.respond(call, signedReply(policy, release, { hostname, software, isSame, given }, served, ctx));
-  if (isSame) return ctx.respond(call, { type: "same", ...served, ...given });
-  ctx.respond(call, policyReply(policy, hostname, { ...served, ...given }, ctx));
 }
 
-const guardGoesOn: GuardTerms = { silenceMs: guardLimits.usualMs, base: "" };
+/** Returns whether the reply has to ask for the agent's last run. */
+function askForRun(room: EnvoysRoom, { envoy, health }: CheckedInEnvoy, { reported }: CheckInDetails): boolean {
+  const { lastNumber } = health;
+  // A restored agent compares its runs with an older one than this bolt has. Of two clones one is always behind.
+  const wantsRun = reported > lastNumber || (reported < lastNumber && reported > 0 && !room.duplicates.has(envoy));
+  if (wantsRun) room.runs.askedAgain.set(envoy, reported);
+  return wantsRun;
+}
 
-/** A machine may come with the candidate of a rollout that this bolt has yet to hear of. Its guard must not end here. */
-function guardElsewhere({ mark = "" }: CheckInDetails): GuardTerms | undefined {
-  return conditionIn(mark) === undefined ? undefined : guardGoesOn;
+function withDelivery(plain: PlainReply, delivery: Delivery, { seen, details }: Visit, ctx: EnvoysContext): AgentReply {
+  switch (delivery.type) {
+    case "nothing":
+      return plain;
+    case "mark":
+      return { ...plain, ...delivery.given };
+    case "catalog":
+      return policyReply(delivery.policy, seen.hostname, { ...plain, ...delivery.given }, ctx);
+    case "signed": {
+      const { policy, release, fingerprint, given } = delivery;
+      const isSame = fingerprint === details.fingerprint;
+      return signedReply(
+        policy,
+        release,
+        { hostname: seen.hostname, software: details.software, isSame, given },
+        plain,
+        ctx,
+      );
+    }
+    default:
+      return assertNever(delivery);
+  }
 }
 
 function isAheadOfBolt(room: EnvoysRoom, seen: CheckedInEnvoy, details: CheckInDetails, ctx: EnvoysContext): boolean {
@@ -188,16 +198,13 @@ export function serveRecorded(room: EnvoysRoom, checkIns: readonly WaitingCheckI
 }
 
 /** The shared reply for agents with nothing new. It is made anew only when the interval, span or standby changes. */
-function unchangedReply(room: EnvoysRoom, nextMs: number, spreadMs: number): EnvoysRoom["unchangedReply"] {
+function unchangedReply(room: EnvoysRoom, nextMs: number, spreadMs: number): PlainReply {
   const before = room.unchangedReply;
   const isSame = before.nextMs === nextMs && before.spreadMs === spreadMs;
-  if (isSame && (before.hasStandby === true) === (room.pair.listed !== null)) return before;
+  const hasStandby = room.pair.listed !== null;
+  if (isSame && (before.hasStandby === true) === hasStandby) return before;
   const nothing = { fallback: null, wantsRun: false, push: 0 };
-  return (room.unchangedReply = { type: "same", nextMs, spreadMs, ...nothing, ...standbyMark(room) });
-}
-
-function standbyMark({ pair }: EnvoysRoom): Pick<ServedReply, "hasStandby"> {
-  return pair.listed === null ? {} : { hasStandby: true };
+  return (room.unchangedReply = { type: "same", nextMs, spreadMs, ...nothing, ...(hasStandby && { hasStandby }) });
 }
 
 /** Stores the next batch of last-seen times, when it is due. */

@@ -65,7 +65,7 @@ export function policyReply(
   served: ServedReply,
   ctx: EnvoysContext,
 ): AgentReply {
-  const reply = { type: "policy", ...served, version: policy.version, catalog: policy.catalogFor(hostname) } as const;
+  const reply = { ...served, type: "policy", version: policy.version, catalog: policy.catalogFor(hostname) } as const;
   const withdrawn = ctx.world.withdrawnVersions();
   return withdrawn.length === 0 ? reply : { ...reply, withdrawn };
 }

@@ -1,0 +1,94 @@
+/**
+ * Decides what a served agent is sent of the policy, and whether its guard goes on. Nothing is changed or sent here;
+ * check-in.ts makes the reply.
+ *
+ * The version that is due is the live one, unless a rollout, a freeze or a hold says otherwise. Then the first of these
+ * cases that applies decides:
+ *
+ *   1. no version is due, or the agent is ahead of this bolt (PO-103)    nothing
+ *   2. it has the catalog, the mark and the release of that version      nothing
+ *   3. the version has authors                                           what their signatures allow (signed-reply.ts)
+ *   4. it has the catalog                                                the mark
+ *   5. otherwise                                                         the catalog and the mark
+ *
+ * An agent that could not read the catalog keeps the one it has, and its mark too (SK-4).
+ */
+import { servedRelease, type ServedRelease } from "../../../authors/served-release.ts";
+import { levelOfAgent, type GuardTerms, type ServedReply } from "../../../fleet-model/agent.ts";
+import { unlessPaused, type Paused } from "../../../fleet-model/pauses.ts";
+import type { CheckInDetails, Offer } from "../../../fleet-model/rollout.ts";
+import { invariant } from "../../../kernel/assert.ts";
+import type { LivePolicy } from "../../../policy/live.ts";
+import { guardLimits } from "../../../policy/plan.ts";
+import type { World } from "../../context.ts";
+import { conditionIn, markOf } from "../../marks.ts";
+import type { CheckedInEnvoy } from "../records/presence.ts";
+import { lacksRelease } from "./signed-reply.ts";
+
+/** The check-in of a served agent, with what the rooms know of its machine. */
+export interface Visit {
+  /** `seen.fingerprint` is what the live version gives the machine, and `details.fingerprint` what the machine holds. */
+  readonly seen: CheckedInEnvoy;
+  readonly details: CheckInDetails;
+  readonly isAhead: boolean;
+  readonly paused: Paused | null;
+  /** Null without a rollout. */
+  readonly offer: Offer | null;
+}
+
+interface OfVersion {
+  readonly policy: LivePolicy;
+  /** The fingerprint of the catalog that the agent is to hold after the reply. */
+  readonly fingerprint: string;
+  readonly given: Pick<ServedReply, "mark">;
+}
+
+export type Delivery =
+  | { readonly type: "nothing" }
+  | ({ readonly type: "mark" | "catalog" } & OfVersion)
+  | ({ readonly type: "signed"; readonly release: ServedRelease } & OfVersion);
+
+/** One object for all check-ins, so that deciding the usual one allocates nothing. */
+const nothing: Delivery = { type: "nothing" };
+
+export function decideDelivery(visit: Visit, world: World): Delivery {
+  const { seen, details, isAhead, offer } = visit;
+  const policy = versionDue(visit, world);
+  if (policy === null || isAhead) return nothing;
+  const isReadable = policy.levelFor(seen.hostname) <= levelOfAgent(details.software);
+  const wanted = policy === world.policy ? seen.fingerprint : policy.fingerprintFor(seen.hostname);
+  const fingerprint = isReadable ? wanted : details.fingerprint;
+  const isSame = fingerprint === details.fingerprint;
+  // An older agent shows no mark, and is sent none.
+  const mark = isReadable && details.mark !== undefined ? (offer?.mark ?? markOf(policy, world)) : undefined;
+  const lacksMark = mark !== undefined && mark !== details.mark;
+  const release = servedRelease(policy);
+  if (isSame && !lacksMark && (release === null || !lacksRelease(release, details.software))) return nothing;
+  invariant(wanted === policy.fingerprintFor(seen.hostname), "the fingerprint on record is not of the live version");
+  const version = { policy, fingerprint, given: mark === undefined ? {} : { mark } };
+  return release === null ? { type: isSame ? "mark" : "catalog", ...version } : { type: "signed", release, ...version };
+}
+
+/** Null if the machine keeps what it has. */
+function versionDue({ offer, paused, isAhead }: Visit, { policy: live }: World): LivePolicy | null {
+  if (offer === null) return unlessPaused(live, paused);
+  // WV-114: a bolt that crashed after such a reply would not know whom it has given the candidate.
+  invariant(offer.step !== "record", "a check-in is answered before its watch is on disk");
+  invariant((offer.policy === live) === (offer.step === "give"), "the step of an offer does not fit its version");
+  // The rollouts room has noted the offered version as given.
+  invariant(!isAhead || offer.policy === null, "a version is offered to a machine that is ahead");
+  return offer.policy;
+}
+
+const guardGoesOn: GuardTerms = { silenceMs: guardLimits.usualMs, base: "" };
+
+/** Undefined ends the guard of the machine, if it has one. */
+export function decideGuard(visit: Visit, world: World): GuardTerms | undefined {
+  const { seen, details, isAhead, offer } = visit;
+  if (offer !== null) return offer.guard;
+  // The machine may come with the candidate of a rollout that this bolt has yet to hear of.
+  if (isAhead || world.policy === null) return conditionIn(details.mark ?? "") === undefined ? undefined : guardGoesOn;
+  // A paused machine with another catalog than the live one needs its guard if that is because of an abort.
+  const isKeptBack = versionDue(visit, world) === null && seen.fingerprint !== details.fingerprint;
+  return isKeptBack ? guardGoesOn : undefined;
+}
