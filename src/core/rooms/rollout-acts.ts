@@ -42,9 +42,12 @@ export function isDone(version: Version, world: World): boolean {
   return version.stage === undefined || ordersOf(version, world).isFinished;
 }
 
-/** Any member may halt. Acts that let the version go further count only from bolts that this one accepts (WV-112). */
 export function ordersOf(version: Version, world: World): Orders {
-  const acts = actsOf(version, world);
+  return ordersIn(actsOf(version, world), world);
+}
+
+/** Any member may halt. Acts that let the version go further count only from bolts that this one accepts (WV-112). */
+export function ordersIn(acts: readonly RecordedAct[], world: World): Orders {
   const all = new Map(acts.filter((one): one is RecordedHalt => one.act.type === "halt").map((one) => [one.id, one]));
   const standing = new Map(all);
   const resumed = new Set<Halt>();

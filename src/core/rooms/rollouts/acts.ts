@@ -3,12 +3,12 @@
  * order, a bolt halts for its own machines or after a restore, lets a halt for silence lapse, and finishes the rollout.
  */
 import type { RecordedAct } from "../../fleet-model/rollout.ts";
-import type { EnvoyId } from "../../kernel/id.ts";
+import type { EnvoyId, RowId } from "../../kernel/id.ts";
 import { mark } from "../../kernel/mark.ts";
 import { secondUs } from "../../kernel/time.ts";
 import { rolloutRowLimits, type Act, type HaltedMachine } from "../../roster/rollout-rows.ts";
-import type { CallId } from "../context.ts";
-import { madeUpId, unrepeatedLapse } from "../rollout-acts.ts";
+import type { CallId, World } from "../context.ts";
+import { madeUpId, ordersIn, unrepeatedLapse } from "../rollout-acts.ts";
 import { whyNoWrites } from "../storage.ts";
 import { actsWrite } from "./disk.ts";
 import { awaitedBolts, heededBolts, openWaves, progressOf, wavesOverTolerance } from "./gate.ts";
@@ -17,8 +17,8 @@ import type { RolloutsContext, Watch } from "./state.ts";
 import { isJustBegun, presentWave } from "./status.ts";
 import { isRestoreHalt, restoreHaltReason } from "../../protocol/restore.ts";
 
-/** The finishes of earlier versions that a standalone server keeps: as many as its history has versions. */
-const finishesKept = 20;
+/** A standalone server keeps the outcomes of as many versions as its history has, and so many machines of each halted one. */
+const kept = { versions: 20, machines: 32 } as const;
 /** The bytes of a machine in a halt, beside its hostname. */
 const machineBytes = 34;
 
@@ -28,7 +28,7 @@ export function writeAct({ room, rollout, world }: Scene, act: Act, call: CallId
   const { state } = room;
   const all = state.writtenActs.length > 0 ? state.writtenActs : state.standaloneActs;
   const own = all.filter((one) => one.of === of);
-  const finishes = all.filter((one) => one.of !== of && one.act.type === "finish").slice(-finishesKept);
+  const earlier = [...new Set(all.map((one) => one.of))].filter((key) => key !== of).slice(-kept.versions);
   const added: RecordedAct = {
     id: madeUpId(`${of} ${own.length}`),
     of,
@@ -36,9 +36,19 @@ export function writeAct({ room, rollout, world }: Scene, act: Act, call: CallId
     wallMs: Math.floor(world.wallMs),
     act,
   };
-  const acts = [...finishes, ...own, added];
+  const acts = [...earlier.flatMap((key) => outcomeIn(all, key, world)), ...own, added];
   state.writtenActs = acts;
   ctx.store([actsWrite(acts)], [], { type: "act", forCall: call, call, acts });
+}
+
+/** The one act that says how the rollout of an earlier version ended: a halt for all that stood, or else its finish. */
+function outcomeIn(all: readonly RecordedAct[], version: RowId, world: World): readonly RecordedAct[] {
+  const acts = all.filter(({ of }) => of === version);
+  const { halts } = ordersIn(acts, world);
+  const [first] = halts;
+  if (first === undefined) return acts.filter(({ act }) => act.type === "finish").slice(0, 1);
+  const machines = halts.flatMap(({ act }) => act.machines).slice(0, kept.machines);
+  return [{ ...first, act: { ...first.act, machines, detail: "" } }];
 }
 
 /** The machines of the halts for silence that stand. */
