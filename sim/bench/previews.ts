@@ -12,6 +12,7 @@ import { survey } from "../../src/core/rooms/policy/staging.ts";
 import { policyContaining } from "../scenario/publish.ts";
 import { rowOf } from "./answers.ts";
 import { repeated, type Report } from "./figure.ts";
+import { noEarlierRollouts } from "../../src/core/rooms/policy/canary-ranks.ts";
 
 const rowsOfBolt = 5_000;
 
@@ -31,8 +32,12 @@ export function benchPreviews(report: Report, { envoys }: { envoys: number }): v
   measure(report, "preview_machines", machines());
   const waves = survey(defaultPlan, policy, {
     base: live,
-    bolts: bolts.map(({ fleet }) => ({ isTaker: true, parts: fleet.chunks.map(({ rows }) => rows) })),
-    harmed: new Set(),
+    bolts: bolts.map(({ fleet }) => ({
+      isTaker: true,
+      judgesByResource: true,
+      parts: fleet.chunks.map(({ rows }) => rows),
+    })),
+    earlier: noEarlierRollouts,
     tooOld: new Set(),
     pauses: { isPaused: () => false },
     checkinMs: 300_000,

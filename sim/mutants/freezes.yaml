@@ -16,8 +16,8 @@ freezes:
     bug: A frozen or held machine is chosen as a canary.
     about: freezes
     in: src/core/rooms/policy/staging.ts
-    replace: "&& !isPaused && (!isFailing"
-    with: "&& (!isFailing"
+    replace: "|| isPaused || !isTaker"
+    with: "|| !isTaker"
   later-freeze-left-out:
     bug: A rollout passes the machines of a freeze that came after its publish.
     about: freezes

@@ -171,8 +171,19 @@ export class Told implements RolloutJudge {
       .filter((one) => isFit(one) && !rollout.mayBePaused(one))
       .flatMap(({ hostname }) => idsOf(hostname).filter((id) => !witnessed.has(id)));
     if (unseen.length > 0 && preview.unwitnessed.length === 0) fail("R3", `has no canary for ${unseen[0]}`);
-    const sick = changed.find((one) => rollout.canaries.includes(one.hostname) && rollout.wasFailing(one) === true);
-    if (sick !== undefined) fail("R3", `has the canary ${sick.hostname}, which was failing before`);
+    // A failing machine is taken last, unless an unfinished version may have hurt it.
+    const mayBeHurt = ({ givings }: Course): boolean =>
+      [...givings.values()].some(({ staged }) => (staged?.version ?? 0) > (preview.base ?? 0));
+    const catalogsOf = (one: Course): string => `${fingerprintFor(base, one.hostname)} ${rollout.fingerprintFor(one)}`;
+    const isCanary = ({ hostname }: Course): boolean => rollout.canaries.includes(hostname);
+    const spare = changed.filter(
+      (one) => !isCanary(one) && isFit(one) && !rollout.mayBePaused(one) && !one.envoy.build.isOldest,
+    );
+    for (const sick of changed.filter((one) => isCanary(one) && rollout.wasFailing(one) === true && !mayBeHurt(one))) {
+      const better = spare.find((one) => catalogsOf(one) === catalogsOf(sick));
+      if (better !== undefined && preview.leftOut.length === 0)
+        fail("R3", `has the canary ${sick.hostname}, which was failing before, in place of ${better.hostname}`);
+    }
   }
 
   #judgeStatus(server: SimProcess, status: RolloutStatus | null, isAtEnd: boolean): void {

@@ -29,6 +29,15 @@ export const rolloutPreviewSchema = z
       .boolean()
       .exactOptional()
       .describe("Set if this server lacks the version `base` or a file of it, and so would refuse an abort."),
+    hasBudgets: z.boolean().exactOptional().describe("False for a strict plan. Servers of 0.2.0 leave it out."),
+    afterHalt: z
+      .object({
+        version: z.number().describe("The newest halted version since `base`."),
+        machines: z.number().describe("The machines named in halts that get this version before all others."),
+        hostnames: strings.describe("The first ten."),
+      })
+      .exactOptional()
+      .describe("Set if a version since `base` has a halt that was not resumed."),
     waves: z.array(
       z.object({
         ...plannedWave,
@@ -42,7 +51,9 @@ export const rolloutPreviewSchema = z
     irreversible: z
       .object({ resources: strings, count: z.number() })
       .describe("The changed resources that no guard or abort can take back: the first ten, and their number."),
-    unwitnessed: strings.describe("The first changes that no canary has, because no healthy machine gets them."),
+    unwitnessed: strings.describe(
+      "The first changes that no canary has, because no machine that can be judged gets them.",
+    ),
     unchanged: z.number().describe("The machines that the version does not change."),
     leftOut,
   })

@@ -221,6 +221,26 @@ function baselessText(base: number): string {
   );
 }
 
+function afterHaltLines({ afterHalt }: RolloutPreviewJson): (readonly [label: string, text: string])[] {
+  if (afterHalt === undefined) return [];
+  const { version, machines, hostnames } = afterHalt;
+  const first = `${namesText(hostnames.slice(0, 5), machines)}, which must be healthy before other machines get this version`;
+  return [
+    ["halted", `version ${version}; any of its changes that you have not undone go out with this version`],
+    ...(machines === 0 ? [] : [["first", first] as const]),
+  ];
+}
+
+/** A server of 0.2.0 has other rules, and says nothing of budgets. */
+function judgingLines({ hasBudgets, waves }: RolloutPreviewJson): (readonly [label: string, text: string])[] {
+  if (hasBudgets === undefined) return [];
+  const plan = hasBudgets
+    ? "has budgets; a short failure or silence only pauses the rollout, except early in the first wave or a small one"
+    : "strict; every failed run and every silent machine counts at once";
+  const failing = "a resource that failed on the base does not count against its machine; any other does";
+  return [["plan", plan], ...(waves.some((wave) => wave.failing > 0) ? [["failing", failing] as const] : [])];
+}
+
 /** The waves that a publish foresees, as lines of a label and a text. */
 export function previewLines(preview: RolloutPreviewJson): (readonly [label: string, text: string])[] {
   const { base, lacksBase = false, waves, canaries, unwitnessed, leftOut } = preview;
@@ -241,15 +261,17 @@ export function previewLines(preview: RolloutPreviewJson): (readonly [label: str
   return [
     ["rollout", `${countText(waves.length, "wave")}; until its wave, a machine ${meanwhile}`],
     ...(lacksBase ? [["warning", baselessText(base ?? 0)] as const] : []),
+    ...afterHaltLines(preview),
     ...waveLines.slice(0, 1),
     ...canaries.map(({ hostname, changes }) => ["canary", `${hostname}, for ${changes.join(", ")}`] as const),
     ...unwitnessed.map(
-      (change) => ["no canary", `${change}: no healthy machine gets it, or no further canary fits`] as const,
+      (change) => ["no canary", `${change}: no machine that can be judged gets it, or no further canary fits`] as const,
     ),
     ...(count === 0
       ? []
       : [["no undo", `${resources.join(", ")}${count > resources.length ? `, of ${count}` : ""}`] as const]),
     ...waveLines.slice(1),
+    ...judgingLines(preview),
     ...leftOut.map((bolt) => ["left out", `${bolt}: its machines go with the last wave`] as const),
   ];
 }

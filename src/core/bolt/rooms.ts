@@ -56,6 +56,7 @@ import type { Paused } from "../fleet-model/pauses.ts";
 import type { PausesView } from "../protocol/pauses.ts";
 import { Restore } from "../rooms/restore/restore.ts";
 import { initialRestore, type RestoreState } from "../rooms/restore/state.ts";
+import type { Hostname } from "../pattern/hostname.ts";
 
 /** The rooms as plain state. */
 export interface RoomStates {
@@ -178,6 +179,7 @@ export class Rooms {
     world.lacksFile = (): boolean => world.policy !== null && this.policy.lacksFile(world.policy.digest);
     world.baseLack = (): BaseLack | null => this.policy.baseLack(world);
     world.isRolloutStuck = (): boolean => this.rollouts.isStuck(world);
+    world.unfitCanaries = (): readonly Hostname[] => this.rollouts.brief(world)?.unfitCanaries ?? [];
     world.standaloneActs = (): readonly RecordedAct[] => this.rollouts.standaloneActs();
     world.unheardEnvoys = (): number => this.envoys.unheard();
     world.firstPublishedAlone = (): number | null => this.policy.firstPublishedAlone();

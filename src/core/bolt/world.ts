@@ -111,6 +111,7 @@ export class SharedWorld implements World {
   lacksFile: () => boolean = () => false;
   baseLack: World["baseLack"] = () => null;
   isRolloutStuck: () => boolean = () => false;
+  unfitCanaries: World["unfitCanaries"] = () => [];
   standaloneActs: World["standaloneActs"] = () => [];
   unheardEnvoys: () => number = () => 0;
   firstPublishedAlone: () => number | null = () => null;

@@ -399,6 +399,7 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
       details: changeLines("still in stacks/", halted.changes, halted.more),
       next:
         "correct or undo the listed changes in stacks/. If they are harmless, run `vigocli rollout resume`. " +
+        "If machines have failed, a publish in waves is accepted while they are online and neither held nor frozen. " +
         `${force}. For the cause of the halt and any way back, run vigocli rollout status`,
     };
   if (withdrew !== undefined) {

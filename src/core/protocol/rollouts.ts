@@ -26,6 +26,9 @@ export interface RolloutPreview {
   readonly base: number | null;
   /** Set if this bolt lacks the base or a file of it, so that it would refuse an abort. */
   readonly lacksBase?: boolean;
+  /** Whether the plan has budgets for noise. Servers of 0.2.0 leave it out. */
+  readonly hasBudgets?: boolean;
+  readonly afterHalt?: AfterHalt;
   /** `hostnames` has the first ten. `off` and `failing` count those that were so at the publish. */
   readonly waves: readonly (PlannedWave & {
     readonly hostnames: readonly Hostname[];
@@ -36,7 +39,7 @@ export interface RolloutPreview {
   })[];
   /** Each with the first changes that it stands for, such as `crate web` or `web: port`. Never a value. */
   readonly canaries: readonly { readonly hostname: Hostname; readonly changes: readonly string[] }[];
-  /** The first changes that no canary has, because no healthy machine gets them. */
+  /** The first changes that no canary has, because no machine that can be judged gets them. */
   readonly unwitnessed: readonly string[];
   /** The changed resources that no guard or abort can take back: the first ten, and their number. */
   readonly irreversible: { readonly resources: readonly string[]; readonly count: number };
@@ -44,6 +47,13 @@ export interface RolloutPreview {
   readonly unchanged: number;
   /** The names of the bolts that nobody waits for. Their machines go with the last wave. */
   readonly leftOut: readonly string[];
+}
+
+/** The newest halted version since the base, and the machines of halts that go ahead of all others, with the first ten. */
+export interface AfterHalt {
+  readonly version: number;
+  readonly machines: number;
+  readonly hostnames: readonly Hostname[];
 }
 
 /** The machines of a wave, as their bolts last reported them. */

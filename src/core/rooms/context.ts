@@ -188,6 +188,7 @@ export interface World {
   baseLack(): BaseLack | null;
   /** Whether a freeze holds that rollout, or a canary that cannot give good news. A new publish goes round both. */
   isRolloutStuck(): boolean;
+  unfitCanaries(): readonly Hostname[];
   /** The acts about versions that this server has published without rows. */
   standaloneActs(): readonly RecordedAct[];
   /** Numbers of served envoys, by state. */

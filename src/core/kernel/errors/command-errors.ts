@@ -109,7 +109,7 @@ export const commandErrors = {
   ],
   ROLLOUT_NO_CANARY: [
     "conflict",
-    "No machine that the version changes is online and healthy, so none could be its canary.",
+    "No machine that the version changes is online and well enough to be judged, so none could be its canary.",
     "mend or start one of them; or publish with --now",
   ],
   ROLLOUT_NONE: ["conflict", "No such rollout is under way.", "vigocli rollout status"],

@@ -2,10 +2,12 @@
  * A new version begins without the halts of the one before, so an unrelated publish could take a halted change to all
  * machines. This file says which publishes must not have such a change (WV-118); withdrawn-check.ts compares them.
  *
- * A machine's halt lets a publish in waves pass: that may be the fix, and else the machine halts it again. No machine
- * would repeat an operator's halt, and a silent one would only count as off.
+ * A machine's halt lets a publish in waves pass: that may be the fix, and else the machine halts it again before any
+ * other gets it (WV-125). No machine would repeat an operator's halt, and nobody waits for one that cannot try the version.
  */
+import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import { Malformed } from "../../kernel/bytes.ts";
+import type { HaltedMachine } from "../../roster/rollout-rows.ts";
 import type { World } from "../context.ts";
 import { ordersOf, type RecordedHalt } from "../rollout-acts.ts";
 import { isRestaged } from "./staging.ts";
@@ -19,16 +21,38 @@ export function haltedFor(room: PolicyRoom, tree: string, request: PublishReques
   if (halts.length === 0 || (tree === staged.candidate.tree && !isRestaged(request, world))) return null;
   const policy = room.cache.read(tree, request.bytes);
   const hasWaves = !(policy instanceof Malformed) && policy.plan !== undefined && request.staging !== "now";
-  if (hasWaves && wouldRecur(halts)) return null;
+  if (hasWaves && wouldRecur(halts, request, world)) return null;
   return { version: staged.candidate, base: staged.base?.tree ?? null };
 }
 
 /** Whether the machines of these halts can halt the next version. A silent one that has failed since is back. */
-function wouldRecur(halts: readonly RecordedHalt[]): boolean {
+function wouldRecur(halts: readonly RecordedHalt[], request: PublishRequest, world: World): boolean {
   const heard = new Set(
     halts.flatMap(({ act }) => (act.why === "silent" ? [] : act.machines.map(({ envoy }) => envoy))),
   );
-  return halts.every(({ act }) => act.why !== "order" && act.machines.every(({ envoy }) => heard.has(envoy)));
+  return halts.every(
+    ({ act }) =>
+      act.why !== "order" &&
+      act.machines.every(({ envoy }) => heard.has(envoy)) &&
+      canOneTry(act.machines, request, world),
+  );
+}
+
+/** Whether one of these machines is online and neither frozen nor held, at a bolt that would take part in the rollout. */
+function canOneTry(machines: readonly HaltedMachine[], { census, takers }: PublishRequest, world: World): boolean {
+  const { members, fenced } = world.roster.view();
+  // Copies of fleets may be out of date. A publish in waves asks the other bolts, and then comes here again.
+  if (takers === undefined && members.some(({ id }) => id !== world.self && !fenced.has(id))) return true;
+  const named = new Set(machines.map(({ envoy }) => envoy));
+  const pauses = world.pauses();
+  const canTry = (row: FleetRow | undefined): boolean =>
+    row?.reachability === "online" && named.has(row.envoy) && isServedRow(row) && !pauses.isPaused(row);
+  return members.some(({ id }) => {
+    if (id !== world.self && takers?.includes(id) !== true) return false;
+    if (census?.answered.has(id) === true) return census.rows.get(id)?.some(canTry) === true;
+    const fleet = world.fleetOf(id);
+    return machines.some((machine) => canTry(fleet?.get(machine)));
+  });
 }
 
 /** A release without a folder is a proposal that has got its signatures, perhaps from before the halt. */
@@ -38,9 +62,9 @@ function heedsHalts({ stacks, sent, rollback, pastHalt }: PublishRequest): boole
 }
 
 /** Differs whenever the halts do in a way that `haltedFor` looks at. */
-export function haltsMoment(world: World): string {
+export function haltsMoment(request: PublishRequest, world: World): string {
   const halts = haltsIn(world);
-  return `${halts.length > 0} ${wouldRecur(halts)}`;
+  return `${halts.length > 0} ${wouldRecur(halts, request, world)}`;
 }
 
 function haltsIn(world: World): readonly RecordedHalt[] {

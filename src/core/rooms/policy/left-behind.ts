@@ -19,6 +19,7 @@ import { nameOf } from "../../roster/names.ts";
 import type { CallId } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
 import type { PendingReaders, PolicyContext, PolicyRoom, PublishRequest } from "./state.ts";
+import { byResourceLevel } from "./canary-ranks.ts";
 
 /** Returns null when other bolts have to be asked: the publish is then resumed with their answers, or refused. */
 export function askReaders(
@@ -35,6 +36,7 @@ export function askReaders(
     request,
     level: policyLevel(policy),
     takers: policy.plan === undefined ? null : [],
+    older: [],
     bolts: [],
     unknown: [],
     agents: [],
@@ -65,6 +67,7 @@ export function takeReader(
     if (reply.acceptsCaller) pending.takers?.push(bolt);
     return false;
   }
+  if (reply?.type === "peer-view" && reply.view.level < byResourceLevel) pending.older.push(bolt);
   const next = takeAnswer(pending, reply, nameOf(ctx.world, bolt), from.get(bolt) ?? 0);
   if (next !== null) {
     from.set(bolt, next);

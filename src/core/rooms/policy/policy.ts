@@ -289,7 +289,8 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         readers: (_, call) => {
           const readers = required(room.readers.get(call), "readers were asked for no publish");
           room.readers.delete(call);
-          publish(room, call, readers.request, ctx, readers);
+          const { request, takers } = readers;
+          publish(room, call, { ...request, ...(takers && { takers }) }, ctx, readers);
         },
       },
     };

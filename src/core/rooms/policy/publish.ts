@@ -141,7 +141,7 @@ export function publish(
   if (behind !== null && behind.bolts.length > 0 && request.leaveBehind !== true) {
     return refuse(call, whyOutdated() ?? refusals.boltsBehind(behind.bolts, level), ctx);
   }
-  const answers = { census, takers: known?.takers ?? [], behind };
+  const answers = { census, takers: known?.takers ?? [], older: known?.older ?? [], behind };
   const isLarge = isLargeWithServed(world, bytes) || hasLargeFleet(world);
   const at = isLarge ? momentOf(room, plan, world) : null;
   const reported = request.reported?.at === at ? request.reported.report : null;

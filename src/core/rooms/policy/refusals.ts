@@ -238,7 +238,7 @@ export function listBehind(hostname: string): Refusal {
 export function noCanary(changed: number): Refusal {
   return {
     code: "ROLLOUT_NO_CANARY",
-    message: `Of the machines that this version changes (${changed}), none is online and healthy at a bolt that answers.`,
+    message: `Of the machines that this version changes (${changed}), none is online at a bolt that answers, and well enough to be judged.`,
     next: "start or repair one of them, so that it can be the canary. To publish without waves, add --now",
   };
 }

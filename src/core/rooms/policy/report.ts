@@ -43,7 +43,7 @@ export function reportOf(
   const fields = fleets && fleetFields(policy, wanted, fleets, toMs(world.config.checkinUs));
   // An author's vigocli compares the texts itself.
   const texts = request.dryRun && request.sent === undefined ? changedTextsInSlices(live, policy, previewBounds) : null;
-  const survey = plan && surveyOf(plan, policy, surveyedBase(room, world), answers, world);
+  const survey = plan && surveyOf(room, plan, policy, answers, world);
   return (function* () {
     yield* allChangesInSlices(live, policy);
     return {

@@ -5,7 +5,7 @@
 import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import { isFailing } from "../../fleet-model/run.ts";
 import { firstTexts } from "../../kernel/collections.ts";
-import type { BoltId, EnvoyId } from "../../kernel/id.ts";
+import type { BoltId } from "../../kernel/id.ts";
 import { done, refused, type Outcome } from "../../kernel/refusal.ts";
 import { toMs } from "../../kernel/time.ts";
 import { eachInSlices, sliceEnds, type Sliced } from "../../kernel/slices.ts";
@@ -17,15 +17,16 @@ import { bakeOf, sharePlace, toleratedIn, waveFinder, wholeShare, type Plan } fr
 import type { Policy } from "../../policy/policy.ts";
 import type { FileSource } from "../../policy/resource.ts";
 import type { LeftBehind, PublishOptions } from "../../protocol/policy.ts";
-import type { RolloutPreview } from "../../protocol/rollouts.ts";
+import type { AfterHalt, RolloutPreview } from "../../protocol/rollouts.ts";
 import { nameOf } from "../../roster/names.ts";
 import { rolloutRowLimits, shortKey, type Stage } from "../../roster/rollout-rows.ts";
 import type { PausesView } from "../../protocol/pauses.ts";
 import type { World } from "../context.ts";
 import { lastDeparted, whyGone } from "../gone-bolts.ts";
-import { isDone, ordersOf } from "../rollout-acts.ts";
+import { isDone } from "../rollout-acts.ts";
 import { nextBase } from "./base.ts";
 import { baseLackOf } from "./base-lack.ts";
+import { canaryRank, earlierRollouts, type EarlierRollouts } from "./canary-ranks.ts";
 import { historyOf, rollbackTarget } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { Census, PolicyRoom, PublishRequest, Survey } from "./state.ts";
@@ -74,6 +75,8 @@ export interface Staging {
 export interface Answers {
   readonly census: Census | undefined;
   readonly takers: readonly BoltId[];
+  /** The bolts below `byResourceLevel`. */
+  readonly older: readonly BoltId[];
   readonly behind: LeftBehind | null;
 }
 
@@ -100,7 +103,7 @@ export function draftStaging(
   const { members } = world.roster.view();
   const takers = new Set([world.self, ...answers.takers]);
   const leftOut = members.filter(({ id }) => !takers.has(id)).map(({ id }) => id);
-  const { changed, paused, unchanged, canaries, waves, irreversible } = survey;
+  const { changed, paused, unchanged, canaries, waves, irreversible, hasBudgets, afterHalt } = survey;
   const names = canaries.chosen.map(({ hostname }) => hostname);
   if (changed > 0 && paused === changed) return refused(refusals.allPaused);
   if (names.length === 0 && canaries.unwitnessed.length > 0) return refused(refusals.noCanary(changed));
@@ -126,6 +129,8 @@ export function draftStaging(
   const preview: RolloutPreview = {
     base: base?.version ?? null,
     ...(lacksBase && { lacksBase }),
+    hasBudgets,
+    ...(afterHalt && { afterHalt }),
     waves,
     canaries: canaries.chosen,
     unwitnessed: canaries.unwitnessed,
@@ -140,8 +145,12 @@ export function draftStaging(
 interface Surveyed {
   readonly base: LivePolicy | null;
   /** The rows of each bolt, in parts. */
-  readonly bolts: readonly { readonly isTaker: boolean; readonly parts: readonly (readonly FleetRow[])[] }[];
-  readonly harmed: ReadonlySet<EnvoyId>;
+  readonly bolts: readonly {
+    readonly isTaker: boolean;
+    readonly judgesByResource: boolean;
+    readonly parts: readonly (readonly FleetRow[])[];
+  }[];
+  readonly earlier: EarlierRollouts;
   readonly tooOld: ReadonlySet<string>;
   readonly pauses: Pick<PausesView, "isPaused">;
   readonly checkinMs: number;
@@ -149,41 +158,40 @@ interface Surveyed {
 
 /** Takes a snapshot of the world now, and returns the work. */
 export function surveyOf(
+  room: PolicyRoom,
   plan: Plan,
   policy: Policy,
-  base: LivePolicy | null,
-  { census, takers, behind }: Answers,
+  { census, takers, older, behind }: Answers,
   world: World,
 ): Sliced<Survey> {
   return survey(plan, policy, {
-    base,
+    base: surveyedBase(room, world),
     bolts: world.roster.view().members.map(({ id }) => ({
       isTaker: id === world.self || takers.includes(id),
+      judgesByResource: !older.includes(id),
       parts: rowsOf(id, census, world),
     })),
-    harmed: harmedMachines(world),
+    earlier: earlierRollouts(room, world),
     tooOld: new Set(behind?.machines),
     pauses: world.pauses(),
     checkinMs: toMs(world.config.checkinUs),
   });
 }
 
-/**
- * Goes through the machines of all bolts. Canaries are taken from those that have failed on the present candidate, so
- * that a fix strikes no new one; then from the earliest wave; and within a wave always in the same order.
- */
+/** Goes through the machines of all bolts. Canaries of one rank are always taken in the same order. */
 export function* survey(
   plan: Plan,
   policy: Policy,
-  { base, bolts, harmed, tooOld, pauses, checkinMs }: Surveyed,
+  { base, bolts, earlier, tooOld, pauses, checkinMs }: Surveyed,
 ): Sliced<Survey> {
   const first = plan.waves[0]?.machines;
   const groups = new ChangeGroups(base, new LivePolicy(policy, 0, ""));
   const waveOf = waveFinder(plan, []);
   const changed: Changed[] = [];
+  const halters: Changed[] = [];
   const isEnd = sliceEnds();
   let unchanged = 0;
-  for (const { isTaker, parts } of bolts) {
+  for (const { isTaker, judgesByResource, parts } of bolts) {
     for (const row of parts.flat().filter(isServedRow)) {
       const { envoy, hostname, status, reachability } = row;
       const { compared } = groups;
@@ -196,10 +204,13 @@ export function* survey(
       const place = sharePlace(hostname);
       const wave = waveOf(hostname, place);
       const isPaused = pauses.isPaused(row);
-      changed.push({ hostname, status, reachability, wave, isPaused });
-      const isWell = reachability === "online" && !isPaused && (!isFailing(status) || harmed.has(envoy));
-      if (first?.type !== "canaries" || !isWell || !isTaker || tooOld.has(hostname)) continue;
-      addWitness(group, { hostname, rank: (harmed.has(envoy) ? 0 : wave) * wholeShare + place }, first.count);
+      const machine = { hostname, status, reachability, wave, isPaused };
+      changed.push(machine);
+      if (reachability !== "online" || isPaused || !isTaker || tooOld.has(hostname)) continue;
+      if (earlier.halters.has(envoy)) halters.push(machine);
+      const rank = canaryRank(row, wave, judgesByResource, earlier);
+      if (first?.type === "canaries" && rank !== null)
+        addWitness(group, { hostname, rank: rank * wholeShare + place }, first.count);
     }
   }
   const canaries =
@@ -210,19 +221,24 @@ export function* survey(
   const resources = yield* irreversibleChanges(base?.policy ?? null, policy, groups.origins);
   const irreversible = { resources: resources.slice(0, namedMax), count: resources.length };
   const paused = changed.filter(({ isPaused }) => isPaused).length;
-  return { canaries, waves, irreversible, changed: changed.length, paused, unchanged };
+  const hasBudgets = plan.tolerate.hasBudgets === true;
+  const afterHalt = earlier.halted === null ? null : { version: earlier.halted, ...goingFirst(halters, canaries) };
+  return { canaries, waves, irreversible, hasBudgets, afterHalt, changed: changed.length, paused, unchanged };
+}
+
+/** Of the machines that have halted a version, one that has recovered waits for its own wave (rollouts/hurt.ts). */
+function goingFirst(halters: readonly Changed[], { chosen }: Canaries): Omit<AfterHalt, "version"> {
+  const named = new Set(chosen.map(({ hostname }) => hostname));
+  const hostnames = halters
+    .filter(({ hostname, wave, status }) => wave === 0 || named.has(hostname) || isFailing(status))
+    .map(({ hostname }) => hostname);
+  return { machines: hostnames.length, hostnames: firstTexts(hostnames, namedMax) };
 }
 
 function rowsOf(bolt: BoltId, census: Census | undefined, world: World): readonly (readonly FleetRow[])[] {
   if (census?.answered.has(bolt) === true) return [census.rows.get(bolt) ?? []];
   const fleet = whyGone(bolt, world) === null ? world.fleetOf(bolt) : world.unserved.fleetOf(bolt);
   return fleet?.chunks.map(({ rows }) => rows) ?? [];
-}
-
-/** The machines that were healthy until the present candidate made them fail. */
-function harmedMachines(world: World): ReadonlySet<EnvoyId> {
-  const halts = world.rollout === null ? [] : ordersOf(world.rollout.staged.candidate, world).halts;
-  return new Set(halts.flatMap(({ act }) => (act.why === "silent" ? [] : act.machines.map(({ envoy }) => envoy))));
 }
 
 function* wavesOf(

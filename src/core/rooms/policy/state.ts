@@ -27,7 +27,7 @@ import type { Packed } from "../../kernel/packed.ts";
 import type { Outcome } from "../../kernel/refusal.ts";
 import type { Canaries } from "../../policy/canaries.ts";
 import type { ChangedText } from "../../policy/changed-texts.ts";
-import type { RolloutPreview } from "../../protocol/rollouts.ts";
+import type { AfterHalt, RolloutPreview } from "../../protocol/rollouts.ts";
 import type { PolicyCache } from "./policy-cache.ts";
 import type { FileSource } from "../../policy/resource.ts";
 import type { Standing, VersionStanding } from "../../authors/standing.ts";
@@ -70,6 +70,8 @@ export type FleetFields = Pick<Published, "leaving" | "unmatched" | "machines" |
 /** What the machines of all bolts say about a policy with a plan. */
 export interface Survey extends Pick<RolloutPreview, "waves" | "unchanged" | "irreversible"> {
   readonly canaries: Canaries;
+  readonly hasBudgets: boolean;
+  readonly afterHalt: AfterHalt | null;
   /** How many machines change, and how many of those are frozen or held. */
   readonly changed: number;
   readonly paused: number;
@@ -89,6 +91,8 @@ export interface PublishRequest extends PublishOptions {
   readonly bytes: Uint8Array;
   /** Set once other bolts were asked for their machines. */
   readonly census?: Census;
+  /** Set once other bolts were asked whether they take part in its rollout: those that do. */
+  readonly takers?: readonly BoltId[];
   /** Set once the policy was compared with the withdrawn versions. */
   readonly checked?: Pick<WithdrawnCheck, "at" | "found">;
   /** Set once the report of a large publish was made. `at` is its moment (report.ts). */
@@ -151,6 +155,8 @@ export interface PendingReaders {
   readonly bolts: string[];
   /** The bolts that can read the policy and accept this bolt; null if it has no plan, and they are not asked. */
   readonly takers: BoltId[] | null;
+  /** The bolts below `byResourceLevel`. */
+  readonly older: BoltId[];
   /** The names of the bolts that did not answer. */
   readonly unknown: string[];
   readonly agents: OldAgentsPage["agents"][number][];

@@ -60,7 +60,7 @@ export function needsWithdrawnCheck(room: PolicyRoom, tree: string, request: Pub
     firstRepeat(versions, world) !== undefined ||
     withdrawalsIn(versions).length > 0 ||
     haltedFor(room, tree, request, world) !== null;
-  return isNeeded && request.checked?.at !== momentOf(room, world);
+  return isNeeded && request.checked?.at !== momentOf(room, request, world);
 }
 
 /** The versions among which withdrawn ones are looked for. The newest policy itself brings nothing back. */
@@ -86,7 +86,7 @@ export function startWithdrawnCheck(
   const suspect = firstRepeat(versions, ctx.world);
   const halted = haltedFor(room, tree, request, ctx.world);
   const left = [...withdrawalsIn(versions), ...(halted === null ? [] : [halted])];
-  const at = momentOf(room, ctx.world);
+  const at = momentOf(room, request, ctx.world);
   const check = { request, tree, at, left, halted, policies: [], unread: [], read: [], found: null };
   room.withdrawnChecks.set(call, check);
   if (suspect === undefined) loadNext(call, check, ctx);
@@ -99,14 +99,15 @@ function firstRepeat(versions: readonly PolicyVersion[], world: World): PolicyVe
 }
 
 /** The withdrawn changes that this publish would bring back; null also when another version came after the check. */
-export function returningOf(room: PolicyRoom, { checked }: PublishRequest, world: World): Elsewhere | null {
-  return checked?.at === momentOf(room, world) ? checked.found : null;
+export function returningOf(room: PolicyRoom, request: PublishRequest, world: World): Elsewhere | null {
+  const { checked } = request;
+  return checked?.at === momentOf(room, request, world) ? checked.found : null;
 }
 
 /** Identifies the newest version, the served one and its halts. The result of a check holds while all stay the same. */
-function momentOf(room: PolicyRoom, world: World): string {
+function momentOf(room: PolicyRoom, request: PublishRequest, world: World): string {
   const newest = recentVersions(room, world).at(-1);
-  return `${newest?.version} ${newest?.row} ${world.policy?.digest} ${haltsMoment(world)}`;
+  return `${newest?.version} ${newest?.row} ${world.policy?.digest} ${haltsMoment(request, world)}`;
 }
 
 /**

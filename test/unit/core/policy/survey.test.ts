@@ -14,6 +14,7 @@ import type { Policy } from "../../../../src/core/policy/policy.ts";
 import { survey } from "../../../../src/core/rooms/policy/staging.ts";
 import type { Survey } from "../../../../src/core/rooms/policy/state.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
+import { noEarlierRollouts } from "../../../../src/core/rooms/policy/canary-ranks.ts";
 
 const line = (match: string, variables = "", crates = "web"): string =>
   `- {match: "${match}", crates: [${crates}], variables: {${variables}}}`;
@@ -44,8 +45,8 @@ function surveyed(before: Policy, after: Policy, online: string, off = ""): Surv
   return atOnce(
     survey({ ...defaultPlan, waves: waves.map((machines) => ({ machines, bakeMs: null })) }, after, {
       base: new LivePolicy(before, 1, ""),
-      bolts: [{ isTaker: true, parts: [rows] }],
-      harmed: new Set(),
+      bolts: [{ isTaker: true, judgesByResource: true, parts: [rows] }],
+      earlier: noEarlierRollouts,
       tooOld: new Set(),
       pauses: { isPaused: () => false },
       checkinMs: 1_000,
