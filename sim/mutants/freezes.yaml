@@ -54,3 +54,15 @@ freezes:
     in: src/core/rooms/pauses/pauses.ts
     replace: "told: { pauses, released }"
     with: "told: { pauses, released: [] }"
+  frozen-newcomer-gets-nothing:
+    bug: A new machine under a freeze gets no policy once a later version is live.
+    about: freezes
+    in: src/core/rooms/envoys/check-in/delivery.ts
+    replace: "?? frozenDue(visit, world)"
+    with: ""
+  frozen-newcomer-gets-live-version:
+    bug: A new machine under a freeze gets the live version.
+    about: freezes
+    in: src/core/rooms/policy/frozen.ts
+    replace: world.policy?.digest === tree) return
+    with: world.policy !== null) return

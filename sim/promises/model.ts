@@ -8,7 +8,6 @@ import { enrollmentJudges } from "./enrollment/judges.ts";
 import { History, type SentRequest } from "./history.ts";
 import type { Audit, Judge, Reach, Scene } from "./judge.ts";
 import { memberJudges } from "./members/judges.ts";
-import { pauseJudges } from "./pauses/judges.ts";
 import { policyJudges } from "./policy/judges.ts";
 import { readJudges } from "./reads/judges.ts";
 import { searchJudge } from "./reads/searches.ts";
@@ -26,7 +25,7 @@ export class Model {
 
   constructor(surroundings: Omit<Scene, "history">) {
     const scene = { ...surroundings, history: this.history };
-    const subjects = [policyJudges, enrollmentJudges, memberJudges, readJudges, troubleJudges, pauseJudges];
+    const subjects = [policyJudges, enrollmentJudges, memberJudges, readJudges, troubleJudges];
     const judges = [...subjects.flatMap((of) => of(scene)), searchJudge(scene)];
     this.scene = scene;
     this.#judges = judges;

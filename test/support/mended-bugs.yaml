@@ -67,7 +67,7 @@ freezes:
   frozen-machine-is-compared-with-the-candidate:
     bug: A renamed frozen machine is compared with the newest version.
     in: src/core/rooms/pauses/pauses.ts
-    replace: fingerprintIn(tree, hostname, world)
+    replace: frozen?.fingerprintFor(hostname)
     with: world.policy?.fingerprintFor(hostname)
 
 membership:

@@ -1,5 +1,5 @@
 /** The theme `freezes` of random scenarios: freezes and holds, with and without an end, beside the publishes of rollouts. */
-import { inTurn, someBolt, someMachines } from "../config-events.ts";
+import { drawRecipe, inTurn, someBolt, someMachines } from "../config-events.ts";
 import {
   at,
   momentAfter,
@@ -35,6 +35,24 @@ const frozen: EventGenerator = (context) => {
     ...(random.percent(40) && { for: someSpan(context) }),
   } as const;
   return paired(context, begin, { do: "unfreeze", on: someBolt(context), ...(random.percent(50) && { pattern }) });
+};
+
+/** A machine enrolls under a freeze after a later version, and perhaps after a rollback or a restart of its bolt. */
+const enrolledFrozen: EventGenerator = (context) => {
+  const { random, nowMs, faultsEndMs } = context;
+  const on = someBolt(context);
+  const hostname = `frozen${nowMs}.${on}.example.com`;
+  const between = random.pick<EventInput[]>([
+    [],
+    [{ do: "rollback", on, version: "1" }],
+    nowMs + 7_000 < faultsEndMs ? [{ fault: "crash", bolt: on, until: momentText(nowMs + 7_000) }] : [],
+  ]);
+  return [
+    at(nowMs, { do: "freeze", on: someBolt(context), pattern: random.pick(["*", "frozen*"]), for: "50s" }),
+    at(nowMs + 2_000, { do: "publish-crates", on: someBolt(context), ...drawRecipe(context) }),
+    ...between.map((event) => at(nowMs + 6_000, event)),
+    at(nowMs + 9_000, { do: "enrol", on, hostname }),
+  ];
 };
 
 const held: EventGenerator = (context) => {
@@ -86,6 +104,6 @@ export const freezesTheme: Theme = (context) => {
   const quiet = context.random.percent(70) ? overlapping({ ...context, nowMs: context.nowMs - 21_000 }) : null;
   return {
     groups: [quiet, early].filter((group) => group !== null),
-    events: [frozen, frozen, overlapping, held, heldThere, maintained],
+    events: [frozen, frozen, enrolledFrozen, enrolledFrozen, overlapping, held, heldThere, maintained],
   };
 };

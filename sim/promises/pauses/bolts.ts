@@ -13,6 +13,8 @@ import type { Audit, Judge, Scene } from "../judge.ts";
 import { isMatch } from "../policy/catalog-twin.ts";
 import { serverOf, spareUs } from "../policy/patience.ts";
 import { Orders } from "./orders.ts";
+import type { Publications } from "../policy/publications.ts";
+import { FrozenNewcomers } from "./newcomers.ts";
 
 interface Shown {
   readonly by: SimProcess;
@@ -26,22 +28,18 @@ interface Shown {
 export class PausedBolts implements Judge {
   readonly #scene: Scene;
   readonly #orders: Orders;
-  /** The numbers and digests of the versions that were live, or the base, when a freeze was ordered. */
-  readonly #frozenAt: { readonly version: number | null; readonly tree: string | null }[] = [];
+  readonly #newcomers: FrozenNewcomers;
   /** The machines whose last check-in showed a hold of their own, with the bolt and its clock at the first such check-in. */
   readonly #shown = new Map<SimEnvoy, Shown>();
 
-  constructor(scene: Scene) {
+  constructor(scene: Scene, publications: Publications) {
     this.#scene = scene;
     this.#orders = new Orders(scene);
+    this.#newcomers = new FrozenNewcomers(scene, publications);
   }
 
   onRequest(sent: SentRequest): void {
     this.#orders.onRequest(sent);
-    const status = sent.request.type === "freeze" ? sent.to.status() : null;
-    if (status === null) return;
-    const { rollout, policy } = status;
-    this.#frozenAt.push({ version: rollout ? rollout.base : null, tree: rollout ? null : (policy?.tree ?? null) });
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -65,9 +63,11 @@ export class PausedBolts implements Judge {
     for (const { pause } of binding) {
       if (!told.some(({ kind }) => kind === pause.kind)) fail(`does not tell ${hostname} of its ${pause.kind}`);
       if (reply.type !== "policy" || (reply.catalog?.fingerprint ?? "") === fingerprint) continue;
-      if (pause.kind === "hold" || fingerprint !== "" || !this.#wasLiveAtFreeze(by, reply.version))
+      if (pause.kind === "hold" || fingerprint !== "")
         fail(`gives version ${reply.version} to ${hostname} in spite of its ${pause.kind}`);
     }
+    const freezes = binding.filter(({ pause }) => pause.kind === "freeze");
+    if (fingerprint === "" && freezes.length > 0) this.#newcomers.judge(envoy, by, request, reply, freezes);
     for (const { id, kind } of told) {
       const why = this.#whyWrong(by, id, envoy, hostname);
       if (why !== null) fail(`tells ${hostname} of a ${kind} ${why}`);
@@ -92,14 +92,6 @@ export class PausedBolts implements Judge {
         untilMs: by.wallMs() + leftMs,
         onlyInEpoch: isStored ? null : by.epoch(),
       });
-  }
-
-  #wasLiveAtFreeze(server: SimProcess, version: number): boolean {
-    const status = server.status();
-    // A status does not say which content a base has.
-    return this.#frozenAt.some(
-      (at) => at.version !== null || status?.rollout?.base === version || at.tree === status?.policy?.tree,
-    );
   }
 
   #whyWrong(server: SimProcess, id: string, envoy: SimEnvoy, hostname: string): string | null {

@@ -70,14 +70,19 @@ export class Answers implements Judge {
       if (live?.tree !== served.tree && live?.isMissing !== true) fail("does not call the served version live");
       if (live?.tree === served.tree && live.isMissing === true) fail("calls the served version missing");
       if (!publications.areAllKnown() || !hasAllFiles) continue;
-      const rivals = versions.filter(({ isRival, isHeld }) => isRival === true && isHeld);
-      const kept = new Set([...versions.slice(-keptVersions), ...rivals].map(({ tree }) => tree));
+      const older = versions.filter(
+        ({ tree, isRival, isHeld }) => isHeld && (isRival === true || publications.mayBeFrozen(tree)),
+      );
+      const kept = new Set([...versions.slice(-keptVersions), ...older].map(({ tree }) => tree));
       const odd = versions.find(({ tree, isHeld }) => isHeld !== kept.has(tree));
       if (odd !== undefined) fail(`${odd.isHeld ? "still holds" : "has lost"} version ${odd.version}`);
       const contents = [...kept].map((tree) => publications.contentOf(tree));
       const named = filesIn(contents);
       // A founder keeps its former versions until the spanner has another one, to know what they had withdrawn.
-      const former = publications.all.filter((one) => one.answer?.row === null && served.tree === versions[0]?.tree);
+      const former = publications.all.filter(
+        ({ answer }) =>
+          answer?.row === null && (served.tree === versions[0]?.tree || publications.mayBeFrozen(answer.tree)),
+      );
       const spared = filesIn(former.map(({ tree }) => publications.contentOf(tree)));
       const stored = [...server.disk.files.held.keys()].filter((digest) => named.has(digest) || !spared.has(digest));
       if (!contents.includes(null) && (stored.length !== named.size || !stored.every((digest) => named.has(digest))))

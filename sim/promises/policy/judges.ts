@@ -1,5 +1,6 @@
-/** The judges of P3, of P2 for publishes, rollbacks and pushes, and of rollouts. */
+/** The judges of P3, of P2 for publishes, rollbacks and pushes, and of rollouts, freezes and holds. */
 import type { Judge, Scene } from "../judge.ts";
+import { pauseJudges } from "../pauses/judges.ts";
 import { rolloutJudges } from "../rollouts/judges.ts";
 import { agentStartsJudge } from "./agent-starts.ts";
 import { Ahead } from "./ahead.ts";
@@ -24,5 +25,5 @@ export function policyJudges(scene: Scene): Judge[] {
     agentStartsJudge(scene),
     ...kinds.map((Kind) => new Kind(scene, publications, ahead)),
   ];
-  return [...own, ...rolloutJudges(scene, publications)];
+  return [...own, ...rolloutJudges(scene, publications), ...pauseJudges(scene, publications)];
 }

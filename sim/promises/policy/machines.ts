@@ -107,7 +107,9 @@ export class Machines implements Judge {
     const { catalog, version } = reply;
     const served = this.#publications.givenBy(by, reply);
     if (served === null) {
-      if (version !== rollout?.base)
+      const mayBeFrozen =
+        reply.pauses !== undefined && this.#publications.contentsNumbered(version).includes(undefined);
+      if (version !== rollout?.base && !mayBeFrozen)
         this.#scene.fail("P3", by, `gives version ${version}, neither base nor candidate`, "authority");
       return void watched.offers.delete(catalog?.fingerprint ?? "");
     }

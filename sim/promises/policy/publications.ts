@@ -48,6 +48,8 @@ export class Publications implements Judge {
   /** The versions that answers and statuses have named. */
   readonly #seen = new Map<string, ServedPolicy>();
   readonly #removals: { readonly sent: SentRequest; readonly mayUndo: (one: Publication) => boolean }[] = [];
+  /** For each order to freeze, what its bolt served at the order and at the answer: a digest, or the number of a base. */
+  readonly #frozen = new Map<SentRequest, (string | number | null)[]>();
 
   /** What a server served when it got a request about policies; absent when it could not take the request at once. */
   readonly servedBefore = new WeakMap<SentRequest, ServedPolicy | null>();
@@ -59,6 +61,7 @@ export class Publications implements Judge {
   onRequest(sent: SentRequest): void {
     const { request, to } = sent;
     this.#noteRemoval(sent);
+    this.#noteFreeze(sent);
     if (!request.type.startsWith("config-") && request.type !== "authors" && !isPublishing(request)) return;
     const status = to.status();
     if (status !== null && !to.isSlow()) this.servedBefore.set(sent, status.policy);
@@ -76,6 +79,7 @@ export class Publications implements Judge {
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    this.#noteFreeze(sent);
     const one = this.all.findLast((other) => other.sent === sent);
     if (one === undefined || outcomeOf(sent) === "uncertain") return;
     if (answer.type !== "published" || !answer.isNew) return void this.all.splice(this.all.indexOf(one), 1);
@@ -85,6 +89,28 @@ export class Publications implements Judge {
     one.tree = answer.tree;
     one.answer = answer;
     this.#number(answer);
+  }
+
+  #noteFreeze(sent: SentRequest): void {
+    const status = sent.request.type === "freeze" ? sent.to.status() : null;
+    if (status === null) return;
+    const { policy, rollout } = status;
+    if (policy !== null) this.#number(policy);
+    this.#frozen.set(sent, [...(this.#frozen.get(sent) ?? []), rollout ? rollout.base : (policy?.tree ?? null)]);
+  }
+
+  /** The digests that an order to freeze may have named; null for none, and undefined for an unknown one. */
+  frozenBy(sent: SentRequest): (string | null | undefined)[] {
+    return (this.#frozen.get(sent) ?? [undefined]).flatMap((one): (string | null | undefined)[] => {
+      if (typeof one !== "number") return [one];
+      return this.contentsNumbered(one).includes(undefined) ? [undefined] : [...this.treesNumbered(one)];
+    });
+  }
+
+  mayBeFrozen(tree: string): boolean {
+    return [...this.#frozen.keys()].some((sent) =>
+      this.frozenBy(sent).some((one) => one === undefined || one === tree),
+    );
   }
 
   /** Null when the operator cannot know it. */
@@ -116,15 +142,18 @@ export class Publications implements Judge {
   }
 
   /**
-   * The version of a bolt's answer to a machine: the one that it serves, or during a rollout perhaps the base. Null if
-   * it serves none, or no answer or status has named that base.
+   * The version of a bolt's answer to a machine: the one that it serves, or perhaps the base of a rollout or a frozen
+   * one. Null if it serves none, or no answer or status has named that other one.
    */
   givenBy(server: SimProcess, reply: Served): ServedPolicy | null {
     const { policy: served = null, rollout } = server.status() ?? {};
     const isMeant = ({ row, version }: ServedPolicy): boolean =>
       (reply.type === "same" || reply.version === version) && (row === null || reply.mark?.includes(row) !== false);
-    if (served === null || rollout === undefined || isMeant(served)) return served;
-    const bases = [...this.#seen.values()].filter((one) => one.version === rollout.base && isMeant(one));
+    const isFrozen = reply.pauses?.pauses.some(({ kind }) => kind === "freeze") === true;
+    if (served === null || (rollout === undefined && !isFrozen) || isMeant(served)) return served;
+    const bases = [...this.#seen.values()].filter(
+      (one) => (one.version === rollout?.base || (isFrozen && this.mayBeFrozen(one.tree))) && isMeant(one),
+    );
     // Without a mark, an answer does not tell two versions of one number apart.
     const isUnclear = reply.type === "policy" && reply.mark === undefined && bases.length > 1;
     return isUnclear ? null : (bases.at(-1) ?? null);

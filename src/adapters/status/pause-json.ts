@@ -1,6 +1,6 @@
 /** The JSON of freezes and holds. */
 import { z } from "zod";
-import { holdStates } from "../../core/protocol/pauses.ts";
+import { frozenLacks, holdStates } from "../../core/protocol/pauses.ts";
 import { pauseKinds } from "../../core/roster/pause-rows.ts";
 import type { Json } from "./json.ts";
 
@@ -17,6 +17,10 @@ export const pauseSchema = z
       .enum(holdStates)
       .exactOptional()
       .describe("Of a hold. `held`: the machine has said that it makes no run. `agent-too-old`: it runs on."),
+    lack: z
+      .enum(frozenLacks)
+      .exactOptional()
+      .describe("In a list of freezes: why this bolt cannot give new machines the frozen version."),
   })
   .meta({
     id: "Pause",

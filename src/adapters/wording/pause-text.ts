@@ -1,10 +1,10 @@
 /** Freezes and holds in the words of the terminals, the checks and the pages. */
 import { wallText } from "../../core/kernel/time.ts";
-import type { HoldState, Unheard } from "../../core/protocol/pauses.ts";
+import type { FrozenLack, HoldState, Unheard } from "../../core/protocol/pauses.ts";
 import type { Pause } from "../../core/roster/pause-rows.ts";
 import { countText } from "./amount-text.ts";
 
-type Listed = Pause & { readonly machines: string; readonly state?: HoldState };
+type Listed = Pause & { readonly machines: string; readonly state?: HoldState; readonly lack?: FrozenLack };
 
 /** `by anna until 2026-03-01T14:00:00Z; reason: new disks` */
 export function termsText({ kind, by, reason, untilMs }: Pause): string {
@@ -31,7 +31,18 @@ export function pauseWords(pauses: readonly Listed[] = []): string[] {
 /** `web1.example.com, by anna until ...; reason: new disks` */
 export function pauseText(pause: Listed): string {
   const remark = pause.state === "agent-too-old" ? " (its agent is too old, and runs on)" : "";
-  return `${machinesText(pause)}${remark}, ${termsText(pause)}`;
+  const lack = pause.lack === undefined ? "" : ` (${lackText(pause.lack)})`;
+  return `${machinesText(pause)}${remark}${lack}, ${termsText(pause)}`;
+}
+
+const lackCauses: Readonly<Record<FrozenLack, string>> = {
+  withdrawn: "a rollback has withdrawn the frozen version",
+  missing: "this bolt lacks the frozen version or a file of it",
+  authors: "the list of authors has changed",
+};
+
+export function lackText(lack: FrozenLack): string {
+  return `new machines get no policy until the freeze ends, because ${lackCauses[lack]}`;
 }
 
 export function machinesText({ machines }: Pick<Listed, "machines">): string {

@@ -158,6 +158,8 @@ export class Rooms {
     this.pauses = new Pauses(states.pauses, this.envoys.machines, this.query);
     world.pausedAt = (machine, details): Paused | null => this.pauses.pausedAt(machine, details, world);
     world.pauses = (): PausesView => this.pauses.inForce(world);
+    world.frozenVersion = (tree): ReturnType<PolicyPublishing["frozenVersion"]> =>
+      this.policy.frozenVersion(tree, world);
     world.fleetHead = (): FleetHead => headOf(this.envoys.rows.upToDate(world));
     world.fleetOf = (bolt): FleetTree | null => {
       if (bolt !== world.self) return this.query.lastFleetOf(bolt);

@@ -107,6 +107,7 @@ export class SharedWorld implements World {
   pauses: World["pauses"] = () => {
     throw new Bug("freezes and holds were read before the rooms were there");
   };
+  frozenVersion: World["frozenVersion"] = () => "missing";
   versionFor: World["versionFor"] = () => ({ policy: this.policy });
   lacksFile: () => boolean = () => false;
   baseLack: World["baseLack"] = () => null;

@@ -20,11 +20,11 @@ export interface Paused {
   readonly told: ToldPauses;
   /** Whether the machine keeps what it has. */
   readonly keeps: boolean;
-  /** The digest of a version that it may get all the same, since it has no policy. */
-  readonly but: string | null;
+  /** The frozen version, if it may get that all the same, since it has no policy. */
+  readonly but: LivePolicy | null;
 }
 
 /** The version if the machine may be given it, and else null. */
 export function unlessPaused(policy: LivePolicy | null, paused: Paused | null): LivePolicy | null {
-  return paused?.keeps !== true || policy?.digest === paused.but ? policy : null;
+  return paused?.keeps !== true || policy === paused.but ? policy : null;
 }

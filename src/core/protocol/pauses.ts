@@ -3,6 +3,7 @@ import type { FleetKey } from "../fleet-model/fleet-row.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { Freeze, Hold, Pause } from "../roster/pause-rows.ts";
+import type { LivePolicy } from "../policy/live.ts";
 
 /**
  * What a machine has said of a hold. `held`: it makes no run. `unconfirmed`: it has not said so yet, because it is out of
@@ -11,12 +12,21 @@ import type { Freeze, Hold, Pause } from "../roster/pause-rows.ts";
 export const holdStates = ["held", "unconfirmed", "agent-too-old"] as const;
 export type HoldState = (typeof holdStates)[number];
 
+/**
+ * Why a bolt cannot give new machines the version of a freeze. `missing`: it lacks the version or a file of it, or does
+ * not know it as accepted and finished. `authors`: the list of authors has changed since.
+ */
+export const frozenLacks = ["withdrawn", "missing", "authors"] as const;
+export type FrozenLack = (typeof frozenLacks)[number];
+
 export interface PauseReport extends Pause {
   /** The pattern of a freeze, or the hostname of a held machine. */
   readonly machines: string;
   /** Only a hold has these. */
   readonly envoy?: EnvoyId;
   readonly state?: HoldState;
+  /** Only in a list of freezes. */
+  readonly lack?: FrozenLack;
 }
 
 /** The freezes and holds in a status or in the answer to a publish: the first ten of each, and how many there are. */
@@ -29,6 +39,10 @@ export interface PausesBrief {
 /** The freezes and holds that are in force at a bolt, for its other rooms. */
 export interface PausesView {
   freezesOf(hostname: Hostname): readonly Freeze[];
+  /** The digests of the versions that freezes name, that of the oldest first. */
+  frozenTrees(): readonly string[];
+  /** The version at which a hostname is frozen; null if it is not, or this bolt cannot give that. */
+  frozenFor(hostname: Hostname): LivePolicy | null;
   /** Whether a hold stops its runs, or will as soon as its agent hears of it. */
   isHeld(envoy: EnvoyId): boolean;
   /** Whether the machine gets no new version. */

@@ -47,7 +47,7 @@ import type { CopyStatus } from "../protocol/copy.ts";
 import type { TinyLimit } from "../protocol/tiny-limits.ts";
 import type { ExpectedEnvoy } from "../protocol/enrollment-tokens.ts";
 import type { Paused } from "../fleet-model/pauses.ts";
-import type { PausesView } from "../protocol/pauses.ts";
+import type { FrozenLack, PausesView } from "../protocol/pauses.ts";
 import type { PauseRow } from "../roster/pause-rows.ts";
 import type { RestoreReport } from "../protocol/restore.ts";
 
@@ -180,6 +180,8 @@ export interface World {
   pausedAt(machine: FleetKey, details: CheckInDetails): Paused | null;
   /** The freezes and holds of this moment. */
   pauses(): PausesView;
+  /** The version that a freeze names by this digest, or why this bolt cannot give it. */
+  frozenVersion(tree: string): LivePolicy | FrozenLack;
   /** The version that a hostname is to have now: the served one, or the base while it waits for its wave. */
   versionFor(hostname: Hostname): VersionFor;
   /** Whether a file that the served policy names is not on this disk. */

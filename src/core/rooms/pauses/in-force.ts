@@ -8,20 +8,31 @@ import type { World } from "../context.ts";
 import { shownHolds } from "./shown.ts";
 import { standingOf, type Standing } from "./standing.ts";
 import type { PausesRoom } from "./state.ts";
+import type { LivePolicy } from "../../policy/live.ts";
 
 const namedMax = 10;
 
 export class InForce implements PausesView {
+  readonly #world: World;
   readonly #standing: Standing;
   readonly #shown: ReadonlyMap<EnvoyId, readonly ShownHold[]>;
 
   constructor(room: PausesRoom, world: World) {
+    this.#world = world;
     this.#standing = standingOf(room.state, world);
     this.#shown = shownHolds(room, world);
   }
 
   freezesOf(hostname: Hostname): readonly Freeze[] {
     return this.#standing.freezesOf(hostname);
+  }
+
+  frozenTrees(): readonly string[] {
+    return [...new Set(this.#standing.freezes.flatMap(({ tree }) => tree ?? []))];
+  }
+
+  frozenFor(hostname: Hostname): LivePolicy | null {
+    return versionUnder(this.freezesOf(hostname), this.#world);
   }
 
   isHeld(envoy: EnvoyId): boolean {
@@ -37,7 +48,10 @@ export class InForce implements PausesView {
   }
 
   freezes(): readonly PauseReport[] {
-    return this.#standing.freezes.map((freeze) => reportOf(freeze));
+    return this.#standing.freezes.map((freeze) => {
+      const found = freeze.tree === null ? null : this.#world.frozenVersion(freeze.tree);
+      return { ...reportOf(freeze), ...(typeof found === "string" && { lack: found }) };
+    });
   }
 
   holds(): readonly PauseReport[] {
@@ -72,6 +86,13 @@ export class InForce implements PausesView {
     );
     return { first, freezes: freezes.length, holds: holds.length };
   }
+}
+
+/** The version that the machines under these freezes have, if this bolt can give it. The oldest freeze names it. */
+export function versionUnder(freezes: readonly Freeze[], world: World): LivePolicy | null {
+  const tree = freezes[0]?.tree ?? null;
+  const found = tree === null ? null : world.frozenVersion(tree);
+  return typeof found === "string" ? null : found;
 }
 
 export function reportOf(pause: Freeze | Hold, state: HoldState = "unconfirmed"): PauseReport {

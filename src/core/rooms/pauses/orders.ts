@@ -59,15 +59,18 @@ function changeBy(room: PausesRoom, order: PauseOrder, unique: string, world: Wo
       ? [inForce.freezes().length, pauseLimits.freezes]
       : [inForce.holds().filter((one) => one.kind === "hold").length, pauseLimits.holds];
   if (count >= most) return refused(refusals.tooMany(kind, most));
-  const begun = order.type === "freeze" ? freeze(pause, order, world) : hold(room.fleets, pause, order, world);
+  const begun = order.type === "freeze" ? freeze(room, pause, order, world) : hold(room.fleets, pause, order, world);
   if (!begun.ok) return begun;
   return done({ body: { kind: "pause", begins: begun.value, ends: [] }, pauses: [reportOf(begun.value)], left: [] });
 }
 
-function freeze(pause: Pause, { pattern }: Of<"freeze">, { policy, rollout }: World): Outcome<Freeze> {
+function freeze({ state }: PausesRoom, pause: Pause, { pattern }: Of<"freeze">, world: World): Outcome<Freeze> {
   const parsed = parsePattern(pattern);
   if (!parsed.ok) return parsed;
-  const tree = (rollout === null ? policy?.digest : rollout.staged.base?.tree) ?? null;
+  const { policy, rollout } = world;
+  // A freeze is prolonged by a second one, and its machines still have the version of the first.
+  const covering = standingOf(state, world).freezes.find((one) => one.pattern === pattern || one.pattern === "*");
+  const tree = covering?.tree ?? (rollout === null ? policy?.digest : rollout.staged.base?.tree) ?? null;
   return done({ ...pause, kind: "freeze", pattern, tree });
 }
 

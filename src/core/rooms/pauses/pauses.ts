@@ -13,13 +13,12 @@ import type { Paused } from "../../fleet-model/pauses.ts";
 import type { CheckInDetails, OwnMachines } from "../../fleet-model/rollout.ts";
 import { clonePlain } from "../../kernel/collections.ts";
 import { after, earliest, ofMs, type Deadline } from "../../kernel/time.ts";
-import type { Hostname } from "../../pattern/hostname.ts";
 import type { PauseOrder, PausePeerRequest } from "../../protocol/pauses.ts";
 import { byClock, longest, type PauseRow } from "../../roster/pause-rows.ts";
 import type { CallId, World } from "../context.ts";
 import type { Handlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
-import { InForce } from "./in-force.ts";
+import { InForce, versionUnder } from "./in-force.ts";
 import { carryOver } from "./local.ts";
 import { answerOrder, onWritten, takeOrder } from "./orders.ts";
 import * as refusals from "./refusals.ts";
@@ -127,10 +126,8 @@ export class Pauses implements Room<PausesContinuations, PausesState> {
     const isHeld = ordered.length > 0 || (holds?.length ?? 0) > released.length;
     // With authors, a machine cannot use its catalog without a release for its hostname, as after a rename.
     const lacksRelease = parsePin(software?.authors ?? "")?.number === 0;
-    // The oldest freeze names the version that the others under it have.
-    const tree = freezes[0]?.tree ?? null;
-    const hasPolicy = fingerprint !== "" && !(lacksRelease && fingerprintIn(tree, hostname, world) === fingerprint);
-    const but = isHeld || hasPolicy ? null : tree;
+    const frozen = isHeld || (fingerprint !== "" && !lacksRelease) ? null : versionUnder(freezes, world);
+    const but = fingerprint === "" || frozen?.fingerprintFor(hostname) === fingerprint ? frozen : null;
     return { told: { pauses, released }, keeps: isHeld || freezes.length > 0, but };
   }
 
@@ -184,9 +181,4 @@ export class Pauses implements Room<PausesContinuations, PausesState> {
       return false;
     });
   }
-}
-
-/** What the version with this tree gives a hostname, if it is the live one or the base of its rollout. */
-function fingerprintIn(tree: string | null, hostname: Hostname, { policy, rollout }: World): string | undefined {
-  return [policy, rollout?.base].find((one) => one?.digest === tree)?.fingerprintFor(hostname);
 }

@@ -114,8 +114,7 @@ function isSignedBefore({ authors }: PolicyRoom, first: PolicyVersion, second: P
   return one !== undefined && other !== undefined && relationOf(one, other) === "older";
 }
 
-/** The digest of the base, which is kept with its files however old it is; none without a rollout. */
-export function baseTrees({ rollout }: World): readonly string[] {
-  const base = rollout?.staged.base ?? null;
-  return base === null ? [] : [base.tree];
+/** The digests of the base and of frozen versions, which are kept with their files however old they are. */
+export function treesInUse({ frozen }: PolicyRoom, { rollout }: World): readonly string[] {
+  return [rollout?.staged.base, ...frozen.versions].flatMap((one) => one?.tree ?? []);
 }

@@ -36,7 +36,7 @@ export function fetchMissing(room: PolicyRoom, accepted: readonly PolicyVersion[
   else if (room.unavailable.size === 0) return;
   if (room.fetch !== null || ctx.world.storeFailed !== null) return;
   const publishing = new Set([...room.publishing.values()].map(({ tree }) => tree));
-  const lacking = wantedTrees(accepted, ctx.world).filter(
+  const lacking = wantedTrees(room, accepted, ctx.world).filter(
     (one) => !room.held.has(one) && !room.storing.has(one) && !publishing.has(one) && !room.unavailable.has(one),
   );
   const [tree] = lacking;

@@ -7,7 +7,7 @@ import { mayBeEnvelope } from "../../policy/envelope.ts";
 import { fileLimits, filesOf } from "../../policy/file-source.ts";
 import type { FileSource } from "../../policy/resource.ts";
 import type { SavedState } from "../../protocol/durable.ts";
-import { baseTrees } from "./base.ts";
+import { treesInUse } from "./base.ts";
 import { savedIndex } from "./file-index.ts";
 import { keptPolicies, treesToHold, type PolicyVersion } from "./history.ts";
 import { PolicyCache } from "./policy-cache.ts";
@@ -69,7 +69,7 @@ export function keepFiles(room: PolicyRoom, accepted: readonly PolicyVersion[], 
   // After a failed write it is not known which versions are on disk.
   if ((files.named.size === 0 && files.held.size === 0) || ctx.world.storeFailed !== null) return;
   const publishing = [...files.importing.values(), ...room.publishing.values()].map(({ tree }) => tree);
-  const served = [ctx.world.policy?.digest ?? "", ...baseTrees(ctx.world)];
+  const served = [ctx.world.policy?.digest ?? "", ...treesInUse(room, ctx.world)];
   const newest = accepted.at(-1)?.tree;
   const trees = [...new Set([...treesToHold(accepted), ...room.held.keys()])].filter((tree) => room.held.has(tree));
   // The wanted files depend only on these policies, so nothing is computed while they stay the same.

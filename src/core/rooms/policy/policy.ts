@@ -86,6 +86,8 @@ import { exportVersion, notePull, onExportLoaded } from "./export.ts";
 import { onStandbyDue, onStandbyReply, standbyDeadline } from "./standby-files.ts";
 import { noteForgotten, noteForgottenSince, savedBase, saveRestoredBase } from "./stacks-base.ts";
 import { recentVersions, serveLive, versionsBeforeFounding, withdrawnNumbers } from "./rollbacks.ts";
+import { followFreezes, frozenVersion, onFrozenLoaded, savedFrozen } from "./frozen.ts";
+import type { FrozenLack } from "../../protocol/pauses.ts";
 
 type Outcomes = OutcomeHandlers<PolicyContinuations>;
 
@@ -108,6 +110,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       unavailable: new Set(state.unavailable),
       missing: new Set(state.missing),
       files: clonePlain(state.files),
+      frozen: clonePlain(state.frozen),
       authors: clonePlain(state.authors),
     };
   }
@@ -134,6 +137,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       storing: new Set(),
       loading: null,
       isLoadingBase: false,
+      frozen: savedFrozen(settings),
       retryAt: null,
       failures: 0,
       unavailable: new Set(),
@@ -216,6 +220,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         },
         serve: (next, page) => read(next.version.tree, page, next),
         base: (next, page) => read(next.tree, page, next),
+        frozen: (next, page) => read(next.tree, page, next),
         page: ({ call }, page) => {
           const { bytes, length } = policyPage(page);
           ctx.respond(call, { type: "policy-page", bytes, length });
@@ -301,7 +306,10 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     if (next.type === "serve") this.#onServedLoaded(bytes, next.version, ctx);
     else if (next.type === "base") onBaseLoaded(this.#room, bytes, next.tree, ctx);
     else if (next.type === "dry-run-version") onVersionLoaded(this.#room, bytes, next, ctx);
-    else storeFetched(this.#room, next.tree, required(bytes, "a fetched policy has no bytes"), ctx);
+    else if (next.type === "frozen") {
+      onFrozenLoaded(this.#room, bytes, next.tree);
+      this.#update(ctx);
+    } else storeFetched(this.#room, next.tree, required(bytes, "a fetched policy has no bytes"), ctx);
   }
 
   /** Called with rows from other bolts, before their write is requested. */
@@ -414,6 +422,10 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     return baseLackOf(this.#room, world.rollout?.staged.base ?? null, world);
   }
 
+  frozenVersion(tree: string, world: World): LivePolicy | FrozenLack {
+    return frozenVersion(this.#room, tree, world);
+  }
+
   firstPublishedAlone(): number | null {
     return this.#room.firstPublishedAlone;
   }
@@ -446,6 +458,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     const isServable = (tree: string): boolean =>
       room.held.has(tree) && !room.unservable.has(tree) && mayServe(room.authors, tree);
     const best = newestServable(accepted, isServable);
+    followFreezes(room, ctx);
     // This ends the history from before a founding, so it comes before the deleting.
     saveServedPolicy(room, ctx);
     this.#deleteUnused(accepted, best, ctx);
@@ -494,7 +507,12 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   #deleteUnused(accepted: readonly PolicyVersion[], best: PolicyVersion | undefined, ctx: PolicyContext): void {
     const room = this.#room;
     if (accepted.length === 0 || ctx.world.storeFailed !== null) return;
-    const kept = new Set([...wantedTrees(accepted, ctx.world), best?.tree, ctx.world.policy?.digest, room.loading]);
+    const kept = new Set([
+      ...wantedTrees(room, accepted, ctx.world),
+      best?.tree,
+      ctx.world.policy?.digest,
+      room.loading,
+    ]);
     for (const { tree } of room.publishing.values()) kept.add(tree);
     for (const { tree } of versionsBeforeFounding(room, ctx.world)) kept.add(tree);
     const dropped = [...room.held.keys()].filter((tree) => !kept.has(tree));

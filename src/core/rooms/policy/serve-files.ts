@@ -5,6 +5,7 @@ import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
 import type { CallId } from "../context.ts";
 import * as refusals from "./refusals.ts";
 import type { FileRead, FilesState, PolicyContext } from "./state.ts";
+import type { LivePolicy } from "../../policy/live.ts";
 
 /** The most parts that are read for agents at once: far fewer than the requests that a bolt keeps open (FI-7). */
 export const readsMax = 256;
@@ -19,7 +20,8 @@ export function giveToAgent(
 ): void {
   if (hostname === null) return ctx.respond(call, { type: "refused", refusal: refusals.sourceForEnvoys });
   const { policy, rollout } = ctx.world;
-  if (![policy, rollout?.base].some((one) => one?.givesFile(hostname, request.digest) === true)) {
+  const gives = (one?: LivePolicy | null): boolean => one?.givesFile(hostname, request.digest) === true;
+  if (!gives(policy) && !gives(rollout?.base) && !gives(ctx.world.pauses().frozenFor(hostname))) {
     return ctx.respond(call, { type: "refused", refusal: refusals.sourceNotNamed });
   }
   if (files.reads >= readsMax) {

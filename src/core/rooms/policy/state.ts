@@ -296,6 +296,19 @@ export interface StacksBase {
   readonly remote?: StacksBase | undefined;
 }
 
+/** A version that a freeze names (frozen.ts). */
+export interface FrozenVersion extends Pick<Version, "row" | "version" | "tree"> {
+  /** Null until they are read. */
+  bytes: Uint8Array | null;
+}
+
+export interface FrozenState {
+  versions: readonly FrozenVersion[];
+  /** The digests of those that are not kept, because a rollback has withdrawn them. */
+  withdrawn: readonly string[];
+  isLoading: boolean;
+}
+
 /** The room as plain state. */
 export interface PolicyState {
   /** Digests of the policies on disk, with their lengths. */
@@ -326,6 +339,7 @@ export interface PolicyState {
   readonly loading: string | null;
   /** Whether the base of a rollout is being loaded. */
   readonly isLoadingBase: boolean;
+  readonly frozen: FrozenState;
   /** The time of the next fetch after no bolt had a policy, and the number of failures. */
   readonly retryAt: Micros | null;
   readonly failures: number;
@@ -345,6 +359,7 @@ export interface PolicyContinuations {
     | { readonly type: "export"; readonly call: CallId; readonly version: PolicyVersion }
     | { readonly type: "serve"; readonly version: PolicyVersion }
     | { readonly type: "base"; readonly tree: string }
+    | { readonly type: "frozen"; readonly tree: string }
     | { readonly type: "page"; readonly call: CallId }
     | { readonly type: "withdrawn"; readonly call: CallId }
     | {
@@ -388,7 +403,7 @@ export type PolicyContinuation = PolicyContinuations[keyof PolicyContinuations];
 
 /** What a policy is read for. */
 export type ReadContinuation =
-  | Extract<PolicyContinuations["load"], { type: "serve" | "base" | "dry-run-version" }>
+  | Extract<PolicyContinuations["load"], { type: "serve" | "base" | "frozen" | "dry-run-version" }>
   | { readonly type: "fetched"; readonly tree: string };
 
 export type PolicyContext = RoomContext<PolicyContinuations>;
@@ -434,6 +449,7 @@ export interface PolicyRoom {
   readonly storing: Set<string>;
   loading: string | null;
   isLoadingBase: boolean;
+  readonly frozen: FrozenState;
   retryAt: Micros | null;
   failures: number;
   readonly unavailable: Set<string>;

@@ -11,7 +11,7 @@ import { parseLists, signersOf, type AuthorList } from "../../../core/authors/li
 import { pinText } from "../../../core/authors/release.ts";
 import type { SignedText } from "../../../core/policy/signing.ts";
 import type { Session } from "../session.ts";
-import { askAuthors, warnOfPinInRollout } from "./live.ts";
+import { askAuthors, warnOfNewPin } from "./live.ts";
 import { countMachines, groupText, type MachineCounts } from "./machines.ts";
 import { armored } from "./ssh-keygen.ts";
 
@@ -70,7 +70,7 @@ export async function showAuthors(session: Session, { out }: { readonly out?: st
   };
   const json = (authors: readonly AuthorRow[]): AuthorsOutput => ({ ...facts, authors });
   session.show({ rows, columns, nameOf: ({ name }) => name, json, heading: headingOf(json(rows), missing) });
-  if (pin !== null) await warnOfPinInRollout(session);
+  if (pin !== null) await warnOfNewPin(session);
   const release = signing?.release ?? null;
   if (out !== undefined && list !== undefined && release !== null) writeRelease(session, out, release, list);
 }

@@ -121,15 +121,21 @@ export async function authorsOption(session: Session): Promise<string> {
   const asked = await askAuthors(session).catch(refusalIn);
   const standing = "standing" in asked ? asked.standing : remembered(session);
   if (standing?.isOn !== true) return "";
-  await warnOfPinInRollout(session);
+  await warnOfNewPin(session);
   return ` --authors ${pinText(standing)}`;
 }
 
 /**
- * Warns that the pin of the live release is too new for the base of a rollout. Nothing that authors sign says which
- * release is the base, so a pin with its number would let a stolen bolt choose any old release for new machines.
+ * Warns that the pin of the live release is too new for a frozen version or the base of a rollout. Nothing that authors
+ * sign says which release that is, so a pin with its number would let a stolen bolt choose any old one for new machines.
  */
-export async function warnOfPinInRollout(session: Session): Promise<void> {
+export async function warnOfNewPin(session: Session): Promise<void> {
+  const listed = await session.ask("pauses", {}).catch(refusalIn);
+  if ("pauses" in listed && listed.pauses.some(({ kind }) => kind === "freeze"))
+    session.note(
+      "Warning: a freeze is in force. If a version was published since it began, a frozen machine with this pin " +
+        "has no policy until it ends. To avoid that, use a pin from before the freeze.",
+    );
   const asked = await session.ask("rollout-status", {}).catch(refusalIn);
   const rollout = "rollout" in asked ? asked.rollout : null;
   if (rollout === null || rollout.base === null || !isUnderWay(rollout)) return;

@@ -6,6 +6,7 @@ import type { Column } from "../../../adapters/terminal/listing.ts";
 import { endColumn } from "../../../adapters/terminal/moments.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import {
+  lackText,
   machinesText,
   matchesText,
   ownHoldText,
@@ -191,6 +192,7 @@ async function showList(session: Session, of: "freeze" | "hold"): Promise<void> 
   const rows = pauses.filter(({ kind }) => (kind === "freeze") === (of === "freeze"));
   const nameOf = ({ id, machines }: PauseJson): string => (of === "freeze" ? id : machines);
   session.show({ rows, columns: columns[of], nameOf, json: (shown) => shown, whenEmpty: `No ${of} is in force.` });
+  for (const { id, lack } of rows) if (lack !== undefined) session.note(`Under the freeze ${id}, ${lackText(lack)}.`);
   if (more > 0 && of === "hold") session.note(`${more} more are not listed; vigocli envoys list marks them.`);
 }
 

@@ -121,17 +121,20 @@ test("a signed abort asks for the base by its row, since concurrent versions sha
 test.each([
   ["halted", true],
   ["finished", false],
-] as const)("the pin comes with a warning only during a rollout: %s", async (state, isWarned) => {
+] as const)("the pin comes with a warning during a rollout, or else a freeze: %s", async (state, isWarned) => {
   const signing = encodeSigning(required(released(2).signing, "a release has no signing"));
   const voucher = { id: "ab".repeat(16), pattern: "*", count: 1, expiresMs: 1 };
+  const freeze = { id: "ab", kind: "freeze", machines: "*", by: "ann", reason: "sale", untilMs: null } as const;
   const { err } = await runAt("envoys token create *", (verb) => {
     if (verb === "authors") return json({ type: "authors", isOn: true, signing });
     if (verb === "rollout-status") return json({ type: "rollout", rollout: { ...haltedRollout, state } });
+    if (verb === "pauses") return json({ type: "pauses", pauses: isWarned ? [] : [freeze], more: 0 });
     if (verb === "token-create") return { answer: "voucher", voucher, doors: [], token: "text", dryRun: false };
     return json({ type: "refused", refusal: authorNeeded, row: null });
   });
   expect(err).toContain("--authors ");
   expect(err.includes("refuses version 11")).toBe(isWarned);
+  expect(err.includes("a pin from before the freeze")).toBe(!isWarned);
   // There is no earlier pin if the rollout itself turns authors on.
   expect(err.includes("enroll the machine after the rollout has finished")).toBe(isWarned);
 });

@@ -21,7 +21,7 @@ import { invariant } from "../../../kernel/assert.ts";
 import type { LivePolicy } from "../../../policy/live.ts";
 import { guardLimits } from "../../../policy/plan.ts";
 import type { World } from "../../context.ts";
-import { conditionIn, markOf } from "../../marks.ts";
+import { conditionIn, markOf, readMark } from "../../marks.ts";
 import type { CheckedInEnvoy } from "../records/presence.ts";
 import { lacksRelease } from "./signed-reply.ts";
 
@@ -53,7 +53,7 @@ const nothing: Delivery = { type: "nothing" };
 
 export function decideDelivery(visit: Visit, world: World): Delivery {
   const { seen, details, isAhead, offer } = visit;
-  const policy = versionDue(visit, world);
+  const policy = versionDue(visit, world) ?? frozenDue(visit, world);
   if (policy === null || isAhead) return nothing;
   const isReadable = policy.levelFor(seen.hostname) <= levelOfAgent(details.software);
   const wanted = policy === world.policy ? seen.fingerprint : policy.fingerprintFor(seen.hostname);
@@ -80,11 +80,21 @@ function versionDue({ offer, paused, isAhead }: Visit, { policy: live }: World):
   return offer.policy;
 }
 
+/** For a frozen machine without a policy, the version of its freeze once others have replaced that. */
+function frozenDue({ paused, details, isAhead }: Visit, world: World): LivePolicy | null {
+  const frozen = paused?.but ?? null;
+  if (frozen === null || isAhead || frozen === world.policy || frozen === world.rollout?.base) return null;
+  // It may be without a catalog because a later version, which it got ahead of the freeze, has no line for it.
+  return (readMark(details.mark ?? "", world)?.version ?? 0) > frozen.version ? null : frozen;
+}
+
 const guardGoesOn: GuardTerms = { silenceMs: guardLimits.usualMs, base: "" };
 
 /** Undefined ends the guard of the machine, if it has one. */
 export function decideGuard(visit: Visit, world: World): GuardTerms | undefined {
   const { seen, details, isAhead, offer } = visit;
+  // A frozen version is finished, and a guard could only take a new machine back to nothing.
+  if (frozenDue(visit, world) !== null) return undefined;
   if (offer !== null) return offer.guard;
   // The machine may come with the candidate of a rollout that this bolt has yet to hear of.
   if (isAhead || world.policy === null) return conditionIn(details.mark ?? "") === undefined ? undefined : guardGoesOn;
