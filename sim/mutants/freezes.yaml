@@ -3,7 +3,7 @@ freezes:
   frozen-machine-gets-version:
     bug: Without a rollout, a frozen machine gets the live version.
     about: freezes
-    in: src/core/rooms/envoys/check-in/check-in.ts
+    in: src/core/rooms/envoys/check-in/delivery.ts
     replace: unlessPaused(live, paused)
     with: live
   frozen-machine-gets-candidate:
@@ -16,8 +16,8 @@ freezes:
     bug: A frozen or held machine is chosen as a canary.
     about: freezes
     in: src/core/rooms/policy/staging.ts
-    replace: "&& !isPaused && (!isFailing"
-    with: "&& (!isFailing"
+    replace: "|| isPaused || !isTaker"
+    with: "|| !isTaker"
   later-freeze-left-out:
     bug: A rollout passes the machines of a freeze that came after its publish.
     about: freezes
@@ -54,3 +54,15 @@ freezes:
     in: src/core/rooms/pauses/pauses.ts
     replace: "told: { pauses, released }"
     with: "told: { pauses, released: [] }"
+  frozen-newcomer-gets-nothing:
+    bug: A new machine under a freeze gets no policy once a later version is live.
+    about: freezes
+    in: src/core/rooms/envoys/check-in/delivery.ts
+    replace: "?? frozenDue(visit, world)"
+    with: ""
+  frozen-newcomer-gets-live-version:
+    bug: A new machine under a freeze gets the live version.
+    about: freezes
+    in: src/core/rooms/policy/frozen.ts
+    replace: world.policy?.digest === tree) return
+    with: world.policy !== null) return

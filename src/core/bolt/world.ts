@@ -107,10 +107,12 @@ export class SharedWorld implements World {
   pauses: World["pauses"] = () => {
     throw new Bug("freezes and holds were read before the rooms were there");
   };
+  frozenVersion: World["frozenVersion"] = () => "missing";
   versionFor: World["versionFor"] = () => ({ policy: this.policy });
   lacksFile: () => boolean = () => false;
   baseLack: World["baseLack"] = () => null;
   isRolloutStuck: () => boolean = () => false;
+  unfitCanaries: World["unfitCanaries"] = () => [];
   standaloneActs: World["standaloneActs"] = () => [];
   unheardEnvoys: () => number = () => 0;
   firstPublishedAlone: () => number | null = () => null;

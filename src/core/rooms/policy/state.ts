@@ -27,7 +27,7 @@ import type { Packed } from "../../kernel/packed.ts";
 import type { Outcome } from "../../kernel/refusal.ts";
 import type { Canaries } from "../../policy/canaries.ts";
 import type { ChangedText } from "../../policy/changed-texts.ts";
-import type { RolloutPreview } from "../../protocol/rollouts.ts";
+import type { AfterHalt, RolloutPreview } from "../../protocol/rollouts.ts";
 import type { PolicyCache } from "./policy-cache.ts";
 import type { FileSource } from "../../policy/resource.ts";
 import type { Standing, VersionStanding } from "../../authors/standing.ts";
@@ -73,6 +73,8 @@ export type FleetFields = Pick<Published, "leaving" | "unmatched" | "machines" |
 /** What the machines of all bolts say about a policy with a plan. */
 export interface Survey extends Pick<RolloutPreview, "waves" | "unchanged" | "irreversible"> {
   readonly canaries: Canaries;
+  readonly hasBudgets: boolean;
+  readonly afterHalt: AfterHalt | null;
   /** How many machines change, and how many of those are frozen or held. */
   readonly changed: number;
   readonly paused: number;
@@ -92,6 +94,8 @@ export interface PublishRequest extends PublishOptions {
   readonly bytes: Uint8Array;
   /** Set once other bolts were asked for their machines. */
   readonly census?: Census;
+  /** Set once other bolts were asked whether they take part in its rollout: those that do. */
+  readonly takers?: readonly BoltId[];
   /** Set once the policy was compared with the withdrawn versions. */
   readonly checked?: Pick<WithdrawnCheck, "at" | "found">;
   /** Set once the report of a large publish was made. `at` is its moment (report.ts). */
@@ -154,6 +158,8 @@ export interface PendingReaders {
   readonly bolts: string[];
   /** The bolts that can read the policy and accept this bolt; null if it has no plan, and they are not asked. */
   readonly takers: BoltId[] | null;
+  /** The bolts below `byResourceLevel`. */
+  readonly older: BoltId[];
   /** The names of the bolts that did not answer. */
   readonly unknown: string[];
   readonly agents: OldAgentsPage["agents"][number][];
@@ -293,6 +299,19 @@ export interface StacksBase {
   readonly remote?: StacksBase | undefined;
 }
 
+/** A version that a freeze names (frozen.ts). */
+export interface FrozenVersion extends Pick<Version, "row" | "version" | "tree"> {
+  /** Null until they are read. */
+  bytes: Uint8Array | null;
+}
+
+export interface FrozenState {
+  versions: readonly FrozenVersion[];
+  /** The digests of those that are not kept, because a rollback has withdrawn them. */
+  withdrawn: readonly string[];
+  isLoading: boolean;
+}
+
 /** The room as plain state. */
 export interface PolicyState {
   /** Digests of the policies on disk, with their lengths. */
@@ -323,6 +342,7 @@ export interface PolicyState {
   readonly loading: string | null;
   /** Whether the base of a rollout is being loaded. */
   readonly isLoadingBase: boolean;
+  readonly frozen: FrozenState;
   /** The time of the next fetch after no bolt had a policy, and the number of failures. */
   readonly retryAt: Micros | null;
   readonly failures: number;
@@ -342,6 +362,7 @@ export interface PolicyContinuations {
     | { readonly type: "export"; readonly call: CallId; readonly version: PolicyVersion }
     | { readonly type: "serve"; readonly version: PolicyVersion }
     | { readonly type: "base"; readonly tree: string }
+    | { readonly type: "frozen"; readonly tree: string }
     | { readonly type: "page"; readonly call: CallId }
     | { readonly type: "withdrawn"; readonly call: CallId }
     | {
@@ -385,7 +406,7 @@ export type PolicyContinuation = PolicyContinuations[keyof PolicyContinuations];
 
 /** What a policy is read for. */
 export type ReadContinuation =
-  | Extract<PolicyContinuations["load"], { type: "serve" | "base" | "dry-run-version" }>
+  | Extract<PolicyContinuations["load"], { type: "serve" | "base" | "frozen" | "dry-run-version" }>
   | { readonly type: "fetched"; readonly tree: string };
 
 export type PolicyContext = RoomContext<PolicyContinuations>;
@@ -431,6 +452,7 @@ export interface PolicyRoom {
   readonly storing: Set<string>;
   loading: string | null;
   isLoadingBase: boolean;
+  readonly frozen: FrozenState;
   retryAt: Micros | null;
   failures: number;
   readonly unavailable: Set<string>;
