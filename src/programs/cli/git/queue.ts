@@ -191,7 +191,8 @@ class QueuedJob implements Job {
       const refusal = refusalIn(caught);
       const after = liveNumber(history);
       const firstMs = this.#refused?.after === after ? this.#refused.firstMs : host.nowMs();
-      if (!(isServerAway(caught) || mayPass(refusal)) || host.nowMs() - firstMs > rebootMs(rollout)) throw caught;
+      const isPassing = isServerAway(caught) || mayPass(refusal, this.#hasWaves ? rollout : null);
+      if (!isPassing || host.nowMs() - firstMs > rebootMs(rollout)) throw caught;
       // If only the answer was lost, the next look finds the version.
       this.#refused = { after, firstMs, lastMs: host.nowMs(), why: refusal.message };
       return;
@@ -245,7 +246,12 @@ function liveNumber({ live }: CommitHistory): number {
   return live?.version ?? 0;
 }
 
-/** Another job was quicker, the server is busy, or the only machines that could be canaries are rebooting. */
-function mayPass({ code }: Refusal): boolean {
+/**
+ * Another job was quicker, the server is busy, or a machine is rebooting: the only possible canary, or one that has failed
+ * in the rollout which the job's own is to replace.
+ */
+function mayPass({ code }: Refusal, replaced: RolloutJson | null): boolean {
+  if (code === "ROLLOUT_UNDECIDED")
+    return replaced?.halts.every(({ why }) => why !== "order" && why !== "silent") === true;
   return code === "VERSION_OVERTAKEN" || code === "ROLLOUT_NO_CANARY" || errorOf(code).retry !== "no";
 }

@@ -13,6 +13,7 @@ import { BenchApi } from "../../../support/bench-api.ts";
 import { gitEnvironment, PolicyRepository } from "../../../support/policy-repository.ts";
 import { RolloutBench, type BenchMachine } from "../../../support/rollout-bench.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
+import { json, runAt, type Answers } from "../../../support/cli-world.ts";
 
 const crate = (name: string, text: string) => ({
   [`configcrates/${name}.vgo`]: `resources: [{file: /${name}, content: ${text}}]\n`,
@@ -188,12 +189,15 @@ test("PO-120 a commit that diverges, or cannot be compared, needs --force", asyn
   expect((await site.versions()).at(-1)).toMatchObject({ version: 5, commit: branch.head() });
 });
 
-test("a commit that changes no policy ends no halt", async () => {
+test("a commit that changes no policy ends no halt, and waits for the hurt machine to reboot", async () => {
   const site = await Site.running();
   site.main.commit(crate("db", "bad"));
   site.harms("fails");
   expect(await site.publish(site.main)).toMatch(/^7 .*it is down/su);
-  expect(await site.publish(site.main.commit({}))).toMatch(/^7 .*version 4 is halted/su);
+  site.canary().isOn = false;
+  site.fleet.pass(5);
+  const back = { 5: () => (site.canary().isOn = true) };
+  expect(await site.publish(site.main.commit({}), "--queue", back)).toMatch(/^7 .*tried again.*4 is halted/su);
   await site.cli("rollout halt");
   expect(await site.publish(site.main.commit({}))).toMatch(/^6 .*ROLLOUT_UNDECIDED/su);
   expect(site.upToDate()).toBe(1);
@@ -272,4 +276,21 @@ test("an author's job signs each commit, also to replace a canary, and a signed 
   await site.publish(site.main.commit(crate("db", "d2")), `--key ${key}`);
   const aborted = await site.cli(`rollout abort --yes --key ${key}`);
   expect(aborted.match(/withdraws:.*/gu)).toEqual([expect.stringContaining(site.main.head().slice(0, 10))]);
+});
+
+test("a server that knows no commits takes a plain publish without it, and no queued one", async () => {
+  const { stacks } = PolicyRepository.with(first);
+  const told = { version: 1, row: null, tree: "ab", isNew: true, unseen: null, dryRun: false, changes: [], more: 0 };
+  const refusal = { code: "REQUEST_INVALID", message: 'Unrecognized key: "commit"' } as const;
+  const old: Answers = (verb, input) => {
+    if (verb === "authors") return json({ type: "authors", isOn: false, signing: null });
+    if (verb === "config-history") return json({ type: "policy-history", versions: [], older: 0 });
+    if (verb === "rollout-status") return json({ type: "rollout", rollout: null });
+    return json(
+      "commit" in (input as object) ? { type: "refused", refusal, row: null } : { type: "published", ...told },
+    );
+  };
+  const line = `config publish --yes --stacks ${stacks}`;
+  expect((await runAt(line, old, gitHost)).code).toBe(0);
+  expect((await runAt(`${line} --queue`, old, gitHost)).err).toContain("BOLT_TOO_OLD");
 });
