@@ -107,7 +107,7 @@ export async function askWithGit(
   if (git?.afterVersion === undefined) return askWithNewer(git, ask);
   return ask(git).catch((caught: unknown) => {
     const { code, message } = refusalIn(caught);
-    if (code === "REQUEST_INVALID" && /commit|afterVersion/u.test(message)) throw new Refused(tooOldToQueue);
+    if (code === "REQUEST_INVALID" && message.includes("This key is not known here")) throw new Refused(tooOldToQueue);
     throw caught;
   });
 }

@@ -281,7 +281,7 @@ test("an author's job signs each commit, also to replace a canary, and a signed 
 test("a server that knows no commits takes a plain publish without it, and no queued one", async () => {
   const { stacks } = PolicyRepository.with(first);
   const told = { version: 1, row: null, tree: "ab", isNew: true, unseen: null, dryRun: false, changes: [], more: 0 };
-  const refusal = { code: "REQUEST_INVALID", message: 'Unrecognized key: "commit"' } as const;
+  const refusal = { code: "REQUEST_INVALID", message: "commit: This key is not known here; allowed: policy" } as const;
   const old: Answers = (verb, input) => {
     if (verb === "authors") return json({ type: "authors", isOn: false, signing: null });
     if (verb === "config-history") return json({ type: "policy-history", versions: [], older: 0 });
