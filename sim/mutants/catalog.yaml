@@ -978,8 +978,8 @@ rollouts:
     bug: A wave stays closed over a tolerated machine that is back and bakes, while another bolt tolerates a second.
     about: rollouts
     in: src/core/rooms/rollouts/round.ts
-    replace: return Math.min(passed, lowestWave(back));
-    with: return passed;
+    replace: Math.min(passed, lowestWave(back),
+    with: Math.min(passed,
   dead-bolts-troubles-forgotten:
     bug: The troubles over which a dead bolt has closed a wave no longer count against the tolerance.
     about: rollouts
@@ -1014,8 +1014,8 @@ rollouts:
     bug: A bolt stops answering for a machine that it hands over.
     about: rollouts
     in: src/core/rooms/rollouts/tally.ts
-    replace: if (isSettled || room.machines.isRemoved(envoy)
-    with: if (true || room.machines.isRemoved(envoy)
+    replace: if (isSettled ||
+    with: if (true ||
   latecomer-goes-at-once:
     bug: A latecomer to a wave that has passed at its bolt gets the version at once.
     about: rollouts
@@ -1024,7 +1024,7 @@ rollouts:
     with: return isOut ?
     and:
       - in: src/core/rooms/rollouts/offer.ts
-        replace: (room.state.ramp?.allowance ?? 0) > 0
+        replace: (scene.room.state.ramp?.allowance ?? 0) > 0
         with: (room.state.ramp?.allowance ?? 1) > 0
   left-out-bolt-goes-ahead:
     bug: A bolt that nobody waits for gives the version in the early waves.
@@ -1050,18 +1050,42 @@ rollouts:
     in: src/core/rooms/rollouts/offer.ts
     replace: watch?.before ?? conditionIn(details.mark ?? "")
     with: watch?.before
+  old-failure-exempts:
+    bug: A machine with one old failing resource is not judged at all.
+    about: rollouts
+    in: src/core/rooms/rollouts/watch.ts
+    replace: if (failed === null || failed.length === 0
+    with: if (failed === null || failed.length >= 0
+  old-failure-halts:
+    bug: A resource that failed on the base counts against the version.
+    about: rollouts
+    in: src/core/rooms/rollouts/watch.ts
+    replace: baseline?.failed.includes(id) === true
+    with: "false"
+  resume-excuses-refusal:
+    bug: A resume excuses a machine that has reverted, so the version finishes without being on it.
+    about: guard
+    in: src/core/rooms/rollouts/retries.ts
+    replace: if (isExcused(watch, scene) &&
+    with: if (false &&
+  successor-passes-the-hurt:
+    bug: The next version goes to further machines before those are well that have halted the last one.
+    about: rollouts
+    in: src/core/rooms/rollouts/hurt.ts
+    replace: return isUnheard || hurtInFleet(scene) > 0;
+    with: return false;
   silence-never-lapses:
     bug: A halt for silence stands although its machine is heard well.
     about: rollouts
     in: src/core/rooms/rollouts/acts.ts
-    replace: ?? lapseOf(scene)
+    replace: ?? lapseOf(scene, relieved)
     with: ""
   resume-excuses-nobody:
     bug: A resume does not excuse the machines of its halts.
     about: rollouts
     in: src/core/rooms/rollout-acts.ts
-    replace: resumed.flatMap((halt) => halt.machines)
-    with: resumed.flatMap((halt) => halt.machines.slice(0, 0))
+    replace: .flatMap((halt) => halt.machines)
+    with: .flatMap((halt) => halt.machines.slice(0, 0))
   finish-beats-halt:
     bug: A finish counts although a halt stands.
     about: rollouts
@@ -1158,13 +1182,8 @@ drawn:
   resume-excuses-last-halt-only:
     bug: "R2: Only the machines of the last resumed halt are excused, so those of earlier halts halt the rollout again."
     in: src/core/rooms/rollout-acts.ts
-    replace: "resumed.flatMap((halt) => halt.machines)"
-    with: "resumed.at(-1)?.machines ?? []"
-  failing-machine-halts-by-silence:
-    bug: "R3: A machine that was already failing halts the rollout if it goes offline after getting the version."
-    in: src/core/rooms/rollouts/judging.ts
-    replace: 'if (watch.before === "failing" || (watch.trouble'
-    with: 'if ((watch.before === "failing" && trouble !== "silent") || (watch.trouble'
+    replace: "[...resumed].flatMap((halt) => halt.machines)"
+    with: "[...resumed].at(-1)?.machines ?? []"
   replaced-candidate-returns-to-base:
     bug: "R4: When a staged publish replaces an unfinished one, machines with the earlier candidate return to the base until their wave."
     in: src/core/rooms/rollouts/offer.ts
@@ -1323,8 +1342,8 @@ manual:
   guard-blames-old-sickness:
     bug: "A machine whose health resource was failing already reverts every staged version. Against guard.md: it acts when a health resource starts to fail."
     in: src/core/agent/guard.ts
-    replace: "sickIn(run).find(({ id }) => !sickBefore.includes(id));"
-    with: "sickIn(run).at(0);"
+    replace: "!sickBefore.includes(id);"
+    with: "true;"
   audit-misses-freezes-by-pattern:
     bug: "audit log --envoy leaves out the freezes whose pattern matches the machine. Against reference/audit.md, Filters, and promises.md P9."
     in: src/core/rooms/journal/search.ts

@@ -4,7 +4,7 @@ guard:
     bug: A bolt gives the candidate of a rollout without putting the machine under its guard.
     about: guard
     in: src/core/rooms/rollouts/offer.ts
-    replace: "return { ...offer, guard: { silenceMs: plan.guardMs ?? guardLimits.usualMs, base } };"
+    replace: "return { ...offer, guard: { silenceMs, base } };"
     with: return offer;
   guard-does-not-wait:
     bug: A machine goes back as soon as no bolt answers, without waiting for the plan's time.
@@ -16,8 +16,8 @@ guard:
     bug: A machine keeps a version although its test of health fails.
     about: guard
     in: src/core/agent/guard.ts
-    replace: if (sick !== undefined) {
-    with: if (sick !== undefined && trials < 0) {
+    replace: if (sick !== undefined &&
+    with: if (sick !== undefined && trials < 0 &&
   abort-undoes-nothing:
     bug: After an abort, what the version added stays on the machine.
     about: guard

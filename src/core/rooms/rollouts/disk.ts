@@ -59,7 +59,7 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
   };
   // Settings cannot be deleted, so the pages end at the first one that is blank.
   for (let page = 0; (settings.get(pageSetting(page)) ?? "") !== ""; page++) {
-    const saved = JSON.parse(settings.get(pageSetting(page)) ?? "") as readonly SavedWatch[];
+    const saved = JSON.parse(settings.get(pageSetting(page)) ?? "") as readonly StoredWatch[];
     state.pages.push(saved.map(({ envoy }) => envoy));
     for (const one of saved) state.watches.set(one.envoy, watchOf(one, page, true));
   }
@@ -67,14 +67,25 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
 }
 
 /** Times are not stored, because no clock can be trusted across a restart: a bake that had not ended begins anew. */
-function watchOf(saved: SavedWatch, page: number, isSaved: boolean): Watch {
-  const {
-    isHealthy,
-    trouble = null,
-    past = isHealthy ? { hasReached: true, hasRunWell: true, hasBaked: true } : {},
-  } = saved;
-  return { ...savedPart(saved), ...unstored, trouble, past, page, isSaved, wave: null, missedSince: null };
+function watchOf(stored: StoredWatch, page: number, isSaved: boolean): Watch {
+  // 0.2.0 stores no past.
+  const past = stored.isHealthy ? { hasReached: true, hasRunWell: true, hasBaked: true } : {};
+  return { past, ...usual, ...unstored, ...stored, page, isSaved, wave: null, missedSince: null };
 }
+
+/** The fields that are stored only if they differ from these. */
+const usual = {
+  trouble: null,
+  baseline: null,
+  harmedBy: null,
+  hurtBy: null,
+  resumesUsed: 0,
+  isNewcomer: false,
+  isPassedOver: false,
+} as const;
+const usualNames = Object.keys(usual) as readonly (keyof typeof usual)[];
+
+type StoredWatch = Omit<SavedWatch, keyof typeof usual | "past"> & Partial<SavedWatch>;
 
 const unstored = {
   givenAt: null,
@@ -89,23 +100,11 @@ const unstored = {
   pushedAt: null,
 } as const;
 
-function savedPart(watch: SavedWatch): SavedWatch {
-  const { envoy, hostname, given, shown, before, baseline, isHealthy } = watch;
-  const { harmedBy, hurtBy, resumesUsed, isNewcomer, isPassedOver } = watch;
-  return {
-    envoy,
-    hostname,
-    given,
-    shown,
-    before,
-    baseline,
-    isHealthy,
-    harmedBy,
-    hurtBy,
-    resumesUsed,
-    isNewcomer,
-    isPassedOver,
-  };
+function storedPart(watch: Watch): StoredWatch {
+  const { envoy, hostname, given, shown, before, isHealthy, past } = watch;
+  const unusual = usualNames.filter((name) => watch[name] !== usual[name] && watch[name] !== "silent");
+  const more: Partial<SavedWatch> = Object.fromEntries(unusual.map((name) => [name, watch[name]]));
+  return { envoy, hostname, given, shown, before, isHealthy, past, ...more };
 }
 
 /** The machine is given another catalog, of which nothing is known yet. */
@@ -121,7 +120,7 @@ export function remember(state: RolloutsState, watch: Watch, news: Past): void {
   touch(state, watch);
 }
 
-export function addWatch(state: RolloutsState, saved: SavedWatch): Watch {
+export function addWatch(state: RolloutsState, saved: StoredWatch): Watch {
   if ((state.pages.at(-1)?.length ?? pageMax) >= pageMax) state.pages.push([]);
   state.pages.at(-1)?.push(saved.envoy);
   const watch = watchOf(saved, state.pages.length - 1, false);
@@ -140,10 +139,12 @@ export function dropWatch(state: RolloutsState, watch: Watch): void {
   touch(state, watch);
 }
 
-export function dropAllWatches(state: RolloutsState): void {
+/** Drops all watches but these, which lose their times. */
+export function dropAllWatches(state: RolloutsState, kept: readonly Watch[] = []): void {
   for (const page of state.pages.keys()) state.dirtyPages.add(page);
   state.pages.length = 0;
   state.watches.clear();
+  for (const watch of kept) addWatch(state, { ...storedPart(watch), trouble: watch.trouble });
 }
 
 /** Begins the next write, if there is something to write and none is under way. */
@@ -183,13 +184,7 @@ function release(checkIns: readonly WaitingCheckIn[], ctx: RolloutsContext): voi
 }
 
 function pageText({ watches }: RolloutsState, envoys: readonly EnvoyId[] | undefined): string {
-  const saved = envoys
-    ?.flatMap((envoy) => watches.get(envoy) ?? [])
-    .map((watch) => ({
-      ...savedPart(watch),
-      past: watch.past,
-      ...(watch.trouble !== null && watch.trouble !== "silent" && { trouble: watch.trouble }),
-    }));
+  const saved = envoys?.flatMap((envoy) => watches.get(envoy) ?? []).map(storedPart);
   return saved === undefined ? "" : JSON.stringify(saved);
 }
 

@@ -36,7 +36,7 @@ export function hasLasted(since: Micros | null, { world }: Scene): boolean {
 
 function isEarly(watch: Watch, { rollout }: Scene): boolean {
   invariant(watch.wave !== null, "a machine is judged that lacks the candidate");
-  const wave = watch.isNewcomer === true ? rollout.lastWave : watch.wave;
+  const wave = watch.isNewcomer ? rollout.lastWave : watch.wave;
   return wave === 0 || (rollout.version.stage.sizes[wave] ?? 0) < budgets.smallWave || wasHurtEarlier(watch, rollout);
 }
 

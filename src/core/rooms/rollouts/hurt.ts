@@ -18,7 +18,7 @@ export function noteHurt(scene: Scene, troubled: readonly Watch[], doubted: read
     ...troubled.filter(({ wave }) => over.includes(wave ?? -1)),
     ...doubted.filter(({ wave }) => wave === 0),
   ];
-  for (const watch of hurt.filter(({ hurtBy }) => hurtBy === undefined)) {
+  for (const watch of hurt.filter(({ hurtBy }) => hurtBy === null)) {
     watch.hurtBy = scene.rollout.key;
     touch(scene.room.state, watch);
   }

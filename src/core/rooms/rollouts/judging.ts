@@ -63,7 +63,7 @@ export function onCheckIn(scene: Scene, machine: Machine, details: CheckInDetail
     watch.given === given && watch.shown === shown && watch.before === before && watch.hostname === hostname;
   if (!isSame) touch(room.state, watch);
   const isNew = known?.given !== given || known.before !== before;
-  if (before !== "failing") watch.baseline = undefined;
+  if (before !== "failing") watch.baseline = null;
   else if (isNew && details.isTakenBack === undefined && hasRunBase(scene, machine, details))
     watch.baseline = baselineFrom(room.machines.failedResources(envoy), machine.health);
   if (watch.given !== given) beginAnew(watch, given);
@@ -123,8 +123,8 @@ export function isHeld({ world }: Scene, envoy: EnvoyId, { holds }: CheckInDetai
 export function carryOver(scene: Scene, watch: Watch): void {
   const { room, world } = scene;
   if (room.machines.isRemoved(watch.envoy)) return dropWatch(room.state, watch);
-  if (watch.trouble !== null || watch.resumesUsed !== undefined || watch.isNewcomer) touch(room.state, watch);
-  Object.assign(watch, { resumesUsed: undefined, isNewcomer: undefined });
+  if (watch.trouble !== null || watch.resumesUsed > 0 || watch.isNewcomer) touch(room.state, watch);
+  Object.assign(watch, { resumesUsed: 0, isNewcomer: false });
   if (watch.trouble === null || watch.trouble === "restarting") return;
   // The silence of a machine that has another catalog halts nothing, and counts if it is next heard under a hold.
   if (watch.trouble === "silent" && watch.wave === null) return;
@@ -153,7 +153,7 @@ function onHeardWell(scene: Scene, watch: Watch, wave: number): void {
   if (world.now < watch.appliedAt + rollout.bakeUs(wave, world)) return;
   watch.bakedAt ??= world.now;
   if (world.now < healthyFrom(scene, watch, wave)) return;
-  Object.assign(watch, { isHealthy: true, harmedBy: undefined, hurtBy: undefined, isPassedOver: undefined });
+  Object.assign(watch, { isHealthy: true, harmedBy: null, hurtBy: null, isPassedOver: false });
   remember(room.state, watch, { hasBaked: true });
   touch(room.state, watch);
 }
@@ -215,7 +215,7 @@ function onRunOfCandidate(scene: Scene, watch: Watch, run: Run, before: Health):
   // A machine that the run has cut off reports it too, but only after its guard has waited and reverted.
   if (watch.givenAt !== null && toMs(world.now) - toMs(watch.givenAt) < rollout.guardMs)
     remember(room.state, watch, { hasReached: true });
-  const isOld = watch.baseline !== undefined && areOldFailures([...failedIn(run).keys()], watch);
+  const isOld = watch.baseline !== null && areOldFailures([...failedIn(run).keys()], watch);
   if (isFailing(statusOfRun(run)) && !isOld) return onFailing(scene, watch, failureIn(run, watch.baseline?.failed));
   onRunningWell(scene, watch);
   const started = run.outcomes.find(({ id, result }) => result === "changed" && id.startsWith("service "));

@@ -5,7 +5,7 @@
  */
 import { after, ofMs } from "../../kernel/time.ts";
 import type { Fact, World } from "../context.ts";
-import { addWatch, beginAnew, dropAllWatches, dropWatch, touch } from "./disk.ts";
+import { beginAnew, dropAllWatches, dropWatch, touch } from "./disk.ts";
 import type { RolloutsRoom, RolloutsState } from "./state.ts";
 
 /** Thousands of machines may return at once after an abort, so their pages are written together. */
@@ -17,9 +17,8 @@ export function keepLeftovers({ state, machines }: RolloutsRoom, { policy }: Wor
     ({ envoy, hostname, given, isHealthy }) =>
       !isHealthy && machines.get(envoy) !== undefined && given !== policy?.fingerprintFor(hostname),
   );
-  dropAllWatches(state);
+  dropAllWatches(state, state.progress === null ? [] : kept);
   if (kept.length === 0 || state.progress === null) return;
-  for (const watch of kept) addWatch(state, watch);
   state.progress.hasLeftovers = true;
   state.isProgressDirty = true;
 }

@@ -106,7 +106,7 @@ function stepOf(scene: Scene, machine: Machine, details: CheckInDetails, before:
   const wanted = rollout.wanted(machine.hostname);
   const watch = room.state.watches.get(machine.envoy);
   const isUnwell = failsAnew(machine, watch, scene) || watch?.harmedBy === details.fingerprint;
-  const isJudged = !isExempt({ before, baseline: watch?.baseline });
+  const isJudged = !isExempt({ before, baseline: watch?.baseline ?? null });
   const isHarmed = isUnwell && isJudged && (details.isTakenBack ?? !hasRunBase(scene, machine, details));
   const asking: Asking = {
     scene,

@@ -24,7 +24,7 @@ export function applySilenceBudget(scene: Scene, tally: Tally): boolean {
   }
   const lasting = tally.doubted.silent.filter(({ silentSince }) => hasLasted(silentSince, scene));
   // A tolerance comes on top of the budget, so only the excess counts, first at the bolts with the lowest keys. Without
-  // one, the halt names all.
+  // one, all count, so that the halt names them.
   const lower = heededBolts(scene).filter((bolt) => bolt < (world.self ?? ""));
   const most = rollout.plan.tolerate.amount > 0 ? excess - inDoubtAt(scene, lower, "silent") : Infinity;
   const counted = lasting.slice(0, Math.max(0, most));

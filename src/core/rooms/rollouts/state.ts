@@ -46,28 +46,26 @@ export interface SavedWatch {
   shown: string;
   before: Condition;
   /** Set if `before` is `failing`, and this bolt has seen in what. */
-  baseline?: Baseline | undefined;
-  /** Missing in what 0.2.0 has stored. */
-  past?: Past;
+  baseline: Baseline | null;
+  past: Past;
   /** The first candidate that has hurt it since it was last healthy (hurt.ts). */
-  hurtBy?: RowId | undefined;
+  hurtBy: RowId | null;
   /** So many resumes of this candidate have had it try again. */
-  resumesUsed?: number | undefined;
+  resumesUsed: number;
   /** It has enrolled during this rollout. */
-  isNewcomer?: true | undefined;
+  isNewcomer: boolean;
   /** It was heard healthy after the bake. */
   isHealthy: boolean;
-  /** Any trouble but silence, which shows anew. A held machine makes no run that would show a failure again. */
-  trouble?: Trouble | null;
+  /** Silence is not stored, since it shows anew. A held machine makes no run that would show a failure again. */
+  trouble: Trouble | null;
   /** The fingerprint of a catalog that has harmed it without a failed run. It outlasts the giving of another one. */
-  harmedBy?: string | undefined;
+  harmedBy: string | null;
   /** This bolt has closed its wave over its trouble, and has not heard it healthy since. */
-  isPassedOver?: true | undefined;
+  isPassedOver: boolean;
 }
 
 export interface Watch extends SavedWatch {
   readonly page: number;
-  past: Past;
   /** Whether `given` is on disk. */
   isSaved: boolean;
   /** Null while it has no catalog by which the candidate changes it. */
@@ -85,7 +83,6 @@ export interface Watch extends SavedWatch {
   awaitedSince: Micros | null;
   /** The later runs that had to start a service. */
   restarts: number;
-  trouble: Trouble | null;
   detail: string;
   pushedAt: Micros | null;
   /** For a machine that has left this bolt: since when others are asked for it, and none has it. */
@@ -100,7 +97,7 @@ export interface Waiter {
   /** When its turn was first put off. */
   deferredAt: Micros | null;
   /** It has enrolled during this rollout, as far as this process knows. */
-  isNewcomer?: true;
+  isNewcomer?: boolean;
 }
 
 /** How far the newest rollout has come here. It is on disk, under these names. */

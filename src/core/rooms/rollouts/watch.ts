@@ -16,15 +16,15 @@ export function waveOfWatch(rollout: Rollout, { hostname, given, shown }: Watch)
   return rollout.changes(hostname) && (given === wanted || shown === wanted) ? rollout.waveOf(hostname) : null;
 }
 
-/** The baseline of a machine whose run of the base has failed in these resources; undefined if they cannot serve as one. */
-export function baselineFrom(failed: readonly string[] | null, { changedInRow }: Health): Baseline | undefined {
-  if (failed === null || failed.length === 0 || failed.includes(wholeRun)) return undefined;
-  return failed.join().length > baselineMax ? undefined : { failed, isDrifting: changedInRow >= driftingAfter };
+/** The baseline of a machine whose run of the base has failed in these resources; null if they cannot serve as one. */
+export function baselineFrom(failed: readonly string[] | null, { changedInRow }: Health): Baseline | null {
+  if (failed === null || failed.length === 0 || failed.includes(wholeRun)) return null;
+  return failed.join().length > baselineMax ? null : { failed, isDrifting: changedInRow >= driftingAfter };
 }
 
 /** Whether a machine was failing before, and this bolt does not know in what. Only a refusal of it counts (WV-108). */
 export function isExempt({ before, baseline }: Pick<Watch, "before" | "baseline">): boolean {
-  return before === "failing" && baseline === undefined;
+  return before === "failing" && baseline === null;
 }
 
 /** Whether all these resources failed on the base too. */
@@ -39,13 +39,13 @@ export function failsAnew(
   { room }: Pick<Scene, "room">,
 ): boolean {
   if (!isFailing(health.status)) return false;
-  if (watch?.baseline === undefined) return true;
+  if (watch === undefined || watch.baseline === null) return true;
   const failed = room.machines.failedResources(envoy);
   return failed === null || !areOldFailures(failed, watch);
 }
 
 /** A resume excuses a machine (WV-110), unless it was used up for a retry. */
-export function isExcused({ envoy, resumesUsed = 0 }: Watch, { orders }: Scene): boolean {
+export function isExcused({ envoy, resumesUsed }: Watch, { orders }: Scene): boolean {
   return (orders.excused.get(envoy) ?? 0) > resumesUsed;
 }
 
@@ -64,10 +64,10 @@ export function isAwaited(watch: Watch, scene: Scene): boolean {
   // WV-124: finished means delivered.
   if (watch.past.isRefusing === true) return watch.trouble === null && !isExcused(watch, scene);
   const hasPassedOnce = scene.rollout.hasBudgets && watch.past.hasBaked === true;
-  return isBaking(watch, scene) && !hasPassedOnce && watch.isNewcomer !== true;
+  return isBaking(watch, scene) && !hasPassedOnce && !watch.isNewcomer;
 }
 
 /** Whether an earlier candidate has hurt a machine, which has not been healthy since. */
 export function wasHurtEarlier({ hurtBy }: Watch, rollout: Rollout): boolean {
-  return rollout.isSuccessor && hurtBy !== undefined && hurtBy !== rollout.key;
+  return rollout.isSuccessor && hurtBy !== null && hurtBy !== rollout.key;
 }

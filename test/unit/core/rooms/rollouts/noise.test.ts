@@ -101,13 +101,8 @@ test("WV-121 a second silent machine pauses, then halts, and the halt ends once 
   fleet.pass(4);
   expect(stateOf(fleet)).toBe("paused: silent");
   fleet.pass(8);
-  expect(
-    fleet
-      .status("east")
-      .halts.flatMap(({ hostnames }) => hostnames)
-      .toSorted(),
-  ).toEqual([hostOf("m1"), hostOf("m6")]);
-  fleet.machine("m6").isOn = true;
+  expect(fleet.status("east").halts).toMatchObject([{ why: "silent", hostnames: [hostOf("m6")] }]);
+  fleet.machine("m1").isOn = true;
   fleet.pass(4);
   expect(stateOf(fleet)).toBe("running");
 });
