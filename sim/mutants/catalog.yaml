@@ -1025,7 +1025,7 @@ rollouts:
     and:
       - in: src/core/rooms/rollouts/offer.ts
         replace: (scene.room.state.ramp?.allowance ?? 0) > 0
-        with: (room.state.ramp?.allowance ?? 1) > 0
+        with: (scene.room.state.ramp?.allowance ?? 1) > 0
   left-out-bolt-goes-ahead:
     bug: A bolt that nobody waits for gives the version in the early waves.
     about: rollouts

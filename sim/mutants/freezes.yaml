@@ -28,7 +28,7 @@ freezes:
     bug: A rollout goes on judging a machine that is held.
     about: freezes
     in: src/core/rooms/rollouts/tally.ts
-    replace: if (watch.trouble === null && pauses.isHeld(watch.envoy))
+    replace: if (isClean && pauses.isHeld(envoy))
     with: if (false)
   freeze-outlasts-its-time:
     bug: A bolt notices the end of a freeze only with the next row.
