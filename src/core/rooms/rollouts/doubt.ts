@@ -27,7 +27,9 @@ const detailMax = 600;
 export function doubtAbout(watch: Watch, scene: Scene): Doubt | null {
   if (!scene.rollout.hasBudgets || watch.trouble !== null || isExcused(watch, scene)) return null;
   if (watch.silentSince !== null) return "silent";
-  return watch.past.isInDoubt === true ? "failed" : null;
+  // Nothing would tell that an exempt machine has recovered.
+  const { isInDoubt = false, isRefusing = false } = watch.past;
+  return isInDoubt && (isRefusing || !isExempt(watch)) ? "failed" : null;
 }
 
 export function hasLasted(since: Micros | null, { world }: Scene): boolean {
