@@ -192,14 +192,18 @@ export class Told implements RolloutJudge {
     }
     const passed = status.waves.findLastIndex(({ state }) => state === "passed") + 1;
     if (brief !== undefined && passed > brief.wave) return fail(`calls wave ${passed} passed in wave ${brief.wave}`);
-    if (brief === undefined && this.#isPlain(server, rollout.startedUs)) this.#judgeMissing(rollout, status, fail);
-    if (brief === undefined || !this.#isUnmoved(server, rollout.startedUs)) return;
+    if (!this.#isUnmoved(server, rollout.startedUs)) return;
+    if (brief === undefined) return this.#judgeMissing(rollout, status, fail);
     if (this.#isPlain(server, isAtEnd ? this.#scene.world.loop.nowUs : rollout.startedUs))
       this.#judgeCounts(rollout, status, fail);
   }
 
   /** A finished rollout names no machine that it does not change, and each older one that has still not run it. */
-  #judgeMissing(rollout: Rollout, { missing, unlistedOn }: RolloutStatus, fail: (text: string) => void): void {
+  #judgeMissing(rollout: Rollout, status: RolloutStatus, fail: (text: string) => void): void {
+    const { missing, unlistedOn, checkinMs, waves } = status;
+    // A server of 0.2.0 gives neither an interval nor names. Without its base, a rollout takes all machines for changed.
+    if (checkinMs === undefined || waves.length === 0 || rollout.preview?.lacksBase === true) return;
+    if (shareKey(this.#scene.world.processes)) return;
     const named = new Set<string>(missing?.first.map(({ hostname }) => hostname));
     const isWhole = unlistedOn === undefined && named.size === (missing?.machines ?? 0);
     for (const course of this.#courses.all()) {

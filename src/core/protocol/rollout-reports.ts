@@ -98,7 +98,7 @@ export interface MissingRequest {
 export interface MissingReply {
   readonly type: "rollout-missing";
   /** Null if the called bolt has not followed that rollout. */
-  readonly missing: MissingMachines | null;
+  readonly list: MissingMachines | null;
 }
 
 export function encodeReport(report: Report): Uint8Array {

@@ -33,6 +33,8 @@ import type { RolloutJson } from "../../adapters/status/rollout-json.ts";
 
 /** Asks all bolts, so not often. */
 const statusEveryMs = 10_000;
+/** The time that a new version gets to reach the other bolts, before they are asked for it. */
+const spreadingMs = 2_000;
 
 type Serving = VerbAnswer<"config-status">;
 type Versions = VerbAnswer<"config-history">;
@@ -47,9 +49,11 @@ export function Policy(): JSX.Element {
   const known = history.value.value;
   const versions = known?.versions ?? null;
   const newest = versions?.findLast(({ isLive }) => isLive)?.version ?? null;
-  // The first line must not name an older version than the rollout below it.
+  // The first line follows a new version without waiting for the next poll.
   useEffect(() => {
-    if (current !== null && newest !== null && current.live?.version !== newest) serving.again();
+    const isOutdated = current !== null && newest !== null && current.live?.version !== newest;
+    const timer = isOutdated ? window.setTimeout(serving.again, spreadingMs) : undefined;
+    return () => clearTimeout(timer);
   }, [newest]);
   const chosen = printable(view.value.get("version")) ?? chosenIn(versions ?? []);
   const envoy = chosenMachine();

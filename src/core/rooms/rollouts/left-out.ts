@@ -79,7 +79,7 @@ export function boltsToAsk({ missingLists }: RolloutsState, { roster, links, now
 
 export function takeLists({ missingLists }: RolloutsState, replies: readonly MemberReply[], { now }: World): void {
   for (const { bolt, reply } of replies) {
-    const missing = reply?.type === "rollout-missing" ? reply.missing : null;
+    const missing = reply?.type === "rollout-missing" ? reply.list : null;
     missingLists.set(bolt, { at: now, missing: missing ?? missingLists.get(bolt)?.missing ?? null });
   }
 }

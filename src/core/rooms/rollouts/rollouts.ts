@@ -94,7 +94,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       },
       member: {
         "rollout-missing": ({ of }, call) =>
-          ctx.respond(call, { type: "rollout-missing", missing: missingHere(room, of, world) }),
+          ctx.respond(call, { type: "rollout-missing", list: missingHere(room, of, world) }),
         "rollout-reports": ({ reports, wanted }, call, from) => {
           if (takeReports(room, reports, from, world)) this.#reconsider(world);
           ctx.respond(call, {

@@ -56,5 +56,5 @@ const missing: Codec<MissingMachines, wire.MissingMachines> = codec(wire.Missing
 
 export const missingReply: Codec<Reply<"rollout-missing">, wire.RolloutMissingReply> = codec(
   wire.RolloutMissingReplySchema,
-  { missing: nullable(missing) },
+  { list: nullable(missing) },
 );

@@ -50,8 +50,8 @@ test("a report comes back from its bytes, and passes the wire only if the bolt t
 
 test("the machines that a rollout has left out pass the wire with each reason", () => {
   const first = missingReasons.map((why) => ({ hostname: hostOf("a"), why }));
-  for (const missing of [null, { machines: 0, first: [] }, { machines: 20, first }]) {
-    const frame = { type: "reply", reply: { type: "rollout-missing", missing } } as const;
+  for (const list of [null, { machines: 0, first: [] }, { machines: 20, first }]) {
+    const frame = { type: "reply", reply: { type: "rollout-missing", list } } as const;
     expect(decodeFrame(encodeFrame(frame), toySignatures)).toEqual(frame);
   }
 });
