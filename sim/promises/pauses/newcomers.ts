@@ -35,7 +35,7 @@ export class FrozenNewcomers {
       tree === null ? null : (this.#publications.contentOf(tree ?? null) ?? undefined),
     );
     if (contents.includes(undefined)) return;
-    const catalogs = contents.map((content) => fingerprintFor(content ?? null, hostname));
+    const catalogs = contents.map((content) => fingerprintFor(content ?? null, hostname) ?? "");
     if (reply.type === "policy") {
       this.#waiting.delete(envoy);
       const given = `gives the new machine ${hostname} version ${reply.version}`;
