@@ -1,6 +1,6 @@
 /** The JSON of a rollout: as a publish foresees it, in a bolt's status, and in full. Waves are numbered from 1. */
 import { z } from "zod";
-import { canaryStates } from "../../core/protocol/rollouts.ts";
+import { canaryStates, missingReasons } from "../../core/protocol/rollouts.ts";
 import { troubles } from "../../core/roster/rollout-rows.ts";
 import { strings, type Json } from "./json.ts";
 
@@ -107,7 +107,21 @@ const brief = {
   blockedOn: strings
     .exactOptional()
     .describe("Up to ten bolts that hold the rollout because they cannot write, or lack a file."),
-  overdue: strings.exactOptional().describe("The first machines whose run of it does not end, or is not reported."),
+  overdue: strings
+    .exactOptional()
+    .describe("The first machines whose run of it does not end or is not reported, or whose retry is late."),
+  pause: z
+    .object({
+      why: z
+        .enum(["failed", "silent", "hurt"])
+        .describe(
+          "Too many machines have failed lately or are silent, or those that an earlier version hurt go first.",
+        ),
+      machines: z.number().describe("The number of those machines at all bolts."),
+      hostnames: strings.describe("The first ten of the answering bolt."),
+    })
+    .exactOptional()
+    .describe("Set while a running rollout gives no further machine the version. It goes on or halts by itself."),
 };
 
 export const rolloutBriefSchema = z.object(brief).meta({ id: "RolloutBrief" });
@@ -119,10 +133,12 @@ const waveSchema = z
     given: z.number().describe("The machines that were given the version."),
     applied: z.number().describe("Those that have run it."),
     healthy: z.number().describe("Those that were heard healthy after the bake."),
-    failed: z.number(),
-    silent: z.number(),
+    failed: z.number().describe("Includes those whose failure is too recent to halt the rollout, or has just passed."),
+    silent: z.number().describe("Includes those within the budget for silence."),
     off: z.number().describe("Left out: offline before they were given it."),
-    failingBefore: z.number().describe("Left out: they failed before."),
+    failingBefore: z
+      .number()
+      .describe("Left out: they failed before, and their bolt does not know in which resources."),
     paused,
     state: z.enum(["not begun", "running", "halted", "passed"]),
     passedMs: z.number().nullable(),
@@ -149,6 +165,27 @@ export const rolloutSchema = z
     takenBack: strings
       .exactOptional()
       .describe("Those named in `halts` that have taken the version back by themselves."),
+    checkinMs: z.number().exactOptional().describe("The check-in interval of the answering bolt."),
+    expectedEndMs: z
+      .number()
+      .exactOptional()
+      .describe(
+        "When it will finish if nothing goes wrong. Left out while it is halted, held, or paused for failures or silence.",
+      ),
+    missing: z
+      .object({
+        machines: z.number(),
+        first: z
+          .array(z.object({ hostname: z.string(), why: z.enum(missingReasons) }))
+          .describe("The first ten for each reason."),
+      })
+      .exactOptional()
+      .describe("The machines that it changes, and that lacked it or were not known to be well on it at the finish."),
+    unlistedOn: strings
+      .exactOptional()
+      .describe(
+        "The bolts whose machines `missing` does not cover: they do not answer, are too old, or missed the rollout.",
+      ),
   })
   .meta({ id: "Rollout", description: "How far a version has got on its way through the waves." });
 export type RolloutJson = Json<typeof rolloutSchema>;
