@@ -427,7 +427,7 @@ export type Step = {
         /** The machines that it harms, as a pattern. */ readonly envoys?: string;
         /** The id of the resource that fails or is started, if that is another one. */ readonly shows_in?: string;
       }>;
-      /** The content of rollout.vgo: waves, and perhaps bake, tolerate and guard. */ readonly plan?: {
+      /** The content of rollout.vgo: waves, and perhaps bake, tolerate, budgets and guard. */ readonly plan?: {
         /** A machine goes with the first wave that takes it. Unless given: canaries, 10%, 50%, the rest. */ readonly waves?: ReadonlyArray<"rest" | {
           /** So many for each crate or value that changes. */ readonly canaries?: number;
           /** The machines whose hostnames match one of these patterns. */ readonly match?: string | ReadonlyArray<string>;
@@ -437,6 +437,7 @@ export type Step = {
         }>;
         /** How long each machine has to stay healthy; at least two check-ins. */ readonly bake?: string;
         /** How many machines of a wave may fail without a halt: a number, or a share such as 2%. */ readonly tolerate?: number | string;
+        /** Whether reboots and passing failures leave the rollout running; true unless tolerate is given. */ readonly budgets?: boolean;
         /** How long a machine may reach no bolt before it takes the version back; 10m unless given. */ readonly guard?: string;
       };
       /** As --staged: without a plan it takes canaries, 10%, 50% and the rest. */ readonly staged?: boolean;
@@ -480,7 +481,7 @@ export type Step = {
         /** The machines that it harms, as a pattern. */ readonly envoys?: string;
         /** The id of the resource that fails or is started, if that is another one. */ readonly shows_in?: string;
       }>;
-      /** The content of rollout.vgo: waves, and perhaps bake, tolerate and guard. */ readonly plan?: {
+      /** The content of rollout.vgo: waves, and perhaps bake, tolerate, budgets and guard. */ readonly plan?: {
         /** A machine goes with the first wave that takes it. Unless given: canaries, 10%, 50%, the rest. */ readonly waves?: ReadonlyArray<"rest" | {
           /** So many for each crate or value that changes. */ readonly canaries?: number;
           /** The machines whose hostnames match one of these patterns. */ readonly match?: string | ReadonlyArray<string>;
@@ -490,6 +491,7 @@ export type Step = {
         }>;
         /** How long each machine has to stay healthy; at least two check-ins. */ readonly bake?: string;
         /** How many machines of a wave may fail without a halt: a number, or a share such as 2%. */ readonly tolerate?: number | string;
+        /** Whether reboots and passing failures leave the rollout running; true unless tolerate is given. */ readonly budgets?: boolean;
         /** How long a machine may reach no bolt before it takes the version back; 10m unless given. */ readonly guard?: string;
       };
       /** As --staged: without a plan it takes canaries, 10%, 50% and the rest. */ readonly staged?: boolean;
@@ -1726,7 +1728,12 @@ export type Status = {
     /** Up to ten other bolts on which a freeze holds the rollout. That freeze need not be in frozenBy. */ readonly frozenOn?: ReadonlyArray<string>;
     /** Up to ten other bolts that hold the rollout because their policy.accept makes them ignore a skip or the end of a halt. */ readonly ignoredOn?: ReadonlyArray<string>;
     /** Up to ten bolts that hold the rollout because they cannot write, or lack a file. */ readonly blockedOn?: ReadonlyArray<string>;
-    /** The first machines whose run of it does not end, or is not reported. */ readonly overdue?: ReadonlyArray<string>;
+    /** The first machines whose run of it does not end or is not reported, or whose retry is late. */ readonly overdue?: ReadonlyArray<string>;
+    /** Set while a running rollout gives no further machine the version. It goes on or halts by itself. */ readonly pause?: {
+      /** Too many machines have failed lately or are silent, or those that an earlier version hurt go first. */ readonly why: "failed" | "silent" | "hurt";
+      /** The number of those machines at all bolts. */ readonly machines: number;
+      /** The first ten of the answering bolt. */ readonly hostnames: ReadonlyArray<string>;
+    };
   };
   /** The freezes and holds in force; left out without any. */ readonly pauses?: {
     /** The first ten freezes, and the first ten holds. */ readonly first: ReadonlyArray<{
@@ -1738,6 +1745,7 @@ export type Status = {
       readonly reason: string;
       /** Null for a freeze that lasts until it is ended. */ readonly untilMs: number | null;
       /** Of a hold. `held`: the machine has said that it makes no run. `agent-too-old`: it runs on. */ readonly state?: "held" | "unconfirmed" | "agent-too-old";
+      /** In a list of freezes: why this bolt cannot give new machines the frozen version. */ readonly lack?: "withdrawn" | "missing" | "authors";
     }>;
     readonly freezes: number;
     readonly holds: number;
