@@ -184,7 +184,12 @@ export class Halts implements RolloutJudge {
       if (rollout.opened <= rollout.lastWave || rollout.halts.size < 2) return "was failing before";
       this.#scene.excuse("earlier-failure-forgotten");
     }
-    if (!givings.has(fingerprint) && askedUs < rollout.startedUs - 15_000_000) return "was off before";
+    // A machine that falls silent on an unfinished version counts against the next, if that came before anybody knew.
+    const hadUnfinished = [...givings.values()].some(
+      ({ staged }) => (staged?.version ?? 0) > (rollout.preview?.base ?? 0),
+    );
+    if (!givings.has(fingerprint) && !hadUnfinished && askedUs < rollout.startedUs - 15_000_000)
+      return "was off before";
     const harms = envoy.machine.harmLog().map(({ kind }) => kind);
     if (why === "failed")
       return stints.some((one) => one.fingerprint === fingerprint && one.failedUs !== null) ? null : "has not failed";

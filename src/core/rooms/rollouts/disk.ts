@@ -92,6 +92,8 @@ type StoredWatch = Omit<SavedWatch, keyof typeof usual | "past"> & Partial<Saved
 
 const unstored = {
   givenAt: null,
+  heardAt: null,
+  unheardOn: null,
   failingSince: null,
   silentSince: null,
   isRetryPushed: false,

@@ -19,6 +19,8 @@ import { remember, touch } from "./disk.ts";
 import type { Scene } from "./rollout.ts";
 import type { Doubt, Watch } from "./state.ts";
 import { isExcused, isExempt, wasHurtEarlier } from "./watch.ts";
+import type { BoltId } from "../../kernel/id.ts";
+import { heededBolts, progressOf } from "./gate.ts";
 
 /** The characters of a failure that a halt quotes. */
 const detailMax = 600;
@@ -36,10 +38,30 @@ export function hasLasted(since: Micros | null, { world }: Scene): boolean {
   return since !== null && world.now - since > budgets.lastingCheckins * world.config.checkinUs;
 }
 
-function isEarly(watch: Watch, { rollout }: Scene): boolean {
+/** Checks tend to fail while a machine shuts down. So a failure lasts only if the machine has gone on checking in. */
+export function hasFailureLasted({ failingSince, heardAt }: Watch, scene: Scene): boolean {
+  const heardUs = (heardAt ?? 0) - (failingSince ?? Infinity);
+  return hasLasted(failingSince, scene) && heardUs > (budgets.lastingCheckins - 1) * scene.world.config.checkinUs;
+}
+
+function isEarly(watch: Watch, scene: Scene): boolean {
+  const { rollout } = scene;
   invariant(watch.wave !== null, "a machine is judged that lacks the candidate");
   const wave = watch.isNewcomer ? rollout.lastWave : watch.wave;
-  return wave === 0 || (rollout.version.stage.sizes[wave] ?? 0) < budgets.smallWave || wasHurtEarlier(watch, rollout);
+  return (
+    isFirstWave(scene, wave) ||
+    (rollout.version.stage.sizes[wave] ?? 0) < budgets.smallWave ||
+    wasHurtEarlier(watch, rollout)
+  );
+}
+
+/** Waves whose machines were all off have tried nothing. */
+function isFirstWave(scene: Scene, wave: number): boolean {
+  const hasNoEarlier = (bolt: BoltId): boolean =>
+    progressOf(scene, bolt)
+      ?.waves.slice(0, wave)
+      .every(({ given }) => given === 0) === true;
+  return wave === 0 || (scene.rollout.version.stage.canaries.length === 0 && heededBolts(scene).every(hasNoEarlier));
 }
 
 /** The machine's last run of the candidate has a new failure. Agents do not report it again, so each round calls this too. */
@@ -49,7 +71,7 @@ export function onFailing(scene: Scene, watch: Watch, detail = ""): void {
   beginSpell(scene, watch, detail);
   const { hasRunWell = false, spells = 0 } = watch.past;
   const isAtOnce = !scene.rollout.hasBudgets || (!hasRunWell && isEarly(watch, scene));
-  if (isAtOnce || spells >= budgets.spells || hasLasted(watch.failingSince, scene)) setTrouble(scene, watch, "failed");
+  if (isAtOnce || spells >= budgets.spells || hasFailureLasted(watch, scene)) setTrouble(scene, watch, "failed");
 }
 
 function beginSpell({ room, world }: Scene, watch: Watch, detail: string): void {
@@ -92,6 +114,7 @@ export function onSilent(scene: Scene, watch: Watch): void {
   setUnwell(scene, watch);
   if (isExempt(watch) && watch.past.isRefusing !== true) return;
   watch.silentSince ??= scene.world.now;
+  watch.failingSince = null;
   if (!hasSilenceBudget(watch, scene)) setTrouble(scene, watch, "silent");
 }
 

@@ -5,11 +5,14 @@
  */
 import type { Machine } from "../../fleet-model/rollout.ts";
 import { shortKey } from "../../roster/rollout-rows.ts";
-import { touch } from "./disk.ts";
+import { beginAnew, touch } from "./disk.ts";
 import { allBolts, awaitedBolts, heededBolts, progressOf, progressOfAll, wavesOverTolerance } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { Watch } from "./state.ts";
-import { failsAnew, isBaking, wasHurtEarlier } from "./watch.ts";
+import { isExempt, failsAnew, isBaking, wasHurtEarlier } from "./watch.ts";
+import type { RowId } from "../../kernel/id.ts";
+import { mark } from "../../kernel/mark.ts";
+import { hasSilenceBudget } from "./doubt.ts";
 
 /** Notes the machines that halt this candidate, and those of the first wave whose failure is in doubt. */
 export function noteHurt(scene: Scene, troubled: readonly Watch[], doubted: readonly Watch[]): void {
@@ -22,6 +25,29 @@ export function noteHurt(scene: Scene, troubled: readonly Watch[], doubted: read
     watch.hurtBy = scene.rollout.key;
     touch(scene.room.state, watch);
   }
+}
+
+/** Notes a machine of which the candidate `replaced` still expected news. Its silence was not known at the next publish. */
+export function noteUnheard({ room }: Scene, watch: Watch, replaced: RowId): void {
+  const isUnproved = watch.wave !== null && (watch.past.hasBaked !== true || watch.hurtBy !== null);
+  if (isUnproved && room.machines.get(watch.envoy)?.isOffline === false) watch.unheardOn = replaced;
+}
+
+/**
+ * If such a machine goes offline, it counts as silent on the successor, although it never got that. As merely off, it would
+ * let the change that has cut it off go on to other machines.
+ */
+export function inheritSilence(scene: Scene, watch: Watch): void {
+  const { room, rollout, world } = scene;
+  const { envoy, hostname, unheardOn } = watch;
+  if (unheardOn === null || room.machines.get(envoy)?.isOffline !== true || isExempt(watch)) return;
+  if (!rollout.isSuccessor || !rollout.changes(hostname) || world.pauses().isPaused(watch)) return;
+  mark("a machine fell silent on a version that was replaced");
+  beginAnew(watch, rollout.wanted(hostname));
+  watch.wave = rollout.waveOf(hostname);
+  room.state.waiters.delete(envoy);
+  if (!hasSilenceBudget(watch, scene)) watch.hurtBy ??= unheardOn;
+  touch(room.state, watch);
 }
 
 /** Whether a hurt machine gets the candidate ahead of all others. One of a later wave that has recovered has nothing to gain. */

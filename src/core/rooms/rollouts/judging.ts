@@ -76,6 +76,8 @@ export function onCheckIn(scene: Scene, machine: Machine, details: CheckInDetail
   watch.before = before;
   watch.wave = waveOfWatch(rollout, watch);
   watch.missedSince = null;
+  watch.heardAt = scene.world.now;
+  watch.unheardOn = null;
   // It may be heard only because somebody has undone the version under the hold.
   if (watch.trouble === "silent" && isHeld(scene, envoy, details)) blame(scene, watch, shown);
   else endSilence(watch);

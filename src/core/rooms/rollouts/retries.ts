@@ -7,7 +7,7 @@ import type { Machine } from "../../fleet-model/rollout.ts";
 import { refusalId } from "../../fleet-model/run.ts";
 import { mark } from "../../kernel/mark.ts";
 import { remember, touch } from "./disk.ts";
-import { hasLasted, onRefusing } from "./doubt.ts";
+import { hasFailureLasted, onRefusing } from "./doubt.ts";
 import { canGive } from "./offer.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsContext, Watch } from "./state.ts";
@@ -29,7 +29,7 @@ export function judgeRefusing(scene: Scene, watch: Watch, machine: Machine): voi
   const isFailingOn = watch.past.retry === "granted" && !watch.isRetryPushed && !isReady(scene, watch);
   watch.failingSince = isFailingOn ? (watch.failingSince ?? world.now) : null;
   remember(room.state, watch, { isFailing: isFailingOn });
-  if (hasLasted(watch.failingSince, scene)) remember(room.state, watch, { retry: "spent" });
+  if (hasFailureLasted(watch, scene)) remember(room.state, watch, { retry: "spent" });
   onRefusing(scene, watch);
 }
 

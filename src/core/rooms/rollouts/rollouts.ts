@@ -50,6 +50,7 @@ import { briefOf, endedStatus, isBlocked, statusOf, summed, versionFor } from ".
 import type { Paused } from "../../fleet-model/pauses.ts";
 import { waveOfWatch } from "./watch.ts";
 import { boltsToAsk, listMissing, missingHere, missingInFleet, takeLists } from "./left-out.ts";
+import { noteUnheard } from "./hurt.ts";
 
 /** What this room reads of the policy room. */
 export interface History {
@@ -250,10 +251,12 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     const { rollout } = scene;
     const followed = `${rollout.key} ${rollout.base?.digest ?? ""}`;
     if (followed === state.followed) return;
-    const isNew = state.progress?.of !== rollout.key;
+    const last = state.progress?.of;
+    const isNew = last !== rollout.key;
     inheritLeftovers(this.#room);
     if (isNew) state.progress = { of: rollout.key, passed: 0, witnessed: [], passedMs: [], isHalted: false };
     for (const watch of state.watches.values()) {
+      if (isNew && last !== undefined) noteUnheard(scene, watch, last);
       watch.wave = waveOfWatch(rollout, watch);
       if (isNew) carryOver(scene, watch);
     }

@@ -70,8 +70,11 @@ export interface Watch extends SavedWatch {
   isSaved: boolean;
   /** Null while it has no catalog by which the candidate changes it. */
   wave: number | null;
-  /** When it was last sent that catalog. */
+  /** When it was last sent that catalog, and when it last checked in. */
   givenAt: Micros | null;
+  heardAt: Micros | null;
+  /** The replaced candidate that it had not proved, while it seems online and has not been heard since (hurt.ts). */
+  unheardOn: RowId | null;
   /** Since when it has been failing, and offline, as far as this process knows. */
   failingSince: Micros | null;
   silentSince: Micros | null;

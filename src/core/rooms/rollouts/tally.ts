@@ -10,7 +10,7 @@ import { shortKey } from "../../roster/rollout-rows.ts";
 import { dropWatch } from "./disk.ts";
 import { allBolts, heededBolts, isReporting, progressOf, toleranceOf, turnOf } from "./gate.ts";
 import { doubtAbout, endSilence, onSilent } from "./doubt.ts";
-import { hurtHere } from "./hurt.ts";
+import { hurtHere, inheritSilence } from "./hurt.ts";
 import { isOverdue, judgeByRecord } from "./judging.ts";
 import { isAwaited, isBaking, isExcused, isExempt } from "./watch.ts";
 import type { Scene } from "./rollout.ts";
@@ -73,6 +73,7 @@ export function tallyOf(scene: Scene): Tally {
   const answers = answersOfOthers(scene);
   const pauses = scene.world.pauses();
   for (const watch of room.state.watches.values()) {
+    if (watch.wave === null) inheritSilence(scene, watch);
     const { envoy, hostname, wave } = watch;
     if (wave === null) continue;
     // A hold hides no failure and no silence, since the version may be why somebody works on the machine.
@@ -234,5 +235,5 @@ export function answersFor(scene: Scene, { hurt }: Tally): Pick<Progress, "bakin
     const answers = watch !== undefined && watch.wave !== null && isAwaited(watch, scene) ? baking : judged;
     if (answers.length < reportLimits.answers) answers.push(shortKey(envoy));
   }
-  return { baking: [...baking, ...hurt.map(({ envoy }) => shortKey(envoy))].slice(0, reportLimits.answers), judged };
+  return { baking: [...hurt.map(({ envoy }) => shortKey(envoy)), ...baking].slice(0, reportLimits.answers), judged };
 }
