@@ -27,7 +27,9 @@ const timeoutMs = 60_000;
 export function addImport(root: Command): void {
   root
     .command("import")
-    .description("Turn a live spanner (bolts, patterns, intervals, numbers of envoys) into a scenario.")
+    .description(
+      "Turn a live spanner or single server (bolts, patterns, intervals, numbers of envoys) into a scenario.",
+    )
     .option("--server <url>", "a bolt that vigocli has a login for; the local one unless given")
     .option("--config <file>", "server.yaml of the local server")
     .option("--data-dir <dir>", "data directory of the local server")

@@ -14,7 +14,9 @@ import { hostnamesMax } from "./steps/enrollment-steps.ts";
 
 /** The fields of `vigocli spanner status -o json` that the import reads. */
 const statusSchema = z.object({
-  spannerId: z.string().min(1).max(64),
+  mode: z.string().optional(),
+  /** A standalone server need not have one. */
+  spannerId: z.string().max(64),
   multicastWorks: z.boolean().nullable(),
   bolts: z
     .array(
@@ -40,14 +42,15 @@ interface AliasedBolt extends LiveBolt {
 }
 
 const enrollMax = 100_000;
+const allServed = { finally: { that: "every envoy served" } };
+const layout = { lineWidth: 110, flowCollectionPadding: true };
 
 /** The status, or one sentence about the field that is invalid. */
 export function readStatus(json: unknown): { readonly status: LiveStatus } | { readonly why: string } {
   const read = validateValue(statusSchema, json);
   if (read.ok) return { status: read.value };
-  const { path = [], message = "", value } = read.complaints[0] ?? {};
+  const { path = [], message = "" } = read.complaints[0] ?? {};
   if (path.length === 0) return { why: "it is no object with the fields of a status" };
-  if (path[0] === "spannerId" && value === "") return { why: "it is of a standalone server, not of a spanner" };
   return { why: `${path.join(".")}: ${message.replace(/\.$/u, "")}` };
 }
 
@@ -85,7 +88,8 @@ export function readEnvoys(json: unknown): { readonly envoys: LiveEnvoys } | { r
 }
 
 /** The scenario as YAML; it can be played as it is and is meant to be edited. */
-export function importedScenario({ spannerId, multicastWorks, bolts }: LiveStatus, envoys?: LiveEnvoys): string {
+export function importedScenario({ mode, spannerId, multicastWorks, bolts }: LiveStatus, envoys?: LiveEnvoys): string {
+  if (mode === "standalone" || spannerId === "") return standaloneScenario(bolts, envoys);
   const aliased = bolts
     .toSorted((a, b) => a.order - b.order)
     .map((bolt, at): AliasedBolt => ({ ...bolt, alias: `b${at + 1}` }));
@@ -111,14 +115,25 @@ export function importedScenario({ spannerId, multicastWorks, bolts }: LiveStatu
         : []),
       ...enrolled,
     ],
-    expect: [
-      { finally: { that: "everyone sees everyone fresh" } },
-      ...(enrolled.length > 0 ? [{ finally: { that: "every envoy served" } }] : []),
-    ],
+    expect: [{ finally: { that: "everyone sees everyone fresh" } }, ...(enrolled.length > 0 ? [allServed] : [])],
     settle: "30m",
   });
   document.commentBefore = commentOf(placed, envoys !== undefined);
-  return document.toString({ lineWidth: 110, flowCollectionPadding: true });
+  return document.toString(layout);
+}
+
+/** Standbys are not imported, so a standalone pair becomes one server with the machines of both. */
+function standaloneScenario(bolts: readonly LiveBolt[], envoys: LiveEnvoys | undefined): string {
+  const counters = { envoys: bolts.reduce((sum, bolt) => sum + bolt.counters.envoys, 0) };
+  const steps = envoys === undefined ? enrollments({ alias: "b1", counters }, "n{n}") : byName(envoys, []);
+  const document = new Document({
+    name: "imported from a standalone server",
+    bolts: { count: 1, each: { b1: { standalone: true } } },
+    steps,
+    expect: steps.length > 0 ? [allServed] : [],
+    settle: "30m",
+  });
+  return document.toString(layout);
 }
 
 function settingsOf({ patterns, intervalMs }: AliasedBolt, tier1: number | null): object {
@@ -126,7 +141,10 @@ function settingsOf({ patterns, intervalMs }: AliasedBolt, tier1: number | null)
   return { patterns, ...(differs ? { tier1: `${intervalMs}ms` } : {}) };
 }
 
-function enrollments({ alias, counters: { envoys } }: AliasedBolt, hostname: string | null): object[] {
+function enrollments(
+  { alias, counters: { envoys } }: Pick<AliasedBolt, "alias" | "counters">,
+  hostname: string | null,
+): object[] {
   if (hostname === null) return [];
   return Array.from({ length: Math.ceil(envoys / enrollMax) }, (_, part) => {
     // Each step counts from 1, so later ones need other names.

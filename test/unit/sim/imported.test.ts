@@ -81,3 +81,11 @@ test("a bolt keeps all its machines, also if one step cannot enroll so many", ()
     { envoys: 50_000, hostname: "n{n}x2" },
   ]);
 });
+
+test.each([undefined, [{ hostname: "mail", boltName: "alone" }]])("a standalone server stays one", (envoys) => {
+  const read = readStatus({ ...live, mode: "standalone", spannerId: "", bolts: [bolt("alone", 0, ["*"], 1)] });
+  const loaded = loadScenario("status" in read ? importedScenario(read.status, envoys) : "", "imported.yaml");
+  if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
+  const { violations, run } = play(loaded.scenario, { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 });
+  expect([violations, run.bolt("b1").status()?.phase, run.envoys.size]).toEqual([[], "standalone", 1]);
+});
