@@ -66,6 +66,7 @@ const topicTexts = {
   freezes: "fleets are frozen and machines are held, while versions go out",
   conditions: "policies depend on facts of machines, which differ and change",
   expansion: "a crate is expanded into resources and files for each of its lines",
+  days: "versions go out by themselves, while machines reboot, go off, arrive, retire and fail now and then",
   "pile-ups": "several disasters at once: restores, lost disks, clones and thefts",
 };
 

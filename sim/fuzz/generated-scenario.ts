@@ -40,6 +40,7 @@ import { troubleTheme } from "./themes/trouble.ts";
 import { upgradesTheme } from "./themes/upgrades.ts";
 import { drawWorld, usualIntervals, type BoltSettings, type RunSettings, type Shape } from "./world-plan.ts";
 import { disastersIn, remainsOf, surplusDisasters, type Tier } from "./tiers.ts";
+import { ordinaryDay } from "./ordinary-day.ts";
 
 const standbyTheme: Theme = (context) => {
   const { world, random } = context;
@@ -86,12 +87,14 @@ const themesByTopic = {
   "pile-ups": [pileUpTheme],
 } as const satisfies Readonly<Record<string, readonly Theme[]>>;
 
-export type Topic = keyof typeof themesByTopic | "convergence";
-export const allTopics = [...Object.keys(themesByTopic), "convergence"] as Topic[];
+type ThemedTopic = keyof typeof themesByTopic;
+export type Topic = ThemedTopic | "days" | "convergence";
+const themedTopics = Object.keys(themesByTopic) as ThemedTopic[];
+export const allTopics: Topic[] = [...themedTopics, "days", "convergence"];
+/** The topics to which a pile-up adds its disasters. */
+const piledTopics = themedTopics.filter((topic) => topic !== "releases" && topic !== "pile-ups");
 /** The topics that take turns unless some are named. They need no git history, and hold one disaster at most. */
-export const topics = allTopics.filter(
-  (topic) => topic !== "releases" && topic !== "pile-ups" && topic !== "convergence",
-);
+export const topics: Topic[] = [...piledTopics, "days"];
 
 /** The topics whose themes any seed may draw. A further topic changes neither their turns nor their scenarios. */
 export const basicTopics = Object.keys(mixedTopics) as Topic[];
@@ -126,9 +129,10 @@ const beginMs = 60_000;
 /** The same topic and seed always give the same scenario. */
 export function generateScenario(about: Topic, seed: number): GeneratedScenario {
   if (about === "convergence") return convergenceScenario(seed, beginMs);
+  if (about === "days") return ordinaryDay(seed, beginMs);
   const random = new ScenarioRandom(seed);
   const own: readonly Theme[] = [
-    ...(about === "pile-ups" ? themesByTopic[random.pick(topics)] : []),
+    ...(about === "pile-ups" ? themesByTopic[random.pick(piledTopics)] : []),
     ...themesByTopic[about],
   ];
   const shape = drawShape(own, random);

@@ -1,6 +1,6 @@
 /** A violated oracle or expectation. */
 export interface Violation {
-  /** `I1` to `I23`, `P1` to `P11`, `R1` to `R5`, `bug`, `expect`, `strict` or `differs`. */
+  /** `I1` to `I23`, `P1` to `P11`, `R1` to `R6`, `bug`, `expect`, `strict` or `differs`. */
   readonly oracle: string;
   readonly atUs: number;
   /** The event in which it was found; 0 for a periodic check between two events. */
@@ -53,6 +53,7 @@ export const oracleNames: ReadonlyMap<string, string> = new Map(
     R3: "no-false-halt",
     R4: "no-going-back",
     R5: "no-unasked-waves",
+    R6: "good-version-arrives",
   }),
 );
 

@@ -1368,3 +1368,35 @@ pretexts:
     in: src/core/rooms/envoys/moves/drain.ts
     replace: refused !== undefined && refused.until > now
     with: refused !== undefined
+# Each of these lets the noise of an ordinary day stop a good version.
+noise:
+  failure-has-no-budget:
+    bug: One failed run halts a rollout, although its plan has budgets.
+    about: days
+    in: src/core/rooms/rollouts/doubt.ts
+    replace: if (isAtOnce || spells >= budgets.spells
+    with: if (isAtOnce || spells >= 1
+  silence-has-no-budget:
+    bug: One machine that goes off halts a rollout, although its plan has budgets.
+    about: days
+    in: src/core/rooms/rollouts/doubt.ts
+    replace: return scene.rollout.hasBudgets && (watch.past.hasBaked === true || !isEarly(watch, scene));
+    with: return false;
+  revert-gets-no-retry:
+    bug: The first revert of a machine halts a rollout, although its plan has budgets.
+    about: days
+    in: src/core/rooms/rollouts/doubt.ts
+    replace: 'retry: mayRetry ? "granted" : "spent"'
+    with: 'retry: "spent"'
+  retry-is-not-pushed:
+    bug: A bolt waits for a machine that has reverted, and never has it try again.
+    about: days
+    in: src/core/rooms/rollouts/retries.ts
+    replace: if (due.length === 0) return;
+    with: return;
+  newcomers-hold-the-wave:
+    bug: The last wave waits for the bake of every machine that enrolls meanwhile.
+    about: days
+    in: src/core/rooms/rollouts/offer.ts
+    replace: return isBlank && unsorted.length === 0
+    with: return false && unsorted.length === 0

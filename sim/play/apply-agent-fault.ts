@@ -6,12 +6,12 @@ import { assertNever } from "../../src/core/kernel/assert.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import { agentsOf } from "../scenario/hostnames.ts";
 import { numbered } from "../scenario/steps/step.ts";
-import type { Fault } from "../scenario/fault-forms.ts";
+import type { PlainFault } from "../scenario/fault-forms.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 import { damageAgents } from "./damage-faults.ts";
 import type { Strike } from "./strikes.ts";
 
-export type AgentFault = Extract<Fault, { envoys: string }>;
+export type AgentFault = Extract<PlainFault, { envoys: string }>;
 
 type LastingFault = Extract<
   AgentFault,

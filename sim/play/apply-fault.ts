@@ -9,7 +9,7 @@ import { firstImage, type DiskImage, type KeptImage } from "../world/disk.ts";
 import type { SimProcess } from "../world/process.ts";
 import { applyAgentFault } from "./apply-agent-fault.ts";
 import { applyDamage, moveAway } from "./damage-faults.ts";
-import { isDamageFault, type DamageFault, type Fault } from "../scenario/fault-forms.ts";
+import { isDamageFault, type DamageFault, type Fault, type PlainFault } from "../scenario/fault-forms.ts";
 import { floodDisk } from "./flood.ts";
 import { applyLinkFault, isLinkFault, type Links } from "../scenario/link-faults.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
@@ -20,7 +20,7 @@ import type { Strike } from "./strikes.ts";
 const stopTimeout = ofMs(5_000);
 
 /** Starts one fault now, and schedules its end. */
-export function applyFault(run: ScenarioRun, fault: Fault, strike: Strike = () => undefined): void {
+export function applyFault(run: ScenarioRun, fault: PlainFault, strike: Strike = () => undefined): void {
   if (isLinkFault(fault)) return applyLinkFault({ ...linksOf(run), onStrike: strike }, fault);
   if (isDamageFault(fault)) return applyDamage(run, fault, strike);
   if ("envoys" in fault) return applyAgentFault(run, fault, strike);

@@ -38,7 +38,9 @@ import { serversApart, survivesPileUps, whyUnjudged } from "./unjudged.ts";
 import { ScenarioRun } from "./scenario-run.ts";
 import { limitations } from "../invariants/gen/limitations.ts";
 import { playExercise } from "./exercise/play-exercise.ts";
-import type { FaultCount } from "./strikes.ts";
+import type { FaultCount, Strike } from "./strikes.ts";
+import { isEverydayFault } from "../scenario/fault-forms.ts";
+import { applyEverydayFault } from "./everyday-faults.ts";
 
 /** Options of a run. */
 export interface PlayOptions {
@@ -361,9 +363,15 @@ function configOf(scenario: Scenario, name: string, signatures: SignatureScheme)
 
 function applyEvent(run: ScenarioRun, event: ScenarioEvent, { onEvent }: PlayOptions): void {
   onEvent?.(event, run);
+  playEvent(run, event, "fault" in event ? run.strikes.begin(event) : undefined);
+}
+
+/** An event that a fault causes has no count of its own. */
+function playEvent(run: ScenarioRun, event: ScenarioEvent, strike: Strike = () => undefined): void {
   run.model.onEvent(event);
   run.world.loop.probe?.onScenarioStep(run.model.history.events.length - 1);
   run.log("do" in event ? "step" : "fault", "", eventText(event));
   if ("do" in event) run.dryRuns.during(event.dry_run, () => playStep(event, simOperator(run)));
-  else applyFault(run, event, run.strikes.begin(event));
+  else if (isEverydayFault(event)) applyEverydayFault({ run, strike, cause: (one) => playEvent(run, one) }, event);
+  else applyFault(run, event, strike);
 }

@@ -8,6 +8,7 @@ import { periodOf, stateOf } from "./expectations.ts";
 import type { Fault } from "./fault-forms.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
 import { sitesOf } from "./sites.ts";
+import { expectedEvents, mostEvents } from "./rates.ts";
 
 type Complain = (path: Path, complaint: Complaint) => void;
 
@@ -68,6 +69,7 @@ function warnOfEmptyReplays({ steps }: Scenario, warn: Complain): void {
 
 export function agentsStartedBy(step: ScenarioEvent): number {
   if ("do" in step && step.do === "enrol-hosts") return step.hostnames.length;
+  if ("fault" in step && step.fault === "machines-arrive") return mostEvents(step);
   return "apart" in step ? step.envoys * step.on.length : 0;
 }
 
@@ -76,7 +78,7 @@ interface Budget {
   readonly what: string;
   readonly field: string;
   readonly max: number;
-  readonly of: (step: ScenarioEvent) => number;
+  readonly of: (step: ScenarioEvent, agents: number) => number;
 }
 
 const noise = (step: ScenarioEvent): number => ("count" in step ? step.count * step.to.length : 0);
@@ -87,6 +89,12 @@ const budgets: readonly Budget[] = [
     field: "every",
     max: 1_000_000,
     of: (step) => ("every" in step ? Math.max(0, Math.ceil((step.until - step.at) / step.every)) : 0),
+  },
+  {
+    what: "events at a rate",
+    field: "rate",
+    max: 100_000,
+    of: (step, agents) => ("rate" in step ? expectedEvents(step, agents) : 0),
   },
   { what: "datagrams of noise", field: "count", max: 5_000_000, of: noise },
   {
@@ -100,9 +108,10 @@ const budgets: readonly Budget[] = [
 
 /** Complains at the step with which a sum passes its limit. */
 export function checkSums({ steps }: Scenario, complain: Complain): void {
+  const agents = steps.reduce((sum, step) => sum + agentsStartedBy(step), 0);
   for (const { what, field, max, of } of budgets) {
     let sum = 0;
-    const at = steps.findIndex((step) => (sum += of(step)) > max);
+    const at = steps.findIndex((step) => (sum += of(step, agents)) > max);
     if (at >= 0) complain(["steps", at, field], { message: `This makes ${sum} ${what}; at most ${max} are played.` });
   }
 }

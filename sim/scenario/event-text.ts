@@ -4,15 +4,19 @@ import { durationText } from "../../src/adapters/yaml/units.ts";
 import type { ScenarioEvent } from "./grammar.ts";
 import { harmText } from "./harm.ts";
 import { planText } from "./staging.ts";
+import { rateText } from "./rates.ts";
 
 /** `partition, groups b1, b3 | b2, until 1m30s`. */
 export function eventText(event: ScenarioEvent): string {
   const kind = "do" in event ? event.do : event.fault;
-  const plans: Readonly<Record<string, string>> = "plan" in event && event.plan ? { plan: planText(event.plan) } : {};
+  const texts: Readonly<Record<string, string>> = {
+    ...("plan" in event && event.plan && { plan: planText(event.plan) }),
+    ...("rate" in event && { rate: rateText(event.rate) }),
+  };
   const fields = Object.entries(event as Readonly<Record<string, unknown>>)
     .filter(([field, value]) => !omittedFields.has(field) && value !== undefined && value !== false)
     .sort(([a], [b]) => Number(a === "until") - Number(b === "until"))
-    .map(([field, value]) => (value === true ? field : `${field} ${plans[field] ?? valueText(field, value)}`));
+    .map(([field, value]) => (value === true ? field : `${field} ${texts[field] ?? valueText(field, value)}`));
   return [kind, ...fields].join(", ");
 }
 

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { groups, moment, name, names, perMillion, range, signedSpan, span } from "./fields.ts";
 import { speedUpTo } from "./load-forms.ts";
 import type { Scope } from "../world/calm.ts";
+import { countRate, rate } from "./rates.ts";
 
 const at = moment.describe("When it begins.");
 const until = moment.optional().describe("When it ends; never unless given.");
@@ -12,6 +13,7 @@ const to = names("Only to these bolts.").optional();
 const share = perMillion.describe("How often.");
 
 const envoys = z.string().max(300).describe("Hostnames of agents, as a pattern.");
+const resource = z.string().max(512).describe("Its id, such as `file /etc/scenario`.");
 
 /** The place of a fault in the fault model (docs/concepts/fault-model.md). */
 export interface FaultTraits {
@@ -124,6 +126,47 @@ const damageForms = [
   ),
 ] as const;
 
+const ends = moment.describe("When it ends.");
+const among = envoys.default("*");
+const ofFleet = {
+  until: moment.describe("When it ends. What is under way is cut short then."),
+  envoys: among,
+  rate: rate.describe("How often on average: a number such as 6/h, or a share of the machines such as 1%/d."),
+};
+const offFor = "How long each is off.";
+
+/** The faults that everyday-faults.ts plays. */
+const everydayForms = [
+  form("machines-reboot", indirect, "Now and then a machine reboots.", {
+    ...ofFleet,
+    takes: range.prefault("1m..5m").describe(offFor),
+  }),
+  form("machines-go-off", indirect, "Now and then a machine is switched off for a long time.", {
+    ...ofFleet,
+    takes: range.prefault("1h..8h").describe(offFor),
+  }),
+  form("machines-retire", indirect, "Now and then a machine is switched off for good, and later removed.", {
+    ...ofFleet,
+    after: span().prefault("20m").describe("How long it is off before an operator removes it."),
+  }),
+  form("machines-arrive", indirect, "Now and then a new machine enrolls.", {
+    until: ends,
+    rate: countRate.describe("How often on average, such as 6/h."),
+    on: names("The bolts; each machine asks one of those that run."),
+    hostname: z
+      .string()
+      .max(300)
+      .regex(/\{n\}/u, "Each new machine needs a hostname of its own; put {n} into this one.")
+      .describe("The hostname of each; {n} counts from 1 and skips names in use, {name} is the bolt's name."),
+  }),
+  form("resource-flakes", indirect, "Now and then a resource fails, for one run of one machine.", {
+    until: ends,
+    envoys: among,
+    resource,
+    share: perMillion.describe("The chance of each run."),
+  }),
+] as const;
+
 export const faultForms = [
   form("partition", untilHeal, "Bolts reach only those of their own group.", { until, groups }),
   form("isolate", untilHeal, "These bolts reach nobody and nobody reaches them.", {
@@ -141,7 +184,7 @@ export const faultForms = [
     by: name("The bridge."),
   }),
   form("flapping", repeating(ofServer), "A partition that comes and goes.", {
-    until: moment.describe("When it ends."),
+    until: ends,
     groups,
     every: span("1s").describe("How long each state lasts."),
   }),
@@ -341,7 +384,7 @@ export const faultForms = [
   form("resource-fails", onlyShown, "Applying a resource fails on these machines.", {
     until,
     envoys,
-    resource: z.string().max(512).describe("Its id, such as `file /etc/scenario`."),
+    resource,
   }),
   form("lost-answer", lasting(ofMachine), "Answers of one kind get lost on their way to these agents.", {
     until,
@@ -362,6 +405,7 @@ export const faultForms = [
     bolts: names("The machines."),
   }),
   ...damageForms,
+  ...everydayForms,
   form(
     "heal",
     ofServer,
@@ -373,6 +417,13 @@ export const faultForms = [
 export const faultSchema = z.discriminatedUnion("fault", faultForms);
 export type Fault = z.infer<typeof faultSchema>;
 export type DamageFault = z.infer<(typeof damageForms)[number]>;
+export type EverydayFault = z.infer<(typeof everydayForms)[number]>;
+/** A fault that says itself when and whom it strikes. */
+export type PlainFault = Exclude<Fault, EverydayFault>;
+
+export function isEverydayFault(fault: Fault): fault is EverydayFault {
+  return everydayForms.some(({ shape }) => shape.fault.value === fault.fault);
+}
 
 export function isDamageFault(fault: Fault): fault is DamageFault {
   return damageForms.some(({ shape }) => shape.fault.value === fault.fault);

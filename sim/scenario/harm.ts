@@ -11,19 +11,25 @@ import type { Policy, PolicyLine } from "../../src/core/policy/policy.ts";
 import { resourceId, type Resource } from "../../src/core/policy/resource.ts";
 import { harmKinds } from "../world/harms.ts";
 import { stateOf } from "../world/machine.ts";
-import { span } from "./fields.ts";
+import { perMillion, span } from "./fields.ts";
 import { textsOn } from "./machine-texts.ts";
 import type { Simulator } from "./steps/operator.ts";
 import { hasConditions, withoutCondition } from "../../src/core/policy/conditions/selection.ts";
+import { entityOf, randomStreams } from "../world/sim-random.ts";
+import { micros } from "../../src/core/kernel/time.ts";
 
 const resource = z.string().max(512);
 
 const oneHarm = z.strictObject({
-  does: z.enum(harmKinds).describe("The resource fails, cuts the machine off, or its service is started in each run."),
+  does: z
+    .enum(harmKinds)
+    .describe("The resource fails, cuts the machine off, has its service started in each run, or powers it off."),
   resource: resource.optional().describe("The id of the harmful resource."),
   contains: z.string().min(1).max(2_000).optional().describe("Any state with this text is harmful, in any version."),
   after: span("0s", "30d").prefault("0s").describe("How long the state is on a machine before it does harm."),
   envoys: z.string().max(300).default("*").describe("The machines that it harms, as a pattern."),
+  machines: perMillion.optional().describe("The share of those that it harms; the seed says which."),
+  runs: perMillion.optional().describe("The share of the runs that it fails; only with does: fails."),
   shows_in: resource.optional().describe("The id of the resource that fails or is started, if that is another one."),
 });
 export type HarmForm = z.output<typeof oneHarm>;
@@ -34,7 +40,7 @@ export const harm = z
   .optional()
   .describe(
     `What this version does to machines; one or a list. Each has does (${harmKinds.join(", ")}), and perhaps ` +
-      "resource, contains, after, envoys and shows_in.",
+      "resource, contains, after, envoys, machines, runs and shows_in.",
   );
 
 export function needsService(harms: readonly HarmForm[] = []): boolean {
@@ -42,9 +48,11 @@ export function needsService(harms: readonly HarmForm[] = []): boolean {
 }
 
 /** It leaves out `contains`, which may quote a secret. */
-export function harmText({ does, resource: id, after, envoys }: HarmForm): string {
+export function harmText({ does, resource: id, after, envoys, machines, runs }: HarmForm): string {
   const delay = after > 0 ? ` after ${durationText(after)}` : "";
-  return `${id === undefined ? "" : `${id} `}${does}${delay}${envoys === "*" ? "" : ` on ${envoys}`}`;
+  const some = machines === undefined ? "" : ` on ${machines / 10_000}% of the machines`;
+  const often = runs === undefined ? "" : ` in ${runs / 10_000}% of the runs`;
+  return `${id === undefined ? "" : `${id} `}${does}${delay}${envoys === "*" ? "" : ` on ${envoys}`}${some}${often}`;
 }
 
 /** The states that a policy gives a machine. */
@@ -70,18 +78,42 @@ export function declareHarms(
     const isIn = (given: Given): boolean => given(hostname).has(stateOf(one)) || given(hostname).has(openStateOf(one));
     return isIn(own) && !earlier.some(isIn);
   };
-  for (const { does, resource: id, contains, after, envoys, shows_in: showsIn } of harms ?? []) {
+  for (const { does, resource: id, contains, after, envoys, machines, runs, shows_in: showsIn } of harms ?? []) {
+    const isProne = machines === undefined ? undefined : someMachines(simulator, machines);
     const pattern = parsePattern(envoys);
     const meant = id ?? (contains === undefined ? usualId : undefined);
     const strikes = (one: Resource, name: string, facts?: Facts): boolean => {
       if (meant !== undefined && resourceId(one) !== meant) return false;
+      if (isProne?.(name) === false) return false;
       const hostname = parseHostname(name);
       if (!pattern.ok || !hostname.ok || !matches(pattern.value, hostname.value)) return false;
       if (contains === undefined) return isNew(one, hostname.value);
       return textsOn(one, name, simulator.folders, facts).some((text) => text.includes(contains));
     };
-    simulator.world.harms.all.push({ kind: does, afterUs: after, showsIn, strikes });
+    simulator.world.harms.all.push({
+      kind: does,
+      afterUs: after,
+      showsIn,
+      strikes,
+      ...(runs !== undefined && {
+        drawRun: (name: string) => simulator.world.random.chance(randomStreams.harms, entityOf(name), runs),
+      }),
+      ...(does === "powers-off" && {
+        onPlaced: (name: string) => simulator.after(after, () => powerOff(simulator, name)),
+      }),
+    });
   }
+}
+
+/** Chooses each machine with this chance in a million, once and for all. */
+function someMachines({ world }: Simulator, share: number): (hostname: string) => boolean {
+  const salt = world.random.word(randomStreams.harms, 0);
+  return (hostname) => entityOf(hostname, salt) % 1_000_000 < share;
+}
+
+function powerOff(simulator: Simulator, hostname: string): void {
+  if (simulator.machines(hostname).some(({ machine }) => machine.suffers("powers-off")))
+    simulator.cause({ at: micros(simulator.world.loop.nowUs), fault: "agent-crash", envoys: hostname });
 }
 
 /** While a machine has yet to decide conditions, the relations that a resource will have there are not known. */

@@ -6,6 +6,7 @@ import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import type { Scenario } from "./grammar.ts";
 import { numbered } from "./steps/step.ts";
+import { mostEvents } from "./rates.ts";
 
 /** A hostname with `{n}` for the numbers from 1 to `count`. */
 interface Series {
@@ -26,6 +27,12 @@ export class Hostnames {
       if (step.do === "enrol-hosts") for (const hostname of step.hostnames) this.#add(hostname, 1);
       if (step.do === "enrol-with") this.#add(step.hostname, step.envoys);
       if (step.do === "enrol") for (const on of step.on) this.#add(step.hostname.replaceAll("{name}", on), step.envoys);
+    }
+    const enrolled = this.#series.reduce((most, { count }) => Math.max(most, count), 0);
+    for (const step of steps) {
+      if (!("fault" in step) || step.fault !== "machines-arrive") continue;
+      // Its numbers skip those that are in use.
+      for (const on of step.on) this.#add(step.hostname.replaceAll("{name}", on), enrolled + mostEvents(step));
     }
     const machines = this.#series.reduce((sum, { count }) => sum + count, 0);
     // A rename may give its new hostname to any number of the machines.

@@ -53,6 +53,8 @@ export function checkPolicies(scenario: Scenario, hostnames: Hostnames, complain
             message: "This version has no such resource.",
           });
       }
+      if (harm.runs !== undefined && harm.does !== "fails")
+        complain([...path, "runs"], { message: "Only a harm that fails can spare some runs; take runs out." });
       const pattern = parsePattern(harm.envoys);
       if (!pattern.ok) complain([...path, "envoys"], { message: pattern.refusal.message, value: harm.envoys });
       else if (harm.envoys !== "*" && !hostnames.hasMatch(harm.envoys))

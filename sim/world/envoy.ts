@@ -260,7 +260,7 @@ export class SimEnvoy implements AgentPorts {
 
   /** Starts the agent from its disk. With `rename` it first enrolls again, under that hostname. */
   start(rename?: SimEnvoy["enrollment"]): void {
-    if (this.#driver !== null) return;
+    if (this.#driver !== null || this.#machine?.suffers("powers-off") === true) return;
     if (this.unreadable === "key" || (this.unreadable === "place" && rename === undefined)) return;
     const isNew = this.#life++ === 0;
     if (this.build.release !== this.installed.release) Object.assign(this, this.installed.readAgentFiles(this));

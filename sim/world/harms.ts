@@ -8,7 +8,9 @@ import type { Facts } from "../../src/core/policy/facts.ts";
 import { resourceId, type Resource } from "../../src/core/policy/resource.ts";
 import type { Loop } from "../loop/loop.ts";
 
-export const harmKinds = ["fails", "cuts-off", "restarts"] as const;
+/** The harms under which an agent goes on running. */
+export const survivedHarms = ["fails", "cuts-off", "restarts"] as const;
+export const harmKinds = [...survivedHarms, "powers-off"] as const;
 export type HarmKind = (typeof harmKinds)[number];
 
 export interface Harm {
@@ -18,6 +20,18 @@ export interface Harm {
   readonly showsIn: string | undefined;
   /** Whether this state of a resource harms the machine of this name. */
   strikes(resource: Resource, hostname: string, facts?: Facts): boolean;
+  /** Set if it fails only some runs. Draws whether it fails this one. */
+  readonly drawRun?: (hostname: string) => boolean;
+  /** Called when a machine gets such a state. */
+  readonly onPlaced?: (hostname: string) => void;
+}
+
+/** A resource that fails in single runs, whatever its state is. */
+export interface Flake {
+  readonly resource: string;
+  /** Draws whether it fails the run that this machine begins. */
+  draw(hostname: string): boolean;
+  onFailure(): void;
 }
 
 /** A harmful state that one machine has or had. */
@@ -28,8 +42,11 @@ export interface Suffered {
   readonly resource: string;
   readonly shownIn: string;
   readonly placedUs: number;
-  /** The end of its delay, which may lie ahead, or after `endedUs`. */
-  readonly sinceUs: number;
+  /**
+   * The end of its delay, which may lie ahead, or after `endedUs`. A harm that fails only some runs is suffered from a
+   * failed run to the next good one, and has Infinity in between.
+   */
+  sinceUs: number;
   /** Null while the state is on the machine. */
   endedUs: number | null;
 }
@@ -39,6 +56,7 @@ type Catalog = readonly { readonly resource: Resource }[];
 /** The harms of a world. */
 export class Harms {
   readonly all: Harm[] = [];
+  readonly flakes = new Set<Flake>();
   readonly loop: Loop;
   /** Called with true when the first machine gets a state that cuts it off, and with false when the last loses it. */
   onCuts: ((isAnyCut: boolean) => void) | null = null;
@@ -76,6 +94,16 @@ export class HarmLog {
     return this.#placed.filter(({ sinceUs }) => sinceUs <= this.#harms.loop.nowUs);
   }
 
+  /** A run has come to this resource. */
+  onApplying(id: string, hostname: string): void {
+    const { nowUs } = this.#harms.loop;
+    for (const one of this.#placed) {
+      const { drawRun, afterUs } = one.harm;
+      if (drawRun === undefined || one.shownIn !== id || nowUs < one.placedUs + afterUs) continue;
+      one.sinceUs = drawRun(hostname) ? Math.min(one.sinceUs, nowUs) : Infinity;
+    }
+  }
+
   /** A resource has got another state; null is one that no policy has. `catalog` is what the machine applies. */
   onPut(id: string, state: Resource | null, hostname: string, facts: Facts, catalog: Catalog): void {
     const { all, loop } = this.#harms;
@@ -93,11 +121,14 @@ export class HarmLog {
           resource: id,
           shownIn,
           placedUs: loop.nowUs,
-          sinceUs: loop.nowUs + afterUs,
+          sinceUs: harm.drawRun === undefined ? loop.nowUs + afterUs : Infinity,
           endedUs: null,
         };
       });
-    for (const one of begun) this.#harms.count(one, 1);
+    for (const one of begun) {
+      this.#harms.count(one, 1);
+      one.harm.onPlaced?.(hostname);
+    }
     for (const one of ended) {
       one.endedUs = loop.nowUs;
       this.#harms.count(one, -1);

@@ -21,7 +21,7 @@ import { irreversibleKinds } from "../../src/core/policy/irreversible.ts";
 import { catalogFingerprint, type Catalog } from "../../src/core/policy/live.ts";
 import { resourceId, type FileSource, type Resource } from "../../src/core/policy/resource.ts";
 import { sampleFacts, type Facts } from "../../src/core/policy/facts.ts";
-import { HarmLog, type HarmKind, type Harms, type Suffered } from "./harms.ts";
+import { HarmLog, type Flake, type HarmKind, type Harms, type Suffered } from "./harms.ts";
 import { mayFailToRender, renderedFor } from "./rendering.ts";
 import { hasConditions, isWanted, type Known } from "../../src/core/policy/conditions/selection.ts";
 import { envoyValues } from "../../src/core/policy/fill.ts";
@@ -101,6 +101,8 @@ export class SimMachine {
   hasUndone = false;
   /** The resources that a fault breaks, each with what to call at its first failure. */
   readonly #broken = new Map<string, (() => void) | undefined>();
+  /** The flakes that its last run has drawn. */
+  #flakes: readonly Flake[] = noFlakes;
   /** The resources whose template failed when it was last rendered; made at the first one. */
   #unrendered: Set<string> | undefined;
   /** The catalog that the machine matches, with the result of applying it again; null when resources may differ. */
@@ -137,7 +139,11 @@ export class SimMachine {
 
   /** Whether a resource cannot be applied, so that it keeps the state that it had. */
   isBroken(id: string): boolean {
-    return this.#broken.has(id) || this.#unrendered?.has(id) === true;
+    return this.#broken.has(id) || this.#unrendered?.has(id) === true || this.#flakeOf(id) !== undefined;
+  }
+
+  #flakeOf(id: string): Flake | undefined {
+    return this.#flakes.find(({ resource }) => resource === id);
   }
 
   /** What the machine suffers at this moment. */
@@ -209,7 +215,9 @@ export class SimMachine {
   /** Applies a catalog. Returns the same object as before when there is again nothing to do. */
   apply(catalog: Catalog, catalogs: Catalogs): ApplyResult {
     this.#followFacts();
-    if (this.#settled?.fingerprint === catalog.fingerprint) return this.#settled.result;
+    const { flakes } = this.#harms;
+    this.#flakes = flakes.size === 0 ? noFlakes : [...flakes].filter((one) => one.draw(this.#host.hostname));
+    if (this.#settled?.fingerprint === catalog.fingerprint && this.#flakes.length === 0) return this.#settled.result;
     const resources = this.#resourcesOf(catalog, catalogs);
     if (resources === null) return refusedRun("the catalog cannot be read");
     const outcomes: ResourceOutcome[] = [];
@@ -227,6 +235,7 @@ export class SimMachine {
     const result = { counts, outcomes: fitting(outcomes), error: null };
     const isSettled =
       counts.changed === 0 &&
+      this.#flakes.length === 0 &&
       this.#harmLog?.hasPlaced() !== true &&
       !resources.some(({ source }) => this.#lacks(source));
     this.#settled = isSettled ? { fingerprint: catalog.fingerprint, result } : null;
@@ -259,6 +268,9 @@ export class SimMachine {
       return outcomeOf.broken;
     }
     if (this.#lacks(source)) return outcomeOf.broken;
+    const flake = this.#flakeOf(id);
+    flake?.onFailure();
+    if (flake !== undefined) return outcomeOf.flaked;
     const differs = this.stateOf(id) !== wanted;
     if (differs && mayFailToRender(resource) && renderedFor(resource, this.#host.hostname, this.facts) === null) {
       (this.#unrendered ??= new Set()).add(id);
@@ -267,6 +279,7 @@ export class SimMachine {
     const kept = differs && !irreversibleKinds.has(resource.kind) ? this.#kept : undefined;
     if (kept?.before.has(wanted) === false && !kept.states.has(id)) kept.states.set(id, this.#applied.get(id));
     if (differs) this.#put(id, one, catalog);
+    this.#harmLog?.onApplying(id, this.#host.hostname);
     if (this.suffers("fails", id)) return outcomeOf.harmed;
     if (this.suffers("restarts", id)) return outcomeOf.restarted;
     return differs ? outcomeOf.changed : null;
@@ -315,6 +328,7 @@ export function refusedRun(error: string): ApplyResult {
 const listedMax = 5;
 const noFiles: readonly FileSource[] = [];
 const nothing = { ok: 0, changed: 0, failed: 0, skipped: 0 };
+const noFlakes: readonly Flake[] = [];
 const noHarms: readonly Suffered[] = [];
 /** So many outcomes fit into a report, however long their ids are. */
 const surelyFitting = 64;
@@ -325,6 +339,7 @@ const outcomeOf = {
   // A real agent says this of a service that it finds stopped.
   restarted: { result: "changed", detail: "start" },
   broken: { result: "failed", detail: "no space left on device" },
+  flaked: { result: "failed", detail: "connection timed out" },
   harmed: { result: "failed", detail: "does not work as this version has it" },
   unrendered: { result: "failed", detail: "TEMPLATE_FAILED: The file stays, as its template fails on this machine." },
   skipped: { result: "skipped", detail: `${dependsOnText} a resource that failed` },

@@ -40,6 +40,13 @@ export class SimRandom {
   }
 }
 
+/** The entity that a text names, such as a hostname; `within` is another one that it belongs to. */
+export function entityOf(text: string, within = 0): number {
+  let entity = within;
+  for (let at = 0; at < text.length; at++) entity = mix32(entity, text.charCodeAt(at), at);
+  return entity;
+}
+
 /** The purpose of a draw. */
 export type RandomStream = number;
 export const randomStreams = {
@@ -58,4 +65,6 @@ export const randomStreams = {
   runs: 13,
   scenario: 14,
   busy: 20,
+  everyday: 21,
+  harms: 22,
 } as const;

@@ -1,5 +1,5 @@
 /** Versions that harm machines, and sites of machines that lose their links. */
-import { harmKinds } from "../../world/harms.ts";
+import { survivedHarms } from "../../world/harms.ts";
 import { drawRecipe, someMachines } from "../config-events.ts";
 import { momentAfter, momentText, type EventGenerator, type EventGroup, type EventInput } from "../event-group.ts";
 import type { Theme } from "../theme.ts";
@@ -10,7 +10,11 @@ const site = "branch";
 const harmful: EventGenerator = (context) => {
   const { actors, random, nowMs } = context;
   const on = random.pick(actors.members()).name;
-  const harm = { does: random.pick(harmKinds), after: random.pick(["0s", "0s", "20s"]), envoys: someMachines(context) };
+  const harm = {
+    does: random.pick(survivedHarms),
+    after: random.pick(["0s", "0s", "20s"]),
+    envoys: someMachines(context),
+  };
   const says = `bad at ${momentText(nowMs)}`;
   const publish: EventInput = random.percent(70)
     ? { do: "publish", on, says, harm }

@@ -1,6 +1,6 @@
 /** The versions of the topic `rollouts`. They differ in the ports of their lines, so each changes some machines or all. */
 import { matchesText } from "../../../src/core/pattern/glob.ts";
-import { harmKinds } from "../../world/harms.ts";
+import { survivedHarms } from "../../world/harms.ts";
 import { someBolt } from "../config-events.ts";
 import { momentText, type EventInput, type GeneratorContext } from "../event-group.ts";
 
@@ -51,7 +51,7 @@ export class Versions {
     // A scenario file with a pattern that matches no machine could not be read again.
     const envoys = this.machines.some((hostname) => matchesText(drawn, hostname)) ? drawn : "*";
     const port = { resource: "file /etc/site.conf", contains: `listen ${this.#port};` };
-    return { does: random.pick(harmKinds), ...port, after, envoys, ...given };
+    return { does: random.pick(survivedHarms), ...port, after, envoys, ...given };
   }
 
   plan(context: GeneratorContext): PlanInput {

@@ -1,4 +1,4 @@
-/** The judges of R1 to R3 and R5. R4 is judged with P3, in ../policy/machines.ts. */
+/** The judges of R1 to R3, R5 and R6. R4 is judged with P3, in ../policy/machines.ts. */
 import type { Scenario } from "../../scenario/grammar.ts";
 import type { Judge, Scene } from "../judge.ts";
 import type { Publications } from "../policy/publications.ts";
@@ -11,6 +11,8 @@ import { reachOf } from "./reach.ts";
 import { Rollouts } from "./rollouts.ts";
 import { Told } from "./told.ts";
 import { Waves } from "./waves.ts";
+import { isOrdinaryDay, OrdinaryDay } from "./ordinary-day.ts";
+import { Trials } from "./trials.ts";
 
 export function rolloutJudges(scene: Scene, publications: Publications): Judge[] {
   if (!hasPlans(scene.scenario)) return [];
@@ -26,7 +28,10 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
     reaches: () => rollouts.all().flatMap((rollout) => reachOf(rollout, courses) ?? []),
   };
   const guards = new Guards(scene, publications, courses, rollouts, around);
-  return [observer, courses, rollouts, halts, guards, told];
+  const trials = new Trials(scene, courses);
+  const ofDays = isOrdinaryDay(scene.scenario) ? [trials, new OrdinaryDay(scene, courses, trials)] : [];
+  rollouts.judges.push(...ofDays);
+  return [observer, courses, ...ofDays, rollouts, halts, guards, told];
 }
 
 function hasPlans({ steps, folders }: Scenario): boolean {

@@ -177,6 +177,14 @@ export const parts: readonly Part[] = [
     load: async () => (await import("../../bench/previews.ts")).benchPreviews,
   }),
   part({
+    name: "rollouts",
+    measures: "how many good versions everyday noise stops, and how many machines bad ones harm, in two fleets",
+    sizes: { small: 30, large: 300, good: 30, bad: 5, seed: 1 },
+    kind: "playing",
+    onlyNamed: "it takes minutes",
+    load: async () => (await import("../../bench/rollouts.ts")).benchRollouts,
+  }),
+  part({
     name: "halt",
     measures: "the time until all real servers know of the halt of a rollout",
     sizes: { bolts: 16, halts: 32 },

@@ -4,7 +4,7 @@ import { Bug } from "../../../src/core/kernel/assert.ts";
 import type { AgentFault } from "../../play/apply-agent-fault.ts";
 import type { MachineFault } from "../../play/apply-fault.ts";
 import { agentsOf } from "../../scenario/hostnames.ts";
-import { isDamageFault, type Fault } from "../../scenario/fault-forms.ts";
+import { isEverydayFault, isDamageFault, type Fault } from "../../scenario/fault-forms.ts";
 import { applyLinkFault, isLinkFault, type Links } from "../../scenario/link-faults.ts";
 import type { RealAgent } from "./agent.ts";
 import { emptyStateFile, performDamage } from "./damage.ts";
@@ -25,6 +25,7 @@ export async function performFault(run: RealRun, fault: Fault, drawBelow: Links[
     return applyLinkFault({ conditions: site.conditions, indexOf, at, onChange, drawBelow }, fault);
   }
   if (isDamageFault(fault)) return performDamage(run, fault);
+  if (isEverydayFault(fault)) throw new Bug(`${fault.fault} cannot be played`);
   if ("envoys" in fault) return performAgentFault(run, fault);
   switch (fault.fault) {
     case "heal":

@@ -4,7 +4,7 @@ import type { Complaint, Path } from "../../../src/adapters/yaml/problem.ts";
 import type { RealNetwork } from "../../report/verdict-text.ts";
 import { agentsStartedBy, endOf } from "../../scenario/bounds.ts";
 import { stateOf } from "../../scenario/expectations.ts";
-import type { Fault } from "../../scenario/fault-forms.ts";
+import { isEverydayFault, type Fault } from "../../scenario/fault-forms.ts";
 import { lan, type Scenario, type ScenarioEvent } from "../../scenario/grammar.ts";
 import { isLinkFault } from "../../scenario/link-faults.ts";
 import { boltNames } from "../../scenario/load.ts";
@@ -28,6 +28,7 @@ const aimed = "A signal cannot be aimed at a moment inside a process; use crash 
 const disk = "Real disks can be filled, lost and put back, but do not fail in this way.";
 const misbehaving = "The real programs do not misbehave on request.";
 const ownSpeed = "Real processes work at the speed of this machine; vigosim bench herd measures one under load.";
+const drawn = "Only the simulator draws events by chance; use agent-crash, enrol, take-out or resource-fails.";
 
 const unplayable: Readonly<Partial<Record<Fault["fault"], string>>> = {
   "crash-at-effect": aimed,
@@ -73,7 +74,7 @@ export function checkPlayable(scenario: Scenario, on: RealNetwork | undefined, c
     complain(["exercise"], { message: "Only the simulator plays an exercise; take this line out." });
   scenario.steps.forEach((event, at) => {
     const [field, value] = "do" in event ? ["do", event.do] : ["fault", event.fault];
-    const message = "do" in event ? whyNotReal(event) : unplayable[event.fault];
+    const message = "do" in event ? whyNotReal(event) : isEverydayFault(event) ? drawn : unplayable[event.fault];
     if (message !== undefined) complain(["steps", at, field], { message, value });
     if ("fault" in event && event.fault === "disk-rot" && (event.in === "runs" || event.in === "journal"))
       complain(["steps", at, "in"], {

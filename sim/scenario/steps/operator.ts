@@ -13,7 +13,7 @@ import type { SimProcess } from "../../world/process.ts";
 import type { SimWorld } from "../../world/world.ts";
 import { allEnvoys, envoyPageMax, type ReadSource } from "../../../src/core/protocol/envoys.ts";
 import type { PeerSettings } from "../../../src/core/protocol/pair.ts";
-import type { Fault } from "../fault-forms.ts";
+import type { PlainFault } from "../fault-forms.ts";
 import type { Folders } from "../publish.ts";
 
 /** One order to a bolt, in the forms that the simulator and real processes need. */
@@ -115,7 +115,7 @@ export interface Simulator extends Operator<SimEnvoy> {
   /** Enrolls each machine again under its new hostname, if its disk was put back to before its rename. */
   repeatRenames(): void;
   /** Causes a fault, as if the scenario had it at this moment. */
-  cause(fault: Fault): void;
+  cause(fault: PlainFault): void;
 }
 
 /**

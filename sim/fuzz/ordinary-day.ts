@@ -1,0 +1,150 @@
+/**
+ * The topic `days`: versions go out in waves while machines reboot, go off, arrive, retire and fail now and then. No
+ * other fault happens and nobody tends a rollout, so R6 can judge it. The fleet is small and the day is short, so the
+ * rates are far above real ones: a rollout meets a few events, and now and then more than its budgets take.
+ */
+import { harmKinds } from "../world/harms.ts";
+import { at, momentText, type EventGroup, type EventInput, type TimedEvent } from "./event-group.ts";
+import { ScenarioRandom } from "./scenario-random.ts";
+import type { PlanInput, Publish } from "./themes/rollout-versions.ts";
+
+const checkinMs = 10_000;
+/** About the time of a rollout with three waves. */
+const rolloutMs = 15 * checkinMs;
+
+interface Day {
+  readonly random: ScenarioRandom;
+  readonly bolts: string[];
+  /** The machines of each role at each bolt. */
+  readonly each: number;
+  readonly roles: readonly string[];
+  readonly beginMs: number;
+  readonly endMs: number;
+}
+
+/** A `GeneratedScenario` whose first rollout begins at `beginMs`. The file of that type imports this one. */
+export function ordinaryDay(seed: number, beginMs: number) {
+  const random = new ScenarioRandom(seed);
+  const servers = random.pick([1, 1, 2, 2, 3]);
+  const bolts = Array.from({ length: servers }, (_, index) => `b${index + 1}`);
+  const roles = random.percent(30) ? ["web", "db"] : ["web"];
+  // Only a wave of ten machines has all budgets.
+  const each = Math.ceil((random.percent(85) ? random.between(12, 14) : 5) / servers);
+  const day = { random, bolts, each, roles, beginMs, endMs: beginMs + rolloutMs * random.pick([1, 1, 2]) };
+  const fleet = roles.map((role) =>
+    at(10_000, { do: "enrol", on: bolts, envoys: each, hostname: `${role}{n}.{name}.example.com` }),
+  );
+  const base = at(8_000, { ...version(day, 0, roles), on: "b1" });
+  // A stream of newcomers has to outlast the other noise, which would excuse a slow wave.
+  const isGrowing = day.endMs === beginMs + rolloutMs && random.percent(20);
+  const endMs = day.endMs + (isGrowing ? rolloutMs : 0);
+  const events = [base, ...fleet, ...oldTroubles(day), ...publishes(day), ...noise(day), ...maintenance(day)];
+  if (isGrowing || random.percent(40)) events.push(arrivals({ ...day, endMs }, isGrowing ? 15 : 2));
+  return {
+    about: "days",
+    seed,
+    servers,
+    members: servers,
+    shaping: { checkin: momentText(checkinMs), ...(servers === 1 && { each: { b1: { standalone: true } } }) },
+    settings: random.percent(20) ? [{ multicast: false }] : [],
+    runSettings: random.percent(10) ? [{ bytes: true }] : [],
+    eventGroups: events.map((event): EventGroup => [event]),
+    faultsMs: [beginMs, endMs],
+    activates: true,
+  } as const;
+}
+
+function someMachine({ random, roles, each, bolts }: Day): string {
+  return `${random.pick(roles)}${random.between(1, each)}.${random.pick(bolts)}.example.com`;
+}
+
+function oldTroubles(day: Day): TimedEvent[] {
+  const { random } = day;
+  const troubles: EventInput[] = [
+    { fault: "agent-crash", envoys: someMachine(day) },
+    { fault: "resource-fails", envoys: someMachine(day), resource: "symlink /opt/now" },
+    { fault: "resource-fails", envoys: someMachine(day), resource: random.pick(["health site", "cron backup"]) },
+  ];
+  return troubles.filter(() => random.percent(30)).map((event) => at(20_000, event));
+}
+
+/** The roles that it does not change have what the version before gave them. */
+function version({ random, bolts, roles }: Day, number: number, changed: readonly string[]): Publish {
+  const lines = roles.map((role): Publish["lines"][number] => {
+    const port = 8_000 + number - (changed.includes(role) ? 0 : 1);
+    return { match: `${role}*`, crates: ["base", "web", "checks"], port };
+  });
+  return { do: "publish-crates", on: random.pick(bolts), says: "a day", lines };
+}
+
+/** A later publish may come during the rollout of the one before, or after it. */
+function publishes(day: Day): TimedEvent[] {
+  const { random, roles, beginMs, endMs } = day;
+  const later = Array.from({ length: random.pick([0, 1]) + (endMs - beginMs) / rolloutMs - 1 }, () =>
+    random.between(beginMs + 5_000, endMs - rolloutMs / 2),
+  );
+  const moments = [beginMs, ...later.toSorted((a, b) => a - b)];
+  const harmfulMs = random.percent(15) ? random.pick(moments) : null;
+  const staging = random.percent(12) ? { staged: true } : { plan: plan(day) };
+  return moments.map((atMs, index) => {
+    const publish = version(day, index + 1, index > 0 && random.percent(40) ? ["web"] : roles);
+    return at(atMs, { ...publish, ...staging, ...(atMs === harmfulMs && { harm: harm(day, index + 1) }) });
+  });
+}
+
+function plan(day: Day): PlanInput {
+  const { random, roles } = day;
+  const first = random.percent(85) ? { canaries: 1 } : { match: [someMachine(day)] };
+  const middle = roles.length > 1 ? [random.percent(70) ? { match: ["db*"] } : { share: "50%" }] : [];
+  return {
+    waves: [first, ...middle, "rest"],
+    ...(random.percent(20) && { bake: momentText(4 * checkinMs) }),
+    ...(random.percent(25) && { guard: momentText(3 * checkinMs) }),
+    ...(random.percent(20) && { tolerate: random.pick([1, 2, "10%"]), budgets: true }),
+  };
+}
+
+/** Most of them can pass their canaries, and so meet the budgets. */
+function harm({ random }: Day, number: number): NonNullable<Publish["harm"]> {
+  const does = random.percent(30) ? "fails" : random.pick(harmKinds);
+  return {
+    does,
+    resource: "file /etc/site.conf",
+    contains: `listen ${8_000 + number};`,
+    after: momentText(random.pick([0, 0, 1, 5]) * checkinMs),
+    ...(random.percent(70) && { machines: random.pick(["15%", "40%"]) }),
+    ...(does === "fails" && random.percent(40) && { runs: "50%" }),
+    ...(does === "fails" && random.percent(40) && { shows_in: "health site" }),
+  };
+}
+
+function perRollout(times: number): string {
+  return `${times}/${momentText(rolloutMs)}`;
+}
+
+function noise({ random, beginMs, endMs }: Day): TimedEvent[] {
+  const until = momentText(endMs);
+  const flakes = { fault: "resource-flakes", until } as const;
+  const kinds: readonly (readonly [percent: number, EventInput])[] = [
+    [70, { fault: "machines-reboot", until, rate: perRollout(random.pick([1, 3])), takes: "2s..40s" }],
+    [40, { fault: "machines-go-off", until, rate: perRollout(1), takes: "1m..5m" }],
+    [40, { fault: "machines-retire", until, rate: perRollout(1), after: random.pick(["5s", "40s"]) }],
+    [60, { ...flakes, resource: "cron backup", share: random.pick(["0.5%", "2%"]) }],
+    [50, { ...flakes, resource: "health site", share: random.pick(["0.5%", "1%", "4%"]) }],
+  ];
+  return kinds.flatMap(([percent, event]) => (random.percent(percent) ? at(beginMs - checkinMs, event) : []));
+}
+
+function arrivals({ bolts, beginMs, endMs }: Day, times: number): TimedEvent {
+  const whom = { on: bolts, hostname: "web-new{n}.{name}.example.com" };
+  return at(beginMs, { fault: "machines-arrive", until: momentText(endMs), rate: perRollout(times), ...whom });
+}
+
+/** A server is stopped for a while, or something that all health checks need. */
+function maintenance({ random, bolts, beginMs, endMs }: Day): TimedEvent[] {
+  const atMs = random.between(beginMs + 1_000, endMs - 6 * checkinMs);
+  const until = (mostMs: number): string => momentText(atMs + random.between(2_000, mostMs));
+  if (random.percent(35)) return [at(atMs, { fault: "stop", bolt: random.pick(bolts), until: until(6 * checkinMs) })];
+  const outage = { fault: "resource-fails", envoys: "*", resource: "health site", until: until(checkinMs) } as const;
+  return random.percent(25) ? [at(atMs, outage)] : [];
+}

@@ -1,0 +1,181 @@
+/**
+ * R6: a harmless version finishes without an order, while the noise stays within the budgets. So no halt may come that
+ * the noise does not justify, and each wave has to pass in time, however many machines arrive. The noise is taken from
+ * the machines (trials.ts), and the budgets from the manual. Too much silence suspends the promise while it lasts, and
+ * too many failures end it, since a halt for those needs an operator.
+ */
+import { isEverydayFault } from "../../scenario/fault-forms.ts";
+import type { Scenario } from "../../scenario/grammar.ts";
+import { hasProcessors } from "../../scenario/load-watch.ts";
+import { mixesReleases } from "../../scenario/releases.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Scene } from "../judge.ts";
+import type { Course, Courses } from "./courses.ts";
+import type { Rollout } from "./rollout.ts";
+import type { RolloutJudge, Sight } from "./rollouts.ts";
+import { longestBakeUs, type Trial, type Trials } from "./trials.ts";
+
+/** The manual's figures. Its 2.5 intervals are taken a little shorter, since a bolt hears of things with some delay. */
+const stated = { lastingCheckins: 2.25, spells: 3, silentShare: 0.005, smallWave: 10 } as const;
+/** A wave is given the version a tenth at a time, and each tenth has to run it first. */
+const tenthsUs = 30_000_000;
+
+const ordinarySteps = /^(?:found|admit|enrol|enrol-hosts|take-out|publish|publish-crates|rollout-status|repair)$/u;
+const ordinaryFaults = /^(?:agent-crash|agent-restart|resource-fails|stop|restart)$/u;
+
+/** Whether nothing happens in a scenario but publishes, everyday noise and the maintenance of servers. */
+export function isOrdinaryDay(scenario: Scenario): boolean {
+  const isChoosy = Object.values(scenario.bolts.each).some(({ accept }) => accept !== undefined);
+  if (isChoosy || mixesReleases(scenario) || hasProcessors(scenario)) return false;
+  return scenario.steps.every((event) =>
+    "do" in event ? ordinarySteps.test(event.do) : isEverydayFault(event) || ordinaryFaults.test(event.fault),
+  );
+}
+
+/** How a rollout stands with its budgets. */
+interface Account {
+  /** Why nothing more is promised of it. */
+  end: "harm" | "failures" | null;
+  /** Since when more machines are away than the budget takes. */
+  tooSilentSinceUs: number;
+  /** The last moments at which silence justified a halt, and at which a canary was missing. */
+  overUs: number;
+  heldUs: number;
+  weighedUs: number;
+  isFinished: boolean;
+  readonly judgedHalts: Set<string>;
+}
+
+interface Tried {
+  readonly course: Course;
+  readonly trial: Trial;
+}
+
+export class OrdinaryDay implements RolloutJudge {
+  readonly #scene: Scene;
+  readonly #courses: Courses;
+  readonly #trials: Trials;
+  readonly #checkinUs: number;
+  readonly #accounts = new Map<Rollout, Account>();
+  /** The furthest wave that each bolt has shown, and since when. */
+  readonly #shown = new Map<SimProcess, { readonly rollout: Rollout; readonly wave: number; sinceUs: number }>();
+
+  constructor(scene: Scene, courses: Courses, trials: Trials) {
+    this.#scene = scene;
+    this.#courses = courses;
+    this.#trials = trials;
+    this.#checkinUs = scene.scenario.bolts.checkin;
+  }
+
+  onSight({ server, rollout, brief }: Sight): void {
+    if (rollout.plan.tolerate.hasBudgets !== true || rollout.preview === null) return;
+    const { loop, calm, envoys } = this.#scene.world;
+    const account = this.#accountOf(rollout);
+    account.isFinished ||= brief === undefined;
+    if (brief === undefined || account.end !== null || this.#courses.all().length < envoys.length) return;
+    const halts = brief.halts.filter(({ bolt, wallMs }) => !account.judgedHalts.has(`${bolt} ${wallMs}`));
+    const isDue = halts.length > 0 || loop.nowUs - account.weighedUs >= this.#checkinUs / 10;
+    if (isDue && !this.#weigh(rollout, account, brief.wave)) return;
+    const fail = (text: string, detail: string): void =>
+      this.#scene.fail("R6", server, `${rollout.name} ${text}, although the noise is within its budgets; ${detail}`);
+    for (const { bolt, wallMs, why, hostnames } of halts) {
+      account.judgedHalts.add(`${bolt} ${wallMs}`);
+      if (why !== "silent" || !this.#wasOverLately(account)) fail(`is halted as ${why}`, `for ${hostnames.join(", ")}`);
+    }
+    const shown = this.#shown.get(server);
+    if (shown?.rollout !== rollout || shown.wave < brief.wave)
+      return void this.#shown.set(server, { rollout, wave: brief.wave, sinceUs: loop.nowUs });
+    // Noise may begin a bake anew, or pause the wave.
+    const quietUs = loop.nowUs - Math.max(shown.sinceUs, account.overUs, account.heldUs, this.#trials.lastNoiseUs);
+    const waveUs = 2 * longestBakeUs(rollout) + 6 * this.#checkinUs + tenthsUs;
+    if (quietUs < waveUs || calm.clearForUs("servers") < waveUs + 4 * calm.heartbeatUs) return;
+    shown.sinceUs = Infinity;
+    fail(`does not pass wave ${brief.wave}`, `it is ${brief.state} after ${Math.round(quietUs / 1e6)}s without noise`);
+  }
+
+  /** Counts the harmless versions of which something was promised. One that a later one has replaced need not finish. */
+  audit(): void {
+    const all = [...this.#accounts.values()];
+    for (const account of all.filter(({ end }) => end !== "harm")) {
+      const { end, overUs, isFinished } = account;
+      this.#scene.judges("R6 a harmless version is never halted", end === null && overUs < 0);
+      if (isFinished || account === all.at(-1))
+        this.#scene.judges("R6 a harmless version finishes by itself", end === null && isFinished);
+    }
+  }
+
+  #accountOf(rollout: Rollout): Account {
+    const account = this.#accounts.get(rollout) ?? {
+      end: null,
+      tooSilentSinceUs: Infinity,
+      overUs: -Infinity,
+      heldUs: 0,
+      weighedUs: 0,
+      isFinished: false,
+      judgedHalts: new Set<string>(),
+    };
+    this.#accounts.set(rollout, account);
+    return account;
+  }
+
+  /** A halt takes a moment to show, and longer if its bolt is stopped just then. */
+  #wasOverLately({ overUs }: Account): boolean {
+    const { loop, calm } = this.#scene.world;
+    const toUs = overUs + 2 * this.#checkinUs;
+    return loop.nowUs <= toUs || calm.had("outage", { fromUs: overUs, toUs });
+  }
+
+  /** Compares the noise with budgets and tolerance. Returns whether the promise still holds. */
+  #weigh(rollout: Rollout, account: Account, wave: number): boolean {
+    const { nowUs } = this.#scene.world.loop;
+    const courses = this.#courses.all();
+    const tried = courses.flatMap((course): Tried[] => {
+      const trial = this.#trials.of(rollout, course);
+      return trial === undefined || rollout.changes(course) === false ? [] : [{ course, trial }];
+    });
+    const failed = tried.filter((one) => this.#hasFailedTooMuch(rollout, one));
+    const troubled = [...new Set([...failed, ...this.#silentTooMuch(rollout, account, tried)])];
+    const isOver = ({ course }: Tried): boolean => {
+      const own = rollout.waveOf(course) ?? 1;
+      return troubled.filter((other) => rollout.waveOf(other.course) === own).length > rollout.tolerated(own);
+    };
+    const isMissed = ({ hostname, envoy }: Course): boolean =>
+      this.#trials.isAway(envoy) && rollout.canaries.includes(hostname);
+    const isHarmed = ({ envoy }: Course): boolean =>
+      envoy.machine.harmLog().some(({ endedUs }) => (endedUs ?? Infinity) > rollout.startedUs);
+    account.weighedUs = nowUs;
+    if (troubled.some(isOver)) account.overUs = nowUs;
+    if (wave === 1 && courses.some(isMissed)) account.heldUs = nowUs;
+    if (failed.some(isOver)) account.end = "failures";
+    if (courses.some(isHarmed)) account.end = "harm";
+    return account.end === null;
+  }
+
+  #hasFailedTooMuch(rollout: Rollout, one: Tried): boolean {
+    const { course, trial } = one;
+    const lastedUs = trial.longestFailureUs(this.#scene.world.loop.nowUs);
+    if (trial.spells >= stated.spells || lastedUs > stated.lastingCheckins * this.#checkinUs) return true;
+    if (trial.hasFailedFirst && isEarly(rollout, one)) return true;
+    const isBakingCanary = trial.hasRevertedUnbaked && rollout.canaries.includes(course.hostname);
+    return isBakingCanary || trial.reverts > (trial.hasReached ? 1 : 0);
+  }
+
+  /** The machines whose absence counts against the tolerance. */
+  #silentTooMuch(rollout: Rollout, account: Account, tried: readonly Tried[]): Tried[] {
+    const { nowUs } = this.#scene.world.loop;
+    const counted = tried.filter(({ course, trial }) => course.envoy.removedPlacement === null || !trial.hasBaked);
+    const away = counted.filter(({ course }) => this.#trials.isAway(course.envoy));
+    const areTooMany = away.length > 1 + stated.silentShare * counted.length;
+    account.tooSilentSinceUs = areTooMany ? Math.min(account.tooSilentSinceUs, nowUs) : Infinity;
+    if (nowUs - account.tooSilentSinceUs > stated.lastingCheckins * this.#checkinUs) return away;
+    return away.filter((one) => !one.trial.hasBaked && isEarly(rollout, one));
+  }
+}
+
+/** A machine that has come about the time of the publish may go with its own wave, or as a newcomer with the last. */
+function isEarly(rollout: Rollout, { course, trial }: Tried): boolean {
+  const isSmall = (wave: number): boolean =>
+    wave === 1 || (rollout.preview?.waves[wave - 1]?.machines ?? 0) < stated.smallWave;
+  const mayBeNew = (course.stints[0]?.sinceUs ?? Infinity) >= rollout.startedUs;
+  return trial.mayBeHurt || isSmall(rollout.waveOf(course) ?? 1) || (mayBeNew && isSmall(rollout.lastWave));
+}
