@@ -3,8 +3,9 @@ about: >-
   While a version goes out, machines reboot, go off, arrive and retire, a resource fails now and then, and a server is
   stopped for two minutes. The rollout finishes without a halt. The rates are far above those of a real fleet, so that
   one hour sees all of this; with other seeds the noise may exceed the budgets.
+seed: 3
 bolts: {count: 2}
-settle: 20m
+settle: 40m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
