@@ -94,7 +94,7 @@ const budgets: readonly Budget[] = [
     what: "events at a rate",
     field: "rate",
     max: 100_000,
-    of: (step, agents) => ("rate" in step ? expectedEvents(step, agents) : 0),
+    of: (step, agents) => ("fault" in step && "rate" in step ? expectedEvents(step, agents) : 0),
   },
   { what: "datagrams of noise", field: "count", max: 5_000_000, of: noise },
   {

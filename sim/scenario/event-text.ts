@@ -11,7 +11,7 @@ export function eventText(event: ScenarioEvent): string {
   const kind = "do" in event ? event.do : event.fault;
   const texts: Readonly<Record<string, string>> = {
     ...("plan" in event && event.plan && { plan: planText(event.plan) }),
-    ...("rate" in event && { rate: rateText(event.rate) }),
+    ...("fault" in event && "rate" in event && { rate: rateText(event.rate) }),
   };
   const fields = Object.entries(event as Readonly<Record<string, unknown>>)
     .filter(([field, value]) => !omittedFields.has(field) && value !== undefined && value !== false)
