@@ -5,6 +5,7 @@ import { countText, namesText } from "../wording/amount-text.ts";
 import type { HaltJson, RolloutBriefJson, RolloutJson, RolloutPreviewJson, WaveJson } from "./rollout-json.ts";
 import { isRestoreHalt } from "../../core/protocol/restore.ts";
 import { missingReasons, type MissingReason } from "../../core/protocol/rollouts.ts";
+import { versionText } from "../wording/publish-text.ts";
 
 export function isUnderWay({ state }: RolloutBriefJson): boolean {
   return state === "running" || state === "halted";
@@ -45,8 +46,8 @@ export function isHaltedForSilence({ state, halts }: RolloutBriefJson): boolean 
 }
 
 /** `version 12 "new TLS settings", by anna` */
-export function subjectText({ version, comment, by, bolt }: RolloutJson): string {
-  return `version ${version}${comment === "" ? "" : ` "${comment}"`}, ${typeof by === "string" ? `by ${by}` : `at ${bolt}`}`;
+export function subjectText({ by, bolt, ...version }: RolloutJson): string {
+  return `${versionText(version)}, ${typeof by === "string" ? `by ${by}` : `at ${bolt}`}`;
 }
 
 /** For the field `unserved` of the status. */
@@ -319,6 +320,26 @@ function baselessText(base: number): string {
   );
 }
 
+function afterHaltLines({ afterHalt }: RolloutPreviewJson): (readonly [label: string, text: string])[] {
+  if (afterHalt === undefined) return [];
+  const { version, machines, hostnames } = afterHalt;
+  const first = `${namesText(hostnames.slice(0, 5), machines)}, which must be healthy before other machines get this version`;
+  return [
+    ["halted", `version ${version}; any of its changes that you have not undone go out with this version`],
+    ...(machines === 0 ? [] : [["first", first] as const]),
+  ];
+}
+
+/** A server of 0.2.0 has other rules, and says nothing of budgets. */
+function judgingLines({ hasBudgets, waves }: RolloutPreviewJson): (readonly [label: string, text: string])[] {
+  if (hasBudgets === undefined) return [];
+  const plan = hasBudgets
+    ? "has budgets; a short failure or silence only pauses the rollout, except early in the first wave or a small one"
+    : "strict; every failed run and every silent machine counts at once";
+  const failing = "a resource that failed on the base does not count against its machine; any other does";
+  return [["plan", plan], ...(waves.some((wave) => wave.failing > 0) ? [["failing", failing] as const] : [])];
+}
+
 /** The waves that a publish foresees, as lines of a label and a text. */
 export function previewLines(preview: RolloutPreviewJson): (readonly [label: string, text: string])[] {
   const { base, lacksBase = false, waves, canaries, unwitnessed, leftOut } = preview;
@@ -339,15 +360,17 @@ export function previewLines(preview: RolloutPreviewJson): (readonly [label: str
   return [
     ["rollout", `${countText(waves.length, "wave")}; until its wave, a machine ${meanwhile}`],
     ...(lacksBase ? [["warning", baselessText(base ?? 0)] as const] : []),
+    ...afterHaltLines(preview),
     ...waveLines.slice(0, 1),
     ...canaries.map(({ hostname, changes }) => ["canary", `${hostname}, for ${changes.join(", ")}`] as const),
     ...unwitnessed.map(
-      (change) => ["no canary", `${change}: no healthy machine gets it, or no further canary fits`] as const,
+      (change) => ["no canary", `${change}: no machine that can be judged gets it, or no further canary fits`] as const,
     ),
     ...(count === 0
       ? []
       : [["no undo", `${resources.join(", ")}${count > resources.length ? `, of ${count}` : ""}`] as const]),
     ...waveLines.slice(1),
+    ...judgingLines(preview),
     ...leftOut.map((bolt) => ["left out", `${bolt}: its machines go with the last wave`] as const),
   ];
 }

@@ -56,6 +56,7 @@ import type { Paused } from "../fleet-model/pauses.ts";
 import type { PausesView } from "../protocol/pauses.ts";
 import { Restore } from "../rooms/restore/restore.ts";
 import { initialRestore, type RestoreState } from "../rooms/restore/state.ts";
+import type { Hostname } from "../pattern/hostname.ts";
 
 /** The rooms as plain state. */
 export interface RoomStates {
@@ -157,6 +158,8 @@ export class Rooms {
     this.pauses = new Pauses(states.pauses, this.envoys.machines, this.query);
     world.pausedAt = (machine, details): Paused | null => this.pauses.pausedAt(machine, details, world);
     world.pauses = (): PausesView => this.pauses.inForce(world);
+    world.frozenVersion = (tree): ReturnType<PolicyPublishing["frozenVersion"]> =>
+      this.policy.frozenVersion(tree, world);
     world.fleetHead = (): FleetHead => headOf(this.envoys.rows.upToDate(world));
     world.fleetOf = (bolt): FleetTree | null => {
       if (bolt !== world.self) return this.query.lastFleetOf(bolt);
@@ -178,6 +181,7 @@ export class Rooms {
     world.lacksFile = (): boolean => world.policy !== null && this.policy.lacksFile(world.policy.digest);
     world.baseLack = (): BaseLack | null => this.policy.baseLack(world);
     world.isRolloutStuck = (): boolean => this.rollouts.isStuck(world);
+    world.unfitCanaries = (): readonly Hostname[] => this.rollouts.brief(world)?.unfitCanaries ?? [];
     world.standaloneActs = (): readonly RecordedAct[] => this.rollouts.standaloneActs();
     world.unheardEnvoys = (): number => this.envoys.unheard();
     world.firstPublishedAlone = (): number | null => this.policy.firstPublishedAlone();

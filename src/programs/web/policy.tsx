@@ -4,7 +4,7 @@
  */
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import { countText } from "../../adapters/wording/amount-text.ts";
+import { countText, shortId } from "../../adapters/wording/amount-text.ts";
 import { publisherText, unknownPublisherText } from "../../adapters/wording/explanation-text.ts";
 import { appliedText, unmatchedText } from "../../adapters/wording/applied-text.ts";
 import { changeName, setbackWarning } from "../../adapters/wording/publish-text.ts";
@@ -26,7 +26,7 @@ import { Action } from "./orders/action.tsx";
 import type { Order } from "./orders/use-order.ts";
 import { AllPauses, freeze, KeptBack } from "./pauses.tsx";
 import { Rollout } from "./rollout.tsx";
-import { ChangeTable, VersionChanges } from "./version-changes.tsx";
+import { Withdrawn, ChangeTable, VersionChanges } from "./version-changes.tsx";
 import { view } from "./view.ts";
 import { When } from "./when.tsx";
 import type { RolloutJson } from "../../adapters/status/rollout-json.ts";
@@ -260,6 +260,7 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
       </p>
       {warning !== null && <p class="state warn">{warning}</p>}
       {of.rollout !== undefined && <Facts kind="stack" of={previewLines(of.rollout)} />}
+      <Withdrawn by={of} />
       <KeptBack by={of.pauses} />
       {of.unseen !== null && <State shape="warn">Version {of.unseen} has not arrived here, and is not compared.</State>}
       <ChangeTable changes={of.changes} more={of.more} />
@@ -311,7 +312,7 @@ function History(props: { history: Live<Versions>; chosen: string | null }): JSX
 }
 
 function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: string | null }): JSX.Element {
-  const { version, wallMs, comment, isMissing, refusedFor, setbacks } = props.of;
+  const { version, wallMs, comment, commit, isMissing, refusedFor, setbacks } = props.of;
   const word = versionWord(props.of);
   const name = nameOf(props.of, props.all);
   const isChosen = name === props.chosen;
@@ -332,6 +333,7 @@ function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: strin
           <When ms={wallMs} />, by {publisherText(props.of)}
         </small>
         {comment}
+        {commit !== undefined && <span class="muted"> (commit {shortId(commit)})</span>}
         {setbacks !== undefined && (
           <p>
             <State shape="warn">{setbacks.join(", ")}</State>

@@ -109,7 +109,7 @@ export const commandErrors = {
   ],
   ROLLOUT_NO_CANARY: [
     "conflict",
-    "No machine that the version changes is online and healthy, so none could be its canary.",
+    "No machine that the version changes is online and well enough to be judged, so none could be its canary.",
     "mend or start one of them; or publish with --now",
   ],
   ROLLOUT_NONE: ["conflict", "No such rollout is under way.", "vigocli rollout status"],
@@ -174,6 +174,22 @@ export const policyErrors = {
     "conflict",
     "A file in stacks/ changed while it was published.",
     "publish again when it is complete",
+  ],
+  COMMIT_DIVERGED: ["conflict", "A queued commit and the live one are on different branches.", "merge the live commit"],
+  COMMIT_NEEDED: [
+    "misused",
+    "The folder of a queued publish is not a clean git checkout.",
+    "publish from a fresh clone",
+  ],
+  COMMIT_UNKNOWN: [
+    "conflict",
+    "The clone cannot tell whether a queued commit is newer than the live one.",
+    "clone with the full history, and let `git fetch` work in the job",
+  ],
+  VERSION_OVERTAKEN: [
+    "conflict",
+    "The version that a publish was to follow is not the live one.",
+    "vigocli config history",
   ],
   STACKS_BEHIND: [
     "conflict",

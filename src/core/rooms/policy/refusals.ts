@@ -63,6 +63,14 @@ export function versionIsLive(version: number): Refusal {
   };
 }
 
+export function versionOvertaken(expected: number, live: number): Refusal {
+  return {
+    code: "VERSION_OVERTAKEN",
+    message: `This publish was to follow version ${expected}, but version ${live} is live; nothing was published.`,
+    next: "vigocli config history",
+  };
+}
+
 export function versionGone(version: number): Refusal {
   return {
     code: "VERSION_GONE",
@@ -238,7 +246,7 @@ export function listBehind(hostname: string): Refusal {
 export function noCanary(changed: number): Refusal {
   return {
     code: "ROLLOUT_NO_CANARY",
-    message: `Of the machines that this version changes (${changed}), none is online and healthy at a bolt that answers.`,
+    message: `Of the machines that this version changes (${changed}), none is online at a bolt that answers, and well enough to be judged.`,
     next: "start or repair one of them, so that it can be the canary. To publish without waves, add --now",
   };
 }
