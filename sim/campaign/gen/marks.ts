@@ -26,6 +26,7 @@ export const marks: readonly string[] = [
   "a license counted envoys that were taken over from a silent bolt",
   "a list met an envoy at two bolts",
   "a machine came late to a wave that had passed",
+  "a machine fell silent on a version that was replaced",
   "a machine knew a later list of authors than its bolt",
   "a machine left its bolt before it was judged",
   "a machine left its bolt during its upgrade",

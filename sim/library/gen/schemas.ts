@@ -412,19 +412,23 @@ export type Step = {
       /** The bolt that gets the request. */ readonly on: string;
       /** A folder like stacks/, as seen from the scenario's file. */ readonly stacks?: string;
       /** A text that distinguishes it from other sample policies; with stacks, its message. */ readonly says?: string;
-      /** What this version does to machines; one or a list. Each has does (fails, cuts-off, restarts), and perhaps resource, contains, after, envoys and shows_in. */ readonly harm?: {
-        /** The resource fails, cuts the machine off, or its service is started in each run. */ readonly does: "fails" | "cuts-off" | "restarts";
+      /** What this version does to machines; one or a list. Each has does (fails, cuts-off, restarts, powers-off), and perhaps resource, contains, after, envoys, machines, runs and shows_in. */ readonly harm?: {
+        /** The resource fails, cuts the machine off, has its service started in each run, or powers it off. */ readonly does: "fails" | "cuts-off" | "restarts" | "powers-off";
         /** The id of the harmful resource. */ readonly resource?: string;
         /** Any state with this text is harmful, in any version. */ readonly contains?: string;
         /** How long the state is on a machine before it does harm. */ readonly after?: string;
         /** The machines that it harms, as a pattern. */ readonly envoys?: string;
+        /** The share of those that it harms; the seed says which. */ readonly machines?: string;
+        /** The share of the runs that it fails; only with does: fails. */ readonly runs?: string;
         /** The id of the resource that fails or is started, if that is another one. */ readonly shows_in?: string;
       } | ReadonlyArray<{
-        /** The resource fails, cuts the machine off, or its service is started in each run. */ readonly does: "fails" | "cuts-off" | "restarts";
+        /** The resource fails, cuts the machine off, has its service started in each run, or powers it off. */ readonly does: "fails" | "cuts-off" | "restarts" | "powers-off";
         /** The id of the harmful resource. */ readonly resource?: string;
         /** Any state with this text is harmful, in any version. */ readonly contains?: string;
         /** How long the state is on a machine before it does harm. */ readonly after?: string;
         /** The machines that it harms, as a pattern. */ readonly envoys?: string;
+        /** The share of those that it harms; the seed says which. */ readonly machines?: string;
+        /** The share of the runs that it fails; only with does: fails. */ readonly runs?: string;
         /** The id of the resource that fails or is started, if that is another one. */ readonly shows_in?: string;
       }>;
       /** The content of rollout.vgo: waves, and perhaps bake, tolerate, budgets and guard. */ readonly plan?: {
@@ -466,19 +470,23 @@ export type Step = {
       /** With checked, it must undo no other version. */ readonly stacks?: "checked" | "forced";
       /** It is previewed first, and confirmed this much later. */ readonly confirm?: string;
       /** What is wrong with it. */ readonly flaw?: "unknown-crate" | "no-pattern" | "path-outside" | "crate-twice" | "files-missing";
-      /** What this version does to machines; one or a list. Each has does (fails, cuts-off, restarts), and perhaps resource, contains, after, envoys and shows_in. */ readonly harm?: {
-        /** The resource fails, cuts the machine off, or its service is started in each run. */ readonly does: "fails" | "cuts-off" | "restarts";
+      /** What this version does to machines; one or a list. Each has does (fails, cuts-off, restarts, powers-off), and perhaps resource, contains, after, envoys, machines, runs and shows_in. */ readonly harm?: {
+        /** The resource fails, cuts the machine off, has its service started in each run, or powers it off. */ readonly does: "fails" | "cuts-off" | "restarts" | "powers-off";
         /** The id of the harmful resource. */ readonly resource?: string;
         /** Any state with this text is harmful, in any version. */ readonly contains?: string;
         /** How long the state is on a machine before it does harm. */ readonly after?: string;
         /** The machines that it harms, as a pattern. */ readonly envoys?: string;
+        /** The share of those that it harms; the seed says which. */ readonly machines?: string;
+        /** The share of the runs that it fails; only with does: fails. */ readonly runs?: string;
         /** The id of the resource that fails or is started, if that is another one. */ readonly shows_in?: string;
       } | ReadonlyArray<{
-        /** The resource fails, cuts the machine off, or its service is started in each run. */ readonly does: "fails" | "cuts-off" | "restarts";
+        /** The resource fails, cuts the machine off, has its service started in each run, or powers it off. */ readonly does: "fails" | "cuts-off" | "restarts" | "powers-off";
         /** The id of the harmful resource. */ readonly resource?: string;
         /** Any state with this text is harmful, in any version. */ readonly contains?: string;
         /** How long the state is on a machine before it does harm. */ readonly after?: string;
         /** The machines that it harms, as a pattern. */ readonly envoys?: string;
+        /** The share of those that it harms; the seed says which. */ readonly machines?: string;
+        /** The share of the runs that it fails; only with does: fails. */ readonly runs?: string;
         /** The id of the resource that fails or is started, if that is another one. */ readonly shows_in?: string;
       }>;
       /** The content of rollout.vgo: waves, and perhaps bake, tolerate, budgets and guard. */ readonly plan?: {
@@ -1251,6 +1259,41 @@ export type Fault = {
       /** The machines. */ readonly bolts: ReadonlyArray<string>;
     }
   | {
+      /** Now and then a machine reboots. */ readonly fault: "machines-reboot";
+      /** When it ends. What is under way is cut short then. */ readonly until: string;
+      /** Hostnames of agents, as a pattern. */ readonly envoys?: string;
+      /** How often on average: a number such as 6/h, or a share of the machines such as 1%/d. */ readonly rate: string;
+      /** How long each is off. */ readonly takes?: string;
+    }
+  | {
+      /** Now and then a machine is switched off for a long time. */ readonly fault: "machines-go-off";
+      /** When it ends. What is under way is cut short then. */ readonly until: string;
+      /** Hostnames of agents, as a pattern. */ readonly envoys?: string;
+      /** How often on average: a number such as 6/h, or a share of the machines such as 1%/d. */ readonly rate: string;
+      /** How long each is off. */ readonly takes?: string;
+    }
+  | {
+      /** Now and then a machine is switched off for good, and later removed. */ readonly fault: "machines-retire";
+      /** When it ends. What is under way is cut short then. */ readonly until: string;
+      /** Hostnames of agents, as a pattern. */ readonly envoys?: string;
+      /** How often on average: a number such as 6/h, or a share of the machines such as 1%/d. */ readonly rate: string;
+      /** How long it is off before an operator removes it. */ readonly after?: string;
+    }
+  | {
+      /** Now and then a new machine enrolls. */ readonly fault: "machines-arrive";
+      /** When it ends. */ readonly until: string;
+      /** How often on average, such as 6/h. */ readonly rate: string;
+      /** The bolts; each machine asks one of those that run. */ readonly on: string | ReadonlyArray<string>;
+      /** The hostname of each; {n} counts from 1 and skips names in use, {name} is the bolt's name. */ readonly hostname: string;
+    }
+  | {
+      /** Now and then a resource fails, for one run of one machine. */ readonly fault: "resource-flakes";
+      /** When it ends. */ readonly until: string;
+      /** Hostnames of agents, as a pattern. */ readonly envoys?: string;
+      /** Its id, such as `file /etc/scenario`. */ readonly resource: string;
+      /** The chance of each run. */ readonly share: string;
+    }
+  | {
       /** Ends every fault of the network, ends pauses and slowness of bolts, and starts what is down. */ readonly fault: "heal";
     }
 );
@@ -1481,7 +1524,7 @@ export type State = (
       /** It holds for so many of them, or fewer. */ readonly at_most?: number;
     }
   | {
-      /** Whether it suffers any harm, or which one. */ readonly harmed: boolean | "fails" | "cuts-off" | "restarts";
+      /** Whether it suffers any harm, or which one. */ readonly harmed: boolean | "fails" | "cuts-off" | "restarts" | "powers-off";
       /** A hostname. */ readonly envoy?: string;
       /** Hostnames, as a pattern; all machines without it and envoy. */ readonly envoys?: string;
       /** It holds for so many of them; for all unless a number is given. */ readonly exactly?: number;
@@ -1491,7 +1534,7 @@ export type State = (
 );
 
 /** What happens in random scenarios. */
-export type Topic = "membership" | "fleet" | "policy" | "invites" | "all" | "authors" | "enrollment" | "claims" | "reads" | "upgrades" | "standby" | "trouble" | "rollouts" | "guard" | "harm" | "load" | "releases" | "damage" | "freezes" | "conditions" | "expansion" | "pile-ups" | "convergence";
+export type Topic = "membership" | "fleet" | "policy" | "invites" | "all" | "authors" | "enrollment" | "claims" | "reads" | "upgrades" | "standby" | "trouble" | "rollouts" | "guard" | "harm" | "load" | "releases" | "damage" | "freezes" | "conditions" | "expansion" | "pile-ups" | "days" | "convergence";
 
 /** What `vigocli spanner status -o json` prints. */
 export type Status = {

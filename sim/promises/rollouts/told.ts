@@ -256,7 +256,8 @@ export class Told implements RolloutJudge {
     if (giving?.staged?.key !== key || giving.isLate || failedUs !== null || !served || keyOf(served) !== key)
       return Infinity;
     const isSteady = this.#courses.steadyUs(course) >= this.#scene.world.loop.nowUs - giving.atUs;
-    const isJudged = rollout.changes(course) === true && rollout.wasFailing(course) === false;
+    const isJudged =
+      rollout.changes(course) === true && !rollout.mayBeNewcomer(course) && rollout.wasFailing(course) === false;
     return isSteady && isJudged && !rollout.mayBePaused(course) ? giving.staged.turn : Infinity;
   }
 
