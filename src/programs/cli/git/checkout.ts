@@ -50,6 +50,8 @@ export function checkoutOf(host: Host, folder: string): Checkout | NoCommit {
       "publish as its owner. If you trust that user, add the repository to safe.directory in your git config";
     return { why: "its repository belongs to another user", next, isInGit: true };
   }
+  if (head.why.startsWith("cannot change to"))
+    return { why: head.why, next: "check the path given to --stacks", isInGit: false };
   const next = "install git, commit the policy, and publish from that checkout with --stacks DIR";
   if (!head.isOk || !commitPattern.test(commit))
     return { why: head.why || "its repository has no commit yet", next, isInGit: false };

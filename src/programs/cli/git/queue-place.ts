@@ -2,7 +2,7 @@
 import { Refused } from "../../../adapters/os/refused.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import { isOf, rolloutEnded } from "../rollout/waiting.ts";
-import type { Checkout } from "./checkout.ts";
+import type { Checkout, LoggedCommit } from "./checkout.ts";
 import { isDone, type CommitHistory, type Committed, type Version } from "./commit-history.ts";
 import { revertedCommit } from "./reverts.ts";
 
@@ -62,11 +62,19 @@ async function unrelated({ checkout, followed }: Job, { version, commit }: Commi
   return new Refused({ code: "COMMIT_DIVERGED", message, value: commit, next });
 }
 
+interface Reinstated {
+  readonly reverted: LoggedCommit;
+  readonly versions: readonly Version[];
+}
+
 /**
  * An abort withdraws good commits together with the bad one. Once one of them is reverted, the others may come back
- * (PO-121). Returns the numbers of their versions, or none without a revert.
+ * (PO-121). Null without a revert, and after the rollback of a finished version, whose harm no wave has noticed.
  */
-export async function reinstatedBy(checkout: Checkout, { newest, withdrawn }: CommitHistory): Promise<number[]> {
+export async function reinstatedBy(
+  checkout: Checkout,
+  { newest, withdrawn }: CommitHistory,
+): Promise<Reinstated | null> {
   const open: Committed[] = [];
   for (const one of withdrawn) {
     const isSettled = newest !== undefined && (await checkout.contains(newest.commit, one.commit));
@@ -74,7 +82,8 @@ export async function reinstatedBy(checkout: Checkout, { newest, withdrawn }: Co
   }
   const [first] = open;
   const last = open.at(-1);
-  if (first === undefined || last === undefined) return [];
+  if (first === undefined || last === undefined || open.some(isDone)) return null;
   const base = newest?.commit ?? checkout.parentOf(first.commit);
-  return revertedCommit(checkout, base, last.commit) === undefined ? [] : open.map(({ version }) => version);
+  const reverted = revertedCommit(checkout, base, last.commit);
+  return reverted === undefined ? null : { reverted, versions: open };
 }

@@ -206,10 +206,21 @@ class QueuedJob implements Job {
     const { commit } = checkout;
     await noteRiders(this.#session, this.#options, checkout);
     // The wrong commit may have been reverted, so the others come back only in waves.
-    const reinstates = this.#hasWaves ? await reinstatedBy(checkout, history) : [];
+    const reinstates = this.#hasWaves ? await this.#reinstated(history) : [];
     // A commit gets a version even if it changes nothing. Otherwise the late job of a commit that it reverts would publish.
     const again = history.live?.commit !== commit;
     return { ...this.#options, git: { commit, afterVersion: liveNumber(history), again, reinstates } };
+  }
+
+  /** The numbers of the withdrawn versions that may come back. The job's log names them, with the reason. */
+  async #reinstated(history: CommitHistory): Promise<number[]> {
+    const found = await reinstatedBy(this.checkout, history);
+    if (found === null) return [];
+    const { reverted, versions } = found;
+    const reason = `Commit ${shortId(reverted.commit)} "${reverted.subject}" is reverted`;
+    const names = versions.map(({ version, comment }) => `version ${version} "${comment}"`).join(", ");
+    if (this.#session.isTable) this.#session.note(`${reason}, so any other withdrawn changes come back: ${names}.`);
+    return versions.map(({ version }) => version);
   }
 
   /** False if the version had no waves, and another one has replaced it before the machines had it. */

@@ -220,10 +220,25 @@ test.each(["db", "web"])(
     expect(await site.publish(site.main.commit(plan("3m")))).toMatch(/^6 .*from version 3.*STACKS_BEHIND/su);
     expect(await site.publish(site.main.revert(bad).revert("HEAD"))).toMatch(/^6 .*STACKS_BEHIND/su);
     expect(await site.publish(site.main.revert(bad), "--queue --now")).toMatch(/^6 .*STACKS_BEHIND/su);
-    expect(await site.publish(site.main)).toMatch(/^0 /u);
+    expect(await site.publish(site.main)).toMatch(
+      new RegExp(`^0 .*${bad.slice(0, 10)} "a change" is reverted.*version 3 "leaver", version 4 "tune"`, "su"),
+    );
     expect(site.upToDate()).toBe(3);
   },
 );
+
+test("PO-121 a revert brings back no change that had passed its waves before it was rolled back", async () => {
+  const site = await Site.running();
+  const good = site.main.commit(crate("web", "w2")).head();
+  await site.publish(site.main.commit(crate("db", "slow")));
+  await site.cli("config rollback 2 --yes");
+  expect(await site.publish(site.main.revert(good))).toMatch(/^6 .*crate db.*STACKS_BEHIND/su);
+  expect(await site.publish(site.main, "--queue --force")).toMatch(/^0 /u);
+});
+
+test("a mistyped folder is not blamed on git", () => {
+  expect(checkoutOf(gitHost, join(tempFolder(), "stack"))).toMatchObject({ next: "check the path given to --stacks" });
+});
 
 test.each(["--wait", "--queue"])(
   "%s sits out the reboot of a canary and its long bake, but not a power-off",
