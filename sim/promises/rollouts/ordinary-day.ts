@@ -174,8 +174,9 @@ export class OrdinaryDay implements RolloutJudge {
 
 /** A machine that has come about the time of the publish may go with its own wave, or as a newcomer with the last. */
 function isEarly(rollout: Rollout, { course, trial }: Tried): boolean {
-  const isSmall = (wave: number): boolean =>
-    wave === 1 || (rollout.preview?.waves[wave - 1]?.machines ?? 0) < stated.smallWave;
+  const waves = rollout.preview?.waves ?? [];
+  const isFirst = (wave: number): boolean => waves.slice(0, wave - 1).every(({ machines, off }) => machines === off);
+  const isSmall = (wave: number): boolean => isFirst(wave) || (waves[wave - 1]?.machines ?? 0) < stated.smallWave;
   const mayBeNew = (course.stints[0]?.sinceUs ?? Infinity) >= rollout.startedUs;
   return trial.mayBeHurt || isSmall(rollout.waveOf(course) ?? 1) || (mayBeNew && isSmall(rollout.lastWave));
 }

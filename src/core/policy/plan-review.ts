@@ -2,7 +2,7 @@
 import { sliceEnds, type Sliced } from "../kernel/slices.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { LineTable } from "./line-table.ts";
-import { type Tolerance, type Plan, type WaveMachines } from "./plan.ts";
+import type { Tolerance, Plan, WaveMachines } from "./plan.ts";
 
 export interface PlanFit {
   /** The check-in interval of the bolt. */

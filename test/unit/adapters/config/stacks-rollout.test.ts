@@ -75,11 +75,11 @@ test.each([
   { written: "tolerate: 0.2%", bytes: [1, 20], level: 5 },
   { written: "tolerate: 0.2%\nbudgets: true", hasBudgets: true, bytes: [3, 20], level: 6 },
 ])("a plan with $written has budgets: $hasBudgets, at level $level", ({ written, hasBudgets, bytes, level }) => {
-  const read = readPlan({ ...file, text: `bake: 1h\n${written}` }).plan;
+  const read = required(readPlan({ ...file, text: `bake: 1h\n${written}` }).plan, "it is no plan");
   expect(read.tolerate.hasBudgets).toBe(hasBudgets);
   const writer = new Writer();
   planCodec.write(writer, read);
-  expect([...writer.finish().slice(-3, -1)]).toEqual(bytes);
+  expect([...writer.finish()].slice(-3, -1)).toEqual(bytes);
   const policy = { ...policySaying("any"), plan: read };
   expect(policyLevel(policy)).toBe(level);
   expect(decodePolicy(encodePolicy(policy))).toMatchObject({ plan: read });

@@ -113,10 +113,10 @@ test("SM-9 a machine must not get a version before its wave, and a wave must not
   expect(violations(showing({ wave: 2 }), 80)).toMatch(/R1 opens wave 2 .* has had it for only/u);
 });
 
-test("SM-9 a machine that enrolls while the last wave is open at its bolt has to bake", () => {
-  const enrol = '{at: 100s, do: enrol, on: b1, envoys: 1, hostname: "late{n}.b1.example.com"}';
-  const found = violations(showing({ wave: 2 }), 150, "plan: {waves: [rest], bake: 60s}", "1m", enrol);
-  expect(found).toMatch(/R1 finishes .* late1.* has had it for only/u);
+test("SM-9 a machine that returns while the last wave is open at its bolt has to bake", () => {
+  const off = `{at: 20s, fault: agent-crash, envoys: ${second}, until: 100s}`;
+  const found = violations(showing({ wave: 2 }), 150, "plan: {waves: [rest], bake: 60s}", "1m", off);
+  expect(found).toMatch(/R1 finishes .* web2.* has had it for only/u);
 });
 
 test("SM-9 a machine that a version harms has to halt it, and the halt has to stand", () => {

@@ -1,8 +1,9 @@
-/** What tells everyday noise from a bad version. Reverts need real agents, and are in scenarios/rollouts. */
+/** What tells everyday noise from a bad version. Reverts need real agents, and are in retries.test.ts. */
 import { expect, test } from "vitest";
 import type { Tolerance } from "../../../../../src/core/policy/plan.ts";
 import { hostOf } from "../../../../support/bench-agents.ts";
 import { planOf, RolloutBench } from "../../../../support/rollout-bench.ts";
+import { playLines } from "../../../../support/play-lines.ts";
 
 const west = ["m1", "m2", "m3", "m4", "m5"];
 const east = ["m6", "m7", "m8", "m9", "m10"];
@@ -202,4 +203,22 @@ test("WV-125 a fix does not wait for a machine that the version before has power
   fleet.pass(5);
   fleet.publish("east", "new", planOf("a"));
   passUntilGiven(fleet, "b");
+});
+
+test("WV-126 a newcomer goes with the last wave, and its failure halts", () => {
+  const { violations } = playLines([
+    "name: newcomer",
+    "bolts: {count: 1, checkin: 10s, each: {b1: {standalone: true}}}",
+    "settle: 2m",
+    "steps:",
+    '  - {at: 1s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}',
+    "  - {at: 2s, do: publish, on: b1, says: old}",
+    "  - {at: 30s, do: publish, on: b1, says: new, plan: {waves: [{match: [web1.*, new*]}, rest]},",
+    "     harm: {does: fails, envoys: new*}}",
+    "  - {at: 35s, do: enrol, on: b1, hostname: new1.b1.example.com}",
+    "expect:",
+    "  - {at: 60s, expect: {version: new, exactly: 1}}",
+    "  - {finally: {on: b1, rollout: halted, wave: 2}}",
+  ]);
+  expect(violations).toEqual([]);
 });
