@@ -96,7 +96,7 @@ export function declareHarms(
       showsIn,
       strikes,
       ...(runs !== undefined && {
-        drawRun: (name: string) => simulator.world.random.chance(randomStreams.harms, entityOf(name), runs),
+        drawRun: (name: string) => drawFailure(simulator, name, runs),
       }),
       ...(does === "powers-off" && {
         onPlaced: (name: string) => simulator.after(after, () => powerOff(simulator, name)),
@@ -109,6 +109,13 @@ export function declareHarms(
 function someMachines({ world }: Simulator, share: number): (hostname: string) => boolean {
   const salt = world.random.word(randomStreams.harms, 0);
   return (hostname) => entityOf(hostname, salt) % 1_000_000 < share;
+}
+
+/** Like a flake, each such failure is news that has yet to spread. */
+function drawFailure({ world }: Simulator, hostname: string, share: number): boolean {
+  const fails = world.random.chance(randomStreams.harms, entityOf(hostname), share);
+  if (fails) world.calm.disturb({ cause: "resource-fails", scope: "other" }, world.loop.nowUs);
+  return fails;
 }
 
 function powerOff(simulator: Simulator, hostname: string): void {

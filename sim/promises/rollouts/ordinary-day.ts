@@ -130,7 +130,7 @@ export class OrdinaryDay implements RolloutJudge {
     const { nowUs } = this.#scene.world.loop;
     const courses = this.#courses.all();
     const tried = courses.flatMap((course): Tried[] => {
-      const trial = this.#trials.of(rollout, course);
+      const trial = this.#trials.of(rollout, course) ?? this.#trials.inherited(rollout, course);
       return trial === undefined || rollout.changes(course) === false ? [] : [{ course, trial }];
     });
     const failed = tried.filter((one) => this.#hasFailedTooMuch(rollout, one));

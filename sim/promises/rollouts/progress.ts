@@ -57,7 +57,7 @@ export class Progress implements RolloutJudge {
       const course = this.#courses.named(hostname);
       if (course === undefined || this.#courses.steadyUs(course) < waveUs || course.envoy.wasPausedLately())
         return false;
-      const hasFailed = course.stints.some(({ failedUs }) => failedUs !== null);
+      const hasFailed = course.stints.some(({ failedUs, starts }) => failedUs !== null || starts > 1);
       return !hasFailed && course.envoy.machine.harmLog().length === 0;
     };
     const {

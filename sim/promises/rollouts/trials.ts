@@ -104,6 +104,14 @@ export class Trials implements RolloutJudge {
     return trial?.fingerprint === rollout.fingerprintFor(course) ? trial : undefined;
   }
 
+  /** Its trial of a replaced version, if it went away before it had proved that one or had heard of this one. */
+  inherited(rollout: Rollout, { envoy, askedUs }: Course): Trial | undefined {
+    const trial = this.#trials.get(envoy);
+    if (trial === undefined || trial.rollout.served.version <= (rollout.preview?.base ?? 0)) return undefined;
+    const isUnheard = Math.abs(askedUs - rollout.startedUs) < 3 * this.#scene.scenario.bolts.checkin;
+    return isUnheard && this.isAway(envoy) && (!trial.hasBaked || trial.spells > 0) ? trial : undefined;
+  }
+
   /** Whether the machine is removed, is off, or has not checked in since it was. */
   isAway(envoy: SimEnvoy): boolean {
     return envoy.removedPlacement !== null || this.#heardLives.get(envoy) !== envoy.life();
