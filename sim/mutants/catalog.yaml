@@ -1076,7 +1076,7 @@ rollouts:
     with: return false;
   silence-never-lapses:
     bug: A halt for silence stands although its machine is heard well.
-    about: rollouts
+    about: days
     in: src/core/rooms/rollouts/acts.ts
     replace: ?? lapseOf(scene, relieved)
     with: ""
@@ -1342,8 +1342,8 @@ manual:
   guard-blames-old-sickness:
     bug: "A machine whose health resource was failing already reverts every staged version. Against guard.md: it acts when a health resource starts to fail."
     in: src/core/agent/guard.ts
-    replace: "!sickBefore.includes(id);"
-    with: "true;"
+    replace: "sickIn(run).find(({ id }) => !sickBefore.includes(id));"
+    with: "sickIn(run).at(0);"
   audit-misses-freezes-by-pattern:
     bug: "audit log --envoy leaves out the freezes whose pattern matches the machine. Against reference/audit.md, Filters, and promises.md P9."
     in: src/core/rooms/journal/search.ts

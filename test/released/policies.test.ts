@@ -6,14 +6,14 @@ import { expect, test } from "vitest";
 import { readStacksFolder } from "../../src/adapters/config/stacks-folder.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
-import { policyLevel } from "../../src/core/policy/codec.ts";
+import { decodePolicy, policyLevel } from "../../src/core/policy/codec.ts";
 import { LivePolicy } from "../../src/core/policy/live.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { checkoutOf, lastRelease } from "./releases.ts";
 
 const checkout = checkoutOf(lastRelease());
 const load = (path: string): object => createRequire(import.meta.url)(join(checkout, ".build/src", path)) as object;
-const today = { readStacksFolder, policyLevel, LivePolicy };
+const today = { readStacksFolder, decodePolicy, policyLevel, LivePolicy };
 const released = {
   ...load("adapters/config/stacks-folder.js"),
   ...load("core/policy/codec.js"),
@@ -36,7 +36,7 @@ test("SK-2 the policies that the last release shipped keep their bytes, levels a
   cpSync(join(checkout, "docs/examples"), examples, { recursive: true });
   const envoys = join(examples, "envoys.vgo");
   writeFileSync(envoys, readFileSync(envoys, "utf8").replace(/# admin_key: .*/u, `admin_key: ${adminKey}`));
-  writeFileSync(join(examples, "rollout.vgo"), "waves: [{canaries: 1}, rest]\n");
+  writeFileSync(join(examples, "rollout.vgo"), "waves: [{canaries: 1}, rest]\ntolerate: 0\n");
   const stacks = join(checkout, "scenarios/stacks");
   const others = readdirSync(stacks).filter((name) => !name.endsWith(".yaml"));
   for (const folder of [examples, ...others.map((name) => join(stacks, name))]) {
@@ -61,4 +61,17 @@ test("SK-2 so does each resource in its reference", () => {
     expect(then, block).toHaveProperty("digest");
     expect(readBy(today, folder), block).toEqual(then);
   }
+});
+
+test("a plan without tolerate has budgets only if today's code has both written and read it", () => {
+  const folder = tempFolder();
+  writeFileSync(join(folder, "envoys.vgo"), '- {match: "*"}\n');
+  writeFileSync(join(folder, "rollout.vgo"), "waves: [{canaries: 1}, rest]\n");
+  const passed = (writer: typeof today, reader: typeof today): unknown => {
+    const read = writer.readStacksFolder(folder);
+    return read.ok && reader.decodePolicy(read.bytes);
+  };
+  expect(passed(today, today)).toHaveProperty("plan.tolerate.hasBudgets", true);
+  expect(passed(today, released)).toHaveProperty("plan.tolerate", { unit: "basisPoints", amount: 0 });
+  expect(passed(released, today)).toHaveProperty("plan.tolerate", { unit: "machines", amount: 0 });
 });

@@ -37,7 +37,7 @@ export class LastWord implements Judge {
     if (answer.type !== "published" || !isPublishing(request)) return;
     if (request.type === "config-rollback") this.#judgeRollback(to, request.version, request.push ?? true, answer);
     else if (request.type === "rollout-abort") this.#judgeRollback(to, `${answer.rollback?.to}`, true, answer);
-    else if (answer.tree !== policyDigest(bytesOf(request)) && !this.#publications.hasAuthors())
+    else if (answer.tree !== policyDigest(bytesOf(request, to)) && !this.#publications.hasAuthors())
       this.#scene.fail("P2", to, "confirms other bytes than were published", "orders");
     if (answer.isNew && !request.dryRun && !("sent" in request && request.sent === "proposal")) this.#see(to, answer);
   }

@@ -7,7 +7,7 @@
  */
 import type { Served } from "../../../src/core/fleet-model/agent.ts";
 import { Malformed } from "../../../src/core/kernel/bytes.ts";
-import { decodePolicy, encodePolicy, withPlan } from "../../../src/core/policy/codec.ts";
+import { decodePolicy, encodePolicy } from "../../../src/core/policy/codec.ts";
 import { policyDigest } from "../../../src/core/policy/live.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
@@ -16,6 +16,7 @@ import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
+import { defaultPlan } from "../../../src/core/policy/plan.ts";
 
 /** Every bolt keeps so many versions. */
 export const keptVersions = 20;
@@ -67,7 +68,7 @@ export class Publications implements Judge {
     if (status !== null && !to.isSlow()) this.servedBefore.set(sent, status.policy);
     if (status?.policy) this.#number(status.policy);
     if (!isPublishing(request) || request.dryRun) return;
-    const tree = request.type === "config-publish" ? this.#learn(bytesOf(request)) : null;
+    const tree = request.type === "config-publish" ? this.#learn(bytesOf(request, to)) : null;
     const own = this.all.filter((one) => one.sent.to === to && one.answer !== null && this.#isKept(one));
     const follows = new Set([...own.flatMap(withPast), ...this.#surelyBehind(status?.policy ?? null)]);
     const fenced = status?.bolts.flatMap(({ id, marks }) => (marks.includes("fenced") ? id : [])) ?? [];
@@ -344,9 +345,14 @@ export function isPublishing(request: AdminRequest): request is Publishing {
 }
 
 /** The bytes that a publish makes live: `--staged` gives an unsigned policy without a plan the default one. */
-export function bytesOf({ policy, staging }: Extract<Publishing, { type: "config-publish" }>): Uint8Array {
+export function bytesOf(
+  { policy, staging }: Extract<Publishing, { type: "config-publish" }>,
+  { build }: SimProcess,
+): Uint8Array {
   const content = staging === "staged" ? decodePolicy(policy) : null;
-  return content === null || content instanceof Malformed || content.signing ? policy : encodePolicy(withPlan(content));
+  if (content === null || content instanceof Malformed || content.signing || content.plan) return policy;
+  const tolerate = build.release === "current" ? defaultPlan.tolerate : ({ unit: "machines", amount: 0 } as const);
+  return encodePolicy({ ...content, plan: { ...defaultPlan, tolerate } });
 }
 
 function withPast(one: Publication): Publication[] {

@@ -181,10 +181,12 @@ export class Guard {
       return withRemark(run, `version ${held.version} is taken back on trial, since no bolt answers`);
     }
     if (!watchedPhases.has(phase)) return run;
-    const isNew = ({ id }: ResourceOutcome): boolean => !sickBefore.includes(id);
-    const sick = sickIn(run).find(isNew);
+    const sick = newlySickIn(run, sickBefore);
     // After a good first run, one failure is more likely the restart of something that the machine depends on.
-    if (sick !== undefined && (phase === "new" || (previous !== null && sickIn(previous).some(isNew)))) {
+    if (
+      sick !== undefined &&
+      (phase === "new" || (previous !== null && newlySickIn(previous, sickBefore) !== undefined))
+    ) {
       mark("a machine took back the version that had made it unhealthy");
       this.#refuse(held, `its resource "${sick.id}" failed (${sick.detail.split("\n")[0]})`);
     } else if (phase === "new" || run.counts.changed > 0) {
@@ -221,6 +223,10 @@ function sickIn({ outcomes, counts }: AppliedRun): AppliedRun["outcomes"] {
   return outcomes.filter(
     ({ id, result, detail }) => id.startsWith("health ") && (result === "failed" || detail.startsWith(dependsOnText)),
   );
+}
+
+function newlySickIn(run: AppliedRun, sickBefore: readonly string[]): ResourceOutcome | undefined {
+  return sickIn(run).find(({ id }) => !sickBefore.includes(id));
 }
 
 function withRemark(run: AppliedRun, detail: string): AppliedRun {

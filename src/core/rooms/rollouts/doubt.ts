@@ -19,8 +19,6 @@ import { remember, touch } from "./disk.ts";
 import type { Scene } from "./rollout.ts";
 import type { Doubt, Watch } from "./state.ts";
 import { isExcused, isExempt, wasHurtEarlier } from "./watch.ts";
-import type { BoltId } from "../../kernel/id.ts";
-import { heededBolts, progressOf } from "./gate.ts";
 
 /** The characters of a failure that a halt quotes. */
 const detailMax = 600;
@@ -56,12 +54,9 @@ function isEarly(watch: Watch, scene: Scene): boolean {
 }
 
 /** Waves whose machines were all off have tried nothing. */
-function isFirstWave(scene: Scene, wave: number): boolean {
-  const hasNoEarlier = (bolt: BoltId): boolean =>
-    progressOf(scene, bolt)
-      ?.waves.slice(0, wave)
-      .every(({ given }) => given === 0) === true;
-  return wave === 0 || (scene.rollout.version.stage.canaries.length === 0 && heededBolts(scene).every(hasNoEarlier));
+function isFirstWave({ room }: Scene, wave: number): boolean {
+  const { passed = 0, firstTried = wave } = room.state.progress ?? {};
+  return wave <= Math.min(passed, firstTried);
 }
 
 /** The machine's last run of the candidate has a new failure. Agents do not report it again, so each round calls this too. */

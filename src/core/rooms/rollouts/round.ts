@@ -15,7 +15,7 @@ import type { World } from "../context.ts";
 import { whyGone } from "../gone-bolts.ts";
 import { actIfDue } from "./acts.ts";
 import { touch } from "./disk.ts";
-import { awaitedBolts, openWaves, passedByBolt, passedWaves } from "./gate.ts";
+import { allBolts, progressOfAll, awaitedBolts, openWaves, passedByBolt, passedWaves } from "./gate.ts";
 import { healthyFrom } from "./judging.ts";
 import { lowestMissing } from "./missing.ts";
 import { canGive } from "./offer.ts";
@@ -86,7 +86,18 @@ function countMachines(scene: Scene, progress: SavedProgress): Tally {
   state.lastBakeFrom = lastBakeOf(tally.baking, scene.world.now);
   noteWitnesses(state, progress, tally);
   setOwn(scene, progress, tally);
+  noteFirstTried(scene, progress);
   return tally;
+}
+
+/** That stays true when the machines of the wave are retired. */
+function noteFirstTried(scene: Scene, progress: SavedProgress): void {
+  for (const { waves } of progressOfAll(scene, allBolts(scene))) {
+    const wave = waves.findIndex(({ given }) => given > 0);
+    if (wave < 0 || wave >= (progress.firstTried ?? Infinity)) continue;
+    progress.firstTried = wave;
+    scene.room.state.isProgressDirty = true;
+  }
 }
 
 /** Returns whether all served machines are in their waves. */

@@ -108,6 +108,8 @@ export interface SavedProgress {
   readonly of: RowId;
   /** The waves that this bolt has closed. */
   passed: number;
+  /** The first wave in which any bolt was seen to have a machine with the candidate. */
+  firstTried?: number;
   /** The canaries that were heard healthy here. */
   readonly witnessed: Hostname[];
   /** The other bolts that were left out at the publish, and have reported since. */

@@ -151,6 +151,14 @@ test("the removal of a machine that had completed its bake ends its halt", () =>
   expect(stateOf(fleet)).toBe("running");
 });
 
+test("the second wave keeps its budget when the only machine of the first is retired", () => {
+  const fleet = passUntilGiven(published(), "m1");
+  switchOff(fleet, "a", "m1");
+  remove(fleet, "a");
+  fleet.pass(5);
+  expect(stateOf(fleet)).toBe("running");
+});
+
 test("machines that are removed as soon as they have the version halt it", () => {
   const fleet = published();
   for (const name of ["m1", "m2"]) {
