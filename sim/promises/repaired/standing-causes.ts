@@ -67,7 +67,7 @@ const isChoosy: Cause = ({ spanner }) => spanner.members.some(({ config }) => co
 const causes: readonly (readonly [check: RegExp, ...Cause[]])[] = [
   [/^(?:peer|drain of|disk of) (.+)$/u, isGone],
   [/^bolt (.+)$/u, isGone, hasTwoHistories],
-  [/^isolation$/u, isAlone],
+  [/^(?:isolation|removals)$/u, isAlone],
   [/^multicast$/u, hearsNoMulticast],
   [/^roster$/u, hasTwoHistories, hasOtherSpanner],
   [/^time$/u, wasClockAhead],
