@@ -37,7 +37,7 @@ export class Patience {
     const troubles = [
       ...rollout.halts.map((halt) => `halt ${keyOf(halt)}`),
       ...rollout.halts.filter((halt) => isStillSilent(halt, rollout)).map((halt) => `silent ${keyOf(halt)}`),
-      ...offCanaries(rollout).map((hostname) => `off ${hostname}`),
+      ...offCanaries(rollout, (one) => this.#sinceMs.has(`off ${one}`)).map((hostname) => `off ${hostname}`),
     ];
     this.#rollout = rollout;
     this.#sinceMs = new Map(troubles.map((one) => [one, this.#sinceMs.get(one) ?? this.#nowMs()]));
@@ -93,9 +93,14 @@ export function isStillSilent({ wave }: HaltJson, { waves }: RolloutJson): boole
 
 /**
  * The unfit canaries, if all of them went off before they got the version. Replacing one that it may have harmed would
- * harm a second machine, and a publish during a freeze would leave the frozen machines out.
+ * harm a second machine, and a publish during a freeze would leave the frozen machines out. One that `wasOff` may have been
+ * removed since, and is then in no count.
  */
-function offCanaries({ state, unfitCanaries, frozenBy, waves: [first] }: RolloutJson): readonly string[] {
+function offCanaries(
+  { state, unfitCanaries, frozenBy, waves: [first] }: RolloutJson,
+  wasOff: (hostname: string) => boolean,
+): readonly string[] {
   if (state !== "running" || frozenBy !== undefined || first === undefined) return [];
-  return first.off >= unfitCanaries.length && first.silent + first.failed === 0 ? unfitCanaries : [];
+  const areOff = first.off >= unfitCanaries.length || (first.paused === undefined && unfitCanaries.every(wasOff));
+  return areOff && first.silent + first.failed === 0 ? unfitCanaries : [];
 }

@@ -271,6 +271,18 @@ test.each(["--wait", "--queue"])("%s replaces a canary that stays off, once, and
   expect(site.fleet.status("east").version).toBe(7);
 });
 
+test("--wait also replaces a canary that is removed while it is off", async () => {
+  const site = await Site.running();
+  const remove = () => {
+    const { bolt, name } = site.canary();
+    const answer = bolt.execute({ type: "take-out", envoy: hostOf(name), kind: "remove", dryRun: false });
+    expect(answer.type).toBe("taken-out");
+  };
+  const retired = { 0: () => (site.canary().isOn = false), 10: remove };
+  const said = await site.publish(site.main.commit(crate("web", "w2")), "--wait --timeout 15m", retired);
+  expect(said).toMatch(/^0 .*with other canaries/su);
+});
+
 test("status --wait follows the same policy to its new canaries", async () => {
   const site = await Site.running();
   await site.publish(site.main.commit(crate("web", "w2")), "");
