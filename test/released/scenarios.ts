@@ -8,6 +8,14 @@ import { runProgram } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { git } from "./releases.ts";
 
+/** These expect a wrong result that has since been corrected. Each ships today under its name, with another plan. */
+const corrected = [
+  // A failure that passes halts a plan without `tolerate`.
+  "found/a-machine-has-recovered-before-its-hold.yaml",
+  // A resume finishes a version that an online machine refuses.
+  "found/authors-are-turned-on-while-a-machine-refuses-a-version.yaml",
+];
+
 /** Each scenario is played once, and not at all if it ships today or is one of the releases `playedElsewhere`. */
 export async function expectScenariosPass(
   commits: readonly string[],
@@ -39,7 +47,7 @@ function scenariosIn(folder: string): (readonly [content: string, path: string])
   const read = (name: string): string => readFileSync(join(folder, name), "utf8");
   const policies = names.filter((name) => !name.endsWith(".yaml")).map((name) => name + read(name));
   return names
-    .filter((name) => name.endsWith(".yaml"))
+    .filter((name) => name.endsWith(".yaml") && !corrected.includes(name))
     .map((name) => {
       const text = read(name).replace(/^(?:about|catches): .*\n(?: .*\n)*/gmu, "");
       return [
