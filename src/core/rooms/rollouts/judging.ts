@@ -8,7 +8,7 @@
  */
 import { servedRelease } from "../../authors/served-release.ts";
 import type { CheckInDetails, Machine, Offer } from "../../fleet-model/rollout.ts";
-import { healthAfter, isFailing, statusOfRun, type Health, type Run } from "../../fleet-model/run.ts";
+import { refusalId, healthAfter, isFailing, statusOfRun, type Health, type Run } from "../../fleet-model/run.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import { mark } from "../../kernel/mark.ts";
 import { signedPause } from "../../policy/signing.ts";
@@ -22,7 +22,7 @@ import { conditionBy, hasLastRun, hasRunBase } from "./offer.ts";
 import { judgeRefusing } from "./retries.ts";
 import type { Scene } from "./rollout.ts";
 import type { Watch } from "./state.ts";
-import { areOldFailures, baselineFrom, failsAnew, isBaking, waveOfWatch } from "./watch.ts";
+import { isExempt, areOldFailures, baselineFrom, failsAnew, isBaking, waveOfWatch } from "./watch.ts";
 
 /** So many later runs that have to start a service are a trouble. One alone may follow a reboot. */
 const restartsMax = 2;
@@ -187,9 +187,16 @@ export function judgeByRecord(scene: Scene, watch: Watch, machine: Machine): voi
   // A bolt that cannot write refuses runs, so it proves nothing that none was reported.
   if (whyNoWrites(scene.world) !== null) watch.bakedAt = null;
   if (watch.past.isRefusing === true) judgeRefusing(scene, watch, machine);
-  else if (hasRun && failsAnew(machine, watch, scene)) onFailing(scene, watch);
+  else if (hasRun && failsAnew(machine, watch, scene)) onFailingRecord(scene, watch);
   else if (hasRun && !watch.isHealthy) onRunningWell(scene, watch);
   if (machine.isOffline) onSilent(scene, watch);
+}
+
+/** A machine that runs the candidate and refuses some other version is at odds with its bolts. That is no everyday noise. */
+function onFailingRecord(scene: Scene, watch: Watch): void {
+  onFailing(scene, watch);
+  const isRefusing = scene.room.machines.failedResources(watch.envoy)?.includes(refusalId) === true;
+  if (isRefusing && !isExempt(watch)) setTrouble(scene, watch, "failed");
 }
 
 /** Judges a run. `before` is the machine's health without it. */
