@@ -63,6 +63,8 @@ const imports = `import { createRequire } from "node:module";
 const require = createRequire(import.meta.url);
 const traces = () => [Reflect.ownKeys(globalThis).map(String), process.eventNames().map(String), Object.keys(Reflect),
   process.getActiveResourcesInfo().filter((kind) => !/Req/.test(kind)), process.exitCode, Error.stackTraceLimit].join();
+// Node 24 opens stderr as soon as anything imports node:util.
+await import("node:util");
 const before = traces();
 const names = Object.keys(await import("vigo-spanner/sim"));
 if (traces() !== before) throw new Error(before + " became " + traces());

@@ -95,7 +95,7 @@ test("only safety is judged while releases are mixed, and everything once all ar
 test.each([
   ["old-release-goes-back", "a-bolt-is-downgraded-during-a-halted-rollout"],
   ["old-refusal-uncertain", "an-old-bolt-refuses-a-drain-that-has-begun"],
-  ["old-bolt-readmits", "an-enrollment-just-after-a-revocation-at-an-earlier-bolt"],
+  ["old-bolt-readmits", "a-revoked-token-is-used-just-after-the-upgrade"],
   ["old-bolt-shares-hostname", "a-pair-of-two-releases-serves-one-hostname-twice"],
   ["old-drain-untrue", "ab8d57b0-passes-on-a-machine-that-has-not-arrived"],
   ["old-bolt-misreads-removal", "two-releases-disagree-about-an-inherited-pin"],
