@@ -20,7 +20,7 @@ import { toMs, type Micros } from "../kernel/time.ts";
 import { encodeCatalog } from "../policy/codec.ts";
 import { catalogFingerprint, type Catalog } from "../policy/live.ts";
 import type { GuardOrder, GuardPhase, HeldPolicy, SavedGuard } from "./machine.ts";
-import { guardLimits } from "../policy/plan.ts";
+import { guardGoesOn } from "../policy/plan.ts";
 
 /** The most time for contact to return once a version is taken back. */
 const trialMsMax = 60_000;
@@ -168,7 +168,7 @@ export class Guard {
 
   /** The bolt names a longer wait once the machine has completed its bake. One that lacks the rollout knows no better. */
   onTerms({ silenceMs, base }: GuardTerms): void {
-    const isGuess = base === "" && silenceMs === guardLimits.usualMs;
+    const isGuess = base === guardGoesOn.base && silenceMs === guardGoesOn.silenceMs;
     if (!isGuess && silenceMs !== this.saved.silenceMs) this.saved = { ...this.saved, silenceMs };
   }
 

@@ -69,6 +69,9 @@ export const planLimits = { waves: 20, patterns: 256, canaries: 100, bakeMs: 30 
 /** A machine that has completed its bake waits `bakedFactor` times as long: its bolts are then more likely down than it is cut off. */
 export const guardLimits = { leastMs: 5_000, usualMs: 600_000, mostMs: 86_400_000, bakedFactor: 12 } as const;
 
+/** The terms by which a bolt that knows no plan for a machine lets its guard go on. */
+export const guardGoesOn = { silenceMs: guardLimits.usualMs, base: "" } as const;
+
 /** The plan of `--staged` for a policy that has none. */
 export const defaultPlan: Plan = {
   waves: [

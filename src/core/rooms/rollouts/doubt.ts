@@ -118,7 +118,7 @@ export function endSilence(watch: Watch): void {
   if (watch.trouble === "silent") watch.trouble = null;
 }
 
-export function setUnwell({ room }: Scene, watch: Watch): void {
+function setUnwell({ room }: Scene, watch: Watch): void {
   if (watch.isHealthy) touch(room.state, watch);
   watch.isHealthy = false;
   watch.bakedAt = null;

@@ -28,11 +28,11 @@ import { isExempt, areOldFailures, baselineFrom, failsAnew, isBaking, waveOfWatc
 const restartsMax = 2;
 /** Within so many check-in intervals, a machine has sent the reports that it owes, or is offline. */
 const doubtedCheckins = 3;
-/** A machine is out of doubt after so many check-in intervals without a failure: the shortest bake, and its proof. */
-const recoveryCheckins = 3.5;
 
 /** The check-in intervals from the end of a bake until a machine counts as healthy. */
 export const proofCheckins = 1.5;
+/** A machine is out of doubt after so many check-in intervals without a failure: the shortest bake, and its proof. */
+const recoveryCheckins = 2 + proofCheckins;
 
 /** A machine is overdue after so many check-in intervals, and no sooner than a run with packages may take. */
 const overdueAfter = { checkins: 4, leastUs: 300 * secondUs } as const;

@@ -19,7 +19,7 @@ import { unlessPaused, type Paused } from "../../../fleet-model/pauses.ts";
 import type { CheckInDetails, Offer } from "../../../fleet-model/rollout.ts";
 import { invariant } from "../../../kernel/assert.ts";
 import type { LivePolicy } from "../../../policy/live.ts";
-import { guardLimits } from "../../../policy/plan.ts";
+import { guardGoesOn } from "../../../policy/plan.ts";
 import type { World } from "../../context.ts";
 import { conditionIn, markOf, readMark } from "../../marks.ts";
 import type { CheckedInEnvoy } from "../records/presence.ts";
@@ -87,8 +87,6 @@ function frozenDue({ paused, details, isAhead }: Visit, world: World): LivePolic
   // It may be without a catalog because a later version, which it got ahead of the freeze, has no line for it.
   return (readMark(details.mark ?? "", world)?.version ?? 0) > frozen.version ? null : frozen;
 }
-
-const guardGoesOn: GuardTerms = { silenceMs: guardLimits.usualMs, base: "" };
 
 /** Undefined ends the guard of the machine, if it has one. */
 export function decideGuard(visit: Visit, world: World): GuardTerms | undefined {
