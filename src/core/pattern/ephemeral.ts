@@ -1,0 +1,74 @@
+/**
+ * The names of ephemeral machines, which their enrollment token gives them.
+ *
+ *   an operator writes       {id}.web.example.com
+ *   the token's pattern is   40817265-{id}.web.example.com               the bolt draws the tag
+ *   a machine is called      40817265-0391557204816693.web.example.com   the id follows from its key
+ *
+ * The name alone tells every bolt that a machine is ephemeral, and which token it came by, wherever it has moved since.
+ * Tag and id are decimal, because letters could spell a part of another role's pattern, such as `db*`.
+ */
+import { sha256Hex } from "../kernel/digest.ts";
+import type { EnvoyId } from "../kernel/id.ts";
+import { done, refused, type Outcome } from "../kernel/refusal.ts";
+import { parseHostname } from "./hostname.ts";
+
+export const idPlaceholder = "{id}";
+export const tagDigits = 8;
+export const idDigits = 16;
+
+const idInName = new RegExp(`(?<=(?<!\\d)\\d{${tagDigits}}-)\\d{${idDigits}}(?!\\d)`, "u");
+const tagInPattern = new RegExp(`(?<!\\d)\\d{${tagDigits}}-(?=\\{id\\})`, "u");
+
+/** Whether a token with this pattern names its machines. */
+export function isEphemeralPattern(pattern: string): boolean {
+  return pattern.toLowerCase().includes(idPlaceholder);
+}
+
+/** The pattern as the operator wrote it. */
+export function withoutTag(pattern: string): string {
+  return pattern.replace(tagInPattern, "");
+}
+
+/** The pattern of a new token, or `PATTERN_INVALID`. A pattern copied from another token gets the new tag instead. */
+export function taggedPattern(text: string, tag: number): Outcome<string> {
+  const tagged = `${String(tag).padStart(tagDigits, "0")}-${idPlaceholder}`;
+  const pattern = withoutTag(text.toLowerCase()).replace(idPlaceholder, tagged);
+  const message = wrongWith(pattern);
+  if (message === null) return done(pattern);
+  return refused({ code: "PATTERN_INVALID", message, value: text, next: "write it like '{id}.web.example.com'" });
+}
+
+function wrongWith(pattern: string): string | null {
+  const name = nameWithId(pattern, "0".repeat(idDigits));
+  if (/[*?[\]{}]/u.test(name)) return "A name with {id} has it once, and has no wildcard and no other placeholder.";
+  const parsed = parseHostname(name);
+  if (!parsed.ok)
+    return `With ${tagDigits + 1 + idDigits} characters for {id}, this is no hostname. ${parsed.refusal.message}`;
+  return tokenPatternOf(name) === pattern ? null : "The digits beside {id} could not be told from its own.";
+}
+
+export function nameWithId(pattern: string, id: string): string {
+  return pattern.replace(idPlaceholder, id);
+}
+
+/** The name that a token with this pattern gives the machine with this key. */
+export function ephemeralName(pattern: string, envoy: EnvoyId): string {
+  return nameWithId(pattern, idOf(envoy));
+}
+
+function idOf(envoy: EnvoyId): string {
+  const number = BigInt(`0x${sha256Hex(`vigo.name.1 ${envoy}`, 32)}`);
+  return String(number).padStart(idDigits, "0").slice(-idDigits);
+}
+
+/** The pattern of the token that gives names of this form; null for any other name. */
+export function tokenPatternOf(hostname: string): string | null {
+  return idInName.test(hostname) ? hostname.replace(idInName, idPlaceholder) : null;
+}
+
+/** The form is not enough: an earlier release may have let an ordinary machine in under such a name. */
+export function isEphemeral({ envoy, hostname }: { readonly envoy: EnvoyId; readonly hostname: string }): boolean {
+  const id = idInName.exec(hostname)?.[0];
+  return id !== undefined && id === idOf(envoy);
+}
