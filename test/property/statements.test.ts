@@ -189,6 +189,7 @@ test("WI-5 requests and replies of agents come back from their bytes, and from a
     { type: "noted", last: 9 },
     { type: "placed", assignment, isPushed: true },
     { type: "show" },
+    { type: "left" },
     { type: "wait", retryMs: 1_000, refusal },
     { type: "wait", retryMs: 1_000, refusal, ownerAt: { addresses: ["east:1530"], tlsPin: "ab" } },
     { type: "refused", refusal },

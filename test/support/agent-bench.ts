@@ -37,7 +37,7 @@ const hostname = "web1.example.com" as Hostname;
 export const [east, west, north] = ["a", "b", "c"].map((digit) => digit.repeat(64)) as [BoltId, BoltId, BoltId];
 export const bytes = new Uint8Array(0);
 const signer: Signer = { id: envoy as string as BoltId, sign: () => new Uint8Array(64) };
-const token: SignedEnrollmentToken = unsigned(
+export const token: SignedEnrollmentToken = unsigned(
   { genesis, issuer: east, nonce: new Uint8Array(16), pattern: "*", count: 9, expiresMs: 9 },
   east,
   bytes,

@@ -7,6 +7,7 @@
  *   enrolled:  idle --due--> requesting --same, policy--> reporting runs, one by one --noted--> idle
  *                                       --show--> requesting, with the receipt
  *                                       --wait, refused, no reply--> idle, longer each time
+ *                                       --left, if it was started to sign off--> ended
  *   saving --the disk is full--> idle, with the earlier assignment (AG-19)
  *
  * After three requests in a row without a reply its owner counts as gone, and at once if it left the spanner (PL-26):
@@ -117,7 +118,7 @@ export class Agent implements AgentMachine {
   constructor(boot: AgentBoot, now: Micros) {
     this.#boot = boot;
     this.#mayBeEnrolled = !boot.isNew;
-    this.#isInHurry = boot.isOnce;
+    this.#isInHurry = boot.isOnce || boot.isLeaving === true;
     this.#random = new Random({ seed: boot.seed, counter: 0 });
     this.#interval = boot.interval ?? intervalDefault;
     this.#spreadMs = boot.spreadMs ?? toMs(this.#interval) / (boot.interval === null ? 10 : 1);
@@ -136,6 +137,11 @@ export class Agent implements AgentMachine {
   isSettled(): boolean {
     const isDone = this.#contact.phase === "idle" && !this.#work.isApplying() && this.#hasTried;
     return isDone && (this.#work.nextReport() === undefined || this.#failures > 0 || !this.#isServed);
+  }
+
+  /** Whether an agent that signs off is done: it has left, or a bolt that knows no leaving has served it. */
+  hasEnded(): boolean {
+    return this.#contact.phase === "ended";
   }
 
   /** How long the next request may wait for a handshake, if it needs a new connection. The guard cannot wait long. */
@@ -350,6 +356,10 @@ export class Agent implements AgentMachine {
   }
 
   #onReply(reply: AgentReply, contact: Requesting, now: Micros): readonly AgentEffect[] {
+    if (this.#work.isLeaving && (reply.type === "left" || reply.type === "same" || reply.type === "policy")) {
+      this.#contact = { phase: "ended" };
+      return [];
+    }
     switch (reply.type) {
       case "enrolled":
         return this.#onEnrolled(reply, contact.endpoint, now);

@@ -34,7 +34,8 @@ export function makeCheckIn(saved: SavedEnrollment, work: Work, push: number, wi
   };
   const guarded = work.isTakenBack() ? extended(request, { isTakenBack: true } as const) : request;
   const told = work.owesReport() ? extended(guarded, { owesReport: true } as const) : guarded;
-  return hasForeignList(saved) ? extended(told, { hasForeignList: true }) : told;
+  const whole = work.isLeaving ? extended(told, { isLeaving: true } as const) : told;
+  return hasForeignList(saved) ? extended(whole, { hasForeignList: true }) : whole;
 }
 
 /** Whether a new check-in would be the same, given that the disk holds the same. */

@@ -89,6 +89,7 @@ export interface SavedWork {
 
 /** The settings with which a new agent enrolls. */
 export interface EnrollmentSettings {
+  /** Unused with a token that gives the name. */
   readonly hostname: string;
   readonly token: SignedEnrollmentToken;
   /** Endpoints of any bolts, tried in turn. */
@@ -109,6 +110,8 @@ export interface AgentBoot {
   readonly unfinished: number;
   /** Started with `--once`, or never served: checks in at once instead of at a random moment. */
   readonly isOnce: boolean;
+  /** Started only to sign off. It checks in at once, changes nothing of its work, and ends when `hasEnded` says so. */
+  readonly isLeaving?: boolean;
   /** The check-in interval in its owner's last reply before this start; null when it was never served. */
   readonly interval: Micros | null;
   /** The span in that reply, over which agents spread when all of them ask anew; null when it is not known. */

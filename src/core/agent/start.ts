@@ -28,7 +28,7 @@ export interface Start {
 export function planStart(boot: AgentBoot, interval: Micros, nowMs: number, random: Random): Start {
   const intervalMs = toMs(interval);
   const tenthMs = Math.ceil(intervalMs / 10);
-  const isAtOnce = boot.saved === null || boot.isOnce;
+  const isAtOnce = boot.saved === null || boot.isOnce || boot.isLeaving === true;
   if (boot.unfinished > 0) {
     const dueMs = isAtOnce ? nowMs : nowMs + random.below(tenthMs);
     return { dueMs, reconnect: null, heldUntilMs: untilAnswered };

@@ -37,6 +37,8 @@ export class Work {
   /** The end of the machine's holds, or of the wait for an answer that follows them (pauses.ts). */
   pausedUntil: Micros = micros(0);
   hasHold = false;
+  /** The machine signs off, so no run begins, and the guard learns nothing from a network that is going down. */
+  readonly isLeaving: boolean;
   #policy: HeldPolicy | null;
   #mark: PolicyMark;
   /** The policy of its bolt, when this agent cannot read it. */
@@ -69,9 +71,11 @@ export class Work {
   #hasAuthors: boolean;
 
   constructor(
-    { work: saved, unfinished, isOnce, hasAuthors }: Pick<AgentBoot, "work" | "unfinished" | "isOnce" | "hasAuthors">,
+    boot: Pick<AgentBoot, "work" | "unfinished" | "isOnce" | "hasAuthors" | "isLeaving">,
     heldUntilMs: number,
   ) {
+    const { work: saved, unfinished, isOnce, hasAuthors } = boot;
+    this.isLeaving = boot.isLeaving === true;
     this.#isOnce = isOnce;
     this.#hasAuthors = hasAuthors === true;
     this.#unfinished = unfinished;
@@ -204,7 +208,7 @@ export class Work {
   /** Tells the guard whether a request was answered. */
   onOutcome(isAnswered: boolean, now: Micros, interval: Micros): readonly AgentEffect[] {
     const guard = this.#guard;
-    if (guard === null || this.#policy === null) return noEffects;
+    if (guard === null || this.#policy === null || this.isLeaving) return noEffects;
     // Whoever works on a held machine may take its network down.
     if (!isAnswered && now < this.pausedUntil) return noEffects;
     const { saved } = guard;
@@ -217,7 +221,7 @@ export class Work {
 
   /** Whether the guard wants all bolts asked in a row. */
   wantsAllAsked(): boolean {
-    return this.#guard?.wantsAllAsked() === true;
+    return this.#guard?.wantsAllAsked() === true && !this.isLeaving;
   }
 
   /** Tells the guard that all bolts were asked in vain. */
@@ -341,7 +345,7 @@ export class Work {
 
   #dueWithoutHolds(interval: Micros): Micros | undefined {
     if (this.#applying !== null || (this.#target()?.catalog ?? null) === null) return undefined;
-    if (this.#heldUntilMs === untilAnswered) return undefined;
+    if (this.#heldUntilMs === untilAnswered || this.isLeaving) return undefined;
     if (this.#heldUntilMs !== 0) return ofMs(this.#heldUntilMs);
     if (this.#begunAt === null || this.#endedAt === null) return 0 as Micros;
     const earliest = this.#hasAuthors ? after(this.#begunAt, signedPause) : (0 as Micros);

@@ -79,6 +79,8 @@ export type AgentRequest =
       readonly isTakenBack?: true;
       /** It is guarded, and has a run that it could not report yet. */
       readonly owesReport?: true;
+      /** An ephemeral machine signs off. A bolt of 0.2.0 does not see this, and serves it. */
+      readonly isLeaving?: true;
       /** Number of the last reported run; 0 before any. */
       readonly reported: number;
       /** Rank of the fallback list it holds; 0 without one. */
@@ -139,6 +141,8 @@ export type AgentReply =
   | ({ readonly type: "upgrade" } & UpgradeOffer)
   /** The agent is to check in again with its receipt. */
   | { readonly type: "show" }
+  /** The machine has signed off, as its check-in asked. */
+  | { readonly type: "left" }
   /** Not now; the placement stays. `ownerAt`: the endpoint of the owner, when that is another bolt. */
   | { readonly type: "wait"; readonly retryMs: number; readonly refusal: Refusal; readonly ownerAt?: Endpoint }
   | { readonly type: "refused"; readonly refusal: Refusal };
@@ -154,6 +158,7 @@ export const replyTexts: Readonly<Record<AgentReply["type"], string>> = {
   "file-part": "file-part",
   placed: "placed",
   show: "show",
+  left: "left",
   "dry-run": "dry-run",
   upgrade: "upgrade",
   wait: "wait",
