@@ -18,6 +18,11 @@ import { GrpcClient, type ClientOptions } from "./client.ts";
 import { connectionLost, statusCodes, type CallStatus, type ClientCall } from "./client-call.ts";
 import { isProofBy, proofHeader } from "./bolt-proof.ts";
 import type { ProvenBolts } from "../../src/core/agent/machine.ts";
+import { connectionErrorText } from "../../src/adapters/os/connection-error.ts";
+import { byEitherRoute, proxyForBolt, type Attempt } from "../../src/adapters/os/proxy-fallback.ts";
+import { hostOf, portOf, type Settings } from "../../src/adapters/os/proxy-settings.ts";
+import { openTunnel, proxyName, proxyUrl } from "../../src/adapters/os/proxy-tunnel.ts";
+import { isLinkLocal } from "../../src/adapters/yaml/ip-address.ts";
 
 /** With `busy`, the bolt says how long to wait before the next attempt. */
 export type AgentCallOutcome =
@@ -34,6 +39,8 @@ export interface AgentConnectionOptions {
   readonly connectMs: number;
   readonly handshakeMs?: ClientOptions["handshakeMs"];
   readonly from?: ClientOptions["from"];
+  /** Reads the proxy variables, anew for each connection. If this is absent, no proxy is used. */
+  readonly proxySettings?: (() => Settings) | undefined;
   /** The bolts that have proven their keys before. If this is absent, no proof is asked for. */
   readonly proven?: ProvenBolts | undefined;
   /** The first request is a check-in, which contains no secret, so the proof may come with its reply. */
@@ -185,14 +192,55 @@ export class AgentConnection {
   }
 }
 
-/** Resolves HOST:PORT, and tries the host's IP addresses in turn. */
+/** Connects to HOST:PORT through the machine's proxy or directly. A link-local address is not for a proxy either (T9). */
 async function connectTo(address: string, options: AgentConnectionOptions): Promise<Connected | Failed> {
+  if (options.proxySettings === undefined || !URL.canParse(`https://${address}`))
+    return connectDirectly(address, options);
+  const url = new URL(`https://${address}`);
+  const written = proxyForBolt(url, options.proxySettings());
+  if (written === null || isLinkLocal(hostOf(url))) return connectDirectly(address, options);
+  const attempt = await byEitherRoute(url, options.connectMs, {
+    proxy: (lost) => connectThrough(written, url, options, lost).then(asAttempt),
+    direct: (lost) => connectDirectly(address, options, lost).then(asAttempt),
+  });
+  if ("made" in attempt) return attempt.made;
+  const { proxy, direct } = attempt.failure;
+  const detail = `${proxy.detail}; without the proxy, ${direct.detail}`;
+  return { ...(proxy.why === "wrong-identity" ? proxy : direct), detail };
+}
+
+function asAttempt(made: Connected | Failed): Attempt<Connected, Failed> {
+  return "client" in made ? { made } : { failure: made };
+}
+
+async function connectThrough(
+  written: string,
+  url: URL,
+  options: AgentConnectionOptions,
+  cancel: AbortSignal,
+): Promise<Connected | Failed> {
+  try {
+    const proxy = proxyUrl(written);
+    const tunnel = await openTunnel(proxy, url, options.connectMs, cancel);
+    const made = await connectAt({ host: hostOf(url), one: hostOf(url), port: portOf(url), tunnel, cancel }, options);
+    return "client" in made ? made : { ...made, detail: `${made.detail} (through ${proxyName(proxy)})` };
+  } catch (caught) {
+    return { ok: false, why: "unreachable", detail: connectionErrorText(caught) };
+  }
+}
+
+/** Resolves HOST:PORT, and tries the host's IP addresses in turn. */
+async function connectDirectly(
+  address: string,
+  options: AgentConnectionOptions,
+  cancel?: AbortSignal,
+): Promise<Connected | Failed> {
   let failed: Failed = { ok: false, why: "unreachable", detail: `${address} does not answer` };
   try {
     const { host, port } = split(address);
     const found = await addressesOf(host, options.connectMs);
     for (const one of found.slice(0, addressesMax)) {
-      const made = await connectAt({ host, one, port }, options);
+      const made = await connectAt({ host, one, port, cancel }, options);
       if ("client" in made) return made;
       failed = made;
     }
@@ -210,9 +258,9 @@ function whyNotFound(caught: unknown): string {
     : caught.message;
 }
 
-/** Connects to `one` IP address of `host`, and asks for the proof unless that can wait for the stream's headers. */
+/** Connects to `one` address of `host`, and asks for the proof unless that can wait for the stream's headers. */
 async function connectAt(
-  at: { readonly host: string; readonly one: string; readonly port: number },
+  at: Pick<ClientOptions, "host" | "port" | "tunnel" | "cancel"> & { readonly one: string },
   options: AgentConnectionOptions,
 ): Promise<Connected | Failed> {
   const { door, tls, connectMs, handshakeMs, from, proven } = options;
@@ -222,6 +270,8 @@ async function connectAt(
     from,
     host: at.one,
     port: at.port,
+    tunnel: at.tunnel,
+    cancel: at.cancel,
     tls,
     connectMs,
     handshakeMs,

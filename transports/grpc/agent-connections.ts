@@ -14,7 +14,7 @@ import type { AgentMethod } from "./agent-service.ts";
 
 export interface AgentConnectionsOptions extends Pick<
   AgentConnectionOptions,
-  "tls" | "from" | "stays" | "onPush" | "onDryRun" | "proven"
+  "tls" | "from" | "stays" | "onPush" | "onDryRun" | "proven" | "proxySettings"
 > {
   /** The time to connect to one address. */
   readonly connectMs: number;

@@ -3,6 +3,7 @@
  * take much of their start and their memory. It never connects a second time, and repeats no call.
  */
 import { connect as connectHttp2, type ClientHttp2Session } from "node:http2";
+import type { Socket } from "node:net";
 import { connect as connectTls, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
 import { ClientCall, type CallOptions } from "./client-call.ts";
 import { proofBytes } from "./bolt-proof.ts";
@@ -13,9 +14,13 @@ interface PemTls {
 }
 
 export interface ClientOptions {
-  /** An IP address. */
+  /** An IP address, or with `tunnel` any host. */
   readonly host: string;
   readonly port: number;
+  /** A connection through a proxy, to use instead of dialing. */
+  readonly tunnel?: Socket | undefined;
+  /** Ends the attempt, or the connection that it has made. */
+  readonly cancel?: AbortSignal | undefined;
   /** The local address to call from; by default the system chooses. */
   readonly from?: { readonly localAddress: string; readonly localPort?: number } | undefined;
   /** The name for SNI; undefined when the server is named by address. */
@@ -66,7 +71,8 @@ export class GrpcClient {
     const { host, port, servername, tls, accepts, connectMs, handshakeMs = connectMs } = options;
     return new Promise((resolve) => {
       const name = servername === undefined ? {} : { servername };
-      const socket = connectTls({ host, port, ...options.from, ...name, ...pinnedTls, ...groups, ...tls });
+      const route = options.tunnel === undefined ? options.from : { socket: options.tunnel };
+      const socket = connectTls({ host, port, ...route, ...name, ...pinnedTls, ...groups, ...tls });
       const fail = (why: "unreachable" | "wrong-identity"): void => {
         clearTimeout(timer);
         socket.destroy();
@@ -78,6 +84,8 @@ export class GrpcClient {
         else timer = setTimeout(lost, handshakeMs - connectMs);
       }, connectMs);
       socket.on("error", lost).once("close", lost);
+      if (options.cancel?.aborted === true) return lost();
+      options.cancel?.addEventListener("abort", lost, { once: true });
       socket.once("secureConnect", () => {
         // getPeerX509Certificate would parse the whole chain a second time.
         const certificate = (socket.getPeerCertificate() as { readonly raw?: Buffer } | null)?.raw;

@@ -16,6 +16,9 @@ import { connectLocally, userHeader } from "./http/local-socket.ts";
 import type { AnswerJson, VerbAnswer, VerbInput, VerbName } from "./verbs.ts";
 import type { RefusedJson } from "./verbs/refusal.ts";
 import { tokenEndHeader } from "./words.ts";
+import { byEitherRoute, proxyForBolt, type Attempt } from "../../adapters/os/proxy-fallback.ts";
+import { environmentSettings, hostOf, portOf } from "../../adapters/os/proxy-settings.ts";
+import { openTunnel, ProxyFailed, proxyName, proxyUrl } from "../../adapters/os/proxy-tunnel.ts";
 
 /** The trusted server: a pin (SHA-256 of the public key, hex), or a CA in PEM. */
 export type Trust = { readonly pin: string } | { readonly caPem: string };
@@ -65,6 +68,8 @@ export class ClientRefused extends Error {
   }
 }
 
+/** Beside a proxy, a firewall often drops the direct route. This outlasts one DNS server that does not answer. */
+const directDialMs = 8_000;
 const answerBytesMax = 64 * 1_024 * 1_024;
 
 export class AdminClient {
@@ -161,38 +166,82 @@ export class AdminClient {
     return { server: target.socket, origin: "http://localhost", socket, credentials };
   }
 
-  /** A connection whose certificate is the trusted one. */
-  async #connect({ trust, server }: TlsTarget, deadline: AbortSignal): Promise<TLSSocket> {
-    const url = new URL(server);
-    const host = url.hostname.replace(/^\[|\]$/gu, "");
-    // A copy of tls/ca may hold an intermediate without its root.
-    const ca = "caPem" in trust ? { ca: trust.caPem, allowPartialTrustChain: true } : {};
-    const line = await connectByName(host, Number(url.port === "" ? "443" : url.port), deadline).catch(
-      (error: Error) => {
-        throw unreachable(server, error, deadline.aborted);
-      },
-    );
-    return new Promise((resolve, reject) => {
-      const isName = !/^[\d.]+$|:/u.test(host);
-      const socket = connectTls({
-        host,
-        socket: line,
-        rejectUnauthorized: "caPem" in trust,
-        ...(isName ? { servername: host } : {}),
-        ...ca,
-      });
-      const fail = (error: Error): void => {
-        socket.destroy();
-        reject(error instanceof ClientRefused ? error : unreachable(server, error, deadline.aborted));
-      };
-      deadline.addEventListener("abort", () => fail(new Error("timed out")), { once: true });
-      socket.once("error", fail);
-      socket.once("secureConnect", () => {
-        if ("pin" in trust && pinOf(socket) !== trust.pin) return fail(wrongPin(server, trust.pin, pinOf(socket)));
-        resolve(socket);
-      });
+  /** A connection whose certificate is the trusted one, through the proxy of the environment or directly. */
+  async #connect(target: TlsTarget, deadline: AbortSignal): Promise<TLSSocket> {
+    const url = new URL(target.server);
+    const { timeoutMs } = this.#options;
+    const written = proxyForBolt(url, environmentSettings);
+    const dial: Dial = (signal) => connectByName(hostOf(url), portOf(url), signal);
+    const by = (open: Dial, lost: AbortSignal): Promise<Attempt<TLSSocket, Error>> =>
+      trustedConnection(target, open, lost).then(
+        (made) => ({ made }),
+        (failure: Error) => ({ failure }),
+      );
+    if (written === null) {
+      const only = await by(dial, deadline);
+      if ("made" in only) return only.made;
+      throw unreachable(target.server, only.failure, deadline.aborted);
+    }
+    const tunnel: Dial = (signal) => openTunnel(proxyUrl(written), url, timeoutMs, signal);
+    const dialBriefly: Dial = (signal) => {
+      const late = new AbortController();
+      const timer = setTimeout(() => late.abort(), directDialMs);
+      return dial(AbortSignal.any([signal, late.signal])).finally(() => clearTimeout(timer));
+    };
+    const attempt = await byEitherRoute(url, timeoutMs, {
+      proxy: (lost) => by(tunnel, AbortSignal.any([deadline, lost])),
+      direct: (lost) => by(dialBriefly, AbortSignal.any([deadline, lost])),
     });
+    if ("made" in attempt) return attempt.made;
+    const { proxy, direct } = attempt.failure;
+    throw withProxyCause(unreachable(target.server, direct, deadline.aborted), written, proxy);
   }
+}
+
+type Dial = (signal: AbortSignal) => Promise<Socket>;
+
+/** Dials, and checks the server's certificate. The connection ends when `signal` aborts. */
+async function trustedConnection({ trust, server }: TlsTarget, dial: Dial, signal: AbortSignal): Promise<TLSSocket> {
+  const host = hostOf(new URL(server));
+  // A copy of tls/ca may hold an intermediate without its root.
+  const ca = "caPem" in trust ? { ca: trust.caPem, allowPartialTrustChain: true } : {};
+  const line = await dial(signal);
+  return new Promise((resolve, reject) => {
+    const isName = !/^[\d.]+$|:/u.test(host);
+    const socket = connectTls({
+      host,
+      socket: line,
+      rejectUnauthorized: "caPem" in trust,
+      ...(isName ? { servername: host } : {}),
+      ...ca,
+    });
+    const fail = (error: Error): void => {
+      socket.destroy();
+      reject(error);
+    };
+    signal.addEventListener("abort", () => fail(new Error("timed out")), { once: true });
+    socket.once("error", fail);
+    socket.once("secureConnect", () => {
+      if ("pin" in trust && pinOf(socket) !== trust.pin) return fail(wrongPin(server, trust.pin, pinOf(socket)));
+      resolve(socket);
+    });
+  });
+}
+
+/** The refusal when neither route led to the server. A wrong key at the end of one says more than silence. */
+function withProxyCause(direct: ClientRefused, written: string, cause: Error): ClientRefused {
+  if (direct.refusal.code === "PIN_MISMATCH") return direct;
+  if (cause instanceof ClientRefused) {
+    const next = `check whether ${proxyName(proxyUrl(written))} intercepts TLS; ${cause.refusal.next ?? ""}`;
+    return new ClientRefused({ ...cause.refusal, next });
+  }
+  const why =
+    cause instanceof ProxyFailed
+      ? cause.message
+      : `TLS fails through ${proxyName(proxyUrl(written))} (${connectionErrorText(cause)})`;
+  const message = `${direct.refusal.message.slice(0, -1)} without a proxy, and ${why}.`;
+  const next = "check https_proxy and the proxy's rules, and that vigosrv is running at that address";
+  return new ClientRefused({ ...direct.refusal, message, next }, direct.isTimeout);
 }
 
 /** SHA-256 of the public key of the certificate at the other end, hex. */

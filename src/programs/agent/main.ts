@@ -273,12 +273,14 @@ function openState(
 /** Imported on demand: help and status do not need it. */
 async function loadConnections(): Promise<(options: ConnectionOptions) => Connections> {
   const { AgentConnections } = await import("../../../transports/grpc/agent-connections.ts");
+  const { machineSettings } = await import("../../adapters/os/proxy-settings.ts");
   return ({ tls, proven, stays, onPush, onDryRun, onLost }) =>
     new AgentConnections({
       tls,
       stays,
       proven,
       connectMs,
+      proxySettings: machineSettings,
       onPush,
       onDryRun,
       onLost: ({ addresses }, end) => onLost({ at: addresses.join(), ...end }),

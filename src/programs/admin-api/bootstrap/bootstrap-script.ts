@@ -5,6 +5,8 @@
 import type { AgentManifest } from "./agent-files.ts";
 import { agentUnit } from "./agent-unit.ts";
 import { installFunctions } from "./bootstrap-install.ts";
+import { proxyFunction } from "./bootstrap-proxy.ts";
+import { proxyFile } from "../../../adapters/os/proxy-settings.ts";
 
 export interface BootstrapFacts extends AgentManifest {
   /** https://HOST:PORT of this server. */
@@ -141,7 +143,7 @@ absolute() {
 need() {
   [ "$1" -ge 2 ] || fail "$2 needs a value" 2
 }
-${installFunctions}while [ $# -gt 0 ]; do
+${installFunctions}${proxyFunction}while [ $# -gt 0 ]; do
   case "$1" in
     --token) need $# "$1"; token=$2; shift 2 ;;
     --token-file) need $# "$1"; token_file=$2; shift 2 ;;
@@ -201,6 +203,7 @@ fi
 if [ "$service" = yes ] && [ -d /run/systemd/system ] && [ "$(id -u)" = 0 ]; then
   [ "$packaged" = yes ] || cat >/etc/systemd/system/vigo.service <<END
 ${agentUnit(`"$vigo" run --log-format json\${state:+ --state "$state"}`)}END
+  keep_proxy ${proxyFile}
   systemctl daemon-reload
   systemctl enable vigo.service
   systemctl restart vigo.service

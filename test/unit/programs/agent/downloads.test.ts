@@ -7,7 +7,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { proxyFor } from "../../../../src/programs/agent/resources/downloads/proxy.ts";
+import { proxyFor } from "../../../../src/adapters/os/proxy-settings.ts";
 import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
 import { digestOf, fileServer, listening, serving } from "../../../support/file-server.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
@@ -180,6 +180,10 @@ test.for([
   ["example.com:81", "example.com", false],
   ["example.com:80", "a.example.com", true],
   ["10.0.0.0/8", "11.0.0.1", false],
+  ["other;10.1.*", "10.1.2.3", true],
+  ["10.1.*", "10.11.2.3", false],
+  ["*.Example.com.", "a.example.com", true],
+  ["example.com", "a.example.com.", true],
   ["::1", "[::1]", true],
   ["*", "any", true],
   ["", "any", false],

@@ -5,14 +5,13 @@
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { request as httpRequest, type ClientRequest, type IncomingMessage, type RequestOptions } from "node:http";
-import { isIP, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect } from "node:tls";
 import { connectByName } from "../../../../adapters/os/first-connection.ts";
 import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
-import { textOf } from "../accounts/accounts.ts";
 import { rolledBackText, StillRunning } from "../commands/program-result.ts";
-import { hostOf, machineSettings, portOf, proxyFor } from "./proxy.ts";
+import { hostOf, machineSettings, portOf, proxyFor } from "../../../../adapters/os/proxy-settings.ts";
+import { basicHeader, openTunnel, proxyUrl, secured } from "../../../../adapters/os/proxy-tunnel.ts";
 
 const redirectsMax = 10;
 const silenceMs = 60_000;
@@ -159,29 +158,17 @@ function retryAfterMs({ headers: { "retry-after": after = "", date = "" } }: Inc
 /** One request. `account` is the URL whose user and password go with it. */
 async function get(url: URL, account: URL, signal: AbortSignal): Promise<IncomingMessage> {
   const written = proxyFor(url, machineSettings());
-  if (written !== null && !(/^https?:/u.test(written) && URL.canParse(written)))
-    throw failure(url, "the proxy of this machine is not an http or https URL");
-  const proxy = written === null ? null : new URL(written);
+  const proxy = written === null ? null : proxyUrl(written);
   const path = `${url.pathname}${url.search}`;
-  const headers = { host: url.host, "user-agent": "vigo", accept: "*/*", ...basic("authorization", account) };
+  const headers = { host: url.host, "user-agent": "vigo", accept: "*/*", ...basicHeader("authorization", account) };
   let request: ClientRequest;
   if (proxy === null) request = send(url, await dial(url, signal), { path, headers, signal });
   else if (url.protocol === "http:") {
-    const all = { ...headers, ...basic("proxy-authorization", proxy) };
+    const all = { ...headers, ...basicHeader("proxy-authorization", proxy) };
     request = send(proxy, await dial(proxy, signal), { path: `${url.origin}${path}`, headers: all, signal });
-  } else request = send(url, await tunnel(proxy, url, signal), { path, headers, signal });
+  } else request = send(url, await openTunnel(proxy, url, silenceMs, signal), { path, headers, signal });
   const [response] = (await once(request, "response")) as [IncomingMessage];
   return response;
-}
-
-async function tunnel(proxy: URL, url: URL, signal: AbortSignal): Promise<Socket> {
-  const path = `${url.hostname}:${portOf(url)}`;
-  const headers = { host: path, ...basic("proxy-authorization", proxy) };
-  const request = send(proxy, await dial(proxy, signal), { method: "CONNECT", path, headers, signal });
-  const [{ statusCode }, socket] = (await once(request, "connect")) as [IncomingMessage, Socket];
-  if (statusCode === 200) return socket;
-  socket.destroy();
-  throw failure(url, `the proxy ${proxy.host} answers with status ${statusCode ?? 0}`);
 }
 
 async function dial(to: URL, signal: AbortSignal): Promise<Socket> {
@@ -199,32 +186,12 @@ function silence({ host }: URL): Error {
 
 /** Sends a request over a connection to `to`, which ends with it. */
 function send(to: URL, socket: Socket, options: RequestOptions): ClientRequest {
-  const createConnection = (): Socket => (to.protocol === "https:" ? secured(to, socket) : socket);
+  const createConnection = (): Socket => secured(to, socket);
   const request = httpRequest({ ...options, createConnection });
   request.setTimeout(silenceMs, () => request.destroy(silence(to)));
   // An error after the response has begun reaches the reader of the response too.
   request.on("error", () => undefined);
   return request.end();
-}
-
-/**
- * The authorities are those of the machine, and Node's own where it has none. As for apt and curl, one of them is enough
- * even if it is no root.
- */
-function secured(url: URL, socket: Socket): Socket {
-  const host = hostOf(url);
-  const ca = textOf(process.env["SSL_CERT_FILE"] ?? "/etc/ssl/certs/ca-certificates.crt");
-  const servername = isIP(host) === 0 ? host : "";
-  return connect({ socket, host, servername, ...(ca !== "" && { ca, allowPartialTrustChain: true }) });
-}
-
-function basic(header: string, { username, password }: URL): Record<string, string> {
-  if (username === "" && password === "") return {};
-  // A URL is ASCII, and a percent sign that begins no escape stands for itself.
-  const bytes = `${username}:${password}`.replace(/%([0-9a-f]{2})/giu, (_, hex: string) =>
-    String.fromCharCode(Number.parseInt(hex, 16)),
-  );
-  return { [header]: `Basic ${Buffer.from(bytes, "latin1").toString("base64")}` };
 }
 
 function parsed(text: string, from?: URL): URL {

@@ -1,0 +1,85 @@
+/** Opens a tunnel through an HTTP proxy with CONNECT (RFC 9110). The proxy looks up the name of the far end. */
+import { once } from "node:events";
+import { request, type IncomingMessage } from "node:http";
+import { isIP, type Socket } from "node:net";
+import { connect } from "node:tls";
+import { connectionErrorText } from "./connection-error.ts";
+import { connectByName } from "./first-connection.ts";
+import { hostOf, optionalText, portOf } from "./proxy-settings.ts";
+import { systemCode } from "./refused.ts";
+
+/** The message names the proxy and the cause, without a full stop. It never has the user or the password. */
+export class ProxyFailed extends Error {
+  override readonly name: string = "ProxyFailed";
+}
+
+/** Reads what `proxyFor` gives. Throws `ProxyFailed`. */
+export function proxyUrl(written: string): URL {
+  // The last @ ends the password. `URL` would stop at a / or # in it, and take a part of the secret for the host.
+  const [, scheme = "", user = "", password = "", rest = ""] =
+    /^(https?:\/\/)(?:([^:]*)(?::(.*))?@)?([^@]*)$/iu.exec(written) ?? [];
+  if (!URL.canParse(`${scheme}${rest}`)) throw new ProxyFailed("the proxy of this machine is not an http or https URL");
+  const url = new URL(`${scheme}${rest}`);
+  url.username = user;
+  url.password = password;
+  return url;
+}
+
+export function proxyName(proxy: URL): string {
+  return `the proxy ${proxy.hostname}:${portOf(proxy)}`;
+}
+
+/** A connection to the host and port of `to`, which the caller has to close. Rejects with `ProxyFailed`. */
+export async function openTunnel(proxy: URL, to: URL, timeoutMs: number, cancel: AbortSignal): Promise<Socket> {
+  const late = AbortSignal.timeout(Math.ceil(timeoutMs));
+  const signal = AbortSignal.any([cancel, late]);
+  const path = `${to.hostname}:${portOf(to)}`;
+  const headers = { host: path, "user-agent": "vigo", ...basicHeader("proxy-authorization", proxy) };
+  let line: Socket | undefined;
+  let cause: string;
+  try {
+    line = await connectByName(hostOf(proxy), portOf(proxy), signal);
+    const socket = secured(proxy, line).on("error", () => undefined);
+    const asked = request({ method: "CONNECT", path, headers, createConnection: () => socket });
+    asked.on("error", () => undefined).end();
+    const [{ statusCode = 0 }] = (await once(asked, "connect", { signal })) as [IncomingMessage];
+    if (statusCode >= 200 && statusCode < 300) return socket;
+    cause = `answers with status ${statusCode}: ${meaningOf(statusCode, proxy, path)}`;
+  } catch (caught) {
+    const why = systemCode(caught)?.startsWith("HPE_") === true ? "it speaks no HTTP" : connectionErrorText(caught);
+    const what = line === undefined ? "cannot be reached" : `opens no tunnel to ${path}`;
+    cause = `${what} (${late.aborted || cancel.aborted ? "no answer in time" : why})`;
+  }
+  line?.destroy();
+  throw new ProxyFailed(`${proxyName(proxy)} ${cause}`);
+}
+
+/** The proxy's own words are left out, because they may repeat the request. tinyproxy says 401 to a wrong password. */
+function meaningOf(status: number, { username }: URL, path: string): string {
+  if (status === 407 || status === 401)
+    return username === "" ? "it wants a user and password" : "it refuses the user or password";
+  if (status === 403) return `it forbids ${path}, and many proxies allow only port 443`;
+  return status >= 500 ? `it cannot reach ${path}` : `it opens no tunnel to ${path}`;
+}
+
+/**
+ * Begins TLS if the URL is https. The authorities are those of the machine, and Node's own where it has none. As for apt
+ * and curl, one of them is enough even if it is no root.
+ */
+export function secured(url: URL, socket: Socket): Socket {
+  if (url.protocol !== "https:") return socket;
+  const host = hostOf(url);
+  const ca = optionalText(process.env["SSL_CERT_FILE"] ?? "/etc/ssl/certs/ca-certificates.crt");
+  const servername = isIP(host) === 0 ? host : "";
+  return connect({ socket, host, servername, ...(ca !== "" && { ca, allowPartialTrustChain: true }) });
+}
+
+/** The header for the user and password of a URL, if it has any. */
+export function basicHeader(header: string, { username, password }: URL): Record<string, string> {
+  if (username === "" && password === "") return {};
+  // A URL is ASCII, and a percent sign that begins no escape stands for itself.
+  const bytes = `${username}:${password}`.replace(/%([0-9a-f]{2})/giu, (_, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  );
+  return { [header]: `Basic ${Buffer.from(bytes, "latin1").toString("base64")}` };
+}
