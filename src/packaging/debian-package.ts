@@ -25,8 +25,12 @@ export async function preparePackages(build: Build): Promise<void> {
   const server = sharedFolder(build, "vigosrv");
   const agent = sharedFolder(build, "vigo");
   const units = "usr/lib/systemd/system";
-  const ifEnrolled = "ConditionPathExistsGlob=/var/lib/vigo/place*\n";
-  put(join(agent, units, "vigo.service"), agentUnit("/usr/bin/vigo run --log-format json", ifEnrolled));
+  const withPlaceOrToken = `Wants=vigo.path
+ConditionPathExistsGlob=|/var/lib/vigo/place*
+ConditionPathExists=|/var/lib/vigo/enroll.conf
+`;
+  put(join(agent, units, "vigo.path"), sourceText(build, "debian/vigo/vigo.path"));
+  put(join(agent, units, "vigo.service"), agentUnit("/usr/bin/vigo run --log-format json", withPlaceOrToken));
   for (const unit of ["vigosrv.service", "vigosrv-backup.service", "vigosrv-backup.timer"])
     put(join(server, units, unit), sourceText(build, `debian/vigosrv/${unit}`));
   for (const name of ["alerts.yml", "dashboard.json"])

@@ -68,7 +68,7 @@ test("EV-4 a server by itself takes agents of any name; it restarts, and they co
   expect(await agent.vigo("run", "--once")).toMatchObject({ code: 5 });
 });
 
-test("an agent learns its server's new TLS key, one that was off by a new token", async () => {
+test("an agent learns its server's new TLS key, also one that was off", async () => {
   const fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off", checkin: "1s" });
   onTestFinished(() => fleet.end());
   const east = fleet.server("east");
@@ -90,10 +90,10 @@ test("an agent learns its server's new TLS key, one that was off by a new token"
   await east.end();
   dropTls();
   await fleet.start("east");
-  // As if its bolt had never proven its own key, so that the pin counts (KE-2).
+  // As if its bolt had never proven its own key, which it now does in place of the pin.
   for (const name of readdirSync(join(agent.root, ".vigo")))
     if (name.startsWith("proven")) rmSync(join(agent.root, ".vigo", name));
-  expect(await agent.vigo("run", "--once")).toMatchObject({ code: 5 });
+  expect(await agent.vigo("run", "--once")).toMatchObject({ code: 0 });
   const envoy = agent.status().envoy;
   const token = await tokenOf(east, agent.hostname);
   expectRefused(await agent.enroll(token), "ALREADY_ENROLLED", 6);

@@ -117,11 +117,11 @@ test("EN-2 EN-4 T31 T32 tokens and names that let nobody in are refused with wha
   expectRefused(await givesUp("web1.west.example.com", wide), "OWNER_UNAVAILABLE", 5);
   const read = decodeToken(wide, signatures);
   if (!read.ok) throw new Error("the token cannot be read");
-  const strangers = read.value.endpoints.map((door) => ({ ...door, tlsPin: "ab".repeat(32) }));
+  const strangers = read.value.endpoints.map((door) => ({ ...door, bolt: newSigner().id, tlsPin: "ab".repeat(32) }));
   const forged = encodeToken({ ...read.value, endpoints: strangers });
   const unmet = await givesUp("web9.east.example.com", forged);
   expectRefused(unmet, "NO_ANSWER", 5);
-  expect(unmet.err).toContain("shows another TLS key than the pinned one");
+  expect(unmet.err).toContain("does not prove the key of the bolt");
 });
 
 test("PL-8 PL-9 T33 a redirect that its owner did not sign, or one that is not higher, is not followed", async () => {

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync,
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { patienceMs } from "../support/patience.ts";
-import type { Ended } from "../support/run-program.ts";
+import { cli, type Ended } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
@@ -52,6 +52,17 @@ test("AM-11 the script installs the agent, enrolls the machine, and again change
   expect(again).toMatchObject({ code: 0, out: expect.stringContaining("enrolled already") as string });
   expect(agent.status()).toEqual(before);
   expect(readFileSync(join(inPath, "vigo"), "utf8")).toBe("another program");
+
+  // As on a copy of its disk.
+  const refusal = (code: string): object => ({ code: 6, out: "", err: expect.stringContaining(code) as string });
+  const renamed = `--token ${await tokenOf(east, "*.east.example.com")} --hostname web2.east.example.com`;
+  const group = `--token ${await tokenOf(east, "{id}.east.example.com")} --hostname ''`;
+  for (const asked of [renamed, group]) expect(await run(asked)).toMatchObject(refusal("ALREADY_ENROLLED"));
+  expect(await cli(east, ["envoys", "remove", agent.hostname, "--yes"])).toMatchObject({ code: 0 });
+  expect(await run("--token-file token.txt")).toMatchObject(refusal("ENVOY_REMOVED"));
+  expect(await run(`${group} --new-key`)).toMatchObject({ code: 0 });
+  expect(agent.status().isEphemeral).toBe(true);
+
   writeFileSync(join(prefix, "package.json"), "{}");
   expect(await run("--token x")).toMatchObject({ code: 2, err: expect.stringContaining("a server is") as string });
 

@@ -13,6 +13,7 @@ import { MachineDisk } from "../support/machine-disk.ts";
 import { Network } from "../support/namespaces.ts";
 import { longTest } from "../support/patience.ts";
 import { canRunSystemd } from "../support/systemd-machine.ts";
+import { addCloudInit, hasCloudTools, instanceOf } from "../support/cloud-image.ts";
 
 const release = mkdtempSync(join(tmpdir(), "vigo-test-"));
 beforeAll(() => buildRelease(release), longTest.timeout);
@@ -98,4 +99,70 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
       await site.follow("policy/rollouts.md", { part, on: "east" });
     await site.follow("operating/taking-a-server-away.md", { part: "Empty a bolt for maintenance", on: "east" });
   });
+
+  test.skipIf(!hasCloudTools())(
+    "an autoscaling group starts behind a proxy in an outage, and ends",
+    longTest,
+    async () => {
+      const page = "operating/autoscaling.md";
+      const group = ["one", "two", "three"];
+      const site = new GuideSite(release, ["east", "image", ...group]);
+      const poll = (read: () => string) => expect.poll(read, { interval: 1_000 });
+      await site.setUpServer("east");
+      await site.follow(page, { part: "Prepare the server" });
+      const east = site.shellOf("east");
+      const listed = (): string => east("vigocli envoys list -o name 2>/dev/null | sort");
+      const forgetAfter = (span: string): string =>
+        east(`sed -i '/^envoys:/d' /etc/vigo/server.yaml; echo 'envoys: {forget_after: ${span}}' >> /etc/vigo/server.yaml
+        systemctl reload vigosrv`);
+      east(`systemctl stop vigosrv; sed -i 's/interval: 20s/interval: 2s/' /etc/vigo/server.yaml
+      printf 'Port 3128\\nBasicAuth vigo s3cret\\nConnectPort 1530\\n' > proxy.conf; tinyproxy -c proxy.conf >/dev/null 2>&1`);
+
+      await site.setUp("image");
+      const image = site.diskOf("image");
+      execFileSync("sh", ["-c", 'cp "$0"/vigo_*.deb "$1"', release, image.path("/srv")]);
+      addCloudInit(image, site.shellOf("image"));
+      // Only the proxy knows the server's name.
+      site.shellOf("image")(`dpkg --force-depends -i /srv/*.deb; rm /srv/*.deb
+      sed -i s/east/proxy/g /etc/hosts; rm -f /etc/resolv.conf`);
+      expect(site.shellOf("image")("ls -A /var/lib/vigo")).toBe("");
+      await site.switchOff("image");
+
+      const [userData = ""] = /^#cloud-config\n[^`]*/mu.exec(readFileSync(join("docs", page), "utf8")) ?? [];
+      for (const name of group) {
+        // On the third, the token file comes after the service has had its turn.
+        const disk = instanceOf(image, name, userData.replace("TOKEN", east("cat token.txt")), name !== "three");
+        const sh = await site.boot(name, disk);
+        expect(sh("systemctl start cloud-init; hostname")).toBe("ip-10-0-3-7");
+        await poll(() => sh("vigo status")).toMatch(/not enrolled.*proxy\.example\.com.*status 500/su);
+      }
+      east("systemctl start vigosrv");
+      const nameOf = (name: string): string => site.shellOf(name)("vigo status -o name");
+      for (const name of group) {
+        const sh = site.shellOf(name);
+        await poll(() => sh("cat /etc/motd || true")).toMatch(/^This web server is \d{8}-\d{16}\.web\.prod\./u);
+        expect(sh("ls /var/lib/vigo")).not.toContain("enroll");
+      }
+      await poll(listed).toBe(group.map(nameOf).sort().join("\n"));
+      await poll(() => east("vigocli envoys list | grep -c converged || true")).toBe("3");
+
+      forgetAfter("10s");
+      for (const name of ["one", "two"]) await site.switchOff(name);
+      const last = nameOf("three");
+      await poll(listed).toBe(last);
+
+      forgetAfter("1h");
+      const three = site.shellOf("three");
+      expect(three("systemctl stop vigo; vigo status")).toMatch(/^contact: +served/mu);
+      expect(listed()).toBe(last);
+      three("systemctl start vigo");
+      await poll(() => three("vigo status")).toContain("runs, process");
+      expect(three("vigo leave; systemctl is-active vigo")).toMatch(/has left the fleet.*\nactive$/u);
+      await poll(listed).toBe("");
+      three("systemctl restart vigo");
+      await poll(listed).toBe(last);
+      expect(three("systemctl start shutdown.target; ip -brief link show eth0")).toContain("DOWN");
+      await poll(listed).toBe("");
+    },
+  );
 });

@@ -67,7 +67,7 @@ export class GuideSite {
     const disk = new MachineDisk("2g");
     this.#disks.set(name, disk);
     if (sshd !== "/usr") cpSync(".build/sshd", disk.path(sshd), { recursive: true, verbatimSymlinks: true });
-    const sh = await this.#boot(name, disk);
+    const sh = await this.boot(name, disk);
     const hosts = this.#names.map(
       (one, at) => `${this.#network.machines[at]?.address ?? ""} ${one}.example.com ${one}`,
     );
@@ -84,14 +84,14 @@ export class GuideSite {
   /** As `setUp`, with the server's package. The database of dpkg is empty here, so it knows no libc. */
   async setUpServer(name: string): Promise<void> {
     await this.setUp(name);
-    execFileSync("sh", ["-c", 'cp "$0"/vigosrv_*.deb "$1"', this.#release, this.#disk(name).path("/srv")]);
+    execFileSync("sh", ["-c", 'cp "$0"/vigosrv_*.deb "$1"', this.#release, this.diskOf(name).path("/srv")]);
     this.shellOf(name)(`dpkg --force-depends -i /srv/*.deb; rm /srv/*.deb
       sed -i 's/interval: 5m/interval: 20s/' /etc/vigo/server.yaml; systemctl reload vigosrv`);
   }
 
   /** Starts a machine again, on the disk that it had. */
   async switchOn(name: string): Promise<void> {
-    const sh = await this.#boot(name, this.#disk(name));
+    const sh = await this.boot(name, this.diskOf(name));
     sh(startSshd);
   }
 
@@ -116,7 +116,8 @@ export class GuideSite {
     }
   }
 
-  async #boot(name: string, disk: MachineDisk): Promise<RootShell> {
+  /** Starts a machine on this disk, without ssh. */
+  async boot(name: string, disk: MachineDisk): Promise<RootShell> {
     const machine = await disk.boot(
       this.#network.machines[this.#names.indexOf(name)]?.namespace,
       `${name}.example.com`,
@@ -169,7 +170,7 @@ export class GuideSite {
     return { code: child.exitCode, screen };
   }
 
-  #disk(name: string): MachineDisk {
+  diskOf(name: string): MachineDisk {
     return required(this.#disks.get(name), `the machine ${name} is not set up`);
   }
 

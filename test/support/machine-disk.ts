@@ -2,6 +2,7 @@
  * The disk of a machine that can be started again and again: an overlay in memory over this machine's files, gone with
  * the test. Units, sources of apt and the database of dpkg begin empty; /run, /dev and the boot id do not last.
  */
+import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { SystemdMachine } from "./systemd-machine.ts";
@@ -37,6 +38,13 @@ export class MachineDisk {
     this.#folder = smallDisk(size).path;
     for (const folder of [...ownFolders, ...neededFolders]) mkdirSync(this.path(folder), { recursive: true });
     this.write("/var/lib/dpkg/status", "");
+  }
+
+  /** Another disk with the same content. The machine has to be off. */
+  copy(): MachineDisk {
+    const disk = new MachineDisk();
+    execFileSync("cp", ["-a", "own", "changes", disk.#folder], { cwd: this.#folder });
+    return disk;
   }
 
   /** Where a test finds a path in one of the machine's own folders, whether the machine runs or not. */

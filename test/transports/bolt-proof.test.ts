@@ -36,7 +36,6 @@ test.each(["CheckIn", "Enrol"] as const)("KE-1 KE-2 T61 %s: the pin counts until
   const renewed = { ...real.door, tlsPin: "ab".repeat(32) };
   const proven = new Set<BoltId>();
   for (const { door } of others) expect(await ask(door, proven, method)).toMatchObject({ ok: true });
-  expect([await ask(renewed, proven, method), proven.size]).toMatchObject([refused, 0]);
   expect([await ask(real.door, proven, method), [...proven], signed]).toMatchObject([{ ok: true }, [self.id], 1]);
   for (const { door } of others) expect(await ask(door, proven, method)).toMatchObject(refused);
   expect(await ask(renewed, proven, method)).toMatchObject({ ok: true });
@@ -49,6 +48,18 @@ test("TR-20 T61 a server without the proof gets no token, and without the pin no
   expect(await ask({ ...door, tlsPin: "ab".repeat(32) }, proven, "CheckIn")).toMatchObject(refused);
   expect(requests).toEqual([]);
 });
+
+test.each(["CheckIn", "Enrol"] as const)(
+  "TR-20 %s: at a first contact, only the proof replaces the pin",
+  async (method) => {
+    const tlsPin = "ab".repeat(32);
+    const proven = new Set<BoltId>();
+    for (const { door, requests } of [await AgentPort.open(), await AgentPort.open({ self: newSigner() })])
+      expect([await ask({ ...door, tlsPin }, proven, method), requests, proven.size]).toMatchObject([refused, [], 0]);
+    const { door } = await AgentPort.open({ self });
+    expect([await ask({ ...door, tlsPin }, proven, method), [...proven]]).toMatchObject([{ ok: true }, [self.id]]);
+  },
+);
 
 test("KE-1 T61 a proxy with the pinned TLS key cannot pass the proof on", async () => {
   const real = await AgentPort.open({ self });

@@ -1,8 +1,8 @@
 /**
  * An agent's connection to one bolt: unary calls, and one stream for check-ins, reports and pushes. The agent shows its
- * own key in the TLS handshake. At first it recognizes the bolt by the pin of the bolt's TLS key (TR-20). It also asks
- * for a "proof": a signature of this TLS session under the bolt's Ed25519 key. Once a bolt has given a proof, it has to
- * give one on every connection, and its TLS key may change (KE-1, KE-2).
+ * own key in the TLS handshake. It asks for a "proof": a signature of this TLS session under the bolt's Ed25519 key. With
+ * that, the bolt may have any TLS key. Without one, the pin of its TLS key is enough (TR-20), until the bolt has given a
+ * proof once (KE-1, KE-2).
  *
  *   connecting --pinned, or proven--> up --error, too late, close--> down
  */
@@ -66,7 +66,7 @@ type Failed = Extract<AgentCallOutcome, { ok: false }>;
 
 interface Connected {
   readonly client: GrpcClient;
-  /** The stream has to ask for the proof. */
+  /** The TLS key is the pinned one, and the stream has to ask for the proof. */
   readonly isProofDue: boolean;
 }
 
@@ -165,7 +165,7 @@ export class AgentConnection {
       },
       onHeaders: (headers) => {
         if (!this.#isProofDue) return;
-        if (isBolt(this.#client, headers, this.#options)) this.#isProofDue = false;
+        if (isBolt(this.#client, headers, true, this.#options)) this.#isProofDue = false;
         else this.#over(unproven(this.door.addresses.join()));
       },
       bytesMax: agentReplyBytesMax,
@@ -279,12 +279,12 @@ async function connectAt(
     servername: isIP(at.host) === 0 ? at.host : undefined,
     accepts: (certificate) => {
       seen.isPinned = pinOfDer(certificate) === door.tlsPin;
-      return seen.isPinned || proven?.has(door.bolt) === true;
+      return seen.isPinned || proven !== undefined;
     },
   });
   if (made instanceof GrpcClient) {
     const isProofDue = proven !== undefined && seen.isPinned && options.isForCheckIn === true;
-    const failed = proven === undefined || isProofDue ? null : await askProof(made, remote, options);
+    const failed = proven === undefined || isProofDue ? null : await askProof(made, remote, seen.isPinned, options);
     if (failed !== null) made.close();
     return failed ?? { client: made, isProofDue };
   }
@@ -293,13 +293,18 @@ async function connectAt(
 }
 
 /** Asks for the proof in a call of its own. Null when the other end is accepted as the bolt. */
-function askProof(client: GrpcClient, remote: string, options: AgentConnectionOptions): Promise<Failed | null> {
+function askProof(
+  client: GrpcClient,
+  remote: string,
+  isPinned: boolean,
+  options: AgentConnectionOptions,
+): Promise<Failed | null> {
   return new Promise((resolve) => {
     const lost = (): void => resolve({ ok: false, why: "unreachable", detail: `${remote} does not answer` });
     const call = client.call(agentPath("Prove"), {
       timeoutMs: Math.max(options.connectMs, options.handshakeMs ?? 0),
       bytesMax: 0,
-      onHeaders: (headers) => resolve(isBolt(client, headers, options) ? null : unproven(remote)),
+      onHeaders: (headers) => resolve(isBolt(client, headers, isPinned, options) ? null : unproven(remote)),
       onMessage: () => undefined,
       onEnd: lost,
     });
@@ -310,11 +315,16 @@ function askProof(client: GrpcClient, remote: string, options: AgentConnectionOp
 
 /**
  * Whether the other end is accepted as the bolt. A valid proof in the headers is enough, and is recorded in `proven`.
- * Without one, the TLS pin that was already checked is enough, unless that bolt has proven its key before.
+ * Without one, the pinned TLS key is enough, unless that bolt has proven its key before.
  */
-function isBolt(client: GrpcClient, headers: IncomingHttpHeaders, { door, proven }: AgentConnectionOptions): boolean {
+function isBolt(
+  client: GrpcClient,
+  headers: IncomingHttpHeaders,
+  isPinned: boolean,
+  { door, proven }: AgentConnectionOptions,
+): boolean {
   const signature = Buffer.from(String(headers[proofHeader] ?? ""), "base64");
-  if (!isProofBy(door.bolt, client.proofBytes(), signature)) return proven?.has(door.bolt) !== true;
+  if (!isProofBy(door.bolt, client.proofBytes(), signature)) return isPinned && proven?.has(door.bolt) !== true;
   proven?.add(door.bolt);
   return true;
 }

@@ -151,6 +151,10 @@ export class AgentProcess {
     return this.#driver.isSettled();
   }
 
+  hasEnded(): boolean {
+    return this.#driver.hasEnded();
+  }
+
   /** Whether its bolt has said that no line of the policy matches this machine. */
   hasLostPolicy(): boolean {
     return this.#policy?.catalog === null;

@@ -53,6 +53,11 @@ export class ContactRecorder {
     if (isToOwner && !this.#isUnconfirmed) this.#save(why);
   }
 
+  /** For a machine that is enrolling or has left. */
+  onUnserved(why: string): void {
+    this.#save(why);
+  }
+
   /** Comes before `onReply`. Files, dry runs and upgrades have their own methods, and their replies do not come here. */
   onAnswered({ method, isToOwner }: BoltRequest): void {
     if (isToOwner || method === "CheckIn") this.#isFromOther = !isToOwner;

@@ -9,7 +9,7 @@ import type { Refusal } from "../../core/kernel/refusal.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { toMs } from "../../core/kernel/time.ts";
 import { byClock, pauseLimits, type Pause } from "../../core/roster/pause-rows.ts";
-import { badUsage } from "./options.ts";
+import { timeoutMsOf, badUsage } from "./options.ts";
 import { placeIn } from "./run.ts";
 import type { StateDir } from "./state-dir.ts";
 
@@ -23,13 +23,12 @@ export interface HoldFlags {
 /** Returns what to print once no run is under way, and throws `Refused` if that takes too long. */
 export async function hold(state: StateDir, flags: HoldFlags): Promise<string> {
   const pause = holdOf(flags);
-  const timeout = parseDuration(flags.timeout);
-  if (timeout === undefined) throw badUsage("The timeout is a duration such as 60s.", flags.timeout);
+  const timeoutMs = timeoutMsOf(flags.timeout);
   placeIn(state);
   const terms = sanitizeForTerminal(termsText(byClock(pause, 0, wallMs())));
   if (flags.dryRun === true) return `Dry run, nothing was changed: would hold this machine, ${terms}\n`;
   state.holds.saveOwn(pause);
-  const deadline = monotonicUs() + timeout;
+  const deadline = monotonicUs() + 1_000 * timeoutMs;
   // An agent that takes the lock from now on reads the file before its first run.
   while (state.lockHolder() !== null && state.holds.own() !== null) {
     const progress = state.holds.progressOf(pause);

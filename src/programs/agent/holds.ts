@@ -3,7 +3,7 @@
  * follows that file. The agent writes "pauses": what its bolt has told it, and which holds it has stopped for. An agent of
  * an earlier release reads neither.
  */
-import { existsSync, lstatSync, watch } from "node:fs";
+import { existsSync, lstatSync } from "node:fs";
 import { join } from "node:path";
 import { wallMs } from "../../adapters/os/clock.ts";
 import { loadFile, removeFile, saveFile, secretFileMode } from "../../adapters/os/files.ts";
@@ -13,6 +13,7 @@ import { Malformed } from "../../core/kernel/bytes.ts";
 import { sha256Hex } from "../../core/kernel/digest.ts";
 import { byClock, pauseLimits, type Pause } from "../../core/roster/pause-rows.ts";
 import { decodePauses, encodePauses } from "../../core/wire/agent-state.ts";
+import { watchFiles } from "./watch-files.ts";
 
 const fileBytesMax = 4_096;
 
@@ -72,14 +73,7 @@ export class HoldFiles {
 
   /** Calls back when "hold" may have changed, and returns a function that ends that. */
   watch(onChange: () => void): () => void {
-    try {
-      const watcher = watch(this.#folder, { persistent: false }, (_, name) => (name === "hold" ? onChange() : null));
-      watcher.on("error", () => undefined);
-      return () => watcher.close();
-    } catch {
-      // The kernel may have no watch left. The agent also reads the file before each of its steps, only later.
-      return () => undefined;
-    }
+    return watchFiles(this.#folder, ["hold"], onChange);
   }
 
   #save(name: "hold" | "pauses", pauses: readonly Pause[], isRunning: boolean): void {

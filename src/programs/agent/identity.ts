@@ -10,18 +10,24 @@ import { Refused } from "../../adapters/os/refused.ts";
 import type { SavedEnrollment } from "../../core/agent/machine.ts";
 import type { BoltEndpoint } from "../../core/fleet-model/statement.ts";
 import { parseHostname } from "../../core/pattern/hostname.ts";
-import { askForPlace, enroll, settingsOf, type AskOptions } from "./enroll.ts";
-import { endpointsAt } from "./options.ts";
+import { givesName, newKeyAdvice, askForPlace, enroll, settingsOf, type AskOptions } from "./enroll.ts";
+import { hostnameOf, endpointsAt } from "./options.ts";
 import { placeIn } from "./run.ts";
 import { StateDir } from "./state-dir.ts";
 import { pinAtEnrollment } from "./authors/pin.ts";
+import { nameToAsk } from "../../core/agent/contact.ts";
+import { isEphemeral } from "../../core/pattern/ephemeral.ts";
 
 /** Returns the former hostname and the new enrollment. Throws `Refused` as `enroll` does, and NOT_ENROLLED. */
 export async function rename(options: AskOptions): Promise<{ readonly from: string; readonly place: SavedEnrollment }> {
   const { state, server } = options;
-  const hostname = parseHostname(options.hostname);
+  const own = state.loadPlace()?.receipt.message;
+  if (own !== undefined && isEphemeral(own))
+    throw notRenamed("An ephemeral machine keeps the name that its token gave it.");
+  const hostname = parseHostname(hostnameOf(options.hostname));
   if (!hostname.ok) throw new Refused(hostname.refusal);
-  const settings = settingsOf(options);
+  const settings = settingsOf({ ...options, hostname: undefined });
+  if (givesName(settings)) throw notRenamed("A token with {id} names only new machines.");
   const release = state.lock();
   try {
     const held = placeIn(state);
@@ -51,6 +57,10 @@ function ownerEndpoints({ assignment, fallback }: SavedEnrollment, ofToken: read
   const { placement, addresses, tlsPin } = assignment.message;
   const known = [...(fallback?.message.endpoints ?? []), ...ofToken].filter(({ bolt }) => bolt === placement.owner);
   return [...known, { bolt: placement.owner, addresses, tlsPin }];
+}
+
+function notRenamed(message: string): Refused {
+  return new Refused({ code: "BAD_USAGE", message, next: newKeyAdvice });
 }
 
 function unfinished(names: readonly string[]): Refused {
@@ -83,26 +93,28 @@ function asRename(refused: Refused, { assignment }: SavedEnrollment): Refused {
  * command goes on with that key. Throws `Refused` as `enroll` does.
  */
 export async function enrollWithNewKey(options: AskOptions): Promise<SavedEnrollment> {
+  const release = options.state.lock();
+  return enrollWithNewKeyLocked(options).finally(release);
+}
+
+/** As `enrollWithNewKey`, for a caller that has locked the state directory. */
+export async function enrollWithNewKeyLocked(options: AskOptions): Promise<SavedEnrollment> {
   const { state, log } = options;
-  const release = state.lock();
-  try {
-    pinAtEnrollment(state, options.authors);
-    const next = new StateDir(join(state.folder, "new-key"), (warning) => log.warn(warning));
-    const discard = (): void => rmSync(next.folder, { recursive: true, force: true });
-    const earlier = next.loadPlace();
-    if (earlier !== null && earlier.receipt.message.hostname !== options.hostname.toLowerCase()) discard();
-    const place = await enroll({ ...options, state: next, isReenrollment: true }).catch((caught: unknown) => {
-      if (!(caught instanceof Refused) || !hasTrait(caught.refusal.code, "hostname-denied")) throw caught;
-      // The new key is discarded, because further copies of this disk would share it.
-      if (caught.refusal.code !== "HOSTNAME_ON_RECORD") discard();
-      throw asCopy(caught);
-    });
-    state.replaceIdentity(next.openKey(createEd25519()), place);
-    discard();
-    return place;
-  } finally {
-    release();
-  }
+  const next = new StateDir(join(state.folder, "new-key"), (warning) => log.warn(warning));
+  const settings = settingsOf({ ...options, state: next });
+  pinAtEnrollment(state, options.authors);
+  const discard = (): void => rmSync(next.folder, { recursive: true, force: true });
+  const earlier = next.loadPlace()?.receipt.message;
+  if (earlier !== undefined && earlier.hostname !== nameToAsk(settings, earlier.envoy).toLowerCase()) discard();
+  const place = await enroll({ ...options, state: next, isReenrollment: true }).catch((caught: unknown) => {
+    if (!(caught instanceof Refused) || !hasTrait(caught.refusal.code, "hostname-denied")) throw caught;
+    // The new key is discarded, because further copies of this disk would share it.
+    if (caught.refusal.code !== "HOSTNAME_ON_RECORD" || givesName(settings)) discard();
+    throw givesName(settings) ? caught : asCopy(caught);
+  });
+  state.replaceIdentity(next.openKey(createEd25519()), place);
+  discard();
+  return place;
 }
 
 /** Replaces the usual advice of a refusal, which would remove the original machine from the fleet. */

@@ -11,8 +11,6 @@ import { endProcess } from "../../adapters/terminal/end-process.ts";
 import { usageText } from "../../adapters/terminal/usage-text.ts";
 import { refusalText } from "../../adapters/terminal/refusal-text.ts";
 import { quoted, sanitizeForTerminal } from "../../core/kernel/text.ts";
-import { parseDuration } from "../../adapters/yaml/units.ts";
-import { toMs } from "../../core/kernel/time.ts";
 import { connectMs } from "../../core/agent/delays.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
@@ -22,11 +20,11 @@ import { Refused } from "../../adapters/os/refused.ts";
 import { decodeText } from "../../adapters/input/text.ts";
 import { readTypedValues } from "../../adapters/input/command-line.ts";
 import type { Connections, ConnectionOptions } from "./running-agent.ts";
-import { enroll, type AskOptions } from "./enroll.ts";
+import { enroll, tokenBytesMax, type AskOptions } from "./enroll.ts";
 import {
   addCommonFlags,
   badUsage,
-  hostnameOf,
+  timeoutMsOf,
   logFormatOf,
   foldersOf,
   folderFlagsText,
@@ -47,6 +45,7 @@ interface EnrollFlags extends CommonFlags {
   readonly next: boolean;
   readonly again?: true;
   readonly newKey?: true;
+  readonly check?: true;
   readonly authors?: string;
 }
 interface RunFlags extends CommonFlags {
@@ -54,11 +53,13 @@ interface RunFlags extends CommonFlags {
   readonly dryRun?: true;
   readonly policy?: string;
 }
+interface LeaveFlags extends CommonFlags {
+  readonly timeout: string;
+  readonly dryRun?: true;
+}
 interface StatusFlags extends CommonFlags {
   readonly output: string;
 }
-
-const tokenBytesMax = 65_536;
 
 const program = new Command("vigo")
   .description("Keeps this machine as the policy of its spanner says.")
@@ -78,11 +79,12 @@ addCommonFlags(program.command("enroll").alias("enrol"))
   .option("--token <text>", "as vigocli envoys token create printed it")
   .option("--token-file <file>", "a file with the token, - for stdin; nobody on the machine sees it then")
   .option("--server <address>", "HOST:1530 of any bolt, instead of the addresses in the token")
-  .option("--hostname <name>", "the name to enroll, instead of what hostname -f prints")
+  .option("--hostname <name>", "the name to enroll, instead of what hostname -f prints; not with a token for {id}")
   .option("--timeout <duration>", "how long to try", "60s")
   .option("--authors <pin>", "take only policies of these authors, from the first one on; vigocli authors shows it")
-  .option("--again", "although it is enrolled: its bolts got other addresses or TLS keys while it was away")
+  .option("--again", "although it is enrolled: its bolts got other addresses while it was away")
   .option("--new-key", "on a copy of an enrolled machine: become an envoy of its own, under another hostname")
+  .option("--check", "change nothing: fail unless it is enrolled already as these options ask")
   .option("--no-next", "do not say what to do next, for scripts that do it")
   .action((options: EnrollFlags) => runCommand(options, () => enrollHere(options)));
 
@@ -98,8 +100,14 @@ addCommonFlags(program.command("rename"))
     runCommand(options, () => renameHere(hostname, options)),
   );
 
+addCommonFlags(program.command("leave"))
+  .description("Sign this ephemeral machine off, which frees its seat. It returns if its agent is restarted.")
+  .option("--timeout <duration>", "how long to wait for a run that is under way, and for the bolt", "60s")
+  .option("--dry-run", "show what would happen, change nothing")
+  .action((options: LeaveFlags) => runCommand(options, () => leaveHere(options)));
+
 addCommonFlags(program.command("run"))
-  .description("Check in, apply the policy, report; again and again.")
+  .description("Check in, apply the policy, report; again and again. First enroll, if a token file is there.")
   .option("--once", "one check-in, one run, its report: 0 when all is as it should be")
   .option("--dry-run", "show what the live policy would change here; change nothing")
   .option("--policy <version>", "with --dry-run: this version instead, by its number in vigocli config history")
@@ -151,20 +159,19 @@ async function main(): Promise<void> {
   endProcess();
 }
 
-async function askOptionsOf(options: EnrollFlags, name: string | undefined): Promise<AskOptions> {
+async function askOptionsOf(options: EnrollFlags, hostname: string | undefined): Promise<AskOptions> {
   // The command prints the refusal itself, so the log does not repeat it.
   const { log, state } = openState(options, "error");
   const { server } = options;
   const authors = options.authors === undefined ? undefined : pinOf(options.authors);
   const token = await readToken(options);
-  const timeout = parseDuration(options.timeout);
-  if (timeout === undefined) throw badUsage("The timeout is a duration such as 60s.", options.timeout);
-  const hostname = hostnameOf(name);
-  const timeoutMs = toMs(timeout);
+  const timeoutMs = timeoutMsOf(options.timeout);
   const openConnections = await loadConnections();
   // People at a terminal see what it waits for; scripts read the exit code.
+  const shown = new Set<string>();
   const onDelay = (why: string): void => {
-    if (process.stderr.isTTY !== true) return;
+    if (process.stderr.isTTY !== true || shown.has(why)) return;
+    shown.add(why);
     process.stderr.write(`${sanitizeForTerminal(why.replace(/\.$/u, ""), 300)}; trying for up to ${options.timeout}\n`);
   };
   return { state, log, openConnections, hostname, token, server, timeoutMs, onDelay, onNoPolicy, authors };
@@ -194,14 +201,29 @@ async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
     const next = `vigo rename ${name} ${rest}; on a cloned machine: vigo enroll --new-key --hostname ${name} ${rest}`;
     throw new Refused({ code: "BAD_USAGE", message, value: options.hostname ?? "--new-key", next });
   }
-  const asked = await askOptionsOf(options, options.hostname);
+  if (options.check === true && (isReenrollment || options.newKey === true))
+    throw badUsage("--check changes nothing, so it goes with neither --again nor --new-key.", "--check");
+  const asked = { ...(await askOptionsOf(options, options.hostname)), root: foldersOf(options).root };
+  const { checkEnrollment, noteInstance } = await import("./enrolled-as-asked.ts");
+  if (options.check === true) {
+    process.stdout.write(`${(await checkEnrollment(asked)).receipt.message.hostname} is enrolled as asked.\n`);
+    return exitCodes.done;
+  }
   const { enrollWithNewKey } = await import("./identity.ts");
   const place = await (options.newKey === true ? enrollWithNewKey(asked) : enroll({ ...asked, isReenrollment }));
+  noteInstance(asked, place);
   const { placement, addresses } = place.assignment.message;
   process.stdout.write(
     `${place.receipt.message.hostname} is enrolled at ${placement.owner} (${addresses.join(", ")}).\n`,
   );
   if (options.next) process.stderr.write(`Next: ${startText(options)}\n`);
+  return exitCodes.done;
+}
+
+async function leaveHere(options: LeaveFlags): Promise<ExitCode> {
+  const { leave } = await import("./leave.ts");
+  const machine = { ...openState(options, "error"), openConnections: await loadConnections() };
+  process.stdout.write(await leave(machine, timeoutMsOf(options.timeout), options.dryRun === true));
   return exitCodes.done;
 }
 

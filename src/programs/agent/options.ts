@@ -5,6 +5,8 @@ import type { BoltEndpoint } from "../../core/fleet-model/statement.ts";
 import { quoted } from "../../core/kernel/text.ts";
 import { fullHostname } from "../../adapters/os/machine-name.ts";
 import { Refused } from "../../adapters/os/refused.ts";
+import { parseDuration } from "../../adapters/yaml/units.ts";
+import { toMs } from "../../core/kernel/time.ts";
 
 export interface CommonFlags {
   readonly root?: string;
@@ -44,6 +46,12 @@ export function startText(flags: CommonFlags): string {
 export function logFormatOf({ logFormat }: CommonFlags): "pretty" | "json" {
   if (logFormat === "pretty" || logFormat === "json") return logFormat;
   throw badUsage("--log-format must be pretty or json.", logFormat);
+}
+
+export function timeoutMsOf(text: string): number {
+  const timeout = parseDuration(text);
+  if (timeout === undefined) throw badUsage("The timeout is a duration such as 60s.", text);
+  return toMs(timeout);
 }
 
 export function hostnameOf(name: string | undefined): string {

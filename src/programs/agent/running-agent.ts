@@ -60,6 +60,7 @@ export interface AgentOptions {
   readonly apply: AgentHost["apply"];
   readonly enrollment: EnrollmentSettings | null;
   readonly isOnce: boolean;
+  readonly isLeaving?: boolean;
   /** The folder that stands for `/`, whose system the facts name; by default the whole machine. */
   readonly root?: string | null;
   /** The gate of the state directory, if the caller shares it with others. */
@@ -84,7 +85,7 @@ export interface RunningAgent {
 
 /** Starts an agent on a state directory that this process has locked. Throws `Refused` as `StateDir` does. */
 export function startAgent(options: AgentOptions): RunningAgent {
-  const { state, log, gate = new AuthorsGate(state.folder) } = options;
+  const { state, log, isLeaving = false, gate = new AuthorsGate(state.folder) } = options;
   const { unsaved } = state;
   const signatures = createEd25519();
   const isNew = state.loadKey(signatures) === null;
@@ -106,7 +107,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
     onLost: (lost) => onLost(lost, process, log),
   });
   const process: AgentProcess = new AgentProcess({
-    boot: { seed: jitterSeedOf(key), envoy, isNew, saved, askedNames, ...bootOf(options, cadence, gate) },
+    boot: { seed: jitterSeedOf(key), envoy, isNew, isLeaving, saved, askedNames, ...bootOf(options, cadence, gate) },
     host: {
       now: monotonicUs,
       facts: () => gatherFacts(options.root ?? null),

@@ -44,6 +44,12 @@ import {
 import { HoldFiles } from "./holds.ts";
 import { lockInMemory, lockOnDisk, stateLockHolder } from "./state-lock.ts";
 import { UnsavedState } from "./unsaved-state.ts";
+import { envoyIdOf, type EnvoyId } from "../../core/kernel/id.ts";
+import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
+
+/** Others write these two without the lock, and a running agent follows them. */
+export const tokenFileName = "enroll.conf";
+export const leavingFileName = "leaving";
 
 const seedBytes = 32;
 const contactBytesMax = 8_192;
@@ -171,6 +177,12 @@ export class StateDir {
     if (seed.length === seedBytes) return signatures.generate(seed);
     const message = `The key is damaged: it has ${seed.length} bytes instead of ${seedBytes}.`;
     throw new Refused({ code: "KEY_CORRUPT", message, value: path, next: "restore the file from a backup" });
+  }
+
+  /** The public key; null while there is none. */
+  loadEnvoy(): EnvoyId | null {
+    const key = this.loadKey(createEd25519());
+    return key === null ? null : envoyIdOf(key.publicKey);
   }
 
   /** Gives the key and the enrollment their second copy back, so that later damage to the other one costs nothing. */
@@ -347,6 +359,26 @@ export class StateDir {
   /** The process that uses this directory; null when none does. */
   lockHolder(): number | null {
     return existsSync(this.folder) ? stateLockHolder(this.folder) : null;
+  }
+
+  get tokenFile(): string {
+    return join(this.folder, tokenFileName);
+  }
+
+  hasTokenFile(): boolean {
+    return existsSync(this.tokenFile);
+  }
+
+  /** Whether `vigo leave` was given since the agent last started. */
+  isLeaving(): boolean {
+    return existsSync(join(this.folder, leavingFileName));
+  }
+
+  saveLeaving(isLeaving: boolean): void {
+    const path = join(this.folder, leavingFileName);
+    this.unsaved.save("whether it is leaving", () =>
+      isLeaving ? saveFile(path, new Uint8Array(0), secretFileMode) : removeFile(path),
+    );
   }
 
   /** Holds the pending refreshes. */

@@ -2,9 +2,8 @@
 import { jsonLine, jsonText, yamlText } from "../../adapters/terminal/output-formats.ts";
 import { OwnerEndpoints } from "../../core/agent/owner-endpoints.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
-import { envoyIdOf } from "../../core/kernel/id.ts";
+import { isEphemeral } from "../../core/pattern/ephemeral.ts";
 import { wallText } from "../../core/kernel/time.ts";
-import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { badUsage } from "./options.ts";
 import type { Contact, StateDir } from "./state-dir.ts";
@@ -55,6 +54,12 @@ export interface AgentStatus {
   } | null;
   readonly envoy: string | null;
   readonly hostname: string | null;
+  /** Its token gave it its name, and it is forgotten when it stays away; else left out. */
+  readonly isEphemeral?: true;
+  /** `vigo leave` was given since the agent last started; else left out. */
+  readonly isLeaving?: true;
+  /** The path of a token file that waits to be used; else left out. */
+  readonly tokenFile?: string;
   readonly owner: { readonly bolt: string; readonly addresses: readonly string[]; readonly tlsPin: string } | null;
   readonly placement: { readonly fence: number; readonly generation: number } | null;
   readonly fallback: readonly string[];
@@ -80,7 +85,7 @@ export interface AgentStatus {
 }
 
 function statusOf(state: StateDir): AgentStatus {
-  const key = state.loadKey(createEd25519());
+  const envoy = state.loadEnvoy();
   const place = state.loadPlace();
   const work = new AuthorsGate(state.folder).restore(state.loadWork());
   const authors = authorsStatus(state.folder);
@@ -98,8 +103,11 @@ function statusOf(state: StateDir): AgentStatus {
     version: softwareVersion,
     process: state.lockHolder(),
     contact: state.loadContact(),
-    envoy: key === null ? null : envoyIdOf(key.publicKey),
+    envoy,
     hostname: assigned?.hostname ?? null,
+    ...(assigned !== null && isEphemeral(assigned) && { isEphemeral: true }),
+    ...(state.isLeaving() && { isLeaving: true }),
+    ...(state.hasTokenFile() && { tokenFile: state.tokenFile }),
     owner: door,
     placement:
       assigned === null ? null : { fence: assigned.placement.fence, generation: assigned.placement.generation },
@@ -115,12 +123,16 @@ function statusOf(state: StateDir): AgentStatus {
 }
 
 function tableOf(status: AgentStatus, isWide: boolean): string {
-  const { owner, placement, refused, lastRun } = status;
+  const { owner, placement, refused, lastRun, tokenFile } = status;
+  const state = status.isEphemeral === true ? `${status.state} as an ephemeral machine` : status.state;
+  const idle =
+    status.isLeaving === true ? "stopped by vigo leave; to return, run systemctl restart vigo" : "does not run";
   const isRemoved = status.contact?.trouble?.startsWith("ENVOY_REMOVED:") === true;
   const facts: readonly (readonly [string, string])[] = [
-    ["state", isRemoved ? `${status.state}, but then removed from the fleet` : status.state],
-    ["agent", status.process === null ? "does not run" : `runs, process ${status.process}`],
+    ["state", isRemoved ? `${state}, but then removed from the fleet` : state],
+    ["agent", status.process === null ? idle : `runs, process ${status.process}`],
     ["contact", contactText(status.contact)],
+    ...(tokenFile === undefined ? [] : [["token file", `${tokenFile}, until the agent has enrolled from it`] as const]),
     ["folder", status.folder],
     ["key", status.envoy ?? "-"],
     ["hostname", status.hostname ?? "-"],

@@ -183,6 +183,7 @@ export const envoyErrors = {
   NOT_DEAD: ["denied", "The bolt does not count as dead yet.", "drain it without --dead, or wait"],
   NOT_DRAINING: ["conflict", "The bolt is not being drained.", "vigocli spanner status"],
   NOT_ENROLLED: ["misused", "This machine is not enrolled.", "vigo enroll --token TEXT"],
+  NOT_EPHEMERAL: ["conflict", "Only an ephemeral machine can leave by itself.", "vigocli envoys remove HOST"],
   NOT_FENCED: [
     "conflict",
     "The bolt is not fenced, so there is no fence to lift.",
@@ -231,6 +232,11 @@ export const envoyErrors = {
   TARGET_TOO_OLD: ["denied", "The target's release takes only envoys that have checked in.", "upgrade it"],
   TARGET_UNAVAILABLE: ["passing", "The target cannot be reached, so nothing was moved.", "vigocli spanner status"],
   TOKEN_CORRUPT: ["misused", "The text of the enrollment token is incomplete or changed.", "copy the whole text again"],
+  TOKEN_FILE_INVALID: [
+    "invalid",
+    "A line of the agent's token file cannot be read.",
+    "correct that line of enroll.conf",
+  ],
   TOO_MANY_ENVOYS: [
     "denied",
     "The bolt has as many envoys as it can hold.",

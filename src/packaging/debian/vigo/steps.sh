@@ -21,6 +21,8 @@ remove_bootstrapped() {
 
 postinst() {
   [ -e /var/lib/vigo ] || install -d -m 0700 /var/lib/vigo
+  # cloud-init may have made the folder for the token file, open to all.
+  [ ! -e /var/lib/vigo/enroll.conf ] || chmod 0700 /var/lib/vigo
   adopt_units agent
   adopt_links vigo
   enable_unit
@@ -30,7 +32,7 @@ postinst() {
     restart_units
   fi
   remove_bootstrapped
-  if [ -z "$(own_units)" ] && [ ! -e /var/lib/vigo/place ]; then
+  if [ -z "$(own_units)" ] && [ ! -e /var/lib/vigo/enroll.conf ] && [ ! -e /var/lib/vigo/place ]; then
     echo "vigo: this machine is not enrolled. Next: vigo enroll --token TEXT && systemctl start vigo"
   fi
 }

@@ -56,7 +56,7 @@ export function installCommand(url: string, tlsPin: string): string {
 
 /**
  * The part of the script that is the same at every server. It reads the options, installs the agent (see
- * bootstrap-install.ts), enrolls the machine unless it is enrolled, and starts the systemd service.
+ * bootstrap-install.ts), enrolls the machine or checks that it is enrolled as asked, and starts the systemd service.
  *
  * The script usually runs as root. `hold` and its helpers make sure that no other user can change a program or folder
  * that root is about to use, since that user could then run anything as root.
@@ -66,6 +66,7 @@ token=
 token_file=
 hostname=
 authors=
+new_key=no
 root=
 state=
 service=yes
@@ -76,6 +77,7 @@ usage() {
 usage: sh -s -- --token TEXT | --token-file FILE  [options]
   --hostname NAME   the name to enroll, instead of this machine's
   --authors PIN     take only policies of these authors
+  --new-key         on a copy of an enrolled machine: enroll as a machine of its own
   --prefix DIR      where to install (default /opt/vigo, with --root below that)
   --root DIR        for trials: DIR stands for /, no service is installed
   --state DIR       where key, place and work are kept
@@ -153,6 +155,7 @@ ${installFunctions}${proxyFunction}while [ $# -gt 0 ]; do
     --root) need $# "$1"; root=$2; service=no; shift 2 ;;
     --state) need $# "$1"; state=$2; shift 2 ;;
     --runtime) need $# "$1"; runtime=$2; shift 2 ;;
+    --new-key) new_key=yes; shift ;;
     --no-service) service=no; shift ;;
     -h | --help) usage; exit 0 ;;
     *) usage >&2; fail "unknown option: $1" 2 ;;
@@ -188,19 +191,42 @@ vigo="$prefix/bin/vigo"
 set --
 [ -z "$root" ] || set -- "$@" --root "$root"
 [ -z "$state" ] || set -- "$@" --state "$state"
-if "$vigo" status "$@" -o json | grep -q '"state": "enrolled"'; then
-  echo "vigo is installed in $prefix; this machine is enrolled already."
-  [ -z "$authors" ] || echo "--authors is for new machines; on this one: vigo authors reset --authors $authors"
-else
+[ -d /run/systemd/system ] && [ "$(id -u)" = 0 ] || service=no
+enroll() {
   [ -z "$hostname" ] || set -- "$@" --hostname "$hostname"
   [ -z "$authors" ] || set -- "$@" --authors "$authors"
   if [ -n "$token_file" ]; then "$vigo" enrol --no-next "$@" --token-file "$token_file"
-  elif [ -n "$token" ]; then printf '%s' "$token" | "$vigo" enrol --no-next "$@" --token-file -
-  else fail "vigo is installed in $prefix; enroll with: $vigo enroll --token TEXT" 2
+  else printf '%s' "$token" | "$vigo" enrol --no-next "$@" --token-file -
   fi
+}
+if [ "$new_key" = no ] && "$vigo" status "$@" -o json | grep -q '"state": "enrolled"'; then
+  # Without a token and a name, only the installation is asked for.
+  if [ -n "$token$token_file$hostname" ]; then
+    if "$vigo" enrol --help | grep -q -e --check; then
+      enroll "$@" --check >/dev/null
+    else
+      # An older package can only tell its name.
+      "$vigo" status "$@" -o name | grep -qixF -e "\${hostname:-$(hostname -f)}" -e "\${hostname:-$(uname -n)}" ||
+        fail "this disk is enrolled under another name; on a copy add --new-key, else give that name with --hostname" 6
+    fi
+  fi
+  echo "vigo is installed in $prefix; this machine is enrolled already, as $("$vigo" status "$@" -o name)."
+  [ -z "$authors" ] || echo "--authors is for new machines; on this one: vigo authors reset --authors $authors"
+elif [ -z "$token$token_file" ]; then
+  fail "vigo is installed in $prefix; enroll with: $vigo enroll --token TEXT" 2
+elif [ "$new_key" = yes ]; then
+  if [ "$service" = yes ] && systemctl --quiet is-active vigo.service; then
+    # A refusal leaves the machine as it was.
+    trap 'systemctl start vigo.service' EXIT
+    systemctl stop vigo.service
+  fi
+  enroll "$@" --new-key
+  trap - EXIT
+else
+  enroll "$@"
 fi
 
-if [ "$service" = yes ] && [ -d /run/systemd/system ] && [ "$(id -u)" = 0 ]; then
+if [ "$service" = yes ]; then
   [ "$packaged" = yes ] || cat >/etc/systemd/system/vigo.service <<END
 ${agentUnit(`"$vigo" run --log-format json\${state:+ --state "$state"}`)}END
   keep_proxy ${proxyFile}

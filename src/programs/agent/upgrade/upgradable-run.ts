@@ -13,6 +13,7 @@ import { run, type RunOptions } from "../run.ts";
 import type { ConnectionOptions } from "../running-agent.ts";
 import { Installation, outputOf, type CommandLine } from "./installation.ts";
 import { trialVariable, upgrade } from "./upgrade.ts";
+import { serve } from "../service.ts";
 
 /**
  * `parentVariable` tells an agent that an older agent is its parent. By exiting with `startAgain` it asks that parent
@@ -30,7 +31,8 @@ const trialsApartMs = 60_000;
 export async function runUpgradable(options: RunOptions): Promise<number> {
   const version = takeVariable(trialVariable);
   const hasParent = takeVariable(parentVariable) !== undefined;
-  if (options.once) return run({ ...options, version, hindrance: version === undefined ? "once" : undefined });
+  if (options.once)
+    return version === undefined ? serve({ ...options, hindrance: "once" }) : run({ ...options, version });
   // A child's standard input is a pipe from its parent, which closes when the parent ends or wants the child to stop.
   const ends = [options.stopRequested, ...(hasParent ? [once(process.stdin.resume(), "end")] : [])];
   const shutdown = new AbortController();
@@ -79,7 +81,7 @@ async function runUntilTrial(
     });
     underWay.add(outcome);
   };
-  const running = run({
+  const running = serve({
     ...options,
     hindrance: typeof installation === "string" ? installation : undefined,
     pauseRequested: once(pausing.signal, "abort"),

@@ -1,0 +1,106 @@
+/**
+ * Judges whether the enrollment on a disk is the one that is asked for, or came with an image of another machine.
+ * `vigo enroll --check` does that for the bootstrap line. It takes no lock and changes nothing.
+ */
+import { join } from "node:path";
+import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
+import { envoyTlsOf } from "../../adapters/crypto/envoy-certificate.ts";
+import { saveFile, secretFileMode } from "../../adapters/os/files.ts";
+import { Refused } from "../../adapters/os/refused.ts";
+import { nameToAsk } from "../../core/agent/contact.ts";
+import type { EnrollmentSettings, SavedEnrollment } from "../../core/agent/machine.ts";
+import { sha256Hex } from "../../core/kernel/digest.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
+import { isEphemeral } from "../../core/pattern/ephemeral.ts";
+import { decodeToken } from "../../core/wire/token-text.ts";
+import { loadAuthors } from "./authors/saved.ts";
+import { fetchPublished } from "./dry-run/ask-bolt.ts";
+import { givesName, settingsOf, type AskOptions } from "./enroll.ts";
+import { hostnameOf } from "./options.ts";
+import { provenBoltsIn } from "./proven-bolts.ts";
+import { textOf } from "./resources/accounts/accounts.ts";
+import { placeIn, type RunOptions } from "./run.ts";
+
+type Folders = Pick<RunOptions, "state" | "root">;
+
+const onCopy = "on a copy of that machine, enroll with --new-key";
+
+/** Throws `Refused` unless the machine is enrolled as asked, and its bolt confirms that. */
+export async function checkEnrollment(options: AskOptions & Folders): Promise<SavedEnrollment> {
+  const place = placeIn(options.state);
+  const refusal =
+    whyNotNamed(place, options) ??
+    whyCopied(place, options) ??
+    whyNotPinned(options) ??
+    (await whyNotKnown(place, options));
+  if (refusal !== null) throw new Refused(refusal);
+  return place;
+}
+
+/** Why enrolling with these settings would not lead to this place. */
+export function whyNotAsAsked(place: SavedEnrollment, settings: EnrollmentSettings): Refusal | null {
+  const { envoy, hostname, genesis, placement } = place.receipt.message;
+  const { pattern, genesis: spanner } = settings.token.message;
+  if (nameToAsk(settings, envoy).toLowerCase() !== hostname)
+    return givesName(settings) ? enrolledOtherwise(place, `not as ${pattern}`) : otherName(place, settings.hostname);
+  // A server's tokens from before it entered a spanner name another one.
+  const bolts = [placement.owner, ...(place.fallback?.message.endpoints ?? []).map(({ bolt }) => bolt)];
+  const isSame = spanner === genesis || settings.endpoints.some(({ bolt }) => bolts.includes(bolt));
+  return isSame ? null : enrolledOtherwise(place, "but in another spanner than that of the token");
+}
+
+/** Whoever runs the bootstrap line only to upgrade may give any word for the token. */
+function whyNotNamed(place: SavedEnrollment, options: AskOptions): Refusal | null {
+  if (decodeToken(options.token, createEd25519()).ok) return whyNotAsAsked(place, settingsOf(options));
+  const asked = hostnameOf(options.hostname).toLowerCase();
+  return asked === place.receipt.message.hostname ? null : otherName(place, asked);
+}
+
+function otherName(place: SavedEnrollment, asked: string): Refusal {
+  const next = `${onCopy}. On that machine itself, add --hostname ${place.receipt.message.hostname}`;
+  return { ...enrolledOtherwise(place, `not as ${asked}`), next };
+}
+
+function enrolledOtherwise({ receipt: { message } }: SavedEnrollment, how: string): Refusal {
+  const { hostname: value } = message;
+  return { code: "ALREADY_ENROLLED", message: `This disk is enrolled as ${value}, ${how}.`, value, next: onCopy };
+}
+
+/** The name of an ephemeral machine fits every copy of its disk, so the agent notes where it has enrolled. */
+export function noteInstance({ state, root }: Folders, place: SavedEnrollment): void {
+  if (!isEphemeral(place.receipt.message)) return;
+  const bytes = Buffer.from(instanceOf(root));
+  state.unsaved.save("where it enrolled", () => saveFile(join(state.folder, "instance"), bytes, secretFileMode));
+}
+
+function whyCopied(place: SavedEnrollment, { state, root }: Folders): Refusal | null {
+  const noted = isEphemeral(place.receipt.message) ? textOf(join(state.folder, "instance")) : "";
+  return noted === "" || noted === instanceOf(root) ? null : enrolledOtherwise(place, "which is another instance");
+}
+
+function instanceOf(root: string | null): string {
+  const ids = ["etc/machine-id", "var/lib/cloud/data/instance-id"].map((path) => textOf(join(root ?? "/", path)));
+  return `${sha256Hex(ids.join())}\n`;
+}
+
+/** A machine that holds another list may have followed the authors since the pin was written down. */
+function whyNotPinned({ state, authors }: AskOptions): Refusal | null {
+  if (authors === undefined || loadAuthors(state.folder) !== null) return null;
+  const message = "This machine is enrolled without a list of authors.";
+  return { code: "AUTHORS_DIFFER", message, next: "stop the agent, and run vigo authors reset --authors PIN" };
+}
+
+/** The question of a dry run is no check-in, so it disturbs no running agent. */
+async function whyNotKnown(place: SavedEnrollment, { state, openConnections }: AskOptions): Promise<Refusal | null> {
+  const ignore = (): void => undefined;
+  const tls = envoyTlsOf(state.openKey(createEd25519()));
+  const proven = { ...provenBoltsIn(state), add: ignore };
+  const connections = openConnections({ tls, proven, onPush: ignore, onLost: ignore });
+  const given = await fetchPublished((request) => connections.send(request), place, null);
+  connections.close();
+  if (given.ok) return null;
+  const { refusal } = given;
+  if (refusal.code === "ENVOY_REMOVED") return { ...refusal, next: "enroll with --new-key" };
+  if (refusal.code === "ENVOY_UNKNOWN") return { ...refusal, next: "restart the agent, or enroll with --new-key" };
+  return refusal.code === "BOLT_TOO_OLD" ? null : refusal;
+}
