@@ -26,6 +26,7 @@ const plainChecks = [
   "time",
   "access tokens",
   "enrollment tokens",
+  "ephemeral machines",
   "phase",
   "isolation",
   "multicast",

@@ -32,6 +32,8 @@ import { rolloutFindings } from "./rollout-checks.ts";
 import { backupFindings, type BackupState } from "./backup-checks.ts";
 import { coverageFindings, fleetFindings, type FleetFacts } from "./fleet-checks.ts";
 import { tokenFindings, type TokenFacts } from "./token-checks.ts";
+import { ephemeralFindings } from "./ephemeral-checks.ts";
+import type { EphemeralReport } from "../../core/protocol/ephemeral.ts";
 
 /** Facts that a status does not contain. A check whose facts are missing reports less, or nothing. */
 export interface CheckFacts extends PairFacts, SlipFacts, DiskCheckFacts, FleetFacts, TokenFacts {
@@ -40,6 +42,7 @@ export interface CheckFacts extends PairFacts, SlipFacts, DiskCheckFacts, FleetF
   /** The names of the bolts whose journals were found broken. */
   readonly brokenJournals?: readonly string[];
   readonly backups?: BackupState;
+  readonly ephemeral?: EphemeralReport | null;
 }
 
 export function findingsOf(status: StatusJson): readonly Finding[] {
@@ -74,6 +77,7 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     ...(status.mode === "spanner" ? spannerFindings(status, facts) : standaloneFindings(status)),
     ...pairFindings(status, facts),
     ...fleetFindings(status, facts),
+    ...ephemeralFindings(facts.ephemeral),
     ...journalFindings(facts),
     ...coverageFindings(status, facts.versions),
     ...backupFindings(facts.backups),

@@ -20,6 +20,7 @@ const bootOnly: readonly (readonly [keyof ServerConfig, string])[] = [
   ["licenseMode", "license.mode"],
   ["databaseDriver", "database.driver"],
   ["retentionUs", "database.retention"],
+  ["forgetAfterUs", "envoys.forget_after"],
   ["logFormat", "log.format"],
 ];
 

@@ -18,6 +18,8 @@ import {
 } from "./value-types.ts";
 import { advertisedAddress } from "./advertise.ts";
 import { peersSection } from "./peers.ts";
+import { usualForgetAfter } from "../../core/protocol/ephemeral.ts";
+import { secondUs } from "../../core/kernel/time.ts";
 
 const interval = (max: string): ReturnType<typeof duration> => duration({ min: "200ms", max });
 
@@ -126,6 +128,13 @@ export const serverFile = z.strictObject({
   checkin: z
     .strictObject({
       interval: interval("24h").prefault("5m").describe("How often agents check in, from `200ms` to `24h`."),
+    })
+    .prefault({}),
+  envoys: z
+    .strictObject({
+      forget_after: duration({ min: "1s", max: "365d" })
+        .prefault(`${usualForgetAfter / (3_600 * secondUs)}h`)
+        .describe("How long an ephemeral machine that is offline is kept after it was last heard."),
     })
     .prefault({}),
   database: z

@@ -63,6 +63,7 @@ export interface ServerConfig {
   readonly checkinUs: Micros;
   readonly databaseDriver: "sqlite";
   readonly retentionUs: Micros;
+  readonly forgetAfterUs: Micros;
   readonly checks: {
     /** From 0 to 1. */
     readonly offlineShare: number;
@@ -233,6 +234,7 @@ function resolve(file: ServerFile, path: string | null, hostname: string, machin
     checkinUs: file.checkin.interval,
     databaseDriver: file.database.driver,
     retentionUs: file.database.retention,
+    forgetAfterUs: file.envoys.forget_after,
     checks: { offlineShare: file.checks.offline_share, backupAgeUs: file.checks.backup_age ?? null },
     logLevel: file.log.level,
     logFormat: file.log.format,

@@ -235,6 +235,8 @@ export class Database {
         return void setting.run(...settingColumns(write));
       case "envoy":
         return void envoy.run(...envoyColumns(write));
+      case "forget":
+        return this.#forget(write);
       case "run":
         return this.#putRun(write);
       case "past-run":
@@ -257,6 +259,12 @@ export class Database {
       default:
         return assertNever(write);
     }
+  }
+
+  #forget({ key, settings }: Extract<PlainWrite, { type: "forget" }>): void {
+    const { dropEnvoy, dropHealth, dropPresence, dropSetting } = this.#prepared;
+    for (const statement of [dropEnvoy, dropHealth, dropPresence]) statement.run(key);
+    for (const name of settings) dropSetting.run(name);
   }
 
   #putRun({ run, health, forgetMs }: Extract<PlainWrite, { type: "run" }>): void {

@@ -28,6 +28,7 @@ export type PlainWrite =
   | ({ readonly type: "high-water" } & PlainMark)
   | ({ readonly type: "setting" } & PlainSetting)
   | ({ readonly type: "envoy" } & PlainEnvoy)
+  | { readonly type: "forget"; readonly key: Uint8Array; readonly settings: readonly string[] }
   | ({ readonly type: "presence" } & PlainPresence)
   | { readonly type: "run"; readonly run: PlainRun; readonly health: Uint8Array; readonly forgetMs: number }
   | ({ readonly type: "policy" } & PlainPolicy)

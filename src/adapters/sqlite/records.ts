@@ -12,7 +12,13 @@ import { assertNever, invariant } from "../../core/kernel/assert.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { fromHex, toHex } from "../../core/kernel/hex.ts";
 import { boltIdOf, envoyIdOf, idBytes } from "../../core/kernel/id.ts";
-import type { LoadPage, SavedState, StoredRun, Write } from "../../core/protocol/durable.ts";
+import {
+  envoySettings,
+  type LoadPage,
+  type SavedState,
+  type StoredRun,
+  type Write,
+} from "../../core/protocol/durable.ts";
 import type { SignedProfile } from "../../core/roster/profile.ts";
 import type { SignedRow } from "../../core/roster/row.ts";
 import { decodeEnvoy, encodeEnvoy } from "../../core/wire/envoy-record.ts";
@@ -213,6 +219,8 @@ export function plainOf(write: Write): PlainWrite {
       return { type: "setting", name: write.name, value: write.value };
     case "envoy":
       return { type: "envoy", key: idBytes(write.record.envoy), payload: encodeEnvoy(write) };
+    case "forget":
+      return { type: "forget", key: idBytes(write.envoy), settings: Object.values(envoySettings(write.envoy)) };
     case "run":
       return { type: "run", run: plainRun(write), health: encodeHealth(write.health), forgetMs: whole(write.forgetMs) };
     case "past-run":

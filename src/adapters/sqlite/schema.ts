@@ -102,6 +102,10 @@ export const statements = {
   presence: `INSERT INTO presence (key, seen_ms, cadence_ms, marks, checksum) VALUES (?, ?, ?, ?, ?)
     ON CONFLICT (key) DO UPDATE SET seen_ms = excluded.seen_ms, cadence_ms = excluded.cadence_ms,
     marks = excluded.marks, checksum = excluded.checksum`,
+  dropEnvoy: "DELETE FROM envoy WHERE key = ?",
+  dropHealth: "DELETE FROM health WHERE key = ?",
+  dropPresence: "DELETE FROM presence WHERE key = ?",
+  dropSetting: "DELETE FROM setting WHERE name = ?",
   run: `INSERT INTO run (envoy, number, started_ms, held_ms, status, payload, checksum)
     VALUES (?, ?, ?, ?, ?, ${bytes}, ?)
     ON CONFLICT (envoy, number) DO UPDATE SET started_ms = excluded.started_ms, held_ms = excluded.held_ms,

@@ -5,7 +5,13 @@
 import { assertNever } from "../../core/kernel/assert.ts";
 import type { BoltId, EnvoyId, RowId } from "../../core/kernel/id.ts";
 import type { Health, Presence } from "../../core/fleet-model/run.ts";
-import type { LoadPage, LoadQuery, SavedState, Write } from "../../core/protocol/durable.ts";
+import {
+  envoySettings,
+  type LoadPage,
+  type LoadQuery,
+  type SavedState,
+  type Write,
+} from "../../core/protocol/durable.ts";
 import type { JournalRecord } from "../../core/protocol/journal.ts";
 import { keptEntryPrefix, keptRecordOf } from "../../core/protocol/kept-journals.ts";
 import { compareProfiles, type SignedProfile } from "../../core/roster/profile.ts";
@@ -178,6 +184,8 @@ export class StoredState {
       case "envoy":
         this.#envoys.set(write.record.envoy, { record: write.record, assignment: write.assignment });
         return;
+      case "forget":
+        return this.#forget(write.envoy);
       case "run":
         this.#runs.put(write);
         this.#health.set(write.envoy, write.health);
@@ -196,6 +204,11 @@ export class StoredState {
       default:
         assertNever(write);
     }
+  }
+
+  #forget(envoy: EnvoyId): void {
+    for (const table of [this.#envoys, this.#health, this.#presence]) table.delete(envoy);
+    for (const name of Object.values(envoySettings(envoy))) this.#settings.delete(name);
   }
 
   #changeFleetCopy({ author, head, added, dropped }: FleetCopyWrite): void {

@@ -1,16 +1,26 @@
 /** What terminal and pages say about enrollment tokens. */
+import { isEphemeralPattern } from "../../core/pattern/ephemeral.ts";
+import type { TokenLines } from "../../core/policy/token-lines.ts";
 
 interface Token {
+  readonly pattern: string;
   readonly count: number;
   readonly used: number | null;
   readonly isRevoked: boolean;
   readonly cancelled?: string;
 }
 
-export function tokenState({ count, used, isRevoked, cancelled }: Token): "cancelled" | "revoked" | "used" | "open" {
+export function tokenState({
+  pattern,
+  count,
+  used,
+  isRevoked,
+  cancelled,
+}: Token): "cancelled" | "revoked" | "used" | "open" {
   if (cancelled !== undefined) return "cancelled";
   if (isRevoked) return "revoked";
-  return (used ?? 0) >= count ? "used" : "open";
+  // An ephemeral token is never used up: its machines make room for others.
+  return (used ?? 0) >= count && !isEphemeralPattern(pattern) ? "used" : "open";
 }
 
 /** The bolts in `missing` did not answer, and may have counted further uses. */
@@ -29,4 +39,12 @@ export function usedNotes(tokens: readonly Token[]): string[] {
 export function unheardRevocationText(bolts: readonly string[]): string {
   const risk = `The token may still work on ${bolts.join(", ")}, which did not confirm the revocation.`;
   return `${risk} If such a bolt is running, revoke the token there too.`;
+}
+
+/** The warnings about the lines of the policy that the machines of a new ephemeral token can get. */
+export function lineWarnings(lines: TokenLines | undefined): string[] {
+  const partial = (match: string): string =>
+    `Warning: the line ${match} of envoys.vgo matches only some names of this token, so a machine could choose whether to get it. Match by the text around {id}.`;
+  const none = "Warning: no line of envoys.vgo matches all names of this token, so its machines may get no policy.";
+  return lines === undefined ? [] : [...lines.some.map(partial), ...(lines.all === null ? [none] : [])];
 }

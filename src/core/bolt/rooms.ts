@@ -57,6 +57,7 @@ import type { PausesView } from "../protocol/pauses.ts";
 import { Restore } from "../rooms/restore/restore.ts";
 import { initialRestore, type RestoreState } from "../rooms/restore/state.ts";
 import type { Hostname } from "../pattern/hostname.ts";
+import type { EphemeralReport } from "../protocol/ephemeral.ts";
 
 /** The rooms as plain state. */
 export interface RoomStates {
@@ -177,6 +178,7 @@ export class Rooms {
     world.offerFor = (machine, details, isAhead, paused): Offer =>
       this.rollouts.offerFor(machine, details, isAhead, paused, world);
     world.isWatched = (envoy): boolean => this.rollouts.isWatched(envoy);
+    world.isInDoubt = (envoy): boolean => this.rollouts.isInDoubt(envoy, world);
     world.versionFor = (hostname): VersionFor => this.rollouts.versionFor(hostname, world);
     world.lacksFile = (): boolean => world.policy !== null && this.policy.lacksFile(world.policy.digest);
     world.baseLack = (): BaseLack | null => this.policy.baseLack(world);
@@ -302,8 +304,10 @@ export class Rooms {
     brokenJournals: string[];
     accept: readonly string[] | null;
     isCopyOpening: boolean;
+    ephemeral: EphemeralReport | null;
   } {
     return {
+      ephemeral: this.envoys.ephemeralReport(world),
       brokenJournals: this.journal.broken(world),
       versions: this.policy.versions(world),
       time: world.license.report(),

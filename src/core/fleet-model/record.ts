@@ -20,6 +20,7 @@ import type { Hostname } from "../pattern/hostname.ts";
 import type { Routing } from "../roster/routing.ts";
 import type { Placement } from "./placement.ts";
 import type { SignedReceipt } from "./statement.ts";
+import { tokenSubjectOf } from "../pattern/ephemeral.ts";
 
 /** Reasons for a placement, in the order of their codes. A rebalance does not undo an operator's choice. */
 export const placedByAll = ["route", "operator", "drain"] as const;
@@ -139,7 +140,9 @@ export function isKeyBeginning(text: string): boolean {
   return beginning.test(text);
 }
 
-/** Whether the envoy has enrolled with a token whose id begins so. */
-export function cameBy({ token, earlierTokens }: EnvoyRecord, beginning: string): boolean {
+/** Whether the envoy has enrolled with a token whose id begins so, or with the ephemeral one of this subject. */
+export function cameBy(record: EnvoyRecord, beginning: string): boolean {
+  const { token, earlierTokens } = record;
+  if (tokenSubjectOf(record) === beginning) return record.state.type !== "moved";
   return token?.startsWith(beginning) === true || earlierTokens?.some((id) => id.startsWith(beginning)) === true;
 }

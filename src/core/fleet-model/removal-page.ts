@@ -1,6 +1,6 @@
 /**
- * The pages of the removal log, and their encoding. The log records what was taken away: removed envoys, and revoked
- * and used enrollment tokens. A page is a list of entries that one bolt has signed.
+ * The pages of the removal log, and their encoding. The log records what was taken away: removed and banned envoys,
+ * and revoked and used enrollment tokens. A page is a list of entries that one bolt has signed.
  *
  *   page:  genesis (32 bytes), writer (32), nonce (8), entry, entry, ...
  *   entry: length of the rest (2), subject (32), kind (1), fields of that kind
@@ -55,7 +55,13 @@ export interface TokenUse {
   readonly fence: number;
 }
 
-export type RemovalEntry = Removal | Undoing | Revocation | TokenUse;
+/** No ephemeral machine is served whose name, or whose token's pattern, has this `subjectOf`. */
+export interface Ban {
+  readonly type: "ban";
+  readonly subject: string;
+}
+
+export type RemovalEntry = Removal | Undoing | Revocation | TokenUse | Ban;
 
 /** A page with the signature of its writer. One from the network is verified when it is decoded. */
 export interface RemovalPage {
@@ -79,7 +85,7 @@ export const subjectOffset = 2;
 export const subjectBytes = 32;
 
 /** In the order of their codes. */
-const kinds = ["removal", "undoing", "revocation", "use"] as const;
+const kinds = ["removal", "undoing", "revocation", "use", "ban"] as const;
 /** How a bolt is written: not at all, as the page's writer, or by its key. */
 const boltForms = ["none", "writer", "key"] as const;
 const flags = { isReplaced: 1, isFinal: 2, isFormer: 4 } as const;
@@ -119,9 +125,14 @@ export function subjectAt(payload: Uint8Array, at: number): string {
   return toHex(payload.subarray(at + subjectOffset, at + subjectOffset + subjectBytes));
 }
 
+export function isBanAt(payload: Uint8Array, at: number): boolean {
+  return payload[at + subjectOffset + subjectBytes] === kinds.indexOf("ban");
+}
+
 export function encodeEntry(entry: RemovalEntry, writer: BoltId): Uint8Array {
   const to = new Writer().byte(0).byte(0);
-  to.hex("token" in entry ? entry.token : entry.envoy).byte(kinds.indexOf(entry.type));
+  const subject = entry.type === "ban" ? entry.subject : "token" in entry ? entry.token : entry.envoy;
+  to.hex(subject).byte(kinds.indexOf(entry.type));
   const bytes = writeFields(to, entry, writer).finish();
   const length = bytes.length - subjectOffset;
   bytes.set([length >> 8, length & 0xff]);
@@ -140,6 +151,7 @@ function writeFields(to: Writer, entry: RemovalEntry, writer: BoltId): Writer {
     case "undoing":
       return to.varint(entry.fence).varint(entry.generation);
     case "revocation":
+    case "ban":
       return to;
     case "use":
       return to.hex(entry.envoy).varint(entry.fence);
@@ -178,6 +190,8 @@ function readEntry(from: Reader, payload: Uint8Array): RemovalEntry {
       return { type, envoy: envoyIdOf(subject), ...readHeight(from) };
     case "revocation":
       return { type, token: toHex(subject) };
+    case "ban":
+      return { type, subject: toHex(subject) };
     case "use":
       return { type, token: toHex(subject), envoy: envoyIdOf(from.fixed(32)), fence: from.varint() };
     default:

@@ -84,7 +84,7 @@ export interface OwnMachines {
   /** Undefined unless this bolt serves it. */
   get(envoy: EnvoyId): Machine | undefined;
   all(): EnvoyId[];
-  /** Whether an operator has taken it out of the fleet here. */
+  /** Whether an operator has taken a watched machine out of the fleet here. A ban leaves no record. */
   isRemoved(envoy: EnvoyId): boolean;
   /** False for one that has come from another bolt. */
   hasEnrolledHere(envoy: EnvoyId): boolean;

@@ -25,6 +25,10 @@ export function isEphemeralPattern(pattern: string): boolean {
   return pattern.toLowerCase().includes(idPlaceholder);
 }
 
+export function tagOf(pattern: string): string | undefined {
+  return tagInPattern.exec(pattern)?.[0];
+}
+
 /** The pattern as the operator wrote it. */
 export function withoutTag(pattern: string): string {
   return pattern.replace(tagInPattern, "");
@@ -71,4 +75,20 @@ export function tokenPatternOf(hostname: string): string | null {
 export function isEphemeral({ envoy, hostname }: { readonly envoy: EnvoyId; readonly hostname: string }): boolean {
   const id = idInName.exec(hostname)?.[0];
   return id !== undefined && id === idOf(envoy);
+}
+
+/** Whether this is an ephemeral name, or the pattern of a token with its tag. */
+export function isBannable(text: string): boolean {
+  return wrongWith(isEphemeralPattern(text) ? text : (tokenPatternOf(text) ?? "")) === null;
+}
+
+/** Stands for a name or a pattern where the id of a token would: in a ban, and in the count of its uses. */
+export function subjectOf(nameOrPattern: string): string {
+  return sha256Hex(`vigo.subject.1 ${nameOrPattern}`);
+}
+
+/** The subject of the token that an ephemeral machine came by; null for any other machine. */
+export function tokenSubjectOf(key: Parameters<typeof isEphemeral>[0]): string | null {
+  const pattern = tokenPatternOf(key.hostname);
+  return pattern !== null && isEphemeral(key) ? subjectOf(pattern) : null;
 }

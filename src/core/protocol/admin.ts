@@ -22,6 +22,7 @@ import type { RecoveryAnswer, RecoveryRequest } from "./recovery.ts";
 import type { RemovalsUndone, UndoRemovals } from "./removals.ts";
 import type { PauseAnswer, PauseRequest } from "./pauses.ts";
 import type { AcceptRestore, RestoreAccepted } from "./restore.ts";
+import type { Banned, BanRequest } from "./ephemeral.ts";
 
 export type AdminRequest =
   | MembershipRequest
@@ -38,6 +39,7 @@ export type AdminRequest =
   | UpgradeRequest
   | PlacementRequest
   | UndoRemovals
+  | BanRequest
   | AcceptRestore
   | EnvoysRequest
   | RunsRequest;
@@ -57,6 +59,7 @@ export type AdminAnswer =
   | UpgradeAnswer
   | PlacementAnswer
   | RemovalsUndone
+  | Banned
   | RestoreAccepted
   | EnvoysAnswer
   | RunsAnswer

@@ -41,6 +41,8 @@ export type Write =
   | { readonly type: "setting"; readonly name: string; readonly value: string }
   /** The record of an envoy with its last assignment. */
   | { readonly type: "envoy"; readonly record: EnvoyRecord; readonly assignment: SignedAssignment | null }
+  /** Deletes the record, health, presence and `envoySettings` of an envoy. Its runs stay until they expire. */
+  | { readonly type: "forget"; readonly envoy: EnvoyId }
   /**
    * A run and the resulting health. `heldMs`: when this bolt received it. The write also deletes some of the runs
    * received before `forgetMs`, and those of this envoy beyond its limit.
@@ -72,6 +74,11 @@ export type Write =
   | { readonly type: "policy"; readonly digest: string; readonly bytes: Uint8Array | null }
   /** Evidence of a fault for the operator; only the newest 1,000 are kept. */
   | { readonly type: "evidence"; readonly about: BoltId; readonly wallMs: number; readonly text: string };
+
+/** The names of the settings that belong to one envoy. */
+export function envoySettings(envoy: EnvoyId): Readonly<Record<"failing" | "runsLeft", string>> {
+  return { failing: `failing/${envoy}`, runsLeft: `runs-left/${envoy}` };
+}
 
 /** The writes that reach a standby. */
 export type CopiedWrite = Exclude<Write, { type: "log" | "fleet-copy" }>;

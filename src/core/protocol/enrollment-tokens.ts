@@ -3,6 +3,7 @@ import type { BoltEndpoint, SignedEnrollmentToken } from "../fleet-model/stateme
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { Gone } from "./unserved.ts";
+import type { TokenLines } from "../policy/token-lines.ts";
 
 /** The record of a token at its issuer, which keeps it until it expires. */
 export interface IssuedEnrollmentToken {
@@ -140,6 +141,7 @@ export type EnrollmentTokenAnswer =
       readonly token: SignedEnrollmentToken | null;
       /** The endpoints that accept it. */
       readonly endpoints: readonly BoltEndpoint[];
+      readonly lines?: TokenLines;
       readonly dryRun: boolean;
     }
   | ({ readonly type: "token-list"; readonly tokens: readonly UsedEnrollmentToken[] } & Omit<

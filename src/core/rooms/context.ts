@@ -71,6 +71,8 @@ export interface BoltConfig {
   readonly checkinUs: Micros;
   /** Runs are kept for at least this long. */
   readonly retentionUs: Micros;
+  /** How long an ephemeral machine is kept without a sign of it. Defaults to `usualForgetAfter`. */
+  readonly forgetAfterUs?: Micros;
   /** The source of answers about the fleet when a request names none. */
   readonly fallbackAdmin: ReadSource;
   readonly multicast: boolean;
@@ -176,6 +178,8 @@ export interface World {
   offerFor(machine: Machine, details: CheckInDetails, isAhead: boolean, paused: Paused | null): Offer;
   /** Whether a machine may hold an unfinished version that this bolt answers for. */
   isWatched(envoy: EnvoyId): boolean;
+  /** Whether the absence of a machine counts against the version that is being rolled out. */
+  isInDoubt(envoy: EnvoyId): boolean;
   /** What freezes and holds mean for a check-in; null if nothing. */
   pausedAt(machine: FleetKey, details: CheckInDetails): Paused | null;
   /** The freezes and holds of this moment. */
@@ -347,6 +351,10 @@ export type Fact =
   | { readonly type: "jump"; readonly above: number }
   /** An agent has accepted this placement at this bolt, and is served from now on. */
   | { readonly type: "arrived"; readonly envoy: FleetKey; readonly placement: Placement }
+  /** An ephemeral machine has said that it stops. */
+  | { readonly type: "signed-off"; readonly envoy: EnvoyId }
+  /** The records of these ephemeral machines are deleted. */
+  | { readonly type: "forgotten"; readonly envoys: readonly EnvoyId[] }
   /** An envoy has left this bolt, or has reached it by a hand-over. */
   | { readonly type: "moved" }
   /** An order or an envoy was passed on, which may change the fleets of these bolts. */
@@ -397,6 +405,8 @@ export const noteTexts = {
   "envoy-unconfirmed": "envoy-unconfirmed",
   "envoy-of-former-bolt": "envoy-of-former-bolt",
   "envoy-renamed": "envoy-renamed",
+  "ephemeral-enrolled": "ephemeral-enrolled",
+  "envoy-forgotten": "envoy-forgotten",
   "move-refused": "move-refused",
   jump: "jump",
   "policy-live": "policy-live",
@@ -433,8 +443,8 @@ export interface Note {
 }
 
 /**
- * Notes that get no journal entry: they repeat the entry of an order, occur once for each file, or are about the
- * disk itself.
+ * Notes that get no journal entry: they repeat the entry of an order, occur once for each file or ephemeral machine,
+ * or are about the disk itself.
  */
 export const unwrittenNotes: ReadonlySet<Note["what"]> = new Set([
   "invited",
@@ -442,6 +452,8 @@ export const unwrittenNotes: ReadonlySet<Note["what"]> = new Set([
   "pinned",
   "removal-relayed",
   "file-fetched",
+  "ephemeral-enrolled",
+  "envoy-forgotten",
   "store-failed",
 ]);
 

@@ -7,7 +7,7 @@ import { decodeHealth, decodeRun, encodeHealth, encodeRun } from "../fleet-model
 import { assertNever } from "../kernel/assert.ts";
 import { decodeWhole, readOrThrow, Writer, type Malformed, type Reader } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
-import { boltIdOf, envoyIdOf, idBytes } from "../kernel/id.ts";
+import { parseEnvoyId, boltIdOf, envoyIdOf, idBytes } from "../kernel/id.ts";
 import type { CopiedWrite, StoredRun } from "../protocol/durable.ts";
 import { decodeEnvoy, encodeEnvoy, readOptional, writeOptional } from "./envoy-record.ts";
 import { checkProfile, checkRow } from "./rows.ts";
@@ -30,9 +30,19 @@ const kinds = [
   "health",
 ] as const;
 
+/**
+ * `forget` travels as a setting of this name. A standby may go back to 0.2.0 while such writes wait for it, and must not
+ * stop at them.
+ */
+const forgetSetting = "forget";
+
 export function encodeWrites(writes: readonly CopiedWrite[]): Uint8Array {
   const writer = new Writer();
-  for (const write of writes) put(writer.byte(kinds.indexOf(write.type)), write);
+  for (const given of writes) {
+    const write =
+      given.type === "forget" ? ({ type: "setting", name: forgetSetting, value: given.envoy } as const) : given;
+    put(writer.byte(kinds.indexOf(write.type)), write);
+  }
   return writer.finish();
 }
 
@@ -45,7 +55,7 @@ export function decodeWrites(bytes: Uint8Array, verifier: Verifier): CopiedWrite
   });
 }
 
-function put(to: Writer, write: CopiedWrite): unknown {
+function put(to: Writer, write: Exclude<CopiedWrite, { type: "forget" }>): unknown {
   switch (write.type) {
     case "row":
       return to.blob(write.row.bytes).blob(write.row.signature);
@@ -105,7 +115,7 @@ function take(from: Reader, verifier: Verifier): CopiedWrite {
       return { type, record, forgetUpTo: from.varint() };
     }
     case "setting":
-      return { type, name: text(), value: text() };
+      return settingOrForget(text(), text());
     case "envoy":
       return { type, ...readOrThrow(decodeEnvoy(blob())) };
     case "run":
@@ -129,6 +139,11 @@ function take(from: Reader, verifier: Verifier): CopiedWrite {
     default:
       return assertNever(type);
   }
+}
+
+function settingOrForget(name: string, value: string): CopiedWrite {
+  const envoy = name === forgetSetting ? parseEnvoyId(value) : undefined;
+  return envoy === undefined ? { type: "setting", name, value } : { type: "forget", envoy };
 }
 
 function takeRun(from: Reader): StoredRun {

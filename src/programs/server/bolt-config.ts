@@ -29,6 +29,7 @@ export function boltConfigOf(ctx: ServerContext, ports: Ports): BoltConfig {
     tier1Us: config.tier1Us,
     checkinUs: config.checkinUs,
     retentionUs: config.retentionUs,
+    forgetAfterUs: config.forgetAfterUs,
     policyAccept: config.acceptPolicyOf === "all" ? null : config.acceptPolicyOf,
     tier2Us: config.tier2Us,
     staleAfterUs: config.staleAfterUs,

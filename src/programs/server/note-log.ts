@@ -45,6 +45,8 @@ export class NoteLog {
     metrics.noted(noteTexts[what]);
     // Journal entries have a rate limit of their own, and this line is the only trace of one that was not stored.
     if (what === "not-journaled") return log.warn(noteTexts[what], { entry: detail });
+    // These lines are the only trace of an ephemeral machine.
+    if (what === "ephemeral-enrolled" || what === "envoy-forgotten") return log.info(noteTexts[what], { detail });
     const { isWritten, suppressed } = this.#logRate.take(what, toMs(monotonicUs()));
     if (!isWritten) return;
     const fields = {

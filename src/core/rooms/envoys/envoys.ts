@@ -91,6 +91,10 @@ import { runsView } from "./runs/runs-view.ts";
 import { failedResources, untraced } from "./runs/series.ts";
 import type { RunsView } from "../../protocol/runs.ts";
 import { SharedHostnames } from "./records/shared-hostnames.ts";
+import { noEphemerals } from "./ephemeral/ephemeral-state.ts";
+import { endDeleting, followEphemeral, onForgotten, sweep } from "./ephemeral/forgetting.ts";
+import { ephemeralReport } from "./ephemeral/vanished.ts";
+import type { EphemeralReport } from "../../protocol/ephemeral.ts";
 
 /** The status names at most this many of the agents that wait for an operator to admit them. */
 const unconfirmedNamed = 3;
@@ -141,6 +145,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       moving: clonePlain(state.moving),
       duplicates: new Map(state.duplicates),
       removals: clonePlain(state.removals),
+      ephemeral: clonePlain(state.ephemeral),
     };
     for (const entry of state.entries) this.#room.served.followRemembered(entry);
     this.#rollbackPush = new RollbackPush(state.rollbackPush);
@@ -149,7 +154,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.machines = {
       get: (envoy) => this.#room.served.get(envoy),
       all: () => [...ledger.heldEnvoys()],
-      isRemoved: (envoy) => ledger.get(envoy)?.record.state.type === "removed",
+      isRemoved: (envoy) => (ledger.get(envoy)?.record.state.type ?? "removed") === "removed",
       hasEnrolledHere: (envoy) => (ledger.get(envoy)?.record.token ?? null) !== null,
       failedResources: (envoy) => failedResources(this.#room, envoy),
     };
@@ -164,6 +169,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       entries,
       removalPages,
       removals: initialRemovals(removalPages.keys()),
+      ephemeral: noEphemerals(),
       writing: [],
       offers: new Map(),
       arrivalChecks: new Set(),
@@ -207,6 +213,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     tokens.recallRevoked(this.#room, ctx.world);
     tokens.offerRevoked(this.#room, ctx);
     startRemovals(this.#room, ctx);
+    for (const { record } of this.#room.ledger.entries()) followEphemeral(this.#room, record, ctx.world);
     // A crash between the end of a drain and the next PROFILE leaves a profile that still says "draining".
     if (drain !== null || ctx.world.service === "draining") applyDrain(this.#room, drain, ctx);
     if (rebalance !== null) moving.applyRebalance(this.#room, rebalance, ctx);
@@ -215,6 +222,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   /** The enrollment tokens whose end a health check announces. */
   lastingTokens(world: World): IssuedEnrollmentToken[] {
     return lastingTokens(this.#room, world);
+  }
+
+  ephemeralReport(world: World): EphemeralReport | null {
+    return ephemeralReport(this.#room, world);
   }
 
   /** Numbers for beacons; the same object until one changes. */
@@ -383,6 +394,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           handOver.checkArrivalsSooner(room, records.length, ctx);
           enforce(room, ctx);
         },
+        forgotten: ({ envoys }) => {
+          onForgotten(room, envoys, ctx);
+          for (const envoy of envoys) this.#sharedHostnames.follow(envoy, ctx.world.self);
+        },
         run: (stored) => onRunStored(room, stored, ctx),
         "fetched-runs": ({ envoy }) => onFetchEnded(room, envoy, true, ctx),
         "push-stored": ({ job, envoys }) => pushes.onPushStored(room, job, envoys, ctx),
@@ -390,7 +405,13 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           tellNewToken(room, id, ctx);
           const token = item?.type === "enrollment-token" ? item.token : null;
           const endpoints = endpointsOf(ctx.world, tokens.tokenEndpoints);
-          ctx.respond(call, { type: "token-created", token, endpoints, dryRun: false });
+          ctx.respond(call, {
+            type: "token-created",
+            token,
+            endpoints,
+            ...tokens.linesOf(token?.message.pattern ?? "", ctx.world),
+            dryRun: false,
+          });
         },
         revoked: ({ caller, token, waits = 0 }) => tokens.onRevoked(room, caller, token, waits, ctx),
         drain: (move) => moving.onMoveStored(room, move, ctx),
@@ -406,6 +427,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           answerNotStored(room, answer, record, why, ctx);
         },
         arrived: ({ records }) => records.forEach(({ envoy }) => room.writing.remove(envoy)),
+        forgotten: ({ envoys }) => endDeleting(room, envoys),
         run: ({ call, envoy }, why) => onRunFailed(room, call, envoy, why, ctx),
         "fetched-runs": ({ envoy }) => onFetchEnded(room, envoy, false, ctx),
         "push-stored": (page, why) => pushes.onPushNotStored(room, page, why, ctx),
@@ -435,6 +457,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     moving.continueReport(this.#room, ctx);
     continueReconciliation(this.#room, ctx);
     this.#room.served.findSilent(ctx.world.now);
+    sweep(this.#room, ctx);
     pushes.continuePushes(this.#room, ctx);
     this.#rollbackPush.continue(this.#room, ctx);
     sendAway(this.#room, ctx);
@@ -454,6 +477,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       .consider(this.#rollbackPush.dueAt(), "push a rollback")
       .consider(this.#room.pushes.sendingAway?.dueAt ?? null, "send agents away")
       .consider(served.dueAt(), "look for silent envoys")
+      .consider(this.#room.ephemeral.sweepAt, "forget ephemeral machines")
       .consider(served.batchAt(), "write when envoys were heard")
       .consider(this.#room.runs.hourDueAt, "write how many envoys fail")
       .consider(arrivalCheckAt, "ask who has arrived")
@@ -512,6 +536,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       duplicates: new Map(room.duplicates),
       removalPages: room.ledger.log.pages(),
       removals: clonePlain(room.removals),
+      ephemeral: clonePlain(room.ephemeral),
       spreadMs: room.unchangedReply.spreadMs,
     };
   }
@@ -540,6 +565,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     followArrival(this.#room, before, entry.record, ctx);
     this.#sharedHostnames.follow(envoy, ctx.world.self);
     followRecord(this.#room, entry.record, remover, ctx.world);
+    followEphemeral(this.#room, entry.record, ctx.world);
   }
 }
 

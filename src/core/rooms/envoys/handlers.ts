@@ -31,6 +31,7 @@ import type { CopiedEnrollment } from "./standby/pair-state.ts";
 import { removalOutcomes, removalRequests } from "./removals/removals.ts";
 import { onFormerReply, onFormerRuns, onOwnRuns } from "./runs/fetching.ts";
 import { undoRemovals } from "./removals/undoing.ts";
+import { ban } from "./ephemeral/bans.ts";
 
 type Outcomes = OutcomeHandlers<EnvoysContinuations>;
 
@@ -44,6 +45,7 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       rebalance: (request, call) => moving.rebalance(room, call, request, ctx),
       where: (request, call) => where(room, call, request, ctx),
       "take-out": (request, call) => takeOut(room, call, request, ctx),
+      "envoy-ban": (request, call) => ban(room, call, request, ctx),
       "removals-undo": (request, call) => undoRemovals(room, call, request, ctx),
       push: (request, call) => pushes.requestPush(room, call, request, ctx),
       "token-create": (request, call) => tokens.makeEnrollmentToken(room, call, request, ctx),

@@ -95,7 +95,24 @@ export function noOwner(hostname: Hostname, routing: Routing): Refusal {
   const drained = owners.find((owner) => owner?.state === "draining")?.name;
   if (drained !== undefined) {
     const message = `Hostname ${hostname} belongs to bolt ${drained}, which is being drained and takes no new machines.`;
-    return { code: "NO_OWNER", message, value: hostname, next: `vigocli spanner bolt activate ${drained}` };
+    return {
+      code: "NO_OWNER",
+      message,
+      value: hostname,
+      next: `vigocli spanner bolt activate ${drained}`,
+      retryAfterS: 30,
+    };
+  }
+  const dead = owners.find((owner) => owner?.state === "fenced")?.name;
+  if (dead !== undefined) {
+    const message = `Hostname ${hostname} belongs to bolt ${dead}, which was declared dead and takes no new machines.`;
+    return {
+      code: "NO_OWNER",
+      message,
+      value: hostname,
+      next: `vigocli spanner route explain ${hostname}`,
+      retryAfterS: 30,
+    };
   }
   const nearest = routing.nearest(hostname, 3).map(({ pattern }) => pattern.text);
   const near = nearest.length === 0 ? "" : ` The nearest patterns are ${nearest.join(", ")}.`;
@@ -137,6 +154,11 @@ export function enrollmentTokenRefused(why: string): Refusal {
     next: makeNewToken,
   };
 }
+
+export const ephemeralRename: Refusal = {
+  ...enrollmentTokenRefused("no machine is renamed to or from a name that a token with {id} gives"),
+  next: "to enroll it as a new machine, run `vigo enroll --new-key` with the token",
+};
 
 export const enrollmentTokenIssuerUnknown: Refusal = {
   code: "VOUCHER_UNHEARD",

@@ -40,6 +40,7 @@ import type { CopyContinuation, PairState } from "./standby/pair-state.ts";
 import type { RunContinuations, RunsState } from "./runs/runs-state.ts";
 import type { RemovalPage } from "../../fleet-model/removal-page.ts";
 import type { RemovalContinuations, RemovalsState } from "./removals/removals-state.ts";
+import type { EphemeralState } from "./ephemeral/ephemeral-state.ts";
 
 /** A token that this bolt remembers until it expires: one it made, or revoked in place of its maker. */
 export interface KeptEnrollmentToken extends IssuedEnrollmentToken {
@@ -153,6 +154,7 @@ export interface EnvoysContinuations {
     | { readonly type: "drain"; readonly drain: Drain | null; readonly caller: MoveCaller }
     | { readonly type: "rebalance"; readonly rebalance: Rebalance | null; readonly caller: MoveCaller }
     | { readonly type: "rebalanced" }
+    | { readonly type: "forgotten"; readonly envoys: readonly EnvoyId[] }
     | { readonly type: "fallback" }
     | { readonly type: "first-fallback"; readonly call: CallId; readonly assignment: SignedAssignment }
     | {
@@ -255,6 +257,7 @@ export interface EnvoysState {
   /** The pages of the removal log, by slot. */
   readonly removalPages: ReadonlyMap<number, RemovalPage>;
   readonly removals: RemovalsState;
+  readonly ephemeral: EphemeralState;
 }
 
 /** The latest fallback list of this bolt; see fallback-list.ts. */
@@ -371,6 +374,7 @@ export interface EnvoysRoom {
   readonly moving: MovingState;
   readonly duplicates: Map<EnvoyId, KnownDuplicate>;
   readonly removals: RemovalsState;
+  readonly ephemeral: EphemeralState;
 }
 
 export const envoysLimits = {

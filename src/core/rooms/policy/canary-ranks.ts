@@ -2,7 +2,7 @@
  * Says which machines may be canaries, and in which order they are taken:
  *
  *   1. those that an unfinished version has hurt, so that its successor strikes no new one (WV-125)
- *   2. healthy ones, from the earliest wave on
+ *   2. healthy ones, from the earliest wave on; ephemeral ones last, since they may go during their bake
  *   3. those with a failing resource, likewise; their bolt judges them by their other resources (WV-108)
  */
 import type { FleetRow } from "../../fleet-model/fleet-row.ts";
@@ -15,6 +15,7 @@ import { ordersOf } from "../rollout-acts.ts";
 import { nextBase } from "./base.ts";
 import { acceptedOf, historyOf } from "./history.ts";
 import type { PolicyRoom } from "./state.ts";
+import { isEphemeral } from "../../pattern/ephemeral.ts";
 
 /** Bolts of a lower level do not judge a machine that was failing, so as a canary it would hold the rollout. */
 export const byResourceLevel = 6;
@@ -63,9 +64,10 @@ export function canaryRank(
   earlier: EarlierRollouts,
 ): number | null {
   const { envoy, hostname, status, policyVersion } = row;
-  if (!isFailing(status)) return earlier.halters.has(envoy) ? 0 : wave;
+  const place = isEphemeral(row) ? planLimits.waves + wave : wave;
+  if (!isFailing(status)) return earlier.halters.has(envoy) ? 0 : place;
   // A publish is how an operator gets past an unfit canary.
   if (earlier.unfit.has(hostname)) return null;
   if (earlier.halters.has(envoy) || (earlier.canaries.has(hostname) && policyVersion > earlier.baseVersion)) return 0;
-  return status === "degraded" && judgesByResource ? planLimits.waves + wave : null;
+  return status === "degraded" && judgesByResource ? 2 * planLimits.waves + place : null;
 }

@@ -291,6 +291,8 @@ export interface LastFleets {
   /** What is known of the envoys of gone bolts beyond their replicas, and the searches for that (unserved/). */
   readonly inherited: Map<BoltId, Inherited>;
   readonly searches: Map<BoltId, Search>;
+  /** The gone bolts whose ephemeral machines are forgotten (expiry.ts). */
+  expired: readonly BoltId[];
 }
 
 /** A replica that is too old for changes: the fleet has to be fetched by chunks. */

@@ -42,10 +42,14 @@ export function hasFailureLasted({ failingSince, heardAt }: Watch, scene: Scene)
   return hasLasted(failingSince, scene) && heardUs > (budgets.lastingCheckins - 1) * scene.world.config.checkinUs;
 }
 
+function turnOfWatch({ wave, isNewcomer }: Watch, { rollout }: Scene): number {
+  invariant(wave !== null, "a machine is judged that lacks the candidate");
+  return isNewcomer ? rollout.lastWave : wave;
+}
+
 function isEarly(watch: Watch, scene: Scene): boolean {
   const { rollout } = scene;
-  invariant(watch.wave !== null, "a machine is judged that lacks the candidate");
-  const wave = watch.isNewcomer ? rollout.lastWave : watch.wave;
+  const wave = turnOfWatch(watch, scene);
   return (
     isFirstWave(scene, wave) ||
     (rollout.version.stage.sizes[wave] ?? 0) < budgets.smallWave ||
@@ -102,6 +106,9 @@ export function onRefusing(scene: Scene, watch: Watch, detail = ""): void {
 }
 
 export function hasSilenceBudget(watch: Watch, scene: Scene): boolean {
+  // A sign-off proves that the version has not cut the machine off. Once a wave has passed, one is no reason to halt.
+  if (watch.past.hasLeftWell === true && !isFirstWave(scene, turnOfWatch(watch, scene)))
+    return scene.rollout.hasBudgets;
   return scene.rollout.hasBudgets && (watch.past.hasBaked === true || !isEarly(watch, scene));
 }
 

@@ -78,6 +78,7 @@ export function onCheckIn(scene: Scene, machine: Machine, details: CheckInDetail
   watch.missedSince = null;
   watch.heardAt = scene.world.now;
   watch.unheardOn = null;
+  remember(room.state, watch, { hasLeftWell: false });
   // It may be heard only because somebody has undone the version under the hold.
   if (watch.trouble === "silent" && isHeld(scene, envoy, details)) blame(scene, watch, shown);
   else endSilence(watch);

@@ -51,6 +51,7 @@ import type { Paused } from "../../fleet-model/pauses.ts";
 import { waveOfWatch } from "./watch.ts";
 import { boltsToAsk, listMissing, missingHere, missingInFleet, takeLists } from "./left-out.ts";
 import { noteUnheard } from "./hurt.ts";
+import { isInDoubt, onForgotten, onSignedOff } from "./leavers.ts";
 
 /** What this room reads of the policy room. */
 export interface History {
@@ -141,6 +142,8 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
         "orders-released": () => this.#reconsider(world),
         "checked-in": (fact) => this.#onCheckIn(fact, ctx),
         heard: (fact) => onLeftoverHeard(state, fact, world),
+        "signed-off": ({ envoy }) => onSignedOff(room, envoy, world),
+        forgotten: ({ envoys }) => onForgotten(room, envoys, world),
         reported: (fact) => this.#onRun(fact, world),
         acted: (fact) => this.#onActed(fact, ctx),
       },
@@ -159,6 +162,10 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
 
   isWatched(envoy: EnvoyId): boolean {
     return this.#room.state.watches.has(envoy);
+  }
+
+  isInDoubt(envoy: EnvoyId, world: World): boolean {
+    return isInDoubt(this.#room, envoy, world);
   }
 
   versionFor(hostname: Hostname, world: World): VersionFor {

@@ -28,6 +28,8 @@ export interface Past {
   readonly hasReached?: boolean;
   readonly hasRunWell?: boolean;
   readonly hasBaked?: boolean;
+  /** It has signed off during its bake, while it was running well. */
+  readonly hasLeftWell?: boolean;
   /** How often it has begun to fail, whether it still does, and whether that is too recent to be forgotten. */
   readonly spells?: number;
   readonly isFailing?: boolean;

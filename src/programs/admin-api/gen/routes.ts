@@ -35,6 +35,7 @@ export const routes = {
   "envoy-admit": {"method":"POST","path":"/envoys/{envoy}/admit","role":"enroller","answers":["envoy-admitted"],"onlyReads":false},
   "envoy-remove": {"method":"POST","path":"/envoys/{envoy}/remove","role":"owner","answers":["taken-out"],"onlyReads":false},
   "envoy-replace": {"method":"POST","path":"/envoys/{envoy}/replace","role":"owner","answers":["taken-out"],"onlyReads":false},
+  "envoy-ban": {"method":"POST","path":"/envoys/bans","role":"owner","answers":["banned"],"onlyReads":false},
   "removals-undo": {"method":"POST","path":"/spanner/bolts/{bolt}/undo-removals","role":"owner","answers":["removals-undone"],"onlyReads":false},
   "envoys": {"method":"GET","path":"/envoys","role":"viewer","answers":["envoys"],"onlyReads":true},
   "envoy-counts": {"method":"GET","path":"/envoys/counts","role":"viewer","answers":["envoy-counts"],"onlyReads":true},

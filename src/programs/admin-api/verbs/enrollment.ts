@@ -51,7 +51,13 @@ export const enrollmentVerbs = {
     role: "enroller",
     about: "Lets agents enroll; the answer holds the text.",
     input: z.strictObject({
-      pattern: z.string().min(1).max(253).describe("A hostname, or a pattern of hostnames, that may enroll with it."),
+      pattern: z
+        .string()
+        .min(1)
+        .max(253)
+        .describe(
+          "A hostname, or a pattern of hostnames, that may enroll with it. With {id} in it, the token names its machines.",
+        ),
       count: z.number().int().min(1).max(100_000).default(1).describe("How many agents it lets in at each owner."),
       ttl: duration(enrollmentTokenLimits.lifetime).prefault("24h").describe("How long it may be used."),
       dryRun,
@@ -61,15 +67,22 @@ export const enrollmentVerbs = {
       doors: z.array(doorSchema).describe("The bolts that agents may present it to."),
       token: z.string().nullable().describe("The text that agents enroll with."),
       install: z.string().exactOptional().describe("The bootstrap line of this server, up to the token."),
+      lines: z
+        .object({ all: z.string().nullable(), some: strings })
+        .exactOptional()
+        .describe(
+          "With {id}: the line of the live policy that matches all its names, and earlier ones that match some.",
+        ),
       dryRun: z.boolean(),
     }),
     request: ({ pattern, count, ttl, dryRun }) => ({ type: "token-create", pattern, count, ttlMs: toMs(ttl), dryRun }),
     from: "token-created",
-    json: ({ token, endpoints: doors, dryRun }) => {
-      if (token === null) return { doors, dryRun, voucher: null, token: null };
+    json: ({ token, endpoints: doors, lines, dryRun }) => {
+      const common = { doors, dryRun, ...(lines && { lines }) };
+      if (token === null) return { ...common, voucher: null, token: null };
       const { pattern, count, expiresMs } = token.message;
       const voucher = { id: enrollmentTokenId(token), pattern, count, expiresMs };
-      return { doors, dryRun, voucher, token: encodeToken({ token, endpoints: doors }) };
+      return { ...common, voucher, token: encodeToken({ token, endpoints: doors }) };
     },
   }),
   "token-list": verb({
@@ -196,6 +209,21 @@ export const enrollmentVerbs = {
     input: z.strictObject({ envoy, dryRun }),
     output: takenOutSchema,
     request: (input) => ({ type: "take-out", kind: "replace", ...input }),
+  }),
+  "envoy-ban": verb({
+    route: "POST /envoys/bans",
+    role: "owner",
+    about: "Shuts out an ephemeral machine, or all of a token, for good, whether or not they are forgotten.",
+    input: z.strictObject({
+      name: z.string().min(1).max(253).describe("The name of a machine, or the pattern of a token as lists show it."),
+      dryRun,
+    }),
+    output: answer("banned", {
+      name: z.string(),
+      missing: strings.describe("The bolts that have not confirmed the ban, or are too old to enforce it."),
+      dryRun: z.boolean(),
+    }),
+    request: (input) => ({ type: "envoy-ban", ...input }),
   }),
   "removals-undo": verb({
     route: "POST /spanner/bolts/{bolt}/undo-removals",

@@ -13,9 +13,12 @@ import {
 } from "./remove-matching.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
 import { envoyNames, nameForOrder } from "./envoy-names.ts";
+import { banAndShow, bannedText, type BanJson } from "./envoy-ban.ts";
+import { isBannable, isEphemeralPattern, tagOf, tokenPatternOf } from "../../../core/pattern/ephemeral.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
 
 export interface Outputs {
-  readonly "envoys remove": TakenOut | RemovalsJson;
+  readonly "envoys remove": TakenOut | RemovalsJson | BanJson;
   readonly "envoys replace": TakenOut;
 }
 
@@ -65,10 +68,34 @@ export function addEnvoyOutCommands(group: Command, host: CliHost): void {
   attachMutation(replace, host, (session, { dryRun }, [envoy = ""]) => takeOut(session, "replace", envoy, dryRun));
 }
 
+/** Whether the text is the pattern of an ephemeral token, or the whole name of such a machine that no bolt knows. */
+async function needsBan(session: Session, text: string): Promise<boolean> {
+  if (isEphemeralPattern(text)) return true;
+  if (!isBannable(text.toLowerCase()) || (await nameForOrder(session, text)) !== text) return false;
+  if ((await session.ask("where", { envoy: text })).where.found !== null) return false;
+  await requireWholeName(session, text);
+  session.note("No bolt that answered knows this machine. It may be forgotten, so it is banned by its name.");
+  return true;
+}
+
+/** A ban of a short or mistyped name would report success and shut nobody out. The tag tells, while its token is listed. */
+async function requireWholeName(session: Session, text: string): Promise<void> {
+  const pattern = tokenPatternOf(text.toLowerCase()) ?? "";
+  const { vouchers } = await session.ask("token-list", {});
+  const token = vouchers.find((one) => tagOf(one.pattern) === tagOf(pattern));
+  if (token === undefined || token.pattern === pattern) return;
+  const message = `No bolt knows this machine, and the names of its token have the form ${token.pattern}.`;
+  throw new Refused({ code: "ENVOY_UNKNOWN", message, value: text, next: "repeat the command with the whole name" });
+}
+
 async function takeOut(session: Session, kind: TakeOutKind, name: string, dryRun: boolean): Promise<void> {
   const { asks, would, done, next } = words[kind];
   // This asks nothing. Without a terminal it refuses before any request is sent, unless --yes or --dry-run is given.
   if (!session.host.canConfirm) await session.confirm("", dryRun);
+  if (kind === "remove" && (await needsBan(session, name))) {
+    await session.confirm(`Shut out ${bannedText(name)} for good?`, dryRun);
+    return banAndShow(session, name, dryRun);
+  }
   const envoy = await nameForOrder(session, name);
   await session.confirm(asks(envoy), dryRun);
   const out = await session.ask(`envoy-${kind}`, { envoy, dryRun });

@@ -5,7 +5,13 @@ import { enrollmentTokenId, type SignedEnrollmentToken } from "../../../core/fle
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { foreignTokenRefusal } from "../../../adapters/wording/foreign-token.ts";
 import { tokenNotes } from "../../../adapters/wording/journal-text.ts";
-import { tokenState, unheardRevocationText, usedNotes, usesText } from "../../../adapters/wording/token-text.ts";
+import {
+  lineWarnings,
+  tokenState,
+  unheardRevocationText,
+  usedNotes,
+  usesText,
+} from "../../../adapters/wording/token-text.ts";
 import { quoted } from "../../../core/kernel/text.ts";
 import { parsePattern } from "../../../core/pattern/glob.ts";
 import { overlap } from "../../../core/pattern/overlap.ts";
@@ -33,12 +39,16 @@ import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import type { CliHost } from "../host.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
 import { askForSecret, noteShortName } from "../access/secret-output.ts";
+import { isEphemeralPattern, nameWithId } from "../../../core/pattern/ephemeral.ts";
+import { bannedText, noteUnenforced } from "./envoy-ban.ts";
 
 export interface Outputs {
-  readonly "envoys token create": Mutation<"token-create", "voucher" | "doors" | "token">;
+  readonly "envoys token create": Mutation<"token-create", "voucher" | "doors" | "token" | "lines">;
   readonly "envoys token list": Answer<"token-list">["vouchers"];
   readonly "envoys token uses": Answer<"token-envoys">["envoys"];
-  readonly "envoys token revoke": Mutation<"token-revoke", "voucher" | "unheard">;
+  readonly "envoys token revoke": Mutation<"token-revoke", "voucher" | "unheard"> & {
+    readonly ban?: Pick<Answer<"envoy-ban">, "name" | "missing">;
+  };
 }
 
 interface CreateOptions extends MutationOptions {
@@ -46,6 +56,8 @@ interface CreateOptions extends MutationOptions {
   readonly count: string;
   readonly out?: string;
 }
+
+const ephemeralCount = "1000";
 
 export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
   const group = envoys.command("token").description("Tokens that let agents enroll.");
@@ -55,8 +67,15 @@ export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
     .description(
       "Make an enrollment token. Only its text goes to stdout: anyone who has it may enroll matching hostnames.",
     )
-    .argument("<hostname>", "a hostname, or a pattern of hostnames, that may enroll with it")
-    .option("--count <n>", "how many machines each bolt lets in with it", "1")
+    .argument(
+      "<hostname>",
+      "a hostname, or a pattern of hostnames, that may enroll with it; with {id}, the token names its machines",
+    )
+    .option(
+      "--count <n>",
+      `how many machines each bolt lets in with it; with {id}, at once, and ${ephemeralCount} unless given`,
+      "1",
+    )
     .option(
       "--ttl <duration>",
       `how long it may be used, ${enrollmentTokenLimits.lifetime.min} to ${enrollmentTokenLimits.lifetime.max}`,
@@ -67,8 +86,12 @@ export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
     create,
     "vigocli envoys token create web1.east.example.com",
     "vigocli envoys token create '*.east.example.com' --count 50 --ttl 7d --out token.txt",
+    "vigocli envoys token create '{id}.web.east.example.com' --ttl 365d --out token.txt",
   );
-  attachMutation<CreateOptions>(create, host, createToken);
+  attachMutation<CreateOptions>(create, host, (session, options, [pattern = ""]) => {
+    const isGroup = isEphemeralPattern(pattern) && create.getOptionValueSource("count") === "default";
+    return createToken(session, isGroup ? { ...options, count: ephemeralCount } : options, pattern);
+  });
   addList(group, host);
   addUses(group, host);
   addRevoke(group, host);
@@ -166,29 +189,52 @@ function addRevoke(group: Command, host: CliHost): void {
   const revoke = group
     .command("revoke")
     .description("Withdraw a token: nobody can enroll with it any more. Enrolled machines stay.")
-    .argument("<token>", "its id or the beginning of it; or its text");
+    .argument("<token>", "its id or the beginning of it; or its text")
+    .option("--machines", "of a token with {id}: shut out all its machines for good too, also forgotten ones");
   withExample(revoke, "vigocli envoys token revoke 4f2a", 'vigocli envoys token revoke "$(cat token.txt)"');
-  attachMutation(revoke, host, async (session, { dryRun }, [argument = ""]) => {
-    const signed = isTokenText(argument) ? tokenIn(argument) : null;
-    if (signed !== null) await requireThisSpanner(session, signed);
-    const terms = signed === null ? null : termsOf(signed);
-    const token = terms?.id ?? argument;
-    await session.confirm(`Withdraw the token ${terms === null ? token : shortId(token)} for good?`, dryRun);
-    const { voucher, unheard } = await session.ask("token-revoke", { token, terms, dryRun });
-    showOutcome(session, {
-      would: `withdraw the token ${shortId(voucher.id)} for ${voucher.pattern}`,
-      done: `Token ${shortId(voucher.id)} is revoked. Each bolt refuses the token as soon as the revocation reaches that bolt.`,
-      facts: [
-        ["id", voucher.id],
-        ["hostnames", voucher.pattern],
-        ["made by", `${voucher.issuerName} (${shortId(voucher.issuer)})`],
-        ["expires", wallText(voucher.expiresMs)],
-      ],
-      json: { voucher, ...(unheard && { unheard }) },
-      name: voucher.id,
-    });
-    if (unheard !== undefined) session.note(`Warning: ${unheardRevocationText(unheard)}`);
-  });
+  attachMutation<MutationOptions & { readonly machines?: true }>(
+    revoke,
+    host,
+    async (session, { dryRun, machines }, [argument = ""]) => {
+      const signed = isTokenText(argument) ? tokenIn(argument) : null;
+      if (signed !== null) await requireThisSpanner(session, signed);
+      const terms = signed === null ? null : termsOf(signed);
+      const token = terms?.id ?? argument;
+      const name = machines ? await patternToBan(session, { token, terms }) : null;
+      const too = name === null ? "" : ` and shut out ${bannedText(name)}`;
+      await session.confirm(`Withdraw the token ${terms === null ? token : shortId(token)}${too} for good?`, dryRun);
+      // The ban goes first: it needs the higher role, and keeps new machines out too.
+      const ban = name === null ? null : await session.ask("envoy-ban", { name, dryRun });
+      const { voucher, unheard } = await session.ask("token-revoke", { token, terms, dryRun });
+      showOutcome(session, {
+        would: `withdraw the token ${shortId(voucher.id)} for ${voucher.pattern}${too}`,
+        done: `Token ${shortId(voucher.id)} is revoked. Each bolt refuses the token as soon as the revocation reaches that bolt.${ban === null ? "" : " Its machines are shut out."}`,
+        facts: [
+          ["id", voucher.id],
+          ["hostnames", voucher.pattern],
+          ["made by", `${voucher.issuerName} (${shortId(voucher.issuer)})`],
+          ["expires", wallText(voucher.expiresMs)],
+        ],
+        json: { voucher, ...(unheard && { unheard }), ...(ban && { ban: { name: ban.name, missing: ban.missing } }) },
+        name: voucher.id,
+      });
+      if (unheard !== undefined) session.note(`Warning: ${unheardRevocationText(unheard)}`);
+      if (ban !== null) noteUnenforced(session, ban);
+    },
+  );
+}
+
+/** The pattern of an ephemeral token. Bolts know a token only until it expires, and its machines may live longer. */
+async function patternToBan(session: Session, asked: VerbInput<"token-revoke">): Promise<string> {
+  const found = await session.ask("token-revoke", { ...asked, dryRun: true }).catch(refusalIn);
+  if ("code" in found) {
+    const next = `if it has expired, run vigocli envoys remove '${asked.terms?.pattern ?? "TAG-{id}.REST-OF-NAME"}'`;
+    throw new Refused(found.code === "VOUCHER_UNKNOWN" ? { ...found, next } : found);
+  }
+  const { id, pattern } = found.voucher;
+  if (isEphemeralPattern(pattern)) return pattern;
+  const next = `revoke it without that option, then remove the machines that \`vigocli envoys token uses ${shortId(id)}\` lists`;
+  throw badUsage("--machines is for tokens with {id}; nothing was changed.", pattern, next);
 }
 
 function tokenIn(text: string): SignedEnrollmentToken {
@@ -227,7 +273,7 @@ async function ownersOf(session: Session, pattern: string): Promise<readonly str
   return status.bolts.filter(({ patterns }) => patterns.some(isShared)).map(({ name }) => name);
 }
 
-async function createToken(session: Session, options: CreateOptions, [pattern = ""]: readonly string[]): Promise<void> {
+async function createToken(session: Session, options: CreateOptions, pattern: string): Promise<void> {
   const { ttl, dryRun } = options;
   const count = Number(options.count);
   if (!/^\d{1,6}$/u.test(options.count) || count < 1) {
@@ -236,18 +282,19 @@ async function createToken(session: Session, options: CreateOptions, [pattern = 
   const would = `make a token for ${pattern}, valid for ${ttl}`;
   const ask = () => session.ask("token-create", { pattern, count, ttl, dryRun });
   const { answer, shown, keptIn } = await askForSecret(session, options, ask, ({ token }) => token);
-  const { voucher, doors, install } = answer;
-  const json = { voucher, doors, token: shown, ...dryRunFields(dryRun, would) };
+  const { voucher, doors, install, lines } = answer;
+  const json = { voucher, doors, token: shown, ...(lines && { lines }), ...dryRunFields(dryRun, would) };
   if (!session.isTable) session.showFacts([], json, shown ?? voucher?.id ?? "");
-  const owners = await ownersOf(session, pattern);
+  const owners = await ownersOf(session, nameWithId(pattern.toLowerCase(), "[0-9]*[0-9]"));
+  for (const warning of lineWarnings(lines)) session.note(warning);
   if (owners?.length === 0) {
     session.note(`Warning: no bolt's patterns match ${pattern}, so enrolling fails unless the hostname is pinned.`);
     session.note("If the name is correct, add it to spanner.patterns in a bolt's server.yaml and reload that bolt.");
   }
   if (voucher === null) return session.note(dryRunNote(would));
   const each = owners !== null && owners.length > 1 ? ` at each of the ${owners.length} bolts that it matches` : "";
-  const uses = `${countText(voucher.count, "machine")}${each}`;
-  session.note(`Token ${shortId(voucher.id)} for ${pattern}: ${uses}, until ${wallText(voucher.expiresMs)}.`);
+  const uses = `${countText(voucher.count, "machine")}${isEphemeralPattern(pattern) ? " at once" : ""}${each}`;
+  session.note(`Token ${shortId(voucher.id)} for ${voucher.pattern}: ${uses}, until ${wallText(voucher.expiresMs)}.`);
   session.note(
     keptIn === null
       ? "Keep the token secret: anyone who has it can enroll a machine."

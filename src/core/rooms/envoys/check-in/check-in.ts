@@ -25,6 +25,7 @@ import { spreadOf, waitReply } from "./replies.ts";
 import { policyReply, signedReply } from "./signed-reply.ts";
 import { takeFacts } from "./told-facts.ts";
 import { believeFormerBolt, heldBackReply, keepUnconfirmed } from "./unconfirmed.ts";
+import { isSignOff, signOff } from "../ephemeral/forgetting.ts";
 
 /** `hasAskedCopies` is true when a standby takes the check-in up again after reading its copies. */
 export function checkIn(
@@ -35,6 +36,7 @@ export function checkIn(
   ctx: EnvoysContext,
   hasAskedCopies: boolean,
 ): void {
+  if (request.isLeaving === true && isSignOff(room, envoy, request, ctx.world)) return signOff(room, call, envoy, ctx);
   carryOut(room, call, envoy, request, decideCheckIn(room, envoy, request, ctx.world, hasAskedCopies), ctx);
 }
 
@@ -220,8 +222,9 @@ export function storeAllPresence(room: EnvoysRoom, ctx: EnvoysContext): void {
 
 function storeBatch(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { now, wallMs, storeFailed } = ctx.world;
+  const batch = room.served.takeBatch(now, wallMs).filter(({ envoy }) => !room.ephemeral.deleting.has(envoy));
   // A push that is being stored reaches the disk before these writes, which must not undo it.
-  const writes = room.served.takeBatch(now, wallMs).map(({ type, envoy, presence }) => {
+  const writes = batch.map(({ type, envoy, presence }) => {
     return { type, envoy, presence: { ...presence, isPushed: hasPush(room, envoy) } } as const;
   });
   if (writes.length > 0 && storeFailed === null) ctx.store(writes, [], null);

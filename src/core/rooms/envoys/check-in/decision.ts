@@ -11,7 +11,7 @@
  *   5. a removed bolt placed it, unconfirmed    it waits for an operator (unconfirmed.ts)
  *   6. otherwise                                its record and its placement decide (placement-transitions.ts)
  *
- * From step 4 on, a removal in the log counts like a tombstone here (enforcement.ts).
+ * A banned machine is refused before all that. From step 4 on, a removal in the log counts like a tombstone here (enforcement.ts).
  */
 import type { AgentReply, CheckIn } from "../../../fleet-model/agent.ts";
 import {
@@ -47,6 +47,7 @@ import { redirectToStandby, redirectToTarget } from "./redirects.ts";
 import { elsewhereReply, placedReply, waitReply } from "./replies.ts";
 import { conflictOf, judgeAssignment, type Unconfirmed } from "./unconfirmed.ts";
 import { recordForCheckIn } from "../removals/enforcement.ts";
+import { bannedRefusal } from "../ephemeral/bans.ts";
 
 export type CheckInDecision =
   /** The agent gets its policy, and nothing is written. */
@@ -79,9 +80,9 @@ export function decideCheckIn(
   return isUsual ? serveAsUsual : decideUnserved(room, envoy, request, world, hasAskedCopies);
 }
 
-/** Whether the record is being stored, or has to be rewritten for a removal. */
-function isChanging({ writing, removals: { overruled } }: EnvoysRoom, envoy: EnvoyId): boolean {
-  return writing.has(envoy) || (overruled.size > 0 && overruled.has(envoy));
+/** Whether the record is being stored, or has to be rewritten for a removal or a ban. */
+function isChanging({ writing, removals: { overruled }, ephemeral: { banned } }: EnvoysRoom, envoy: EnvoyId): boolean {
+  return writing.has(envoy) || (overruled.size > 0 && overruled.has(envoy)) || (banned.size > 0 && banned.has(envoy));
 }
 
 /** Whether a tombstone for this placement is being stored because the log has the removal, which is final already. */
@@ -99,6 +100,9 @@ function decideUnserved(
   hasAskedCopies: boolean,
 ): CheckInDecision {
   if (isBeingStruck(room, envoy, request.held)) return refuse(refusals.envoyRemoved(request.hostname));
+  // The name on record goes first, since a check-in without statements proves none.
+  const key = room.ledger.get(envoy)?.record ?? { envoy, hostname: request.hostname };
+  if (room.ledger.log.isBanned(key)) return refuse(bannedRefusal(key));
   if (mustWait(room, envoy)) return wait(refusals.busy, 1_000);
   const wrong = whyInvalid(envoy, request, world);
   if (wrong !== null) return refuse(refusals.statementInvalid(wrong));

@@ -36,6 +36,7 @@ import { envoysLimits, type EnvoysContext, type EnvoysContinuation, type EnvoysR
 import { takenElsewhere } from "../records/lookup.ts";
 import { whyNotAccepted } from "../../accepted-bolts.ts";
 import { logUse } from "../removals/token-uses.ts";
+import { isEphemeral, isEphemeralPattern } from "../../../pattern/ephemeral.ts";
 
 type RenameRequest = Extract<AgentRequest, { type: "enroll" }> & { readonly renames: Placement };
 
@@ -57,13 +58,15 @@ export function renameAgent(
   // This starts the renewal of the fallback list, so that it is ready for the reply.
   fallbackAbove(room, 0, ctx);
   if (record.hostname === parsed.value) return answerKnown(room, call, envoy, "enrolled", ctx);
+  if (isEphemeral(record) || isEphemeralPattern(request.token.message.pattern)) return refuse(refusals.ephemeralRename);
   if (record.state.type === "moved") return refuse(refusals.checkInFirst);
   const rename: Rename = { envoy, hostname: parsed.value, token: request.token, last: placementOf(record) };
   const refusal = judgeIssuer(rename.token, ctx.world) ?? whyNotNow(room, envoy, ctx.world);
   if (refusal !== null) return refuse(refusal);
   const routing = ctx.world.roster.routing();
   const owner = routing.route(rename.hostname)?.owner.bolt;
-  if (owner === undefined) return refuse(refusals.noOwner(rename.hostname, routing));
+  if (owner === undefined)
+    return ctx.respond(call, { type: "refused", refusal: refusals.noOwner(rename.hostname, routing) });
   if (owner === ctx.world.self) return grantName(room, call, rename, "enrolled", ctx);
   const rejected = whyNotAccepted(owner, ctx.world);
   if (rejected !== null) return refuse(rejected);

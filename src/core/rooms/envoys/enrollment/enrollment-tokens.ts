@@ -44,6 +44,10 @@ import { announce, expectEntry } from "../removals/log-writer.ts";
 import type { Announcement } from "../removals/removals-state.ts";
 import { listedUses } from "./kept-tokens.ts";
 import { openTokens, tokensSetting } from "./token-store.ts";
+import { done, refused, type Outcome } from "../../../kernel/refusal.ts";
+import { isEphemeralPattern, subjectOf, tagDigits, taggedPattern } from "../../../pattern/ephemeral.ts";
+import { namesOfOldMembers, tooOldRefusal } from "../ephemeral/old-bolts.ts";
+import { linesForToken, type TokenLines } from "../../../policy/token-lines.ts";
 
 /** Endpoints in a token: enough that one is reachable, few enough to copy the token by hand. */
 export const tokenEndpoints = 3;
@@ -58,7 +62,7 @@ export function makeEnrollmentToken(
   ctx: EnvoysContext,
 ): void {
   const caller: OperatorCaller = { type: "admin", call };
-  const parsed = parsePattern(pattern);
+  const parsed = patternForToken(pattern, ctx);
   if (!parsed.ok) return refuse(caller, parsed.refusal, ctx);
   if (count < 1 || count > statementLimits.count) {
     const message = `A token lets in 1 to ${statementLimits.count} agents.`;
@@ -70,7 +74,14 @@ export function makeEnrollmentToken(
   const open = openTokens(room, world);
   if (open.length >= enrollmentTokenLimits.open)
     return refuse(caller, refusals.tooManyEnrollmentTokens(enrollmentTokenLimits.open), ctx);
-  if (dryRun) return ctx.respond(call, { type: "token-created", token: null, endpoints: [], dryRun: true });
+  if (dryRun)
+    return ctx.respond(call, {
+      type: "token-created",
+      token: null,
+      endpoints: [],
+      ...linesOf(parsed.value, world),
+      dryRun: true,
+    });
   // The nonce need not be secret: it is the signature that cannot be guessed.
   const nonce = new Writer();
   for (let byte = 0; byte < 16; byte++) nonce.byte(random.below(256));
@@ -78,7 +89,7 @@ export function makeEnrollmentToken(
     genesis: required(world.roster.view().genesis, "a member has no genesis"),
     issuer: required(world.self, "a member has no key"),
     nonce: nonce.finish(),
-    pattern: parsed.value.text,
+    pattern: parsed.value,
     count,
     expiresMs: world.wallMs + ttlMs,
   };
@@ -94,6 +105,25 @@ export function makeEnrollmentToken(
     call,
     id,
   });
+}
+
+function patternForToken(text: string, { world, random }: EnvoysContext): Outcome<string> {
+  if (isEphemeralPattern(text)) {
+    const old = namesOfOldMembers(world);
+    return old.length > 0 ? refused(tooOldRefusal(old)) : taggedPattern(text, random.below(10 ** tagDigits));
+  }
+  const parsed = parsePattern(text);
+  return parsed.ok ? done(parsed.value.text) : parsed;
+}
+
+/** For a new ephemeral token, the lines of the live policy that its machines can get. */
+export function linesOf(pattern: string, { policy }: World): { readonly lines?: TokenLines } {
+  return policy !== null && isEphemeralPattern(pattern) ? { lines: linesForToken(policy.policy.lines, pattern) } : {};
+}
+
+/** The id under which bolts count the machines of a token. The record of an ephemeral one may not name its token. */
+export function usesIdOf({ id, pattern }: Pick<IssuedEnrollmentToken, "id" | "pattern">): string {
+  return isEphemeralPattern(pattern) ? subjectOf(pattern) : id;
 }
 
 /** Takes back a token that could not be stored, and so was never signed. */
@@ -127,7 +157,7 @@ export function countUses(
   { bolts, silent }: Attendance,
   ctx: EnvoysContext,
 ): void {
-  const ids = list.tokens.slice(0, enrollmentTokenLimits.counted).map(({ id }) => id);
+  const ids = list.tokens.slice(0, enrollmentTokenLimits.counted).map(usesIdOf);
   if (ids.length === 0) return answerTokens(call, list, [], ctx);
   const request = { type: "enrollment-token-uses", ids, silent } as const;
   ctx.gather(

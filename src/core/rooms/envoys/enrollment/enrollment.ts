@@ -11,7 +11,7 @@
  * The end of this file answers `envoys expected`, which lists the agents that have enrolled and not yet checked in.
  */
 import type { AgentReply, AgentRequest } from "../../../fleet-model/agent.ts";
-import { compareKeys } from "../../../fleet-model/fleet-row.ts";
+import { type FleetKey, compareKeys } from "../../../fleet-model/fleet-row.ts";
 import { canRise, comparePlacements, firstPlacement, type Placement } from "../../../fleet-model/placement.ts";
 import { isEnrolling, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import {
@@ -47,6 +47,9 @@ import type { EnvoysRoom, EnvoysContext } from "../state.ts";
 import { unconfirmedHere } from "../check-in/unconfirmed.ts";
 import { isCountingUses } from "../standby/copy-walk.ts";
 import { hasForgottenUse, logUse, spentUses, usesAtPartners } from "../removals/token-uses.ts";
+import { isEphemeral, isEphemeralPattern, tokenPatternOf } from "../../../pattern/ephemeral.ts";
+import { standInFor, whyNoRoom, whyNotItsName, whyShutOut } from "../ephemeral/admission.ts";
+import { isTooOld, tooOldRefusal } from "../ephemeral/old-bolts.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);
 
@@ -63,10 +66,18 @@ export type EnrollmentReply = "enrolled" | "peer-enrolled";
 export function enrollByRoute(room: EnvoysRoom, call: CallId, newcomer: EnrollmentRequest, ctx: EnvoysContext): void {
   const { hostname } = newcomer;
   const routing = ctx.world.roster.routing();
-  const owner = routing.route(hostname)?.owner.bolt;
-  if (owner === undefined) return ctx.respond(call, { type: "refused", refusal: refusals.noOwner(hostname, routing) });
+  const owner = enrollingBolt(newcomer, ctx.world);
+  if (owner === undefined) return ctx.respond(call, refusedReply("enrolled", refusals.noOwner(hostname, routing)));
+  if (isEphemeral(newcomer) && isTooOld(owner, ctx.world))
+    return ctx.respond(call, refusedReply("enrolled", tooOldRefusal([nameOf(ctx.world, owner)])));
   if (owner === ctx.world.self) return enrollHere(room, call, newcomer, "enrolled", ctx);
   enrollAt(owner, call, newcomer, ctx);
+}
+
+function enrollingBolt(newcomer: EnrollmentRequest, world: World): BoltId | undefined {
+  const standIn = standInFor(newcomer, world);
+  if (standIn !== undefined) mark("a stand-in was chosen for an enrollment");
+  return standIn ?? world.roster.routing().route(newcomer.hostname)?.owner.bolt;
 }
 
 /** Passes an agent on to the bolt that owns its hostname, or has its key on record. */
@@ -74,11 +85,11 @@ export function enrollAt(bolt: BoltId, call: CallId, newcomer: EnrollmentRequest
   ctx.call({ bolt }, { type: "enroll", ...newcomer }, relayTimeout, { type: "relayed-enrollment", call, owner: bolt });
 }
 
-/** Enrolls an agent for a peer. This bolt must be the owner of the hostname; it does not pass the agent on. */
+/** Enrolls an agent for a peer. This bolt must own the hostname or stand in; it does not pass the agent on. */
 export function enrollForPeer(room: EnvoysRoom, call: CallId, newcomer: EnrollmentRequest, ctx: EnvoysContext): void {
-  const { envoy, hostname } = newcomer;
+  const { envoy } = newcomer;
   if (isKnown(room, envoy)) return answerKnown(room, call, envoy, "peer-enrolled", ctx);
-  const owner = ctx.world.roster.routing().route(hostname)?.owner.bolt;
+  const owner = enrollingBolt(newcomer, ctx.world);
   if (owner !== ctx.world.self) {
     mark("a relayed enrollment reached a bolt that does not own the hostname");
     const refusal = refusals.ownerUnavailable(owner === undefined ? null : nameOf(ctx.world, owner));
@@ -179,7 +190,9 @@ function enrollHere(
     self,
   );
   writeRecord(room, record, true, { type, call }, ctx);
-  logUse(room, newcomer.token, record, ctx.world);
+  // The log of removals only grows, and the count of an ephemeral token needs no past.
+  if (isEphemeral(record)) ctx.note({ what: "ephemeral-enrolled", detail: `${record.hostname} (${record.envoy})` });
+  else logUse(room, newcomer.token, record, ctx.world);
 }
 
 /** Why this bolt, the owner of the hostname, does not give it to the key. */
@@ -241,9 +254,11 @@ function judgeEnrollmentToken(
   const inherited = standing.status === "member" ? 0 : inheritedUses(room, id, world);
   if (inherited === null) return refusals.enrollmentTokenRefused("the bolt that created it is no longer a member");
   if (expiresMs <= world.wallMs) return refusals.enrollmentTokenExpired(expiresMs, world.wallMs);
-  const parsed = parsePattern(pattern);
-  if (!parsed.ok || !matches(parsed.value, hostname)) return refusals.enrollmentTokenRefused(`it is for ${pattern}`);
+  const misnamed = whyMisnamed({ envoy, hostname }, token);
+  if (misnamed !== null) return misnamed;
   if (isRevoked(room, id, world)) return refusals.enrollmentTokenRefused("an operator revoked it");
+  if (isEphemeralPattern(pattern))
+    return whyShutOut(room, { envoy, hostname }, world) ?? whyNoRoom(room, token.message);
   if (isCountingUses(room, world)) return refusals.busy;
   const { walks } = room.pair;
   if (walks.size > 0 && usesAtPartners(room, id, world, (bolt) => walks.has(bolt)) > 0)
@@ -251,6 +266,19 @@ function judgeEnrollmentToken(
   const spent = inherited + spentUses(room, { id, count }, world);
   if (spent < count || hasForgottenUse(room, token, envoy, world)) return null;
   return refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);
+}
+
+/** Why the token does not give this hostname to this key. */
+function whyMisnamed(key: FleetKey, { message }: SignedEnrollmentToken): Refusal | null {
+  const { pattern } = message;
+  const { hostname } = key;
+  if (isEphemeralPattern(pattern)) return whyNotItsName(key, message);
+  const parsed = parsePattern(pattern);
+  if (!parsed.ok || !matches(parsed.value, hostname)) return refusals.enrollmentTokenRefused(`it is for ${pattern}`);
+  if (tokenPatternOf(hostname) === null) return null;
+  return refusals.enrollmentTokenRefused(
+    "only a token with {id} gives a name with eight digits, a hyphen and sixteen more",
+  );
 }
 
 /** An agent waits when the reason is temporary; any other refusal ends its enrollment (EN-5). */
@@ -276,6 +304,11 @@ export function enrollAgent(
   const mayBeStale = again && wrong === null && record !== undefined && !isEnrolling(record.state);
   if (isKnown(room, envoy) && !mayBeStale) return answerKnown(room, call, envoy, "enrolled", ctx);
   if (wrong !== null) return ctx.respond(call, refusedReply("enrolled", wrong));
+  // The machine's own hostname may have no owner that could tell it the right one.
+  const misnamed = isEphemeralPattern(token.message.pattern)
+    ? whyMisnamed({ envoy, hostname: hostname.value }, token)
+    : null;
+  if (misnamed !== null) return ctx.respond(call, refusedReply("enrolled", misnamed));
   // The fallback list is renewed now to be ready for the reply: the agent may lose its owner before its first check-in.
   fallbackAbove(room, 0, ctx);
   const newcomer: EnrollmentRequest = { envoy, hostname: hostname.value, token, last: null };

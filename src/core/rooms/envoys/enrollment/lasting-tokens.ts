@@ -10,6 +10,7 @@ import type { EnvoysRoom } from "../state.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
 import { inheritedTokens } from "./kept-tokens.ts";
 import { openTokens } from "./token-store.ts";
+import { isEphemeralPattern, withoutTag } from "../../../pattern/ephemeral.ts";
 
 const occasionMaxMs = 7 * 86_400_000;
 
@@ -24,10 +25,11 @@ export function lastingTokens(room: EnvoysRoom, world: World): IssuedEnrollmentT
   const own = openTokens(room, world).filter(({ issuer }) => issuer === undefined);
   const inherited = inheritedTokens(room, world).map((note) => ({ ...note, isRevoked: false }));
   for (const token of [...inherited, ...own].reverse()) {
-    const { id, pattern, count, madeMs, expiresMs } = token;
+    const { id, count, madeMs, expiresMs } = token;
+    const pattern = withoutTag(token.pattern);
     if (count === 1 || expiresMs - madeMs <= occasionMaxMs) continue;
     if (expiresMs <= (byPattern.get(pattern)?.expiresMs ?? 0)) continue;
-    const isSpent = spentUses(room, token, world) >= count;
+    const isSpent = !isEphemeralPattern(pattern) && spentUses(room, token, world) >= count;
     if (!isSpent && !token.isRevoked && !isRevoked(room, id, world)) byPattern.set(pattern, token);
   }
   return [...byPattern.values()];

@@ -11,8 +11,13 @@ import { missingBolts, type MemberReply } from "../../gather.ts";
 import { heldRecords, toLocated } from "../records/lookup.ts";
 import type { CopiedUses } from "../standby/pair-state.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
+import { isEphemeralPattern } from "../../../pattern/ephemeral.ts";
+import { usesIdOf } from "./enrollment-tokens.ts";
 
-export function listTokenEnvoys(room: EnvoysRoom, call: CallId, request: TokenEnvoys, ctx: EnvoysContext): void {
+export function listTokenEnvoys(room: EnvoysRoom, call: CallId, asked: TokenEnvoys, ctx: EnvoysContext): void {
+  const known = [...room.tokens, ...room.tokenNotes.byId.values()].find(({ id }) => id.startsWith(asked.token));
+  const request =
+    known !== undefined && isEphemeralPattern(known.pattern) ? { ...asked, token: usesIdOf(known) } : asked;
   if (ctx.gather(call, { kind: "records", request }, request)) findTokenEnvoys(room, call, request, false, ctx);
 }
 

@@ -38,6 +38,15 @@ export function noteMove(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysConte
   if (state.type === "held") ctx.offer({ type: "moved" });
 }
 
+/** Ends the move of a machine that is forgotten, unless that has arrived elsewhere. Lists would show it for a while. */
+export function noteForgotten(room: EnvoysRoom, record: EnvoyRecord, world: World): void {
+  const { envoy, state } = record;
+  const move = room.moving.known.get(envoy);
+  if (move === undefined || (state.type === "moved" && state.agent === "arrived")) return;
+  const isOwn = compareHeights(move.row, placementOf(record)) === 0;
+  if (isOwn && known.keepMove(room, { ...move, stage: "removed" }, world)) room.moving.untold.add(envoy);
+}
+
 /** A stream to this peer has opened. Either side may have lost notices. */
 export function onLinked(room: EnvoysRoom, bolt: BoltId, now: Micros): void {
   known.doubtMovesOf(room, bolt, now);
@@ -79,14 +88,19 @@ export function tellMoves(room: EnvoysRoom, ctx: EnvoysContext): void {
 /** The notice to send about an envoy now, or null for none. Also keeps a pending move from expiring here. */
 function renewedNotice(room: EnvoysRoom, envoy: EnvoyId, world: World): MoveNotice | null {
   const record = room.ledger.get(envoy)?.record;
-  if (record === undefined || world.self === null || known.mayBeRename(record)) return null;
+  const last = room.moving.known.get(envoy);
+  if (record === undefined) return last?.stage === "removed" ? plainNotice(last) : null;
+  if (world.self === null || known.mayBeRename(record)) return null;
   const own = known.noticeOf(record, world.self);
   if (own === null || (own.stage === "promised" && known.isOvertaken(room, own, world))) return null;
   if (known.isPending(own)) known.keepMove(room, own, world);
   const move = room.moving.known.get(envoy);
   // A move between two other bolts is not passed on, or it would be kept alive after its end.
   if (move?.to !== own.to || compareHeights(move.row, own.row) !== 0) return own;
-  const { stage, row, from, to, sinceMs } = move;
+  return plainNotice(move);
+}
+
+function plainNotice({ stage, row, from, to, sinceMs }: MoveNotice): MoveNotice {
   return { stage, row, from, to, sinceMs };
 }
 
@@ -102,7 +116,9 @@ export function takeNotices(room: EnvoysRoom, notices: readonly MoveNotice[], ct
     const { envoy } = notice.row;
     const state = room.ledger.get(envoy)?.record.state;
     const isAwaited = state?.type === "moved" && compareHeights(notice.row, state.to) >= 0;
-    return notice.stage === "arrived" && isAwaited ? [{ envoy, placement: known.targetOf(notice) }] : [];
+    // A target that has forgotten a machine will never say that it has arrived.
+    const hasEnded = notice.stage === "arrived" || (notice.stage === "removed" && room.ephemeral.machines.has(envoy));
+    return hasEnded && isAwaited ? [{ envoy, placement: known.targetOf(notice) }] : [];
   });
   endMoves(room, arrivals, ctx);
   const staying = valid.flatMap(({ stage, row }) => {

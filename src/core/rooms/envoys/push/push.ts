@@ -146,7 +146,7 @@ export function onPushTried(
 /** Stores the next page of a job. */
 function storeNextPage(room: EnvoysRoom, number: number, job: PushJob, ctx: EnvoysContext): void {
   const page = job.left.splice(-limitOf(ctx.world.config, "envoy-page", pageMax)).reverse();
-  const envoys = page.filter((envoy) => isChosen(room, job, envoy));
+  const envoys = page.filter((envoy) => isChosen(room, job, envoy) && !room.ephemeral.deleting.has(envoy));
   job.underway += envoys.length;
   if (job.dryRun) for (const envoy of envoys) count(room, job, envoy, false);
   if (envoys.length === 0 || job.dryRun) return answerIfDone(room, number, job, ctx);

@@ -21,6 +21,7 @@ import { isHostname, type Hostname } from "../../../pattern/hostname.ts";
 import * as refusals from "../refusals.ts";
 import { RemovalLog } from "../removals/removal-log.ts";
 import { removedRecord } from "./placement-transitions.ts";
+import { tokenSubjectOf } from "../../../pattern/ephemeral.ts";
 
 export interface LedgerEntry {
   readonly record: EnvoyRecord;
@@ -115,6 +116,11 @@ export class Ledger {
     this.#enter(entry.record);
   }
 
+  forget(record: EnvoyRecord): void {
+    this.#drop(record);
+    this.#entries.delete(record.envoy);
+  }
+
   /** Number of served envoys. */
   held(): number {
     return this.#held.size;
@@ -180,7 +186,7 @@ export class Ledger {
     return this.#entries.size - this.#gone;
   }
 
-  /** Number of keys that enrolled here with this token. */
+  /** Number of keys that enrolled here with this token. For the subject of an ephemeral one, those that are here now. */
   usesOf(token: string): number {
     return this.#uses.get(token) ?? 0;
   }
@@ -227,9 +233,15 @@ export class Ledger {
     this.#byName.set(hostname, required(this.#hereOf(keys).at(-1) ?? [...keys].at(-1), "a hostname has no key"));
   }
 
-  #enter({ envoy, hostname, token, earlierTokens = [], state }: EnvoyRecord): void {
-    for (const id of earlierTokens) this.#uses.set(id, this.usesOf(id) + 1);
-    if (token !== null) this.#uses.set(token, this.usesOf(token) + 1);
+  #countUses(record: EnvoyRecord, by: 1 | -1): void {
+    const { token, earlierTokens = [], state } = record;
+    for (const id of [...earlierTokens, token, isHere(state) ? tokenSubjectOf(record) : null])
+      if (id !== null) this.#uses.set(id, this.usesOf(id) + by);
+  }
+
+  #enter(record: EnvoyRecord): void {
+    const { envoy, hostname, state } = record;
+    this.#countUses(record, 1);
     if (state.type === "held") this.#held.add(envoy);
     if (isEnrolling(state)) this.#enrolling.add(envoy);
     if (state.type === "granted" && (state.how === "offered" || state.how === "followed")) this.#promised.add(envoy);
@@ -243,9 +255,9 @@ export class Ledger {
     this.#underway.set(state.to.owner, held.set(envoy, state.to));
   }
 
-  #drop({ envoy, hostname, token, earlierTokens = [], state }: EnvoyRecord): void {
-    for (const id of earlierTokens) this.#uses.set(id, this.usesOf(id) - 1);
-    if (token !== null) this.#uses.set(token, this.usesOf(token) - 1);
+  #drop(record: EnvoyRecord): void {
+    const { envoy, hostname, state } = record;
+    this.#countUses(record, -1);
     if (state.type === "held") this.#held.delete(envoy);
     this.#enrolling.delete(envoy);
     this.#promised.delete(envoy);
@@ -333,7 +345,7 @@ export class PendingRecords {
     const token =
       record.token === before?.token && record.earlierTokens?.length === before.earlierTokens?.length
         ? null
-        : record.token;
+        : (tokenSubjectOf(record) ?? record.token);
     const seats = isEnrolling(state) && !(before !== undefined && isEnrolling(before.state)) ? 1 : 0;
     this.#records.set(envoy, { record, token, seats });
     this.#byName.set(hostname, envoy);

@@ -181,6 +181,12 @@ export class ServedEnvoys {
     if (entry.dueAt !== never) this.#wheel.remove(entry, entry.dueAt);
   }
 
+  /** Called for a record that is deleted. */
+  forget(record: EnvoyRecord): void {
+    this.remove(record, false);
+    if (this.#remembered.delete(record.envoy)) this.#counts.add({ health: noHealth, isOffline: true }, -1);
+  }
+
   /** Called for each entry of the ledger. */
   followRemembered(entry: LedgerEntry): void {
     const { envoy } = entry.record;
@@ -264,6 +270,26 @@ export class ServedEnvoys {
     if (entry === undefined || entry.dueAt === never || entry.seenAt === never) return;
     const backAt = wholeMs(now) + spreadMs;
     this.#expectUntil(entry, Math.min(Math.max(this.#silentAt(entry), backAt), backAt + comeBackMs));
+  }
+
+  /** The agent has said that it stops. */
+  onSignedOff(envoy: EnvoyId, now: Micros): void {
+    const entry = this.#served.get(envoy);
+    if (entry === undefined || entry.isOffline) return;
+    if (entry.dueAt !== never) this.#wheel.remove(entry, entry.dueAt);
+    this.#lost.delete(envoy);
+    this.#setOffline(entry, now);
+  }
+
+  #setOffline(entry: ServedEnvoyEntry, now: Micros): void {
+    entry.dueAt = never;
+    this.#change(entry, () => (entry.isOffline = true));
+    if (!entry.isDirty) this.#markDirty(entry, now);
+  }
+
+  /** When the envoy last checked in, or else since when this bolt could have heard it. */
+  heardAt(envoy: EnvoyId): Micros {
+    return ofMs(Math.max(this.#served.get(envoy)?.seenAt ?? never, this.#listensSince));
   }
 
   #expectUntil(entry: ServedEnvoyEntry, offlineAt: number): void {
@@ -369,11 +395,8 @@ export class ServedEnvoys {
       else this.#watch(entry);
     }
     // An image does not keep the order within a slot of the wheel.
-    for (const entry of silent.sort((a, b) => compareText(a.hostname, b.hostname) || compareText(a.envoy, b.envoy))) {
-      entry.dueAt = never;
-      this.#change(entry, () => (entry.isOffline = true));
-      if (!entry.isDirty) this.#markDirty(entry, now);
-    }
+    for (const entry of silent.sort((a, b) => compareText(a.hostname, b.hostname) || compareText(a.envoy, b.envoy)))
+      this.#setOffline(entry, now);
   }
 
   /** When the next envoy counts as offline if it stays silent. */

@@ -9,7 +9,7 @@
  * interval for a while after news or a failure, and then the tier-2 interval. A bolt with an empty log that has caught
  * up calls nobody.
  */
-import { entryEnd, headerOf, subjectAt, type RemovalPage } from "../../../fleet-model/removal-page.ts";
+import { isBanAt, entryEnd, headerOf, subjectAt, type RemovalPage } from "../../../fleet-model/removal-page.ts";
 import { required } from "../../../kernel/assert.ts";
 import { parseEnvoyId, type BoltId } from "../../../kernel/id.ts";
 import { mark } from "../../../kernel/mark.ts";
@@ -26,6 +26,7 @@ import { onCompared } from "./catch-up.ts";
 import { checkDeadFleets, checkRecord, enforce } from "./enforcement.ts";
 import { pageIdOf } from "./removal-log.ts";
 import type { RunningExchange } from "./removals-state.ts";
+import { findBanned } from "../ephemeral/forgetting.ts";
 
 type RequestOf<Type> = Extract<RemovalPeerRequest, { type: Type }>;
 
@@ -280,7 +281,12 @@ export function takeEntries(room: EnvoysRoom, slot: number, page: RemovalPage, c
   const from = room.ledger.log.put(slot, page);
   if (room.ledger.size() === 0) return;
   const subjects = new Set<string>();
-  for (let at = from; at < payload.length; at = entryEnd(payload, at)) subjects.add(subjectAt(payload, at));
+  let hasBan = false;
+  for (let at = from; at < payload.length; at = entryEnd(payload, at)) {
+    subjects.add(subjectAt(payload, at));
+    hasBan ||= isBanAt(payload, at);
+  }
+  if (hasBan) findBanned(room, ctx.world);
   for (const subject of subjects) {
     const envoy = parseEnvoyId(subject);
     if (envoy !== undefined) checkRecord(room, envoy, ctx.world);

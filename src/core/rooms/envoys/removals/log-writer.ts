@@ -264,7 +264,7 @@ function answerUntold(waiting: readonly Announcement[], ctx: EnvoysContext): voi
 function answer(waiting: readonly Announcement[], missed: ReadonlySet<BoltId>, ctx: EnvoysContext): void {
   const names = [...missed].map((bolt) => nameOf(ctx.world, bolt));
   for (const { call, answer: given } of waiting) {
-    if (given.type === "taken-out")
+    if (given.type === "taken-out" || given.type === "banned")
       ctx.respond(call, { ...given, missing: [...new Set([...given.missing, ...names])] });
     else if (given.type === "token-revoked" && names.length > 0) ctx.respond(call, { ...given, unheard: names });
     else ctx.respond(call, given);

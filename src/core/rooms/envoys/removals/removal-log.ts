@@ -25,6 +25,8 @@ import { sha256Hex } from "../../../kernel/digest.ts";
 import type { BoltId, EnvoyId, RowId } from "../../../kernel/id.ts";
 import { removalLimits, type BucketDigest } from "../../../protocol/removals.ts";
 import { EntryIndex } from "./entry-index.ts";
+import { isEphemeral, subjectOf, tokenPatternOf } from "../../../pattern/ephemeral.ts";
+import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
 
 export interface KnownRemoval extends Removal {
   /** The bolt that has signed it. */
@@ -148,6 +150,15 @@ export class RemovalLog {
 
   isRevoked(token: string): boolean {
     return this.#about(token, null).some(({ entry }) => entry.type === "revocation");
+  }
+
+  hasBan(nameOrPattern: string): boolean {
+    return this.#about(subjectOf(nameOrPattern), null).some(({ entry }) => entry.type === "ban");
+  }
+
+  isBanned(key: FleetKey): boolean {
+    const pattern = this.isEmpty() ? null : tokenPatternOf(key.hostname);
+    return pattern !== null && (this.hasBan(pattern) || this.hasBan(key.hostname)) && isEphemeral(key);
   }
 
   /** The uses of a token that this bolt has logged. */

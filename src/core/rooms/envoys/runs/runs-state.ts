@@ -11,7 +11,7 @@ import type { RunPosition } from "../../../fleet-model/run.ts";
 import { sharedId, shortened, type RunFailures } from "../../../fleet-model/run-series.ts";
 import { parseEnvoyId, type BoltId, type EnvoyId } from "../../../kernel/id.ts";
 import type { Micros } from "../../../kernel/time.ts";
-import type { SavedState, StoredRun, Write } from "../../../protocol/durable.ts";
+import { envoySettings, type SavedState, type StoredRun, type Write } from "../../../protocol/durable.ts";
 import { runHoursMax, type RunHour } from "../../../protocol/runs.ts";
 
 export interface RunsState {
@@ -77,11 +77,11 @@ type Left = readonly (readonly [bolt: BoltId, atMs: number])[];
 
 export function failuresWrite(envoy: EnvoyId, failures: RunFailures): Write {
   const value = failures.series.length === 0 ? "" : JSON.stringify(shortened(failures));
-  return { type: "setting", name: `failing/${envoy}`, value };
+  return { type: "setting", name: envoySettings(envoy).failing, value };
 }
 
 export function leftWrite(envoy: EnvoyId, left: Left): Write {
-  return { type: "setting", name: `runs-left/${envoy}`, value: left.length === 0 ? "" : JSON.stringify(left) };
+  return { type: "setting", name: envoySettings(envoy).runsLeft, value: left.length === 0 ? "" : JSON.stringify(left) };
 }
 
 export function hourWrite(hour: NumberedHour): Write {

@@ -18,6 +18,8 @@ import { inheritedLimits, type InheritedPage } from "../../../protocol/unserved.
 import { whyNoWrites } from "../../storage.ts";
 import type { QueryContext, QueryRoom, Inherited } from "../state.ts";
 import { prepareForRows } from "../needed-catalogs.ts";
+import { ephemeralsOut, withoutEphemerals } from "./expiry.ts";
+import { isEphemeral } from "../../../pattern/ephemeral.ts";
 
 /** A replica with the inherited rows. */
 export interface LastFleet {
@@ -38,7 +40,20 @@ const merges = new WeakMap<Inherited, Merge>();
 const nothing: Omit<LastFleet, "tree"> = { enrolled: new Set(), changes: [] };
 
 /** Null if neither a replica nor an inherited row of this bolt is held. */
-export function lastFleetOf({ replicas, lastFleets }: QueryRoom, bolt: BoltId): LastFleet | null {
+export function lastFleetOf(room: QueryRoom, bolt: BoltId): LastFleet | null {
+  const whole = wholeFleetOf(room, bolt);
+  if (whole === null || !room.lastFleets.expired.includes(bolt) || ephemeralsOut(whole.tree).length === 0) return whole;
+  const replica = room.replicas.get(bolt)?.history.tree ?? FleetTree.empty;
+  return {
+    tree: withoutEphemerals(whole.tree),
+    enrolled: whole.enrolled,
+    get changes() {
+      return [...whole.changes.filter(({ after }) => after === null || !isEphemeral(after)), ...ephemeralsOut(replica)];
+    },
+  };
+}
+
+function wholeFleetOf({ replicas, lastFleets }: QueryRoom, bolt: BoltId): LastFleet | null {
   const replica = replicas.get(bolt)?.history.tree;
   const inherited = lastFleets.inherited.get(bolt);
   if (inherited === undefined) return replica === undefined ? null : extended(nothing, { tree: replica });
@@ -111,7 +126,7 @@ function newsIn(page: InheritedPage, { tree, enrolled }: Omit<LastFleet, "change
 
 /** Adds those of the rows that are news to the last fleet of a bolt. */
 export function inherit(room: QueryRoom, bolt: BoltId, offered: InheritedPage, ctx: QueryContext): void {
-  const { rows, enrolled } = newsIn(offered, lastFleetOf(room, bolt) ?? { ...nothing, tree: FleetTree.empty });
+  const { rows, enrolled } = newsIn(offered, wholeFleetOf(room, bolt) ?? { ...nothing, tree: FleetTree.empty });
   if (rows.length + enrolled.length === 0) return;
   prepareForRows(room, rows, ctx.world);
   const inherited = room.lastFleets.inherited.get(bolt) ?? { pages: [], stored: 0, backAt: null };

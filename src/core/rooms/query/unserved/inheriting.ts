@@ -25,6 +25,7 @@ import { goneBolts, lastDeparted, whyGone } from "../../gone-bolts.ts";
 import { type QueryContext, type QueryRoom, copyTables, type CopyReading, type Search } from "../state.ts";
 import { dropInherited, inherit, storeInherited } from "./inherited.ts";
 import { hasUnserved } from "./unserved.ts";
+import { hasExpired } from "./expiry.ts";
 
 const timeout = ofMs(5_000);
 const firstPause = ofMs(500);
@@ -36,6 +37,7 @@ export function followGoneBolts(room: QueryRoom, ctx: QueryContext): void {
   const { world } = ctx;
   const { searches, inherited } = room.lastFleets;
   const gone = goneBolts(world);
+  room.lastFleets.expired = gone.filter((bolt) => hasExpired(bolt, world));
   if (gone.length + searches.size + inherited.size === 0) return;
   const departed = lastDeparted(world);
   const isSought = (bolt: BoltId): boolean => departed.includes(bolt) || whyGone(bolt, world) === "dead";

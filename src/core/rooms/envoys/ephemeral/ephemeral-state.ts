@@ -1,0 +1,35 @@
+/** What a bolt keeps about its ephemeral machines. It is in memory only, so all times count anew after a start. */
+import type { EnvoyId } from "../../../kernel/id.ts";
+import type { Micros } from "../../../kernel/time.ts";
+
+/** One for each ephemeral record that is no tombstone. */
+export interface EphemeralMachine {
+  /** The pattern of its token. */
+  readonly pattern: string;
+  readonly changedAt: Micros;
+  /** `left`: it has signed off. `vanished`: it has gone offline without that. */
+  absence: "left" | "vanished" | null;
+}
+
+/** The machines of one token that have vanished and not come back; see vanished.ts. */
+export interface Losses {
+  /** When each was found to be offline. */
+  readonly recent: Map<EnvoyId, Micros>;
+  alarm: { readonly envoys: Set<EnvoyId>; readonly of: number; readonly since: Micros } | null;
+}
+
+export interface EphemeralState {
+  readonly machines: Map<EnvoyId, EphemeralMachine>;
+  /** Those that a ban names. None of them is served. */
+  readonly banned: Set<EnvoyId>;
+  /** Those whose deletion is on its way to the disk. */
+  readonly deleting: Set<EnvoyId>;
+  /** By the pattern of a token. */
+  readonly losses: Map<string, Losses>;
+  /** Null while there is nothing to look after. */
+  sweepAt: Micros | null;
+}
+
+export function noEphemerals(): EphemeralState {
+  return { machines: new Map(), banned: new Set(), deleting: new Set(), losses: new Map(), sweepAt: null };
+}

@@ -1,0 +1,30 @@
+/** Finds the members whose release knows no ephemeral machines. They would neither enroll, forget nor ban one. */
+import type { BoltId } from "../../../kernel/id.ts";
+import type { Refusal } from "../../../kernel/refusal.ts";
+import { isOlderVersion } from "../../../kernel/software-version.ts";
+import { nameOf } from "../../../roster/names.ts";
+import type { World } from "../../context.ts";
+
+const firstVersion = "0.3.0";
+
+/** Every release has numbers in its version. */
+export function isTooOld(bolt: BoltId, { roster, self }: World): boolean {
+  const version = bolt === self ? "" : (roster.profile(bolt)?.message.softwareVersion ?? "");
+  return /^\d+\./u.test(version) && isOlderVersion(version, firstVersion);
+}
+
+export function namesOfOldMembers(world: World): string[] {
+  return world.roster.view().members.flatMap(({ id, name }) => (isTooOld(id, world) ? [name] : []));
+}
+
+/** The name of this bolt's standby, if its copy would keep the records that are deleted here. */
+export function oldStandby(world: World): string | null {
+  const standby = world.self === null ? undefined : world.roster.view().standbys.get(world.self);
+  return standby !== undefined && isTooOld(standby, world) ? nameOf(world, standby) : null;
+}
+
+export function tooOldRefusal(names: readonly string[]): Refusal {
+  const value = names.join(", ");
+  const message = `Tokens with {id} need release ${firstVersion} on every bolt and standby, and an earlier one runs on ${value}.`;
+  return { code: "BOLT_TOO_OLD", message, value, next: `upgrade vigosrv on ${value}` };
+}

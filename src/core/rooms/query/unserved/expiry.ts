@@ -1,0 +1,29 @@
+/**
+ * A gone bolt forgets nothing, so the others take the ephemeral machines out of its last fleet (EP-3). They do that
+ * `envoys.forget_after` after the row by which it went, so that a restart does not bring them back.
+ */
+import type { FleetTree, RowChange } from "../../../fleet-model/fleet-tree.ts";
+import { memoized } from "../../../kernel/collections.ts";
+import type { BoltId } from "../../../kernel/id.ts";
+import { toMs } from "../../../kernel/time.ts";
+import { isEphemeral } from "../../../pattern/ephemeral.ts";
+import { usualForgetAfter } from "../../../protocol/ephemeral.ts";
+import type { World } from "../../context.ts";
+
+/** Time stands still during a rollout, since its version may be why those machines have found no other bolt. */
+export function hasExpired(gone: BoltId, { roster, rollout, config, wallMs }: World): boolean {
+  const { byId, fenced } = roster.view();
+  const standing = byId.get(gone)?.standing;
+  const rows = [...(fenced.get(gone) ?? []), ...(standing !== undefined && "row" in standing ? [standing.row] : [])];
+  const goneMs = Math.min(...rows.map((row) => roster.get(row)?.message.wallMs ?? Infinity));
+  return goneMs + toMs(config.forgetAfterUs ?? usualForgetAfter) <= (rollout?.staged.candidate.wallMs ?? wallMs);
+}
+
+/** The changes that take the ephemeral machines out of a fleet. */
+export const ephemeralsOut: (tree: FleetTree) => readonly RowChange[] = memoized((tree: FleetTree) =>
+  [...tree.rows()].filter(isEphemeral).map((before) => ({ before, after: null })),
+);
+
+export const withoutEphemerals: (tree: FleetTree) => FleetTree = memoized((tree: FleetTree) =>
+  tree.with(ephemeralsOut(tree)),
+);

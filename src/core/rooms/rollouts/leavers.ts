@@ -1,0 +1,46 @@
+/**
+ * What a rollout makes of ephemeral machines that go. An autoscaler stops exactly the machines that a version has broken,
+ * so only a healthy one stops counting when it signs off. Any other is silent, and is kept until the rollout ends (EP-5).
+ */
+import type { EnvoyId } from "../../kernel/id.ts";
+import { mark } from "../../kernel/mark.ts";
+import type { World } from "../context.ts";
+import { dropWatch, remember } from "./disk.ts";
+import { sceneOf } from "./rollout.ts";
+import { roundSoon } from "./round.ts";
+import type { RolloutsRoom } from "./state.ts";
+import { isExcused, isExempt } from "./watch.ts";
+
+export function isInDoubt(room: RolloutsRoom, envoy: EnvoyId, world: World): boolean {
+  const watch = room.state.watches.get(envoy);
+  if (watch === undefined) return false;
+  const scene = sceneOf(room, world);
+  // Just after a start the candidate may not be served yet.
+  if (scene === null) return room.state.progress?.hasLeftovers !== true;
+  return scene.rollout.isLoading || (watch.wave !== null && !isExempt(watch) && !isExcused(watch, scene));
+}
+
+export function onSignedOff({ state }: RolloutsRoom, envoy: EnvoyId, world: World): void {
+  const watch = state.watches.get(envoy);
+  if (watch === undefined) return;
+  const { hasRunWell = false, hasBaked = false, isInDoubt = false } = watch.past;
+  const isWell = watch.trouble === null && hasRunWell && !isInDoubt;
+  if (watch.isHealthy || (isWell && hasBaked)) dropWatch(state, watch);
+  else if (isWell) {
+    mark("a machine signed off during its bake");
+    remember(state, watch, { hasLeftWell: true });
+  }
+  roundSoon(state, world);
+}
+
+/** Only a ban deletes a machine in doubt. That one counts as removed (tally.ts). */
+export function onForgotten(room: RolloutsRoom, envoys: readonly EnvoyId[], world: World): void {
+  const { state } = room;
+  for (const envoy of envoys) {
+    state.oldAgents.delete(envoy);
+    const watch = state.watches.get(envoy);
+    if (watch === undefined || isInDoubt(room, envoy, world)) continue;
+    dropWatch(state, watch);
+    roundSoon(state, world);
+  }
+}
