@@ -11,7 +11,6 @@ import { loadText, removeFile, saveFile, secretFileMode } from "../../adapters/o
 import { Refused } from "../../adapters/os/refused.ts";
 import type { SavedEnrollment } from "../../core/agent/machine.ts";
 import { sha256Hex } from "../../core/kernel/digest.ts";
-import { codedLine } from "../../core/kernel/refusal.ts";
 import { ContactRecorder } from "./contact.ts";
 import { enrollLocked, givesName, settingsOf, tokenBytesMax, type AskOptions } from "./enroll.ts";
 import { noteInstance, whyNotAsAsked } from "./enrolled-as-asked.ts";
@@ -49,7 +48,7 @@ export async function enrollFromTokenFile(options: RunOptions, stop: AbortSignal
         if (!(caught instanceof Refused)) throw caught;
         if (signal.aborted) continue;
         const { code, message, next = "replace or delete the token file" } = caught.refusal;
-        contact.onUnserved(codedLine(code, `${message} Next: ${next}`));
+        contact.onUnserved(`${code}: ${message} Next: ${next}`);
         if (options.once) throw caught;
         log.error("the token file has not enrolled this machine; trying again later", { code, message, next });
         await pause(pauseMs * (1 - Math.random() / 2), signal);
