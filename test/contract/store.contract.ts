@@ -5,14 +5,15 @@
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import type { StorePort } from "../../src/core/driver/ports.ts";
-import type {
-  StoredRun,
-  LoadPage,
-  LoadQuery,
-  StoredRunQuery,
-  SavedState,
-  StoreFailure,
-  Write,
+import {
+  envoySettings,
+  type StoredRun,
+  type LoadPage,
+  type LoadQuery,
+  type StoredRunQuery,
+  type SavedState,
+  type StoreFailure,
+  type Write,
 } from "../../src/core/protocol/durable.ts";
 import { keptEntrySetting } from "../../src/core/protocol/kept-journals.ts";
 import { pageSetting, savedPages } from "../../src/core/protocol/removals.ts";
@@ -37,6 +38,9 @@ import {
   someRows,
   unprovenAdmit,
 } from "../support/durable-writes.ts";
+import { firstPlacement } from "../../src/core/fleet-model/placement.ts";
+import { keyOf } from "../support/toy-signatures.ts";
+import type { Hostname } from "../../src/core/pattern/hostname.ts";
 
 /** One life of a store. */
 export interface OpenedStore {
@@ -221,6 +225,27 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(sortedByText(presence)).toEqual(
       sortedByText(seen.map((write) => ({ envoy: write.envoy, presence: write.presence }))),
     );
+  });
+
+  test(`${name}: a forgotten envoy loses its record, health, presence and settings`, async () => {
+    const disk = createDisk();
+    const opened = await openOn(disk);
+    const writesOf = (key: string): Write[] => {
+      const { envoy } = presenceWrite(key, 1);
+      const state = { type: "moved", to: firstPlacement(keyOf("east")), agent: "arrived" } as const;
+      const record = { envoy, hostname: key as Hostname, placedBy: "route", token: null, state } as const;
+      const settings = Object.values(envoySettings(envoy)).map((setting) => settingWrite(setting, "1"));
+      return [{ type: "envoy", record, assignment: null }, runWrite(key, runOf(1)), presenceWrite(key, 1), ...settings];
+    };
+    const [x, y] = [presenceWrite("x", 1).envoy, presenceWrite("y", 1).envoy];
+    commitAll(opened.store, [...writesOf("x"), ...writesOf("y")], [{ type: "forget", envoy: x }]);
+    const { envoys, health, presence, settings } = await reopened(disk, opened);
+    expect([...envoys.map(({ record }) => record), ...health, ...presence].map(({ envoy }) => envoy)).toEqual([
+      y,
+      y,
+      y,
+    ]);
+    expect([...settings.keys()]).toEqual(Object.values(envoySettings(y)));
   });
 
   test(`${name}: the journal forgets its oldest entries, and is read both ways in pages`, async () => {

@@ -56,6 +56,7 @@ import {
 import { countLeftBy, expectedUnserved, isFetching, unservedFleets, unservedReports } from "./unserved/unserved.ts";
 import { compareByPlacement, type SourcedRow } from "./merging.ts";
 import { detailOf } from "./presence.ts";
+import { forgottenAt } from "./unserved/expiry.ts";
 
 export class Query implements Room<QueryContinuations, QueryState> {
   readonly #room: QueryRoom;
@@ -141,7 +142,13 @@ export class Query implements Room<QueryContinuations, QueryState> {
   takenOverFrom(silent: readonly BoltId[], world: World): ReadonlyMap<BoltId, ReadonlyMap<BoltId, number>> {
     const held = world.roster.view().members.map(({ id }) => [id, null] as const);
     const fleets = heldFleets(this.#room, held, world);
-    return new Map([...takenOverFrom(silent, fleets)].map(([bolt, taken]) => [bolt, countByBolt(taken)] as const));
+    return new Map(
+      [...takenOverFrom(silent, fleets)].map(([bolt, taken]) => {
+        // The seats of a dead bolt's forgotten machines are free on this bolt's own word.
+        const forgotten = forgottenAt(this.#room, bolt).map((envoy) => [envoy, world.self ?? bolt] as const);
+        return [bolt, countByBolt(new Map([...taken, ...forgotten]))];
+      }),
+    );
   }
 
   /** Where the replica of that bolt's fleet has this envoy, or those with this hostname, key or key prefix. */

@@ -1,6 +1,6 @@
 /**
  * What a rollout makes of ephemeral machines that go. An autoscaler stops exactly the machines that a version has broken,
- * so only a healthy one stops counting when it signs off. Any other is silent, and is kept until the rollout ends (EP-5).
+ * so only a healthy one stops counting when it signs off. Any other is silent, and is kept until the rollout ends.
  */
 import type { EnvoyId } from "../../kernel/id.ts";
 import { mark } from "../../kernel/mark.ts";

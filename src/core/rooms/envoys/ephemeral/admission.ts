@@ -12,7 +12,7 @@ import type { EnvoysRoom } from "../state.ts";
 import { bannedRefusal } from "./bans.ts";
 import { isTooOld } from "./old-bolts.ts";
 
-/** EP-1. Earlier agents do not compute the name, so the refusal gives it. */
+/** EP-101. Earlier agents do not compute the name, so the refusal gives it. */
 export function whyNotItsName({ envoy, hostname }: FleetKey, { pattern }: EnrollmentToken): Refusal | null {
   const name = ephemeralName(pattern, envoy);
   if (hostname === name) return null;
@@ -37,7 +37,7 @@ export function whyNoRoom({ ledger, writing }: EnvoysRoom, { pattern, count }: E
 }
 
 /**
- * The bolt that enrolls an ephemeral machine in place of one that claims its name and cannot (EP-2): this one, or any
+ * The bolt that enrolls an ephemeral machine in place of one that claims its name and cannot (EP-102): this one, or any
  * that is linked. No other key can ask for that name, so nobody needs the claimant's records.
  */
 export function standInFor(key: FleetKey, world: World): BoltId | undefined {

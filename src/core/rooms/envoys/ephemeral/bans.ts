@@ -1,5 +1,5 @@
 /**
- * Bans of ephemeral machines (EP-4). A removal needs a key and a placement, and no bolt has those of a machine that is
+ * Bans of ephemeral machines (EP-104). A removal needs a key and a placement, and no bolt has those of a machine that is
  * forgotten. A ban goes by the name instead, which only one key can have, or by the pattern of a token.
  */
 import { envoyTakenOut } from "../../../fleet-model/agent.ts";

@@ -1,5 +1,5 @@
 /**
- * Deletes the records of ephemeral machines (EP-3). That loses no machine: one that comes back shows its receipt, as it
+ * Deletes the records of ephemeral machines (EP-103). That loses no machine: one that comes back shows its receipt, as it
  * would after a restore of this bolt (PL-6). Each bolt decides for its own records, and tells nobody but by its fleet.
  *
  *   on record --neither heard nor changed for `envoys.forget_after`--.

@@ -1,14 +1,15 @@
 /**
- * A gone bolt forgets nothing, so the others take the ephemeral machines out of its last fleet (EP-3). They do that
+ * A gone bolt forgets nothing, so the others take the ephemeral machines out of its last fleet (EP-103). They do that
  * `envoys.forget_after` after the row by which it went, so that a restart does not bring them back.
  */
 import type { FleetTree, RowChange } from "../../../fleet-model/fleet-tree.ts";
 import { memoized } from "../../../kernel/collections.ts";
-import type { BoltId } from "../../../kernel/id.ts";
+import { type EnvoyId, type BoltId } from "../../../kernel/id.ts";
 import { toMs } from "../../../kernel/time.ts";
 import { isEphemeral } from "../../../pattern/ephemeral.ts";
 import { usualForgetAfter } from "../../../protocol/ephemeral.ts";
 import type { World } from "../../context.ts";
+import type { QueryRoom } from "../state.ts";
 
 /** Time stands still during a rollout, since its version may be why those machines have found no other bolt. */
 export function hasExpired(gone: BoltId, { roster, rollout, config, wallMs }: World): boolean {
@@ -27,3 +28,9 @@ export const ephemeralsOut: (tree: FleetTree) => readonly RowChange[] = memoized
 export const withoutEphemerals: (tree: FleetTree) => FleetTree = memoized((tree: FleetTree) =>
   tree.with(ephemeralsOut(tree)),
 );
+
+/** The machines that the last heartbeat of a bolt counts, and that are forgotten since. */
+export function forgottenAt({ lastFleets, replicas }: QueryRoom, bolt: BoltId): EnvoyId[] {
+  const tree = lastFleets.expired.includes(bolt) ? replicas.get(bolt)?.history.tree : undefined;
+  return tree === undefined ? [] : ephemeralsOut(tree).flatMap(({ before }) => before?.envoy ?? []);
+}

@@ -1,0 +1,226 @@
+/** Ephemeral machines at real bolts: their names, who enrolls them, and how they are forgotten and banned. */
+import { expect, test } from "vitest";
+import { ephemeralFindings } from "../../../../../src/adapters/checks/ephemeral-checks.ts";
+import type { AgentReply, CheckIn } from "../../../../../src/core/fleet-model/agent.ts";
+import {
+  enrollmentTokenId,
+  type SignedAssignment,
+  type SignedEnrollmentToken,
+} from "../../../../../src/core/fleet-model/statement.ts";
+import { required } from "../../../../../src/core/kernel/assert.ts";
+import { ofMs } from "../../../../../src/core/kernel/time.ts";
+import { ephemeralName, taggedPattern } from "../../../../../src/core/pattern/ephemeral.ts";
+import { linesForToken } from "../../../../../src/core/policy/token-lines.ts";
+import type { BoltConfig } from "../../../../../src/core/rooms/context.ts";
+import { signReceipt } from "../../../../../src/core/wire/statements.ts";
+import { checkIn, checkInOf } from "../../../../support/bench-agents.ts";
+import type { BenchBolt } from "../../../../support/bench-bolt.ts";
+import { settled } from "../../../../support/bench-gossip.ts";
+import { envoyOf, keyOf, signerOf } from "../../../../support/toy-signatures.ts";
+
+function said(reply: { readonly type: string; readonly refusal?: { readonly code: string } }): string {
+  return reply.refusal?.code ?? reply.type;
+}
+
+function create(bolt: BenchBolt, pattern: string, count = 100) {
+  return bolt.execute({ type: "token-create", pattern, count, ttlMs: 86_400_000, dryRun: false });
+}
+
+function tokenFor(...asked: Parameters<typeof create>): SignedEnrollmentToken {
+  const answer = create(...asked);
+  return required(answer.type === "token-created" ? answer.token : null, JSON.stringify(answer));
+}
+
+function site(config: Partial<BoltConfig> = {}) {
+  const bolts = settled(3, { checkinUs: ofMs(1_000), forgetAfterUs: ofMs(10_000), ...config });
+  return { ...bolts, token: tokenFor(bolts.first, "b0-{id}.web") };
+}
+
+function machineOf(key: string, token: SignedEnrollmentToken) {
+  const envoy = envoyOf(key);
+  const name = ephemeralName(token.message.pattern, envoy);
+  let assignment: SignedAssignment | null = null;
+  return {
+    envoy,
+    name,
+    enroll(bolt: BenchBolt, hostname = name): AgentReply {
+      const reply = bolt.askAsAgent(envoy, { type: "enroll", hostname, token, again: false });
+      if (reply.type === "enrolled") ({ assignment } = reply);
+      return reply;
+    },
+    checkIn(bolt: BenchBolt, over: Partial<CheckIn> = {}): string {
+      const { genesis, hostname, placement } = required(assignment, "not enrolled").message;
+      const receipt = signReceipt({ genesis, envoy, hostname, placement }, signerOf(keyOf(key)));
+      return said(
+        bolt.askAsAgent(envoy, checkInOf(bolt, key, { hostname, held: placement, assignment, receipt, ...over })),
+      );
+    },
+  };
+}
+
+function served(bolt: BenchBolt, key: string, token: SignedEnrollmentToken): ReturnType<typeof machineOf> {
+  const machine = machineOf(key, token);
+  expect([said(machine.enroll(bolt)), machine.checkIn(bolt)]).toEqual(["enrolled", "same"]);
+  return machine;
+}
+
+const recordsAt = (bolt: BenchBolt): number => bolt.disk.saved().envoys.length;
+
+test("EP-101 a token gives each key one name, and no other token gives a name of that form", () => {
+  const { first, token } = site();
+  const [a, b] = [machineOf("a", token), machineOf("b", token)];
+  expect(a.name).toMatch(/^b0-\d{8}-\d{16}\.web$/u);
+  for (const wish of [b.name, a.name.replace(".web", ".db"), "ip-10-0-3-7"])
+    expect(a.enroll(first, wish)).toMatchObject({ refusal: { code: "VOUCHER_REFUSED", value: a.name } });
+  const wide = tokenFor(first, "*");
+  for (const key of ["a", "b"]) expect(said(machineOf(key, wide).enroll(first, a.name))).toBe("VOUCHER_REFUSED");
+  served(first, "a", token);
+  const renames = checkInOf(first, "a").held;
+  const renamed = first.askAsAgent(a.envoy, { type: "enroll", hostname: "b0-db", token: wide, again: false, renames });
+  expect(said(renamed)).toBe("VOUCHER_REFUSED");
+});
+
+test.each(["{id}.*.com", "{id}.{id}.com", "{id}.{host}.com", "web1{id}.com", "{id}7.com", `${"x".repeat(40)}{id}.com`])(
+  "%s gives no names",
+  (text) => expect(taggedPattern(text, 7)).toMatchObject({ refusal: { code: "PATTERN_INVALID" } }),
+);
+
+test("a pattern that is copied from a list gets a tag of its own", () => {
+  expect(taggedPattern("12345678-{ID}.Web.com", 7)).toMatchObject({ value: "00000007-{id}.web.com" });
+});
+
+test("the lines that a machine could choose by its digits are found", () => {
+  const lines = ["db*", "*7.web.com", "*a.web.com", "*.web.com", "*1*"].map((match) => ({ match }));
+  expect(linesForToken(lines, "00000002-{id}.web.com")).toEqual({ all: "*.web.com", some: ["*7.web.com"] });
+  expect(linesForToken(lines, "00000002-{id}.app.com")).toEqual({ all: null, some: ["*1*"] });
+});
+
+test("no such token is made beside a bolt of 0.2.0", () => {
+  const { first } = settled(2, { softwareVersion: "0.2.0+20261231200208.gb6c7d851" });
+  expect(create(first, "b0-{id}.web")).toMatchObject({ refusal: { code: "BOLT_TOO_OLD", value: "b1" } });
+});
+
+test("EP-102 another bolt enrolls an ephemeral name of a dead one, while an ordinary name waits", () => {
+  const { bench, first, second, token } = site();
+  const [wide, unclaimed] = [tokenFor(first, "*"), tokenFor(first, "{id}.nowhere")];
+  first.crash();
+  bench.run(5_000);
+  served(second, "a", token);
+  expect(said(second.execute({ type: "takeover", bolt: first.id, dryRun: false }))).toBe("fenced");
+  served(second, "b", token);
+  expect(machineOf("c", wide).enroll(second, "b0-db")).toMatchObject({ type: "wait", refusal: { code: "NO_OWNER" } });
+  expect(machineOf("d", unclaimed).enroll(second)).toMatchObject({ type: "refused", refusal: { code: "NO_OWNER" } });
+});
+
+test("EP-103 only an ephemeral machine is forgotten, its time begins anew at a start, and it may come back", () => {
+  const { bench, first, token } = site();
+  const machine = served(first, "a", token);
+  machineOf("never-heard", token).enroll(first);
+  checkIn(first, "ordinary");
+  expect(said(checkIn(first, "ordinary", { isLeaving: true }))).toBe("same");
+  bench.run(8_000);
+  first.restart();
+  bench.run(8_000);
+  expect(recordsAt(first)).toBe(3);
+  bench.run(4_000);
+  expect([recordsAt(first), first.machine.license().counted]).toEqual([1, 1]);
+  expect(first.notes.filter(({ what }) => what === "envoy-forgotten")).toHaveLength(2);
+  expect(machine.checkIn(first)).toBe("same");
+});
+
+test("the count is of the machines at once, and one that signs off makes room", () => {
+  const { bench, first, second } = site();
+  const token = tokenFor(first, "b0-{id}.db", 1);
+  const machine = served(first, "a", token);
+  expect(machineOf("b", token).enroll(first)).toMatchObject({ type: "wait", refusal: { code: "VOUCHER_REFUSED" } });
+  expect(machine.checkIn(first, { isLeaving: true })).toBe("left");
+  bench.run(20);
+  served(first, "b", token);
+  machine.checkIn(first);
+  const id = enrollmentTokenId(token);
+  expect(second.execute({ type: "token-list" })).toMatchObject({ tokens: [{ id, used: 2 }, { used: 0 }] });
+  expect(second.execute({ type: "token-envoys", token: id, after: "" })).toMatchObject({ envoys: [{}, {}] });
+});
+
+test("EP-104 a ban at any bolt keeps out a forgotten machine, or all of a token, also after a restart", () => {
+  const { bench, first, second, token } = site();
+  const ban = (name: string): string => said(second.execute({ type: "envoy-ban", name, dryRun: false }));
+  const [a, b] = [served(first, "a", token), served(first, "b", token)];
+  const other = served(first, "c", tokenFor(first, "b0-{id}.web"));
+  bench.run(12_000);
+  expect([recordsAt(first), ban("b0-{id}.web"), ban("b0-db"), ban(a.name)]).toEqual([
+    0,
+    "PATTERN_INVALID",
+    "PATTERN_INVALID",
+    "banned",
+  ]);
+  expect([a.checkIn(first), said(a.enroll(first)), b.checkIn(first)]).toEqual([
+    "ENVOY_REMOVED",
+    "ENVOY_REMOVED",
+    "same",
+  ]);
+  ban(token.message.pattern);
+  bench.run(20);
+  expect(recordsAt(first)).toBe(0);
+  first.restart();
+  bench.run(100);
+  expect([b.checkIn(first), other.checkIn(first)]).toEqual(["ENVOY_REMOVED", "same"]);
+});
+
+test("EP-104 a bolt that cannot delete a banned machine does not serve it", () => {
+  const { first, second, token } = site();
+  const machine = served(first, "a", token);
+  first.breakDisk("full");
+  second.execute({ type: "envoy-ban", name: machine.name, dryRun: false });
+  expect([recordsAt(first), machine.checkIn(first)]).toEqual([1, "ENVOY_REMOVED"]);
+});
+
+test("a removed machine keeps its tombstone, and its token does not let it in again", () => {
+  const { bench, first, token } = site();
+  const machine = served(first, "a", token);
+  first.execute({ type: "take-out", envoy: machine.name, kind: "remove", dryRun: false });
+  bench.run(12_000);
+  expect([recordsAt(first), machine.checkIn(first), said(machine.enroll(first))]).toEqual([
+    1,
+    "ENVOY_REMOVED",
+    "ENVOY_REMOVED",
+  ]);
+});
+
+test("the machines of a dead bolt give up their seats, and a restart does not bring them back", () => {
+  const { bench, first, second, token } = site({ licenseMode: "aggregate" });
+  const seen = () => [second.status().unserved?.[0]?.counters.envoys, second.machine.license().counted];
+  served(first, "a", token);
+  checkIn(first, "ordinary");
+  bench.run(4_000);
+  first.crash();
+  bench.run(5_000);
+  second.execute({ type: "takeover", bolt: first.id, dryRun: false });
+  bench.run(5_000);
+  expect(seen()).toEqual([2, 2]);
+  bench.run(70_000);
+  expect(seen()).toEqual([1, 1]);
+  second.restart();
+  bench.run(100);
+  expect(seen()[0]).toBe(1);
+});
+
+test.each([
+  { all: 10, gone: 5, leave: false, result: "warning" },
+  { all: 11, gone: 5, leave: false, result: "ok" },
+  { all: 5, gone: 4, leave: false, result: "ok" },
+  { all: 10, gone: 9, leave: true, result: "ok" },
+])("$gone of $all machines go (leave: $leave): $result", ({ all, gone, leave, result }) => {
+  const { bench, first, token } = site();
+  const machines = Array.from({ length: all }, (_, at) => served(first, `m${at}`, token));
+  const resultWith = (alive: typeof machines, seconds: number): string | undefined => {
+    for (let second = 0; second < seconds; second++) {
+      for (const machine of alive) machine.checkIn(first);
+      bench.run(1_000);
+    }
+    return ephemeralFindings(first.machine.checkFacts().ephemeral)[0]?.result;
+  };
+  if (leave) for (const machine of machines.slice(0, gone)) machine.checkIn(first, { isLeaving: true });
+  expect([resultWith(machines.slice(gone), 25), recordsAt(first)]).toEqual([result, all - gone]);
+  expect(resultWith(machines, 2)).toBe("ok");
+});
