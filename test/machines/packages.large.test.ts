@@ -56,6 +56,14 @@ test.skipIf(!canRunSystemd)("packages install, and take an agent over", async ()
   install("vigo");
   await expect.poll(() => sh(runningAgents)).toBe("/usr/bin/vigo");
   expect(sh("vigo --version; vigo status | grep ^key")).toBe(`${versionIn(release)}\n${key}`);
+  const renewed = `${bootstrapLine(sh, "web2.example.com")} --hostname web2.example.com --new-key`;
+  expect(sh(`${renewed} >/dev/null; vigo status -o name; systemctl is-active vigo`)).toBe("web2.example.com\nactive");
+  // cloud-init writes its files before it installs packages.
+  sh(
+    "dpkg --purge vigo; chmod 755 /var/lib/vigo; vigocli envoys token create '{id}.example.com' > /var/lib/vigo/enroll.conf",
+  );
+  install("vigo");
+  await expect.poll(() => sh("vigo status"), { interval: 1_000 }).toMatch(/ephemeral.*contact: +served/su);
   sh("dpkg --purge vigo vigosrv");
   expect(sh(runningAgents)).toBe("");
   expect(sh("systemctl list-timers --all --no-legend 'vigosrv*'; ls /var/backups/vigo")).toBe(backup);
@@ -112,9 +120,9 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
       await site.follow(page, { part: "Prepare the server" });
       const east = site.shellOf("east");
       const listed = (): string => east("vigocli envoys list -o name 2>/dev/null | sort");
-      const forgetAfter = (span: string): string =>
+      const startForgettingAfter = (span: string): string =>
         east(`sed -i '/^envoys:/d' /etc/vigo/server.yaml; echo 'envoys: {forget_after: ${span}}' >> /etc/vigo/server.yaml
-        systemctl reload vigosrv`);
+        systemctl restart vigosrv`);
       east(`systemctl stop vigosrv; sed -i 's/interval: 20s/interval: 2s/' /etc/vigo/server.yaml
       printf 'Port 3128\\nBasicAuth vigo s3cret\\nConnectPort 1530\\n' > proxy.conf; tinyproxy -c proxy.conf >/dev/null 2>&1`);
 
@@ -136,7 +144,7 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
         expect(sh("systemctl start cloud-init; hostname")).toBe("ip-10-0-3-7");
         await poll(() => sh("vigo status")).toMatch(/not enrolled.*proxy\.example\.com.*status 500/su);
       }
-      east("systemctl start vigosrv");
+      startForgettingAfter("10s");
       const nameOf = (name: string): string => site.shellOf(name)("vigo status -o name");
       for (const name of group) {
         const sh = site.shellOf(name);
@@ -146,14 +154,13 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
       await poll(listed).toBe(group.map(nameOf).sort().join("\n"));
       await poll(() => east("vigocli envoys list | grep -c converged || true")).toBe("3");
 
-      forgetAfter("10s");
       for (const name of ["one", "two"]) await site.switchOff(name);
       const last = nameOf("three");
       await poll(listed).toBe(last);
 
-      forgetAfter("1h");
+      startForgettingAfter("1h");
       const three = site.shellOf("three");
-      expect(three("systemctl stop vigo; vigo status")).toMatch(/^contact: +served/mu);
+      expect(three("systemctl stop vigo; vigo status")).not.toContain("has left");
       expect(listed()).toBe(last);
       three("systemctl start vigo");
       await poll(() => three("vigo status")).toContain("runs, process");
