@@ -12,7 +12,7 @@ import { loadScenario } from "../../sim/scenario/load.ts";
 import { play, type Verdict } from "../../sim/play/play.ts";
 import { mixesReleases } from "../../sim/scenario/releases.ts";
 import { playLines } from "../support/play-lines.ts";
-import { advance, askSim } from "../support/sim-fleet.ts";
+import { anySource, listOf, advance, askSim } from "../support/sim-fleet.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 
@@ -116,4 +116,27 @@ test("RL-3 RL-4 planted breaks of compatibility are found", async () => {
   const results: string[] = [];
   for (const mutant of mutants) results.push((await tryMutant(root, mutant, [1, 40])).result);
   expect([problems, results]).toEqual([[], ["killed", "killed", "killed"]]);
+});
+
+test("the host facts reach every upgraded bolt past relays of 0.2.0, and its agents keep their other facts", () => {
+  const verdict = playLines([
+    "name: host facts beside 0.2.0",
+    "bolts: {count: 5, tier1: 5s, checkin: 5s, release: 0.2.0, each: {b1: {release: current}, b2: {release: current}}}",
+    'agents: {each: {"old.*": {release: 0.2.0}}}',
+    "settle: 60s",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}",
+    "  - {at: 30s, fault: crash, bolt: b2, until: 80s}",
+    ...["new.b1", "new.b3", "old.b1"].map((name) => `  - {at: 35s, do: enrol, on: b1, hostname: ${name}.example.com}`),
+    "  - {at: 75s, fault: partition, groups: [[b1], [b2, b3, b4, b5]], until: 110s}",
+    '  - {at: 150s, do: publish, on: b1, says: "{{ envoy.release }}"}',
+  ]);
+  const knownAt = (on: string): string[] =>
+    listOf(verdict, on, { readPreference: anySource }).envoys.map(
+      ({ facts }) => `${facts?.release} ${facts?.address ?? "-"}`,
+    );
+  expect(verdict.violations).toEqual([]);
+  expect(knownAt("b2")).toEqual(["12 192.0.2.10", "12 -", "12 -"]);
+  expect(knownAt("b4")).toEqual(["12 -", "12 -", "12 -"]);
 });

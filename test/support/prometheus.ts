@@ -38,6 +38,12 @@ export async function startPrometheus(servers: readonly TrialServer[]): Promise<
     rule_files: [rulesFile],
     scrape_configs: await Promise.all(servers.map((server) => scrapeConfigOf(server, folder))),
   };
+  return runPrometheus(config);
+}
+
+/** Starts it with this prometheus.yml. It ends with the test. */
+export async function runPrometheus(config: object): Promise<Query> {
+  const folder = tempFolder();
   writeFileSync(join(folder, "prometheus.yml"), stringify(config));
   const address = `127.0.0.1:${await freePort()}`;
   const options = ["--config.file=prometheus.yml", "--storage.tsdb.path=data", `--web.listen-address=${address}`];

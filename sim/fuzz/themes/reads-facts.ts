@@ -13,8 +13,8 @@ const changes = [
   { system: "ubuntu", release: "24.04", codename: "noble" },
   { release: "unknown" },
   { kernel: "6.1.0-9-amd64", reboot_due: true },
-  { reboot_due: false },
-  { memory_mb: 16_000, addresses: "192.0.2.77 2001:db8::1" },
+  { reboot_due: false, nodename: "renamed" },
+  { memory_mb: 16_000, addresses: "192.0.2.77 2001:db8::1", address: "192.0.2.77" },
 ] as const;
 
 const filters = [

@@ -16,6 +16,7 @@ import { isMatch, leftOutCount, resourcesFor } from "./catalog-twin.ts";
 import { peersOf } from "./patience.ts";
 import type { Publications } from "./publications.ts";
 import { explanationLimits } from "../../../src/core/policy/explanation.ts";
+import { mixesReleases } from "../../scenario/releases.ts";
 
 type AnswerOf<Type> = Extract<PolicyAnswer, { type: Type }>;
 
@@ -48,6 +49,14 @@ export class Explanations implements Judge {
     const kept = explained.waitsFor === undefined ? null : isBaseless ? [null] : publications.basesAt(server);
     const wrongs = (kept ?? [content]).map((one) => one && whyExplainedWrongly(explained, one, hostname));
     if (server.status()?.policy?.tree === served.tree && !wrongs.includes(null)) fail(wrongs[0] ?? null);
+    if (explained.waitsFor === undefined && !mixesReleases(this.#scene.scenario)) {
+      const listed = audit.ask(server, { type: "config-crates", hostnames: [hostname] });
+      const isSame =
+        listed?.type === "policy-crates" && listed.crates.join() === explained.crates.map(({ name }) => name).join();
+      const now = server.status();
+      if (!isSame && now?.policy?.tree === served.tree && !now.rollout)
+        fail("has other crates in its inventory than it explains");
+    }
     const changes = audit.ask(server, { type: "config-diff", version: served.row ?? `${served.version}`, machine });
     if (changes?.type !== "policy-changes" || changes.version.tree !== served.tree || !publications.areAllKnown())
       return;

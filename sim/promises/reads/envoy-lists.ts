@@ -22,7 +22,7 @@ import {
   type Standing,
 } from "./fleet-truth.ts";
 import type { Machine } from "./machine-log.ts";
-import { isSame, shownFacts } from "./machine-facts.ts";
+import { isShownAs, shownFacts } from "./machine-facts.ts";
 import { judgePolicyState, policyStateBy } from "./policy-states.ts";
 import { judgePresence } from "./presence.ts";
 import {
@@ -342,9 +342,9 @@ function judgeFacts(evidence: Evidence, row: EnvoyReport, view: View): void {
   const shown = shownFacts(row);
   const standing = standingIn(evidence, machine, view);
   const sure = standing?.stay.server.id === row.bolt ? standing.machineFacts : undefined;
-  if (sure !== undefined && !isSame(sure, shown))
+  if (sure !== undefined && !isShownAs(sure, shown, evidence.scene))
     evidence.scene.fail("P4", view.server, `shows ${shown === null ? "no" : "outdated"} facts of ${row.hostname}`);
-  if (shown !== null && !machine.agent.allFacts.some((facts) => isSame(facts, shown)))
+  if (shown !== null && !machine.agent.allFacts.some((facts) => isShownAs(facts, shown, evidence.scene)))
     evidence.scene.fail("P4", view.server, `shows facts that ${row.hostname} never had`);
 }
 

@@ -8,6 +8,8 @@ import { factNames, factsFrom, type Facts } from "../../../src/core/policy/facts
 import type { Scene } from "../judge.ts";
 import type { FactsPeriod, Machine, Stay } from "./machine-log.ts";
 import type { Span, Calm } from "../../world/calm.ts";
+import { earlierReleaseOf } from "../../scenario/releases.ts";
+import { isHostFact } from "../../../src/core/fleet-model/packed-facts.ts";
 
 /** The faults that lose nothing which a bolt has stored. */
 const lossy =
@@ -40,11 +42,14 @@ export function sureFacts(
 
 /** The facts of a row as texts; null if it has none. */
 export function shownFacts({ facts }: EnvoyReport): Facts | null {
-  return facts === undefined ? null : factsFrom((name) => [facts[name]].flat().join(" "));
+  return facts === undefined ? null : factsFrom((name) => [facts[name] ?? "unknown"].flat().join(" "));
 }
 
-export function isSame(a: Facts | null, b: Facts | null): boolean {
-  return factNames.every((name) => a?.[name] === b?.[name]);
+/** Agents and bolts of 0.2.0 have no `address` and `nodename`. Where they have run, both may be unknown, but not wrong. */
+export function isShownAs(had: Facts, shown: Facts | null, { scenario }: Scene): boolean {
+  const lacksHost =
+    earlierReleaseOf(scenario) === "0.2.0" && shown?.address === "unknown" && shown.nodename === "unknown";
+  return factNames.every((name) => had[name] === shown?.[name] || (lacksHost && isHostFact(name)));
 }
 
 /** Whether facts fit a filter; undefined for conditions beyond those that are judged here. Null stands for no facts. */

@@ -5,7 +5,7 @@
 import { usesIn, type Condition, type Operand, type Test } from "../../core/policy/conditions/grammar.ts";
 import { numberOrder, versionOrder } from "../../core/policy/conditions/ordering.ts";
 import { isOfVersions, membersOf, typeOfFact, valueOf, type Lookup } from "../../core/policy/conditions/truth.ts";
-import { factOfVariable, facts, isFactText, type FactType } from "../../core/policy/facts.ts";
+import { laterFactVariables, factOfVariable, facts, isFactText, type FactType } from "../../core/policy/facts.ts";
 import { isTrueText } from "../../core/policy/variable-value.ts";
 import type { Complaint } from "../yaml/problem.ts";
 import { canHold } from "./condition-overlap.ts";
@@ -74,7 +74,8 @@ function slipsOfOrder(test: Test, sides: readonly Operand[], lookup: Lookup): re
   const values = sides.map((one) => valueOf(one, lookup));
   const unordered = sides.find((one, at) => {
     const value = values[at];
-    if (value === undefined) return one.type === "list" || ["word", "flag", "list"].includes(typeOf(one) ?? "");
+    if (value === undefined)
+      return one.type === "list" || ["word", "flag", "list", "address"].includes(typeOf(one) ?? "");
     if (typeof value !== "string") return true;
     return value === "" ? one.type === "literal" : (numberOrder(value, value) ?? versionOrder(value, value)) === null;
   });
@@ -121,7 +122,7 @@ const neverHad: Readonly<Record<string, readonly [isWrong: (text: string) => boo
   "envoy.virtualization": [(text) => /[A-Z]/u.test(text), "is in small letters, such as kvm, or none"],
 };
 
-const forms: Readonly<Record<FactType, string>> = {
+const forms: Readonly<Partial<Record<FactType, string>>> = {
   word: "is one word",
   version: "is one version",
   number: "is a whole number without a unit",
@@ -133,7 +134,8 @@ const forms: Readonly<Record<FactType, string>> = {
 function slipsOfValue(operand: Operand, text: string, at: number, lookup: Lookup): readonly Slip[] {
   if (operand.type !== "name") return [];
   const { name } = operand;
-  const fact = factOfVariable(name);
+  // A key of a map may have any value.
+  const fact = laterFactVariables.includes(name) ? undefined : factOfVariable(name);
   const [isWrong, truth] = neverHad[name] ?? [];
   const ofForm = fact === undefined || text === "" || isFactText(fact, text) ? undefined : forms[facts[fact].type];
   const why = text !== "" && isWrong?.(text) === true ? truth : ofForm;

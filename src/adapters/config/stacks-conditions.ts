@@ -23,6 +23,7 @@ import { slipsOfTest, slipsOfWhole, type Slip } from "./condition-slips.ts";
 import { loadCrate, type LoadedCrate } from "./stacks-check.ts";
 import { meantVariable, unknownFact } from "./stacks-habits.ts";
 import { namesOfCondition } from "./stacks-entries.ts";
+import { laterFactVariables } from "../../core/policy/facts.ts";
 
 /** The files of stacks/ as they were read. */
 interface ReadStacks {
@@ -98,7 +99,8 @@ function bound(
   const entries = new Map(resource.whenValues?.map((entry) => [entry.slice(0, entry.indexOf("=")), entry]));
   const slips: Slip[] = [];
   for (const { name, at } of usesIn(condition)) {
-    if (ofMachine.has(name)) continue;
+    const isKeyOfMap = known.has("envoy") && laterFactVariables.includes(name);
+    if (ofMachine.has(name) && !isKeyOfMap) continue;
     const variable = variableOf(name.split("."), (one) => entries.has(one) || known.has(one));
     if (variable !== undefined && entries.has(variable)) continue;
     if (variable === undefined) slips.push(unknownName(name, at, known));

@@ -52,7 +52,9 @@ const variableSynonyms: Synonyms = {
   "envoy.architecture": ["ansible_architecture"],
   "envoy.processors": ["ansible_processor_vcpus"],
   "envoy.memory_mb": ["ansible_memtotal_mb"],
-  "envoy.addresses": ["ansible_all_ipv4_addresses", "ansible_default_ipv4.address"],
+  "envoy.addresses": ["ansible_all_ipv4_addresses"],
+  "envoy.address": ["ansible_default_ipv4.address"],
+  "envoy.nodename": ["ansible_nodename"],
   "envoy.virtualization": ["ansible_virtualization_type"],
 };
 

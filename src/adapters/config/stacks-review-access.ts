@@ -112,7 +112,9 @@ const unreadFiles: Reviewer = {
     // Variables of the machine get sample values. Those of hostname and kernel have a dot, as most of them do.
     const name = path
       .slice(slash + 1)
-      .replace(/\{\{\s*envoy\.(\w+)\s*\}\}/gu, (_, what) => (what === "hostname" || what === "kernel" ? "a.b" : "a"));
+      .replace(/\{\{\s*envoy\.(\w+)\s*\}\}/gu, (_, what) =>
+        what === "hostname" || what === "kernel" || what === "address" ? "a.b" : "a",
+      );
     const read = readFolders.find(({ folder }) => folder.test(path.slice(0, slash)));
     if (read === undefined || /^README|^\.placeholder$|\{\{/u.test(name)) return [];
     if (read.reads.test(name)) return rightsRemarks(resource, read);

@@ -9,7 +9,7 @@
  * limited by counting their steps. A time limit only ends slow work that the count would miss.
  */
 import { isHostname } from "../../core/pattern/hostname.ts";
-import { factOfVariable, factVariables, sampleFacts, type Facts } from "../../core/policy/facts.ts";
+import { factOfVariable, factVariables, laterFactVariables, sampleFacts, type Facts } from "../../core/policy/facts.ts";
 import {
   envoyValues,
   envoyVariables,
@@ -292,7 +292,10 @@ function machinesFor(text: string, { match, given }: ValueSet): readonly EnvoyVa
         typedValue(one) === one ? one : `h${one}`,
       );
   const archs = architectures.filter((one, at) => at < 2 || texts.includes(one));
-  const tried = factVariables.some((name) => all.includes(name)) ? systems : [sampleFacts];
+  // The systems do not differ in the later facts.
+  const tried = factVariables.some((name) => all.includes(name) && !laterFactVariables.includes(name))
+    ? systems
+    : [sampleFacts];
   return [...new Set(all.includes("envoy.hostname") ? hostnames : [""])].flatMap((hostname) =>
     (all.includes("envoy.arch") ? archs : [""]).flatMap((arch) =>
       tried.map((facts) => envoyValues(hostname, facts, "linux", arch)),

@@ -1,8 +1,8 @@
 /** The JSON of envoys, in REST answers, with `-o json`, and from vigosim. */
 import { z } from "zod";
 import { hindrances } from "../../core/fleet-model/upgrade.ts";
-import type { FactValues } from "../../core/fleet-model/packed-facts.ts";
-import { factNames, facts } from "../../core/policy/facts.ts";
+import { isHostFact, type HostFact } from "../../core/fleet-model/packed-facts.ts";
+import { factNames, facts, type FactName } from "../../core/policy/facts.ts";
 import type { Json } from "./json.ts";
 import { unservedReasons } from "../../core/protocol/unserved.ts";
 import { pauseSchema } from "./pause-json.ts";
@@ -29,16 +29,22 @@ const agentSchema = z.object({
 const schemaOfType = {
   word: z.string(),
   version: z.string(),
+  address: z.string(),
   number: z.number(),
   flag: z.boolean(),
   list: z.array(z.string()),
 } as const;
 
+type SchemaOf<Name extends FactName> = (typeof schemaOfType)[(typeof facts)[Name]["type"]];
+
 /** The fields follow from the declaration of the facts, as the type `FactValues` does. */
 const factsSchema = z.object(
-  Object.fromEntries(factNames.map((name) => [name, schemaOfType[facts[name].type].describe(facts[name].about)])) as {
-    [Name in keyof FactValues]: (typeof schemaOfType)[(typeof facts)[Name]["type"]];
-  },
+  Object.fromEntries(
+    factNames.map((name) => {
+      const schema = schemaOfType[facts[name].type];
+      return [name, (isHostFact(name) ? schema.exactOptional() : schema).describe(facts[name].about)];
+    }),
+  ) as { [Name in FactName]: Name extends HostFact ? z.ZodExactOptional<SchemaOf<Name>> : SchemaOf<Name> },
 );
 
 export const envoySchema = z

@@ -2,9 +2,9 @@
 import type { FactValues } from "../../core/fleet-model/packed-facts.ts";
 import { unknownFact, type FactName } from "../../core/policy/facts.ts";
 
-/** One fact as a condition or a policy has it; `unknown` for a machine without facts. */
+/** One fact as a condition or a policy has it; `unknown` for a machine that has not told it. */
 export function factText(facts: FactValues | undefined, name: FactName, separator: string = " "): string {
-  return facts === undefined ? unknownFact : [facts[name]].flat().join(separator);
+  return [facts?.[name] ?? unknownFact].flat().join(separator);
 }
 
 /** All facts, each under the name by which it is filtered. */

@@ -1,13 +1,14 @@
 /**
  * The bytes of entries of an agent table, between bolts and on disk: about 20 for each, and the addresses of its
  * machine. A program (a distinct `Software`) is spelled out where it first occurs, and named by its number afterwards.
- * So are the facts that machines have in common.
+ * So are the facts that machines have in common. Their host facts are not in these bytes, which 0.2.0 reads too,
+ * but in a list beside them.
  */
 import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
 import { parseSoftware, softwareKey, versionBytesMax, type Software } from "./agent.ts";
 import { entryKeyBytes, noAgents, withEntries, type AgentEntry, type AgentTable } from "./agent-table.ts";
-import { factsBytesMax, parseFacts } from "./packed-facts.ts";
+import { factsBytesMax, parseFacts, withHost } from "./packed-facts.ts";
 
 /** More than any pin has. */
 const authorsBytesMax = 256;
@@ -26,7 +27,8 @@ export function entriesWithin(
     const program = agent === undefined ? "" : softwareKey(agent);
     const ofFacts =
       facts === undefined ? 0 : facts.addresses.length + 2 + (commons.has(facts.common) ? 0 : facts.common.length + 2);
-    const size = entryBytes + (programs.has(program) ? 0 : program.length + 8) + ofFacts;
+    const ofHost = (facts?.host?.length ?? 0) + 1;
+    const size = entryBytes + (programs.has(program) ? 0 : program.length + 8) + ofFacts + ofHost;
     if (bytes + size > bytesMax) return { entries: entries.slice(0, at), bytes };
     programs.add(program);
     if (facts !== undefined) commons.add(facts.common);
@@ -88,6 +90,27 @@ export function decodeEntries(bytes: Uint8Array): AgentEntry[] | Malformed {
     }
     return entries;
   });
+}
+
+/** The host facts of these entries, in their order; no bytes if none has any. */
+export function encodeHosts(entries: readonly AgentEntry[]): Uint8Array {
+  const writer = new Writer();
+  if (entries.some(({ facts }) => facts?.host !== undefined))
+    for (const { facts } of entries) writer.text(facts?.host ?? "");
+  return writer.finish();
+}
+
+/** The entries with the host facts in these untrusted bytes, or as they are if the bytes cannot be read. */
+export function withHosts(entries: readonly AgentEntry[], bytes: Uint8Array): readonly AgentEntry[] {
+  if (bytes.length === 0) return entries;
+  const reader = new Reader(bytes);
+  const joined = decoding(() =>
+    entries.map(({ key, serial, agent, seenMs, withinMs, facts }) => {
+      const host = reader.text(factsBytesMax);
+      return { key, serial, agent, seenMs, withinMs, facts: facts && withHost(facts, host) };
+    }),
+  );
+  return joined instanceof Malformed ? entries : joined;
 }
 
 function readProgram(reader: Reader): Software {

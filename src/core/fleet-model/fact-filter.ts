@@ -18,7 +18,7 @@ import {
   versionParts,
   type FactName,
 } from "../policy/facts.ts";
-import { commonFacts, type PackedFacts } from "./packed-facts.ts";
+import { commonFacts, isCommonFact, ownFact, type PackedFacts } from "./packed-facts.ts";
 
 export const factFilterLimits = { characters: 2_000, conditions: 16 } as const;
 
@@ -45,6 +45,14 @@ export function conditionTexts(filter: string): readonly string[] {
     .replace(/ ?([!<>=,]+) ?/gu, "$1")
     .split(" ")
     .filter((text) => text !== "");
+}
+
+/** The condition for a search text that is an IP address or begins like one, as `10.0.` does; otherwise null. */
+export function addressCondition(search: string): string | null {
+  const text = search.trim().toLowerCase();
+  if (!/^(?:(?:\d{1,3}\.){2,3}\d{0,3}|[\da-f]{1,4}:[\da-f:]{0,35})\*?$/u.test(text)) return null;
+  const isWhole = /\*$|^(?:\d+\.){3}\d|::.*[^:]$|^(?:\w+:){7}\w/u.test(text);
+  return `addresses=${text}${isWhole ? "" : "*"}`;
 }
 
 /** Several `=` for a fact that has one value add up, as the words of other filters do; together they could never hold. */
@@ -102,6 +110,7 @@ const examples = {
   number: "write a whole number without a unit",
   flag: "write true or false",
   list: "write an address, or its beginning as in 10.1.*",
+  address: "write an address, or its beginning as in 10.1.*",
 } as const;
 
 function isValueOf(fact: FactName, value: string): boolean {
@@ -119,11 +128,11 @@ function invalid(
   return refused({ code: "FACT_FILTER_INVALID", message, value: value.slice(0, 200), next });
 }
 
-/** A filter in two tests. The first is of the common facts, and is all there is unless the filter names addresses. */
+/** A filter in two tests. The first is of the common facts, and is all there is unless the filter names others. */
 export interface FactTest {
   readonly fitsCommon: (common: string) => boolean;
   readonly fits: (given: PackedFacts) => boolean;
-  /** Only if the filter names addresses. It takes those of many machines in one text, and is false if none can fit. */
+  /** Only if the filter names others. It takes the addresses of many machines in one text; false if none can fit. */
   readonly mayFitAmong?: (addresses: () => string) => boolean;
 }
 
@@ -131,20 +140,21 @@ export interface FactTest {
 export const factTestOf = memoizedByText(8, (filter): FactTest => {
   const parsed = parseFactFilter(filter);
   if (!parsed.ok) return { fitsCommon: () => false, fits: () => false };
-  const ofAddresses = parsed.value.filter(({ fact }) => fact === "addresses").map(testOf);
+  const ofOwn = parsed.value.flatMap((condition) =>
+    isCommonFact(condition.fact) ? [] : { fact: condition.fact, test: testOf(condition) },
+  );
   const ofCommon = parsed.value.flatMap((condition) =>
-    condition.fact === "addresses" ? [] : { at: commonFacts.indexOf(condition.fact), test: testOf(condition) },
+    isCommonFact(condition.fact) ? { at: commonFacts.indexOf(condition.fact), test: testOf(condition) } : [],
   );
   const fitsCommon = memoizedByText(65_536, (common) => {
     const words = common.split(" ");
     return ofCommon.every(({ at, test }) => test(words[at] ?? unknownFact));
   });
-  if (ofAddresses.length === 0) return { fitsCommon, fits: ({ common }) => fitsCommon(common) };
-  const fitsAddresses = (addresses: string): boolean => ofAddresses.every((test) => test(addresses));
+  if (ofOwn.length === 0) return { fitsCommon, fits: ({ common }) => fitsCommon(common) };
   const sought = parsed.value.filter(({ fact, operator }) => fact === "addresses" && operator === "=");
   return {
     fitsCommon,
-    fits: ({ common, addresses }) => fitsAddresses(addresses) && fitsCommon(common),
+    fits: (given) => ofOwn.every(({ fact, test }) => test(ownFact(given, fact))) && fitsCommon(given.common),
     mayFitAmong: (all) =>
       sought.every(({ values }) => values.some((value) => all().includes(value.toLowerCase().replace(/\*$/u, "")))),
   };

@@ -1,13 +1,12 @@
 /**
- * The facts of a machine as they travel and as bolts keep them: in two texts. One has the addresses, which each machine
- * has for itself. The other has all the rest, which thousands of machines have in common, so that it is in memory once.
+ * The facts of a machine as they travel and as bolts keep them: in three texts. Two have what each machine has for
+ * itself. The third has all the rest, which thousands of machines have in common, so that it is in memory once.
  */
 import { memoizedByText } from "../kernel/collections.ts";
 import {
   factLimits,
   factNames,
   type facts,
-  factsFrom,
   factValue,
   isFactText,
   unknownFact,
@@ -20,26 +19,43 @@ export interface PackedFacts {
   /** The `commonFacts` in their order, with one blank between them. */
   readonly common: string;
   readonly addresses: string;
+  /** The `hostFacts`, like `common`. Absent if the agent or its bolt is of 0.2.0. */
+  readonly host?: string;
 }
 
-export type CommonFact = Exclude<FactName, "addresses">;
-export const commonFacts: readonly CommonFact[] = factNames.filter((name) => name !== "addresses");
+const hostFacts = ["address", "nodename"] as const;
+export type HostFact = (typeof hostFacts)[number];
+export type CommonFact = Exclude<FactName, "addresses" | HostFact>;
 
-/** The bound of each of the two texts. It leaves room for facts that later versions add at the end. */
+export function isHostFact(name: FactName): name is HostFact {
+  return hostFacts.some((one) => one === name);
+}
+
+export function isCommonFact(name: FactName): name is CommonFact {
+  return name !== "addresses" && !isHostFact(name);
+}
+
+export const commonFacts: readonly CommonFact[] = factNames.filter(isCommonFact);
+
+/** The bound of each of the texts. It leaves room for facts that later versions add at the end. */
 export const factsBytesMax: number = 32 * factLimits.wordCharacters;
 
 /** What filters and counts take for a machine that has told no facts. */
 export const untold: PackedFacts = { common: commonFacts.map(() => unknownFact).join(" "), addresses: unknownFact };
 
 export function packFacts(given: Facts): PackedFacts {
-  return { common: commonFacts.map((name) => given[name]).join(" "), addresses: given.addresses };
+  const textOf = (names: readonly FactName[]): string => names.map((name) => given[name]).join(" ");
+  return { common: textOf(commonFacts), addresses: given.addresses, host: textOf(hostFacts) };
 }
 
-/** The one copy of a common text, without the facts of later versions; null if a fact is missing or out of bounds. */
-const sharedCommon = memoizedByText(16_384, (text): string | null => {
-  const words = text.split(" ", commonFacts.length);
-  return commonFacts.every((name, at) => isFactText(name, words[at] ?? "")) ? words.join(" ") : null;
-});
+/** A text without the facts of later versions; null if one of these facts is missing or out of bounds. */
+function knownWords(names: readonly FactName[], text: string): string | null {
+  const words = text.split(" ", names.length);
+  return names.every((name, at) => isFactText(name, words[at] ?? "")) ? words.join(" ") : null;
+}
+
+/** The one copy of a common text. */
+const sharedCommon = memoizedByText(16_384, (text) => knownWords(commonFacts, text));
 
 /** Checks untrusted texts. Undefined unless every fact is within its alphabet and bounds. */
 export function parseFacts(text: string, addresses: string): PackedFacts | undefined {
@@ -47,27 +63,39 @@ export function parseFacts(text: string, addresses: string): PackedFacts | undef
   return common !== null && isFactText("addresses", addresses) ? { common, addresses } : undefined;
 }
 
-export function isSameFacts(a: PackedFacts | undefined, b: PackedFacts | undefined): boolean {
-  return a === b || (a?.common === b?.common && a?.addresses === b?.addresses);
+/** Adds an untrusted text of the `hostFacts`. One that is empty or out of bounds leaves the other facts as they are. */
+export function withHost({ common, addresses }: PackedFacts, text: string): PackedFacts {
+  const host = knownWords(hostFacts, text);
+  return host === null ? { common, addresses } : { common, addresses, host };
 }
 
-export function unpackFacts({ common, addresses }: PackedFacts): Facts {
-  const words = common.split(" ");
-  return factsFrom((name) => (name === "addresses" ? addresses : (words[commonFacts.indexOf(name)] ?? unknownFact)));
+export function isSameFacts(a: PackedFacts | undefined, b: PackedFacts | undefined): boolean {
+  return a === b || (a?.common === b?.common && a?.addresses === b?.addresses && a?.host === b?.host);
+}
+
+/** The text of a fact that each machine has for itself. */
+export function ownFact({ addresses, host }: PackedFacts, name: Exclude<FactName, CommonFact>): string {
+  return name === "addresses" ? addresses : (host?.split(" ")[hostFacts.indexOf(name)] ?? unknownFact);
 }
 
 interface ValueOfType extends Record<FactType, unknown> {
   readonly word: string;
   readonly version: string;
+  readonly address: string;
   readonly number: number;
   readonly flag: boolean;
   readonly list: readonly string[];
 }
 
+type ValuesOf<Names extends FactName> = { readonly [Name in Names]: ValueOfType[(typeof facts)[Name]["type"]] };
+
 /** The facts in an answer to an operator, each as its type reads it. */
-export type FactValues = { readonly [Name in FactName]: ValueOfType[(typeof facts)[Name]["type"]] };
+export type FactValues = ValuesOf<Exclude<FactName, HostFact>> & Partial<ValuesOf<HostFact>>;
 
 export function factValues(packed: PackedFacts): FactValues {
-  const texts = unpackFacts(packed);
-  return Object.fromEntries(factNames.map((name) => [name, factValue(name, texts[name])])) as FactValues;
+  const words = packed.common.split(" ");
+  const textOf = (name: FactName): string =>
+    isCommonFact(name) ? (words[commonFacts.indexOf(name)] ?? unknownFact) : ownFact(packed, name);
+  const told = packed.host === undefined ? factNames.filter((name) => !isHostFact(name)) : factNames;
+  return Object.fromEntries(told.map((name) => [name, factValue(name, textOf(name))])) as FactValues;
 }

@@ -1,16 +1,22 @@
 /**
  * The facts in an agent table as settings on disk. A table has up to 256 pages, one for each first byte of a key, so
  * that a change rewrites little. Releases without facts pass over these settings.
+ *
+ * The host facts of a page are in a second setting. That begins with a digest of the page, and counts only while the
+ * digest fits, because 0.2.0 rewrites the page alone.
  */
 
 import { Malformed } from "../kernel/bytes.ts";
 import { append } from "../kernel/collections.ts";
+import { sha256Hex } from "../kernel/digest.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
-import { decodeEntries, encodeEntries } from "./agent-table-codec.ts";
+import { decodeEntries, encodeEntries, encodeHosts, withHosts } from "./agent-table-codec.ts";
 import { factsEpochOf, onlyFacts, type AgentEntry, type AgentTable } from "./agent-table.ts";
 import { isSameFacts } from "./packed-facts.ts";
 
 const prefix = "facts/";
+const hostsPrefix = "hosts/";
+const digestDigits = 16;
 
 export interface FactsPage {
   readonly name: string;
@@ -30,8 +36,12 @@ export function changedPages(author: string, stored: AgentTable, table: AgentTab
     const isSame = ({ key, facts }: AgentEntry, at: number): boolean =>
       key === old[at]?.key && isSameFacts(facts, old[at].facts);
     if (old.length === entries.length && entries.every(isSame)) return [];
-    const value = toHex(encodeEntries(entries.map((entry, at) => onlyFacts(entry, at + 1))));
-    return { name: `${prefix}${author}/${page}`, value, entries: entries.length };
+    const bytes = encodeEntries(entries.map((entry, at) => onlyFacts(entry, at + 1)));
+    const hosts = toHex(encodeHosts(entries));
+    return [
+      { name: `${prefix}${author}/${page}`, value: toHex(bytes), entries: entries.length },
+      { name: `${hostsPrefix}${author}/${page}`, value: hosts && sha256Hex(bytes, digestDigits) + hosts, entries: 0 },
+    ];
   });
 }
 
@@ -50,8 +60,17 @@ export function storedFacts(
   for (const [name, value] of settings) {
     const [, author] = name.startsWith(prefix) ? name.split("/") : [];
     if (author === undefined || !isWanted(author)) continue;
-    const entries = value.length % 2 === 0 && !/[^0-9a-f]/u.test(value) ? decodeEntries(fromHex(value)) : [];
-    for (const entry of entries instanceof Malformed ? [] : entries) append(tables, author, entry);
+    const bytes = bytesOf(value);
+    const entries = decodeEntries(bytes);
+    if (entries instanceof Malformed) continue;
+    const beside = settings.get(hostsPrefix + name.slice(prefix.length));
+    const hosts = beside?.startsWith(sha256Hex(bytes, digestDigits)) === true ? beside.slice(digestDigits) : "";
+    for (const entry of withHosts(entries, bytesOf(hosts))) append(tables, author, entry);
   }
   return tables;
+}
+
+/** No bytes for a text that is not hex. */
+function bytesOf(hex: string): Uint8Array {
+  return fromHex(hex.length % 2 === 0 && !/[^0-9a-f]/u.test(hex) ? hex : "");
 }

@@ -209,6 +209,7 @@ const unshown: ReadonlySet<string> = new Set([
   "values",
   "whenValues",
   "usesFacts",
+  "usesLaterFacts",
 ]);
 
 export function resourceText(resource: Resource): string {

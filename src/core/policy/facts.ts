@@ -9,7 +9,7 @@
 import { compareText } from "../kernel/collections.ts";
 
 /** `version` is a word that is ordered by its numbers. A `list` has words with one blank between them. */
-export type FactType = "word" | "version" | "number" | "flag" | "list";
+export type FactType = "word" | "version" | "number" | "flag" | "list" | "address";
 
 interface Fact {
   readonly type: FactType;
@@ -30,6 +30,8 @@ export const facts = {
   addresses: { type: "list", level: 5, about: "The IP addresses of the machine, those of IPv4 first." },
   virtualization: { type: "word", level: 5, about: "The container or hypervisor, such as docker or kvm, or none." },
   reboot_due: { type: "flag", level: 5, about: "Whether an installed package asks for a reboot." },
+  address: { type: "address", level: 6, about: "The IP address of the machine on its default route." },
+  nodename: { type: "word", level: 6, about: "The hostname that the machine gives itself, as uname -n prints it." },
 } as const satisfies Readonly<Record<string, Fact>>;
 
 export type FactName = keyof typeof facts;
@@ -49,6 +51,7 @@ const forms: Readonly<Record<FactType, RegExp>> = {
   number: new RegExp(`^(?:0|[1-9]\\d{0,${factLimits.numberDigits - 1}})$`, "u"),
   flag: /^(?:true|false)$/u,
   list: new RegExp(`^(?:${addressForm}(?: ${addressForm}){0,${factLimits.listItems - 1}})?$`, "u"),
+  address: new RegExp(`^(?:${addressForm}|${unknownFact})$`, "u"),
 };
 
 export function isFactName(name: string): name is FactName {
@@ -86,6 +89,11 @@ export function factValue(name: FactName, text: string): FactValue {
 export type FactVariable = `envoy.${FactName}`;
 export const factVariables: readonly FactVariable[] = factNames.map((name) => `envoy.${name}` as const);
 const factsByVariable = new Map<string, FactName>(factNames.map((name) => [`envoy.${name}`, name]));
+
+/** The variables of the facts that 0.2.0 lacks. In its policies, such a name can be a key of a map called `envoy`. */
+export const laterFactVariables: readonly string[] = factNames.flatMap((name) =>
+  facts[name].level > facts.system.level ? `envoy.${name}` : [],
+);
 
 /** The fact that a variable such as `envoy.kernel` stands for; undefined for any other variable. */
 export function factOfVariable(variable: string): FactName | undefined {
@@ -129,4 +137,6 @@ export const sampleFacts: Facts = {
   addresses: "192.0.2.10",
   virtualization: "kvm",
   reboot_due: "false",
+  address: "192.0.2.10",
+  nodename: "ip-192-0-2-10",
 };

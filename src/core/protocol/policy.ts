@@ -271,6 +271,8 @@ export type PolicyRequest =
   | { readonly type: "config-diff"; readonly version: string; readonly machine?: NamedMachine | undefined }
   /** What the served policy gives a machine, and why. */
   | { readonly type: "config-explain"; readonly machine: NamedMachine }
+  /** The names of the crates that `config-explain` gives each of these machines. */
+  | { readonly type: "config-crates"; readonly hostnames: readonly Hostname[] }
   /** The policies that all bolts serve. */
   | { readonly type: "config-status" };
 
@@ -282,6 +284,8 @@ export type PolicyAnswer =
       readonly bytes: Uint8Array | null;
       readonly unseen: number | null;
     }
+  /** In the order of the hostnames. */
+  | { readonly type: "policy-crates"; readonly crates: readonly (readonly string[])[] }
   | ({ readonly type: "pulled"; readonly isLive: boolean } & PullReport)
   /** `signing`: the lists and the release that are served, encoded. */
   | { readonly type: "authors"; readonly isOn: boolean; readonly signing: Uint8Array | null }

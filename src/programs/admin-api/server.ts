@@ -4,19 +4,19 @@
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { Bug } from "../../core/kernel/assert.ts";
-import { errorOf } from "../../core/kernel/errors/catalog.ts";
 import { allows, roleRefusal, type Role } from "../../core/protocol/access.ts";
 import { frameBytesMax } from "../../core/wire/frame.ts";
 import { refusedJson } from "./refusal-json.ts";
 import { addBootstrap, type BootstrapOptions } from "./bootstrap/bootstrap-routes.ts";
 import { addBackup, type BackupSource } from "./http/backup-route.ts";
+import { addInventories } from "./inventory/inventory-routes.ts";
 import type { ServerParts } from "./server-parts.ts";
 import type { Caller } from "./access/caller.ts";
 import { Guard, unauthorized, type Credentials } from "./access/guard.ts";
 import { isJournaled, orderOf, recordOrder } from "./journaling.ts";
 import { listenLocally } from "./http/local-socket.ts";
 import { createApp, listen, vouchFor, type Listening, type TlsPair } from "./http/https-app.ts";
-import { broken } from "./http/http-errors.ts";
+import { broken, refuse } from "./http/http-errors.ts";
 import { verbNames, verbs, type AnswerJson, type VerbName } from "./verbs.ts";
 import { answerVerb, type Answerer } from "./answer-verb.ts";
 import { Makers } from "./access/makers.ts";
@@ -100,6 +100,7 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
   const opens = place.at === "api" ? "both" : "token";
   addOpen(app, guarded, opens);
   if (options.backup !== undefined) addBackup(app, options.backup, guarded);
+  addInventories(app, guarded);
   for (const name of verbNames) addVerb(app, name, guarded, isForPages(name) ? opens : "token");
   // Browsers get a quarter of the connections: as WebSockets at this port, or as all connections of their own port.
   const pagesMax = Math.ceil(options.connectionsMax / 4);
@@ -305,8 +306,5 @@ async function answerQuestion(address: string, options: Guarded, caller: Caller)
 }
 
 function sendJson(reply: FastifyReply, answer: AnswerJson): FastifyReply {
-  if (answer.answer !== "refused") return reply.send(answer);
-  const { code, retryAfterS } = answer.refusal;
-  if (retryAfterS !== undefined) void reply.header("retry-after", String(retryAfterS));
-  return reply.status(errorOf(code).http).send(answer);
+  return answer.answer === "refused" ? refuse(reply, answer) : reply.send(answer);
 }

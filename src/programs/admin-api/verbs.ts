@@ -14,6 +14,7 @@ import { databaseVerbs } from "./verbs/database.ts";
 import { backupVerbs } from "./verbs/backup.ts";
 import { enrollmentVerbs } from "./verbs/enrollment.ts";
 import { envoyVerbs } from "./verbs/envoys.ts";
+import { inventoryVerbs } from "./verbs/inventory.ts";
 import { journalVerbs } from "./verbs/journal.ts";
 import { licenseVerbs } from "./verbs/license.ts";
 import { memberVerbs } from "./verbs/members.ts";
@@ -37,6 +38,7 @@ const declared = {
   ...databaseVerbs,
   ...enrollmentVerbs,
   ...envoyVerbs,
+  ...inventoryVerbs,
   ...runVerbs,
   ...placementVerbs,
   ...pushVerbs,

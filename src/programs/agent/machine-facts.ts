@@ -3,10 +3,11 @@
  * run that changes nothing stays cheap. What cannot be read is `unknown`, and never an error.
  */
 import { existsSync } from "node:fs";
-import { arch, availableParallelism, networkInterfaces, release, totalmem } from "node:os";
+import { arch, availableParallelism, hostname, networkInterfaces, release, totalmem } from "node:os";
 import { join } from "node:path";
 import { compareText } from "../../core/kernel/collections.ts";
-import { asFactWord, factLimits, isFactText, type Facts } from "../../core/policy/facts.ts";
+import { asFactWord, factLimits, isFactText, unknownFact, type Facts } from "../../core/policy/facts.ts";
+import { addressesByRoute, networkTable, type Interfaces } from "./default-route.ts";
 import { startOf } from "./file-start.ts";
 import { virtualizationOf } from "./virtualization.ts";
 
@@ -23,6 +24,7 @@ export function gatherFacts(root: string | null): Facts {
   const own = root === null ? "" : releaseText(root);
   const named = releaseFields(own === "" ? releaseText("/") : own);
   const roots = root === null ? ["/"] : own === "" ? [root, "/"] : [root];
+  const interfaces = readInterfaces();
   return {
     system: asFactWord(named.get("ID") ?? ""),
     release: asFactWord(named.get("VERSION_ID") ?? ""),
@@ -31,9 +33,11 @@ export function gatherFacts(root: string | null): Facts {
     architecture: debianNames[arch()] ?? arch(),
     processors: String(countOfRanges(startOf("/sys/devices/system/cpu/online")) || availableParallelism()),
     memory_mb: String(Math.floor(totalmem() / 2 ** 20)),
-    addresses: lastingAddresses(addresses(), () => startOf("/proc/net/if_inet6")).join(" "),
+    addresses: lastingAddresses(addressesOf(interfaces), () => startOf("/proc/net/if_inet6")).join(" "),
     virtualization: (virtualization ??= asFactWord(virtualizationOf("/"))),
     reboot_due: String(roots.some((one) => existsSync(join(one, "run/reboot-required")))),
+    address: mainAddress(interfaces),
+    nodename: asFactWord(hostname()),
   };
 }
 
@@ -58,14 +62,26 @@ function countOfRanges(text: string): number {
   return count;
 }
 
-function addresses(): readonly string[] {
+function readInterfaces(): Interfaces {
   try {
-    const all = Object.values(networkInterfaces()).flatMap((infos = []) => infos);
-    return all.filter(({ internal }) => !internal).map(({ address }) => address);
+    return networkInterfaces();
   } catch {
     // A sandbox may forbid the socket by which the kernel is asked.
-    return [];
+    return {};
   }
+}
+
+function addressesOf(interfaces: Interfaces): readonly string[] {
+  const all = Object.values(interfaces).flatMap((infos = []) => infos);
+  return all.filter(({ internal }) => !internal).map(({ address }) => address);
+}
+
+function mainAddress(interfaces: Interfaces): string {
+  for (const equals of addressesByRoute(interfaces)) {
+    const [lowest] = lastingAddresses(equals, () => networkTable("if_inet6"));
+    if (lowest !== undefined) return lowest;
+  }
+  return unknownFact;
 }
 
 /**

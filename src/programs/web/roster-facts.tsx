@@ -3,7 +3,7 @@
  * shown is in the URL as `by`, and the conditions as `fact`.
  */
 import type { JSX } from "preact";
-import { conditionTexts } from "../../core/fleet-model/fact-filter.ts";
+import { addressCondition, conditionTexts } from "../../core/fleet-model/fact-filter.ts";
 import { unknownFact } from "../../core/policy/facts.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask, type Query } from "./ask.ts";
@@ -31,6 +31,12 @@ const atMost = new Map([
 
 export function conditionsIn(chosen: URLSearchParams): readonly string[] {
   return conditionTexts(chosen.getAll("fact").join(" "));
+}
+
+/** The condition that the search text stands for, if that is an address. */
+export function searchedAddress(chosen: URLSearchParams): readonly string[] {
+  const condition = addressCondition(chosen.get("q") ?? "");
+  return condition === null ? [] : [condition];
 }
 
 /** A link to this list with these conditions on facts. */
@@ -64,7 +70,8 @@ export function FactCounts({ chosen, filter, command }: Props): JSX.Element {
   const by = [...breakdowns.keys()].find((one) => one === chosen.get("by")) ?? systems;
   // As among the states, a breakdown ignores its own filter, so that it shows what another choice would give.
   const others = conditionsIn(chosen).filter((text) => !by.split(",").includes(/^\w*/u.exec(text)?.[0] ?? ""));
-  const query = { ...filter, fact: others.length === 0 ? null : others.join(" "), by };
+  const asked = [...others, ...searchedAddress(chosen)];
+  const query = { ...filter, fact: asked.length === 0 ? null : asked.join(" "), by };
   const counts = useLive(() => ask("envoy-counts", query), JSON.stringify(query));
   const found = counts.value.value?.by;
   return (
@@ -90,7 +97,7 @@ export function FactCounts({ chosen, filter, command }: Props): JSX.Element {
       {found !== undefined && found.others > 0 && (
         <p class="muted">{amountOf(found.others, "envoy")} with rarer values.</p>
       )}
-      <Cli>{`${command(others)} --by ${by}`}</Cli>
+      <Cli>{`${command(asked)} --by ${by}`}</Cli>
     </section>
   );
 }

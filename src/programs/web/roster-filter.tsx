@@ -11,7 +11,7 @@ import { boltName } from "./orders/moves.tsx";
 import { Blank, amountOf } from "./parts.tsx";
 import { printable } from "./printable.ts";
 import { Export } from "./roster-export.tsx";
-import { conditionsIn, FactCounts, FactsButton, linkWith } from "./roster-facts.tsx";
+import { conditionsIn, FactCounts, FactsButton, linkWith, searchedAddress } from "./roster-facts.tsx";
 import { hasSelection } from "./roster-selection.tsx";
 import { status } from "./shell.tsx";
 import { follow, showTyped } from "./view.ts";
@@ -48,14 +48,15 @@ const filters = ["status", "drift", "reachability", "policyState", "misplaced", 
 const axes: ReadonlySet<string> = new Set(filters.slice(0, 4));
 
 /**
- * The filters of the URL as the REST API takes them. Search text without wildcards matches anywhere in a hostname. On
- * the page of one bolt, `bolt` is that bolt and overrides the URL.
+ * The filters of the URL as the REST API takes them. Search text without wildcards matches anywhere in a hostname,
+ * unless it is an address. On the page of one bolt, `bolt` is that bolt and overrides the URL.
  */
 export function filterOf(chosen: URLSearchParams, bolt: string | null): Query<"envoy-counts"> {
-  const text = (chosen.get("q") ?? "").trim().toLowerCase();
+  const searched = searchedAddress(chosen);
+  const text = searched.length > 0 ? "" : (chosen.get("q") ?? "").trim().toLowerCase();
   const hostname = text === "" || /[*?]/u.test(text) ? text : `*${text}*`;
   const others = Object.fromEntries(filters.map((name) => [name, chosen.get(name)]));
-  const fact = conditionsIn(chosen).join(" ");
+  const fact = [...conditionsIn(chosen), ...searched].join(" ");
   return { ...others, hostname, ...(fact === "" ? {} : { fact }), ...(bolt === null ? {} : { bolt }) };
 }
 
@@ -82,8 +83,8 @@ export function Search(props: { total: number | null; chosen: URLSearchParams; b
       <div class="filters" role="search">
         <input
           type="search"
-          aria-label="Filter by hostname"
-          placeholder="Filter by hostname, e.g. web*"
+          aria-label="Filter by hostname or address"
+          placeholder="Hostname or address, e.g. web*"
           value={chosen.get("q") ?? ""}
           maxLength={253}
           spellcheck={false}

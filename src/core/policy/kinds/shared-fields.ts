@@ -33,6 +33,8 @@ export const common = {
   whenValues: computed(list(text(), resourceLimits.textBytes).codec, { number: 33, level: 5, key: "when" }),
   /** It names a fact, perhaps through a variable. An agent without facts could not fill that in. */
   usesFacts: computed(onlyTrue, { number: 48, level: 5, key: "facts" }),
+  /** The same for one of the `laterFactVariables`, also in its condition. */
+  usesLaterFacts: computed(onlyTrue, { number: 49, level: 6, key: "envoy.address or envoy.nodename" }),
 };
 
 export type Ensure = "present" | "absent";

@@ -1,10 +1,11 @@
-/** `config explain`: what the policy that this bolt serves gives one hostname, enrolled or not. */
+/** For `config explain` and inventories: what the policy that this bolt serves gives a hostname, enrolled or not. */
 import { explain, nothingExplained } from "../../policy/explanation.ts";
-import type { NamedMachine } from "../../protocol/policy.ts";
+import { versionNotHere, type NamedMachine } from "../../protocol/policy.ts";
 import type { CallId } from "../context.ts";
 import { baseLoading } from "./refusals.ts";
 import type { PolicyContext, PolicyRoom } from "./state.ts";
 import { countingVersions } from "./versions.ts";
+import type { Hostname } from "../../pattern/hostname.ts";
 
 export function answerExplanation(room: PolicyRoom, call: CallId, machine: NamedMachine, ctx: PolicyContext): void {
   const { world } = ctx;
@@ -21,4 +22,18 @@ export function answerExplanation(room: PolicyRoom, call: CallId, machine: Named
     isMatched: explanation.line !== null,
     ...explanation,
   });
+}
+
+/** Refuses while this bolt has no policy although one is published, since all machines would seem to have no crates. */
+export function answerCrates(room: PolicyRoom, call: CallId, hostnames: readonly Hostname[], ctx: PolicyContext): void {
+  const { world } = ctx;
+  const unseen = world.policy === null ? countingVersions(room, world).at(-1) : undefined;
+  if (unseen !== undefined) return ctx.refuse(call, versionNotHere(unseen.version));
+  const crates: (readonly string[])[] = [];
+  for (const hostname of hostnames) {
+    const { policy, isLoading } = world.versionFor(hostname);
+    if (isLoading) return ctx.refuse(call, baseLoading);
+    crates.push(policy?.lineFor(hostname)?.crates ?? []);
+  }
+  ctx.respond(call, { type: "policy-crates", crates });
 }

@@ -30,7 +30,7 @@ import { baseLackOf } from "./base-lack.ts";
 import { readsFirst } from "./large.ts";
 import { takeCensusPage } from "./census.ts";
 import { compare, onChangesFound, onComparedFile, onComparedLoaded } from "./compare.ts";
-import { answerExplanation } from "./explain.ts";
+import { answerCrates, answerExplanation } from "./explain.ts";
 import { givePublished, onVersionLoaded } from "./dry-run-catalog.ts";
 import * as jobs from "./dry-run-jobs.ts";
 import {
@@ -178,6 +178,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         "rollout-abort": (request, call) => abortRollout(room, call, request, ctx),
         "config-history": (_, call) => ctx.respond(call, historyAnswer(room, ctx.world)),
         "config-diff": (request, call) => compare(room, call, request, ctx),
+        "config-crates": ({ hostnames }, call) => answerCrates(room, call, hostnames, ctx),
         "config-explain": ({ machine }, call) => answerExplanation(room, call, machine, ctx),
       },
       strangerRefusal: refusals.notKept,

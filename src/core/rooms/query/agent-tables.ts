@@ -21,6 +21,8 @@ import { fleetLimits, type TablePart, type TableRequest } from "../../protocol/f
 import { limitOf } from "../../protocol/tiny-limits.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
 import { queryLimits, type HeldTable, type QueryContext, type QueryRoom, type TablePull } from "./state.ts";
+import { isOlderVersion, versionOfLevel } from "../../kernel/software-version.ts";
+import { facts } from "../../policy/facts.ts";
 
 const timeout = ofMs(5_000);
 /** Peers asked in one interval. */
@@ -104,7 +106,7 @@ function call(room: QueryRoom, pull: TablePull, ctx: QueryContext): void {
 export function onTablesPulled(room: QueryRoom, outcome: CallOutcome, ctx: QueryContext): void {
   const pull = room.tablePull;
   if (pull === null) return;
-  const requests = takeTables(room, pull.peer, pull.requests, outcome);
+  const requests = takeTables(room, pull.peer, pull.requests, outcome, ctx.world);
   if (requests.length === 0 || pull.calls === callsMax) return askNextPeer(room, pull.asked, undefined, ctx);
   call(room, { ...pull, requests, calls: pull.calls + 1 }, ctx);
 }
@@ -115,6 +117,7 @@ export function takeTables(
   peer: BoltId,
   requests: readonly TableRequest[],
   outcome: CallOutcome,
+  world: World,
 ): readonly TableRequest[] {
   const reply = outcome.ok ? outcome.reply : null;
   const incarnation = room.replicas.get(peer)?.history.version.incarnation;
@@ -126,9 +129,18 @@ export function takeTables(
   if (reply?.type !== "agent-tables" || reply.parts.length === 0) return [];
   return requests.flatMap((request, at) => {
     const part = reply.parts[at];
+    if (part !== undefined && hasLostFacts(part, peer, request.author, world)) return [];
     const goesOn = part === undefined || (takePart(room, peer, request, part) && part.version === null);
     return (goesOn ? tableRequestFor(room, request.author) : null) ?? [];
   });
+}
+
+/** A relay of 0.2.0 drops the host facts. Its entries would stay as they are until they change, so others are asked. */
+function hasLostFacts({ entries }: TablePart, relay: BoltId, author: BoltId, { roster }: World): boolean {
+  const { level } = facts.address;
+  const lacksThem = (bolt: BoltId): boolean =>
+    isOlderVersion(roster.profile(bolt)?.message.softwareVersion ?? "", versionOfLevel(level));
+  return lacksThem(relay) && !lacksThem(author) && entries.some(({ agent }) => (agent?.level ?? level) >= level);
 }
 
 /** False if the part is of no use. */

@@ -1,6 +1,6 @@
 /** The messages by which a bolt keeps its copies of other bolts' fleets current: by changes, or chunk by chunk. */
 import { create } from "@bufbuild/protobuf";
-import { decodeEntries, encodeEntries } from "../../fleet-model/agent-table-codec.ts";
+import { decodeEntries, encodeEntries, encodeHosts, withHosts } from "../../fleet-model/agent-table-codec.ts";
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
 import { decodePatches, encodePatches } from "../../fleet-model/fleet-patch.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
@@ -148,11 +148,16 @@ export const tables: Codec<Request<"agent-tables">, wire.TablesAsk> = codec(wire
   requests: named("wants", list(tableRequest, fleetLimits.requests)),
 });
 
+const tableEntries: Codec<TablePart["entries"], Pick<wire.TablesReply_Part, "entries" | "hosts">> = {
+  pack: (entries) => ({ entries: encodeEntries(entries), hosts: encodeHosts(entries) }),
+  unpack: ({ entries, hosts }) => withHosts(readOrThrow(decodeEntries(entries)), hosts),
+};
+
 const tablePart: Codec<TablePart, wire.TablesReply_Part> = codec(wire.TablesReply_PartSchema, {
   above: count,
   serial: count,
   version: nullable(count),
-  entries: { pack: encodeEntries, unpack: (packed: Uint8Array) => readOrThrow(decodeEntries(packed)) },
+  entries: inline(tableEntries),
 });
 
 export const tablesReply: Codec<Reply<"agent-tables">, wire.TablesReply> = codec(wire.TablesReplySchema, {

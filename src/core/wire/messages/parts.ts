@@ -4,7 +4,7 @@
  */
 import { create } from "@bufbuild/protobuf";
 import { dryRunLimits, type DryRunOutcome, type DryRunReport } from "../../fleet-model/dry-run.ts";
-import { parseFacts, type PackedFacts } from "../../fleet-model/packed-facts.ts";
+import { parseFacts, withHost, type PackedFacts } from "../../fleet-model/packed-facts.ts";
 import { placementMax, type Placement } from "../../fleet-model/placement.ts";
 import { decodeRunParts, encodeRunParts } from "../../fleet-model/run-codec.ts";
 import { runLimits, type Run } from "../../fleet-model/run.ts";
@@ -187,6 +187,15 @@ export const upgradeReason: Codec<string, string> = {
 /** Facts that are out of bounds are dropped, and the message is accepted without them. */
 export const facts: Codec<PackedFacts | undefined, wire.Facts | undefined> = {
   pack: (value) =>
-    value && create(wire.FactsSchema, { common: encodeUtf8(value.common), addresses: encodeUtf8(value.addresses) }),
-  unpack: (packed) => packed && parseFacts(decodeUtf8(packed.common) ?? "", decodeUtf8(packed.addresses) ?? "?"),
+    value &&
+    create(wire.FactsSchema, {
+      common: encodeUtf8(value.common),
+      addresses: encodeUtf8(value.addresses),
+      host: encodeUtf8(value.host ?? ""),
+    }),
+  unpack: (packed) => {
+    if (packed === undefined) return undefined;
+    const parsed = parseFacts(decodeUtf8(packed.common) ?? "", decodeUtf8(packed.addresses) ?? "?");
+    return parsed && withHost(parsed, decodeUtf8(packed.host) ?? "");
+  },
 };

@@ -39,6 +39,7 @@ export const routes = {
   "envoys": {"method":"GET","path":"/envoys","role":"viewer","answers":["envoys"],"onlyReads":true},
   "envoy-counts": {"method":"GET","path":"/envoys/counts","role":"viewer","answers":["envoy-counts"],"onlyReads":true},
   "envoy-show": {"method":"GET","path":"/envoys/{envoy}","role":"viewer","answers":["envoy"],"onlyReads":true},
+  "inventory": {"method":"GET","path":"/inventory","role":"viewer","answers":["inventory"],"onlyReads":true},
   "runs": {"method":"GET","path":"/runs","role":"viewer","answers":["runs"],"onlyReads":true},
   "run-failures": {"method":"GET","path":"/runs/failures","role":"operator","answers":["run-failures"],"onlyReads":true},
   "run-failing": {"method":"GET","path":"/runs/failing","role":"operator","answers":["run-failing"],"onlyReads":true},

@@ -1,7 +1,6 @@
 /** The route that sends a server's backup. It is no verb: its answer is a stream, and no page may ask for it (BK-4). */
 import { pipeline } from "node:stream/promises";
 import type { FastifyInstance, FastifyReply } from "fastify";
-import { errorOf } from "../../../core/kernel/errors/catalog.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { roleRefusal } from "../../../core/protocol/access.ts";
@@ -11,6 +10,7 @@ import type { AskBolt } from "../server-parts.ts";
 import type { Caller } from "../access/caller.ts";
 import { unauthorized, type Guard } from "../access/guard.ts";
 import { vouchFor } from "./https-app.ts";
+import { refuse } from "./http-errors.ts";
 
 /** Gives the archive; throws `Refused`. */
 export type BackupSource = () => AsyncGenerator<Uint8Array>;
@@ -34,7 +34,7 @@ export function addBackup(app: FastifyInstance, source: BackupSource, { guard, a
   let isBusy = false;
   app.post("/api/v1/backup", { schema, bodyLimit: 1_024 }, async (request, reply) => {
     const caller = await guard.identify(request, reply, "token");
-    if (caller === null) return refuse(reply, unauthorized);
+    if (caller === null) return refuse(reply, refusedJson(unauthorized));
     const order = { verb: schema.operationId, actor: caller.actor, input: [] };
     let refusal = roleRefusal(caller.actor.role, "owner") ?? (isBusy ? busy : null);
     if (refusal === null) {
@@ -55,7 +55,7 @@ export function addBackup(app: FastifyInstance, source: BackupSource, { guard, a
       }
     }
     await recordOrder(ask, order, refusal);
-    return reply.sent ? undefined : refuse(reply, refusal);
+    return reply.sent ? undefined : refuse(reply, refusedJson(refusal));
   });
 }
 
@@ -79,9 +79,4 @@ async function send(archive: AsyncGenerator<Uint8Array>, reply: FastifyReply, ca
   } finally {
     await archive.return(undefined);
   }
-}
-
-function refuse(reply: FastifyReply, refusal: Refusal): FastifyReply {
-  if (refusal.retryAfterS !== undefined) void reply.header("retry-after", String(refusal.retryAfterS));
-  return reply.status(errorOf(refusal.code).http).send(refusedJson(refusal));
 }

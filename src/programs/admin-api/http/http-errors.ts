@@ -5,6 +5,8 @@ import type { Socket } from "node:net";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { refusedJson } from "../refusal-json.ts";
 import { sendRefusal } from "./refusal-page.ts";
+import type { RefusedJson } from "../verbs/refusal.ts";
+import { errorOf } from "../../../core/kernel/errors/catalog.ts";
 
 /** The next step in refusals of requests. */
 export const apiDescription = "every request is described at /api/v1/openapi.json";
@@ -72,4 +74,11 @@ export function refuseSocket(socket: Socket, status: number, refusal: Refusal): 
   const how = status === 401 ? `www-authenticate: ${challenge}\r\n` : "";
   socket.end(`${head}${how}content-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`);
   socket.destroySoon();
+}
+
+/** Sends a refusal with the status of its code. */
+export function refuse(reply: FastifyReply, answer: RefusedJson): FastifyReply {
+  const { code, retryAfterS } = answer.refusal;
+  if (retryAfterS !== undefined) void reply.header("retry-after", String(retryAfterS));
+  return reply.status(errorOf(code).http).send(answer);
 }

@@ -11,7 +11,7 @@ import { answer, verb } from "../verb.ts";
 import { envoyWords } from "../words.ts";
 import { bolt, cursor, envoy, maybe, sources, withSources } from "./fields.ts";
 
-const yesNo = z.enum(["true", "false"]);
+export const yesNo = z.enum(["true", "false"]);
 
 /** The sources that the caller accepts. */
 const readPreference = {
@@ -37,7 +37,7 @@ function anyOf<const Word extends string>(words: readonly Word[]) {
 
 const conditions = z.string().min(1).max(factFilterLimits.characters);
 
-const filters = {
+export const filters = {
   bolt: maybe(bolt).describe("Only the envoys of this bolt: its name, its key, or the beginning of either."),
   hostname: maybe(z.string().min(1).max(253)).describe("A hostname or a pattern."),
   status: anyOf(envoyWords.status),
@@ -149,7 +149,9 @@ export const envoyVerbs = {
   }),
 };
 
-function choiceOf(input: z.output<typeof countsInput>): Omit<Extract<AdminRequest, { type: "envoy-counts" }>, "type"> {
+export function choiceOf(
+  input: z.output<typeof countsInput>,
+): Omit<Extract<AdminRequest, { type: "envoy-counts" }>, "type"> {
   const { hostname, status, drift, reachability, policyState, policy: policyVersion } = input;
   const misplaced = input.misplaced === null ? null : input.misplaced === "true";
   const facts = input.fact !== null && { facts: [input.fact].flat().join(" ") };

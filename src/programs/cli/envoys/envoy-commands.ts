@@ -29,6 +29,7 @@ import { addEnvoysPush } from "../runs/push-commands.ts";
 import { unservedText } from "../../../adapters/wording/unserved-text.ts";
 import { pauseWord, termsText } from "../../../adapters/wording/pause-text.ts";
 import { addHoldCommands } from "../pauses/pause-commands.ts";
+import { addInventory } from "./envoy-inventory.ts";
 
 export interface Outputs {
   readonly "envoys list": Answer<"envoys">;
@@ -61,6 +62,7 @@ export function addEnvoyCommands(root: Command, host: CliHost): void {
   addList(group, host);
   addCount(group, host);
   addShow(group, host);
+  addInventory(group, host);
   addEnvoysExpected(group, host);
   addEnvoyOutCommands(group, host);
   addEnvoyAdmit(group, host);
@@ -203,7 +205,12 @@ function sourceOf({
 }
 
 function addShow(group: Command, host: CliHost): void {
-  const command = sourceOptions(group.command("show").description(`One envoy, by ${envoyNames}.`).argument("<envoy>"));
+  const command = sourceOptions(
+    group
+      .command("show")
+      .description(`One envoy, by ${envoyNames}; or by its IP address or nodename.`)
+      .argument("<envoy>"),
+  );
   withExample(command, "vigocli envoys show web-1.east.example.com", "vigocli envoys show 3f9a61c0de -o json");
   attachShow<SourceOptions>(command, host, async (session, options, [envoy = ""]) => {
     const ask = (name: string) => session.ask("envoy-show", { envoy: name, ...sourceOf(options) });

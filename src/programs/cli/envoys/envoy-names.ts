@@ -1,9 +1,11 @@
 /** Finds the envoy that a short name stands for. A hostname or key that is on record always means itself. */
+import { isIP, SocketAddress } from "node:net";
 import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { isKeyBeginning } from "../../../core/fleet-model/record.ts";
 import { parseHostname } from "../../../core/pattern/hostname.ts";
-import type { Session } from "../session.ts";
+import { refusalIn, type Session } from "../session.ts";
+import { isFactText, unknownFact } from "../../../core/policy/facts.ts";
 
 /** For help texts. */
 export const envoyNames = "its hostname, its short name such as web1, or its key (ten digits are enough)";
@@ -16,7 +18,10 @@ function isNameBeginning(text: string): boolean {
   return parseHostname(`${text}x`).ok;
 }
 
-/** Asks about the envoy of this name. If there is none, asks about the only envoy whose hostname begins with it. */
+/**
+ * Asks about the envoy of this name. If there is none, asks about the only envoy whose hostname begins with it, or else
+ * that has it as an address or as its nodename. Orders never go by those facts, since a machine can lie about them.
+ */
 export async function askByName<Result>(
   session: Session,
   text: string,
@@ -26,7 +31,7 @@ export async function askByName<Result>(
     return await ask(text);
   } catch (caught) {
     if (!(caught instanceof Refused && unknownCodes.has(caught.refusal.code))) throw caught;
-    const hostname = await beginningWith(session, text);
+    const hostname = (await beginningWith(session, text)) ?? (await withFact(session, text));
     if (hostname === null) throw caught;
     return ask(hostname);
   }
@@ -79,6 +84,22 @@ async function beginningWith(session: Session, text: string): Promise<string | n
   return null;
 }
 
+/** The only hostname of a machine that has this address or nodename; null as for `beginningWith`. */
+async function withFact(session: Session, text: string): Promise<string | null> {
+  const family = isIP(text);
+  const value = family === 6 ? new SocketAddress({ address: text, family: "ipv6" }).address : text;
+  const names = family === 0 ? (["nodename"] as const) : (["address", "addresses"] as const);
+  for (const name of names.filter((one) => value !== unknownFact && isFactText(one, value))) {
+    // A server that is too old for the fact refuses the filter.
+    const found = await session.ask("envoys", { fact: `${name}=${value}`, limit: namedMax + 1 }).catch(refusalIn);
+    if ("code" in found || found.envoys.length === 0) continue;
+    const hostnames = found.envoys.map(({ hostname }) => hostname);
+    if (family !== 0) return theOnly(hostnames, text, "address");
+    return (await recordOf(session, text)) === "present" ? null : theOnly(hostnames, text, name);
+  }
+  return null;
+}
+
 async function recordOf(session: Session, envoy: string): Promise<"present" | "removed" | null> {
   const { found } = (await session.ask("where", { envoy })).where;
   return found === null ? null : found.is === "removed" ? "removed" : "present";
@@ -98,10 +119,10 @@ async function search(session: Session, text: string): Promise<{ hostnames: stri
   };
 }
 
-function theOnly(hostnames: readonly string[], value: string): string {
+function theOnly(hostnames: readonly string[], value: string, shared = "prefix"): string {
   const [first] = hostnames;
   if (first !== undefined && hostnames.length === 1) return first;
   const more = hostnames.length > namedMax ? " and more" : "";
-  const message = `Several envoys have this prefix: ${hostnames.slice(0, namedMax).join(", ")}${more}.`;
+  const message = `Several envoys have this ${shared}: ${hostnames.slice(0, namedMax).join(", ")}${more}.`;
   throw new Refused({ code: "ENVOY_AMBIGUOUS", message, value, next: "repeat the command with the full hostname" });
 }

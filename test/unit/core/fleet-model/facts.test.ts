@@ -1,7 +1,13 @@
 /** Facts as data: their alphabet, conditions on them, their index, and their pages on disk. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { decodeEntries, encodeEntries, entriesWithin } from "../../../../src/core/fleet-model/agent-table-codec.ts";
+import {
+  encodeHosts,
+  withHosts,
+  decodeEntries,
+  encodeEntries,
+  entriesWithin,
+} from "../../../../src/core/fleet-model/agent-table-codec.ts";
 import {
   begunAnew,
   completed,
@@ -11,9 +17,9 @@ import {
   withEntries,
   type AgentEntry,
 } from "../../../../src/core/fleet-model/agent-table.ts";
-import { factTestOf, parseFactFilter } from "../../../../src/core/fleet-model/fact-filter.ts";
+import { addressCondition, factTestOf, parseFactFilter } from "../../../../src/core/fleet-model/fact-filter.ts";
 import { factIndexOf } from "../../../../src/core/fleet-model/fact-index.ts";
-import { packFacts, parseFacts, untold } from "../../../../src/core/fleet-model/packed-facts.ts";
+import { withHost, packFacts, parseFacts, untold } from "../../../../src/core/fleet-model/packed-facts.ts";
 import { changedPages } from "../../../../src/core/fleet-model/stored-facts.ts";
 import { savedOwnTable } from "../../../../src/core/fleet-model/stored-tables.ts";
 import { sha256Hex } from "../../../../src/core/kernel/digest.ts";
@@ -26,6 +32,7 @@ import { allEnvoys } from "../../../../src/core/protocol/envoys.ts";
 import { rowMatcher } from "../../../../src/core/rooms/query/envoy-scan.ts";
 import { matchingFacts, RowFacts } from "../../../../src/core/rooms/query/facts.ts";
 import { Roster } from "../../../../src/core/roster/roster.ts";
+import { readOrThrow } from "../../../../src/core/kernel/bytes.ts";
 
 const usual = packFacts({ ...sampleFacts, addresses: "10.1.2.3 2001:db8::1" });
 
@@ -58,13 +65,35 @@ test.each<Partial<Facts>>([
 });
 
 test("the facts that a later version adds are passed over", () => {
-  expect(parseFacts(`${usual.common} later`, usual.addresses)).toEqual(usual);
+  const parsed = parseFacts(`${usual.common} later`, usual.addresses) ?? expect.fail();
+  expect(withHost(parsed, `${usual.host} later`)).toEqual(usual);
+});
+
+test.each(["", "10.0.0.1", "-oProxyCommand=x web", "10.0.0.1 {{6*7}}"])(
+  "FA-101 the host facts %j are dropped, and the others stay",
+  (text) => {
+    expect(withHost(usual, text)).toStrictEqual({ common: usual.common, addresses: usual.addresses });
+  },
+);
+
+test.each([
+  ["10.0.3.7", "addresses=10.0.3.7"],
+  [" 10.0.", "addresses=10.0.*"],
+  ["10.0.3.*", "addresses=10.0.3.*"],
+  ["2001:DB8::7", "addresses=2001:db8::7"],
+  ["2001:db8:", "addresses=2001:db8:*"],
+  ["40817265", null],
+  ["10.web", null],
+])("the search text %j stands for the condition %j", (text, condition) => {
+  expect(addressCondition(text)).toBe(condition);
 });
 
 test.each([
   ["release=12", true],
   ["envoy.release == 12", true],
   ["release=1", false],
+  ["address=192.0.2.10 nodename=ip-*", true],
+  ["address=192.0.2.1", false],
   ["release=11,12", true],
   ["release=11 release=12", true],
   ["release=12 system=ubuntu", false],
@@ -117,7 +146,9 @@ const envoyOf = (number: number): EnvoyId => sha256Hex(Uint8Array.of(number, num
 /** An entry without facts for the release 0. */
 function entry(number: number, serial: number, release: number): AgentEntry {
   const facts =
-    release === 0 ? undefined : packFacts({ ...sampleFacts, release: `${release}`, addresses: `10.0.0.${number}` });
+    release === 0
+      ? undefined
+      : packFacts({ ...sampleFacts, release: `${release}`, addresses: `10.0.0.${number}`, nodename: `n${number}` });
   return { key: envoyOf(number).slice(0, 16), serial, agent: undefined, seenMs: serial, withinMs: 0, facts };
 }
 
@@ -125,7 +156,7 @@ test("after any changes of a table, its index, its bytes and its pages on disk h
   const fleet = FleetTree.of(Array.from({ length: 300 }, (_, at) => fleetRow({ ...rowOf(at, 1), envoy: envoyOf(at) })));
   const anyRow = rowMatcher(allEnvoys, "" as BoltId, Roster.create().routing());
   const ofAddresses = ["=10.0.0.7,10.0.0.29*", "=unknown", "!=10.9.9.9", "=10.0.0.1* release=2"];
-  const filters = ["release=1", "release=unknown", ...ofAddresses.map((rest) => `addresses${rest}`)];
+  const filters = ["release=1", "release=unknown", "nodename=N1*", ...ofAddresses.map((rest) => `addresses${rest}`)];
   const change = fc.record({
     told: fc.array(fc.tuple(fc.nat(299), fc.nat(2)), { maxLength: 80, size: "max" }),
     gone: fc.option(fc.nat(15)),
@@ -139,8 +170,10 @@ test("after any changes of a table, its index, its bytes and its pages on disk h
         const entries = told.map(([number, release], at) => entry(number, before.serial + at + 1, release));
         if (gone !== null) table = keepingOnly(table, (key) => !key.startsWith(gone.toString(16)));
         table = withEntries(table, entries, before.serial + entries.length);
-        expect(decodeEntries(encodeEntries(entries))).toEqual(entries);
-        expect(encodeEntries(entries).length).toBeLessThanOrEqual(entriesWithin(entries, Infinity).bytes);
+        expect(withHosts(readOrThrow(decodeEntries(encodeEntries(entries))), encodeHosts(entries))).toEqual(entries);
+        expect(encodeEntries(entries).length + encodeHosts(entries).length).toBeLessThanOrEqual(
+          entriesWithin(entries, Infinity).bytes,
+        );
         for (const { name, value } of changedPages("own", before, table)) disk.set(name, value);
         const envoys = Array.from({ length: 300 }, (_, number) => envoyOf(number));
         const saved = savedOwnTable(disk);
@@ -164,7 +197,7 @@ test("a change that leaves the facts as they are writes no page, and keeps the i
   const table = withEntries(noAgents, [entry(1, 1, 12), entry(2, 2, 12)], 2);
   const seenAgain = withEntries(table, [entry(1, 3, 12)], 3);
   expect([changedPages("own", table, seenAgain), factIndexOf(seenAgain) === factIndexOf(table)]).toEqual([[], true]);
-  expect(changedPages("own", table, withEntries(table, [entry(1, 3, 13)], 3))).toHaveLength(1);
+  expect(changedPages("own", table, withEntries(table, [entry(1, 3, 13)], 3))).toHaveLength(2);
 });
 
 test("a table that is fetched anew keeps its facts until the last page has come", () => {
@@ -172,4 +205,14 @@ test("a table that is fetched anew keeps its facts until the last page has come"
   const partial = withEntries(begunAnew(held), [entry(1, 1, 13)], 1);
   expect(entryOf(partial, envoyOf(2))?.facts).toEqual(entry(2, 2, 12).facts);
   expect(completed(partial).byKey).toEqual([entry(1, 1, 13)]);
+});
+
+test("the host facts beside a page that 0.2.0 has rewritten are not believed", () => {
+  const pagesOf = (release: number): [string, string][] =>
+    changedPages("own", noAgents, withEntries(noAgents, [entry(1, 1, release)], 1)).map(({ name, value }) => [
+      name,
+      value,
+    ]);
+  const { facts } = savedOwnTable(new Map([...pagesOf(12), ...pagesOf(13).slice(0, 1)])).byKey[0] ?? expect.fail();
+  expect(facts).toStrictEqual({ common: entry(1, 1, 13).facts?.common, addresses: "10.0.0.1" });
 });

@@ -25,8 +25,8 @@ test("the facts of this machine are within their bounds, and agree with its prog
   const facts = gatherFacts(null);
   const said = (script: string): string => execFileSync("sh", ["-c", script], { encoding: "utf8" }).trim();
   expect(factNames.filter((name) => !isFactText(name, facts[name]))).toEqual([]);
-  expect([facts.system, facts.kernel, facts.processors]).toEqual(
-    [". /etc/os-release; echo $ID", "uname -r", "getconf _NPROCESSORS_ONLN"].map(said),
+  expect([facts.system, facts.kernel, facts.processors, facts.nodename]).toEqual(
+    [". /etc/os-release; echo $ID", "uname -r", "getconf _NPROCESSORS_ONLN", "uname -n"].map(said),
   );
 });
 
@@ -108,6 +108,13 @@ test.each([
   [5, { resources: [{ command: "c", run: "echo {{ envoy.release }}", unless: "true" }] }, {}],
   [1, file("{{ envoy.hostname }} {{{{ envoy.kernel }}"), {}],
   [1, { ...file("nothing"), variables: { unused: "{{ envoy.kernel }}" } }, {}],
+  [6, file("{{ envoy.address }}"), {}],
+  [6, file("{{ envoy.nodename | upcase }}", true), {}],
+  [6, file("{{ v }}"), { v: "on {{ envoy.address }}" }],
+  [6, { resources: [{ directory: "/d", when: 'envoy.address != "unknown"' }] }, {}],
+  [6, { resources: [{ directory: "/d", when: 'v == "a"' }] }, { v: "{{ envoy.nodename }}" }],
+  [5, { resources: [{ directory: "/d", when: 'envoy.address == "any"' }] }, { envoy: { address: "any" } }],
+  [3, file("{{ envoy.address }}", true), { envoy: { address: "any" } }],
   [3, file("{{ envoy.release }}", true), { envoy: { release: "1.31" } }],
 ])("FA-102 the level is %i for the machines that get %j with %j, and 1 for others", (level, crate, variables) => {
   const live = liveOf(stacks(crate, variables));

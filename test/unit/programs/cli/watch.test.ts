@@ -40,7 +40,7 @@ const lines = [
 const followed = /^spanner (?:bolt drain|rebalance) /u;
 /** These have no dry run, but do more than look: they sign, make a file or a link, or write for a program. */
 const makers =
-  /^(?:spanner consent|backup create|backup verify|web link|license fingerprint|audit export|completion)\b/u;
+  /^(?:spanner consent|backup create|backup verify|web link|license fingerprint|audit export|envoys inventory|completion)\b/u;
 
 const isDeed = (line: string): boolean => line.includes("--dry-run") || makers.test(line);
 const deeds = lines.filter((line) => isDeed(line) && !followed.test(line));

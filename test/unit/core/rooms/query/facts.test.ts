@@ -63,7 +63,9 @@ test("FA-105 any bolt filters and counts by the facts of a bolt that is down, al
       },
     });
     expect(askSim(verdict, on, { type: "envoy-show", envoy: db1, readPreference: anySource })).toMatchObject({
-      envoy: { facts: { release: "13", processors: 2, addresses: ["192.0.2.10"], reboot_due: false } },
+      envoy: {
+        facts: { release: "13", processors: 2, addresses: ["192.0.2.10"], reboot_due: false, address: "192.0.2.10" },
+      },
     });
   }
 });

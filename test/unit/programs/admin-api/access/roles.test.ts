@@ -21,6 +21,7 @@ import { webOptions } from "../../../../support/web-options.ts";
 
 const routes = [
   ...Object.values(verbs).map((verb) => ({ ...verb, path: `/api/v1${verb.path.replace(/\{\w+\}/gu, "x")}` })),
+  { method: "GET", path: "/api/v1/inventory/prometheus", role: "viewer" } as const,
   { method: "GET", path: "/metrics", role: "metrics" } as const,
   { method: "GET", path: "/api/v1/openapi.json", role: "viewer" } as const,
 ];
