@@ -88,7 +88,10 @@ test("FA-107 Ansible and Prometheus read the whole fleet at one bolt, also while
     .toContain("west is away");
   expect(await inventory("ansible", "--max-age", "1s")).toMatchObject({ code: 3, out: "" });
   const { token } = expectAnswer(await east.ask("auth-token-create", { name: "sd", role: "viewer" }), "auth-token");
-  const access = { authorization: { credentials: token }, tls_config: { ca_file: join(east.dataDir, "tls/ca") } };
+  const access = {
+    authorization: { type: "Bearer", credentials: token },
+    tls_config: { ca_file: join(east.dataDir, "tls/ca") },
+  };
   const url = `${east.url}/api/v1/inventory/prometheus?connect=hostname&crate=my-app&port=9113`;
   // In the place of each machine, the bolt of this test is scraped.
   const relabeled = [

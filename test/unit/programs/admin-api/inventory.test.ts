@@ -12,6 +12,8 @@ import { Bench } from "../../../support/bench.ts";
 import { envoyReport } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { serveWeb, tokenFor } from "../../../support/web-server.ts";
+import { readStacks } from "../../../../src/adapters/config/stacks.ts";
+import { encodePolicy } from "../../../../src/core/policy/codec.ts";
 
 /** The bolt east with the machines web0, web1 and so on. The other bolts were never heard. */
 function eastWith(machines: readonly Partial<Facts>[], ...others: string[]): BenchApi {
@@ -92,6 +94,23 @@ test("FA-107 a URL joins all pages with each name once, and is cut off if a late
   expect(await client.get("/api/v1/inventory/prometheus?port=0")).toContain("REQUEST_INVALID");
   isBusy = true;
   await expect(client.get("/api/v1/inventory/prometheus")).rejects.toThrow();
+});
+
+test("a publish that uses the address names the machines whose agents are too old for it", async () => {
+  const bench = new Bench("east");
+  const east = bench.bolt("east");
+  for (const level of [5, 6]) checkIn(east, `level${level}`, { software: { level, version: null } });
+  const api = new BenchApi(bench, east);
+  const files = [
+    { path: "envoys.vgo", text: '[{match: "*", crates: [c]}]' },
+    { path: "configcrates/c.vgo", text: 'resources: [{file: /f, content: "{{ envoy.address }}"}]' },
+  ];
+  const read = readStacks(files, "stacks");
+  api.stacks = read.ok ? encodePolicy(read.policy) : expect.fail();
+  expect(await api.ask("config-publish", { force: true })).toMatchObject({
+    behind: { machines: ["level5.example.com"] },
+  });
+  expect(await api.ask("inventory", { crate: "c" }, "vic", "viewer")).toMatchObject({ hosts: [{}, { crates: ["c"] }] });
 });
 
 test("envoys show finds a machine by an address or its nodename, and an order does not", async () => {
