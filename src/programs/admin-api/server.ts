@@ -100,7 +100,7 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
   const opens = place.at === "api" ? "both" : "token";
   addOpen(app, guarded, opens);
   if (options.backup !== undefined) addBackup(app, options.backup, guarded);
-  addInventories(app, guarded);
+  addInventories(app, { ...guarded, opens });
   for (const name of verbNames) addVerb(app, name, guarded, isForPages(name) ? opens : "token");
   // Browsers get a quarter of the connections: as WebSockets at this port, or as all connections of their own port.
   const pagesMax = Math.ceil(options.connectionsMax / 4);

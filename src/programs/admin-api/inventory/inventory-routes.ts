@@ -7,7 +7,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { invariant } from "../../../core/kernel/assert.ts";
 import { allows } from "../../../core/protocol/access.ts";
 import type { Caller } from "../access/caller.ts";
-import { unauthorized, type Guard } from "../access/guard.ts";
+import { unauthorized, type Credentials, type Guard } from "../access/guard.ts";
 import { answerVerb, type Answerer } from "../answer-verb.ts";
 import { refuse } from "../http/http-errors.ts";
 import { vouchFor } from "../http/https-app.ts";
@@ -17,7 +17,7 @@ import { maybe } from "../verbs/fields.ts";
 import { inventoryChoice } from "../verbs/inventory.ts";
 import { connectChoices, inventoryFormats, inventoryText, usualTargetPort, type InventoryStyle } from "./formats.ts";
 
-type Options = Answerer & { readonly guard: Guard };
+type Options = Answerer & { readonly guard: Guard; readonly opens: Credentials };
 
 /** A client that reads nothing for this long is cut off. */
 const stalledMs = 60_000;
@@ -50,7 +50,7 @@ async function send(
   reply: FastifyReply,
   options: Options,
 ): Promise<FastifyReply> {
-  const caller = await options.guard.identify(request, reply, "token");
+  const caller = await options.guard.identify(request, reply, options.opens);
   if (caller === null) throw new Refused(unauthorized);
   // The verb journals the attempt, and words the refusal.
   if (!allows(caller.actor.role, role)) await askPage({}, options, caller);
