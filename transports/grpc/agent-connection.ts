@@ -1,8 +1,8 @@
 /**
  * An agent's connection to one bolt: unary calls, and one stream for check-ins, reports and pushes. The agent shows its
- * own key in the TLS handshake. At first it recognizes the bolt by the pin of the bolt's TLS key (TR-20). It also asks
- * for a "proof": a signature of this TLS session under the bolt's Ed25519 key. Once a bolt has given a proof, it has to
- * give one on every connection, and its TLS key may change (KE-1, KE-2).
+ * own key in the TLS handshake. It asks for a "proof": a signature of this TLS session under the bolt's Ed25519 key. With
+ * that, the bolt may have any TLS key. Without one, the pin of its TLS key is enough (TR-20), until the bolt has given a
+ * proof once (KE-1, KE-2).
  *
  *   connecting --pinned, or proven--> up --error, too late, close--> down
  */
@@ -18,6 +18,11 @@ import { GrpcClient, type ClientOptions } from "./client.ts";
 import { connectionLost, statusCodes, type CallStatus, type ClientCall } from "./client-call.ts";
 import { isProofBy, proofHeader } from "./bolt-proof.ts";
 import type { ProvenBolts } from "../../src/core/agent/machine.ts";
+import { connectionErrorText } from "../../src/adapters/os/connection-error.ts";
+import { byEitherRoute, proxyForBolt, type Attempt } from "../../src/adapters/os/proxy-fallback.ts";
+import { hostOf, portOf, type Settings } from "../../src/adapters/os/proxy-settings.ts";
+import { openTunnel, proxyName, proxyUrl } from "../../src/adapters/os/proxy-tunnel.ts";
+import { isLinkLocal } from "../../src/adapters/yaml/ip-address.ts";
 
 /** With `busy`, the bolt says how long to wait before the next attempt. */
 export type AgentCallOutcome =
@@ -34,6 +39,8 @@ export interface AgentConnectionOptions {
   readonly connectMs: number;
   readonly handshakeMs?: ClientOptions["handshakeMs"];
   readonly from?: ClientOptions["from"];
+  /** Reads the proxy variables, anew for each connection. If this is absent, no proxy is used. */
+  readonly proxySettings?: (() => Settings) | undefined;
   /** The bolts that have proven their keys before. If this is absent, no proof is asked for. */
   readonly proven?: ProvenBolts | undefined;
   /** The first request is a check-in, which contains no secret, so the proof may come with its reply. */
@@ -59,7 +66,7 @@ type Failed = Extract<AgentCallOutcome, { ok: false }>;
 
 interface Connected {
   readonly client: GrpcClient;
-  /** The stream has to ask for the proof. */
+  /** The TLS key is the pinned one, and the stream has to ask for the proof. */
   readonly isProofDue: boolean;
 }
 
@@ -158,7 +165,7 @@ export class AgentConnection {
       },
       onHeaders: (headers) => {
         if (!this.#isProofDue) return;
-        if (isBolt(this.#client, headers, this.#options)) this.#isProofDue = false;
+        if (isBolt(this.#client, headers, true, this.#options)) this.#isProofDue = false;
         else this.#over(unproven(this.door.addresses.join()));
       },
       bytesMax: agentReplyBytesMax,
@@ -185,14 +192,55 @@ export class AgentConnection {
   }
 }
 
-/** Resolves HOST:PORT, and tries the host's IP addresses in turn. */
+/** Connects to HOST:PORT through the machine's proxy or directly. A link-local address is not for a proxy either (T9). */
 async function connectTo(address: string, options: AgentConnectionOptions): Promise<Connected | Failed> {
+  if (options.proxySettings === undefined || !URL.canParse(`https://${address}`))
+    return connectDirectly(address, options);
+  const url = new URL(`https://${address}`);
+  const written = proxyForBolt(url, options.proxySettings());
+  if (written === null || isLinkLocal(hostOf(url))) return connectDirectly(address, options);
+  const attempt = await byEitherRoute(url, options.connectMs, {
+    proxy: (lost) => connectThrough(written, url, options, lost).then(asAttempt),
+    direct: (lost) => connectDirectly(address, options, lost).then(asAttempt),
+  });
+  if ("made" in attempt) return attempt.made;
+  const { proxy, direct } = attempt.failure;
+  const detail = `${proxy.detail}; without the proxy, ${direct.detail}`;
+  return { ...(proxy.why === "wrong-identity" ? proxy : direct), detail };
+}
+
+function asAttempt(made: Connected | Failed): Attempt<Connected, Failed> {
+  return "client" in made ? { made } : { failure: made };
+}
+
+async function connectThrough(
+  written: string,
+  url: URL,
+  options: AgentConnectionOptions,
+  cancel: AbortSignal,
+): Promise<Connected | Failed> {
+  try {
+    const proxy = proxyUrl(written);
+    const tunnel = await openTunnel(proxy, url, options.connectMs, cancel);
+    const made = await connectAt({ host: hostOf(url), one: hostOf(url), port: portOf(url), tunnel, cancel }, options);
+    return "client" in made ? made : { ...made, detail: `${made.detail} (through ${proxyName(proxy)})` };
+  } catch (caught) {
+    return { ok: false, why: "unreachable", detail: connectionErrorText(caught) };
+  }
+}
+
+/** Resolves HOST:PORT, and tries the host's IP addresses in turn. */
+async function connectDirectly(
+  address: string,
+  options: AgentConnectionOptions,
+  cancel?: AbortSignal,
+): Promise<Connected | Failed> {
   let failed: Failed = { ok: false, why: "unreachable", detail: `${address} does not answer` };
   try {
     const { host, port } = split(address);
     const found = await addressesOf(host, options.connectMs);
     for (const one of found.slice(0, addressesMax)) {
-      const made = await connectAt({ host, one, port }, options);
+      const made = await connectAt({ host, one, port, cancel }, options);
       if ("client" in made) return made;
       failed = made;
     }
@@ -210,9 +258,9 @@ function whyNotFound(caught: unknown): string {
     : caught.message;
 }
 
-/** Connects to `one` IP address of `host`, and asks for the proof unless that can wait for the stream's headers. */
+/** Connects to `one` address of `host`, and asks for the proof unless that can wait for the stream's headers. */
 async function connectAt(
-  at: { readonly host: string; readonly one: string; readonly port: number },
+  at: Pick<ClientOptions, "host" | "port" | "tunnel" | "cancel"> & { readonly one: string },
   options: AgentConnectionOptions,
 ): Promise<Connected | Failed> {
   const { door, tls, connectMs, handshakeMs, from, proven } = options;
@@ -222,6 +270,8 @@ async function connectAt(
     from,
     host: at.one,
     port: at.port,
+    tunnel: at.tunnel,
+    cancel: at.cancel,
     tls,
     connectMs,
     handshakeMs,
@@ -229,12 +279,12 @@ async function connectAt(
     servername: isIP(at.host) === 0 ? at.host : undefined,
     accepts: (certificate) => {
       seen.isPinned = pinOfDer(certificate) === door.tlsPin;
-      return seen.isPinned || proven?.has(door.bolt) === true;
+      return seen.isPinned || proven !== undefined;
     },
   });
   if (made instanceof GrpcClient) {
     const isProofDue = proven !== undefined && seen.isPinned && options.isForCheckIn === true;
-    const failed = proven === undefined || isProofDue ? null : await askProof(made, remote, options);
+    const failed = proven === undefined || isProofDue ? null : await askProof(made, remote, seen.isPinned, options);
     if (failed !== null) made.close();
     return failed ?? { client: made, isProofDue };
   }
@@ -243,13 +293,18 @@ async function connectAt(
 }
 
 /** Asks for the proof in a call of its own. Null when the other end is accepted as the bolt. */
-function askProof(client: GrpcClient, remote: string, options: AgentConnectionOptions): Promise<Failed | null> {
+function askProof(
+  client: GrpcClient,
+  remote: string,
+  isPinned: boolean,
+  options: AgentConnectionOptions,
+): Promise<Failed | null> {
   return new Promise((resolve) => {
     const lost = (): void => resolve({ ok: false, why: "unreachable", detail: `${remote} does not answer` });
     const call = client.call(agentPath("Prove"), {
       timeoutMs: Math.max(options.connectMs, options.handshakeMs ?? 0),
       bytesMax: 0,
-      onHeaders: (headers) => resolve(isBolt(client, headers, options) ? null : unproven(remote)),
+      onHeaders: (headers) => resolve(isBolt(client, headers, isPinned, options) ? null : unproven(remote)),
       onMessage: () => undefined,
       onEnd: lost,
     });
@@ -260,11 +315,16 @@ function askProof(client: GrpcClient, remote: string, options: AgentConnectionOp
 
 /**
  * Whether the other end is accepted as the bolt. A valid proof in the headers is enough, and is recorded in `proven`.
- * Without one, the TLS pin that was already checked is enough, unless that bolt has proven its key before.
+ * Without one, the pinned TLS key is enough, unless that bolt has proven its key before.
  */
-function isBolt(client: GrpcClient, headers: IncomingHttpHeaders, { door, proven }: AgentConnectionOptions): boolean {
+function isBolt(
+  client: GrpcClient,
+  headers: IncomingHttpHeaders,
+  isPinned: boolean,
+  { door, proven }: AgentConnectionOptions,
+): boolean {
   const signature = Buffer.from(String(headers[proofHeader] ?? ""), "base64");
-  if (!isProofBy(door.bolt, client.proofBytes(), signature)) return proven?.has(door.bolt) !== true;
+  if (!isProofBy(door.bolt, client.proofBytes(), signature)) return isPinned && proven?.has(door.bolt) !== true;
   proven?.add(door.bolt);
   return true;
 }
