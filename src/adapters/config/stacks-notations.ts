@@ -19,18 +19,23 @@ export interface WrittenVariable {
 
 export const plainly: WrittenVariable = { notation: "0", untyped: [] };
 
-type ByName = ReadonlyMap<string, WrittenVariable>;
+type ByName = Pick<ReadonlyMap<string, WrittenVariable>, "get">;
+
+/** `entryOf` counts the entries of all files of lines, in their order. */
+interface WrittenLine {
+  readonly line: PolicyLine;
+  readonly entryOf: (variable: string) => number;
+}
 
 export class StacksNotations {
-  readonly #lines: readonly PolicyLine[];
+  readonly #lines: readonly WrittenLine[];
   readonly #sources: readonly SourceFile[];
   readonly #found = new Map<Crate | PolicyLine, ByName>();
   /** Those of variables/ and secrets/, which stand in the place of a crate's own. */
   #shared: ByName | undefined;
   #last: { readonly name: string; readonly tree: unknown } | undefined;
 
-  /** `lines`: those of all `sources`, in their order. */
-  constructor(lines: readonly PolicyLine[], sources: readonly SourceFile[]) {
+  constructor(lines: readonly WrittenLine[], sources: readonly SourceFile[]) {
     this.#lines = lines;
     this.#sources = sources;
   }
@@ -68,7 +73,8 @@ export class StacksNotations {
       const tree = path.startsWith(`${cratesFolder}/`) || sharedFolderOf(path) !== undefined ? null : treeOf(text);
       return isSeq(tree) ? tree.items.map(variablesIn) : [];
     });
-    for (const [at, line] of this.#lines.entries()) this.#found.set(line, all[at] ?? new Map());
+    for (const { line, entryOf } of this.#lines)
+      this.#found.set(line, { get: (name) => all[entryOf(name)]?.get(name) });
   }
 }
 
@@ -97,7 +103,7 @@ function variablesIn(owner: unknown): ByName {
   return variablesOfSections(new Map(entriesOf(owner)));
 }
 
-function variablesOfSections(sections: ReadonlyMap<string, unknown>): ByName {
+function variablesOfSections(sections: ReadonlyMap<string, unknown>): ReadonlyMap<string, WrittenVariable> {
   const found = new Map<string, WrittenVariable>();
   for (const [name, node] of entriesOf(sections.get("variables"))) {
     const untyped: string[] = [];

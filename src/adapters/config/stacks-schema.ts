@@ -15,6 +15,7 @@ import { escapeBraces } from "../../core/policy/fill.ts";
 import { hiddenText } from "../../core/policy/secrets.ts";
 import { atMostBytes } from "../../core/policy/kinds/value.ts";
 import { compareText } from "../../core/kernel/collections.ts";
+import { hostnameLimit } from "../../core/pattern/hostname.ts";
 
 const text = textSchema([atMostBytes(resourceLimits.textBytes)]);
 const collection = textSchema([atMostBytes(expansionLimits.collectionBytes)]);
@@ -85,17 +86,52 @@ export function variablesOf(value: Readonly<Record<string, string>>): Variables 
   return Object.entries(value).sort(([a], [b]) => compareText(a, b));
 }
 
+/** A part of a `match` that layers fill in, such as `{role}`. */
+export const placeholder = /\{([a-z][a-z0-9_]{0,62})\}/gu;
+
+const plainMatch = pattern();
+const match = z.string().transform((written, context) => {
+  const sample = written.replace(placeholder, "x");
+  const { data = "", error } = plainMatch.safeParse(sample);
+  for (const issue of error?.issues ?? []) context.addIssue({ ...issue, code: "custom", input: written });
+  return sample === written ? data : written;
+});
+
+const layer = z
+  .string()
+  .max(hostnameLimit)
+  .transform((written) =>
+    written
+      .trim()
+      .toLowerCase()
+      .replace(/\s*=\s*/gu, "=")
+      .split(/[\s,]+/u),
+  )
+  .refine(
+    (pairs) =>
+      pairs.every((pair) => /^[a-z][a-z0-9_]*=[a-z0-9][a-z0-9.-]*$/u.test(pair)) &&
+      new Set(pairs.map((pair) => pair.split("=")[0])).size === pairs.length,
+    "A layer gives each of its placeholders one value that fits into a hostname, as in `role=web` or `role=web stage=prod`.",
+  );
+
 /** envoys.vgo: the first line that matches a hostname says what its machine gets. */
 export const envoysFile = z
   .array(
     z
       .strictObject({
-        match: pattern().describe("Which hostnames."),
+        match: match
+          .optional()
+          .describe("Which hostnames. With placeholders such as {role}, layers add to this entry."),
+        layer: layer.optional().describe("In place of match: a value of a placeholder, such as role=web."),
         crates: crates.describe("Crates, in the order they are applied."),
         variables: variables.default({}).describe("Values that come before those of the crates."),
         secrets,
       })
-      .refine(areFew, tooMany),
+      .refine(areFew, tooMany)
+      .refine((entry) => (entry.match === undefined) !== (entry.layer === undefined), {
+        error: "An entry needs either `match` or `layer`. Each entry begins with its own hyphen.",
+        path: ["match"],
+      }),
   )
   .max(policyLimits.lines);
 export type EnvoysFile = z.output<typeof envoysFile>;

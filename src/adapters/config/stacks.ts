@@ -59,6 +59,7 @@ import { resolveConditions, selectionKey } from "./stacks-conditions.ts";
 import { resolveRequires } from "./stacks-requires.ts";
 import { SharedValues } from "./stacks-shared.ts";
 import { smallerPolicy } from "./stacks-sources.ts";
+import { dropUnread, linesOfEntries, withLayersNote, type Entry, type PlacedLine } from "./stacks-layers.ts";
 
 /** A policy as it is published. */
 export interface StacksRead {
@@ -97,14 +98,6 @@ const sections: ReadonlySet<unknown> = new Set([
   "notify",
 ]);
 const mayBeEmpty = (path: Path): boolean => sections.has(path.at(-1)) && !isText(path);
-
-/** A line, and where it was written. */
-interface PlacedLine {
-  readonly line: PolicyLine;
-  readonly problemAt: YamlFile<EnvoysFile>["problemAt"];
-  /** Its place in the list of its file. */
-  readonly at: number;
-}
 
 /** The files, each read by itself. */
 interface ReadFiles {
@@ -153,7 +146,7 @@ export function readStacks(
     addProblem(cratesFolder, `A policy has at most ${policyLimits.crates} crates; join small ones.`);
   else if (read.hasAllLines && read.shared.areAllRead) checkTogether(read, sources, stacksFiles, found);
   if (problems.size > 0) return refusal();
-  const lines = read.lines.map(({ line }) => line);
+  const lines = read.lines.map(withLayersNote);
   const review = reviewStacks(read.crates, lines, stacksFiles);
   found.add(review.refusals);
   if (problems.size > 0) return refusal();
@@ -216,6 +209,7 @@ function readFiles(
     warnings: [],
     hasAllLines: true,
   };
+  const entries: Entry[] = [];
   for (const { path, text } of sources) {
     const options = { file: `${shownAs}/${path}`, isText, mayBeEmpty };
     const name = nameIn(cratesFolder, path);
@@ -234,7 +228,7 @@ function readFiles(
       found.add(problems);
     } else if (path === linesPath || nameIn(linesFolder, path) !== undefined) {
       const read = readYaml(text, { ...options, schema: envoysFile, limits: linesLimits });
-      if (read.ok) for (const line of linesOf(read, files.secrets)) files.lines.push(line);
+      if (read.ok) addEntries(entries, read, files.secrets);
       else found.add(read.problems);
       files.hasAllLines &&= read.ok;
     } else if (sharedFolderOf(path) !== undefined) {
@@ -250,7 +244,10 @@ function readFiles(
       found.add([fileProblem(options.file, `This file is misnamed or misplaced. ${layoutText}`)]);
     }
   }
-  return files;
+  if (!files.hasAllLines) return files;
+  const { lines, problems } = linesOfEntries(entries);
+  found.add(problems);
+  return { ...files, lines, hasAllLines: problems.length === 0 };
 }
 
 function fileProblem(file: string, message: string): Problem {
@@ -263,11 +260,11 @@ function nameIn(folder: string, path: string): string | undefined {
   return inside === folder && crateName.test(name) ? name : undefined;
 }
 
-function linesOf({ value, problemAt }: YamlFile<EnvoysFile>, all: StacksSecrets): readonly PlacedLine[] {
-  return value.map(({ match, crates, variables, secrets }, at) => {
-    all.add({ variables, secrets }, (path, complaint) => problemAt([at, ...path], complaint));
-    return { line: { match, crates, variables: variablesOf({ ...variables, ...secrets }) }, problemAt, at };
-  });
+function addEntries(entries: Entry[], { value, problemAt }: YamlFile<EnvoysFile>, secrets: StacksSecrets): void {
+  for (const [at, entry] of value.entries()) {
+    secrets.add(entry, (path, complaint) => problemAt([at, ...path], complaint));
+    entries.push({ ...entry, problemAt, at, number: entries.length });
+  }
 }
 
 function lineProblem({ problemAt, at }: PlacedLine, path: Path, complaint: Complaint): Problem {
@@ -284,16 +281,16 @@ function checkTogether(
   const { crates } = files;
   found.add(resolveRequires(files));
   found.add(files.shared.giveTo(files, sources, stacksFiles));
-  const notations = new StacksNotations(
-    files.lines.map(({ line }) => line),
-    sources,
-  );
+  const notations = new StacksNotations([...files.lines], sources);
   found.add(expandCrates(files, stacksFiles, notations));
   found.add(resolveConditions(files, sources));
   found.add(resolveTemplates(files, sources, notations));
-  const lines = files.lines.map(({ line }) => line);
   found.add(files.secrets.resolve(crates));
   found.add(files.shared.trim(crates));
+  dropUnread(files.lines, (line, name) =>
+    line.crates.some((one) => crates.get(one)?.variableNames.has(name) !== false),
+  );
+  const lines = files.lines.map(({ line }) => line);
   const readsOf = (names: readonly string[]): readonly LoadedCrate[] =>
     [...new Set(names)].map((name) => crates.get(name)).filter((read) => read !== undefined);
   const alike = new Map<string, PolicyLine[]>();

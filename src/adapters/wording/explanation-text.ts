@@ -1,5 +1,6 @@
 /** The sentences about what the policy gives a machine, and about who published a version, for terminal and pages. */
 import type { NamedMachine } from "../../core/protocol/policy.ts";
+import type { Explanation, NumberedLine } from "../../core/policy/explanation.ts";
 
 const stateTexts: Readonly<Record<NamedMachine["state"], string>> = {
   enrolled: "enrolled",
@@ -64,6 +65,14 @@ export function noChangeText(hostname: string | undefined): string {
 export const conditionStates = { holds: "given", "left-out": "left out", "by-facts": "by its facts" } as const;
 
 /** Follows the name and size of a crate. */
-export function requiredByText(names: readonly string[] | undefined): string {
-  return names === undefined ? "" : `, required by ${names.join(", ")}`;
+export function crateOriginText({
+  layer,
+  requiredBy,
+}: Pick<Explanation["crates"][number], "layer" | "requiredBy">): string {
+  const from = layer === undefined ? "" : `, from the layer ${layer}`;
+  return requiredBy === undefined ? from : `${from}, required by ${requiredBy.join(", ")}`;
+}
+
+export function lineOriginText({ number, layers }: NumberedLine): string {
+  return layers === undefined ? `entry ${number}` : `layers ${layers.join(", ")}`;
 }

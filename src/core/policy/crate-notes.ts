@@ -1,9 +1,9 @@
 /**
- * A publish resolves `requires` and shared values into plain lines and crates. So that people can still be told where
- * something came from, it leaves notes among the variables of a crate, which every release stores and none fills in. No
+ * A publish resolves layers, `requires` and shared values into plain lines and crates. So that people can still be told
+ * where something came from, it leaves notes among their variables, which every release stores and none fills in. No
  * variable of an operator begins with `envoy.`.
  */
-import type { Crate } from "./policy.ts";
+import type { Crate, PolicyLine } from "./policy.ts";
 
 /** Each note is a list of names with blanks between them. */
 export const noteNames = {
@@ -15,6 +15,29 @@ export const noteNames = {
 
 export function noteOf({ variables }: Crate, note: keyof typeof noteNames): readonly string[] {
   return variables.find(([name]) => name === noteNames[note])?.[1].split(" ") ?? [];
+}
+
+/** What one layer of envoys.vgo has given a line. */
+export interface LayerNote {
+  readonly layer: string;
+  readonly crates: readonly string[];
+  readonly variables: readonly string[];
+}
+
+const layersName = "envoy.layers";
+
+/** The variable of a line that names its layers, as `role=web:nginx php:workers;stage=prod::`. */
+export function layersNote(layers: readonly LayerNote[]): readonly [string, string] {
+  const parts = layers.map(({ layer, crates, variables }) => `${layer}:${crates.join(" ")}:${variables.join(" ")}`);
+  return [layersName, parts.join(";")];
+}
+
+export function layersOf({ variables }: PolicyLine): readonly LayerNote[] {
+  const parts = variables.find(([name]) => name === layersName)?.[1].split(";") ?? [];
+  return parts.map((part) => {
+    const [layer = "", crates = "", names = ""] = part.split(":");
+    return { layer, crates: crates.match(/\S+/gu) ?? [], variables: names.match(/\S+/gu) ?? [] };
+  });
 }
 
 /** Whether a publish has made this variable: a note, or the notation of another variable. */

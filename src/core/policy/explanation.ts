@@ -9,16 +9,18 @@ import { hiddenText } from "./secrets.ts";
 import { notationName, shownValue } from "./variable-value.ts";
 import { append } from "../kernel/collections.ts";
 import { conditionText, isWanted } from "./conditions/selection.ts";
-import { isMadeName, noteOf } from "./crate-notes.ts";
+import { layersOf, isMadeName, noteOf } from "./crate-notes.ts";
 import { resourceId } from "./resource.ts";
 
 /** `variables` and `conditions`: of all crates together. `lines`: that match in vain, or that come close. */
 export const explanationLimits = { variables: 500, conditions: 500, lines: 5 } as const;
 
-/** `number` counts the entries of envoys.d and then those of envoys.vgo, from 1. */
+/** `number` counts the entries of envoys.d and then those of envoys.vgo, from 1, with one for each combination of layers. */
 export interface NumberedLine {
   readonly number: number;
   readonly match: string;
+  /** The layers that it was made of; absent for a line that was written out. */
+  readonly layers?: readonly string[];
 }
 
 export interface ExplainedVariable {
@@ -26,6 +28,8 @@ export interface ExplainedVariable {
   readonly value: string;
   /** `line` also where the crate has a default. */
   readonly from: "line" | "shared" | "crate";
+  /** The layer that gave it to the line, if one did. */
+  readonly layer?: string;
 }
 
 export interface ExplainedCondition {
@@ -44,6 +48,7 @@ export interface Explanation {
   /** In the order of the line, each with the variables that it declares or uses. */
   readonly crates: readonly {
     readonly name: string;
+    readonly layer?: string;
     readonly resources: number;
     readonly variables: readonly ExplainedVariable[];
     /** The crates of the line that require it. This and the next are absent without any. */
@@ -58,7 +63,10 @@ export const nothingExplained: Explanation = { line: null, otherLines: [], crate
 
 export function explain(live: LivePolicy, hostname: Hostname): Explanation {
   const { policy } = live;
-  const numbered = (one: PolicyLine): NumberedLine => ({ number: policy.lines.indexOf(one) + 1, match: one.match });
+  const numbered = (one: PolicyLine): NumberedLine => {
+    const layers = layersOf(one).map(({ layer }) => layer);
+    return { number: policy.lines.indexOf(one) + 1, match: one.match, ...(layers.length > 0 && { layers }) };
+  };
   const line = live.lineFor(hostname);
   const otherLines = live.otherLinesFor(hostname, explanationLimits.lines).map(numbered);
   if (line === undefined) return { ...nothingExplained, otherLines };
@@ -78,6 +86,7 @@ export function explain(live: LivePolicy, hostname: Hostname): Explanation {
     conditionsLeft -= conditions.length;
     return {
       name: crate.name,
+      ...layerOf(line, "crates", crate.name),
       resources: countFor(crate, line),
       variables: explained(shown, crate, line, secrecy),
       ...(requiredBy && { requiredBy }),
@@ -85,6 +94,11 @@ export function explain(live: LivePolicy, hostname: Hostname): Explanation {
     };
   });
   return { line: numbered(line), otherLines, crates, more: Math.max(0, count - explanationLimits.variables) };
+}
+
+function layerOf(line: PolicyLine, part: "crates" | "variables", name: string): { readonly layer?: string } {
+  const layer = layersOf(line).find((one) => one[part].includes(name))?.layer;
+  return layer === undefined ? {} : { layer };
 }
 
 function conditionsOf(crate: Crate, line: PolicyLine, most: number, { isSecret, mask }: Secrecy): ExplainedCondition[] {
@@ -116,6 +130,11 @@ function explained(names: readonly string[], crate: Crate, line: PolicyLine, sec
   return names.map((name) => {
     const written = shownValue(values.get(name) ?? "", values.get(notationName(name)));
     const value = secrecy.isSecret(name) ? hiddenText : secrecy.mask(unescapeBraces(written));
-    return { name, value, from: ofLine.has(name) ? "line" : shared.has(name) ? "shared" : "crate" };
+    return {
+      name,
+      value,
+      from: ofLine.has(name) ? "line" : shared.has(name) ? "shared" : "crate",
+      ...layerOf(line, "variables", name),
+    };
   });
 }

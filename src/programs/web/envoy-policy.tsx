@@ -3,7 +3,8 @@ import type { JSX } from "preact";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import {
   conditionStates,
-  requiredByText,
+  crateOriginText,
+  lineOriginText,
   machineStateText,
   unseenText,
   waitsForText,
@@ -59,7 +60,7 @@ function Explanation({ of }: { of: Explained }): JSX.Element {
             "A line of envoys.vgo matches it."
           ) : (
             <>
-              It matches the line <code>{line.match}</code>, entry {line.number}.{" "}
+              It matches the line <code>{line.match}</code>, {lineOriginText(line)}.{" "}
               {crates.length === 0 && "That line names no crate."}
             </>
           )}
@@ -86,19 +87,21 @@ function Crate({ of }: { of: Explained["crates"][number] }): JSX.Element {
   return (
     <>
       {countText(of.resources, "resource")}
-      {requiredByText(of.requiredBy)}
+      {crateOriginText(of)}
       {of.conditions?.map(({ resource, when, state }, at) => (
         <div key={at} class="value">
           <span class="muted">{conditionStates[state]}:</span> <code>{resource}</code> <span class="muted">when</span>{" "}
           <code>{when}</code>
         </div>
       ))}
-      {of.variables.map(({ name, value, from }) => (
+      {of.variables.map(({ name, value, from, layer }) => (
         <div key={name} class="value">
           <code>
             {name}: {value}
           </code>{" "}
-          <span class="muted">from the {from === "shared" ? "shared files" : from}</span>
+          <span class="muted">
+            from the {from === "shared" ? "shared files" : layer === undefined ? from : `layer ${layer}`}
+          </span>
         </div>
       ))}
     </>

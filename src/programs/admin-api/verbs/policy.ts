@@ -287,9 +287,12 @@ const diffSchema = changeSchema.extend({
 });
 
 const lineSchema = z.object({
+  layers: strings.exactOptional().describe("The layers that it was made of."),
   number: z.number().describe("Its place among the entries of envoys.d and then envoys.vgo, from 1."),
   match: z.string(),
 });
+
+const layer = z.string().exactOptional().describe("The layer of envoys.vgo that gave it, such as role=web.");
 
 const explainedSchema = answer("policy-explained", {
   machine: machineSchema,
@@ -307,8 +310,11 @@ const explainedSchema = answer("policy-explained", {
   crates: z.array(
     z.object({
       name: z.string(),
+      layer,
       resources: z.number(),
-      variables: z.array(z.object({ name: z.string(), value: z.string(), from: z.enum(["line", "shared", "crate"]) })),
+      variables: z.array(
+        z.object({ name: z.string(), value: z.string(), from: z.enum(["line", "shared", "crate"]), layer }),
+      ),
       requiredBy: strings.exactOptional().describe("The crates of the line that require this one."),
       conditions: z
         .array(

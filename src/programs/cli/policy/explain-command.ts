@@ -4,7 +4,8 @@ import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts"
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import {
   conditionStates,
-  requiredByText,
+  crateOriginText,
+  lineOriginText,
   machineStateText,
   unseenText,
   waitsForText,
@@ -24,7 +25,7 @@ type Variable = Explained["crates"][number]["variables"][number] & { readonly cr
 const columns: readonly Column<Variable>[] = [
   { name: "CRATE", of: ({ crate }) => crate },
   { name: "VARIABLE", of: ({ name }) => name },
-  { name: "FROM", of: ({ from }) => from },
+  { name: "FROM", of: ({ from, layer }) => layer ?? from },
   { name: "VALUE", of: ({ value }) => value.replaceAll("\n", "\\n") },
 ];
 
@@ -66,7 +67,7 @@ async function showExplanation(session: Session, envoy: string): Promise<void> {
 
 function factsOf(explained: Explained): readonly HeadingLine[] {
   const { machine, version, unseen, waitsFor, isMatched, line, otherLines, crates, hidden } = explained;
-  const lineText = ({ match, number }: NonNullable<typeof line>): string => `${match} (entry ${number})`;
+  const lineText = (one: NonNullable<typeof line>): string => `${one.match} (${lineOriginText(one)})`;
   const others = isMatched ? "also matches, too late" : "comes close";
   const why = whyNoPolicy(explained);
   const next = version === null ? "vigocli config publish" : "add a line for it to stacks/envoys.vgo, and publish";
@@ -77,8 +78,8 @@ function factsOf(explained: Explained): readonly HeadingLine[] {
     ...(waitsFor === undefined ? [] : [["rollout", waitsForText(waitsFor)] as const]),
     ["line", why ?? (line === null ? "one matches" : lineText(line))],
     ...otherLines.map((one) => [others, lineText(one)] as const),
-    ...crates.flatMap(({ name, resources, requiredBy, conditions = [] }): HeadingLine[] => [
-      ["crate", `${name}, ${countText(resources, "resource")}${requiredByText(requiredBy)}`],
+    ...crates.flatMap(({ name, resources, conditions = [], ...origin }): HeadingLine[] => [
+      ["crate", `${name}, ${countText(resources, "resource")}${crateOriginText(origin)}`],
       ...conditions.map(({ resource, when, state }) => [conditionStates[state], `${resource}, when ${when}`] as const),
     ]),
     ...(line !== null && crates.length === 0 ? [["crate", "none: its line names no crate"] as const] : []),
