@@ -8,10 +8,10 @@ import {
 } from "../event-group.ts";
 
 const changes = [
-  { release: "13", codename: "trixie", kernel: "6.12.43+deb13-amd64" },
-  { release: "12", codename: "bookworm", kernel: "6.1.0-30-amd64" },
-  { system: "ubuntu", release: "24.04", codename: "noble" },
-  { release: "unknown" },
+  { release: "13", major: "13", codename: "trixie", kernel: "6.12.43+deb13-amd64" },
+  { release: "12", major: "12", codename: "bookworm", kernel: "6.1.0-30-amd64" },
+  { system: "ubuntu", release: "24.04", major: "24", codename: "noble" },
+  { release: "unknown", major: "unknown", family: "unknown" },
   { kernel: "6.1.0-9-amd64", reboot_due: true },
   { reboot_due: false, nodename: "renamed" },
   { memory_mb: 16_000, addresses: "192.0.2.77 2001:db8::1", address: "192.0.2.77" },

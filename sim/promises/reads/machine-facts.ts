@@ -45,7 +45,7 @@ export function shownFacts({ facts }: EnvoyReport): Facts | null {
   return facts === undefined ? null : factsFrom((name) => [facts[name] ?? "unknown"].flat().join(" "));
 }
 
-/** Agents and bolts of 0.2.0 have no `address` and `nodename`. Where they have run, both may be unknown, but not wrong. */
+/** Agents and bolts of 0.2.0 lack the later facts. Where they have run, those may be unknown, but not wrong. */
 export function isShownAs(had: Facts, shown: Facts | null, { scenario }: Scene): boolean {
   const lacksHost =
     earlierReleaseOf(scenario) === "0.2.0" && shown?.address === "unknown" && shown.nodename === "unknown";

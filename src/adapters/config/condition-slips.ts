@@ -9,6 +9,7 @@ import { laterFactVariables, factOfVariable, facts, isFactText, type FactType } 
 import { isTrueText } from "../../core/policy/variable-value.ts";
 import type { Complaint } from "../yaml/problem.ts";
 import { canHold } from "./condition-overlap.ts";
+import { familyAmong } from "../../core/policy/families.ts";
 
 /** `at`: its place in the condition. A warning stops no publish. */
 export interface Slip extends Complaint {
@@ -122,6 +123,22 @@ const neverHad: Readonly<Record<string, readonly [isWrong: (text: string) => boo
   "envoy.virtualization": [(text) => /[A-Z]/u.test(text), "is in small letters, such as kvm, or none"],
 };
 
+/** Like `neverHad`, but only worth a warning, since a system may call itself as it likes. */
+const hardlyHad: typeof neverHad = {
+  "envoy.system": [
+    (text) => /^(?:red.?hat|alma|amazon|oracle|suse)$/u.test(text),
+    "is the ID of /etc/os-release, such as rhel, rocky, almalinux or amzn; envoy.family is redhat for all of these",
+  ],
+  "envoy.family": [
+    (text) => /[A-Z]/u.test(text) || (familyAmong([text]) ?? text) !== text,
+    "is debian, redhat, suse and so on, in small letters; envoy.system is the distribution",
+  ],
+  "envoy.major": [
+    (text) => !/^(?:\d*|unknown)$/u.test(text),
+    "is a whole number such as 9; envoy.release has the rest",
+  ],
+};
+
 const forms: Readonly<Partial<Record<FactType, string>>> = {
   word: "is one word",
   version: "is one version",
@@ -141,10 +158,18 @@ function slipsOfValue(operand: Operand, text: string, at: number, lookup: Lookup
   const why = text !== "" && isWrong?.(text) === true ? truth : ofForm;
   if (why !== undefined) return [{ message: `No machine has this value: ${name} ${why}.`, value: text, at }];
   const own = lookup(name);
-  const areSwitches = [own, text].every(
-    (one) => typeof one === "string" && /^(?:true|false|yes|no|on|off)$/iu.test(one),
-  );
-  if (typeof own !== "string" || !areSwitches || own === text || isTrueText(own) !== isTrueText(text)) return [];
+  return typeof own === "string" ? slipsOfSwitch(name, own, text, at) : unlikelyValue(name, text, at);
+}
+
+function unlikelyValue(name: string, text: string, at: number): readonly Slip[] {
+  const [isWrong, truth = ""] = hardlyHad[name] ?? [];
+  if (isWrong?.(text) !== true) return [];
+  return [{ message: `No known system has the value ${text}: ${name} ${truth}.`, at, isWarning: true }];
+}
+
+function slipsOfSwitch(name: string, own: string, text: string, at: number): readonly Slip[] {
+  const areSwitches = [own, text].every((one) => /^(?:true|false|yes|no|on|off)$/iu.test(one));
+  if (!areSwitches || own === text || isTrueText(own) !== isTrueText(text)) return [];
   const message = `${name} is ${own}, which does not equal ${text}; to test its truth, write \`${name}\` or \`not ${name}\`.`;
   return [{ message, at, isWarning: true }];
 }

@@ -45,8 +45,10 @@ const keySynonyms: Synonyms = {
 
 const variableSynonyms: Synonyms = {
   "envoy.hostname": ["inventory_hostname", "ansible_fqdn", "ansible_hostname"],
-  "envoy.system": ["ansible_distribution", "ansible_os_family"],
-  "envoy.release": ["ansible_distribution_major_version", "ansible_distribution_version"],
+  "envoy.system": ["ansible_distribution"],
+  "envoy.family": ["ansible_os_family"],
+  "envoy.release": ["ansible_distribution_version"],
+  "envoy.major": ["ansible_distribution_major_version"],
   "envoy.codename": ["ansible_distribution_release"],
   "envoy.kernel": ["ansible_kernel"],
   "envoy.architecture": ["ansible_architecture"],

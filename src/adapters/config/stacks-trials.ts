@@ -38,9 +38,11 @@ const architectures = ["x64", "arm64", "arm", "ia32", "loong64", "ppc64", "riscv
 /** The machines on which a template is tried that looks at facts. */
 const systems: readonly Facts[] = [
   sampleFacts,
-  { ...sampleFacts, release: "13", codename: "trixie", architecture: "arm64", virtualization: "none" },
-  { ...sampleFacts, system: "ubuntu", release: "24.04", codename: "noble", reboot_due: "true" },
+  { ...sampleFacts, release: "13", major: "13", codename: "trixie", architecture: "arm64", virtualization: "none" },
+  { ...sampleFacts, system: "ubuntu", release: "24.04", major: "24", codename: "noble", reboot_due: "true" },
 ];
+
+const rocky: Facts = { ...sampleFacts, system: "rocky", family: "redhat", release: "9.4", major: "9" };
 
 export interface Verdict {
   /** The two renderings differ, or not all values could be tried. */
@@ -292,13 +294,21 @@ function machinesFor(text: string, { match, given }: ValueSet): readonly EnvoyVa
         typedValue(one) === one ? one : `h${one}`,
       );
   const archs = architectures.filter((one, at) => at < 2 || texts.includes(one));
-  // The systems do not differ in the later facts.
-  const tried = factVariables.some((name) => all.includes(name) && !laterFactVariables.includes(name))
-    ? systems
-    : [sampleFacts];
+  const tried = systemsFor(
+    all,
+    given.some(([name]) => name === "envoy"),
+  );
   return [...new Set(all.includes("envoy.hostname") ? hostnames : [""])].flatMap((hostname) =>
     (all.includes("envoy.arch") ? archs : [""]).flatMap((arch) =>
       tried.map((facts) => envoyValues(hostname, facts, "linux", arch)),
     ),
   );
+}
+
+/** The systems that a text can tell apart. A variable with the name `envoy` hides the later facts. */
+function systemsFor(text: string, isHidden: boolean): readonly Facts[] {
+  if (!isHidden && /envoy\.(?:family|major)/u.test(text)) return [...systems, rocky];
+  return factVariables.some((name) => text.includes(name) && !laterFactVariables.includes(name))
+    ? systems
+    : [sampleFacts];
 }

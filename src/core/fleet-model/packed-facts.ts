@@ -23,7 +23,8 @@ export interface PackedFacts {
   readonly host?: string;
 }
 
-const hostFacts = ["address", "nodename"] as const;
+/** The facts that 0.2.0 lacks, which travel apart from the texts that it reads. */
+const hostFacts = ["address", "nodename", "family", "major"] as const;
 export type HostFact = (typeof hostFacts)[number];
 export type CommonFact = Exclude<FactName, "addresses" | HostFact>;
 

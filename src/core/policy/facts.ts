@@ -32,6 +32,8 @@ export const facts = {
   reboot_due: { type: "flag", level: 5, about: "Whether an installed package asks for a reboot." },
   address: { type: "address", level: 6, about: "The IP address of the machine on its default route." },
   nodename: { type: "word", level: 6, about: "The hostname that the machine gives itself, as uname -n prints it." },
+  family: { type: "word", level: 6, about: "The family of the distribution, such as debian or redhat." },
+  major: { type: "version", level: 6, about: "The first number of the release, such as 9 for 9.4." },
 } as const satisfies Readonly<Record<string, Fact>>;
 
 export type FactName = keyof typeof facts;
@@ -139,4 +141,6 @@ export const sampleFacts: Facts = {
   reboot_due: "false",
   address: "192.0.2.10",
   nodename: "ip-192-0-2-10",
+  family: "debian",
+  major: "12",
 };

@@ -10,6 +10,7 @@ import { asFactWord, factLimits, isFactText, unknownFact, type Facts } from "../
 import { addressesByRoute, networkTable, type Interfaces } from "./default-route.ts";
 import { startOf } from "./file-start.ts";
 import { virtualizationOf } from "./virtualization.ts";
+import { familyAmong } from "../../core/policy/families.ts";
 
 /** Node's names of processors where Debian has others. */
 const debianNames: Readonly<Record<string, string>> = { x64: "amd64", ia32: "i386", arm: "armhf", ppc64: "ppc64el" };
@@ -25,8 +26,9 @@ export function gatherFacts(root: string | null): Facts {
   const named = releaseFields(own === "" ? releaseText("/") : own);
   const roots = root === null ? ["/"] : own === "" ? [root, "/"] : [root];
   const interfaces = readInterfaces();
+  const system = asFactWord(named.get("ID") ?? "");
   return {
-    system: asFactWord(named.get("ID") ?? ""),
+    system,
     release: asFactWord(named.get("VERSION_ID") ?? ""),
     codename: asFactWord(named.get("VERSION_CODENAME") ?? ""),
     kernel: asFactWord(release()),
@@ -38,6 +40,8 @@ export function gatherFacts(root: string | null): Facts {
     reboot_due: String(roots.some((one) => existsSync(join(one, "run/reboot-required")))),
     address: mainAddress(interfaces),
     nodename: asFactWord(hostname()),
+    family: familyAmong([system, ...(named.get("ID_LIKE") ?? "").split(/\s+/u)]) ?? system,
+    major: asFactWord(/^\d+/u.exec(named.get("VERSION_ID") ?? "")?.[0] ?? ""),
   };
 }
 

@@ -34,7 +34,7 @@ export const common = {
   /** It names a fact, perhaps through a variable. An agent without facts could not fill that in. */
   usesFacts: computed(onlyTrue, { number: 48, level: 5, key: "facts" }),
   /** The same for one of the `laterFactVariables`, also in its condition. */
-  usesLaterFacts: computed(onlyTrue, { number: 49, level: 6, key: "envoy.address or envoy.nodename" }),
+  usesLaterFacts: computed(onlyTrue, { number: 49, level: 6, key: "envoy.address, nodename, family or major" }),
 };
 
 export type Ensure = "present" | "absent";

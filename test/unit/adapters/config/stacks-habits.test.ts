@@ -20,7 +20,7 @@ test.for([
   ["when: [s, l]", "join several with `and`"],
   ["when: {{ s }}", "without braces"],
   ["notify: restart web", "[service nginx]"],
-  ['when: ansible_os_family == "Debian"', "Did you mean envoy.system?"],
+  ['when: ansible_os_family == "Debian"', "Did you mean envoy.family?"],
   ['each: "{{ m | dict2items }}"', "no filter but default"],
 ] as const)("the field %s", ([field, advice]) => expect(ofField(field)).toMatch(advice));
 

@@ -100,6 +100,8 @@ test.each([
   ["release!=11,13", true],
   ["release>9", true],
   ["system=Debian", true],
+  ["family=debian major>=9", true],
+  ["family=redhat", false],
   ["codename=book*", true],
   ["kernel<6.1.0-30", false],
   ["kernel<=6.1.0-30", true],

@@ -45,6 +45,16 @@ test.each([
   expect([system, release, codename, isDue].join(" ")).toBe(wanted);
 });
 
+test.each([
+  ['ID="rocky"\nID_LIKE="rhel centos fedora"\nVERSION_ID="9.4"', "redhat 9"],
+  ['ID="amzn"\nID_LIKE="fedora"\nVERSION_ID="2023"', "redhat 2023"],
+  ['ID=pop\nID_LIKE="ubuntu debian"\nVERSION_ID="22.04"', "debian 22"],
+  ["ID=void", "void unknown"],
+])("the family and the major release of %j are %s", (text, wanted) => {
+  const { family, major } = gatherFacts(rootWith({ "etc/os-release": text }));
+  expect(`${family} ${major}`).toBe(wanted);
+});
+
 test("addresses are sorted by number, without those that do not last, and are at most sixteen", () => {
   const inet6 = (): string =>
     "20010db8000000000000000000000abc 02 40 00 01     eth0\n20010db8000000000000000000000001 02 40 00 80     eth0\n";
@@ -109,6 +119,9 @@ test.each([
   [1, file("{{ envoy.hostname }} {{{{ envoy.kernel }}"), {}],
   [1, { ...file("nothing"), variables: { unused: "{{ envoy.kernel }}" } }, {}],
   [6, file("{{ envoy.address }}"), {}],
+  [6, file('{% if envoy.family == "redhat" and envoy.major >= 9 %}x{% endif %}', true), {}],
+  [6, { resources: [{ directory: "/d", when: "envoy.major >= 9" }] }, {}],
+  [3, file("{{ envoy.major }}", true), { envoy: { major: "1" } }],
   [6, file("{{ envoy.nodename | upcase }}", true), {}],
   [6, file("{{ v }}"), { v: "on {{ envoy.address }}" }],
   [6, { resources: [{ directory: "/d", when: 'envoy.address != "unknown"' }] }, {}],
@@ -119,6 +132,17 @@ test.each([
 ])("FA-102 the level is %i for the machines that get %j with %j, and 1 for others", (level, crate, variables) => {
   const live = liveOf(stacks(crate, variables));
   expect([live.level, live.levelFor(web), live.levelFor("db1" as Hostname)]).toEqual([level, level, 1]);
+});
+
+test.each([
+  ['envoy.system == "redhat"', true],
+  ['envoy.family == "RedHat"', true],
+  ['envoy.family in ["ubuntu"]', true],
+  ['envoy.major == "9.4"', true],
+  ['envoy.family == "redhat" and envoy.major == 9 and envoy.system != "rhel"', false],
+])("whether %s gets a warning is %s", (when, isWarned) => {
+  const read = stacks({ resources: [{ directory: "/d", when }] });
+  expect(read.ok ? JSON.stringify(read.warnings).includes("No known system") : read.problems).toBe(isWarned);
 });
 
 test("a publish refuses a mistyped fact, and a list that is printed without a filter", () => {
