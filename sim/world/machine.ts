@@ -26,6 +26,7 @@ import { mayFailToRender, renderedFor } from "./rendering.ts";
 import { hasConditions, isWanted, type Known } from "../../src/core/policy/conditions/selection.ts";
 import { envoyValues } from "../../src/core/policy/fill.ts";
 import { sortResources } from "../../src/core/policy/order.ts";
+import { assertionOf } from "../../src/core/policy/edition.ts";
 
 /** The parts of a resource that a simulated machine uses. */
 interface SimResource {
@@ -69,7 +70,9 @@ export class Catalogs {
       const sorted = sortResources(declared, known);
       byOutcome.set(
         outcome,
-        sorted.ok && !hasConditions(sorted.resources) ? sorted.resources.map(simResourceOf) : null,
+        sorted.ok && !hasConditions(sorted.resources) && sorted.resources.every((one) => assertionOf(one) === undefined)
+          ? sorted.resources.map(simResourceOf)
+          : null,
       );
     }
     return byOutcome.get(outcome) ?? null;

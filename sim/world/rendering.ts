@@ -1,5 +1,5 @@
 /** A resource as one machine has it: with the machine's own variables filled in, and its template rendered. */
-import { Template, TemplateFault } from "../../src/adapters/template/template.ts";
+import { renderingOf, Template, TemplateFault } from "../../src/adapters/template/template.ts";
 import { sampleFacts, type Facts } from "../../src/core/policy/facts.ts";
 import { envoyValues, fillAll, fillText, unescapeBraces } from "../../src/core/policy/fill.ts";
 import type { Resource } from "../../src/core/policy/resource.ts";
@@ -10,7 +10,7 @@ export function renderedFor(resource: Resource, hostname: string, facts: Facts =
   if (filled.kind !== "file" || filled.template === undefined) return filled;
   const { template, values = [], notations } = filled;
   try {
-    const parsed = new Template(filled.content, notations === undefined ? "first" : "exact");
+    const parsed = new Template(filled.content, renderingOf(template, notations));
     return { ...filled, content: parsed.render(template.map((name, at) => [name, values[at] ?? "", notations?.[at]])) };
   } catch (caught) {
     if (caught instanceof TemplateFault) return null;

@@ -43,8 +43,8 @@ export function canMeet(first: Conditional, second: Conditional): boolean {
 }
 
 /** Whether any values of its names make the condition true. */
-export function canHold(condition: Condition): boolean {
-  return isSatisfiable([[condition, {}]]);
+export function canHold(condition: Condition, owner: Conditional): boolean {
+  return isSatisfiable([[condition, owner]]);
 }
 
 const canAllHold = memoizedByText(20_000, (text) =>
@@ -122,5 +122,7 @@ function numbersNear(fixed: readonly string[]): readonly string[] {
 /** With a leading zero a version has the same order and is not equal. A letter behind it makes the next version. */
 function textsNear(fixed: readonly string[]): readonly string[] {
   const near = fixed.flatMap((text) => (/^-?\d/u.test(text) ? [`0${text}`, `${text}.A`, `${Number(text) - 1}`] : []));
-  return [...fixed, ...near, "", "0", unknownFact, "\u0000other"];
+  // In edition 2 a version that merely goes on is still equal.
+  const next = fixed.map((text) => text.replace(/\d+$/u, (last) => `${Number(last) + 1}`));
+  return [...fixed, ...near, ...next, "", "0", unknownFact, "\u0000other"];
 }

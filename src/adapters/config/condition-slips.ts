@@ -2,14 +2,22 @@
  * Finds the tests of a condition that cannot mean what their writer meant: a list that is compared with a text, an order
  * of what has none, a value that a fact never has.
  */
-import { usesIn, type Condition, type Operand, type Test } from "../../core/policy/conditions/grammar.ts";
-import { numberOrder, versionOrder } from "../../core/policy/conditions/ordering.ts";
-import { isOfVersions, membersOf, typeOfFact, valueOf, type Lookup } from "../../core/policy/conditions/truth.ts";
+import { leavesOf, usesIn, type Condition, type Operand, type Test } from "../../core/policy/conditions/grammar.ts";
+import { hasOrder, hasTwoOrders } from "../../core/policy/conditions/ordering.ts";
+import {
+  isSecondEdition,
+  isOfVersions,
+  membersOf,
+  typeOfFact,
+  valueOf,
+  type Lookup,
+} from "../../core/policy/conditions/truth.ts";
 import { laterFactVariables, factOfVariable, facts, isFactText, type FactType } from "../../core/policy/facts.ts";
-import { isTrueText } from "../../core/policy/variable-value.ts";
+import { isSameSwitch } from "../../core/policy/variable-value.ts";
 import type { Complaint } from "../yaml/problem.ts";
 import { canHold } from "./condition-overlap.ts";
 import { familyAmong } from "../../core/policy/families.ts";
+import { propertiesOf, type Conditional } from "../../core/policy/conditions/selection.ts";
 
 /** `at`: its place in the condition. A warning stops no publish. */
 export interface Slip extends Complaint {
@@ -18,19 +26,61 @@ export interface Slip extends Complaint {
 }
 
 /** What is wrong with a whole condition, whatever values its names have. */
-export function slipsOfWhole(condition: Condition): readonly Slip[] {
+export function slipsOfWhole(condition: Condition, owner: Conditional): readonly Slip[] {
   const warn = (message: string): Slip[] => [{ message, at: 0, isWarning: true }];
   if (usesIn(condition).length === 0) {
     const isSwitch = condition.type === "truth" && condition.left.type === "literal" && !condition.left.isQuoted;
     return isSwitch ? [] : warn("This condition names no variable or fact; a name stands without quotes.");
   }
-  if (!canHold(condition)) return warn("This condition never holds, whatever the values are, so no machine gets this.");
-  if (canHold({ type: "not", inner: condition })) return [];
+  if (!canHold(condition, owner))
+    return warn("This condition never holds, whatever the values are, so no machine gets this.");
+  if (canHold({ type: "not", inner: condition }, owner)) return [];
   return warn("This condition always holds, whatever the values are; `and` and `or` may be mixed up.");
 }
 
 /** What is wrong with one test, as far as the values of its names are known. */
 export function slipsOfTest(test: Test, lookup: Lookup): readonly Slip[] {
+  const ofKeys = leavesOf(test).flatMap((one) => (one.type === "name" ? slipsOfKey(one.name, one.at, lookup) : []));
+  const slips = [...ofKeys, ...slipsOfSides(test, lookup)];
+  const message = slips.length > 0 || isSecondEdition(lookup) ? undefined : partialVersionText(test, lookup);
+  return message === undefined ? slips : [{ message, at: test.left.at, isWarning: true }];
+}
+
+export const useEdition = "give the crate `edition: 2`";
+
+function slipsOfKey(name: string, at: number, lookup: Lookup): Slip[] {
+  const warn = (message: string): Slip[] => [{ message, value: name, at, isWarning: true }];
+  const steps = name.split(".");
+  if (steps.length === 1 || lookup(name) !== "") return [];
+  if (steps.includes("")) return warn("No key follows this dot, so the value is always empty; take the dot out.");
+  const owner = steps.slice(0, -1).join(".");
+  const value = lookup(owner) ?? "";
+  if (steps.at(-1) === "size" && typeof value !== "string" && !Array.isArray(value) && !("size" in value))
+    return warn(`This map has no key size, so the value is empty; \`${owner}\` by itself tests whether it has keys.`);
+  if (isSecondEdition(lookup) || value === "" || !propertiesOf(value).some(([key]) => key === steps.at(-1))) return [];
+  return warn(
+    `This is always empty in a condition, unlike in a template. Test \`${owner}\` by itself, or ${useEdition}.`,
+  );
+}
+
+/** For a test whose answer depends on whether 9.4 counts as 9. The releases of Debian and Amazon have one part. */
+export function partialVersionText(test: Test, lookup: Lookup): string | undefined {
+  if (!("right" in test)) return undefined;
+  const isTurned = typeOf(test.right) === "version";
+  const fact = isTurned ? test.right : test.left;
+  if (fact.type !== "name" || (isTurned ? [">", "<="] : ["<", ">="]).includes(test.type)) return undefined;
+  const short = { "envoy.release": /^(?:[3-9]|10|1[5-9]|2\d)$/u, "envoy.kernel": /^\d+(?:\.\d+){0,2}$/u }[fact.name];
+  const texts = membersOf(valueOf(isTurned ? test.left : test.right, lookup) ?? "").filter(
+    (one) => typeof one === "string",
+  );
+  const text = texts.find((one) => short?.test(one));
+  return (
+    text &&
+    `Here ${fact.name} ${text}.4 is above ${text}, while for --fact it equals ${text}. Compare with >= and <, or ${useEdition}.`
+  );
+}
+
+function slipsOfSides(test: Test, lookup: Lookup): readonly Slip[] {
   if (test.type === "truth") return [];
   const { left, right } = test;
   const isList = (one: Operand): boolean | undefined => {
@@ -78,7 +128,7 @@ function slipsOfOrder(test: Test, sides: readonly Operand[], lookup: Lookup): re
     if (value === undefined)
       return one.type === "list" || ["word", "flag", "list", "address"].includes(typeOf(one) ?? "");
     if (typeof value !== "string") return true;
-    return value === "" ? one.type === "literal" : (numberOrder(value, value) ?? versionOrder(value, value)) === null;
+    return value === "" ? one.type === "literal" : !hasOrder(value);
   });
   if (unordered !== undefined) {
     const message = "Only numbers and versions have an order, such as 2048 or 6.1.0, and this is neither.";
@@ -86,18 +136,11 @@ function slipsOfOrder(test: Test, sides: readonly Operand[], lookup: Lookup): re
   }
   const [a, b] = values;
   if (typeof a !== "string" || typeof b !== "string" || isOfVersions(test)) return [];
-  const asNumbers = numberOrder(a, b);
-  const asVersions = versionOrder(a, b);
-  // 2 and 2.0 are equal numbers, and nobody means them as different versions.
-  if (asNumbers === null || asVersions === null || asNumbers === asVersions || ![a, b].every(hasDot)) return [];
+  if (!hasTwoOrders(a, b)) return [];
   const message =
     `${a} and ${b} have one order as numbers and another as versions. For versions, put the value in the condition ` +
     "in quotes; for numbers, write both with as many digits behind the point.";
   return [{ message, at: test.left.at }];
-}
-
-function hasDot(text: string): boolean {
-  return text.includes(".");
 }
 
 /** Some systems have a word as their release, so only the names of releases that have a number are refused. */
@@ -151,9 +194,10 @@ const forms: Readonly<Partial<Record<FactType, string>>> = {
 function slipsOfValue(operand: Operand, text: string, at: number, lookup: Lookup): readonly Slip[] {
   if (operand.type !== "name") return [];
   const { name } = operand;
+  const isSecond = isSecondEdition(lookup);
   // A key of a map may have any value.
   const fact = laterFactVariables.includes(name) ? undefined : factOfVariable(name);
-  const [isWrong, truth] = neverHad[name] ?? [];
+  const [isWrong, truth] = (isSecond && name === "envoy.kernel" ? undefined : neverHad[name]) ?? [];
   const ofForm = fact === undefined || text === "" || isFactText(fact, text) ? undefined : forms[facts[fact].type];
   const why = text !== "" && isWrong?.(text) === true ? truth : ofForm;
   if (why !== undefined) return [{ message: `No machine has this value: ${name} ${why}.`, value: text, at }];
@@ -168,8 +212,7 @@ function unlikelyValue(name: string, text: string, at: number): readonly Slip[] 
 }
 
 function slipsOfSwitch(name: string, own: string, text: string, at: number): readonly Slip[] {
-  const areSwitches = [own, text].every((one) => /^(?:true|false|yes|no|on|off)$/iu.test(one));
-  if (!areSwitches || own === text || isTrueText(own) !== isTrueText(text)) return [];
+  if (isSecond || typeof own !== "string" || own === text || !isSameSwitch(own, text)) return [];
   const message = `${name} is ${own}, which does not equal ${text}; to test its truth, write \`${name}\` or \`not ${name}\`.`;
   return [{ message, at, isWarning: true }];
 }

@@ -23,7 +23,7 @@ import { resourceId, fieldOf, kindOf, type Resource } from "../../core/policy/re
 import { secretsOf } from "../../core/policy/secrets.ts";
 import { accountsOf, subjectKey } from "../../core/policy/subject.ts";
 import { isNotationName } from "../../core/policy/variable-value.ts";
-import { excessOf } from "../../core/policy/weight.ts";
+import { filledSizeIn, excessOf } from "../../core/policy/weight.ts";
 import type { Complaint, Path, Problem } from "../yaml/problem.ts";
 import { Declarations, sectionedFiles, type Declaration } from "./stacks-conflicts.ts";
 import { awaitsValue, noValue } from "./stacks-values.ts";
@@ -253,6 +253,7 @@ export function excessProblems(
   problemAt: (at: number, path: Path, complaint: Complaint) => Problem,
 ): Problem[] {
   const crates = [...reads.values()].map(({ crate }) => crate);
+  const sizeOf = filledSizeIn([...crates, ...lines]);
   const longest = "with the longest values that the policy has for its variables";
   return excessOf({ lines, crates })
     .slice(0, problemsMax)
@@ -263,8 +264,11 @@ export function excessProblems(
         return problemAt(at, ["crates"], { message: `${message} ${lighter[what]}` });
       }
       const { crate, at, bytes, most } = excess;
-      const message = `A text of this resource has up to ${bytes} bytes, ${longest}; at most ${most} are sent.`;
-      return required(reads.get(crate), "a heavy crate was never read").problemAt(["resources", at], { message });
+      const read = required(reads.get(crate), "a heavy crate was never read");
+      const [name] = (read.names[at] ?? []).toSorted((a, b) => sizeOf(`{{ ${b} }}`) - sizeOf(`{{ ${a} }}`));
+      const advice = `Shorten or split ${name === undefined ? "it" : `the variable ${name}`}, or put the text into files/.`;
+      const message = `A text of this resource has up to ${bytes} bytes, ${longest}; at most ${most} are sent. ${advice}`;
+      return read.problemAt(["resources", at], { message });
     });
 }
 
@@ -382,8 +386,8 @@ function braceProblems({ resources }: Crate, problemAt: LoadedCrate["problemAt"]
     );
     if (stray === undefined) return [];
     const message = /\{\{\s*[a-z][\w.]*\s*\|/u.test(stray)
-      ? "Outside of templates the only filter is default, as in {{ name | default: 'a' }}; for braces write {{{{."
-      : "Two braces begin a variable such as {{ name }}; for the braces themselves write {{{{.";
+      ? "Outside of templates the only filter is default, as in {{ name | default: 'a' }}; for braces write {{{{. With `edition: 2` a crate has all filters."
+      : "Two braces begin a variable such as {{ name }}; for the braces themselves write {{{{. For logic, give the crate `edition: 2`.";
     return [problemAt(["resources", at], { message, value: stray })];
   });
 }

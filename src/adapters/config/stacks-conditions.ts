@@ -11,7 +11,13 @@ import {
   usesIn,
   type Condition,
 } from "../../core/policy/conditions/grammar.ts";
-import { hasConditions, isWanted, isWantedWith, lookupIn } from "../../core/policy/conditions/selection.ts";
+import {
+  type Conditional,
+  hasConditions,
+  isWanted,
+  isWantedWith,
+  lookupIn,
+} from "../../core/policy/conditions/selection.ts";
 import { truthOf, truthOfTest } from "../../core/policy/conditions/truth.ts";
 import { linesGetting, usualCount } from "../../core/policy/expansion.ts";
 import { envoyVariables, fillText, namesIn } from "../../core/policy/fill.ts";
@@ -24,12 +30,14 @@ import { loadCrate, type LoadedCrate } from "./stacks-check.ts";
 import { meantVariable, unknownFact } from "./stacks-habits.ts";
 import { namesOfCondition } from "./stacks-entries.ts";
 import { laterFactVariables } from "../../core/policy/facts.ts";
+import { assertionOf, editionEntry, editionName, type Edition } from "../../core/policy/edition.ts";
 
 /** The files of stacks/ as they were read. */
 interface ReadStacks {
   readonly lines: readonly { readonly line: PolicyLine }[];
   readonly crates: Map<string, LoadedCrate>;
-  readonly made: ReadonlyMap<string, readonly { readonly entry: number }[]>;
+  readonly made: ReadonlyMap<string, readonly { readonly entry: number; readonly factCase?: string }[]>;
+  readonly unexpanded: ReadonlyMap<string, { readonly edition: Edition }>;
   readonly unread: Set<string>;
   readonly warnings: Problem[];
   readonly secrets: { readonly names: ReadonlySet<string> };
@@ -42,7 +50,9 @@ const ofMachine: ReadonlySet<string> = new Set(envoyVariables);
 /** Replaces the crates that have conditions; those with problems move to `unread`. */
 export function resolveConditions(stacks: ReadStacks, sources: readonly SourceFile[]): Problem[] {
   const { crates, unread, warnings } = stacks;
-  const conditional = [...crates].filter(([, { crate }]) => hasConditions(crate.resources));
+  const conditional = [...crates].filter(
+    ([name, { crate }]) => hasConditions(crate.resources) || stacks.made.get(name)?.some((one) => "factCase" in one),
+  );
   const linesOf = new Map<string, PolicyLine[]>();
   for (const { line } of conditional.length === 0 ? [] : stacks.lines)
     for (const name of line.crates) append(linesOf, name, line);
@@ -59,18 +69,26 @@ export function resolveConditions(stacks: ReadStacks, sources: readonly SourceFi
     // A crate that no line has needs no values yet.
     const awaited = linesOf.has(name) ? [] : unknownIn(loaded.crate, known);
     for (const one of awaited) known.add(one);
+    const edition = stacks.unexpanded.get(name)?.edition ?? 1;
     const resources = loaded.crate.resources.map((resource, at) =>
-      found.size < slipsMax ? bound(resource, known, stacks.secrets.names, (slips) => tell(at, slips)) : resource,
+      found.size < slipsMax
+        ? bound(resource, edition, known, stacks.secrets.names, (slips) => tell(at, slips))
+        : resource,
     );
     const crate = { ...loaded.crate, resources };
     const isRefused = (): boolean => [...found.values()].some(({ isWarning }) => isWarning === undefined);
     if (!isRefused() && awaited.length === 0) checkValues(crate, lines, tell);
+    const whole = resources.map((resource, at) =>
+      isRefused()
+        ? resource
+        : completed(resource, stacks.made.get(name)?.[at]?.factCase, stacks.secrets.names, (slips) => tell(at, slips)),
+    );
     for (const slip of [...found.values()].slice(0, slipsMax))
       (slip.isWarning ? warnings : problems).push(place(loaded, slip.resource, slip));
     if (isRefused()) {
       crates.delete(name);
       unread.add(name);
-    } else crates.set(name, loadCrate(crate, loaded.problemAt));
+    } else crates.set(name, loadCrate({ ...crate, resources: whole }, loaded.problemAt));
   }
   return problems;
 }
@@ -86,6 +104,7 @@ function unknownIn({ resources }: Crate, known: ReadonlySet<string>): string[] {
 /** The resource with the variables of its condition. Those that it has already, such as its item, stay. */
 function bound(
   resource: Resource,
+  edition: Edition,
   known: ReadonlySet<string>,
   secrets: ReadonlySet<string>,
   tell: (slips: readonly Slip[]) => void,
@@ -107,11 +126,31 @@ function bound(
     else if (secrets.has(variable)) slips.push({ message: secretText, value: name, at });
     else entries.set(variable, `${variable}={{ ${variable} }}`);
   }
-  if (slips.length === 0) slips.push(...slipsOfText(condition));
+  if (slips.length === 0) slips.push(...slipsOfText[edition](condition));
+  if (edition === 2) entries.set(editionName, editionEntry);
   tell(slips);
-  if (resource.when.includes("envoy.hostname") && namesIn(JSON.stringify(resource)).some((one) => secrets.has(one)))
-    tell([{ message: sentText, at: resource.when.indexOf("envoy.hostname"), isWarning: true }]);
   return entries.size === 0 ? resource : { ...resource, whenValues: [...entries.values()] };
+}
+
+/** The resource with the condition that is published: the author's own, which has been checked, within its case. */
+function completed(
+  resource: Resource,
+  factCase: string | undefined,
+  secrets: ReadonlySet<string>,
+  tell: (slips: readonly Slip[]) => void,
+): Resource {
+  const { when: own, whenValues = [editionEntry] } = resource;
+  const asked = own !== undefined && assertionOf(resource) !== undefined ? `not (${own})` : own;
+  const when = factCase === undefined || asked === undefined ? (factCase ?? asked) : `(${asked}) and ${factCase}`;
+  if (when === undefined) return resource;
+  if (when.includes("envoy.hostname") && namesIn(JSON.stringify(resource)).some((one) => secrets.has(one)))
+    tell([{ message: sentText, at: Math.max(0, own?.indexOf("envoy.hostname") ?? 0), isWarning: true }]);
+  if (when === own) return resource;
+  if (parseCondition(when) instanceof ConditionFault)
+    tell([
+      { message: "These tests make too long a condition; use fewer keys, a template, or lines of envoys.vgo.", at: 0 },
+    ]);
+  return factCase === undefined ? { ...resource, when } : { ...resource, when, whenValues };
 }
 
 const secretText = "A condition cannot use a secret, since dry runs show its values; test a variable beside it.";
@@ -119,10 +158,14 @@ const sentText =
   "Every machine of a line is sent this resource with its secret, and decides this condition itself; to keep the " +
   "secret from the others, give the machine a line of its own, and test a variable of that line.";
 
-const slipsOfText = memoized((condition: Condition): readonly Slip[] => {
-  const slips = testsIn(condition).flatMap((test) => slipsOfTest(test, () => undefined));
-  return slips.length > 0 ? slips : slipsOfWhole(condition);
-});
+const slipsOfText = { 1: slipsWith({}), 2: slipsWith({ whenValues: [editionEntry] }) } as const;
+
+function slipsWith(owner: Conditional): (condition: Condition) => readonly Slip[] {
+  return memoized((condition: Condition) => {
+    const slips = testsIn(condition).flatMap((test) => slipsOfTest(test, lookupIn(owner)));
+    return slips.length > 0 ? slips : slipsOfWhole(condition, owner);
+  });
+}
 
 function unknownName(name: string, at: number, known: ReadonlySet<string>): Slip {
   if (name.startsWith("envoy.")) return { ...unknownFact(name), at };

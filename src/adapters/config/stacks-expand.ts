@@ -7,7 +7,7 @@
  * not with the lines times the size of the crate. A crate that needs none of this stays as it is.
  */
 import { required } from "../../core/kernel/assert.ts";
-import { append, memoizedByText } from "../../core/kernel/collections.ts";
+import { memoized, append, memoizedByText } from "../../core/kernel/collections.ts";
 import { textsOf } from "../../core/kernel/text.ts";
 import { expansionLimits } from "../../core/policy/expansion.ts";
 import { escapeBraces, namesIn, unescapeBraces } from "../../core/policy/fill.ts";
@@ -16,31 +16,36 @@ import { namesOfKeysIn } from "../../core/policy/private-keys.ts";
 import { resourceLimits } from "../../core/policy/resource-limits.ts";
 import { resourceId, type Resource } from "../../core/policy/resource.ts";
 import type { Notation } from "../../core/policy/variable-value.ts";
-import { Template, TemplateFault } from "../template/template.ts";
 import type { Path, Problem } from "../yaml/problem.ts";
 import { ItemKeys } from "./item-keys.ts";
 import { loadCrate, problemsMax, type LoadedCrate } from "./stacks-check.ts";
-import { mentionsOf, namesOfCondition, type Written } from "./stacks-entries.ts";
+import { hasBraces, mentionsOf, namesOfCondition, type Written } from "./stacks-entries.ts";
 import type { StacksFiles } from "./stacks-files.ts";
-import { itemsOf, itemText, make, type Entry, type Fault, type Made, type Making } from "./stacks-make.ts";
+import { inEachCase, itemsOf, itemText, make, type Entry, type Fault, type Made, type Making } from "./stacks-make.ts";
 import type { StacksNotations } from "./stacks-notations.ts";
 import { writtenId, writtenKindOf } from "./stacks-resources.ts";
 import {
-  hasFilter,
   awaitsValue,
   beginningsOf,
   isItemName,
-  isOfMachine,
-  isPlain,
+  readerOf,
+  type Place,
+  type Reader,
   Scope,
   type CrateValues,
   type Owner,
 } from "./stacks-values.ts";
+import { assertionOf, type Edition } from "../../core/policy/edition.ts";
+import { namesInTemplate, namesOfTemplate, usesIn, type Uses } from "./stacks-uses.ts";
+import type { StacksSecrets } from "./stacks-secrets.ts";
+import { variablesOf } from "./stacks-schema.ts";
 
 type ProblemAt = LoadedCrate["problemAt"];
 
 /** A crate as its file has it. `resources` has one for each of the `entries`, and undefined for an open one. */
 export interface UnexpandedCrate {
+  readonly edition: Edition;
+  readonly problemAt: ProblemAt;
   readonly entries: readonly Written[];
   readonly resources: readonly (Resource | undefined)[];
 }
@@ -66,18 +71,19 @@ interface ReadStacks {
   readonly made: Map<string, readonly MadeFrom[]>;
   readonly unread: Set<string>;
   readonly warnings: Problem[];
-  readonly secrets: { readonly names: ReadonlySet<string> };
+  readonly secrets: StacksSecrets;
+  /** Gets, for each entry with `each`, the keys of its items. */
+  readonly itemKeys: Map<Written, ReadonlyMap<string, Place>>;
 }
-
-/** For each variable that is not plain everywhere, the names that its values use. */
-type Uses = ReadonlyMap<string, ReadonlySet<string>>;
 
 /** What the crates of a policy share while they are expanded. */
 interface Shared {
   readonly files: StacksFiles;
   readonly notations: StacksNotations;
-  readonly secrets: ReadonlySet<string>;
-  readonly usesOfLines: Uses;
+  readonly secrets: StacksSecrets;
+  readonly itemKeys: ReadStacks["itemKeys"];
+  readonly readers: Readonly<Record<Edition, Reader>>;
+  readonly usesOfLines: (read: Reader) => Uses;
   readonly problems: Problem[];
   /** What is left of `expansionLimits`. */
   readonly left: Record<"resources" | "characters" | "differences" | "steps", number>;
@@ -98,13 +104,17 @@ class Enough extends Error {
 
 /** Replaces the crates that need it by their expansion; those with problems move to `unread`. */
 export function expandCrates(stacks: ReadStacks, files: StacksFiles, notations: StacksNotations): Problem[] {
-  const { crates, unread } = stacks;
-  const usesOfLines = usesIn(stacks.lines.map(({ line }) => line));
+  const { crates, unread, secrets, itemKeys } = stacks;
+  const readers = { 1: readerOf(1, secrets.names), 2: readerOf(2, secrets.names) };
+  const lines = stacks.lines.map(({ line }) => line);
+  const usesOfLines = memoized((read: Reader) => usesIn(lines, read));
   let countAt = expansionLimits.resources - uncounted.resources - uncounted.perLine * stacks.lines.length;
   const shared: Shared = {
     files,
     notations,
-    secrets: stacks.secrets.names,
+    secrets,
+    itemKeys,
+    readers,
     usesOfLines,
     problems: [],
     left: { ...expansionLimits },
@@ -119,11 +129,10 @@ export function expandCrates(stacks: ReadStacks, files: StacksFiles, notations: 
         new CrateExpansion(loaded, written, counting).count(linesOf.get(loaded.crate.name) ?? [], totals);
     },
   };
-  for (const { crate, problemAt } of crates.values()) stacks.warnings.push(...filterWarnings(crate, problemAt, []));
-  for (const { line, problemAt, at } of stacks.lines) stacks.warnings.push(...filterWarnings(line, problemAt, [at]));
   const needing = [...crates.values()].flatMap((loaded) => {
     const written = required(stacks.unexpanded.get(loaded.crate.name), "a crate was never read");
-    const isPlainly = usesOfLines.size === 0 && loaded.crate.variables.every(([, value]) => isPlain(value));
+    const read = readers[written.edition];
+    const isPlainly = usesOfLines(read).size + usesIn([loaded.crate], read).size === 0;
     return isPlainly && !written.resources.includes(undefined) ? [] : [{ loaded, written }];
   });
   const linesOf = new Map<string, PlacedLine[]>();
@@ -148,42 +157,6 @@ export function expandCrates(stacks: ReadStacks, files: StacksFiles, notations: 
     unread.add(name);
   }
   return shared.problems;
-}
-
-/** A value may be meant for another program that has such filters, so this is no refusal. */
-function filterWarnings({ variables }: Crate | PolicyLine, problemAt: ProblemAt, above: Path): Problem[] {
-  const message =
-    "A default works only in a resource, and other filters only in a template; in a value it stays as text, with its braces.";
-  return variables.flatMap(([name, value]) =>
-    hasFilter(value) ? problemAt([...above, "variables", name], { message }) : [],
-  );
-}
-
-function usesIn(owners: readonly { readonly variables: Variables }[]): Uses {
-  const uses = new Map<string, Set<string>>();
-  for (const { variables } of owners) {
-    for (const [name, value] of variables) {
-      if (isPlain(value)) continue;
-      const names = uses.get(name) ?? new Set();
-      uses.set(name, names);
-      for (const used of namesIn(value)) if (!isOfMachine(used)) names.add(used);
-    }
-  }
-  return uses;
-}
-
-const namesInTemplate = memoizedByText(1_000, (text): readonly string[] => {
-  try {
-    return [...new Set(new Template(unescapeBraces(text), "exact").uses().map(({ path }) => path.join(".")))];
-  } catch (caught) {
-    // stacks-templates.ts reports it.
-    if (caught instanceof TemplateFault) return [];
-    throw caught;
-  }
-});
-
-function namesOfTemplate(resource: Resource): readonly string[] {
-  return resource.kind === "file" && resource.template !== undefined ? namesInTemplate(resource.content) : [];
 }
 
 /** The different texts of the templates among these. */
@@ -220,6 +193,7 @@ class CrateExpansion {
   readonly #written: UnexpandedCrate;
   readonly #shared: Shared;
   readonly #usesOfCrate: Uses;
+  readonly #usesOfLines: Uses;
   /** The variables that use others somewhere. */
   readonly #composed: ReadonlySet<string>;
   readonly #owner: Owner;
@@ -245,13 +219,21 @@ class CrateExpansion {
     this.#loaded = loaded;
     this.#written = written;
     this.#shared = shared;
-    this.#usesOfCrate = usesIn([crate]);
+    const { edition } = written;
+    const read = shared.readers[edition];
+    this.#usesOfCrate = usesIn([crate], read);
+    this.#usesOfLines = shared.usesOfLines(read);
     this.#composed = new Set(
-      [...this.#usesOfCrate, ...shared.usesOfLines].flatMap(([name, uses]) => (uses.size > 0 ? name : [])),
+      [...this.#usesOfCrate, ...this.#usesOfLines].flatMap(([name, uses]) =>
+        uses.isComputed || uses.names.size > 0 ? name : [],
+      ),
     );
     this.#owner = ownerOf(crate, problemAt, shared.notations);
     this.#values = {
-      secrets: shared.secrets,
+      edition,
+      read,
+      derive: (from, value) => shared.secrets.derive(from, value, this.#owner.variables),
+      secrets: shared.secrets.names,
       reachOf: memoizedByText(1_000, (name) => this.#reach([name])),
       usual: new Map(),
       spend: (count, what) =>
@@ -270,6 +252,7 @@ class CrateExpansion {
     for (const { at, itemKeys } of this.#varying.values())
       for (const one of itemKeys.warnings())
         this.#shared.warnings.push(this.#loaded.problemAt(["resources", at, "when"], one));
+    for (const { written, itemKeys } of this.#varying.values()) this.#shared.itemKeys.set(written, itemKeys.given);
     return this.#isNeeded ? this.#laidOut(groups, lines) : null;
   }
 
@@ -322,7 +305,7 @@ class CrateExpansion {
   #add(written: Written, at: number): void {
     const closed = this.#written.resources[at];
     const kind = required(writtenKindOf(written), "the schema accepted a resource of no kind");
-    const mentions = mentionsOf(written, kind);
+    const mentions = mentionsOf(written, kind, this.#written.edition);
     const others = this.#othersNamedBy(written);
     const reached = this.#reach([
       ...mentions.all,
@@ -330,7 +313,10 @@ class CrateExpansion {
       ...others.flatMap(({ all }) => all),
     ]);
     if (closed !== undefined && others.length === 0 && ![...reached].some((name) => this.#isExpanded(name))) return;
-    const shapers = this.#reach([...mentions.shaping, ...others.flatMap(({ shaping }) => shaping)]);
+    const computed = [...reached].filter((name) =>
+      [this.#usesOfCrate, this.#usesOfLines].some((uses) => uses.get(name)?.isComputed),
+    );
+    const shapers = this.#reach([...computed, ...mentions.shaping, ...others.flatMap(({ shaping }) => shaping)]);
     for (const name of shapers) reached.add(name);
     const { crate, problemAt } = this.#loaded;
     const entry: Varying = {
@@ -359,7 +345,11 @@ class CrateExpansion {
       .flatMap((id) => (typeof id === "string" ? this.#entriesNamed(id) : []))
       .map((at) => required(this.#written.entries[at], "an entry is missing"))
       .map((other) => {
-        const mentions = mentionsOf(other, required(writtenKindOf(other), "an entry has no kind"));
+        const mentions = mentionsOf(
+          other,
+          required(writtenKindOf(other), "an entry has no kind"),
+          this.#written.edition,
+        );
         return { ...mentions, all: [...mentions.all, ...this.#namesBeside(other, undefined)] };
       });
   }
@@ -380,12 +370,12 @@ class CrateExpansion {
     const { template = false, content, source } = written;
     if (template === false) return tested;
     if (typeof content === "string") return [...tested, ...namesInTemplate(escapeBraces(content))];
-    const isKnown = typeof source === "string" && !source.includes("{{");
+    const isKnown = typeof source === "string" && !hasBraces(source);
     return [...tested, ...(isKnown ? namesInTemplate(this.#shared.files.templateAt(source)) : composed)];
   }
 
   #isExpanded(name: string): boolean {
-    return this.#usesOfCrate.has(name) || this.#shared.usesOfLines.has(name);
+    return this.#usesOfCrate.has(name) || this.#usesOfLines.has(name);
   }
 
   /** The variables that these names may lead to, with the values of any line. */
@@ -393,8 +383,8 @@ class CrateExpansion {
     const reached = new Set(names.flatMap(beginningsOf));
     // A loop over a set also visits what is added on the way.
     for (const name of reached)
-      for (const uses of [this.#usesOfCrate, this.#shared.usesOfLines])
-        for (const used of uses.get(name) ?? []) for (const one of beginningsOf(used)) reached.add(one);
+      for (const uses of [this.#usesOfCrate, this.#usesOfLines])
+        for (const used of uses.get(name)?.names ?? []) for (const one of beginningsOf(used)) reached.add(one);
     return reached;
   }
 
@@ -413,7 +403,7 @@ class CrateExpansion {
   /** A text that is equal for values that make equal resources; empty if they make those of the defaults. */
   #keyOf(variables: Variables, shapers: Pick<ReadonlySet<string>, "has">): string {
     const parts = variables.flatMap(([name, value]): unknown[] => {
-      if (shapers.has(name) || !isPlain(value)) return [[name, value]];
+      if (shapers.has(name) || !this.#values.read(name, value).isPlain) return [[name, value]];
       return beginningsOf(name).some((one) => (one === name ? this.#usesOfCrate.has(one) : this.#isExpanded(one)))
         ? [name]
         : [];
@@ -434,34 +424,41 @@ class CrateExpansion {
     if (known !== undefined) return known;
     const idsOfAll = (id: string): readonly string[] | undefined => {
       const others = this.#entriesNamed(id).flatMap((at) => this.#varying.get(at) ?? []);
-      const made = others.flatMap((other) => this.#resourcesOf(other, variables, scope));
+      const made = others
+        .flatMap((other) => this.#resourcesOf(other, variables, scope))
+        .filter(({ resource }) => assertionOf(resource) === undefined);
       this.#current = entry;
       return others.length === 0 ? undefined : [...new Set(made.map(({ resource }) => resourceId(resource)))];
     };
     const making: Making = { scope, files: this.#shared.files, spend: this.#values.spend, namesOfTemplate, idsOfAll };
     this.#current = entry;
-    const found = itemsOf(entry, scope);
-    const items = "path" in found ? [] : found;
-    this.#spend(entry, "resources", Math.max(1, items.length));
     const resources: MadeFrom[] = [];
-    this.#spend(entry, "steps", items.length * entry.all.length);
     const { beforeMaking } = this.#shared;
-    if (beforeMaking === null) this.#counts.set(resources, items.length);
-    else if ("path" in found) this.#tell(entry, found);
-    else beforeMaking();
-    for (const item of beforeMaking === null ? [] : items) {
-      if (entry.faulty > problemsMax) break;
-      entry.itemKeys.see(item, scope);
-      const made = make(entry, item, making);
+    const take = (made: Made | readonly Fault[]): void => {
+      if (beforeMaking === null) return;
       if ("resource" in made) resources.push(this.#kept(entry, made));
       else for (const fault of made) this.#tell(entry, fault);
-    }
+    };
+    inEachCase(entry, null, making, take, () => {
+      const found = itemsOf(entry, scope);
+      const items = "path" in found ? [] : found;
+      this.#spend(entry, "resources", Math.max(1, items.length));
+      this.#spend(entry, "steps", items.length * entry.all.length);
+      if (beforeMaking === null) this.#counts.set(resources, items.length + (this.#counts.get(resources) ?? 0));
+      else if ("path" in found) this.#tell(entry, found);
+      else beforeMaking();
+      for (const item of beforeMaking === null ? [] : items) {
+        if (entry.faulty > problemsMax) break;
+        entry.itemKeys.see(item, scope);
+        inEachCase(entry, { item }, making, take, () => take(make(entry, item, making)));
+      }
+    });
     entry.byValues.set(key, resources);
     return resources;
   }
 
   #kept(entry: Varying, made: Made): MadeFrom {
-    const text = JSON.stringify([made.resource, [...made.bound]]);
+    const text = JSON.stringify([made.resource, [...made.bound], ...textsOf(made.factCase)]);
     this.#spend(entry, "characters", text.length);
     const kept = entry.distinct.get(text) ?? { ...made, entry: entry.at };
     entry.distinct.set(text, kept);
@@ -523,7 +520,8 @@ class CrateExpansion {
       if (edits.length > 0) selections.set(JSON.stringify(edits), selection);
     }
     const expansion = { ...this.#namesUsed(lines), usual, selections: [...selections.values()] };
-    const crate = { ...this.#loaded.crate, resources: made.map(({ resource }) => resource), expansion };
+    const variables = variablesOf(Object.fromEntries(this.#owner.variables));
+    const crate = { ...this.#loaded.crate, variables, resources: made.map(({ resource }) => resource), expansion };
     return { loaded: loadCrate(crate, problemsOfEntries(this.#loaded.problemAt, made)), made };
   }
 
@@ -538,7 +536,7 @@ class CrateExpansion {
         .flatMap((name) => (isItemName(name) ? shaping : name)),
     );
     const hidden = this.#reach(ofKeys);
-    const isSecret = (name: string): boolean => this.#shared.secrets.has(name) || hidden.has(name);
+    const isSecret = (name: string): boolean => this.#shared.secrets.names.has(name) || hidden.has(name);
     return { variables: names.filter((name) => !isSecret(name)), secrets: names.filter(isSecret) };
   }
 }

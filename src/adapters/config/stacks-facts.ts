@@ -7,6 +7,9 @@ import { namesIn, namesUsedBy } from "../../core/policy/fill.ts";
 import type { Crate, PolicyLine } from "../../core/policy/policy.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { namesOfCondition } from "./stacks-entries.ts";
+import { filledSizeIn } from "../../core/policy/weight.ts";
+import { usesEdition } from "../../core/policy/edition.ts";
+import { resourceLimits } from "../../core/policy/resource-limits.ts";
 
 export function withFactsMarked(crates: readonly Crate[], lines: readonly PolicyLine[]): readonly Crate[] {
   const telling = namesOfFacts(factVariables, [...crates, ...lines]);
@@ -20,6 +23,19 @@ export function withFactsMarked(crates: readonly Crate[], lines: readonly Policy
       const isLater = names.some((name) => later.has(name)) || testsLaterFact(resource);
       return isLater ? { ...marked, usesLaterFacts: true } : marked;
     }),
+  }));
+}
+
+/** The same for the templates and conditions of edition 2, and those that may get a value too long for older agents. */
+export function withValuesMarked(crates: readonly Crate[], lines: readonly PolicyLine[]): readonly Crate[] {
+  const sizeOf = filledSizeIn([...crates, ...lines]);
+  const isLater = (one: Resource): boolean => {
+    const given = [one.whenValues, ...(one.kind === "file" ? [one.values, one.notations] : [])];
+    return usesEdition(one) || given.some((texts) => texts?.some((text) => sizeOf(text) > resourceLimits.textBytes));
+  };
+  return crates.map((crate) => ({
+    ...crate,
+    resources: crate.resources.map((one): Resource => (isLater(one) ? { ...one, usesLaterValues: true } : one)),
   }));
 }
 

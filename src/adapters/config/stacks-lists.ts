@@ -14,6 +14,13 @@ export function withListAsEach(entry: Entry): Entry {
   return "package" in entry && "each" in entry ? { together: true, ...entry } : entry;
 }
 
+/** In edition 2, the name of a package may turn out to be a list. */
+export function withComputedList(entry: unknown): unknown {
+  const { package: name, each } = (entry ?? {}) as Entry;
+  const isComputed = typeof name === "string" && each === undefined && /^\{[{%].*\}\s*$/su.test(name);
+  return isComputed ? { ...(entry as Entry), package: [name] } : entry;
+}
+
 /** The place in the file for a path into these `resources`, as they were written. */
 export function writtenPath(path: Path, resources: readonly unknown[]): Path {
   const [section, at, key] = path;

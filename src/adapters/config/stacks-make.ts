@@ -3,16 +3,24 @@
  * item. The variables are put into the entry as YAML has it, and the result passes the schema of its kind, so a value
  * is held to the same checks as one that is written in place.
  */
-import { isWanted } from "../../core/policy/conditions/selection.ts";
+import { valueAt, isWanted } from "../../core/policy/conditions/selection.ts";
 import { namesIn } from "../../core/policy/fill.ts";
-import type { Form } from "../../core/policy/kinds/value.ts";
+import { atMostBytes, type Form } from "../../core/policy/kinds/value.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { packValue, type Notation, type VariableValue } from "../../core/policy/variable-value.ts";
 import { validateValue } from "../yaml/complaints.ts";
 import type { Complaint, Path } from "../yaml/problem.ts";
-import { hasBraces, isFilled, namesOfCondition, type Mentions, type Written } from "./stacks-entries.ts";
+import {
+  assertionEntry,
+  isAssertion,
+  hasBraces,
+  isFilled,
+  namesOfCondition,
+  type Mentions,
+  type Written,
+} from "./stacks-entries.ts";
 import type { StacksFiles } from "./stacks-files.ts";
-import { formSchema, resourceOf, standInFor, type WrittenKind } from "./stacks-resources.ts";
+import { writtenKindOf, formSchema, resourceOf, standInFor, type WrittenKind } from "./stacks-resources.ts";
 import {
   hasFilter,
   isItemName,
@@ -29,6 +37,11 @@ import {
   type Scope,
   type Value,
 } from "./stacks-values.ts";
+import { resourceLimits } from "../../core/policy/resource-limits.ts";
+import { hasLogic } from "./stacks-logic.ts";
+import { editionEntry } from "../../core/policy/edition.ts";
+import { casesMax, NoKey } from "./fact-cases.ts";
+import { required } from "../../core/kernel/assert.ts";
 
 /** An entry of a crate's `resources`, and what is known about it before any line. */
 export interface Entry extends Mentions {
@@ -44,6 +57,8 @@ export interface Made {
   /** For a template, the values that no bolt could give it: its item, and variables that use others. */
   readonly bound: ReadonlyMap<string, Packed>;
   readonly itemPlace?: Place;
+  /** The condition on facts for which its logic was worked out (fact-cases.ts). */
+  readonly factCase?: string;
 }
 
 /** What making needs from the policy around the entry. */
@@ -63,6 +78,10 @@ export interface Fault extends Complaint {
   readonly path: Path;
 }
 
+const fitting = atMostBytes(
+  resourceLimits.valueBytes,
+  `A template takes at most ${resourceLimits.valueBytes} bytes in one variable; split this into several.`,
+);
 const nothingBound: ReadonlyMap<string, Packed> = new Map();
 
 /** The items of an entry. One without `each` has a single one, undefined. */
@@ -77,7 +96,8 @@ export function itemsOf(entry: Entry, scope: Scope): readonly (Value | undefined
     // An unknown name is the better complaint.
     refuseFacts(scope.filled(value.text));
     if (hasFilter(value.text)) {
-      const message = "`each` takes a list or a map as it is, with no filter but default; `when` picks some items.";
+      const message =
+        "`each` takes a list or a map as it is, with no filter but default; `when` picks some items, and `edition: 2` has all filters.";
       throw new ValueFault({ message, value: each });
     }
     throw new ValueFault({
@@ -122,8 +142,43 @@ export function make(entry: Entry, item: Value | undefined, making: Making): Mad
     boundOf(resource, item, making),
   );
   if ("path" in bound) return [bound];
-  const made = { resource: whenValues.length === 0 ? resource : { ...resource, whenValues }, bound };
+  const marked: Resource =
+    isAssertion(written) && resource.kind === "command" ? { ...resource, stopsRun: true } : resource;
+  const factCase = making.scope.cases.condition;
+  const made = {
+    resource: whenValues.length === 0 ? marked : { ...marked, whenValues },
+    bound,
+    ...(factCase === undefined ? {} : { factCase }),
+  };
   return item === undefined ? made : { ...made, itemPlace: item.place };
+}
+
+/**
+ * Does the work on an entry, or on one item of it, for each case of facts. Where a map has no key for a case, `take` gets
+ * an assertion that stops those machines, unless the entry's condition leaves them out.
+ */
+export function inEachCase(
+  entry: Entry,
+  within: { readonly item: Value | undefined } | null,
+  making: Making,
+  take: (made: Made | readonly Fault[]) => void,
+  work: () => void,
+): void {
+  const areFew = making.scope.cases.forEach(within === null ? "all" : "present", () => {
+    try {
+      work();
+    } catch (caught) {
+      if (!(caught instanceof NoKey)) throw caught;
+      const { when } = entry.written;
+      const isAsked = typeof when === "string" && (within !== null || !namesOfCondition({ when }).some(isItemName));
+      if (isAsked && isLeftOut(entry.written, within?.item, making.scope)) return;
+      const written = assertionEntry(caught.message, isAsked ? { when: `not (${when})` } : {});
+      const kind = required(writtenKindOf(written), "an assertion has no kind");
+      take(make({ ...entry, written, kind }, within?.item, making));
+    }
+  });
+  const message = `Facts make more than ${casesMax} cases of this; use a file with \`template: true\`, or lines of envoys.vgo.`;
+  if (!areFew) take([{ path: [], message }]);
 }
 
 /** The entry as it would be written without `each` and variables. A field with a fault is missing from it. */
@@ -158,16 +213,34 @@ function testedValues(written: Written, item: Value | undefined, scope: Scope, a
     const variable = scope.variableOf(name);
     const isBound =
       (item !== undefined && isItemName(name)) || (variable !== undefined && (all || scope.isComposed(variable)));
-    const value = isBound ? scope.find(name, item) : undefined;
-    return isBound ? `${name}=${value === undefined ? "" : packValue(withoutPlaces(value))}` : [];
+    const value = isBound ? testedValue(name, item, scope) : undefined;
+    return isBound ? `${name}=${value === undefined ? "" : packValue(value)}` : [];
   });
+}
+
+/** In a condition a missing key is empty, also one that a fact names. */
+function testedValue(name: string, item: Value | undefined, scope: Scope): VariableValue | undefined {
+  try {
+    const value = scope.find(name, item);
+    const at = name.search(/\.(?:size|first|last)\b/u);
+    if (value !== undefined || scope.edition === 1 || at < 0) return value && withoutPlaces(value);
+    const owner = scope.find(name.slice(0, at), item);
+    if (owner?.type === "text") refuseFacts(scope.filled(owner.text));
+    const whole = owner?.type === "text" ? scope.filled(owner.text) : owner && withoutPlaces(owner);
+    return whole === undefined ? undefined : valueAt(whole, name.slice(at + 1).split("."), true);
+  } catch (caught) {
+    if (caught instanceof NoKey) return undefined;
+    throw caught;
+  }
 }
 
 /** Whether the variables of the line make the condition of an entry false. */
 function isLeftOut(written: Written, item: Value | undefined, scope: Scope): boolean {
   const { when } = written;
   const whenValues = attempt([], () => testedValues(written, item, scope, true).map((one) => scope.filled(one)));
-  return typeof when === "string" && !("path" in whenValues) && isWanted({ when, whenValues }) === false;
+  if (typeof when !== "string" || "path" in whenValues || isAssertion(written)) return false;
+  if (scope.edition === 1) return isWanted({ when, whenValues }) === false;
+  return !scope.cases.allows({ when, whenValues: [...whenValues, editionEntry] });
 }
 
 function attempt<T>(path: Path, work: () => T): T | Fault {
@@ -192,8 +265,21 @@ function fieldValue(
   const given = namesOthers
     ? written.flatMap<VariableValue>((id: VariableValue) => (typeof id === "string" ? idsOfAll(id) : undefined) ?? [id])
     : written;
-  const value = scope.evaluate(given, originOf(entry, key), item);
+  const isRelation = scope.edition === 2 && (key === "depends_on" || key === "notify") && Array.isArray(given);
+  const origin = originOf(entry, key);
+  const value = scope.evaluate(
+    isRelation ? given.flatMap((id: VariableValue) => idsOfList(id, origin, item, scope)) : given,
+    origin,
+    item,
+  );
   return value && inForm(form, value, entry.shapedKeys.has(key), scope, written);
+}
+
+/** `package {{ names }}` stands for one id for each of the names. */
+function idsOfList(id: VariableValue, origin: Origin, item: Value | undefined, scope: Scope): VariableValue[] {
+  const [, kind = "", name] = (typeof id === "string" ? /^(\w+) (\{[{%].*\})$/su.exec(id) : null) ?? [];
+  const value = name === undefined ? undefined : scope.evaluate(name, origin, item);
+  return value?.type === "list" ? value.items.map((one) => (one.type === "text" ? `${kind} ${one.text}` : id)) : [id];
 }
 
 const flagWords: ReadonlyMap<string, boolean> = new Map([
@@ -245,7 +331,8 @@ function placesText(entry: Entry, [key = "", index]: Path, item: Value | undefin
     }
   };
   if (isFilled(entry.written, String(key)))
-    for (const text of [written].flat()) if (typeof text === "string") add(text);
+    for (const text of [written].flat())
+      if (typeof text === "string" && !(scope.edition === 2 && hasLogic(text))) add(text);
   if (places.size > 0) return ` The value comes from ${[...places].slice(0, 3).join(" and ")}.`;
   return item === undefined ? "" : itemText(item.place);
 }
@@ -267,7 +354,10 @@ function boundOf(
     const variable = isItem ? "item" : scope.variableOf(name);
     if (variable === undefined || bound.has(variable) || !(isItem || scope.isComposed(variable))) continue;
     const value = scope.find(variable, item);
-    if (value !== undefined) bound.set(variable, packed(value));
+    if (value === undefined) continue;
+    const given = packed(value);
+    if (!fitting.accepts(given.value)) throw new ValueFault({ message: fitting.message, value: variable });
+    bound.set(variable, given);
   }
   return bound;
 }

@@ -8,17 +8,26 @@ import { crateName } from "../../core/policy/validity.ts";
 import { policyLimits, type Variables } from "../../core/policy/policy.ts";
 import { isCollection, packValue } from "../../core/policy/variable-value.ts";
 import { pattern } from "./pattern-type.ts";
-import { anyValue, editedEntry, resourceEntry, textSchema } from "./stacks-resources.ts";
+import { eachItems, anyValue, editedEntry, resourceEntry, textSchema } from "./stacks-resources.ts";
 import { textMatching } from "./value-types.ts";
-import { expansionLimits } from "../../core/policy/expansion.ts";
 import { escapeBraces } from "../../core/policy/fill.ts";
 import { hiddenText } from "../../core/policy/secrets.ts";
 import { atMostBytes } from "../../core/policy/kinds/value.ts";
 import { compareText } from "../../core/kernel/collections.ts";
 import { hostnameLimit } from "../../core/pattern/hostname.ts";
 
-const text = textSchema([atMostBytes(resourceLimits.textBytes)]);
-const collection = textSchema([atMostBytes(expansionLimits.collectionBytes)]);
+const text = textSchema([
+  atMostBytes(
+    resourceLimits.textBytes,
+    `This has more than ${resourceLimits.textBytes} bytes. Write it as a list, or put it into files/.`,
+  ),
+]);
+const collection = textSchema([
+  atMostBytes(
+    resourceLimits.valueBytes,
+    `This has more than ${resourceLimits.valueBytes} bytes as JSON; split it into several variables.`,
+  ),
+]);
 const variableValue = anyValue
   .transform(packValue)
   .check(({ value, issues }) => {
@@ -57,9 +66,27 @@ const crates = z
   .max(policyLimits.crates)
   .default([]);
 
+const assertion = z.strictObject({
+  that: z.string().min(1).describe("A condition, written as for `when`."),
+  message: z.string().min(1).max(500).describe("What to tell when it does not hold."),
+  each: eachItems.optional(),
+});
+
 function crateWith<Entry>(entry: z.ZodType<Entry>) {
   return z
     .strictObject({
+      edition: z
+        .number()
+        .int()
+        .min(1)
+        .max(2)
+        .default(1)
+        .describe("With 2, fields and values are Liquid, and tests have one meaning everywhere."),
+      assert: z
+        .array(assertion)
+        .max(policyLimits.variables)
+        .default([])
+        .describe("What has to hold for each machine with this crate."),
       requires: crates.describe("Crates that each machine with this one gets too, before it."),
       variables: variables
         .default({})

@@ -13,6 +13,8 @@ import { maskOf } from "../../core/policy/secrets.ts";
 import type { Complaint, Path, Position, Problem } from "../yaml/problem.ts";
 import { loadCrate, type LoadedCrate } from "./stacks-check.ts";
 import { secretsFolder, sharedFolderOf } from "../../core/policy/validity.ts";
+import { atMostBytes } from "../../core/policy/kinds/value.ts";
+import { resourceLimits } from "../../core/policy/resource-limits.ts";
 
 /** What can define variables and secrets: a crate, or a line (an entry of envoys.vgo). */
 interface Owner {
@@ -29,20 +31,41 @@ const places = "the content of a file, a line with `replaces`, or the `env` of a
 export class StacksSecrets {
   readonly #owners: (readonly [Owner, ProblemAt])[] = [];
   readonly #secrets: Variables[number][] = [];
-  #names: ReadonlySet<string> | undefined;
+  readonly #names = new Set<string>();
 
   get isEmpty(): boolean {
     return this.#secrets.length === 0;
   }
 
   get names(): ReadonlySet<string> {
-    return (this.#names ??= new Set(this.#secrets.map(([name]) => name)));
+    return this.#names;
   }
 
   add({ variables, secrets }: Owner, problemAt: ProblemAt): void {
-    this.#names = undefined;
+    for (const name of Object.keys(secrets)) this.#names.add(name);
     this.#owners.push([{ variables, secrets }, problemAt]);
     for (const secret of Object.entries(secrets)) this.#secrets.push(secret);
+  }
+
+  /** Adds what a filter has made of a secret to the `variables` of a crate, as another secret, and gives its name. */
+  derive(from: string, value: string, variables: Map<string, string>): string {
+    if (!atMostBytes(resourceLimits.textBytes).accepts(value))
+      throw new Error(
+        `this makes a secret of more than ${resourceLimits.textBytes} bytes; use a file with \`template: true\``,
+      );
+    for (let number = 1; ; number++) {
+      const name = `${from.replace(/__filtered_\d+$/u, "")}__filtered_${number}`;
+      if (variables.get(name) === value) return name;
+      if (variables.has(name)) continue;
+      if (variables.size >= resourceLimits.variables)
+        throw new Error(
+          `each filtered secret is one of the crate's ${resourceLimits.variables} variables; use a file with \`template: true\``,
+        );
+      variables.set(name, value);
+      this.#names.add(name);
+      this.#secrets.push([name, value]);
+      return name;
+    }
   }
 
   /** Adds the field `secrets` to the resources in `crates` that use some, and refuses secrets that a run would show. */

@@ -8,19 +8,20 @@
  * is first given every value whose name stands anywhere in it, and later loses those that it has not used.
  */
 import { append } from "../../core/kernel/collections.ts";
-import { textsOf } from "../../core/kernel/text.ts";
+import { closestWord, textsOf } from "../../core/kernel/text.ts";
 import { noteNames } from "../../core/policy/crate-notes.ts";
 import { namesUsedBy } from "../../core/policy/fill.ts";
 import { policyLimits, type Crate, type PolicyLine, type SourceFile } from "../../core/policy/policy.ts";
 import { cratesFolder, secretsFolder, sharedFolderOf } from "../../core/policy/validity.ts";
 import { createProblem, type Complaint, type Path, type Problem } from "../yaml/problem.ts";
 import { readYaml, type YamlOptions } from "../yaml/read-yaml.ts";
-import { loadCrate, type LoadedCrate } from "./stacks-check.ts";
+import { problemsMax, loadCrate, type LoadedCrate } from "./stacks-check.ts";
 import { secretsFile, variablesFile, variablesOf } from "./stacks-schema.ts";
 import type { StacksSecrets } from "./stacks-secrets.ts";
 import type { UnexpandedCrate } from "./stacks-expand.ts";
 import type { StacksFiles } from "./stacks-files.ts";
 import { beginningsOf } from "./stacks-values.ts";
+import { hasBraces } from "./stacks-entries.ts";
 
 type ProblemAt = (path: Path, complaint: Complaint) => Problem;
 
@@ -78,7 +79,7 @@ export class SharedValues {
     const texts = new Map(sources.map(({ path, text }) => [path, text]));
     const ofLines = new Map<string, string[]>();
     for (const { line } of lines) {
-      const used = line.variables.flatMap(([, value]) => (value.includes("{{") ? this.#namesIn(value) : []));
+      const used = line.variables.flatMap(([, value]) => (hasBraces(value) ? this.#namesIn(value) : []));
       for (const name of used) for (const crate of line.crates) append(ofLines, crate, name);
     }
     const problems: Problem[] = [];
@@ -90,7 +91,7 @@ export class SharedValues {
       for (const { template = false, source } of entries) {
         if (template === false || typeof source !== "string") continue;
         // Which template a path with a variable names is not known yet.
-        const used = source.includes("{{") ? this.#values.keys() : this.#namesIn(files.templateAt(source));
+        const used = hasBraces(source) ? this.#values.keys() : this.#namesIn(files.templateAt(source));
         for (const name of used) written.push(name);
       }
       const names = new Set([...written, ...(ofLines.get(crateName) ?? [])]);
@@ -99,7 +100,7 @@ export class SharedValues {
       for (const name of names) {
         const { value = "", isSecret } = this.#values.get(name) ?? {};
         given.set(name, value);
-        if (isSecret !== true && value.includes("{{")) for (const used of this.#namesIn(value)) names.add(used);
+        if (isSecret !== true && hasBraces(value)) for (const used of this.#namesIn(value)) names.add(used);
       }
       if (given.size === 0) continue;
       problems.push(...this.#fallbackProblems(crate, text, problemAt));
@@ -127,6 +128,17 @@ export class SharedValues {
       const most = policyLimits.variables - 1;
       const message = `This crate has more than ${most} variables with the shared ones that it uses; join some into a map.`;
       return variables.length > policyLimits.variables ? problemAt([], { message }) : [];
+    });
+  }
+
+  /** Warns of the variables that no crate has kept. A misspelled one leaves a default in force; a secret has none. */
+  unread(crates: ReadonlyMap<string, LoadedCrate>): Problem[] {
+    const known = new Set([...crates.values()].flatMap(({ variableNames }) => [...variableNames]));
+    const unread = [...this.#values].filter(([name, { isSecret }]) => !isSecret && !known.has(name));
+    return unread.slice(0, problemsMax).map(([name, { problemAt }]) => {
+      const meant = closestWord(name, [...known].slice(0, 2_000));
+      const advice = meant === undefined ? "Correct its name" : `Write ${meant}`;
+      return problemAt([name], { message: `No crate reads this variable. ${advice}, or take it out.` });
     });
   }
 

@@ -11,12 +11,18 @@ import { append } from "../../core/kernel/collections.ts";
 import { linesGetting } from "../../core/policy/expansion.ts";
 import { factVariables } from "../../core/policy/facts.ts";
 import { envoyVariables, escapeBraces, namesIn, unescapeBraces } from "../../core/policy/fill.ts";
-import { policyLimits, type Crate, type PolicyLine, type SourceFile } from "../../core/policy/policy.ts";
+import {
+  type Variables,
+  policyLimits,
+  type Crate,
+  type PolicyLine,
+  type SourceFile,
+} from "../../core/policy/policy.ts";
 import type { FileResource, Resource } from "../../core/policy/resource.ts";
 import { cratesFolder } from "../../core/policy/validity.ts";
 import { notationName } from "../../core/policy/variable-value.ts";
 import { jinjaAdvice } from "../template/jinja-advice.ts";
-import { Template, TemplateFault, type Place } from "../template/template.ts";
+import { restOfTag, Template, TemplateFault, type Place } from "../template/template.ts";
 import { variableOf } from "../template/template-values.ts";
 import { createProblem, type Complaint, type Problem } from "../yaml/problem.ts";
 import { loadCrate, problemsMax, type LoadedCrate } from "./stacks-check.ts";
@@ -24,9 +30,11 @@ import type { MadeFrom } from "./stacks-expand.ts";
 import { meantVariable, unknownFact } from "./stacks-habits.ts";
 import { plainly, type StacksNotations } from "./stacks-notations.ts";
 import { variablesOf } from "./stacks-schema.ts";
-import { restOfTag, Trials, type Audience, type Verdict } from "./stacks-trials.ts";
+import { Trials, type Audience, type Verdict } from "./stacks-trials.ts";
 import { isOfMachine, sharedAdvice, type Packed } from "./stacks-values.ts";
 import { linesWanting } from "./stacks-conditions.ts";
+import { editionName, type Edition } from "../../core/policy/edition.ts";
+import { slipsOfTemplate } from "./template-slips.ts";
 
 /** How many unknown variables are reported for one template. */
 const unknownMax = 20;
@@ -50,13 +58,14 @@ interface ReadStacks {
   readonly lines: { readonly line: PolicyLine }[];
   readonly crates: Map<string, LoadedCrate>;
   readonly made: ReadonlyMap<string, readonly MadeFrom[]>;
+  readonly unexpanded: ReadonlyMap<string, { readonly edition: Edition }>;
   readonly unread: Set<string>;
   readonly warnings: Problem[];
 }
 
 /** Replaces the crates that have templates, and the lines that get notations; crates with problems move to `unread`. */
 export function resolveTemplates(
-  { lines, crates, made, unread, warnings }: ReadStacks,
+  { lines, crates, made, unexpanded, unread, warnings }: ReadStacks,
   sources: readonly SourceFile[],
   notations: StacksNotations,
 ): Problem[] {
@@ -66,7 +75,12 @@ export function resolveTemplates(
   );
   const texts = new Map(sources.map(({ path, text }) => [path, text]));
   for (const [name, loaded] of crates) {
-    const crate = templates.resolve(loaded, made.get(name) ?? [], texts.get(`${cratesFolder}/${name}.vgo`) ?? "");
+    const crate = templates.resolve(
+      loaded,
+      made.get(name) ?? [],
+      texts.get(`${cratesFolder}/${name}.vgo`) ?? "",
+      unexpanded.get(name)?.edition ?? 1,
+    );
     if (crate === null) {
       crates.delete(name);
       unread.add(name);
@@ -100,7 +114,7 @@ class StacksTemplates {
   }
 
   /** The crate as it is published; null when it has problems. `yaml`: the text of its file. */
-  resolve(loaded: LoadedCrate, made: readonly MadeFrom[], yaml: string): Crate | null {
+  resolve(loaded: LoadedCrate, made: readonly MadeFrom[], yaml: string, edition: Edition): Crate | null {
     const { crate } = loaded;
     if (!crate.resources.some(isTemplate)) return crate;
     const before = this.problems.length;
@@ -118,7 +132,7 @@ class StacksTemplates {
     for (const instances of [...byEntry.values()].flatMap((byText) => [...byText.values()])) {
       const [first] = instances;
       if (first === undefined || this.problems.length >= problemsMax) continue;
-      const complete = this.#check(writtenOf(first.file, first.at, loaded, yaml), crate, instances);
+      const complete = this.#check(writtenOf(first.file, first.at, loaded, yaml), crate, instances, edition);
       for (const instance of instances) resources[instance.at] = complete(instance);
     }
     return this.problems.length > before ? null : { ...this.withNotations(crate), resources };
@@ -128,17 +142,22 @@ class StacksTemplates {
    * Checks one template. The result gives each of its resources the variables that it uses and, if needed, their
    * notations. What is wrong with the template is added to `problems`.
    */
-  #check({ text, problemAt }: Written, crate: Crate, instances: readonly Instance[]): (one: Instance) => FileResource {
+  #check(
+    { text, problemAt }: Written,
+    crate: Crate,
+    instances: readonly Instance[],
+    edition: Edition,
+  ): (one: Instance) => FileResource {
     const lines = [...new Set([...new Set(instances.map((one) => one.lines))].flat())];
     const bound = new Set(instances.flatMap((one) => [...one.bound.keys()]));
     const known = new Set<string>([...envoyVariables, ...bound]);
     for (const { variables } of [crate, ...lines]) for (const [name] of variables) known.add(name);
     // The keys of a map with the name `envoy` were there before the facts, and keep their meaning.
-    if (known.has("envoy")) for (const name of factVariables) known.delete(name);
+    if (known.has("envoy") && edition === 1) for (const name of factVariables) known.delete(name);
     try {
       const taken = namesIn(text).find((name) => ownWord.test(name) && known.has(name));
       if (taken !== undefined) throw new TemplateFault(`${taken} is a word of Liquid; give the variable another name`);
-      const template = new Template(text, "exact");
+      const template = new Template(text, edition === 2 ? "second" : "exact");
       const uses = template.uses().map((use) => ({ ...use, name: variableOf(use.path, (name) => known.has(name)) }));
       const unknown = uses.filter(({ name, isOwn }) => name === undefined && !isOwn).slice(0, unknownMax);
       // A crate that no line has needs no values yet.
@@ -151,12 +170,19 @@ class StacksTemplates {
       const names = [...new Set(uses.flatMap(({ name }) => name ?? []))]
         .filter((name) => uses.some((use) => use.name === name && !use.isOwn) || isEverywhere(name))
         .sort();
+      if (edition === 2) names.push(editionName);
+      const given = (): Variables => [
+        ...[crate, ...lines].flatMap(({ variables }) => variables.filter(([name]) => names.includes(name))),
+        ...instances.flatMap((one) => [...one.bound].map(([name, { value }]) => [name, value] as const)),
+      ];
+      for (const { message, ...place } of edition === 1 ? slipsOfTemplate(text, given) : [])
+        this.warnings.push(problemAt(place, { message }));
       const content = escapeBraces(text);
       const resolved = (one: Instance): FileResource => ({
         ...one.file,
         content,
         template: names,
-        values: names.map((name) => one.bound.get(name)?.value ?? `{{ ${name} }}`),
+        values: names.map((name) => (name === editionName ? "2" : (one.bound.get(name)?.value ?? `{{ ${name} }}`))),
       });
       if (unknown.length > 0) return resolved;
       const audiences = instances.map((one) => ({ ...one, lines: linesWanting(one.file, crate, one.lines) }));

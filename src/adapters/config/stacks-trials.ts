@@ -21,9 +21,10 @@ import {
 import type { Crate, PolicyLine } from "../../core/policy/policy.ts";
 import { isCollection, typedValue } from "../../core/policy/variable-value.ts";
 import { numberFilters } from "../template/template-numbers.ts";
-import { renderMany, Template, TemplateFault, type GivenVariable, type Place } from "../template/template.ts";
+import { renderMany, Template, TemplateFault, type GivenVariable, restOfTag } from "../template/template.ts";
 import { plainly, type StacksNotations } from "./stacks-notations.ts";
 import type { Packed } from "./stacks-values.ts";
+import { editionName } from "../../core/policy/edition.ts";
 
 /** So many sets of values are always tried. Further sets are tried only if they differ in more than digits. */
 const setsMax = 100;
@@ -159,7 +160,7 @@ class Trial {
   /** The `envoy.*` variables that the template is given. */
   readonly #ofMachine: readonly string[];
   readonly #exact: Template;
-  readonly #first: Template;
+  readonly #first: Template | null;
   /** Whether an `envoy.*` variable is used in a condition or a filter, and not merely printed. */
   readonly #asksMachine: boolean;
   /** Whether an `envoy.*` value may reach a filter under another name, through `assign` or `capture`. */
@@ -175,12 +176,14 @@ class Trial {
     this.#asksMachine = withoutPrinted(text).includes("envoy.");
     this.#passesOn =
       tagsIn(text).some((tag) => /^\{%-?\s*(?:assign.*envoy\.|capture)/su.test(tag)) && text.includes("envoy.");
-    this.#exact = new Template(text, "exact");
-    this.#first = new Template(text, "first");
+    const isSecond = names.includes(editionName);
+    if (isSecond) this.verdict = { ...this.verdict, isExact: true };
+    this.#exact = new Template(text, isSecond ? "second" : "exact");
+    this.#first = isSecond ? null : new Template(text, "first");
   }
 
   get steps(): number {
-    return this.#exact.steps + this.#first.steps + this.#count * steps.trial;
+    return this.#exact.steps + (this.#first?.steps ?? 0) + this.#count * steps.trial;
   }
 
   /**
@@ -204,7 +207,7 @@ class Trial {
       if (isAlike && exact instanceof TemplateFault) throw exact;
       if (typeof exact === "string") this.#noteQuoted(exact, set);
       if (typeof exact === "string" && this.verdict.isExact) continue;
-      const first = outcomeOf(this.#first, variables);
+      const first = this.#first === null ? "" : outcomeOf(this.#first, variables);
       if (first === exact) continue;
       if (typeof first !== "string" && typeof exact !== "string") {
         // A fault of both renderings is only warned of, since earlier releases publish such a template.
@@ -238,11 +241,6 @@ function printsOnly(text: string): boolean {
 /** The template without the variables that it merely prints. */
 function withoutPrinted(text: string): string {
   return fillText(text, () => "");
-}
-
-export function restOfTag(text: string, { line, column }: Place): string {
-  const [rest = ""] = (text.split("\n")[line - 1] ?? "").slice(column - 1).split(/[%}]\}/u, 1);
-  return rest;
 }
 
 /**

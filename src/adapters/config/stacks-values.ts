@@ -5,11 +5,13 @@
  * `{{ name }}` here for as long as possible: lines that differ only in it then share their resources, and a secret,
  * which is always plain, is still known by its name wherever it ends up. All other variables are put in at once.
  */
-import { closestWord } from "../../core/kernel/text.ts";
+import { textsOf, closestWord } from "../../core/kernel/text.ts";
 import { expansionLimits } from "../../core/policy/expansion.ts";
-import { fillText, namesIn } from "../../core/policy/fill.ts";
+import { escapeBraces, unescapeBraces, fillText, namesIn } from "../../core/policy/fill.ts";
 import { resourceLimits } from "../../core/policy/resource-limits.ts";
 import {
+  typedValue,
+  unpackValue,
   isCollection,
   packValue,
   plainValue,
@@ -18,6 +20,13 @@ import {
 } from "../../core/policy/variable-value.ts";
 import type { Complaint, Path } from "../yaml/problem.ts";
 import { meantVariable, unknownFact } from "./stacks-habits.ts";
+import type { Edition } from "../../core/policy/edition.ts";
+import { memoized, memoizedByText } from "../../core/kernel/collections.ts";
+import { hasLogic, logicOf, omitted, reference } from "./stacks-logic.ts";
+import { compute } from "./stacks-compute.ts";
+import { FactCases } from "./fact-cases.ts";
+import { standIn } from "./stand-ins.ts";
+import { isScalar } from "../template/template-values.ts";
 
 /** `FILE:LINE:COLUMN`. It is found only for a problem, since that parses the file again. */
 export type Place = () => string;
@@ -31,7 +40,8 @@ export type Value = { readonly size: number; readonly place: Place } & (
 
 /** A crate or a line. */
 export interface Owner {
-  readonly variables: ReadonlyMap<string, string>;
+  /** Those of a crate grow by the secrets that filters make. */
+  readonly variables: Map<string, string>;
   readonly placeOf: (path: Path) => string;
   readonly notationOf: (name: string) => Notation;
 }
@@ -55,9 +65,6 @@ export class ValueFault extends Error {
   }
 }
 
-/** `{{ db.port }}` or `{{ item.shell | default: '/bin/sh' }}`, or with `default('/bin/sh')`; it also matches the escape `{{{{`. */
-const reference =
-  /\{\{\{\{|\{\{\s*([a-z][\w.-]*)\s*(?:\|\s*default[:(]\s*("[^"]*"|'[^']*'|\{\}|[^\s{}"'|()]+)\s*(?:\)\s*)?)?\}\}/gu;
 /** In the value of a variable, braces that begin no name are text. */
 const referenceInValue = /\{\{\{\{|\{\{\s*([a-z][a-z0-9_.]*)\s*\}\}|\{\{(?!\{)/gu;
 const plainName = /^[a-z][a-z0-9_.]*$/u;
@@ -94,8 +101,47 @@ export function isOfMachine(name: string): boolean {
   return name.startsWith("envoy.");
 }
 
-export function isPlain(value: string): boolean {
-  return !isCollection(value) && namesIn(value).every(isOfMachine);
+/** The names that a text of a resource uses, or in edition 2 any text. */
+export function namesInText(text: string, edition: Edition): readonly string[] {
+  const logic = edition === 2 && hasLogic(text) ? logicOf(text) : null;
+  if (logic !== null) return "names" in logic ? logic.names : [];
+  return referencesIn(text).flatMap(({ name, fallback = "" }) => (isNameOfDefault(fallback) ? [name, fallback] : name));
+}
+
+/** How a crate reads the value of a variable. */
+export interface Reading {
+  /** The other variables that it uses. */
+  readonly names: readonly string[];
+  /** It needs their very values. */
+  readonly isComputed: boolean;
+  /** A bolt could not pass it on as it is. */
+  readonly isComposed: boolean;
+  readonly isPlain: boolean;
+}
+
+export type Reader = (name: string, value: string) => Reading;
+
+/** A secret is never logic, whatever characters it has. */
+export function readerOf(edition: Edition, secrets: ReadonlySet<string>): Reader {
+  const second = memoizedByText(1_000, (value) => {
+    const texts = textsOf(plainValue(value));
+    const isComputed = texts.some((text) => hasLogic(text) || !referencesIn(text).every(isSimple));
+    return readingOf(
+      value,
+      texts.flatMap((text) => namesInText(text, 2)),
+      isComputed,
+    );
+  });
+  return (name, value) =>
+    edition === 2 && !secrets.has(name) && /\{[{%]/u.test(value)
+      ? second(value)
+      : readingOf(value, namesIn(value), false);
+}
+
+function readingOf(value: string, used: readonly string[], isComputed: boolean): Reading {
+  const names = used.filter((name) => !isOfMachine(name));
+  const isComposed = isComputed || names.length > 0;
+  return { names, isComputed, isComposed, isPlain: !isComposed && !isCollection(value) };
 }
 
 /** The variables that a name may stand for, the longest first: `db.port` may be a key of `db`. */
@@ -122,6 +168,10 @@ interface Worked {
 
 /** What the scopes of all lines of one crate share. */
 export interface CrateValues {
+  readonly edition: Edition;
+  readonly read: Reader;
+  /** Makes a secret of what a filter has made of another, and gives its name. */
+  readonly derive: (from: string, value: string) => string;
   readonly secrets: ReadonlySet<string>;
   /** The variables that the value of this one may lead to, and itself. */
   readonly reachOf: (name: string) => ReadonlySet<string>;
@@ -134,6 +184,7 @@ export interface CrateValues {
 export class Scope {
   /** Whether a variable that is not plain has been put in. */
   hasExpanded = false;
+  readonly cases: FactCases = new FactCases();
   readonly #owners: readonly Owner[];
   readonly #ofCrate: CrateValues;
   readonly #values = new Map<string, Worked>();
@@ -148,6 +199,10 @@ export class Scope {
     this.#ofCrate = ofCrate;
   }
 
+  get edition(): Edition {
+    return this.#ofCrate.edition;
+  }
+
   /** The variable that a name such as `db.port` begins with. */
   variableOf(name: string): string | undefined {
     return beginningsOf(name).find((one) => this.#ownerOf(one) !== undefined);
@@ -155,7 +210,7 @@ export class Scope {
 
   /** Whether the value of this variable uses others, so that a bolt could not pass it on as it is. */
   isComposed(variable: string): boolean {
-    return !namesIn(this.#ownerOf(variable)?.variables.get(variable) ?? "").every(isOfMachine);
+    return this.#ofCrate.read(variable, this.#written(variable)).isComposed;
   }
 
   /** The value of a name; undefined without one. */
@@ -237,8 +292,9 @@ export class Scope {
 
   #text(written: string, origin: Origin, item: Value | undefined): Value | undefined {
     const place = (): string => origin.placeOf([]);
+    if (this.edition === 2 && hasLogic(written)) return this.#computed(written, origin, item);
     if (!written.includes("{{")) return textValue(written, place, () => origin.notation() === 1);
-    const pattern = origin.isInResource ? reference : referenceInValue;
+    const pattern = origin.isInResource || this.edition === 2 ? reference : referenceInValue;
     const [first] = referencesIn(written, pattern);
     if (first?.whole === written) return this.#referred(first, place, item);
     let size = written.length;
@@ -259,6 +315,44 @@ export class Scope {
     return textValue(text, place, () => namesIn(text).some((name) => this.#ofCrate.secrets.has(name)));
   }
 
+  #written(name: string): string {
+    return this.#ownerOf(name)?.variables.get(name) ?? "";
+  }
+
+  #computed(written: string, origin: Origin, item: Value | undefined): Value | undefined {
+    const place = (): string => origin.placeOf([]);
+    const found = compute(written, {
+      cases: this.cases,
+      variableOf: (name) => (item !== undefined && isItemName(name) ? "item" : this.variableOf(name)),
+      read: (variable) => {
+        const value = this.find(variable, item);
+        return value && this.#forLiquid(value);
+      },
+      valueOf: (secret) => unescapeBraces(this.#written(secret)),
+      derive: (from, value) => this.#ofCrate.derive(from, escapeBraces(value)),
+      unknown: (name) => this.#unknown(name),
+      spend: (steps) => this.#ofCrate.spend(steps, "steps"),
+    });
+    if (!("result" in found))
+      throw new ValueFault(
+        origin.isInResource ? found : { ...found, message: `${found.message} It stands at ${place()}.` },
+      );
+    const value = valueOfResult(found.result, place);
+    this.#requireRoom(value?.size ?? 0, origin);
+    return value;
+  }
+
+  /** Each item of a long list may look into one large map, which is converted once. */
+  readonly #forLiquid = memoized((value: Value): unknown => {
+    const { value: text, notation } = packed(value);
+    const open = (name: string): string => {
+      if (this.#ownerOf(name) === undefined && !isOfMachine(name)) throw new ValueFault(this.#unknown(name));
+      const isHidden = isOfMachine(name) || (this.#ofCrate.secrets.has(name) && this.#written(name) !== "");
+      return isHidden ? standIn(name) : fillText(this.#written(name), standIn);
+    };
+    return unpackValue(unescapeBraces(fillText(text, open)), notation);
+  });
+
   #referred(referred: Reference, place: Place, item: Value | undefined): Value | undefined {
     const { whole, name, fallback } = referred;
     const found = this.#find(name, item);
@@ -273,7 +367,8 @@ export class Scope {
     if (isOfMachine(name))
       throw new ValueFault({ message: "A value that comes from the machine cannot have a default.", value: whole });
     if (isItemName(name) && item === undefined && found.type === "missing") throw new ValueFault(this.#unknown(name));
-    if (found.type !== "missing" && !this.#isEmpty(found)) return found;
+    const isReplaced = this.edition === 2 && fallback !== omit && found.type !== "missing" && found.size === 0;
+    if (found.type !== "missing" && !this.#isEmpty(found) && !isReplaced) return found;
     if (fallback === omit) return undefined;
     if (fallback === "[]") return { type: "list", items: [], size: 0, place };
     if (fallback === "{}") return { type: "map", entries: new Map(), size: 0, place };
@@ -304,7 +399,7 @@ export class Scope {
     if (owner === undefined || written === undefined) return undefined;
     const placeOf = (path: Path): string =>
       owner.placeOf([this.#ofCrate.secrets.has(name) ? "secrets" : "variables", name, ...path]);
-    if (isPlain(written))
+    if (this.#ofCrate.read(name, written).isPlain)
       return textValue(
         `{{ ${name} }}`,
         () => placeOf([]),
@@ -314,8 +409,9 @@ export class Scope {
     let notation: Notation | undefined;
     const origin = { placeOf, notation: (): Notation => (notation ??= owner.notationOf(name)) };
     const kept = this.#values.has(name) || this.#isOfLine(name) ? this.#values : this.#ofCrate.usual;
+    const { asked } = this.cases;
     const worked = kept.get(name) ?? this.#workOut(name, written, origin);
-    for (const values of [kept, this.#values]) values.set(name, worked);
+    for (const values of asked === this.cases.asked ? [kept, this.#values] : []) values.set(name, worked);
     this.#requireShort(worked.chain, name, origin);
     this.#chain = Math.max(this.#chain, worked.chain);
     return worked.value;
@@ -365,13 +461,14 @@ export class Scope {
 
   #requireRoom(size: number, origin: Origin): void {
     // What is written out in a resource is bounded by its file.
-    if (size > (origin.isInResource ? 16 * sizeMax : sizeMax)) throw this.#tooLarge(origin);
+    const most = origin.isInResource ? 16 * sizeMax : resourceLimits.valueBytes;
+    if (size > most) throw this.#tooLarge(origin, most);
   }
 
-  #tooLarge({ placeOf }: Origin): ValueFault {
+  #tooLarge({ placeOf }: Origin, most: number = sizeMax): ValueFault {
     const name = this.#pending.at(-1);
     return new ValueFault({
-      message: tooLarge(name === undefined ? "This" : `The value of ${name} at ${placeOf([])}`),
+      message: tooLarge(name === undefined ? "This" : `The value of ${name} at ${placeOf([])}`, most),
     });
   }
 
@@ -406,12 +503,12 @@ export function noValue(name: string, known: readonly string[], linePlace?: stri
 }
 
 /** Whether a default without quotes names a variable. */
-export function isNameOfDefault(fallback: string): boolean {
+function isNameOfDefault(fallback: string): boolean {
   return /^[a-z][\w.-]*$/u.test(fallback) && !["true", "false", omit].includes(fallback);
 }
 
-function tooLarge(what: string): string {
-  return `${what} grows to more than ${sizeMax} characters with the variables that it uses; put a large content into files/.`;
+function tooLarge(what: string, most: number = sizeMax): string {
+  return `${what} grows to more than ${most} characters with the variables that it uses; put a large content into files/.`;
 }
 
 export function notText(value: Value, written: string): Complaint {
@@ -429,6 +526,24 @@ export function notText(value: Value, written: string): Complaint {
 
 export function textValue(text: string, place: Place, isQuoted: () => boolean = () => false): Value {
   return { type: "text", text, size: text.length, place, isQuoted };
+}
+
+/** Undefined if it is omitted. */
+function valueOfResult(result: unknown, place: Place): Value | undefined {
+  if (result === omitted || result === null || result === undefined) return undefined;
+  if (isScalar(result))
+    return textValue(
+      String(result),
+      place,
+      () => typeof result === "string" && (typedValue(result) !== result || !namesIn(result).every(isOfMachine)),
+    );
+  const entries = Object.entries(result).flatMap(([key, inner]) => {
+    const value = valueOfResult(inner, place);
+    return value === undefined ? [] : [[key, value] as const];
+  });
+  const size = entries.reduce((sum, [key, value]) => sum + key.length + value.size + 6, 0);
+  if (Array.isArray(result)) return { type: "list", items: entries.map(([, value]) => value), size, place };
+  return { type: "map", entries: new Map(entries), size, place };
 }
 
 /** Follows the keys that `name` has after `variable`. A key may have dots itself, as those of sysctl have. */

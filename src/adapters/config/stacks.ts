@@ -43,14 +43,14 @@ import {
   type Findings,
   type LoadedCrate,
 } from "./stacks-check.ts";
-import { closedResources, readCrate } from "./stacks-entries.ts";
+import { type Written, closedResources, readCrate } from "./stacks-entries.ts";
 import { expandCrates, type MadeFrom, type UnexpandedCrate } from "./stacks-expand.ts";
 import { layoutText } from "./stacks-layout.ts";
 import { StacksNotations } from "./stacks-notations.ts";
 import { envoysFile, variablesOf, type EnvoysFile } from "./stacks-schema.ts";
 import { StacksFiles } from "./stacks-files.ts";
 import { readPlan, type PlanFile } from "./stacks-rollout.ts";
-import { withFactsMarked } from "./stacks-facts.ts";
+import { withValuesMarked, withFactsMarked } from "./stacks-facts.ts";
 import { reviewStacks } from "./stacks-review.ts";
 import { resolveTemplates } from "./stacks-templates.ts";
 import { StacksSecrets } from "./stacks-secrets.ts";
@@ -60,6 +60,10 @@ import { resolveRequires } from "./stacks-requires.ts";
 import { SharedValues } from "./stacks-shared.ts";
 import { smallerPolicy } from "./stacks-sources.ts";
 import { dropUnread, linesOfEntries, withLayersNote, type Entry, type PlacedLine } from "./stacks-layers.ts";
+import type { Place } from "./stacks-values.ts";
+import { withAssertionsDecided } from "./stacks-assertions.ts";
+import { logicWarnings } from "./stacks-review-logic.ts";
+import { unreadNames } from "./stacks-review-names.ts";
 
 /** A policy as it is published. */
 export interface StacksRead {
@@ -73,9 +77,13 @@ export interface StacksRead {
 }
 export type StacksReadResult = StacksRead | { readonly ok: false; readonly problems: readonly Problem[] };
 
-const shortText = atMostBytes(resourceLimits.textBytes);
+/** The level of the bolts that read a variable which does not pass this test. */
+const valueLevels = [
+  [6, atMostBytes(65_536)],
+  [expansionLevel, atMostBytes(resourceLimits.textBytes)],
+] as const;
 const code = "CONFIG_INVALID";
-const limits = { characters: 2_097_152, depth: 8, nodes: 250_000 };
+const limits = { characters: 2_097_152, depth: 32, nodes: 250_000 };
 const crateLimits: YamlLimits = { ...limits, advice: "Split it into several crates." };
 const linesLimits: YamlLimits = {
   ...limits,
@@ -84,6 +92,7 @@ const linesLimits: YamlLimits = {
 /** Values of variables are always texts. */
 const isText: IsText = (path) =>
   path.at(-1) === "when" ||
+  (path[0] === "assert" && path.length === 3) ||
   (path[0] === "resources" && path.length === 3 && (path[2] === "value" || path[2] === "sha256")) ||
   path.slice(0, -1).some((key) => key === "variables" || key === "secrets" || key === "env" || key === "each");
 /** Keys that may stand without a value, as they do when all below them is commented out. */
@@ -94,6 +103,7 @@ const sections: ReadonlySet<unknown> = new Set([
   "resources",
   "crates",
   "requires",
+  "assert",
   "depends_on",
   "notify",
 ]);
@@ -106,6 +116,7 @@ interface ReadFiles {
   readonly unexpanded: Map<string, UnexpandedCrate>;
   /** For each expanded crate, how its resources were made. */
   readonly made: Map<string, readonly MadeFrom[]>;
+  readonly itemKeys: Map<Written, ReadonlyMap<string, Place>>;
   /** Names of the crates with problems. */
   readonly unread: Set<string>;
   readonly secrets: StacksSecrets;
@@ -148,21 +159,29 @@ export function readStacks(
   if (problems.size > 0) return refusal();
   const lines = read.lines.map(withLayersNote);
   const review = reviewStacks(read.crates, lines, stacksFiles);
-  found.add(review.refusals);
+  const broken: Problem[] = [];
+  const written = [...read.crates.values()].map((loaded) => withAssertionsDecided(loaded, read.lines, broken));
+  found.add([...review.refusals, ...broken]);
   if (problems.size > 0) return refusal();
-  const written = [...read.crates.values()].map(({ crate }) => crate);
-  const crates = withFactsMarked(written, lines);
+  const remarks = [
+    ...logicWarnings(read, stacksFiles),
+    ...unreadNames(read, stacksFiles),
+    ...read.shared.unread(read.crates),
+  ];
+  // Many lines and crates may share one value.
+  const warnings = new Map([...read.warnings, ...review.warnings, ...remarks].map((one) => [JSON.stringify(one), one]));
+  const crates = withValuesMarked(withFactsMarked(written, lines), lines);
   const { planned } = read;
   const policy = planned === undefined ? { lines, crates, sources } : { lines, crates, sources, plan: planned.plan };
   const planFile = planned === undefined ? {} : { planFile: planned.file };
   const sharing = read.shared.hasFiles ? asComposed(policy, sharedLevel) : policy;
-  const leveled = [...crates, ...lines].some(hasLongValue) ? asComposed(sharing, expansionLevel) : sharing;
+  const leveled = asComposed(sharing, levelOfValues([...crates, ...lines]));
   const whole = atLowestLevel(
     read.secrets.isEmpty ? leveled : asComposed(leveled, secretsLevel),
     isSplit || found.hasMerged,
   );
   if (whole.bytes.length <= policyLimits.bytes)
-    return { ok: true, ...whole, ...planFile, warnings: shown([...read.warnings, ...review.warnings]) };
+    return { ok: true, ...whole, ...planFile, warnings: shown(warnings.values()) };
   const size = `${whole.bytes.length} bytes; at most ${policyLimits.bytes} are published`;
   addProblem(linesPath, `All files together make a policy of ${size}. ${smallerPolicy}`);
   return refusal();
@@ -186,9 +205,9 @@ function atLowestLevel(policy: Policy, isComposed: boolean): Pick<StacksRead, "p
   return { policy: composed, bytes: encodePolicy(composed) };
 }
 
-/** Whether a variable is longer than the bolts below `expansionLevel` read. */
-function hasLongValue({ variables }: Pick<PolicyLine, "variables">): boolean {
-  return variables.some(([, value]) => !shortText.accepts(value));
+function levelOfValues(owners: readonly Pick<PolicyLine, "variables">[]): number {
+  const values = owners.flatMap(({ variables }) => variables.map(([, value]) => value));
+  return valueLevels.find(([, { accepts }]) => !values.every(accepts))?.[0] ?? 1;
 }
 
 function readFiles(
@@ -202,6 +221,7 @@ function readFiles(
     crates: new Map(),
     unexpanded: new Map(),
     made: new Map(),
+    itemKeys: new Map(),
     unread: new Set(),
     secrets: new StacksSecrets(),
     shared: new SharedValues(),
@@ -221,7 +241,12 @@ function readFiles(
         const variables = variablesOf({ ...read.value.variables, ...read.value.secrets });
         files.secrets.add(read.value, read.problemAt);
         files.requires.set(name, read.value.requires);
-        files.unexpanded.set(name, { entries: read.entries, resources });
+        files.unexpanded.set(name, {
+          entries: read.entries,
+          edition: read.edition,
+          problemAt: read.problemAt,
+          resources,
+        });
         const closed = resources.filter((one) => one !== undefined);
         files.crates.set(name, loadCrate({ name, variables, resources: closed }, read.problemAt));
       } else files.unread.add(name);

@@ -1,5 +1,6 @@
 /** Says how Liquid writes what a refused template has written as Jinja does. */
 import type { TemplateFault } from "./template.ts";
+import { secondFilters } from "./template-filters.ts";
 
 const filterNames: ReadonlyMap<string, string> = new Map([
   ["upper", "upcase"],
@@ -12,6 +13,10 @@ const filterNames: ReadonlyMap<string, string> = new Map([
   ["d", "default"],
   ["to_json", "json"],
   ["tojson", "json"],
+  ["to_nice_json", "json: 2"],
+  ["to_yaml", "yaml, with `edition: 2`"],
+  ["to_nice_yaml", "yaml, with `edition: 2`"],
+  ["urlencode", "url_encode"],
   ["b64encode", "base64_encode"],
   ["selectattr", "where"],
   ["rejectattr", "reject"],
@@ -22,6 +27,11 @@ const incomplete = /^a value or an operator is missing/u;
 
 /** `tag` is tested on the text from the place of the fault to the end of its tag. */
 const habits: readonly { readonly fault: RegExp; readonly tag?: RegExp; readonly advice: string }[] = [
+  {
+    fault: /^expected "\|"|^invalid range/u,
+    tag: /\blookup ?\(|^\(/u,
+    advice: "Liquid has no functions or parentheses; use a variable or a secret.",
+  },
   { fault: /^expected ":" after filter/u, advice: 'Arguments follow a colon, as in {{ names | join: "," }}.' },
   {
     fault: /^expected "\|" before filter/u,
@@ -37,7 +47,9 @@ const habits: readonly { readonly fault: RegExp; readonly tag?: RegExp; readonly
 
 /** One sentence; undefined where no habit explains the fault. */
 export function jinjaAdvice({ message }: TemplateFault, restOfTag: string): string | undefined {
-  const filter = filterNames.get(/^undefined filter: (\w+)/u.exec(message)?.[1] ?? "");
+  const name = /^undefined filter: (\w+)/u.exec(message)?.[1] ?? "";
+  if (Object.hasOwn(secondFilters, name)) return "Write `edition: 2` at the top of the crate to have it.";
+  const filter = filterNames.get(name);
   if (filter !== undefined) return `In Liquid, write ${filter}.`;
   return habits.find(({ fault, tag }) => fault.test(message) && (tag?.test(restOfTag) ?? true))?.advice;
 }

@@ -12,6 +12,7 @@ import {
   Liquid,
   Output,
   Token,
+  toValue,
   toValueSync,
   ParseError,
   TypeGuards,
@@ -33,12 +34,16 @@ import {
   type Apply,
 } from "./template-exact.ts";
 import { compare, isTrue, operatorsBy, printable } from "./template-values.ts";
+import { secondFilters } from "./template-filters.ts";
+import { adaptExpression, compareSides, standInsOf, truthIn } from "./template-tests.ts";
 
 export const templateLimits = {
   /** The size of a template, and of its output. */
   bytes: resourceLimits.contentBytes,
   /** Characters and items that filters and ranges make in all. */
   memory: 2_000_000,
+  /** The same, and the output, in edition 2 and with a value that older agents would not read. */
+  wide: { memory: 32_000_000, bytes: resourceLimits.renderedBytes },
   timeS: 5,
 } as const;
 
@@ -50,17 +55,21 @@ const filters = [
   "abs at_least at_most ceil divided_by floor minus modulo plus round times",
 ].flatMap((names) => names.split(" "));
 
-export const tooMuchOutput = `it makes more than ${templateLimits.bytes} bytes`;
+export function tooMuchOutput(most: number): string {
+  return `it makes more than ${most} bytes`;
+}
 
 /**
- * The two ways to render a template. `exact` (template-exact.ts) is stricter, and needs bolts and agents of protocol
- * level 5. `first` is the older way. It must never change, because stored policies rely on it.
+ * The ways to render a template. `exact` (template-exact.ts) is stricter, and needs bolts and agents of protocol
+ * level 5. `first` is the older way. It must never change, because stored policies rely on it. `second` is that of
+ * edition 2: exact, with the tests of template-tests.ts and the filters of template-filters.ts.
  */
-export type Rendering = "first" | "exact";
+export type Rendering = "first" | "exact" | "second";
 
 export const engines: Readonly<Record<Rendering, Liquid>> = {
   first: createLiquid("first"),
   exact: createLiquid("exact"),
+  second: createLiquid("second"),
 };
 
 function createLiquid(rendering: Rendering): Liquid {
@@ -69,14 +78,14 @@ function createLiquid(rendering: Rendering): Liquid {
     strictFilters: true,
     lenientIf: true,
     ownPropertyOnly: true,
-    operators: rendering === "exact" ? exactOperators : operatorsBy(compare),
+    operators: rendering === "first" ? operatorsBy(compare) : exactOperators,
     templates: {},
     locale: "en-US",
     memoryLimit: templateLimits.memory,
   });
   for (const name of Object.keys(engine.tags)) if (!tags.includes(name)) delete engine.tags[name];
   const register = (name: string, filter: Handler): void =>
-    engine.registerFilter(name, rendering === "exact" ? exactFilter(name, filter) : filter);
+    engine.registerFilter(name, rendering === "first" ? filter : withStandIns(name, exactFilter(name, filter)));
   for (const [name, filter] of Object.entries(engine.filters)) {
     delete engine.filters[name];
     if (!filters.includes(name) || typeof filter !== "function") continue;
@@ -105,7 +114,25 @@ function createLiquid(rendering: Rendering): Liquid {
       });
     });
   }
+  for (const [name, filter] of rendering === "second" ? Object.entries(secondFilters) : []) {
+    const charged: Handler = function (...given: unknown[]) {
+      given.forEach(requireSize);
+      const [value, ...args] = given.map((one): unknown => toValue(one));
+      const result = filter(this.context, value, ...args);
+      charge(result, this.context);
+      return result;
+    };
+    engine.registerFilter(name, withStandIns(name, charged));
+  }
   return engine;
+}
+
+function withStandIns(name: string, filter: Handler): Handler {
+  return function (value: unknown, ...args: unknown[]) {
+    const apply: Apply = (...given) => filter.call(this, ...given);
+    const standIns = standInsOf(this.context);
+    return standIns === undefined ? apply(value, ...args) : standIns.filter(name, apply, [value, ...args]);
+  };
 }
 
 type Handler = Extract<FilterImplOptions, (...args: never[]) => unknown>;
@@ -136,7 +163,7 @@ function charge(value: unknown, ctx: Context): void {
 /** Parses a template, and adapts its parts to our meaning of values and to the bounds. Throws `LiquidError`. */
 export function parseParts(text: string, rendering: Rendering): Template[] {
   const parts = engines[rendering].parse(text);
-  for (const part of parts) adapt(part, rendering === "exact");
+  for (const part of parts) adapt(part, rendering);
   return parts;
 }
 
@@ -150,12 +177,16 @@ export function stepsOf(ctx: Context): number {
  * Changes one parsed part (a text, an output or a tag) and its children in place. Conditions and outputs get a last
  * filter that applies our rules for truth and printing, and `render` is wrapped to count steps and enforce limits.
  */
-function adapt(part: Template, isExact: boolean): void {
+function adapt(part: Template, rendering: Rendering): void {
+  const isExact = rendering !== "first";
   requireWhole(part);
+  if (rendering === "second") adaptTests(part);
   if (part instanceof Output && isExact) endWith(part.value, withSize);
-  if (part instanceof Output) endWith(part.value, printable);
-  if (part instanceof IfTag || part instanceof UnlessTag) for (const { value } of part.branches) endWith(value, isTrue);
-  if (part instanceof CaseTag) endWith(part.value, comparableBy(isExact ? compareExactly : compare));
+  if (part instanceof Output) endWith(part.value, printed);
+  if (part instanceof IfTag || part instanceof UnlessTag)
+    for (const { value } of part.branches) endWith(value, truthIn);
+  if (part instanceof CaseTag && rendering !== "second")
+    endWith(part.value, comparableBy(isExact ? compareExactly : compare));
   const tokens = tokensIn([...(part.arguments?.() ?? [])]);
   for (const token of tokens.filter(TypeGuards.isNumberToken)) {
     // A literal keeps its spelling, as a variable does, so that `version == 3.10` is true for 3.10 and not for 3.1.
@@ -170,11 +201,43 @@ function adapt(part: Template, isExact: boolean): void {
     if (isExact) prepareExactly(part, ends, ctx);
     const before = emitter.buffer.length;
     emitter.write(yield render(ctx, emitter));
-    if (emitter.buffer.length > templateLimits.bytes) throw new Error(tooMuchOutput);
+    const most = ctx.getRegister<number>("bytes");
+    if (emitter.buffer.length > most) throw new Error(tooMuchOutput(most));
     // A `capture` writes to a buffer of its own, so all output is also counted as memory, at the innermost part.
     if (part.children === undefined) ctx.memoryLimit.use(emitter.buffer.length - before);
   };
-  if (part.children !== undefined) for (const child of toValueSync(part.children(false, true))) adapt(child, isExact);
+  if (part.children !== undefined) for (const child of toValueSync(part.children(false, true))) adapt(child, rendering);
+}
+
+function adaptTests(part: Template): void {
+  try {
+    for (const value of part.arguments?.() ?? []) if (value instanceof Value) adaptExpression(value.initial);
+  } catch (caught) {
+    throw new ParseError(caught as Error, part.token);
+  }
+  if (part instanceof ForTag) {
+    const render = part.render.bind(part);
+    part.render = (ctx, emitter) => {
+      standInsOf(ctx)?.filter("for", () => null, [toValueSync(evalToken(part.collection, ctx))]);
+      return render(ctx, emitter);
+    };
+  }
+  if (!(part instanceof CaseTag)) return;
+  const token = part.value.filters.length === 0 ? part.value.initial.postfix[0] : undefined;
+  endWith(
+    part.value,
+    comparableBy((is, value, other, ctx) => compareSides(is, { value, token }, { value: other }, ctx)),
+  );
+}
+
+/** Stands in the output of a field for a list or map, which may be the value of the whole field. */
+export const collectionMark = "\ufdd8";
+
+function printed(given: unknown, ctx: Context): unknown {
+  if (standInsOf(ctx) === undefined) return printable(given);
+  const value: unknown = toValue(given);
+  ctx.setRegister("printed", { value });
+  return typeof value === "object" && value !== null ? collectionMark : value;
 }
 
 function withSize(value: unknown): unknown {

@@ -39,7 +39,7 @@ export function requireSize(value: unknown): void {
     throw new Error("this value has no key size; to count its keys or characters, use the filter size");
 }
 
-function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
+export function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof Drop);
 }
 
@@ -156,12 +156,12 @@ function needsList(name: string): Error {
   return new Error(`${name} needs a list here`);
 }
 
-function listOf(value: unknown): readonly unknown[] {
+export function listOf(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [value ?? []].flat();
 }
 
 /** The library would run the items of a list together, and write a map as [object Object]. */
-function singleValue(value: unknown, name: string): unknown {
+export function singleValue(value: unknown, name: string): unknown {
   // `slice` returns a single item as a list of one.
   if (Array.isArray(value) && value.length <= 1) return singleValue(value[0], name);
   if (typeof value !== "object" || value === null) return value;
@@ -169,7 +169,7 @@ function singleValue(value: unknown, name: string): unknown {
 }
 
 /** An item's value at `key`, or the item itself when no key is given. Dots in a key lead into inner maps. */
-function keyOf(item: unknown, key: unknown, ctx: Context): unknown {
+export function keyOf(item: unknown, key: unknown, ctx: Context): unknown {
   if (!isScalar(key)) return item;
   const path = isMap(item) && Object.hasOwn(item, String(key)) ? [String(key)] : String(key).split(".");
   const found: unknown = toValueSync(ctx._getFromScope(item, path, false));

@@ -2,14 +2,25 @@
  * The Liquid template of a `file` resource. The server parses it to check a policy before a publish, and the agent
  * renders it on the machine (RS-40). Both happen under limits on time and size.
  */
-import { analyzeSync, LiquidError, type Template as Part } from "liquidjs";
+import { analyzeSync, LiquidError, type Context, type Template as Part } from "liquidjs";
 import { utf8Length } from "../../core/kernel/utf8.ts";
 import { factOfVariable, factValue } from "../../core/policy/facts.ts";
-import { unpackValue } from "../../core/policy/variable-value.ts";
-import { engines, parseParts, stepsOf, templateLimits, tooMuchOutput, type Rendering } from "./template-engine.ts";
+import { typedValue, unpackValue } from "../../core/policy/variable-value.ts";
+import {
+  collectionMark,
+  engines,
+  parseParts,
+  stepsOf,
+  templateLimits,
+  tooMuchOutput,
+  type Rendering,
+} from "./template-engine.ts";
 import { ExactContext } from "./template-exact.ts";
-import { VariableContext } from "./template-values.ts";
+import { isScalar, printable, VariableContext } from "./template-values.ts";
 import { isWatched, runFor } from "./timeout.ts";
+import { standInsOf, type StandIns } from "./template-tests.ts";
+import { editionName } from "../../core/policy/edition.ts";
+import { resourceLimits } from "../../core/policy/resource-limits.ts";
 
 /** In a template; both count from 1. */
 export interface Place {
@@ -79,10 +90,9 @@ export class Template {
   }
 
   render(variables: readonly GivenVariable[]): string {
-    const isExact = this.#rendering === "exact";
-    const liquid = engines[this.#rendering];
-    const options = isWatched() ? { sync: true, renderLimit: templateLimits.timeS * 1_000 } : { sync: true };
-    const output = bounded(() => {
+    const isExact = this.#rendering !== "first";
+    const isLong = ([, value]: GivenVariable): boolean => isTooLong(value, resourceLimits.textBytes);
+    return bounded(() => {
       const scope = Object.fromEntries(
         variables.map(([name, value, notation]) => {
           const fact = factOfVariable(name);
@@ -92,21 +102,68 @@ export class Template {
           ];
         }),
       );
-      const context = new (isExact ? ExactContext : VariableContext)(scope, liquid.options, options, { liquid });
-      try {
-        return String(liquid.renderSync(this.#parts, context)).replaceAll(hiddenBraces, "{{");
-      } finally {
-        this.steps += stepsOf(context);
-      }
+      return this.#output(this.#context(isExact ? ExactContext : VariableContext, scope, variables.some(isLong)));
     });
-    if (isTooLong(output)) throw new TemplateFault(tooMuchOutput);
-    return output;
+  }
+
+  /** The value of a field. If it prints one value and nothing else, that keeps its type, and may be a list or map. */
+  evaluate(scope: object, standIns: StandIns): unknown {
+    return bounded(() => {
+      const context = this.#context(FieldContext, scope, true);
+      context.setRegister("standIns", standIns);
+      const output = this.#output(context);
+      const { value } = context.getRegister<{ readonly value?: unknown }>("printed", {});
+      if (isScalar(value) && String(value) === output && !output.includes(collectionMark)) return value;
+      if (output.trim() === collectionMark && typeof value === "object") return value;
+      return output.includes(collectionMark) ? printable([]) : typedValue(output);
+    });
+  }
+
+  #context(Kind: typeof VariableContext, scope: object, hasLongValue: boolean): Context {
+    const liquid = engines[this.#rendering];
+    const { bytes, memory } = hasLongValue || this.#rendering === "second" ? templateLimits.wide : templateLimits;
+    const options = { sync: true, memoryLimit: memory, renderLimit: templateLimits.timeS * 1_000 };
+    const context = new Kind(scope, liquid.options, options, { liquid });
+    context.setRegister("bytes", bytes);
+    context.setRegister("memory", memory);
+    return context;
+  }
+
+  #output(context: Context): string {
+    try {
+      const output = String(engines[this.#rendering].renderSync(this.#parts, context)).replaceAll(hiddenBraces, "{{");
+      const most = context.getRegister<number>("bytes");
+      if (isTooLong(output, most)) throw new Error(tooMuchOutput(most));
+      return output;
+    } catch (caught) {
+      if (caught instanceof Error && caught.message.startsWith("memory alloc limit"))
+        caught.message = `its ranges and filters make more than ${context.getRegister<number>("memory")} items and characters`;
+      throw caught;
+    } finally {
+      this.steps += stepsOf(context);
+    }
   }
 }
 
+class FieldContext extends ExactContext {
+  override readProperty(...[owner, key]: Parameters<Context["readProperty"]>): unknown {
+    return super.readProperty(owner, standInsOf(this)?.key(owner, key) as typeof key);
+  }
+}
+
+/** How a published template is rendered, by the names and notations of its variables. */
+export function renderingOf(names: readonly string[], notations: readonly string[] | undefined): Rendering {
+  if (names.includes(editionName)) return "second";
+  return notations === undefined ? "first" : "exact";
+}
+
+export function restOfTag(text: string, { line, column }: Place): string {
+  const [rest = ""] = (text.split("\n")[line - 1] ?? "").slice(column - 1).split(/[%}]\}/u, 1);
+  return rest;
+}
+
 /** A unit of UTF-16 takes one to three bytes, so most texts need not be counted. */
-function isTooLong(text: string): boolean {
-  const most = templateLimits.bytes;
+function isTooLong(text: string, most: number = templateLimits.bytes): boolean {
   return text.length > most || (3 * text.length > most && utf8Length(text) > most);
 }
 
@@ -139,7 +196,6 @@ function bounded<T>(work: () => T): T {
 const ownWords: readonly (readonly [RegExp, string])[] = [
   [/(?:, line:\d+, col:\d+)+$/u, ""],
   [/^(?:Script execution timed out|template render limit).*/u, `it takes more than ${templateLimits.timeS} seconds`],
-  [/^memory alloc limit.*/u, `its ranges and filters make more than ${templateLimits.memory} items and characters`],
   [/^Maximum call stack.*/u, "it is nested too deeply"],
   [/^tag "(include|render|layout)" not found/u, "there is no tag $1, because a template reads no other files"],
   [/^tag "elif" not found/u, "elif is written elsif"],

@@ -8,16 +8,7 @@
 import { memoizedByText } from "../kernel/collections.ts";
 import { done, refused, type Outcome } from "../kernel/refusal.ts";
 import { closestWord } from "../kernel/text.ts";
-import {
-  compareVersions,
-  factNames,
-  facts,
-  isFactName,
-  isFactText,
-  unknownFact,
-  versionParts,
-  type FactName,
-} from "../policy/facts.ts";
+import { compareUpTo, factNames, facts, isFactName, isFactText, unknownFact, type FactName } from "../policy/facts.ts";
 import { commonFacts, isCommonFact, ownFact, type PackedFacts } from "./packed-facts.ts";
 
 export const factFilterLimits = { characters: 2_000, conditions: 16 } as const;
@@ -177,9 +168,4 @@ function testOf({ fact, operator, values }: FactCondition): (text: string) => bo
   const isWanted = operator === "=";
   const takesUnknown = isWanted && values.includes(unknownFact);
   return (text) => (text === unknownFact ? takesUnknown : tests.some((test) => test(text)) === isWanted);
-}
-
-/** Compares a version, or a number, with a bound, in as many parts as that has. */
-function compareUpTo(version: string, bound: string): number {
-  return compareVersions(versionParts(version).slice(0, versionParts(bound).length).join("."), bound);
 }

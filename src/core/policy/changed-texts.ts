@@ -210,6 +210,7 @@ const unshown: ReadonlySet<string> = new Set([
   "whenValues",
   "usesFacts",
   "usesLaterFacts",
+  "usesLaterValues",
 ]);
 
 export function resourceText(resource: Resource): string {

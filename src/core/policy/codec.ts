@@ -11,7 +11,7 @@ import { decodeWhole, decoding, Malformed, readOrThrow, Writer, equalBytes, Read
 import { memoized } from "../kernel/collections.ts";
 import { atOnce, type Sliced } from "../kernel/slices.ts";
 import { fromEnvelope, intoEnvelope, isBareEnvelope, isEnvelope, bytesOf, latin1Of } from "./envelope.ts";
-import { expandedResources, expansionCodec, expansionLevel, expansionLimits, requireFitting } from "./expansion.ts";
+import { expandedResources, expansionCodec, expansionLevel, requireFitting } from "./expansion.ts";
 import { listOf, record, slicedListOf, textOf, type Codec } from "./fields.ts";
 import { growingCodec, type Layout } from "./later-fields.ts";
 import { defaultPlan, planCodec, planLevel } from "./plan.ts";
@@ -34,7 +34,7 @@ const { textBytes } = resourceLimits;
 const text = textOf(textBytes);
 const variable: Codec<Variables[number]> = {
   write: (to, [name, value]) => to.text(name).text(value),
-  read: (from) => [from.text(textBytes), from.text(expansionLimits.collectionBytes)],
+  read: (from) => [from.text(textBytes), from.text(resourceLimits.valueBytes)],
 };
 const variables = listOf(variable, policyLimits.variables);
 // The limit for a field added after the first release is that of a whole catalog, since it may be a long list of texts.

@@ -31,8 +31,6 @@ export const expansionLimits = {
   steps: 4_000_000,
   /** Variables of which each uses the next. */
   chain: 64,
-  /** Size of a variable that is a list or a map, as JSON. */
-  collectionBytes: 65_536,
 } as const;
 
 type Line = Pick<PolicyLine, "match">;

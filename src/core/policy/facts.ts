@@ -118,6 +118,11 @@ export function compareVersions(a: string, b: string): number {
   return left.length - right.length;
 }
 
+/** Compares a version, or a number, with a bound, in as many parts as that has. */
+export function compareUpTo(version: string, bound: string): number {
+  return compareVersions(versionParts(version).slice(0, versionParts(bound).length).join("."), bound);
+}
+
 /** The runs of digits, without leading zeros, and of letters. */
 export function versionParts(version: string): readonly string[] {
   return (version.match(/\d+|[A-Za-z]+/gu) ?? []).map((part) => part.replace(/^0+(?=\d)/u, ""));

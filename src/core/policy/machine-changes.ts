@@ -20,6 +20,7 @@ import type { Secrecy } from "./secrecy.ts";
 import { hiddenText } from "./secrets.ts";
 import { required } from "../kernel/assert.ts";
 import { conditionOf, declarationId, selectResources } from "./conditions/selection.ts";
+import { editionName } from "./edition.ts";
 
 /** One thing that a machine gets. It has changed exactly when `identity` has; `text` is without secrets. */
 interface Part extends Pick<PolicyChange, "of" | "name"> {
@@ -101,6 +102,6 @@ function partsOf({ crates }: Policy, line: PolicyLine, { isSecret, mask }: Secre
 
 function filledText(resource: Resource): string {
   if (resource.kind !== "file" || resource.template === undefined) return unescapeBraces(resourceText(resource));
-  const used = templateValuesText(resource, (name) => !name.startsWith("envoy."));
+  const used = templateValuesText(resource, (name) => name === editionName || !name.startsWith("envoy."));
   return resourceText(resource) + (resource.notations === undefined ? "" : field("rendering", "exact")) + used;
 }

@@ -4,6 +4,10 @@ export const resourceLimits = {
   /** Size of a path, a name, a line or a command. */
   textBytes: 4_096,
   contentBytes: 262_144,
+  /** Size of a variable that is a list or a map, as JSON, and of any value that a template or condition gets. */
+  valueBytes: 1_048_576,
+  /** Size of the file that a template makes of values above `textBytes`, or in edition 2. */
+  renderedBytes: 4_194_304,
   /** Size of a file of stacks/files. */
   sourceBytes: 16_777_216,
   /** Debian's cron ignores a job with a longer command. */

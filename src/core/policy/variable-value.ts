@@ -63,6 +63,11 @@ export function isTrueText(text: string): boolean {
   return !/^(?:false|no|off|0|)$/iu.test(text);
 }
 
+/** Whether both are words for one truth, as `yes` and `true` are. */
+export function isSameSwitch(a: string, b: string): boolean {
+  return [a, b].every((one) => /^(?:true|false|yes|no|on|off)$/iu.test(one)) && isTrueText(a) === isTrueText(b);
+}
+
 /** The text as a number or boolean if that prints the same; `3.10` and `007` stay texts. */
 export function typedValue(text: string): string | number | boolean {
   if (text === "true" || text === "false") return text === "true";

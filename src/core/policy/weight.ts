@@ -74,10 +74,7 @@ export function* weighInSlices(policy: Policy): Sliced<void> {
 
 /** The weights of the crates by name, and the texts that are too long. A policy is held against two sets of limits. */
 const weighed = memoizedInSlices(function* (_: null, { lines, crates }: Pick<Policy, "lines" | "crates">) {
-  const owners = [...crates, ...lines];
-  const plain = longestValues(owners, (value) => value);
-  let escaped: typeof plain | undefined;
-  const longest: Longest = (text) => (holdsCollection(text) ? (escaped ??= longestValues(owners, withinJson)) : plain);
+  const longest = longestIn([...crates, ...lines]);
   const texts: Excess[] = [];
   const weights = new Map<string, Weight>();
   for (const crate of crates) {
@@ -86,6 +83,18 @@ const weighed = memoizedInSlices(function* (_: null, { lines, crates }: Pick<Pol
   }
   return { weights, texts };
 });
+
+function longestIn(owners: readonly Pick<Crate, "variables">[]): Longest {
+  const plain = longestValues(owners, (value) => value);
+  let escaped: typeof plain | undefined;
+  return (text) => (holdsCollection(text) ? (escaped ??= longestValues(owners, withinJson)) : plain);
+}
+
+/** Gives the size of a text with the longest values that these crates and lines have. */
+export function filledSizeIn(owners: readonly Pick<Crate, "variables">[]): (text: string) => number {
+  let longest: Longest | undefined;
+  return (text) => utf8Length(text) + growthBytes(text, (longest ??= longestIn(owners))(text));
+}
 
 function longestValues(
   owners: readonly Pick<Crate, "variables">[],

@@ -5,6 +5,7 @@ import type { Resource } from "../../core/policy/resource.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { foldersFirst } from "./resources/files/folder-order.ts";
 import { selectResources } from "../../core/policy/conditions/selection.ts";
+import { assertionOf } from "../../core/policy/edition.ts";
 
 /**
  * The resources as they are applied. Throws `Refused` when a variable has no value (VARIABLE_UNKNOWN) or the resources
@@ -26,6 +27,11 @@ export function fillCatalog(
     const message =
       "The catalog has a condition that this machine cannot evaluate. Correct the policy and publish it again.";
     throw new Refused({ code: "CATALOG_BAD", message, value: undecided.when ?? "", next: "vigocli config validate" });
+  }
+  const [broken] = selected.flatMap((one) => (one.when === undefined ? assertionOf(one) : undefined) ?? []);
+  if (broken !== undefined) {
+    const next = "correct the crate, or take it from this machine in envoys.vgo";
+    throw new Refused({ code: "ASSERTION_FAILED", message: `Nothing was applied: ${fill(broken)}`, next });
   }
   // Most resources have nothing to fill in, and testing for that costs much less than copying them.
   const ordered = sortResources(selected.map((one) => (JSON.stringify(one).includes("{{") ? fillAll(one, fill) : one)));

@@ -19,6 +19,11 @@ export const reportedErrors = {
     "use another archive, or give except or allow_outside_links",
     "lasting",
   ],
+  ASSERTION_FAILED: [
+    "failed",
+    "The facts of the machine break an assertion of a crate, or a map has no key for them.",
+    "vigocli config explain HOSTNAME",
+  ],
   ATTRIBUTES_LOST: ["failed", "The file's ACL or extended attributes cannot be kept.", "getfattr -d -m - FILE"],
   BOLT_UNPROVEN: [
     "failed",

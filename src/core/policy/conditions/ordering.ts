@@ -23,3 +23,13 @@ export function versionOrder(left: string, right: string): number | null {
   const [a, b] = [left, right].map((text) => versionForm.exec(text)?.[1]);
   return a === undefined || b === undefined ? null : Math.sign(compareVersions(a, b));
 }
+
+export function hasOrder(text: string): boolean {
+  return (numberOrder(text, text) ?? versionOrder(text, text)) !== null;
+}
+
+/** As 3.10 and 3.9 have. 2 and 2.0 are equal numbers, and nobody means them as different versions. */
+export function hasTwoOrders(left: string, right: string): boolean {
+  const orders = [numberOrder(left, right), versionOrder(left, right)];
+  return !orders.includes(null) && orders[0] !== orders[1] && left.includes(".") && right.includes(".");
+}

@@ -8,10 +8,11 @@
  */
 import { fillText, namesIn, unescapeBraces } from "../fill.ts";
 import { resourceId, type Resource } from "../resource.ts";
-import { plainValue, type VariableValue } from "../variable-value.ts";
+import { typedValue, plainValue, type VariableValue } from "../variable-value.ts";
 import { ConditionFault, parseCondition, usesIn } from "./grammar.ts";
 import { truthOf, truthOfTest, typeOfFact, type Lookup, type Truth } from "./truth.ts";
 import { hidePrivateKeys } from "../private-keys.ts";
+import { editionEntry, editionQuestion } from "../edition.ts";
 
 /** The fields of a resource that make its condition. */
 export type Conditional = Pick<Resource, "when" | "whenValues">;
@@ -118,14 +119,18 @@ export function conditionText(resource: Resource, known: Known = nothingKnown): 
  * as in `db.port`. A key that is missing has the empty value.
  */
 export function lookupIn({ whenValues = [] }: Conditional, known: Known = nothingKnown): Lookup {
+  const isSecond = whenValues.includes(editionEntry);
   return (name) => {
+    if (name === editionQuestion) return isSecond ? "2" : "1";
     const steps = name.split(".");
     for (let length = steps.length; length > 0; length--) {
       const start = `${steps.slice(0, length).join(".")}=`;
       const entry = whenValues.find((one) => one.startsWith(start));
       if (entry === undefined) continue;
       const text = fillText(entry.slice(start.length), known);
-      return namesIn(text).length > 0 ? undefined : valueAt(plainValue(unescapeBraces(text)), steps.slice(length));
+      return namesIn(text).length > 0
+        ? undefined
+        : valueAt(plainValue(unescapeBraces(text)), steps.slice(length), isSecond);
     }
     const text = name.startsWith("envoy.") ? known(name) : undefined;
     return text !== undefined && typeOfFact(name) === "list" ? text.split(" ").filter((one) => one !== "") : text;
@@ -133,12 +138,21 @@ export function lookupIn({ whenValues = [] }: Conditional, known: Known = nothin
 }
 
 /** What these steps of a name lead to; the empty value if a key is missing. A key may have dots, and the longest counts. */
-export function valueAt(value: VariableValue, steps: readonly string[]): VariableValue {
+export function valueAt(value: VariableValue, steps: readonly string[], isSecond = false): VariableValue {
   if (steps.length === 0) return value;
   const byKey = new Map<string, VariableValue>(typeof value === "string" ? [] : Object.entries(value));
+  if (isSecond) for (const [key, inner] of propertiesOf(value)) byKey.set(key, inner);
   for (let length = steps.length; length > 0; length--) {
     const inner = byKey.get(steps.slice(0, length).join("."));
-    if (inner !== undefined) return valueAt(inner, steps.slice(length));
+    if (inner !== undefined) return valueAt(inner, steps.slice(length), isSecond);
   }
   return "";
+}
+
+/** What a template reads from a list or text as if it were a key. */
+export function propertiesOf(value: VariableValue): readonly (readonly [string, VariableValue])[] {
+  if (typeof value === "string") return typedValue(value) === value ? [["size", String(value.length)]] : [];
+  if (!Array.isArray(value)) return [];
+  const items = value as readonly VariableValue[];
+  return Object.entries({ size: String(items.length), first: items[0] ?? "", last: items.at(-1) ?? "" });
 }

@@ -3,10 +3,11 @@
  * machine knows its facts: true, false, and undefined for "that depends on what is not known here". `off and envoy.x`
  * is false without `envoy.x`.
  */
-import { factOfVariable, facts, type FactType } from "../facts.ts";
-import { isTrueText, type VariableValue } from "../variable-value.ts";
+import { compareUpTo, factOfVariable, facts, type FactType } from "../facts.ts";
+import { isSameSwitch, isTrueText, type VariableValue } from "../variable-value.ts";
 import type { Condition, Operand, Test } from "./grammar.ts";
 import { numberOrder, versionOrder } from "./ordering.ts";
+import { editionQuestion } from "../edition.ts";
 
 export type Truth = boolean | undefined;
 
@@ -36,9 +37,17 @@ export function truthOfTest(test: Test, lookup: Lookup): Truth {
   if (test.type === "truth") return typeof left === "string" ? isTrueText(left) : Object.keys(left).length > 0;
   const right = valueOf(test.right, lookup);
   if (right === undefined) return undefined;
-  if (test.type === "==") return isEqual(left, right);
-  if (test.type === "in") return membersOf(right).some((member) => isEqual(left, member));
-  const order = typeof left === "string" && typeof right === "string" ? orderOf(test, left, right) : null;
+  const isSecond = isSecondEdition(lookup);
+  const equals = (other: VariableValue): boolean =>
+    isEqual(left, other) ||
+    (isSecond &&
+      typeof left === "string" &&
+      typeof other === "string" &&
+      (isSameSwitch(left, other) || orderOfFact(test, left, other) === 0));
+  if (test.type === "==") return equals(right);
+  if (test.type === "in") return membersOf(right).some(equals);
+  if (typeof left !== "string" || typeof right !== "string") return false;
+  const order = (isSecond ? orderOfFact(test, left, right) : null) ?? orderOf(test, left, right);
   return order !== null && (order === 0 ? test.type.endsWith("=") : test.type.startsWith(order < 0 ? "<" : ">"));
 }
 
@@ -66,6 +75,18 @@ export function isOfVersions(test: Test): boolean {
   const isVersion = (one: Operand): boolean =>
     one.type === "name" ? typeOfFact(one.name) === "version" : one.type === "literal" && one.isQuoted;
   return isVersion(test.left) || ("right" in test && isVersion(test.right));
+}
+
+export function isSecondEdition(lookup: Lookup): boolean {
+  return lookup(editionQuestion) === "2";
+}
+
+/** A fact that is a version counts only as far as the other side goes, as in a filter. Null without such a fact. */
+function orderOfFact(test: Extract<Test, { right: Operand }>, left: string, right: string): number | null {
+  const isFact = (one: Operand): boolean => one.type === "name" && typeOfFact(one.name) === "version";
+  if (!/^\d/u.test(left) || !/^\d/u.test(right)) return null;
+  if (isFact(test.left)) return compareUpTo(left, right);
+  return isFact(test.right) ? -compareUpTo(right, left) : null;
 }
 
 function orderOf(test: Test, left: string, right: string): number | null {

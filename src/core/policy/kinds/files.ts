@@ -7,7 +7,7 @@ import { resourceLimits } from "../resource-limits.ts";
 import { computed, computedFrom, optIn, optional, orEmpty, orNull, required, withDefault } from "./field.ts";
 import { kind } from "./kind.ts";
 import { belowFolder, wildcardTests } from "./paths.ts";
-import { account, common, ensure, perVariable, secrets } from "./shared-fields.ts";
+import { givenValues, variablesMax, account, common, ensure, perVariable, secrets } from "./shared-fields.ts";
 import {
   absolutePath,
   bareText,
@@ -154,9 +154,9 @@ const file = kind("file", {
       }),
     ),
     /** The values of the template's variables: `{{ name }}` until they are filled in. */
-    values: computed(perVariable, { number: 5, level: 3, key: "variables" }),
+    values: givenValues(variablesMax, { number: 5, level: 3, key: "variables" }),
     /** How each value was written (`Notation`). With this field the template is rendered exactly. */
-    notations: computed(perVariable, { number: 10, level: 5, key: "variables" }),
+    notations: givenValues(variablesMax, { number: 10, level: 5, key: "variables" }),
     /** The content is the machine's: only mode and owner are kept. */
     rightsOnly: computed(flag.codec, { number: 11, level: 5 }),
     ifMissing: optional(choice(["fail", "skip", "create"]), {

@@ -4,10 +4,16 @@
  */
 import { envoyVariables } from "../fill.ts";
 import { resourceLimits } from "../resource-limits.ts";
-import { computed, onlyTrue, optional, withDefault } from "./field.ts";
-import { choice, list, nonEmpty, text, type Value } from "./value.ts";
+import { type Field, type FieldOptions, computed, onlyTrue, optional, withDefault } from "./field.ts";
+import { longText, choice, list, nonEmpty, text, type Value } from "./value.ts";
 
 const ids = list(nonEmpty(), resourceLimits.relations);
+
+/** The values that a template or condition gets. One above `textBytes` needs the mark `usesLaterValues`. */
+export function givenValues(count: number, options: FieldOptions): Field<readonly string[] | undefined, undefined> {
+  const bytesMax = resourceLimits.valueBytes;
+  return { ...computed(list(longText(bytesMax), count).codec, options), bytesMax };
+}
 
 /** The fields of every kind. A new one takes a number from 32 on, which no kind uses for a field of its own. */
 export const common = {
@@ -30,11 +36,13 @@ export const common = {
     about: 'Leaves the resource out unless this holds, as in `tls and envoy.release >= 13` or `role in ["db", "web"]`.',
   }),
   /** The variables of the condition, each as `name=value`. The value is `{{ name }}` until it is filled in. */
-  whenValues: computed(list(text(), resourceLimits.textBytes).codec, { number: 33, level: 5, key: "when" }),
+  whenValues: givenValues(resourceLimits.textBytes, { number: 33, level: 5, key: "when" }),
   /** It names a fact, perhaps through a variable. An agent without facts could not fill that in. */
   usesFacts: computed(onlyTrue, { number: 48, level: 5, key: "facts" }),
   /** The same for one of the `laterFactVariables`, also in its condition. */
   usesLaterFacts: computed(onlyTrue, { number: 49, level: 6, key: "envoy.address, nodename, family or major" }),
+  /** Its template or condition is of edition 2, or may get a value above `textBytes`. */
+  usesLaterValues: computed(onlyTrue, { number: 56, level: 6, key: "edition 2 or a value above 4 KiB" }),
 };
 
 export type Ensure = "present" | "absent";
@@ -46,8 +54,9 @@ const presence: Value<Ensure> = {
 };
 export const ensure = withDefault(presence, "present", { number: 2, about: "Whether it should be there." });
 
-/** A list with at most one entry for each variable of the crate, the line and the machine. */
-export const perVariable = list(text(), 2 * resourceLimits.variables + envoyVariables.length).codec;
+/** The variables of a crate, a line and a machine together. */
+export const variablesMax: number = 2 * resourceLimits.variables + envoyVariables.length;
+export const perVariable = list(text(), variablesMax).codec;
 
 /** The secret variables that the resource uses: `{{ name }}` in a crate, their values in a catalog. */
 export const secrets = computed(perVariable, { number: 7, level: 4, merge: "union" });

@@ -2,7 +2,7 @@
 import { compareText } from "../../kernel/collections.ts";
 import { resourceLimits } from "../resource-limits.ts";
 import { isSchedule } from "../schedule.ts";
-import { optIn, optional, orEmpty, orNull, required, withDefault } from "./field.ts";
+import { onlyTrue, computed, optIn, optional, orEmpty, orNull, required, withDefault } from "./field.ts";
 import { kind } from "./kind.ts";
 import { account, common, ensure, secrets } from "./shared-fields.ts";
 import {
@@ -56,6 +56,8 @@ const command = kind("command", {
       about: "Variables of the environment, for the command and its guards: the place for secrets.",
     }),
     user: optional(account, { ...asUser, number: 2, level: 5 }),
+    /** It is an assertion (edition.ts): a machine that meets its condition applies nothing. */
+    stopsRun: computed(onlyTrue, { number: 20, level: 6, key: "assert" }),
     ...common,
     secrets,
   },

@@ -54,23 +54,25 @@ export function addConfigCommands(root: Command, host: CliHost): void {
     .argument(
       "[path]",
       "a server.yaml, or a folder with envoys.vgo, or a file of it; both as vigosrv finds them unless given",
-    );
+    )
+    .option("--strict", "count warnings as problems");
   withExample(
     validate,
     "vigocli config validate",
     "vigocli config validate /etc/vigo/server.yaml",
-    "vigocli config validate ./stacks",
+    "vigocli config validate ./stacks --strict",
   );
-  attachShow(validate, host, async (session, _options, [path]) => {
+  attachShow(validate, host, async (session, options, [path]) => {
+    const show = (all: readonly Validation[]): void =>
+      showValidation(session, options["strict"] === true ? all.map(strictly) : all);
     // A named file belongs to no particular server, so a default login to a remote one does not matter.
     if (path === undefined || session.namedServer !== undefined) requireLocalServer(session.options, host);
     const stacks = path === undefined ? null : stacksAt(path, host);
-    if (stacks !== null)
-      return showValidation(session, [await validateStacks(session, resolve(host.workingFolder, stacks), stacks)]);
+    if (stacks !== null) return show([await validateStacks(session, resolve(host.workingFolder, stacks), stacks)]);
     const server = await validateServerConfig(path, session, host);
     const folder = server.stacks;
     const isThere = path === undefined && folder !== null && existsSync(folder) && !(await holdsNoPolicy(folder));
-    showValidation(session, isThere ? [server, await validateStacks(session, folder)] : [server]);
+    show(isThere ? [server, await validateStacks(session, folder)] : [server]);
   });
   addReloadCommand(group, host);
   addPolicyCommands(group, host);
@@ -92,6 +94,10 @@ interface Validation {
   readonly says: string;
   readonly problems: readonly Problem[];
   readonly warnings?: readonly Problem[];
+}
+
+function strictly({ warnings = [], ...rest }: Validation): Validation {
+  return { ...rest, problems: [...rest.problems, ...warnings] };
 }
 
 async function validateServerConfig(

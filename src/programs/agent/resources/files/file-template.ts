@@ -12,11 +12,11 @@ export async function rendered({
   notations,
   ...file
 }: FileResource): Promise<FileResource> {
-  const { Template, TemplateFault } = await import("../../../../adapters/template/template.ts");
+  const { renderingOf, Template, TemplateFault } = await import("../../../../adapters/template/template.ts");
   try {
     return {
       ...file,
-      content: new Template(file.content, notations === undefined ? "first" : "exact").render(
+      content: new Template(file.content, renderingOf(template, notations)).render(
         template.map((name, at) => [name, values[at] ?? "", notations?.[at]]),
       ),
     };

@@ -42,7 +42,8 @@ export async function checkFile(resource: FileResource, ctx: ResourceContext): P
       current !== null && rightsDifferences(rightsFor(wanted, current, newFileMode), current).length === 0;
     if (location !== null && hasRights && holdsShortText(location, resource.content)) return ok;
     const content = Buffer.from(resource.content, "utf8");
-    const before = location === null || current === null ? null : readEntry(location, resourceLimits.contentBytes);
+    const most = Math.max(resourceLimits.contentBytes, content.length);
+    const before = location === null || current === null ? null : readEntry(location, most);
     const rights = rightsFor(wanted, before?.status ?? null, newModeOf(resource, content));
     const differences = fileDifferences(before, content, rights);
     if (differences.length === 0) return ok;
