@@ -4,7 +4,7 @@
  * highest placement on any machine with that key.
  */
 import { comparePlacements, isSamePlacement, type Placement } from "../../src/core/fleet-model/placement.ts";
-import { placementOf } from "../../src/core/fleet-model/record.ts";
+import { isEnrolling, placementOf } from "../../src/core/fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
@@ -67,7 +67,7 @@ export class Counts {
       if (bolt === null) return [];
       const problems: string[] = [];
       let counted = 0;
-      for (const envoy of [...bolt.ledger.heldEnvoys(), ...rememberedBy(process)]) {
+      for (const envoy of [...bolt.ledger.heldEnvoys(), ...absentAt(process)]) {
         counted++;
         const agent = placed.get(envoy);
         if (forgetful.has(envoy)) onExcuse?.("enrollment-forgotten");
@@ -87,10 +87,16 @@ export class Counts {
   }
 }
 
-/** The envoys that a restored bolt has got back from its peers, and has to count although they have not checked in. */
-function rememberedBy(process: SimProcess): EnvoyId[] {
-  const entries = process.build.release !== "current" ? [] : [...(process.bolt()?.ledger.entries() ?? [])];
-  return entries.filter(isRemembered).map(({ record }) => record.envoy);
+/**
+ * The envoys that a bolt counts although they have not checked in. It has to count those that it has got back from its
+ * peers after a restore. When it has to count one that has only enrolled is judged by P5.
+ */
+function absentAt(process: SimProcess): EnvoyId[] {
+  const bolt = process.build.release === "current" ? process.bolt() : null;
+  return [...(bolt?.ledger.entries() ?? [])].flatMap((entry) => {
+    const { envoy, state } = entry.record;
+    return isRemembered(entry) || (isEnrolling(state) && bolt?.served.absent().has(envoy) === true) ? envoy : [];
+  });
 }
 
 /** Whether a bolt could show the agent's receipt of this placement to the bolt that it has left. */
@@ -129,9 +135,9 @@ function missingFindings(
   onExcuse?: (excuse: LimitationId) => void,
 ): string[] {
   const ledger = process.bolt()?.ledger;
-  const remembered = new Set(rememberedBy(process));
+  const absent = new Set(absentAt(process));
   return [...placed].flatMap(([envoy, { hostname, placement, isHealthy }]) => {
-    if (placement.owner !== process.id || waiting.has(envoy) || (remembered.has(envoy) && !isHealthy)) return [];
+    if (placement.owner !== process.id || waiting.has(envoy) || (absent.has(envoy) && !isHealthy)) return [];
     const state =
       ledger?.get(envoy)?.record.state.type ?? (ledger?.log.removalsOf(envoy).length ? "removed" : undefined);
     // The bolt accounts for an envoy that it holds or has removed. For an agent that is off or ignores redirects, any

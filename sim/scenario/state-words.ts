@@ -48,6 +48,7 @@ const plainChecks = [
   "hostnames",
   "unserved",
   "unconfirmed",
+  "enrollments",
 ];
 /** The name of a bolt follows these. */
 const boltChecks = [

@@ -184,6 +184,22 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   fc.record({ type: as("enrollment-token-uses"), ids: few(hexOf(32)), silent: few(boltId) }),
   fc.record({ type: as("expected") }),
   fleetKey.map((key) => ({ type: "duplicate" as const, ...key, addresses: ["192.0.2.1:1", "[::1]:2"], lastsMs: 900 })),
+  fc.record({
+    type: as("newcomers"),
+    seats: small,
+    refused: few(
+      fc.record({
+        hostname: as("<b>web_1"),
+        code: as("NO_OWNER"),
+        message: as("No active bolt claims this hostname."),
+        next: fc.option(as("vigocli spanner status")),
+        address: fc.option(as("[::1]:2")),
+        attempts: small,
+        firstMs: small,
+        lastMs: small,
+      }),
+    ),
+  }),
   fc.record({ type: as("old-agents"), from: small }),
   fc.record({ type: as("agents-below"), level: small, from: small }),
   fc.record({

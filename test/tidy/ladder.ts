@@ -23,6 +23,7 @@ export const ladder: readonly (readonly string[])[] = [
     "src/core/rooms/restore",
     "src/core/rooms/query",
     "src/core/rooms/license",
+    "src/core/rooms/newcomers",
     "src/core/rooms/journal",
     "src/core/agent",
     "src/core/rooms/upgrades",

@@ -31,7 +31,12 @@ export interface AgentsOptions {
   /** Whether signatures under the key can be trusted at all. This is costly, so it is asked only at enrollment. */
   acceptsKey(key: EnvoyId): boolean;
   /** Serves an agent's encoded request. `answer` must be called once, with the reply and its type. */
-  onRequest(envoy: EnvoyId, bytes: Uint8Array, answer: (reply: Uint8Array, says: AgentReply["type"]) => void): void;
+  onRequest(
+    envoy: EnvoyId,
+    bytes: Uint8Array,
+    answer: (reply: Uint8Array, says: AgentReply["type"]) => void,
+    enrollsFrom?: string,
+  ): void;
   /** A newer stream of this agent ended an older one: the agent was cut off, or two machines have its key. */
   onReplaced?(envoy: EnvoyId, older: string, newer: string): void;
   /** Two machines have this agent's key, at these addresses. */
@@ -152,11 +157,12 @@ export class Agents {
     const bytes = new Uint8Array(call.request);
     const hasRoom = (method === "GetFilePart" ? this.#fileQueue : this.#queue).take(() => {
       if (call.cancelled || this.#isClosed) return;
-      this.#options.onRequest(envoy, bytes, (reply, says) => {
+      const answer = (reply: Uint8Array, says: AgentReply["type"]): void => {
         if (source !== null && says === "refused")
           takeFromLimit(this.#attempts, source, attemptLimits, performance.now());
         done(null, Buffer.from(reply.buffer, reply.byteOffset, reply.byteLength));
-      });
+      };
+      this.#options.onRequest(envoy, bytes, answer, source === null ? undefined : plainAddress(remote));
     });
     if (!hasRoom) done(this.#refuseForNow("busy", "too much is asked at once", busyWait()));
   }

@@ -37,6 +37,21 @@ const crowd: EventGenerator = ({ actors, random, nowMs }) => {
   ];
 };
 
+/** Machines die between their enrollment and their first check-in, and one may be moved after that. */
+const neverSeen: EventGenerator = ({ actors, random, nowMs }) => {
+  const on = random.pick(actors.members()).name;
+  const to = random.pick(actors.members()).name;
+  const as = `unseen${nowMs}`;
+  const named = (part: string): string => `${as}-${part}.${on}.example.com`;
+  const move = { do: "reassign", on, envoy: named("1"), from: on, to } as const;
+  return [
+    { atMs: nowMs - 1_000, event: { do: "make-token", on, as, hostnames: named("*"), uses: 2 } },
+    { atMs: nowMs, event: { do: "enrol-with", enrollment_token: as, envoys: 2, hostname: named("{n}") } },
+    { atMs: nowMs, event: { fault: "agent-crash-at-write", envoys: named("*"), number: 0, moment: "after" } },
+    ...(to === on ? [] : [{ atMs: nowMs + random.between(1_000, 40_000), event: move }]),
+  ];
+};
+
 /** A bolt's clock passes the days of grace, and a machine asks there. */
 const weeksLater: EventGenerator = ({ actors, random, nowMs }) => {
   const bolt = random.pick(actors.idle(nowMs)).name;
@@ -83,7 +98,7 @@ function dipped({ actors, random, nowMs }: GeneratorContext): EventGroup {
 
 export function licensePlan(context: GeneratorContext): ThemePlan {
   const { actors, random, world, nowMs, faultsEndMs } = context;
-  if (world.isLarge || random.percent(55)) return { events: [explained] };
+  if (world.isLarge || random.percent(55)) return { events: [explained, neverSeen] };
   const each = Object.fromEntries(
     actors.servers.map(({ name }) => {
       const ends = random.percent(20) ? { license_ends: momentText(random.between(nowMs, faultsEndMs)) } : {};
@@ -94,6 +109,6 @@ export function licensePlan(context: GeneratorContext): ThemePlan {
   return {
     bolts: { each },
     groups,
-    events: [explained, explained, replaced, replaced, crowd, crowd, crowd, weeksLater],
+    events: [explained, explained, replaced, replaced, crowd, crowd, crowd, neverSeen, neverSeen, weeksLater],
   };
 }

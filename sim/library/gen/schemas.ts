@@ -1494,7 +1494,7 @@ export type State = (
       /** How often an agent has given up before its turn. */ readonly timeouts?: number | string;
     }
   | {
-      /** A note that some bolt has logged. */ readonly noted: "founded" | "invited" | "revoked" | "admitted" | "joined" | "join-refused" | "join-failed" | "join-answer-disbelieved" | "claimed" | "pinned" | "standby-named" | "promoted" | "fenced" | "returned" | "claim-refused" | "patterns-inherited" | "left" | "removed" | "removal-relayed" | "recovery-used" | "recovery-replaced" | "envoy-unconfirmed" | "envoy-of-former-bolt" | "envoy-renamed" | "ephemeral-enrolled" | "envoy-forgotten" | "move-refused" | "jump" | "policy-live" | "policy-refused" | "policy-replaced" | "policy-restated" | "rollout-wave" | "rollout-halted" | "rollout-resumed" | "rollout-finished" | "authors-changed" | "file-fetched" | "file-unavailable" | "file-damaged" | "duplicate" | "dry-run" | "fleet-rollback" | "foreign-spanner" | "journal-broken" | "not-journaled" | "row-refused" | "message-damaged" | "store-failed" | "copy-changed" | "copy-stopped" | "clock-trusted";
+      /** A note that some bolt has logged. */ readonly noted: "founded" | "invited" | "revoked" | "admitted" | "joined" | "join-refused" | "join-failed" | "join-answer-disbelieved" | "claimed" | "pinned" | "standby-named" | "promoted" | "fenced" | "returned" | "claim-refused" | "patterns-inherited" | "left" | "removed" | "removal-relayed" | "recovery-used" | "recovery-replaced" | "enrollment-refused" | "envoy-unconfirmed" | "envoy-of-former-bolt" | "envoy-renamed" | "ephemeral-enrolled" | "envoy-forgotten" | "move-refused" | "jump" | "policy-live" | "policy-refused" | "policy-replaced" | "policy-restated" | "rollout-wave" | "rollout-halted" | "rollout-resumed" | "rollout-finished" | "authors-changed" | "file-fetched" | "file-unavailable" | "file-damaged" | "duplicate" | "dry-run" | "fleet-rollback" | "foreign-spanner" | "journal-broken" | "not-journaled" | "row-refused" | "message-damaged" | "store-failed" | "copy-changed" | "copy-stopped" | "clock-trusted";
     }
   | {
       /** The id of a resource, such as `file /etc/motd` or `service nginx`. */ readonly has: string;
@@ -1633,6 +1633,7 @@ export type Status = {
     readonly nodes: number;
     /** Null: never. */ readonly expiresMs: number | null;
     /** Envoys that count against the license, without the expected ones. */ readonly counted: number;
+    /** Further seats that are taken; left out without any. */ readonly expected?: number;
     readonly stage: "within" | "warning" | "grace" | "blocked";
     /** One sentence. */ readonly why: string;
     /** From when new envoys are refused; null without a countdown. */ readonly blockedAtMs: number | null;
@@ -1819,8 +1820,8 @@ export type Status = {
       /** Further lines, where one sentence cannot name all that is wrong. */ readonly details?: ReadonlyArray<string>;
     } | null;
   };
-  /** Envoys between two bolts, which no bolt counts. */ readonly moving?: number;
-  /** The moving envoys that have not arrived for 2.5 check-in intervals, by their last state. */ readonly overdue?: {
+  /** Envoys between two bolts, which are in no bolt's counters. */ readonly moving?: number;
+  /** The moving envoys that were offline or have not arrived for 2.5 check-in intervals, by last state. */ readonly overdue?: {
     readonly envoys: number;
     readonly converged: number;
     readonly degraded: number;
@@ -1830,6 +1831,30 @@ export type Status = {
     readonly diverged: number;
     readonly offline: number;
   };
+  /** All moving envoys by the bolt that they move to, at which lists have them. */ readonly arriving?: ReadonlyArray<{
+    readonly bolt: string;
+    readonly name: string;
+    readonly counters: {
+      readonly envoys: number;
+      readonly converged: number;
+      readonly degraded: number;
+      readonly failed: number;
+      readonly noData: number;
+      readonly changed: number;
+      readonly diverged: number;
+      readonly offline: number;
+    };
+  }>;
+  /** The machines whose enrollment this bolt or a linked one has lately refused, the latest first. */ readonly refusedEnrollments?: ReadonlyArray<{
+    /** As the machine gave it, in printable ASCII; it need not be valid. */ readonly hostname: string;
+    readonly code: string;
+    readonly message: string;
+    readonly next: string | null;
+    /** Where the latest attempt came from. */ readonly address: string | null;
+    readonly attempts: number;
+    readonly firstMs: number;
+    readonly lastMs: number;
+  }>;
   /** Left out unless this server has lost its database. */ readonly lostDatabase?: {
     readonly code: string;
     /** One sentence. */ readonly message: string;

@@ -19,6 +19,7 @@ import { judgeRemovedMachines } from "./removed-machines.ts";
 import { judgeRunReadings } from "./run-lists.ts";
 import { judgeUnserved } from "./unserved-machines.ts";
 import { judgeEnrolled, judgeUnmatched } from "./unmatched.ts";
+import { judgeSameMachines } from "./same-machines.ts";
 
 const questions =
   /^(?:envoys|envoy-counts|envoy-show|runs|run-show|run-failures|run-failing|run-trend|journal-list|journal-verify)$/u;
@@ -72,6 +73,7 @@ export function readJudges(scene: Scene): Judge[] {
       if (isAtRest) judgeStatusCounts(scene, server, end);
     }
     judgeUnserved(evidence, end);
+    judgeSameMachines(evidence, end);
     judgeRefusals(evidence, readings);
     judgeRemovedMachines(evidence, readings);
     judgeEnvoyReadings(evidence, readings);

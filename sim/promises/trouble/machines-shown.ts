@@ -57,6 +57,9 @@ export class MachinesShown {
       contact.vanishedUs ??= nowUs;
       contact.spreadUs = Math.max(contact.spreadUs, this.#spreadsUs.get(server) ?? 0);
     }
+    // A machine that enrolls through another bolt counts as offline here if it never comes.
+    if (input.type === "request" && "peer" in input.request && input.request.peer.type === "enroll")
+      this.#contact(server, input.request.peer.envoy);
     if (input.type !== "request" || input.from.type !== "envoy") return;
     this.#contact(server, input.from.envoy).heardUs = nowUs;
     for (const effect of effects)

@@ -23,6 +23,7 @@ import { Surroundings } from "./surroundings.ts";
 import { TokensShown } from "./tokens-shown.ts";
 import { TwinsShown } from "./twins-shown.ts";
 import { judgeAnswer } from "./views-shown.ts";
+import { RefusalsShown } from "./refusals-shown.ts";
 
 /** A look costs as much as some dozen events, so only every so many checks has one. */
 const lookEvery = 7;
@@ -39,6 +40,7 @@ export class TroubleSeen implements Judge {
   readonly #damage: DamageShown;
   readonly #disks = new DisksShown();
   readonly #pair = new PairShown();
+  readonly #refusals = new RefusalsShown();
   readonly #twins = new TwinsShown();
   readonly #tokens = new TokensShown();
   readonly #machines: MachinesShown | null;
@@ -82,6 +84,7 @@ export class TroubleSeen implements Judge {
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
+    this.#refusals.onBoltReply(envoy.id, by, request, reply, this.#scene.world.loop.nowUs);
     this.#machines?.onBoltReply(envoy.id, by, request, reply, this.#scene.world.loop.nowUs);
   }
 
@@ -132,6 +135,7 @@ export class TroubleSeen implements Judge {
     this.#pair.judge(look, world);
     this.#machines?.judge(look);
     this.#twins.judge(look);
+    this.#refusals.judge(look);
     this.#tokens.judge(look, world.envoys.length);
     this.#judgeLicense(look);
     this.#judgeClones(look);

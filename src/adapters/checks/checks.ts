@@ -34,6 +34,7 @@ import { coverageFindings, fleetFindings, type FleetFacts } from "./fleet-checks
 import { tokenFindings, type TokenFacts } from "./token-checks.ts";
 import { ephemeralFindings } from "./ephemeral-checks.ts";
 import type { EphemeralReport } from "../../core/protocol/ephemeral.ts";
+import { enrollmentFindings } from "./enrollment-checks.ts";
 
 /** Facts that a status does not contain. A check whose facts are missing reports less, or nothing. */
 export interface CheckFacts extends PairFacts, SlipFacts, DiskCheckFacts, FleetFacts, TokenFacts {
@@ -70,6 +71,7 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     ...timeFindings(facts),
     ...duplicateFindings(status),
     ...unconfirmedFindings(status),
+    ...enrollmentFindings(status),
     ...unservedFindings(status),
     ...removalFindings(status),
     ...(status.lostDatabase === undefined ? [phaseFinding(status)] : []),
@@ -85,11 +87,12 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
   ];
 }
 
-function licenseFinding({ stage, why, counted, nodes, expiresMs, blockedAtMs }: StatusJson["licence"]): Finding {
+function licenseFinding(license: StatusJson["licence"]): Finding {
+  const { stage, why, counted, expected = 0, nodes, expiresMs, blockedAtMs } = license;
   const check = "licence";
   if (stage === "within") {
     const until = expiresMs === null ? "" : `, until ${wallText(expiresMs)}`;
-    return ok(check, `${counted} of ${countText(nodes, "node")} of the license${until}`);
+    return ok(check, `${counted + expected} of ${countText(nodes, "node")} of the license${until}`);
   }
   const isByDate = expiresMs !== null && blockedAtMs === expiresMs;
   const title = {

@@ -79,6 +79,7 @@ export const envoySchema = z
         from: z.string(),
         fromName: z.string(),
         sinceMs: z.number().nullable().describe("Null if no running bolt remembers it."),
+        isOverdue: z.literal(true).exactOptional().describe("It was offline before, or should have arrived by now."),
       })
       .exactOptional()
       .describe("Left out unless the envoy is on its way to `bolt`."),

@@ -62,7 +62,7 @@ export function seatsFor(status: StatusJson, { bolt }: PrimaryJson): { room: num
   const byHeartbeat = Math.max(0, envoysOf(bolt) - (status.adopted?.[bolt ?? ""] ?? 0));
   const coming = waiting === undefined ? byHeartbeat : waiting.counters.envoys + waiting.enrolled;
   // A license that blocks enrollments although seats are free has expired.
-  const hasEnded = stage === "blocked" && status.licence.counted < nodes;
+  const hasEnded = stage === "blocked" && status.licence.counted + (status.licence.expected ?? 0) < nodes;
   return { room: hasEnded ? 0 : Math.max(0, nodes - envoysOf(status.self)), coming };
 }
 

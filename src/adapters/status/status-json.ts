@@ -116,6 +116,7 @@ export const licenseUseSchema = z.object({
   nodes: z.number(),
   expiresMs: z.number().nullable().describe("Null: never."),
   counted: z.number().describe("Envoys that count against the license, without the expected ones."),
+  expected: z.number().exactOptional().describe("Further seats that are taken; left out without any."),
   stage: z.enum(["within", "warning", "grace", "blocked"]),
   why: z.string().describe("One sentence."),
   blockedAtMs: z.number().nullable().describe("From when new envoys are refused; null without a countdown."),
@@ -213,10 +214,29 @@ export const statusSchema = z
       .object({ count: z.number(), refusal: refusalSchema.nullable() })
       .exactOptional()
       .describe("How often the server has reloaded its files since its start, and why it refused them the last time."),
-    moving: z.number().exactOptional().describe("Envoys between two bolts, which no bolt counts."),
+    moving: z.number().exactOptional().describe("Envoys between two bolts, which are in no bolt's counters."),
     overdue: countersSchema
       .exactOptional()
-      .describe("The moving envoys that have not arrived for 2.5 check-in intervals, by their last state."),
+      .describe("The moving envoys that were offline or have not arrived for 2.5 check-in intervals, by last state."),
+    arriving: z
+      .array(z.object({ bolt: z.string(), name: z.string(), counters: countersSchema }))
+      .exactOptional()
+      .describe("All moving envoys by the bolt that they move to, at which lists have them."),
+    refusedEnrollments: z
+      .array(
+        z.object({
+          hostname: z.string().describe("As the machine gave it, in printable ASCII; it need not be valid."),
+          code: z.string(),
+          message: z.string(),
+          next: z.string().nullable(),
+          address: z.string().nullable().describe("Where the latest attempt came from."),
+          attempts: z.number(),
+          firstMs: z.number(),
+          lastMs: z.number(),
+        }),
+      )
+      .exactOptional()
+      .describe("The machines whose enrollment this bolt or a linked one has lately refused, the latest first."),
     lostDatabase: refusalSchema.exactOptional().describe("Left out unless this server has lost its database."),
   })
   .meta({ id: "Status" });

@@ -3,14 +3,14 @@
  * spanner, and below them a table of the bolts. People look here first, so it says what to do about problems.
  */
 import { ageText, countText, shortId, skewText } from "../wording/amount-text.ts";
-import { boltState, totalOf, type Counters } from "../status/bolt-state.ts";
+import { boltState, type Counters } from "../status/bolt-state.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine, Listing } from "./listing.ts";
 import { findingsOf } from "../checks/checks.ts";
 import { problemsOf, checkName } from "../status/finding.ts";
 import { diskText, isDead, rosterTroubles, nameOf } from "../status/trouble-text.ts";
 import type { BoltJson, SightingJson, StatusJson } from "../status/status-json.ts";
-import { fleetParts } from "../status/unserved-json.ts";
+import { listedTotal } from "../status/unserved-json.ts";
 
 /**
  * Columns of bolts, wherever they are listed. A `wide` column is shown only with `-o wide`. `released` has the name and
@@ -173,7 +173,7 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
     ]);
   if (status.multicastWorks !== null && !isolated) lines.push(["multicast", multicastText(status.multicastWorks)]);
   const dead = status.bolts.filter(isDead);
-  const total = totalOf(fleetParts(status));
+  const total = listedTotal(status);
   if (total.envoys > 0) lines.push(["envoys", totalText(total)]);
   for (const { id, name: of, counters, ageMs } of dead) {
     if (ageMs === null) lines.push(["fenced", `this server has no list of the envoys that bolt ${of} had`]);

@@ -84,6 +84,7 @@ export class Bolt implements Machine<BoltImage> {
       outbox: this.#outbox,
       journal: this.#journal,
       beforeRows: (rows) => this.#rooms.policy.beforeRows(rows, this.#rooms.contexts.policy),
+      onAnswer: (call, answer) => this.#rooms.newcomers.onAnswer(call, answer, this.#rooms.contexts.newcomers),
       view: () => this.view(this.#world.now),
     };
     this.#rooms = new Rooms(image.rooms, image.contexts, dependencies);
@@ -137,8 +138,8 @@ export class Bolt implements Machine<BoltImage> {
     // recording would not lead to the same image.
     const last = this.#world.now;
     this.#world.now = now;
-    const { membership, gossip, query, status } = this.#rooms;
-    const report = status.status(this.#world, membership.phase(), gossip, query);
+    const { membership, gossip, query, status, newcomers } = this.#rooms;
+    const report = newcomers.complete(status.status(this.#world, membership.phase(), gossip, query), this.#world);
     const whole = this.#rooms.policy.complete(this.#rooms.envoys.complete(report, this.#world), this.#world);
     const rollout = this.#rooms.rollouts.brief(this.#world);
     const restored = this.#world.restore.report();
@@ -364,8 +365,8 @@ export class Bolt implements Machine<BoltImage> {
       return this.#journal.respond({ type: "respond", call, answer });
     }
     if ("agent" in request) {
-      const envoy = required(from.type === "envoy" ? from.envoy : null, "an agent has no certificate");
-      return this.#rooms.onAgent(call, envoy, request.agent);
+      const agent = required(from.type === "envoy" ? from : null, "an agent has no certificate");
+      return this.#rooms.onAgent(call, agent, request.agent);
     }
     if (forbidden === null && this.#rooms.onRequest(input)) return;
     const unknown = { code: "NOT_SUPPORTED", message: "This server does not know that request." } as const;

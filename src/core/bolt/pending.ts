@@ -25,7 +25,8 @@ export type RoomName =
   | "journal"
   | "status"
   | "upgrades"
-  | "restore";
+  | "restore"
+  | "newcomers";
 
 /** A continuation as its room gave it; only that room reads it again. */
 export interface Operation {

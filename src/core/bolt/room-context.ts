@@ -51,6 +51,8 @@ export interface ContextDependencies {
   readonly journal: JournalWriter;
   /** Called before rows from other bolts are written, so that what follows from them can reach the disk first. */
   readonly beforeRows: (rows: readonly SignedRow[]) => void;
+  /** Called with each answer of a room. */
+  readonly onAnswer: (call: CallId, answer: PeerReply | AgentReply | AdminAnswer) => void;
 }
 
 const busy: Refusal = { code: "BUSY", message: "This server has too many such requests under way.", retryAfterS: 5 };
@@ -65,12 +67,13 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
   readonly #outbox: Outbox;
   readonly #journal: JournalWriter;
   readonly #beforeRows: ContextDependencies["beforeRows"];
+  readonly #onAnswer: ContextDependencies["onAnswer"];
 
   constructor(
     name: RoomName,
     room: { handlers(ctx: BoltRoomContext): RequestHandlers & EventHandlers },
     image: ContextImage,
-    { world, pending, outbox, journal, beforeRows }: ContextDependencies,
+    { world, pending, outbox, journal, beforeRows, onAnswer }: ContextDependencies,
   ) {
     this.#room = name;
     this.world = world;
@@ -79,6 +82,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
     this.#outbox = outbox;
     this.#journal = journal;
     this.#beforeRows = beforeRows;
+    this.#onAnswer = onAnswer;
     this.gatherings = new Gatherings(image.gatherings, {
       ask: (gathering, bolt, request, timeout) => {
         const call = pending.call({ room: name, gathering, bolt });
@@ -140,6 +144,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
 
   respond(call: CallId, answer: PeerReply | AgentReply | AdminAnswer): void {
     if (this.#pending.answered(call)) this.#journal.respond({ type: "respond", call, answer });
+    this.#onAnswer(call, answer);
   }
 
   refuse(call: CallId, refusal: Refusal): void {

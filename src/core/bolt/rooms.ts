@@ -45,8 +45,7 @@ import type { Operation, RoomName, PendingCall } from "./pending.ts";
 import { Status } from "../rooms/status/status.ts";
 import { BoltRoomContext, type ContextDependencies, type ContextImage } from "./room-context.ts";
 import type { SharedWorld } from "./world.ts";
-import type { AgentRequest } from "../fleet-model/agent.ts";
-import type { EnvoyId } from "../kernel/id.ts";
+import type { AgentCaller, AgentRequest } from "../fleet-model/agent.ts";
 import { hostnameInFleet } from "../rooms/envoys/records/lookup.ts";
 import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
 import type { LicenseReport } from "../protocol/license.ts";
@@ -58,6 +57,7 @@ import { Restore } from "../rooms/restore/restore.ts";
 import { initialRestore, type RestoreState } from "../rooms/restore/state.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { EphemeralReport } from "../protocol/ephemeral.ts";
+import { Newcomers, type NewcomersState } from "../rooms/newcomers/newcomers.ts";
 
 /** The rooms as plain state. */
 export interface RoomStates {
@@ -72,6 +72,7 @@ export interface RoomStates {
   readonly upgrades: UpgradesState;
   readonly journal: JournalState;
   readonly restore: RestoreState;
+  readonly newcomers: NewcomersState;
 }
 export type ContextImages = Readonly<Record<RoomName, ContextImage>>;
 
@@ -88,6 +89,7 @@ const roomNames = [
   "status",
   "upgrades",
   "restore",
+  "newcomers",
 ] as const;
 
 function byRoom<Value>(make: (name: RoomName) => Value): Record<RoomName, Value> {
@@ -108,6 +110,7 @@ export function initialStates({ saved, files = [], restored }: Boot): RoomStates
     upgrades: new Map(),
     journal: Journal.initial(saved.settings),
     restore: initialRestore(saved.settings, restored ?? null),
+    newcomers: Newcomers.initial(),
   };
 }
 
@@ -144,6 +147,7 @@ export class Rooms {
   readonly journal: Journal;
   readonly status: Status;
   readonly restore: Restore;
+  readonly newcomers: Newcomers;
   readonly contexts: Readonly<Record<RoomName, BoltRoomContext>>;
   readonly #inOrder: readonly BoltRoomContext[];
 
@@ -189,11 +193,13 @@ export class Rooms {
     world.firstPublishedAlone = (): number | null => this.policy.firstPublishedAlone();
     world.isBarred = (tree): boolean => this.policy.isBarred(tree);
     world.withdrawnVersions = (): readonly number[] => this.policy.withdrawn(world);
+    this.newcomers = new Newcomers(states.newcomers, this.envoys.rows);
     const peers: PeerReports = {
+      seatsAt: (bolt) => this.newcomers.seatsAt(bolt),
       reports: (now) => this.gossip.reports(now).map((report) => this.query.withLastKnown(report, now)),
       clocksMs: (now) => this.gossip.clocksMs(now),
     };
-    const license = new Licensing(states.license, peers, this.query, this.envoys);
+    const license = new Licensing(states.license, peers, this.query, this.envoys.rows);
     this.license = license;
     world.license = { report: () => license.report(world), refusal: () => license.refusal(world) };
     this.status = new Status(view);
@@ -255,7 +261,9 @@ export class Rooms {
     handlers.afterEach?.();
   }
 
-  onAgent(call: CallId, envoy: EnvoyId, request: AgentRequest): void {
+  onAgent(call: CallId, from: AgentCaller, request: AgentRequest): void {
+    const { envoy } = from;
+    if (request.type === "enroll") this.newcomers.onEnrollment(call, from, request, this.contexts.newcomers.world);
     if (request.type === "dry-run") return this.policy.onDryRun(call, envoy, request.question, this.contexts.policy);
     if (request.type === "upgrade") return this.upgrades.onProgress(call, envoy, request, this.contexts.upgrades);
     if (request.type !== "file-part") return this.envoys.onAgent(call, envoy, request, this.contexts.envoys);
@@ -270,7 +278,7 @@ export class Rooms {
   }
 
   onDue(): void {
-    const { gossip, envoys, policy, rollouts, pauses, query, license, journal, restore } = this.contexts;
+    const { gossip, envoys, policy, rollouts, pauses, query, license, journal, restore, newcomers } = this.contexts;
     const { now } = gossip.world;
     if (isDue(this.gossip.deadline(), now)) gossip.handlers.due?.();
     if (isDue(this.envoys.deadline(), now)) envoys.handlers.due?.();
@@ -281,6 +289,7 @@ export class Rooms {
     if (isDue(this.license.deadline(), now)) license.handlers.due?.();
     if (isDue(this.journal.deadline(), now)) journal.handlers.due?.();
     if (isDue(this.restore.deadline(), now)) restore.handlers.due?.();
+    if (isDue(this.newcomers.deadline(), now)) newcomers.handlers.due?.();
   }
 
   /**
@@ -295,6 +304,7 @@ export class Rooms {
     soonest = sooner(soonest, this.query.deadline());
     soonest = sooner(soonest, this.license.deadline());
     soonest = sooner(soonest, this.restore.deadline());
+    soonest = sooner(soonest, this.newcomers.deadline());
     return sooner(soonest, this.journal.deadline());
   }
 
@@ -329,6 +339,7 @@ export class Rooms {
       upgrades: this.upgrades.image(),
       journal: this.journal.image(),
       restore: this.restore.image(),
+      newcomers: this.newcomers.image(),
     };
   }
 

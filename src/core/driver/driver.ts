@@ -187,7 +187,12 @@ export class Driver {
   }
 
   /** A request of an agent, named by its certificate. `answer` is called at most once. */
-  onAgent(envoy: EnvoyId, arrival: Received<AgentRequest>, answer: (reply: Packet<AgentReply>) => void): void {
+  onAgent(
+    envoy: EnvoyId,
+    arrival: Received<AgentRequest>,
+    answer: (reply: Packet<AgentReply>) => void,
+    address?: string,
+  ): void {
     const { codec } = this.#parts;
     const respond = (reply: AgentReply): void => answer(packet(reply, codec.encodeAgentReply));
     const request = codec.readAgentRequest(arrival, envoy, this.#parts.machine);
@@ -199,7 +204,8 @@ export class Driver {
       const message = `The request cannot be read: ${request.message}.`;
       return respond({ type: "refused", refusal: { code: "REQUEST_INVALID", message } });
     }
-    this.#ask<AgentReply>({ type: "envoy", envoy }, { agent: request }, ofMs(10_000), (given) => {
+    const from: Caller = address === undefined ? { type: "envoy", envoy } : { type: "envoy", envoy, address };
+    this.#ask<AgentReply>(from, { agent: request }, ofMs(10_000), (given) => {
       this.#agentReplies[given.type] = (this.#agentReplies[given.type] ?? 0) + 1;
       respond(given);
     });

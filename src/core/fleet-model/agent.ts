@@ -209,6 +209,8 @@ export interface GuardTerms {
 export interface AgentCaller {
   readonly type: "envoy";
   readonly envoy: EnvoyId;
+  /** Where an enrollment comes from, if the transport knows. */
+  readonly address?: string;
 }
 
 /**

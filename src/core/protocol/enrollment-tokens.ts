@@ -69,6 +69,8 @@ export interface ExpectedEnvoy {
   readonly why: "enrolled" | "moved" | "unconfirmed";
   /** Set when `bolt` is gone. The envoy then moves to the bolt that its agent asks next. */
   readonly unserved?: Gone;
+  /** Set when it enrolled so long ago that lists of envoys have it as offline. */
+  readonly isOverdue?: true;
   readonly bolt: BoltId;
   readonly boltName: string;
 }
@@ -132,7 +134,7 @@ export type EnrollmentTokenAnswer =
   | AdmittedEnvoy
   | {
       readonly type: "token-envoys";
-      readonly envoys: readonly Omit<ExpectedEnvoy, "why" | "unserved">[];
+      readonly envoys: readonly Omit<ExpectedEnvoy, "why" | "unserved" | "isOverdue">[];
       readonly next: EnvoyId | null;
       readonly missing: readonly string[];
     }

@@ -32,7 +32,7 @@ export interface LicenseReport {
   readonly expiresMs: number | null;
   /** Counted envoys, without the expected ones. */
   readonly counted: number;
-  /** Envoys that enrolled here and have not checked in; each uses a seat. */
+  /** Further envoys, which have just enrolled, are moving or have lost their bolt; each uses a seat. */
   readonly expected: number;
   readonly bolts: readonly CountedBolt[];
   readonly stage: LicenseStage;

@@ -5,7 +5,7 @@
 import type { FleetRow, ServedRow } from "../fleet-model/fleet-row.ts";
 import type { FleetTree, RowChange } from "../fleet-model/fleet-tree.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
-import { noEnvoys, type Counters } from "./fleet.ts";
+import type { Presence } from "../fleet-model/run.ts";
 
 /**
  * The stages of a move, in the order of their codes; a later one replaces an earlier one. `promised`: the target took
@@ -13,6 +13,9 @@ import { noEnvoys, type Counters } from "./fleet.ts";
  */
 export const moveStages = ["promised", "moving", "arrived", "removed"] as const;
 export type MoveStage = (typeof moveStages)[number];
+
+/** When a bolt last heard an envoy that no bolt serves now, and whether it had it as offline when it let it go. */
+export type LastHeard = Pick<Presence, "seenMs" | "isOffline">;
 
 export interface MoveNotice {
   readonly stage: MoveStage;
@@ -22,6 +25,8 @@ export interface MoveNotice {
   readonly to: BoltId;
   /** When the source let it go; 0: not known, as after a restart. */
   readonly sinceMs: number;
+  /** Absent if it is not known, as in the notices of earlier releases. */
+  readonly heard?: LastHeard | undefined;
 }
 
 /** A move in an answer to an operator; the envoy is listed at its target. */
@@ -29,6 +34,13 @@ export interface MovingReport {
   readonly from: BoltId;
   readonly fromName: string;
   readonly sinceMs: number | null;
+  /** Set if it was offline before, or has not arrived within the time after which a served envoy is offline. */
+  readonly isOverdue?: true;
+}
+
+/** An envoy that is on its way. It counts at its target. */
+export interface OpenMove extends Pick<MoveNotice, "row" | "to"> {
+  readonly isOverdue: boolean;
 }
 
 /** The known moves, for lists and counts (QU-13). */
@@ -41,9 +53,9 @@ export interface MovingView {
   listed(): readonly Pick<MoveNotice, "row" | "to">[];
   /** The row of this envoy, if it is among those. */
   listedRow(envoy: EnvoyId): ServedRow | undefined;
-  count(): number;
-  /** The moving envoys that have not arrived within the time after which a served one is offline. */
-  overdue(): Counters;
+  /** When a moving envoy was last heard; null if that is not known. */
+  seenMs(envoy: EnvoyId): number | null;
+  open(): readonly OpenMove[];
 }
 
 export const noMoves: MovingView = {
@@ -51,8 +63,8 @@ export const noMoves: MovingView = {
   reportOf: () => undefined,
   listed: () => [],
   listedRow: () => undefined,
-  count: () => 0,
-  overdue: () => noEnvoys,
+  seenMs: () => null,
+  open: () => [],
 };
 
 /** `kept` limits the moves that a bolt remembers of the whole spanner, and `page` those in one message. */

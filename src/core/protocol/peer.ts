@@ -42,6 +42,7 @@ import type { MissingReply, MissingRequest, ReportsReply, ReportsRequest } from 
 import type { DiskState } from "./disk.ts";
 import type { InheritedReply, InheritedRequest } from "./unserved.ts";
 import type { PausePeerRequest } from "./pauses.ts";
+import type { NewcomersReport } from "./newcomers.ts";
 
 /** The location of an envoy in the records of one bolt. */
 export interface EnvoyLocation {
@@ -150,6 +151,7 @@ type BareRequest =
     }
   /** Announces moves. The reply is `located`, and lists those of the envoys that the called bolt serves. */
   | { readonly type: "moving"; readonly notices: readonly MoveNotice[] }
+  | ({ readonly type: "newcomers" } & NewcomersReport)
   /** Asks which of these envoys have arrived at the called bolt, with these placements or higher ones. */
   | { readonly type: "arrived"; readonly envoys: readonly { readonly envoy: EnvoyId; readonly to: Placement }[] }
   /** Forwards an enrollment to the owner of the hostname. */

@@ -16,6 +16,7 @@ import type { RolloutBrief } from "./rollouts.ts";
 import type { UnservedReport } from "./unserved.ts";
 import type { PausesBrief } from "./pauses.ts";
 import type { RestoreReport } from "./restore.ts";
+import type { RefusedEnrollment } from "./newcomers.ts";
 
 /** The phases of a server in its spanner. A new one needs a number in spanner.proto. */
 export const allPhases = [
@@ -154,7 +155,8 @@ export interface StatusReport {
   /** Left out without a policy, and while the catalogs of a large one are worked out. */
   readonly machines?: MachineCounts;
   /** The field is spelled as in the JSON output, which is this report unchanged. */
-  readonly licence: Pick<LicenseReport, "nodes" | "expiresMs" | "counted" | "stage" | "why" | "blockedAtMs">;
+  readonly licence: Pick<LicenseReport, "nodes" | "expiresMs" | "counted" | "stage" | "why" | "blockedAtMs"> &
+    Partial<Pick<LicenseReport, "expected">>;
   /** The reason why its disk accepts no writes; null while it does. */
   readonly storeFailed: StoreFailure | null;
   /** Bolts with the same spanner_id but another genesis: the tag of the genesis, and the source address. */
@@ -187,10 +189,14 @@ export interface StatusReport {
   readonly restored?: RestoreReport;
   /** The first hostnames that an envoy of this bolt shares with another key; left out without any. */
   readonly sharedHostnames?: readonly string[];
-  /** Envoys between two bolts, which no bolt counts; left out without any. */
+  /** Envoys between two bolts, which are in no bolt's counters; left out without any. */
   readonly moving?: number;
-  /** Those of them that should have arrived by now, by their last state; left out without any. */
+  /** Those of them that were offline or should have arrived by now, by their last state; left out without any. */
   readonly overdue?: Counters;
+  /** All of them by their target, at which lists have them. */
+  readonly arriving?: readonly { readonly bolt: BoltId; readonly name: string; readonly counters: Counters }[];
+  /** The enrollments that this bolt and the linked ones refuse, the latest first; left out without any. */
+  readonly refusedEnrollments?: readonly RefusedEnrollment[];
   /** What has happened and what helps; left out unless this server has lost its database. */
   readonly lostDatabase?: { readonly code: RefusalCode; readonly message: string; readonly next?: string };
 }

@@ -357,6 +357,8 @@ export type Fact =
   | { readonly type: "forgotten"; readonly envoys: readonly EnvoyId[] }
   /** An envoy has left this bolt, or has reached it by a hand-over. */
   | { readonly type: "moved" }
+  /** The record of an envoy has changed, and perhaps the number of seats that are taken at this bolt. */
+  | { readonly type: "seats" }
   /** An order or an envoy was passed on, which may change the fleets of these bolts. */
   | { readonly type: "ordered"; readonly bolts: readonly BoltId[] }
   /** A stream with this member has opened. */
@@ -402,6 +404,7 @@ export const noteTexts = {
   "removal-relayed": "removal-relayed",
   "recovery-used": "recovery-used",
   "recovery-replaced": "recovery-replaced",
+  "enrollment-refused": "enrollment-refused",
   "envoy-unconfirmed": "envoy-unconfirmed",
   "envoy-of-former-bolt": "envoy-of-former-bolt",
   "envoy-renamed": "envoy-renamed",

@@ -28,6 +28,9 @@ export const trueOrAbsent: Codec<true | undefined, boolean> = {
 /** A whole number that JavaScript represents exactly. */
 export const count: Codec<number, bigint> = countUpTo(Number.MAX_SAFE_INTEGER);
 
+/** A time in milliseconds that a `Date` can show. */
+export const moment: Codec<number, bigint> = countUpTo(8_640_000_000_000_000);
+
 export function countUpTo(most: number): Codec<number, bigint> {
   return {
     pack: uint64.pack,

@@ -119,8 +119,8 @@ function agentsOn(
     onDuplicate: (envoy, addresses) => driver()?.onDuplicate(envoy, addresses),
     onVanished: (envoy) => driver()?.onVanished(envoy),
     acceptsKey: (envoy) => verifier.acceptsKey(idBytes(envoy)),
-    onRequest: (envoy, bytes, answer) =>
-      driver()?.onAgent(envoy, { bytes }, (reply) => answer(reply.bytes(), reply.message.type)),
+    onRequest: (envoy, bytes, answer, address) =>
+      driver()?.onAgent(envoy, { bytes }, (reply) => answer(reply.bytes(), reply.message.type), address),
   });
 }
 

@@ -57,6 +57,7 @@ export class NoteLog {
     if (what === "store-failed")
       log.error("the disk takes no more writes", { ...fields, why: ctx.database.stats().why });
     else if (what === "policy-refused") log.warn("what was published cannot be served", fields);
+    else if (what === "enrollment-refused") log.warn("an enrollment was refused", fields);
     else if (what === "copy-stopped") log.warn("the copying of a database has stopped", fields);
     else if (what === "file-unavailable") log.warn("a file of the policy cannot be fetched", fields);
     else if (what === "file-damaged") log.warn("a stored file is lost or damaged; it is fetched anew", fields);

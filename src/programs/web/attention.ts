@@ -28,6 +28,7 @@ const links: Readonly<Record<string, Notice["link"]>> = {
   "policy coverage": { to: "/envoys?policyState=no-policy", text: "View envoys" },
   "access tokens": { to: "/access", text: "View tokens" },
   "enrollment tokens": { to: "/enrollment", text: "View tokens" },
+  enrollments: { to: "/enrollment", text: "View machines" },
   unconfirmed: { to: "/enrollment", text: "View machines" },
   unserved: { to: "/enrollment", text: "View machines" },
   licence: { to: "/license", text: "View license" },

@@ -1,7 +1,7 @@
 /** The page `/spanner`: the bolts that serve the fleet, and what is known of each. */
 import type { JSX } from "preact";
 import { countText } from "../../adapters/wording/amount-text.ts";
-import { boltState, totalOf, type Counters } from "../../adapters/status/bolt-state.ts";
+import { boltState, type Counters } from "../../adapters/status/bolt-state.ts";
 import type { BoltJson, StatusJson } from "../../adapters/status/status-json.ts";
 import { boltPath, noticesOf } from "./attention.ts";
 import { Basis } from "./basis.tsx";
@@ -14,7 +14,8 @@ import { Action } from "./orders/action.tsx";
 import { addBolt } from "./orders/enrollment-orders.tsx";
 import { RebalanceActions } from "./orders/moves.tsx";
 import { Pair } from "./pair.tsx";
-import { fleetParts } from "../../adapters/status/unserved-json.ts";
+import { listedByBolt, listedTotal } from "../../adapters/status/unserved-json.ts";
+import { noEnvoys } from "../../core/protocol/fleet.ts";
 
 const cli = "vigocli spanner status -o wide";
 
@@ -47,7 +48,7 @@ export function Bolts(): JSX.Element {
       ) : (
         <>
           <Notices notices={noticesOf(current)} />
-          <Table bolts={current.bolts} total={totalOf(fleetParts(current))} />
+          <Table of={current} />
           <Pair status={current} />
           {current.bolts.length > 1 && <Connectivity />}
           {current.mode === "standalone" && current.genesis === null && <Alone />}
@@ -85,8 +86,11 @@ function Alone(): JSX.Element {
 /** The bars of envoys that are not converged share one scale: the smallest of these percentages that fits all bolts. */
 const scales = [1, 5, 20, 100];
 
-function Table({ bolts, total }: { bolts: readonly BoltJson[]; total: Counters }): JSX.Element {
-  const worst = Math.max(...bolts.map(({ counters }) => percentNotConverged(counters)));
+function Table({ of }: { of: StatusJson }): JSX.Element {
+  const { bolts } = of;
+  const listed = listedByBolt(of);
+  const former = [...listed].filter(([key]) => !bolts.some(({ id }) => id === key));
+  const worst = Math.max(...[...listed.values()].map(({ counters }) => percentNotConverged(counters)));
   const scale = scales.find((one) => one >= worst) ?? 100;
   return (
     <section class="part">
@@ -95,22 +99,33 @@ function Table({ bolts, total }: { bolts: readonly BoltJson[]; total: Counters }
         <Columns scale={scale} />
         <tbody>
           {bolts.map((bolt) => (
-            <Row key={bolt.id} bolt={bolt} scale={scale} />
+            <Row key={bolt.id} bolt={bolt} counters={listed.get(bolt.id)?.counters ?? noEnvoys} scale={scale} />
+          ))}
+          {former.map(([key, { name, counters }]) => (
+            <tr key={key} class="old">
+              <th scope="row">{name}</th>
+              <td class="mid">
+                <State shape="gone">former bolt</State>
+              </td>
+              <td class="num">–</td>
+              <Numbers counters={counters} scale={scale} at={null} />
+            </tr>
           ))}
         </tbody>
-        {bolts.length > 1 && (
+        {bolts.length + former.length > 1 && (
           <tfoot>
             <tr>
               <th scope="row">All</th>
               <td class="mid" />
               <td />
-              <Numbers counters={total} scale={scale} at="/envoys" />
+              <Numbers counters={listedTotal(of)} scale={scale} at="/envoys" />
             </tr>
           </tfoot>
         )}
       </table>
       <Definitions
         more={[
+          ["Envoys", "With those that are moving to the bolt. A dead or former bolt has those that nobody serves."],
           ["Stale", "No heartbeat from the bolt for longer than it should take."],
           ["Link down", "No direct connection to the bolt. Heartbeats may still arrive."],
         ]}
@@ -158,8 +173,8 @@ function Columns({ scale }: { scale: number }): JSX.Element {
   );
 }
 
-function Row({ bolt, scale }: { bolt: BoltJson; scale: number }): JSX.Element {
-  const { name, marks, ageMs, counters } = bolt;
+function Row({ bolt, counters, scale }: { bolt: BoltJson; counters: Counters; scale: number }): JSX.Element {
+  const { name, marks, ageMs } = bolt;
   const { words, shape } = boltState(bolt);
   const isSelf = marks.includes("this bolt");
   const { standbys = {}, bolts = [] } = status.value.value ?? {};
@@ -174,26 +189,26 @@ function Row({ bolt, scale }: { bolt: BoltJson; scale: number }): JSX.Element {
       </th>
       <td class="mid">{shown}</td>
       <td class="num">{isSelf ? "now" : ageMs === null ? "–" : <Age ageMs={ageMs} atMs={status.atMs.value} />}</td>
-      <Numbers counters={ageMs === null ? null : counters} scale={scale} at={boltPath(bolt)} />
+      <Numbers counters={ageMs === null && counters.envoys === 0 ? null : counters} scale={scale} at={boltPath(bolt)} />
     </tr>
   );
 }
 
 /**
  * The cells with the counts of one row, most of which link to those envoys on the page `at`. `counters` is null for a
- * bolt that has never reported; its cells show "?" and not 0.
+ * bolt that has never reported; its cells show "?" and not 0. A former bolt has no page.
  */
-function Numbers(props: { counters: Counters | null; scale: number; at: string }): JSX.Element {
+function Numbers(props: { counters: Counters | null; scale: number; at: string | null }): JSX.Element {
   const { counters, scale, at } = props;
   const notConverged = counters === null ? 0 : counters.envoys - counters.converged;
   const cell = (count: number | undefined, kind: string, filter: string | null): JSX.Element => {
     const [field = "", value = ""] = (filter ?? "").split("=");
-    const to = filter === null ? at : linkOf(at, new URLSearchParams(), field, value);
+    const to = filter === null || at === null ? at : linkOf(at, new URLSearchParams(), field, value);
     if (count === undefined) return <td class={`num zero ${kind}`}>?</td>;
     if (count === 0) return <td class={`num zero ${kind}`}>0</td>;
     return (
       <td class={`num ${kind} ${filter === "status=failed" ? "hot" : ""}`}>
-        <a href={to}>{countOf(count)}</a>
+        {to === null ? countOf(count) : <a href={to}>{countOf(count)}</a>}
       </td>
     );
   };

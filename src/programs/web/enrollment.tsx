@@ -1,4 +1,4 @@
-/** The page `/enrollment?state=open`: invites, enrollment tokens, and machines that are expected. */
+/** The page `/enrollment?state=open`: invites, enrollment tokens, and machines that are refused or expected. */
 import type { JSX } from "preact";
 import { shortId } from "../../adapters/wording/amount-text.ts";
 import { fateText } from "../../adapters/wording/unserved-text.ts";
@@ -11,11 +11,12 @@ import { live } from "./live.ts";
 import { Action } from "./orders/action.tsx";
 import { addBolt, addMachine } from "./orders/enrollment-orders.tsx";
 import type { Order } from "./orders/use-order.ts";
-import { Head, Name, State } from "./parts.tsx";
+import { Head, Name, Part, State, countOf } from "./parts.tsx";
 import { apart, elsewhere, status } from "./shell.tsx";
 import { Section, Silent, Table, type Column } from "./table.tsx";
 import { follow, view } from "./view.ts";
 import { When } from "./when.tsx";
+import { newcomerLimits } from "../../core/protocol/newcomers.ts";
 
 type Invite = VerbAnswer<"invite-list">["invites"][number];
 type Token = VerbAnswer<"token-list">["vouchers"][number];
@@ -45,6 +46,7 @@ export function Enrollment(): JSX.Element {
           </>
         }
       />
+      <RefusedMachines />
       <Section title="Invites for bolts" of={invites}>
         {(all) => (
           <Table
@@ -93,6 +95,34 @@ export function Enrollment(): JSX.Element {
         )}
       </Section>
     </>
+  );
+}
+
+function RefusedMachines(): JSX.Element | null {
+  const refused = status.value.value?.refusedEnrollments;
+  if (refused === undefined) return null;
+  return (
+    <Part title="Refused enrollments" note="until the machine gets in, or has not asked for 15 minutes">
+      <Table
+        rows={refused}
+        columns={[
+          ["Hostname", ({ hostname }) => <Name>{hostname}</Name>],
+          [
+            "Cause",
+            ({ code, message, next }) => (
+              <div class="cause">
+                <code>{code}</code> {message} {next !== null && <div class="muted">Next: {next}</div>}
+              </div>
+            ),
+            "text",
+          ],
+          ["From", ({ address }) => address ?? "unknown", "mid word"],
+          ["Attempts", ({ attempts }) => countOf(attempts), "num mid"],
+          ["Last attempt", ({ lastMs }) => <When ms={lastMs} />, "mid word"],
+        ]}
+      />
+      {refused.length >= newcomerLimits.refused && <p class="muted">There may be more.</p>}
+    </Part>
   );
 }
 

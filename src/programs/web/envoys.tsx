@@ -9,12 +9,11 @@ import { status } from "./shell.tsx";
 import { view } from "./view.ts";
 import { Action } from "./orders/action.tsx";
 import { addMachine } from "./orders/enrollment-orders.tsx";
-import { totalOf } from "../../adapters/status/bolt-state.ts";
-import { fleetParts } from "../../adapters/status/unserved-json.ts";
+import { listedTotal } from "../../adapters/status/unserved-json.ts";
 
 export function Envoys(): JSX.Element {
   const current = status.value.value;
-  const envoys = current === null ? null : totalOf(fleetParts(current)).envoys;
+  const envoys = current === null ? null : listedTotal(current).envoys;
   return (
     <>
       <Head

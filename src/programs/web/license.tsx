@@ -50,8 +50,8 @@ function Terms({ of }: { of: License }): JSX.Element {
     <>
       <Facts
         of={[
-          ["Counted", `${countOf(counted)} of ${countOf(nodes)}`],
-          ["Enrolled, no check-in yet", countOf(expected)],
+          ["Seats taken", `${countOf(counted + expected)} of ${countOf(nodes)}`],
+          ["Just enrolled, moving or unserved", countOf(expected)],
           ...(blockedAtMs === null ? [] : nextStage),
           ["Counts", mode === "local" ? "envoys of this bolt" : "envoys of all bolts"],
           ["License", id ?? "built in"],

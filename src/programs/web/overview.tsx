@@ -11,14 +11,13 @@ import { allows } from "../../core/protocol/access.ts";
 import { session } from "./session.ts";
 import { Trend } from "./trend.tsx";
 import { Pair } from "./pair.tsx";
-import { totalOf } from "../../adapters/status/bolt-state.ts";
-import { fleetParts } from "../../adapters/status/unserved-json.ts";
+import { listedTotal } from "../../adapters/status/unserved-json.ts";
 
 export function Overview(): JSX.Element {
   const current = status.value.value;
   if (current === null)
     return <Loading title="Overview" cli="vigocli spanner status" columns={["Needs attention"]} about={status} />;
-  const total = totalOf(fleetParts(current));
+  const total = listedTotal(current);
   const isExpected = total.failed + total.degraded > 0;
   // The bolts know of a failure a heartbeat before their counts show it.
   const mayAsk = total.envoys > 0 && allows(session.value.value?.role ?? "viewer", "operator");

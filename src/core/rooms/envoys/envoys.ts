@@ -95,6 +95,7 @@ import { noEphemerals } from "./ephemeral/ephemeral-state.ts";
 import { endDeleting, followEphemeral, onForgotten, sweep } from "./ephemeral/forgetting.ts";
 import { ephemeralReport } from "./ephemeral/vanished.ts";
 import type { EphemeralReport } from "../../protocol/ephemeral.ts";
+import { countAbsent, listOverdue, noteAbsent, savedAbsent, startAbsent } from "./records/absent.ts";
 
 /** The status names at most this many of the agents that wait for an operator to admit them. */
 const unconfirmedNamed = 3;
@@ -143,11 +144,12 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       ownFleet,
       pair: clonePlain(state.pair),
       moving: clonePlain(state.moving),
+      absent: clonePlain(state.absent),
       duplicates: new Map(state.duplicates),
       removals: clonePlain(state.removals),
       ephemeral: clonePlain(state.ephemeral),
     };
-    for (const entry of state.entries) this.#room.served.followRemembered(entry);
+    for (const { record } of state.entries) countAbsent(this.#room, record);
     this.#rollbackPush = new RollbackPush(state.rollbackPush);
     this.#sharedHostnames = new SharedHostnames(ledger);
     this.rows = new OwnRows(this.#room);
@@ -184,6 +186,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       pushes: noPushes(),
       rollbackPush: null,
       moving: nothingMoving(),
+      absent: savedAbsent(saved),
       pair: unpaired(),
       moves: moving.savedMoves(saved.settings),
       reconciliation: noReconciliation,
@@ -201,6 +204,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
 
   #start(ctx: EnvoysContext): void {
     this.#room.served.start(ctx.world.now, ctx.world.config.checkinUs);
+    startAbsent(this.#room, ctx.world);
     countEnvoys(this.#room, ctx.world);
     for (const envoy of untraced(this.#room)) want(this.#room.runs, envoy, []);
     continueFetches(this.#room, ctx);
@@ -253,11 +257,6 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   /** What is known of the runs of the envoys served here, for other rooms. */
   runs(world: World): RunsView {
     return runsView(this.#room, world);
-  }
-
-  /** Number of envoys that enrolled here and have not checked in. */
-  expected(): number {
-    return this.#room.ledger.enrolling() + this.#room.writing.enrolling() - this.#room.served.remembered().size;
   }
 
   /** The ledger and the served envoys, for checkers; to be read only. */
@@ -458,6 +457,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     continueReconciliation(this.#room, ctx);
     this.#room.served.findSilent(ctx.world.now);
     sweep(this.#room, ctx);
+    if (listOverdue(this.#room, ctx.world)) countEnvoys(this.#room, ctx.world);
     pushes.continuePushes(this.#room, ctx);
     this.#rollbackPush.continue(this.#room, ctx);
     sendAway(this.#room, ctx);
@@ -478,6 +478,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       .consider(this.#room.pushes.sendingAway?.dueAt ?? null, "send agents away")
       .consider(served.dueAt(), "look for silent envoys")
       .consider(this.#room.ephemeral.sweepAt, "forget ephemeral machines")
+      .consider(this.#room.absent.dueAt, "list envoys that never checked in")
       .consider(served.batchAt(), "write when envoys were heard")
       .consider(this.#room.runs.hourDueAt, "write how many envoys fail")
       .consider(arrivalCheckAt, "ask who has arrived")
@@ -531,6 +532,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       unsignedTokens: new Set(room.unsignedTokens),
       tokenNotes: clonePlain(room.tokenNotes),
       moving: clonePlain(room.moving),
+      absent: clonePlain(room.absent),
       ownFleet: room.ownFleet.image(),
       pair: clonePlain(room.pair),
       duplicates: new Map(room.duplicates),
@@ -550,6 +552,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
    * `remover` is the bolt at which an operator ordered a tombstone.
    */
   #enter(entry: LedgerEntry, ctx: EnvoysContext, remover: BoltId | null = null): void {
+    noteAbsent(this.#room, entry, ctx.world);
     notices.noteMove(this.#room, entry.record, ctx);
     const { envoy, state } = entry.record;
     const before = this.#room.ledger.get(envoy)?.record;
@@ -559,7 +562,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.#room.pair.informed.delete(envoy);
     if (state.type === "held") this.#room.served.add(state.receipt.message, ctx.world.config.checkinUs);
     else this.#room.served.remove(entry.record, hadPush || pushes.hasPush(this.#room, envoy));
-    this.#room.served.followRemembered(entry);
+    ctx.offer({ type: "seats" });
     this.#room.ownFleet.markDirty(entry.record.envoy);
     countEnvoys(this.#room, ctx.world);
     followArrival(this.#room, before, entry.record, ctx);

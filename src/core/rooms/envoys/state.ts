@@ -41,6 +41,7 @@ import type { RunContinuations, RunsState } from "./runs/runs-state.ts";
 import type { RemovalPage } from "../../fleet-model/removal-page.ts";
 import type { RemovalContinuations, RemovalsState } from "./removals/removals-state.ts";
 import type { EphemeralState } from "./ephemeral/ephemeral-state.ts";
+import type { AbsentState } from "./records/absent.ts";
 
 /** A token that this bolt remembers until it expires: one it made, or revoked in place of its maker. */
 export interface KeptEnrollmentToken extends IssuedEnrollmentToken {
@@ -252,6 +253,7 @@ export interface EnvoysState {
   readonly pair: PairState;
   /** The hand-overs between any two bolts that this one has heard of. */
   readonly moving: MovingState;
+  readonly absent: AbsentState;
   /** Envoys whose key two machines use. Missing in recordings of older builds. */
   readonly duplicates?: ReadonlyMap<EnvoyId, KnownDuplicate>;
   /** The pages of the removal log, by slot. */
@@ -372,6 +374,7 @@ export interface EnvoysRoom {
   readonly ownFleet: OwnFleet;
   readonly pair: PairState;
   readonly moving: MovingState;
+  readonly absent: AbsentState;
   readonly duplicates: Map<EnvoyId, KnownDuplicate>;
   readonly removals: RemovalsState;
   readonly ephemeral: EphemeralState;

@@ -69,7 +69,7 @@ export interface Count {
   readonly mode: LicenseReport["mode"];
   readonly allowance: Allowance;
   readonly bolts: readonly CountedBolt[];
-  /** Number of envoys that enrolled at this bolt and have not checked in. */
+  /** Number of envoys that hold a seat and are not in the counts of `bolts`. */
   readonly expected: number;
   readonly fullSinceMs: number | null;
   readonly nowMs: number;
@@ -81,7 +81,7 @@ export function reportOf(count: Count): LicenseReport {
   return { mode, ...allowance, counted: sumOf(bolts), expected, bolts, ...stageOf(count), nowMs, clockMs };
 }
 
-/** The number of used seats: counted envoys, and expected ones that enrolled here. */
+/** The number of used seats: counted envoys, and expected ones. */
 function seatsOf({ bolts, expected }: Count): number {
   return sumOf(bolts) + expected;
 }
@@ -110,7 +110,7 @@ function stageOf(count: Count): StageReport {
   const { allowance, expected, fullSinceMs, nowMs } = count;
   const { id, nodes, expiresMs } = allowance;
   const counted = seatsOf(count);
-  const unseen = expected === 0 ? "" : `, ${expected} of them before their first check-in`;
+  const unseen = expected === 0 ? "" : `, ${expected} of them expected to check in`;
   const sum = `${counted} of ${nodes} nodes are counted${unseen}`;
   if (expiresMs !== null && nowMs >= expiresMs) {
     const why = `The license expired at ${wallText(expiresMs)}; envoys that are enrolled are still served.`;

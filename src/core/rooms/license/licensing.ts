@@ -14,13 +14,14 @@ import { mark } from "../../kernel/mark.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { ownName } from "../../roster/names.ts";
 import type { SignedProfile } from "../../roster/profile.ts";
-import type { LicenseAnswer, LicenseReport } from "../../protocol/license.ts";
+import type { CountedBolt, LicenseAnswer, LicenseReport } from "../../protocol/license.ts";
 import type { BoltReport } from "../../protocol/status.ts";
 import type { RoomContext, World } from "../context.ts";
 import type { Room, Handlers } from "../room.ts";
 import { allowanceOf, enrollmentRefusal, nextFullSince, reportOf, countBolt, type Count } from "./counting.ts";
 import { freeNodes } from "./license-checks.ts";
 import { parseLicense, type License } from "./terms.ts";
+import { goneBolts } from "../gone-bolts.ts";
 
 /** The continuations of this room, by operation. */
 export interface LicenseContinuations {
@@ -45,8 +46,10 @@ export interface TakenOverCounts {
   takenOverFrom(silent: readonly BoltId[], world: World): TakenOverByBolt;
 }
 
-/** The part of gossip that this room reads. */
+/** What this room reads of gossip, and of the reports of newcomers. */
 export interface PeerReports {
+  /** The seats that are taken at a bolt, with the envoys that it expects; 0 if it expects none. */
+  seatsAt(bolt: BoltId): number;
   reports(world: World): readonly Omit<BoltReport, "rowsAgeMs">[];
   /** What the clocks of the peers that are not stale show now. */
   clocksMs(world: World): readonly number[];
@@ -54,8 +57,8 @@ export interface PeerReports {
 
 /** The part of the envoys room that this room reads. */
 export interface ExpectedEnvoys {
-  /** The number of envoys that enrolled and have not checked in. */
-  expected(): number;
+  /** The number of envoys that hold a seat here and are not in this bolt's fleet. */
+  expected(world: World): number;
 }
 
 type LicensingContext = RoomContext<LicenseContinuations>;
@@ -198,8 +201,24 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
       }),
     ];
     const nowMs = Math.max(wallMs, medianMs(clockMs, this.#peers.clocksMs(world)));
-    const expected = this.#envoys.expected();
+    const expected = this.#envoys.expected(world) + this.#expectedElsewhere(bolts.slice(1), world);
     return { mode: config.licenseMode, allowance, bolts, expected, fullSinceMs: this.#fullSinceMs, nowMs, clockMs };
+  }
+
+  /**
+   * The seats of other bolts' envoys that no beacon counts: those that the bolts expect, and the unserved ones of bolts
+   * that are gone. With them, too, no bolt counts for more than its own license allows.
+   */
+  #expectedElsewhere(others: readonly CountedBolt[], world: World): number {
+    const gone = world.config.licenseMode === "aggregate" ? goneBolts(world) : [];
+    let sum = 0;
+    for (const { bolt, envoys, limit } of others)
+      if (!gone.includes(bolt)) sum += Math.max(0, Math.min(this.#peers.seatsAt(bolt), limit) - envoys);
+    for (const bolt of gone) {
+      const unserved = Math.min(world.unserved.fleetOf(bolt)?.size ?? 0, this.#limits.get(bolt)?.nodes ?? freeNodes);
+      sum += Math.max(0, unserved - (others.find((one) => one.bolt === bolt)?.weighed ?? 0));
+    }
+    return sum;
   }
 
   /** The other server of a standalone pair. Its envoys count too, so handing envoys to it frees no seats. */

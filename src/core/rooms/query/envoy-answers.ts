@@ -72,14 +72,22 @@ function withRemarks(given: AdminAnswer, room: QueryRoom, world: World): AdminAn
     return {
       ...report,
       ...(duplicate && { duplicate }),
-      ...(moving && { moving }),
+      ...(moving && { moving, offlineSinceMs: world.moving.seenMs(report.envoy) }),
       ...(unserved && { unserved }),
       ...(pauses.length > 0 && { pauses }),
     };
   };
-  if (given.type === "envoys")
-    return { ...given, envoys: given.envoys.map((one) => marked(one, given.lastSeen?.[one.envoy] ?? null)) };
-  return given.type === "envoy" ? { ...given, envoy: marked(given.envoy, given.seenMs) } : given;
+  if (given.type === "envoy") {
+    const envoy = marked(given.envoy, given.seenMs);
+    return { ...given, envoy, seenMs: given.seenMs ?? envoy.offlineSinceMs ?? null };
+  }
+  if (given.type !== "envoys") return given;
+  const envoys = given.envoys.map((one) => marked(one, given.lastSeen?.[one.envoy] ?? null));
+  const ofMoving = envoys.flatMap(({ envoy, moving, offlineSinceMs = null }) =>
+    moving === undefined || offlineSinceMs === null ? [] : [[envoy, offlineSinceMs] as const],
+  );
+  if (ofMoving.length === 0) return { ...given, envoys };
+  return { ...given, envoys, lastSeen: { ...given.lastSeen, ...Object.fromEntries(ofMoving) } };
 }
 
 function answerOf(room: QueryRoom, pending: PendingQuery, answerSources: AnswerSources, world: World): AdminAnswer {

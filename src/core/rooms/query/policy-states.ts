@@ -3,11 +3,10 @@
  * look up every hostname, and needs the fingerprints of their catalogs. A small spanner does that at once. A large one
  * takes many steps, between which check-ins are answered, and until the last of them every state is `unknown`.
  */
-import { FleetTree, type RowChange } from "../../fleet-model/fleet-tree.ts";
+import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
-import { compareHeights } from "../../fleet-model/placement.ts";
 import { PolicyStates, wantedBy } from "../../fleet-model/policy-state.ts";
-import { extended } from "../../kernel/collections.ts";
+import { append, extended } from "../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { MachineCounts } from "../../protocol/status.ts";
 import { nameOf } from "../../roster/names.ts";
@@ -98,11 +97,16 @@ export class MachineCounter {
       if (tree === undefined && !room.lastFleets.inherited.has(id)) uncounted.push(nameOf(world, id));
       else if (tree !== undefined && whyGone(id, world) === null) fleets.set(id, tree);
     }
-    const moved = new Map([...fleets].map(([id, tree]) => [id, movedAway(id, tree, fleets, world)]));
+    const moved = new Map([...fleets].map(([id, tree]) => [id, [...world.moving.changesOf(id, tree)]]));
     for (const { bolt, tree, enrolled } of unservedFleets(room, world))
       fleets.set(bolt, tree.with(enrolled.map((before) => ({ before, after: null }))));
+    for (const { row, to } of world.moving.open()) {
+      if (whyGone(to, world) === null) continue;
+      if (!fleets.has(to)) fleets.set(to, FleetTree.empty);
+      append(moved, to, { before: null, after: row });
+    }
     const dead = [...fenced.keys()].filter((bolt) => bolt !== self && whyGone(bolt, world) === null);
-    const movedRows = [...moved.values()].flat().map(({ before }) => before);
+    const movedRows = [...moved.values()].flat().flatMap(({ before, after }) => [before, after]);
     const from = [policy, rollout, ...dead, ...fleets.keys(), ...fleets.values(), ...movedRows];
     if (this.#last?.from.length !== from.length || this.#last.from.some((one, at) => one !== from[at])) {
       for (const [id, tree] of fleets) fleets.set(id, tree.with(moved.get(id) ?? []));
@@ -110,21 +114,6 @@ export class MachineCounter {
     }
     return extended(this.#last.counted, { uncounted });
   }
-}
-
-/** The copy of an unreachable bolt keeps the machines that it handed over last. These are in another fleet too. */
-function movedAway(
-  bolt: BoltId,
-  tree: FleetTree,
-  fleets: Fleets,
-  { self, links, moving }: World,
-): readonly RowChange[] {
-  if (bolt === self || links.has(bolt)) return [];
-  const others = [...fleets.values()].filter((other) => other !== tree);
-  const isLater = (row: FleetRow): boolean => others.some((other) => compareHeights(other.get(row) ?? row, row) > 0);
-  return moving
-    .changesOf(bolt, tree)
-    .filter(({ before, after }) => after === null && before !== null && isLater(before));
 }
 
 function countMachines(fleets: Fleets, self: BoltId, dead: readonly BoltId[], states: PolicyStates): Counted {

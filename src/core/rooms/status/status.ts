@@ -2,12 +2,12 @@
  * The status room: read-only reports about the bolt, its spanner, routes and evidence, and the fan-outs of
  * `--all-views` and `--verify`. Only this room reads the reports of the others.
  */
-import { extended } from "../../kernel/collections.ts";
+import { append, extended } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { done, type Outcome } from "../../kernel/refusal.ts";
 import type { AdminAnswer, AdminRequest } from "../../protocol/admin.ts";
 import type { BoltReport, Phase, ServedPolicy, StatusReport } from "../../protocol/status.ts";
-import { findBolt, ownName } from "../../roster/names.ts";
+import { nameOf, findBolt, ownName } from "../../roster/names.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
 import { whyLost } from "../membership/lost-database.ts";
@@ -21,6 +21,9 @@ import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { takenOverFrom } from "../query/taken-over.ts";
 import type { Standing } from "../membership/standing.ts";
 import type { UnservedReport } from "../../protocol/unserved.ts";
+import { StatusCounts } from "../envoys/records/own-fleet.ts";
+import type { OpenMove } from "../../protocol/moving.ts";
+import type { Counters } from "../../protocol/fleet.ts";
 
 interface StatusContinuations extends ViewsContinuations {
   readonly load: { readonly type: "evidence"; readonly call: CallId };
@@ -74,8 +77,6 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
     const lostDatabase = whyLost(world);
     const shown = shownPhase(world, phase);
     const genesis = isStandalone(view) ? null : view.genesis;
-    const moving = world.moving.count();
-    const overdue = moving === 0 ? null : world.moving.overdue();
     const unserved = replicas.unservedReports(world);
     const duplicates = world.duplicates().slice(0, duplicateLimits.named);
     const machines = replicas.machines(world);
@@ -111,8 +112,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
       ...(view.standbys.size === 0 ? {} : { standbys: Object.fromEntries(view.standbys) }),
       ...(machines && { machines }),
       ...(pauses && { pauses }),
-      ...(moving === 0 ? {} : { moving }),
-      ...(overdue === null || overdue.envoys === 0 ? {} : { overdue }),
+      ...movingReport(world),
       ...(unserved.length === 0 ? {} : { unserved }),
       ...(lostDatabase === null ? {} : { lostDatabase }),
     };
@@ -198,13 +198,29 @@ function withAdopted(status: StatusReport, world: World): StatusReport {
   return { ...status, adopted: Object.fromEntries(taken.map(([id, { size }]) => [id, size])) };
 }
 
+function movingReport(world: World): Pick<StatusReport, "moving" | "overdue" | "arriving"> {
+  const moves = world.moving.open();
+  if (moves.length === 0) return {};
+  const byTarget = new Map<BoltId, OpenMove[]>();
+  for (const move of moves) append(byTarget, move.to, move);
+  const arriving = [...byTarget].map(([bolt, own]) => ({ bolt, name: nameOf(world, bolt), counters: countersOf(own) }));
+  const overdue = countersOf(moves.filter(({ isOverdue }) => isOverdue));
+  return { moving: moves.length, arriving, ...(overdue.envoys > 0 && { overdue }) };
+}
+
+function countersOf(moves: readonly OpenMove[]): Counters {
+  const counts = new StatusCounts();
+  for (const { row } of moves) counts.add({ health: row, isOffline: true }, 1);
+  return counts.counters();
+}
+
 function servedPolicy(policy: World["policy"]): ServedPolicy | null {
   return policy === null ? null : { version: policy.version, row: policy.row, tree: policy.digest };
 }
 
 function licenseSummary({ license }: World): StatusReport["licence"] {
-  const { nodes, expiresMs, counted, stage, why, blockedAtMs } = license.report();
-  return { nodes, expiresMs, counted, stage, why, blockedAtMs };
+  const { nodes, expiresMs, counted, expected, stage, why, blockedAtMs } = license.report();
+  return { nodes, expiresMs, counted, ...(expected > 0 && { expected }), stage, why, blockedAtMs };
 }
 
 function answerOf(outcome: Outcome<AdminAnswer>): AdminAnswer {

@@ -2,10 +2,13 @@
 import { statementLimits } from "../../fleet-model/statement.ts";
 import { enrollmentTokenLimits, type IssuedEnrollmentToken, type TokenNote } from "../../protocol/enrollment-tokens.ts";
 import { codec, named, type Codec } from "../codec.ts";
-import { count, flag, hex, list, nullable, text, trueOrAbsent, uint32 } from "../fields.ts";
+import { checked, moment, count, flag, hex, list, nullable, text, trueOrAbsent, uint32 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { boltId, enrollmentToken, envoyId, hostname, placement } from "./parts.ts";
+import { refusalCode, boltId, enrollmentToken, envoyId, hostname, placement } from "./parts.ts";
 import { idPrefix, type Reply, type Request } from "./peer-parts.ts";
+import { isPrintable } from "../../kernel/text.ts";
+import { hostnameLimit } from "../../pattern/hostname.ts";
+import { newcomerLimits, type RefusedEnrollment } from "../../protocol/newcomers.ts";
 
 export const enroll: Codec<Request<"enroll">, wire.EnrolFor> = codec(wire.EnrolForSchema, {
   envoy: envoyId,
@@ -24,6 +27,26 @@ export const admitEnvoy: Codec<Request<"admit-envoy">, wire.AdmitEnvoy> = codec(
 export const tokenEnvoys: Codec<Request<"token-envoys">, wire.TokenEnvoys> = codec(wire.TokenEnvoysSchema, {
   token: idPrefix,
   after: idPrefix,
+});
+
+function printable(most: number): Codec<string, string> {
+  return checked(text(most), isPrintable, "a text with control characters");
+}
+
+const refusedEnrollment: Codec<RefusedEnrollment, wire.RefusedEnrollment> = codec(wire.RefusedEnrollmentSchema, {
+  hostname: printable(hostnameLimit),
+  code: refusalCode,
+  message: printable(newcomerLimits.textCharacters),
+  next: nullable(printable(newcomerLimits.textCharacters)),
+  address: nullable(printable(newcomerLimits.addressCharacters)),
+  attempts: count,
+  firstMs: moment,
+  lastMs: moment,
+});
+
+export const newcomers: Codec<Request<"newcomers">, wire.Newcomers> = codec(wire.NewcomersSchema, {
+  seats: uint32,
+  refused: list(refusedEnrollment, newcomerLimits.refused),
 });
 
 const tokenId = hex(32);

@@ -106,7 +106,7 @@ export const run: Codec<Run, { run: Uint8Array; more: Uint8Array }> = {
 };
 
 const codeForm = /^[A-Z][A-Z0-9_]{1,63}$/;
-const refusalCode: Codec<RefusalCode, string> = {
+export const refusalCode: Codec<RefusalCode, string> = {
   pack: field.same,
   unpack: (packed) => {
     if (!codeForm.test(packed)) throw new Malformed("a refusal without a code");

@@ -3,10 +3,10 @@ import { isServedRow, type ServedRow } from "../../fleet-model/fleet-row.ts";
 import { Malformed } from "../../kernel/bytes.ts";
 import { duplicateLimits } from "../../protocol/duplicates.ts";
 import type { TakeOut } from "../../protocol/moves.ts";
-import { movingLimits, type MoveNotice } from "../../protocol/moving.ts";
+import { movingLimits, type LastHeard, type MoveNotice } from "../../protocol/moving.ts";
 import { expectedMax, locationsMax, takenMax, type EnvoyLocation, type PolicyReference } from "../../protocol/peer.ts";
 import { codec, group, named, type Codec } from "../codec.ts";
-import { clamped, count, flag, list, nullable, oneOf, text, uint64 } from "../fields.ts";
+import { clamped, count, flag, list, moment, nullable, oneOf, optional, text, uint64 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, envoyId, hostname, placement, receipt, rowId } from "./parts.ts";
 import { envoyName, fleetRow, type Reply, type Request } from "./peer-parts.ts";
@@ -45,12 +45,15 @@ const servedRow: Codec<ServedRow, Uint8Array> = {
   },
 };
 
+const lastHeard: Codec<LastHeard, wire.LastHeard> = codec(wire.LastHeardSchema, { seenMs: moment, isOffline: flag });
+
 const notice: Codec<MoveNotice, wire.MoveNotice> = codec(wire.MoveNoticeSchema, {
   stage: oneOf(wire.MoveStage),
   row: servedRow,
   from: boltId,
   to: boltId,
   sinceMs: count,
+  heard: optional(lastHeard),
 });
 
 export const moving: Codec<Request<"moving">, wire.Moving> = codec(wire.MovingSchema, {

@@ -175,6 +175,7 @@ export const enrollmentVerbs = {
         envoyAtBolt.extend({
           why: z.enum(["enrolled", "moved", "unconfirmed"]),
           unserved: z.enum(goneReasons).exactOptional().describe("What became of `bolt`; left out while it serves."),
+          isOverdue: z.literal(true).exactOptional().describe("It enrolled so long ago that it is listed as offline."),
         }),
       ),
       more,

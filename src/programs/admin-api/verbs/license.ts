@@ -21,7 +21,7 @@ const licenseSchema = z
     mode: z.enum(["local", "aggregate"]),
     id: z.string().nullable().describe("Null: the built-in free tier."),
     ...licenseUseSchema.shape,
-    expected: z.number().describe("Envoys that enrolled here and have not checked in; each holds a seat."),
+    expected: z.number().describe("Further seats, of envoys that have just enrolled, are moving or lost their bolt."),
     bolts: z.array(shareSchema),
     nowMs: z.number().describe("The time that the license was judged by."),
     clockMs: z.number().describe("What the clock of this bolt shows."),

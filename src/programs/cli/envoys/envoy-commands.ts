@@ -88,7 +88,7 @@ function addList(group: Command, host: CliHost): void {
     group
       .command("list")
       .description(
-        "Served and moving envoys, a page at a time; exit 3 when a bolt is missing. Not yet seen: envoys expected.",
+        "The envoys of all bolts, a page at a time; exit 3 when a bolt is missing. Just enrolled: envoys expected.",
       ),
   );
   command.option("--bolt <bolt>", "only envoys of this bolt", once);
@@ -294,8 +294,10 @@ async function noteExpected(session: Session, { envoys, next }: Listed): Promise
     return session.note(`Could not check for machines that are still expected to check in (${answer.code}).`);
   if (answer.missing.length > 0) await noteUnreadCopies(session);
   const listed = new Set(envoys.map(({ envoy }) => envoy));
-  // A moving envoy may be on a later page of the list, so it counts as not listed only when there is no further page.
-  const others = answer.envoys.filter(({ envoy, why }) => !listed.has(envoy) && (next === null || why !== "moved"));
+  // A moving or overdue envoy may be on a later page, so it counts as not listed only when there is no further one.
+  const others = answer.envoys.filter(
+    ({ envoy, why, isOverdue }) => !listed.has(envoy) && (next === null || (why !== "moved" && isOverdue !== true)),
+  );
   if (others.length === 0) return;
   const count = `${answer.more ? "At least " : ""}${countText(others.length, "more machine")}`;
   const what = others.every(({ why }) => why === "enrolled") ? "enrolled" : "enrolled or moved";

@@ -1,9 +1,10 @@
 /**
  * `envoys remove` with filters removes all matching envoys, one request each. For --since, an envoy counts as silent
- * only if its bolt reports when it was last seen.
+ * only if its bolt reports when it was last seen. Envoys that a list shows, and that may well be alive,
+ * are left out and named.
  */
 import type { Command } from "commander";
-import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
+import { countText, namesText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
@@ -39,7 +40,19 @@ interface Removal {
 
 export interface RemovalsJson extends DryRunFields {
   readonly envoys: readonly Removal[];
+  /** Absent without any. */
+  readonly skipped?: readonly Skipped[];
 }
+
+/** An envoy that is listed under the filters, and stays because it may be alive. */
+interface Skipped extends Pick<Removal, "envoy" | "hostname" | "boltName"> {
+  readonly why: "moving" | "last-seen-unknown";
+}
+
+const skippedTexts: Readonly<Record<Skipped["why"], string>> = {
+  moving: "the move to another bolt has only just begun",
+  "last-seen-unknown": "no running bolt can tell the time of the last check-in",
+};
 
 const namedMax = 3;
 
@@ -70,10 +83,10 @@ export async function removeMatching(session: Session, options: RemovalOptions):
   }
   // Without a terminal and without --yes, this refuses before any request is sent.
   if (!session.host.canConfirm) await session.confirm("", dryRun);
-  const { envoys, missing } = await matching(session, options, seenBefore);
+  const { envoys, skipped, missing } = await matching(session, options, seenBefore);
   if (envoys.length > 0) await session.confirm(questionOf(envoys), dryRun);
   const { removals, lost } = await removeAll(session, envoys, dryRun);
-  show(session, removals, dryRun);
+  show(session, removals, skipped, dryRun);
   if (lost !== null) throw lost;
   throwIfLeft(removals);
   if (missing.length > 0) throw unanswered(missing);
@@ -84,30 +97,40 @@ async function matching(
   session: Session,
   options: RemovalOptions,
   seenBefore: number | null,
-): Promise<{ readonly envoys: readonly Removal[]; readonly missing: readonly string[] }> {
+): Promise<{
+  readonly envoys: readonly Removal[];
+  readonly skipped: readonly Skipped[];
+  readonly missing: readonly string[];
+}> {
   const filter = filterOf(seenBefore === null ? options : { ...options, reachability: "offline" });
   const { envoys: found, missing } = await askAllEnvoys(session, { ...filter, sort: "hostname", source: "fanout" });
   const envoys: Removal[] = [];
+  const skipped: Skipped[] = [];
   for (const { envoy, hostname, boltName, moving } of found) {
-    // A moving envoy is listed as offline for a moment, so it is left out.
-    if (moving !== undefined) continue;
-    const seenMs = seenBefore === null ? null : await silentSince(session, envoy);
-    const isSilent = seenBefore === null || (seenMs !== null && seenMs <= seenBefore);
-    if (isSilent) envoys.push({ envoy, hostname, boltName, seenMs, refusal: null });
+    const named = { envoy, hostname, boltName };
+    // Even a healthy envoy is listed as offline while it moves.
+    if (moving !== undefined && moving.isOverdue !== true) skipped.push({ ...named, why: "moving" });
+    else if (seenBefore === null) envoys.push({ ...named, seenMs: null, refusal: null });
+    else {
+      const seenMs = await silentSince(session, envoy);
+      if (seenMs === null) skipped.push({ ...named, why: "last-seen-unknown" });
+      else if (seenMs <= seenBefore) envoys.push({ ...named, seenMs, refusal: null });
+    }
   }
   // The bolts of unserved envoys are gone, so nobody expects their answer.
   const gone = new Set(options.unserved ? found.map(({ boltName }) => boltName) : []);
-  return { envoys, missing: missing.filter((name) => !gone.has(name)) };
+  return { envoys, skipped, missing: missing.filter((name) => !gone.has(name)) };
 }
 
-/** When the envoy's own bolt last saw it; null if that bolt does not say, or if the envoy is online again. */
+/** When the envoy's own bolt last saw it; null if that bolt does not say, and Infinity if the envoy is online again. */
 async function silentSince(session: Session, name: string): Promise<number | null> {
   const input = { envoy: name, source: "fanout", maxAge: null, require: null } as const;
   try {
     const { envoy, seenMs, bolts } = await session.ask("envoy-show", input);
     // The machine may have come back since a copy was made.
     const isCopy = bolts.some(({ bolt, source }) => bolt === envoy.bolt && source === "cache");
-    return envoy.reachability === "offline" && !isCopy ? seenMs : null;
+    if (envoy.reachability === "online") return Infinity;
+    return isCopy ? null : seenMs;
   } catch (caught) {
     if (caught instanceof Refused) return null;
     throw caught;
@@ -149,7 +172,7 @@ const columns: readonly Column<Removal>[] = [
   { name: "KEY", wide: true, of: ({ envoy }) => shortId(envoy) },
 ];
 
-function show(session: Session, removals: readonly Removal[], dryRun: boolean): void {
+function show(session: Session, removals: readonly Removal[], skipped: readonly Skipped[], dryRun: boolean): void {
   const count = countText(removals.filter(({ refusal }) => refusal === null).length, "envoy");
   const would = `take ${count} out of the fleet`;
   const more = dryRunFields(dryRun, would);
@@ -157,10 +180,18 @@ function show(session: Session, removals: readonly Removal[], dryRun: boolean): 
     rows: removals,
     columns,
     nameOf: ({ hostname }) => hostname,
-    json: (envoys): RemovalsJson => ({ envoys, ...more }),
+    json: (envoys): RemovalsJson => ({ envoys, ...(skipped.length > 0 && { skipped }), ...more }),
     heading: dryRunLine(more),
   });
   session.note(dryRun ? dryRunNote(would) : `Taken out of the fleet: ${count}.`);
+  for (const [why, because] of Object.entries(skippedTexts)) {
+    const names = skipped.flatMap((one) => (one.why === why ? one.hostname : []));
+    const named = namesText(names.slice(0, namedMax), names.length);
+    if (names.length > 0)
+      session.note(
+        `Skipped ${countText(names.length, "envoy")} (${named}): ${because}. You can remove any envoy by name.`,
+      );
+  }
 }
 
 /**

@@ -31,6 +31,7 @@ import { awaitUnmarked } from "./back-in-service.ts";
 import type { CliHost } from "../host.ts";
 import { rateOf } from "../option-values.ts";
 import { runsLeftText } from "../../../adapters/status/runs-left.ts";
+import { offlineMoversNote } from "./offline-movers.ts";
 
 export interface Outputs {
   /** The second form is printed with `--dead`. */
@@ -212,11 +213,14 @@ function addReturn(group: Command, host: CliHost): void {
 async function follow(session: Session, drained: { readonly bolt: string; readonly name: string }): Promise<void> {
   const { bolt, name } = drained;
   let last: Report | undefined;
+  const noteOffline = offlineMoversNote(session);
   const ended = await watch(
     session,
     async () => {
       last = await askReport(session, bolt);
-      showReport(session, listingOf(last, await askStatus(session)));
+      const status = await askStatus(session);
+      showReport(session, listingOf(last, status));
+      noteOffline(last, status);
     },
     { isShown: session.options.watch, isOver: () => last !== undefined && last.state !== "draining" },
   );

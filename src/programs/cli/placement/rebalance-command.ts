@@ -25,6 +25,7 @@ import type { Answer, Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
 import type { CliHost } from "../host.ts";
 import { rateOf } from "../option-values.ts";
+import { offlineMoversNote } from "./offline-movers.ts";
 
 export interface Outputs {
   readonly "spanner rebalance": Pick<Answer<"rebalance">, "bolts" | "complete"> & Partial<DryRunFields>;
@@ -104,11 +105,14 @@ function movedTexts({ bolts }: Rebalance, status: StatusJson): readonly string[]
  */
 async function follow(session: Session, ordered: Rebalance, moved: readonly string[]): Promise<void> {
   let last: Rebalance | undefined;
+  const noteOffline = offlineMoversNote(session);
   const ended = await watch(
     session,
     async () => {
       last = await session.ask("rebalance-status", {});
-      showReport(session, listingOf(last, await askStatus(session)));
+      const status = await askStatus(session);
+      showReport(session, listingOf(last, status));
+      noteOffline(totalOf(last), status);
     },
     { isShown: session.options.watch, isOver: () => last !== undefined && isOver(last) },
   );

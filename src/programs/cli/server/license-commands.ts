@@ -355,7 +355,7 @@ async function showCount(session: Session): Promise<void> {
 
 function expectedText(count: number): string {
   return (
-    `${countText(count, "envoy")} enrolled here and counted, but not checked in yet. ` +
+    `${countText(count, "envoy")} counted in addition: just enrolled, moving or unserved. ` +
     "For a list, run vigocli envoys expected"
   );
 }

@@ -14,6 +14,7 @@ import {
   west,
   type Answers,
 } from "../../../support/cli-world.ts";
+import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
 
 const envoy = "e7".repeat(32) as EnvoyId;
 const hostname = "db1.west.example.com" as Hostname;
@@ -236,4 +237,15 @@ test("a rebalance that is waited for fails if a bolt has refused it, and names a
   expect((await waitFor(null, { left: 2 })).code).toBe(3);
   const stragglers = [{ envoy: west, hostname: "db1.example.com", why: "BOLT_NOT_ACCEPTED" }];
   expect((await waitFor({}, { stragglers })).err).toContain("Some envoys stay on west-1");
+});
+
+test.each([1, 2])("a wait for two envoys says so if both are offline (%i are)", async (envoys) => {
+  const report = { bolt: west, state: "active", left: 0, underway: 2, plan: [], stragglers: [] } as const;
+  const bolts = [{ bolt: west, name: "west-1", report, missing: null }];
+  const { err } = await runAt("spanner rebalance --wait", (verb) =>
+    verb === "status"
+      ? statusAnswer({ overdue: { ...noEnvoys, envoys } })
+      : json({ type: "rebalance", bolts, complete: true }),
+  );
+  expect(err.includes("Still waiting for 2 offline envoys")).toBe(envoys === 2);
 });

@@ -120,3 +120,18 @@ test("one refusal does not keep the others; a server that is gone ends it with w
   expect([all.code, removedIn(all.asked)]).toEqual([5, [0, 1]]);
   expect(all.out).toContain("web-0");
 });
+
+test("QU-120 a moving envoy is removed once it is overdue, and those that are skipped are named", async () => {
+  const moving = { from: east, fromName: "west-1", sinceMs: null };
+  const envoys = [{ moving: { ...moving, isOverdue: true } } as const, { moving }, {}].map((one, at) =>
+    envoyReport(at, one),
+  );
+  const answers: Answers = (verb, input) =>
+    verb === "envoys"
+      ? json({ type: "envoys", envoys, next: null, complete: true, vector: "", bolts: [] })
+      : fleet([9, 9, null])(verb, input);
+  const { code, out, err, asked } = await runAt("envoys remove --since 7d --yes -o json", answers);
+  expect([code, removedIn(asked)]).toEqual([0, [0]]);
+  expect(JSON.parse(out)).toMatchObject({ skipped: [{ why: "moving" }, { why: "last-seen-unknown" }] });
+  expect(err).toMatch(/Skipped 1 envoy \(web-1.*\nSkipped 1 envoy \(web-2/u);
+});

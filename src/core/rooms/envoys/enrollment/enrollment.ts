@@ -364,7 +364,7 @@ function aboveAnyKnown(last: Placement | null, { token }: EnrollmentRequest, { w
 /**
  * `envoys expected`: envoys that enrolled or were handed over, and have not checked in at their bolt, and those
  * whose bolt is gone. No bolt serves them.
- * Those that enrolled are in no list of the fleet, but count for the license.
+ * Those that have just enrolled are in no list of the fleet, but count for the license.
  */
 export function listExpected(room: EnvoysRoom, call: CallId, ctx: EnvoysContext): void {
   const own = expectedReply(room, ctx.world);
@@ -419,7 +419,9 @@ export function answerExpected(call: CallId, replies: readonly MemberReply[], ct
     const why = state === "held" ? "unconfirmed" : state === "moved" ? "moved" : "enrolled";
     const { owner: bolt } = placement;
     const gone = why === "moved" ? whyGone(bolt, ctx.world) : null;
-    return { envoy, hostname, why, bolt, boltName: nameOf(ctx.world, bolt), ...(gone !== null && { unserved: gone }) };
+    const isOverdue = why === "enrolled" && ctx.world.fleetOf(bolt)?.get({ envoy, hostname }) !== undefined;
+    const remarks = { ...(gone !== null && { unserved: gone }), ...(isOverdue && { isOverdue }) };
+    return { envoy, hostname, why, bolt, boltName: nameOf(ctx.world, bolt), ...remarks };
   });
   const envoys = [...told, ...waiting.filter(({ envoy }) => !each.has(envoy))];
   const missing = missingBolts(replies, "located", ctx.world);

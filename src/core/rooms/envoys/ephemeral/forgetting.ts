@@ -152,7 +152,7 @@ export function onForgotten(room: EnvoysRoom, envoys: readonly EnvoyId[], ctx: E
   const byEnvoy = [
     ...[ephemeral.machines, ephemeral.banned, runs.failures, runs.askedAgain, runs.asked, pair.informed],
     ...[room.runPace, room.factsPace, room.ahead, room.duplicates, room.moves.refused, room.removals.overruled],
-    ...pair.asking.values(),
+    ...[room.absent.heard, room.absent.awaited, ...pair.asking.values()],
   ];
   endDeleting(room, envoys);
   for (const envoy of envoys) {

@@ -19,6 +19,7 @@ import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
 import {
   moveStages,
   movingLimits,
+  type LastHeard,
   type MoveNotice,
   type MoveStage,
   type MovingView,
@@ -27,7 +28,6 @@ import { nameOf } from "../../../roster/names.ts";
 import { hasDeparted } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import type { HandedOverEnvoy, Ledger } from "../records/ledger.ts";
-import { StatusCounts } from "../records/own-fleet.ts";
 import { silentCadences } from "../records/presence.ts";
 
 interface KnownMove extends MoveNotice {
@@ -121,7 +121,8 @@ export function keepMove({ moving }: Room, notice: MoveNotice, { now, config, se
   const isUnconfirmed = isSame && before.stage === "moving" && notice.stage === "promised" && notice.to !== self;
   const keptUntil = isUnconfirmed ? after(now, micros(renewInterval + noticeTimeout)) : now;
   if (before !== undefined && before.until > keptUntil && compareNotices(notice, before) <= 0) {
-    if (isSame && isPending(before) && !isUnconfirmed) moving.known.set(envoy, { ...before, until });
+    if (isSame && isPending(before))
+      moving.known.set(envoy, { ...before, ...lastHeardOf(notice, before), ...(!isUnconfirmed && { until }) });
     return false;
   }
   // A notice from a bolt that knows no run of the envoy keeps the results of the run that was known before.
@@ -130,8 +131,15 @@ export function keepMove({ moving }: Room, notice: MoveNotice, { now, config, se
   const sources = [...new Set([notice.from, ...(before?.sources ?? [])])].filter((bolt) => bolt !== notice.to);
   const sinceMs = isSame && notice.sinceMs === 0 ? before.sinceMs : notice.sinceMs;
   const heardAt = isSame ? before.heardAt : now;
-  moving.known.set(envoy, extended(notice, { row, sinceMs, sources: sources.slice(0, sourcesMax), heardAt, until }));
+  const move = extended(notice, { row, sinceMs, sources: sources.slice(0, sourcesMax), heardAt, until });
+  moving.known.set(envoy, isSame && isPending(notice) ? { ...move, ...lastHeardOf(notice, before) } : move);
   return true;
+}
+
+/** The later of the times in two notices of one move. */
+function lastHeardOf({ heard: a }: MoveNotice, { heard: b }: MoveNotice): { readonly heard?: LastHeard } {
+  const heard = (a?.seenMs ?? 0) > (b?.seenMs ?? 0) ? a : b;
+  return heard === undefined ? {} : { heard };
 }
 
 /** A source that asks whether an envoy has arrived has let it go. Older software reports that in no other way. */
@@ -293,29 +301,30 @@ function skipsGeneration({ state }: EnvoyRecord): boolean {
   return state.type === "granted" && state.base !== null && state.placement.generation > state.base.generation + 1;
 }
 
-/** The known moves as queries need them: corrections to a bolt's fleet, the origin of a moving row, and a count. */
+/** The known moves as queries need them: corrections to a bolt's fleet, and what is known of each moving row. */
 export function movingView(room: Room, world: World): MovingView {
   const moves = (): KnownMove[] => [...room.moving.known.values()];
+  const isOverdue = ({ heard, heardAt }: KnownMove): boolean =>
+    heard?.isOffline === true || heardAt < world.now - silentCadences * world.config.checkinUs;
   return {
     changesOf: (bolt, fleet) => moves().flatMap((move) => changeOf(room, move, bolt, fleet, world) ?? []),
     reportOf: (row, bolt) => {
       const move = room.moving.known.get(row.envoy);
       if (move?.to !== bolt || compareHeights(move.row, row) !== 0 || !isOpen(room, move, world)) return undefined;
-      return { from: move.from, fromName: nameOf(world, move.from), sinceMs: move.sinceMs === 0 ? null : move.sinceMs };
+      const { from, sinceMs } = move;
+      const report = { from, fromName: nameOf(world, from), sinceMs: sinceMs === 0 ? null : sinceMs };
+      return isOverdue(move) ? { ...report, isOverdue: true } : report;
     },
     listed: () => moves().filter((move) => isListed(room, move, world)),
     listedRow: (envoy) => {
       const move = room.moving.known.get(envoy);
       return move !== undefined && isListed(room, move, world) ? move.row : undefined;
     },
-    count: () => moves().filter((move) => isOpen(room, move, world)).length,
-    overdue: () => {
-      const counts = new StatusCounts();
-      const latest = world.now - silentCadences * world.config.checkinUs;
-      for (const move of moves())
-        if (move.heardAt < latest && isOpen(room, move, world)) counts.add({ health: move.row, isOffline: true }, 1);
-      return counts.counters();
-    },
+    seenMs: (envoy) => room.moving.known.get(envoy)?.heard?.seenMs ?? null,
+    open: () =>
+      moves().flatMap((move) =>
+        isOpen(room, move, world) ? { row: move.row, to: move.to, isOverdue: isOverdue(move) } : [],
+      ),
   };
 }
 

@@ -34,7 +34,7 @@ export function noteMove(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysConte
   const notice = known.noticeOf(record, self, room.served.get(envoy)?.health);
   if (notice === null) return;
   const sinceMs = notice.stage === "moving" && before?.type !== "moved" ? wallMs : 0;
-  if (known.keepMove(room, { ...notice, sinceMs }, ctx.world)) room.moving.untold.add(envoy);
+  if (known.keepMove(room, withLastHeard(room, { ...notice, sinceMs }), ctx.world)) room.moving.untold.add(envoy);
   if (state.type === "held") ctx.offer({ type: "moved" });
 }
 
@@ -93,15 +93,20 @@ function renewedNotice(room: EnvoysRoom, envoy: EnvoyId, world: World): MoveNoti
   if (world.self === null || known.mayBeRename(record)) return null;
   const own = known.noticeOf(record, world.self);
   if (own === null || (own.stage === "promised" && known.isOvertaken(room, own, world))) return null;
-  if (known.isPending(own)) known.keepMove(room, own, world);
+  if (known.isPending(own)) known.keepMove(room, withLastHeard(room, own), world);
   const move = room.moving.known.get(envoy);
   // A move between two other bolts is not passed on, or it would be kept alive after its end.
   if (move?.to !== own.to || compareHeights(move.row, own.row) !== 0) return own;
   return plainNotice(move);
 }
 
-function plainNotice({ stage, row, from, to, sinceMs }: MoveNotice): MoveNotice {
-  return { stage, row, from, to, sinceMs };
+function plainNotice({ stage, row, from, to, sinceMs, heard }: MoveNotice): MoveNotice {
+  return { stage, row, from, to, sinceMs, ...(heard && { heard }) };
+}
+
+function withLastHeard({ absent }: EnvoysRoom, notice: MoveNotice): MoveNotice {
+  const heard = absent.heard.get(notice.row.envoy);
+  return heard === undefined ? notice : { ...notice, heard };
 }
 
 /** Takes the notices of a member. The reply names those of the envoys that are served here and will stay. */

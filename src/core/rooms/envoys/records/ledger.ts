@@ -131,6 +131,15 @@ export class Ledger {
     return this.#enrolling.size;
   }
 
+  /** Number of envoys that were offered to this bolt and have not arrived. */
+  promised(): number {
+    return this.#promised.size;
+  }
+
+  isPromised(envoy: EnvoyId): boolean {
+    return this.#promised.has(envoy);
+  }
+
   /**
    * The first `most` envoys that enrolled here, were offered to this bolt, or were handed over, and have not arrived.
    */

@@ -27,6 +27,7 @@ import type { MovingView } from "../../../protocol/moving.ts";
 import { movingView } from "../moves/known-moves.ts";
 import { isFormerName, isFormerRow } from "../../former-names.ts";
 import { whyGone } from "../../gone-bolts.ts";
+import type { HeardAgent } from "./own-fleet.ts";
 
 /** The question to all members for their records of an envoy. `text`: a hostname, a key or the beginning of one. */
 export function locateQuestion(ledger: Ledger, text: string): Question {
@@ -180,7 +181,7 @@ export class OwnRows {
       incarnation,
       now,
       rowOf: (envoy) => rowOf(this.#room, envoy, world),
-      agentOf: (envoy) => this.#room.served.agentOf(envoy, now, world.wallMs, world.config.checkinUs),
+      agentOf: (envoy) => agentOf(this.#room, envoy, world),
     });
   }
 
@@ -211,6 +212,20 @@ export class OwnRows {
   /** The envoys that are in no fleet because they move. */
   moving(world: World): MovingView {
     return movingView(this.#room, world);
+  }
+
+  /** The number of envoys that hold a seat here and have no row: they have just enrolled, or are moving to this bolt. */
+  expected(world: World): number {
+    const { absent, writing, ledger } = this.#room;
+    const arriving = ledger.promised() === 0 ? [] : world.moving.open().filter(({ to }) => to === world.self);
+    // A notice is only a peer's word, so it takes no seat without a record.
+    const promised = arriving.filter(({ row }) => ledger.isPromised(row.envoy));
+    return absent.awaited.size + writing.enrolling() + promised.length;
+  }
+
+  mayExpect(): boolean {
+    const { absent, writing, ledger } = this.#room;
+    return absent.awaited.size + writing.enrolling() + ledger.promised() > 0;
   }
 
   /** Details of a served envoy that are not in its row. */
@@ -261,19 +276,26 @@ export class OwnRows {
   }
 }
 
-/** The row of an envoy; null when it is neither served, remembered nor removed in a way that others have to know. */
+/** Of an envoy that has never checked in, only the time of its enrollment is known. */
+function agentOf({ served, absent }: EnvoysRoom, envoy: EnvoyId, world: World): HeardAgent | undefined {
+  if (!served.absent().has(envoy)) return served.agentOf(envoy, world.now, world.wallMs, world.config.checkinUs);
+  const heard = absent.heard.get(envoy);
+  return heard && { agent: undefined, facts: undefined, seenMs: heard.seenMs, withinMs: 0 };
+}
+
+/** The row of an envoy; null when it is neither served, absent nor removed in a way that others have to know. */
 function rowOf({ ledger, served }: EnvoysRoom, envoy: EnvoyId, world: World): FleetRow | null {
   const record = ledger.get(envoy)?.record;
   if (record?.state.type === "removed")
     return isFromDead(record, record.state.last, world) ? removedRow(record, record.state.last) : null;
-  const isRemembered = served.remembered().has(envoy);
-  if (record === undefined || (record.state.type !== "held" && !isRemembered)) return null;
+  const isAbsent = served.absent().has(envoy);
+  if (record === undefined || (record.state.type !== "held" && !isAbsent)) return null;
   const { hostname, placedBy } = record;
   const { fence, generation } = placementOf(record);
   const envoyState = served.get(envoy);
   const { status, drift, policyVersion, fingerprint, lastNumber: lastRun, lastRunMs } = envoyState?.health ?? noHealth;
   const run = { policyVersion, fingerprint, lastRun, lastRunMs };
-  const reachability = isRemembered || envoyState?.isOffline === true ? "offline" : "online";
+  const reachability = isAbsent || envoyState?.isOffline === true ? "offline" : "online";
   return fleetRow({ envoy, hostname, fence, generation, placedBy, status, drift, reachability, ...run });
 }
 

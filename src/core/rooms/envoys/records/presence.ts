@@ -21,7 +21,7 @@ import type { LivePolicy } from "../../../policy/live.ts";
 import type { Counters } from "../../../protocol/fleet.ts";
 import type { SavedState, Write } from "../../../protocol/durable.ts";
 import { OldAgents } from "./old-agents.ts";
-import { isRemembered, type Ledger, type LedgerEntry } from "./ledger.ts";
+import type { Ledger } from "./ledger.ts";
 import { StatusCounts, type HeardAgent } from "./own-fleet.ts";
 import { ServedEnvoyEntry, loadedEnvoy, never, type ServedEnvoy, type ServedEnvoyState } from "./served-envoy.ts";
 
@@ -87,8 +87,8 @@ export class ServedEnvoys {
   readonly #lost: Map<EnvoyId, LostStream>;
   readonly #keptPushes: Set<EnvoyId>;
   readonly #offline = new Set<ServedEnvoyEntry>();
-  /** Envoys that are counted as offline, and cannot be served before they show their receipts (BK-104). */
-  readonly #remembered = new Set<EnvoyId>();
+  /** The envoys that are in the fleet without being served. */
+  readonly #absent = new Set<EnvoyId>();
   /** One object for all agents with the same software, so that a check-in finds it in the processor's cache. */
   readonly #programs = new Map<string, Software>();
 
@@ -184,21 +184,19 @@ export class ServedEnvoys {
   /** Called for a record that is deleted. */
   forget(record: EnvoyRecord): void {
     this.remove(record, false);
-    if (this.#remembered.delete(record.envoy)) this.#counts.add({ health: noHealth, isOffline: true }, -1);
+    this.setAbsent(record.envoy, false);
   }
 
-  /** Called for each entry of the ledger. */
-  followRemembered(entry: LedgerEntry): void {
-    const { envoy } = entry.record;
-    const isCounted = isRemembered(entry);
-    if (isCounted === this.#remembered.has(envoy)) return;
-    if (isCounted) this.#remembered.add(envoy);
-    else this.#remembered.delete(envoy);
+  /** Counts an envoy that has yet to check in as offline, or ends that; see absent.ts. */
+  setAbsent(envoy: EnvoyId, isCounted: boolean): void {
+    if (isCounted === this.#absent.has(envoy)) return;
+    if (isCounted) this.#absent.add(envoy);
+    else this.#absent.delete(envoy);
     this.#counts.add({ health: noHealth, isOffline: true }, isCounted ? 1 : -1);
   }
 
-  remembered(): ReadonlySet<EnvoyId> {
-    return this.#remembered;
+  absent(): ReadonlySet<EnvoyId> {
+    return this.#absent;
   }
 
   /** Whether every envoy has checked in at this process. */

@@ -13,6 +13,7 @@ import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import type { CallId, World } from "../../context.ts";
 import type { LedgerEntry } from "./ledger.ts";
 import { envoysLimits, type EnvoysRoom, type EnvoysContext, type PendingAnswer } from "../state.ts";
+import { lastHeardWrites } from "./absent.ts";
 
 /**
  * Stores a record, and gives `answer` once it is on disk. With `isSigned`, an assignment for the agent is signed too.
@@ -26,12 +27,13 @@ export function writeRecord(
 ): void {
   room.writing.add(record);
   const continuation = { type: "write", forCall: orderOf(answer), record, answer } as const;
+  const heard = lastHeardWrites(room, record, ctx.world);
   if (isSigned) {
     const assignment = assignmentOf(extended(record, { placement: placementOf(record) }), ctx.world);
-    return ctx.store([], [{ type: "assignment", assignment, record }], continuation);
+    return ctx.store(heard, [{ type: "assignment", assignment, record }], continuation);
   }
   const assignment = room.ledger.get(record.envoy)?.assignment ?? null;
-  ctx.store([{ type: "envoy", record, assignment }], [], continuation);
+  ctx.store([{ type: "envoy", record, assignment }, ...heard], [], continuation);
 }
 
 /** The record to store for an agent, and the placement that it is sent to, which need not be that of the record. */

@@ -86,7 +86,7 @@ test("LI-101 who was promised a place counts before it is seen, and the free tie
   });
   const told = reportOf(countOf([own(890)], { expected: 10 }));
   expect(told).toMatchObject({ counted: 890, expected: 10, stage: "warning" });
-  expect(told.why).toContain("900 of 1000 nodes are counted, 10 of them before their first check-in");
+  expect(told.why).toContain("900 of 1000 nodes are counted, 10 of them expected to check in");
   const free = countOf([own(100)], { allowance: { id: null, nodes: 100, expiresMs: null } });
   expect(reportOf(free)).toMatchObject({ stage: "blocked", blockedAtMs: null });
   expect(enrollmentRefusal({ ...free, bolts: [countBolt(own(99))] })).toBeNull();

@@ -1,0 +1,103 @@
+/**
+ * P5 for machines that no bolt serves (QU-120). At rest a list has those that enrolled and never checked in, and says
+ * when they and the moving ones were last heard. The numbers on the pages, and the seats of a license, are its rows.
+ */
+import { listedByBolt } from "../../../src/adapters/status/unserved-json.ts";
+import { isEnrolling } from "../../../src/core/fleet-model/record.ts";
+import { allEnvoys, envoyPageMax, type EnvoyReport } from "../../../src/core/protocol/envoys.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Audit } from "../judge.ts";
+import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
+
+const everyRow = {
+  type: "envoys",
+  bolt: null,
+  filter: allEnvoys,
+  sort: "hostname",
+  descending: false,
+  cursor: null,
+  offset: null,
+  limit: envoyPageMax,
+  at: null,
+  readPreference: { source: "local", maxAgeMs: null, fresh: false },
+} as const;
+const askedMax = 3;
+/** A bolt that crashes loses the check-ins of so long. */
+const unstoredUs = 600_000_000;
+const slackMs = 11_000;
+
+export function judgeSameMachines(evidence: Evidence, audit: Audit): void {
+  const { scene, calm } = evidence;
+  const { world } = scene;
+  const restUs = 3 * Math.max(0, ...audit.members.map(({ config }) => config.checkinUs)) + 4 * calm.heartbeatUs;
+  // Copies of a key, or of a disk from before a move, are known to be counted twice.
+  const isPlain = world.installer === null && !calm.had(/clone|thief|agent-old-image/u);
+  const isCalm = audit.quietUs > restUs && calm.holdsSince(world.loop.nowUs, "links");
+  if (!scene.judges("P5 every count covers the same machines", isPlain && isCalm)) return;
+  for (const server of audit.members.slice(0, askedMax)) {
+    const answer = audit.ask(server, everyRow);
+    if (answer?.type !== "envoys" || answer.next !== null || !answer.complete) continue;
+    judgeEnrolled(evidence, server, answer.envoys, restUs);
+    for (const row of answer.envoys) judgeLastSeen(evidence, server, row);
+    const changedUs = world.loop.nowUs - restUs;
+    const machines = [...evidence.log.machines.values()];
+    if (machines.every(({ enrolledUs, stays }) => Math.max(enrolledUs, stays.at(-1)?.fromUs ?? 0) < changedUs))
+      judgeSums(evidence, server, answer.envoys);
+  }
+}
+
+function judgeEnrolled(evidence: Evidence, server: SimProcess, rows: readonly EnvoyReport[], restUs: number): void {
+  const { scene, log } = evidence;
+  const { nowUs } = scene.world.loop;
+  for (const bolt of [server.id, ...(server.outline()?.links ?? [])]) {
+    for (const { record } of scene.world.byId(bolt)?.bolt()?.ledger.entries() ?? []) {
+      const machine = log.machines.get(record.envoy);
+      if (!isEnrolling(record.state) || machine === undefined || machine.seenUs > nowUs - restUs) continue;
+      const isKept = takeOutsOf(evidence, machine, { fromUs: 0, toUs: nowUs }).length === 0;
+      if (isKept && !rows.some(({ envoy }) => envoy === record.envoy))
+        scene.fail("P5", server, `does not list ${record.hostname}, which has enrolled and never checked in`);
+    }
+  }
+}
+
+function judgeLastSeen({ scene, log, calm }: Evidence, server: SimProcess, row: EnvoyReport): void {
+  const machine = log.machines.get(row.envoy);
+  if (machine === undefined || row.unserved !== undefined || (row.moving === undefined && machine.stays.length > 0))
+    return;
+  const { processes, loop } = scene.world;
+  const areAllThere = processes.every((one) => one.genesis() === null || one.outline()?.phase === "member");
+  if (!areAllThere || calm.had(/clock/u) || scene.history.hasRewoundSince(0)) return;
+  const heardUs = Math.max(machine.enrolledUs, machine.stays.at(-1)?.toUs ?? 0);
+  const isExact = calm.isClear({ fromUs: machine.knownUs, toUs: loop.nowUs }, "servers");
+  const clocksAt = (atUs: number): number[] => processes.map(({ clock }) => clock.wallMs(Math.max(0, atUs)));
+  const least = Math.min(...clocksAt(isExact && machine.stays.length > 0 ? heardUs : heardUs - unstoredUs)) - slackMs;
+  const most = Math.max(...clocksAt(isExact ? machine.seenUs : loop.nowUs)) + slackMs;
+  const shown = row.offlineSinceMs ?? null;
+  if (shown === null ? isExact : shown < least || shown > most)
+    scene.fail("P5", server, `does not say when ${row.hostname}, which no bolt serves, was last heard`);
+}
+
+function judgeSums({ scene }: Evidence, server: SimProcess, rows: readonly EnvoyReport[]): void {
+  const status = server.status();
+  const license = server.license();
+  // The last heartbeat of a bolt that is silent and not declared dead may be newer than the copy of its fleet.
+  if (status === null || status.bolts.some(({ linkUp, marks }) => linkUp === false && !marks.includes("fenced")))
+    return;
+  const listed = listedByBolt(status);
+  const rowsAt = (bolt: string): number => rows.filter((row) => row.bolt === bolt).length;
+  for (const bolt of new Set([...listed.keys(), ...rows.map((row) => row.bolt)])) {
+    const counted = listed.get(bolt)?.counters.envoys ?? 0;
+    if (counted !== rowsAt(bolt))
+      scene.fail("P5", server, `counts ${counted} machines at a bolt, and lists ${rowsAt(bolt)}`);
+  }
+  if (license === null || status.mode !== "spanner") return;
+  const isCapped = license.bolts.some(({ bolt, limit }) => bolt !== server.id && rowsAt(bolt) > limit);
+  const hasLostBolt =
+    rows.some(({ unserved }) => unserved !== undefined) ||
+    status.unserved !== undefined ||
+    status.bolts.some(({ linkUp }) => linkUp === false);
+  const seats = license.counted + license.expected;
+  const due = license.mode === "local" ? rowsAt(server.id) : rows.length;
+  if (seats !== due && (license.mode === "local" || !(isCapped || hasLostBolt)))
+    scene.fail("P6", server, `counts ${seats} seats against its license, and lists ${due} machines`);
+}

@@ -1,0 +1,170 @@
+/**
+ * The newcomers room tells all bolts of the machines that this bolt's fleet does not show: how many seats are taken
+ * with those that it expects (QU-120), and whose enrollment it has refused (EN-120). It sends nothing while there are
+ * none. A bolt of an earlier release refuses the report, and sends none.
+ */
+import type { AgentCaller, AgentReply, AgentRequest } from "../../fleet-model/agent.ts";
+import { clonePlain } from "../../kernel/collections.ts";
+import type { BoltId } from "../../kernel/id.ts";
+import { rateLimitWait, takeFromLimit, type RateLimit, type RateLimits } from "../../kernel/rate-limit.ts";
+import { NextDeadline, after, micros, ofMs, type Deadline, type Micros } from "../../kernel/time.ts";
+import type { AdminAnswer } from "../../protocol/admin.ts";
+import { noNewcomers, type NewcomersReport, type RefusedEnrollment } from "../../protocol/newcomers.ts";
+import type { PeerReply } from "../../protocol/peer.ts";
+import type { CallId, RoomContext, World } from "../context.ts";
+import type { Handlers, Room } from "../room.ts";
+import * as refusals from "./refused.ts";
+import type { StatusReport } from "../../protocol/status.ts";
+
+export interface NewcomersState {
+  /** The enrollments that have no answer yet. */
+  readonly asking: Map<CallId, refusals.Attempt>;
+  readonly refused: refusals.RefusedEntries;
+  readonly notePace: RateLimits;
+  /** The last report of each other bolt. */
+  readonly reports: Map<BoltId, NewcomersReport>;
+  /** The last report of this bolt; null before the first. */
+  told: { readonly report: NewcomersReport; readonly at: Micros } | null;
+  dueAt: Micros | null;
+}
+
+/** The part of the envoys room that this room reads. */
+interface OwnSeats {
+  /** The number of envoys that hold a seat here and are not in this bolt's fleet. */
+  expected(world: World): number;
+  /** Whether that number is above zero, or may rise without a change of a record. */
+  mayExpect(): boolean;
+}
+
+type NoContinuations = Record<never, never>;
+type NewcomersContext = RoomContext<NoContinuations>;
+
+/** Changes are collected for so long. Most agents check in sooner, and cause no report. */
+const gap = ofMs(1_000);
+const timeout = ofMs(5_000);
+/** A peer may have been too busy for a report, or not have known this bolt yet. */
+const repeatAfter = ofMs(60_000);
+/** For each cause, the lines in the log and the journal. */
+const notePace: RateLimit = { burst: 10, every: ofMs(600_000), namesMax: 64 };
+
+export class Newcomers implements Room<NoContinuations, NewcomersState> {
+  readonly #state: NewcomersState;
+  readonly #envoys: OwnSeats;
+  readonly #soonest = new NextDeadline();
+
+  constructor(state: NewcomersState, envoys: OwnSeats) {
+    this.#state = clonePlain(state);
+    this.#envoys = envoys;
+  }
+
+  static initial(): NewcomersState {
+    return { asking: new Map(), refused: new Map(), notePace: new Map(), reports: new Map(), told: null, dueAt: null };
+  }
+
+  handlers(ctx: NewcomersContext): Handlers<NoContinuations> {
+    const state = this.#state;
+    const followSeats = (): void => {
+      if (this.#envoys.mayExpect() || (state.told?.report.seats ?? 0) > 0) this.#lookSoon(ctx.world);
+      else if (state.told === null && state.refused.size === 0) state.dueAt = null;
+    };
+    return {
+      start: followSeats,
+      due: () => this.#onDue(ctx),
+      member: {
+        newcomers: ({ seats, refused }, call, from) => {
+          state.reports.set(from, { seats, refused });
+          ctx.respond(call, { type: "accepted" });
+        },
+      },
+      facts: {
+        seats: followSeats,
+        forgotten: followSeats,
+        // The peer may have restarted, and have nothing to report.
+        linked: ({ bolt }) => void state.reports.delete(bolt),
+        untold: ({ bolt }) => this.#tell(bolt, ctx),
+      },
+    };
+  }
+
+  onEnrollment(
+    call: CallId,
+    from: AgentCaller,
+    request: Extract<AgentRequest, { type: "enroll" }>,
+    world: World,
+  ): void {
+    const attempt = refusals.attemptOf({ envoy: from.envoy, address: from.address ?? null }, request, world);
+    if (attempt !== null) this.#state.asking.set(call, attempt);
+  }
+
+  /** Sees every answer of this bolt, so that no way of refusing an enrollment can go unnoticed. */
+  onAnswer(call: CallId, answer: PeerReply | AgentReply | AdminAnswer, ctx: NewcomersContext): void {
+    const { asking, refused } = this.#state;
+    const attempt = asking.size === 0 ? undefined : asking.get(call);
+    if (attempt === undefined) return;
+    asking.delete(call);
+    const { size } = refused;
+    if (answer.type === "wait" || answer.type === "refused") {
+      const news = refusals.keepRefusal(refused, attempt, answer, ctx.world);
+      if (news !== null) this.#announce(news, ctx);
+    } else refusals.forgetAdmitted(refused, attempt);
+    if (refused.size !== size) this.#lookSoon(ctx.world);
+  }
+
+  /** The seats that are taken at another bolt by its last report; 0 if its beacons say all. */
+  seatsAt(bolt: BoltId): number {
+    return this.#state.reports.get(bolt)?.seats ?? 0;
+  }
+
+  /** The status with the enrollments that this bolt and the linked ones refuse. */
+  complete(status: StatusReport, { self, roster, links }: World): StatusReport {
+    const { refused, reports } = this.#state;
+    if (refused.size + reports.size === 0) return status;
+    const peers = roster.view().members.filter(({ id }) => id !== self && links.has(id));
+    const ofPeers = peers.map(({ id }) => reports.get(id)?.refused ?? []);
+    const refusedEnrollments = refusals.mergeRefused([refusals.shownOf(refused), ...ofPeers]);
+    return refusedEnrollments.length === 0 ? status : { ...status, refusedEnrollments };
+  }
+
+  deadline(): Deadline | undefined {
+    return this.#soonest.consider(this.#state.dueAt, "tell of newcomers").take();
+  }
+
+  image(): NewcomersState {
+    return clonePlain(this.#state);
+  }
+
+  #announce({ hostname, address, code, message }: RefusedEnrollment, ctx: NewcomersContext): void {
+    const { now } = ctx.world;
+    this.#lookSoon(ctx.world);
+    if (rateLimitWait(this.#state.notePace, code, notePace, now) > 0) return;
+    takeFromLimit(this.#state.notePace, code, notePace, now);
+    const from = address === null ? "" : ` from ${address}`;
+    ctx.note({ what: "enrollment-refused", detail: `${hostname}${from}: ${code}: ${message}` });
+  }
+
+  #lookSoon({ now }: World): void {
+    this.#state.dueAt = micros(Math.min(this.#state.dueAt ?? Infinity, now + gap));
+  }
+
+  #onDue(ctx: NewcomersContext): void {
+    const state = this.#state;
+    const { world } = ctx;
+    refusals.forgetSettled(state.refused, world);
+    state.dueAt = this.#envoys.mayExpect() || state.refused.size > 0 ? after(world.now, world.config.tier1Us) : null;
+    const expected = this.#envoys.expected(world);
+    const seats = expected === 0 ? 0 : expected + world.counters.envoys;
+    const report = { seats, refused: refusals.shownOf(state.refused) };
+    const { report: before, at } = state.told ?? { report: noNewcomers, at: world.now };
+    const isRepeated = seats + report.refused.length > 0 && world.now - at >= repeatAfter;
+    if (!isRepeated && JSON.stringify(report) === JSON.stringify(before)) return;
+    // From now on peers go by the beacon, so they need one that has the envoys which were expected.
+    if (seats === 0 && before.seats > 0) ctx.offer({ type: "moved" });
+    state.told = { report, at: world.now };
+    for (const { id } of world.roster.view().members) if (world.links.has(id)) this.#tell(id, ctx);
+  }
+
+  #tell(bolt: BoltId, ctx: NewcomersContext): void {
+    const { told } = this.#state;
+    if (told !== null) ctx.call({ bolt }, { type: "newcomers", ...told.report }, timeout, null);
+  }
+}
