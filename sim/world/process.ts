@@ -17,7 +17,7 @@ import { diskReportOf } from "../../src/adapters/checks/disk-facts.ts";
 import { boltFacts, TimedStore } from "../../src/adapters/checks/bolt-facts.ts";
 import type { CheckFacts } from "../../src/adapters/checks/checks.ts";
 import { PeerLinks } from "../../src/adapters/checks/peer-links.ts";
-import { drainsSeen, type SeenDrains } from "../../src/adapters/checks/spanner-checks.ts";
+import { drainsSeen, multicastPeersSeen, type SeenDrains } from "../../src/adapters/checks/spanner-checks.ts";
 import { recoveryEveryMs, recoveryRestMs } from "../../src/adapters/store/recovery-pace.ts";
 import type { Received } from "../../src/core/driver/codec.ts";
 import type { Driver, DriverParts, Observer } from "../../src/core/driver/driver.ts";
@@ -121,6 +121,7 @@ export class SimProcess implements Endpoint {
   #links = new PeerLinks();
   /** As in last-seen.json. A drain is noted when the checks first run during it, which here may be late. */
   #drains: SeenDrains = {};
+  #multicastPeers: readonly string[] = [];
   /** Counts actions on the process, to know whether `#lastStatus` is current. */
   #actions = 0;
   #lastStatus: { readonly atUs: number; readonly actions: number; readonly status: StatusReport | null } | null = null;
@@ -194,6 +195,7 @@ export class SimProcess implements Endpoint {
     const status = this.status();
     if (bolt === null || status === null || this.#timedStore === null) return {};
     const nowMs = this.wallMs();
+    this.#multicastPeers = multicastPeersSeen(this.#multicastPeers, status);
     this.#drains = drainsSeen(this.#drains, status, nowMs);
     const disk = this.diskWatch.facts();
     return extended(boltFacts(bolt, this.#timedStore), {
@@ -202,6 +204,7 @@ export class SimProcess implements Endpoint {
       hasDamagedRuns: this.disk.runs.hasLeftOut,
       nowMs,
       drains: this.#drains,
+      multicastPeers: this.#multicastPeers,
     });
   }
 

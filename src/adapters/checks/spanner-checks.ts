@@ -36,6 +36,10 @@ export interface SpannerFacts {
   readonly justLinked?: ReadonlySet<string>;
   /** True until a stream has been up long enough that a heartbeat should have come by multicast. */
   readonly isMulticastAwaited?: boolean;
+  /** Whether server.yaml says `multicast: on`. */
+  readonly isMulticastDemanded?: boolean;
+  /** The bolts that this server has ever heard by multicast. */
+  readonly multicastPeers?: readonly string[] | undefined;
   readonly troubles?: ReadonlyMap<string, LinkTrouble>;
   readonly drains?: SeenDrains;
 }
@@ -43,6 +47,7 @@ export interface SpannerFacts {
 /** The largest difference between two clocks that passes. With more, beacons look old or from the future. */
 const skewMaxMs = 5_000;
 const drainMaxMs = 3_600_000;
+export const multicastUnknown = "not known yet";
 
 /** A healthy peer or clock gets no finding, because there may be a thousand peers. */
 export function spannerFindings(status: StatusJson, facts: SpannerFacts): Finding[] {
@@ -67,6 +72,12 @@ export function standaloneFindings(status: StatusJson): Finding[] {
   ];
 }
 
+/** Adds the bolts that are heard by multicast now to those that were before. */
+export function multicastPeersSeen(before: readonly string[], { bolts, multicastWorks }: StatusJson): string[] {
+  const heard = multicastWorks === true ? bolts.filter(({ heardBy }) => heardBy === "multicast") : [];
+  return [...new Set([...before, ...heard.map(({ id }) => id)])];
+}
+
 /** Whether this bolt hears any other bolt at all, and if so, whether it hears them by multicast. */
 function reachFinding(status: StatusJson, peers: readonly BoltJson[], facts: SpannerFacts): Finding {
   const { name, isolated, multicastWorks } = status;
@@ -85,7 +96,10 @@ function reachFinding(status: StatusJson, peers: readonly BoltJson[], facts: Spa
   if (multicastWorks === null)
     return ok(check, peers.length === 0 || status.phase !== "member" ? "no other bolt yet" : "off in server.yaml");
   if (multicastWorks) return ok(check, "heartbeats arrive by multicast");
-  if (isolated || facts.isMulticastAwaited === true) return ok(check, "not known yet");
+  if (isolated || facts.isMulticastAwaited === true) return ok(check, multicastUnknown);
+  const heard = new Set(facts.multicastPeers);
+  if (facts.isMulticastDemanded !== true && !peers.some(({ id }) => heard.has(id)))
+    return ok(check, "not in use on this network; heartbeats arrive over direct connections");
   const says = "no heartbeats arrive by multicast, so direct connections are used instead";
   const next =
     "if routers separate the bolts, set spanner.transport.multicast: off. " +

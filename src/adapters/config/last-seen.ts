@@ -1,8 +1,8 @@
 /**
  * `last-seen.json` in the data directory keeps what a server last saw of its spanner: which bolt claims which patterns,
- * so that server.yaml can be checked while the server is down; since when bolts are drained; and which
- * warnings about envoys have no end in the journal yet. Only checks read the file, so a lost or damaged one
- * counts as empty.
+ * so that server.yaml can be checked while the server is down; since when bolts are drained; which were heard by
+ * multicast; and which warnings about envoys have no end in the journal yet. Only checks read the file, so a lost or
+ * damaged one counts as empty.
  */
 import { join } from "node:path";
 import { z } from "zod";
@@ -17,6 +17,7 @@ const patterns = z.array(z.string()).readonly();
 const lastSeen = z.object({
   claims: z.object({ own: patterns, others: z.array(z.object({ name: z.string(), patterns })) }).nullable(),
   drains: z.record(z.string(), z.object({ sinceMs: z.number(), incarnation: z.number().nullable() })),
+  multicastPeers: z.array(z.string()).optional(),
   unended: z.array(z.string()).optional(),
 });
 

@@ -54,7 +54,10 @@ const server = z.strictObject({
 const transport = z.strictObject({
   multicast_group: multicastGroup().prefault("224.0.0.45").describe("The group that heartbeats are sent to."),
   multicast_port: z.number().int().min(1).max(65_535).default(1534).describe("The UDP port of heartbeats."),
-  multicast: z.enum(["auto", "on", "off"]).default("auto").describe("off: heartbeats go over peer streams only."),
+  multicast: z
+    .enum(["auto", "on", "off"])
+    .default("auto")
+    .describe("off: heartbeats go over peer streams only. on: warn even if multicast has never worked."),
   interface: networkInterface()
     .prefault("auto")
     .describe("The network interface of heartbeats: auto, name or address."),

@@ -171,7 +171,7 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
       "members",
       `listed below (${isWide ? `${countText(rows, "row")}, ` : ""}checksum of the list: ${digest})`,
     ]);
-  if (status.multicastWorks !== null && !isolated) lines.push(["multicast", multicastText(status.multicastWorks)]);
+  if (status.multicastWorks !== null && !isolated) lines.push(["multicast", multicastText(status)]);
   const dead = status.bolts.filter(isDead);
   const total = totalOf(fleetParts(status));
   if (total.envoys > 0) lines.push(["envoys", totalText(total)]);
@@ -235,8 +235,10 @@ function undoneLines(undone: StatusJson["undone"], isWide: boolean): readonly He
   return length <= undoneShown ? lines : [...lines, ["undone", `${length - undoneShown} more, see -o json`]];
 }
 
-function multicastText(works: boolean): string {
-  return works ? "works" : "does not work: heartbeats arrive over direct connections instead";
+function multicastText({ multicastWorks, findings }: StatusJson): string {
+  if (multicastWorks === true) return "works";
+  const isHarmless = findings?.some(({ check, result }) => check === "multicast" && result === "ok") === true;
+  return `${isHarmless ? "not in use" : "does not work"}: heartbeats arrive over direct connections instead`;
 }
 
 function licenseText({ counted, nodes, stage, why }: StatusJson["licence"]): string {

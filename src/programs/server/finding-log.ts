@@ -7,6 +7,7 @@ import { ageText } from "../../adapters/wording/amount-text.ts";
 import { problemsOf, checkName, quotesPolicy, type Finding } from "../../adapters/status/finding.ts";
 import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { FleetEvents, fleetChecks } from "./fleet-events.ts";
+import { multicastUnknown } from "../../adapters/checks/spanner-checks.ts";
 
 interface Problem {
   readonly finding: Finding;
@@ -39,7 +40,7 @@ export class FindingLog {
     this.fleet.follow(findings, nowMs, isAllHeard);
     const problems = new Map(problemsOf(findings).map((one) => [`${one.check} ${one.bolt ?? ""}`, one]));
     for (const [key, { finding, sinceMs }] of this.#open) {
-      if (problems.has(key) || (status !== undefined && isOutOfSight(finding, status))) continue;
+      if (problems.has(key) || (status !== undefined && isOutOfSight(finding, status, findings))) continue;
       this.#open.delete(key);
       const { check, bolt } = finding;
       const isGone = bolt !== undefined && status?.bolts.some(({ id }) => id === bolt) === false;
@@ -70,8 +71,8 @@ export class FindingLog {
 }
 
 /** Whether a problem may be missing from the findings only because the bolts that would show it are not heard. */
-function isOutOfSight({ check, bolt }: Finding, { bolts, multicastWorks }: StatusJson): boolean {
-  if (check === "multicast") return multicastWorks === false;
+function isOutOfSight({ check, bolt }: Finding, { bolts }: StatusJson, findings: readonly Finding[]): boolean {
+  if (check === "multicast") return !findings.some((one) => one.check === check && one.says !== multicastUnknown);
   const marks = bolts.find(({ id }) => id === bolt)?.marks ?? [];
   return /^(?:peer|disk of|clock of) /u.test(check) && (marks.includes("stale") || marks.includes("link down"));
 }

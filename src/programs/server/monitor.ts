@@ -21,7 +21,7 @@ import { secretFileMode } from "../../adapters/os/files.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { systemCode } from "../../adapters/os/refused.ts";
 import { runChecks, type CheckFacts } from "../../adapters/checks/checks.ts";
-import { drainsSeen } from "../../adapters/checks/spanner-checks.ts";
+import { drainsSeen, multicastPeersSeen } from "../../adapters/checks/spanner-checks.ts";
 import { failedBy, reloadCommand, type Finding } from "../../adapters/status/finding.ts";
 import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { isDead } from "../../adapters/status/trouble-text.ts";
@@ -30,7 +30,7 @@ import { toMs } from "../../core/kernel/time.ts";
 import { FindingLog, type OnEvent } from "./finding-log.ts";
 
 export interface MonitorOptions {
-  readonly config: Pick<ServerConfig, "file" | "dataDir" | "tls" | "patterns" | "checks">;
+  readonly config: Pick<ServerConfig, "file" | "dataDir" | "tls" | "patterns" | "checks" | "multicast">;
   readonly tls: Certificates;
   readonly log: Log;
   readonly onEvent?: OnEvent;
@@ -49,7 +49,7 @@ const passphraseName = "backup.pass";
 export class Monitor {
   readonly #options: MonitorOptions;
   readonly #log: FindingLog;
-  /** The content of last-seen.json: the patterns that bolts claim, running drains, and open warnings. */
+  /** The content of last-seen.json. */
   #seen: LastSeen;
   readonly #seenFile: BackgroundFile;
   #tls: Certificates;
@@ -90,6 +90,8 @@ export class Monitor {
       nowMs,
       dataDir: config.dataDir,
       drains: this.#seen.drains,
+      isMulticastDemanded: config.multicast.use === "on",
+      multicastPeers: this.#seen.multicastPeers,
       offlineShare: this.#thresholds.offlineShare,
       backups: this.#backupState(nowMs),
     };
@@ -211,10 +213,12 @@ export class Monitor {
     return [{ ...failedBy("reload", refusal, "The last reload changed nothing"), result: "warning", next }];
   }
 
-  /** Saves claims, drains and open warnings about envoys to last-seen.json, if they have changed. */
+  /** Saves last-seen.json, if its content has changed. */
   remember(status: StatusJson): void {
     const drains = drainsSeen(this.#seen.drains, status, this.#options.clockMs());
-    const seen = { claims: claimsOf(status), drains, unended: this.#log.fleet.unended() };
+    const isOff = this.#options.config.multicast.use === "off";
+    const multicastPeers = isOff ? [] : multicastPeersSeen(this.#seen.multicastPeers ?? [], status);
+    const seen = { claims: claimsOf(status), drains, multicastPeers, unended: this.#log.fleet.unended() };
     const text = JSON.stringify(seen);
     if (text === JSON.stringify(this.#seen)) return;
     this.#seen = seen;

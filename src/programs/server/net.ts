@@ -155,9 +155,11 @@ function openGroup(
   let wasJoined: boolean | null = null;
   const onState = (isJoined: boolean, why: string): void => {
     if (isJoined === wasJoined) return;
+    const isExpected = use === "on" || wasJoined === true;
     wasJoined = isJoined;
     if (isJoined) log.info("multicast group joined", { group, port });
-    else log.warn("multicast does not work; heartbeats go over streams", { group, port, why });
+    else if (isExpected) log.warn("multicast does not work; heartbeats go over streams", { group, port, why });
+    else log.info("multicast is not in use; heartbeats go over streams", { group, port, why });
   };
   return new MulticastGroup({ group, port, interface: wanted === "auto" ? undefined : wanted, onDatagram, onState });
 }

@@ -34,10 +34,13 @@ const license = (stage: StatusReport["licence"]["stage"]): Partial<StatusReport>
 });
 
 /** The monitor of east-1, with a clock that the test moves. */
-async function server(pattern = "*.east.example.com") {
+async function server(pattern = "*.east.example.com", multicast = "auto") {
   const folder = tempFolder();
   const text = `server: {data_dir: ., hostname: east-1.example.com}\nspanner:\n  mode: spanner\n  spanner_id: a\n`;
-  writeFileSync(join(folder, "server.yaml"), `${text}  patterns: ["${pattern}"]\n`);
+  writeFileSync(
+    join(folder, "server.yaml"),
+    `${text}  patterns: ["${pattern}"]\n  transport: {multicast: "${multicast}"}\n`,
+  );
   const config = readConfig(join(folder, "server.yaml"));
   const clock = { ms: Date.UTC(2026, 2, 2) };
   const links = new PeerLinks();
@@ -363,6 +366,28 @@ test.each<[string, Partial<StatusReport>]>([
   expect(lines.join()).not.toContain("ok again");
   problems();
   expect(lines.join()).toContain(`${check} is ok again`);
+});
+
+test.for([
+  ["auto", false],
+  ["on", true],
+] as const)("with multicast: %s, a network that never had it is a problem: %s", async ([use, isProblem]) => {
+  const { problems, clock, lines } = await server(undefined, use);
+  problems({ multicastWorks: false });
+  clock.ms += 600_000;
+  expect(problems({ multicastWorks: false })).toEqual(isProblem ? like(/^multicast warning/u) : []);
+  expect(lines.join().includes("multicast")).toBe(isProblem);
+});
+
+test("multicast that broke is a problem, also after a restart, until the bolts that it came from are gone", async () => {
+  const { problems, clock, lines, start } = await server();
+  const far = { id: "f".repeat(64) as BoltReport["id"], name: "far", heardBy: "stream" } as const;
+  problems(beside({}, far));
+  clock.ms += 600_000;
+  const restarted = await start();
+  expect(problems({ multicastWorks: false }, restarted)).toEqual(like(/^multicast warning/u));
+  expect(problems({ ...beside(far), multicastWorks: false }, restarted)).toEqual([]);
+  expect(lines.join()).toContain("multicast is ok again");
 });
 
 test("the stored counts of a bolt that was not heard since the start end no warning", async () => {
