@@ -89,7 +89,8 @@ export class GrpcPort {
       requestCert: true,
       // An agent's certificate is signed by itself: it proves the key, and the records say what that key may do.
       rejectUnauthorized: false,
-      ALPNProtocols: ["h2"],
+      // With `ALPNProtocols`, each socket would keep a copy in Node's pool of Buffers, and with it a slab of up to 64 KiB.
+      ALPNCallback: ({ protocols }) => protocols.find((protocol) => protocol === "h2"),
       handshakeTimeout: handshakeMs,
     });
     tcp.on("connection", (socket: Socket) => slots.take(socket) && this.#take(socket));

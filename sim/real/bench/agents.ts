@@ -1,7 +1,7 @@
 /**
  * Measures what an agent costs its bolt: the server's processor time for one check-in, on an open stream and as a unary
- * call, and its memory for one connected envoy. The same messages then go to a server with nothing but grpc-js, so
- * that figures of different machines and hours can be compared.
+ * call, and its memory for one connected envoy. The same messages go to a server with nothing but grpc-js, in
+ * turns, so that figures of different machines and hours can be compared.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -14,13 +14,23 @@ import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { Hostname } from "../../../src/core/pattern/hostname.ts";
 import { sealAgentRequest } from "../../../src/core/wire/agent-frames.ts";
 import type { AgentConnection } from "../../../transports/grpc/agent-connection.ts";
-import type { Report } from "../../bench/figure.ts";
+import { repeated, type Report } from "../../bench/figure.ts";
 import { connectAgent, emptyCheckIn, sendCheckIn, type CallKind } from "./load-agent.ts";
-import { connectsAtOnce, eachOf, loadedServer, restMs, usageOf } from "./setup.ts";
+import { connectsAtOnce, eachOf, enrollAll, enrollmentToken, loadedServer, restMs, usageOf } from "./setup.ts";
 
 const atOnce = 64;
-const warmRounds = 5;
-const rounds = 20;
+/** Rounds of one request from each agent. V8 is still compiling the bolt's code after 10,000 check-ins. */
+const warmRounds = { stream: 20, unary: 5 };
+const turns = { stream: 10, unary: 3 };
+const roundsPerTurn = 5;
+
+/** A server with its connected agents. */
+interface Side {
+  readonly server: { readonly pid?: number | undefined };
+  readonly round: (kind: CallKind) => Promise<void>;
+  /** Connects so many further agents, each with an open stream. */
+  readonly grow: (count: number) => Promise<unknown>;
+}
 
 interface Cost {
   /** The server's processor time for one check-in. */
@@ -29,28 +39,48 @@ interface Cost {
   readonly perS: number;
 }
 
-export async function benchAgents(report: Report, { agents }: { agents: number }): Promise<void> {
-  await measureBolt(report, agents);
-  await measureGrpcAlone(report, agents);
-}
-
-async function measureBolt(report: Report, count: number): Promise<void> {
+export async function benchAgents(report: Report, { agents: count }: { agents: number }): Promise<void> {
   const { server, agents, rssPerEnvoyKb } = await loadedServer(count);
-  const costBy = (kind: CallKind): Promise<Cost> =>
-    cost(server, agents, async (agent) => {
-      const outcome = await agent.checkIn(kind);
-      if (outcome !== "served") throw new Error(`a check-in was not served but ${outcome}`);
-    });
-  const stream = await costBy("stream");
-  report("checkin_stream_cpu_us", stream.cpuUs, "us");
-  report("checkin_unary_cpu_us", (await costBy("unary")).cpuUs, "us");
-  report("checkins_per_s_stream", stream.perS, "1/s");
-  report("rss_per_envoy_kb", rssPerEnvoyKb, "kB");
-  for (const agent of agents) agent.close();
+  const bolt: Side = {
+    server,
+    round: (kind) =>
+      eachOf(agents.slice(1), atOnce, async (agent) => {
+        const outcome = await agent.checkIn(kind);
+        if (outcome !== "served") throw new Error(`a check-in was not served but ${outcome}`);
+      }),
+    grow: async (more) =>
+      enrollAll(
+        server,
+        await enrollmentToken(server, more),
+        repeated(more, (number) => count + 1 + number),
+      ),
+  };
+  const bare = await grpcAlone(count);
+  for (const kind of ["stream", "unary"] as const) {
+    const ofBolt = await meter(bolt, kind, count);
+    const ofBare = await meter(bare, kind, count);
+    for (let turn = 0; turn < turns[kind]; turn++) for (const one of [ofBolt, ofBare]) await one.turn();
+    report(`checkin_${kind}_cpu_us`, ofBolt.cost().cpuUs, "us");
+    report(`grpc_alone_${kind}_cpu_us`, ofBare.cost().cpuUs, "us");
+    if (kind === "unary") continue;
+    report("checkins_per_s_stream", ofBolt.cost().perS, "1/s");
+    // Further agents would fit into the memory that the garbage of unary calls leaves free, so they come before those.
+    report("rss_per_envoy_kb", rssPerEnvoyKb, "kB");
+    report("rss_per_further_envoy_kb", await furtherKb(bolt, 2 * count), "kB");
+    report("grpc_alone_rss_per_further_kb", await furtherKb(bare, 2 * count), "kB");
+  }
   await server.end("SIGKILL");
 }
 
-async function measureGrpcAlone(report: Report, count: number): Promise<void> {
+/** The memory for each further agent. That for the first ones includes V8's young generation, which grows only once. */
+async function furtherKb({ server, grow }: Side, count: number): Promise<number> {
+  const beforeKb = usageOf(server).rssKb;
+  await grow(count);
+  await sleep(restMs);
+  return (usageOf(server).rssKb - beforeKb) / count;
+}
+
+async function grpcAlone(count: number): Promise<Side> {
   const program = fileURLToPath(new URL("./bare-server.js", import.meta.url));
   const server = spawn(process.execPath, [program], { stdio: ["pipe", "pipe", "inherit"] });
   const [line] = (await once(createInterface(server.stdout), "line")) as [string];
@@ -59,35 +89,45 @@ async function measureGrpcAlone(report: Report, count: number): Promise<void> {
   const endpoint = { bolt: "" as BoltId, addresses: [`127.0.0.1:${port}`], tlsPin: pin };
   const tls = envoyTlsOf(createEd25519().generate(new Uint8Array(32)));
   const connections: AgentConnection[] = [];
-  await eachOf(Array.from({ length: count }), connectsAtOnce, async () => {
-    connections.push(await connectAgent(endpoint, tls));
-  });
   const bytes = sealAgentRequest({ ...emptyCheckIn, hostname: "web1.east.example.com" as Hostname, held });
-  for (const kind of ["stream", "unary"] as const) {
-    const { cpuUs } = await cost(server, connections, async (connection) => {
-      const outcome = await sendCheckIn(connection, kind, bytes);
-      if (!outcome.ok) throw new Error(`a message was not answered: ${outcome.detail}`);
+  const ask = async (connection: AgentConnection, kind: CallKind): Promise<void> => {
+    const outcome = await sendCheckIn(connection, kind, bytes);
+    if (!outcome.ok) throw new Error(`a message was not answered: ${outcome.detail}`);
+  };
+  const grow = (length: number): Promise<void> =>
+    eachOf(Array.from({ length }), connectsAtOnce, async () => {
+      const connection = await connectAgent(endpoint, tls);
+      connections.push(connection);
+      await ask(connection, "stream");
     });
-    report(`grpc_alone_${kind}_cpu_us`, cpuUs, "us");
-  }
+  await grow(count);
+  return { server, grow, round: (kind) => eachOf(connections.slice(0, count), atOnce, (one) => ask(one, kind)) };
 }
 
-/** Measures `rounds` requests of each client after a warm-up, less the processor time that the idle server uses. */
-async function cost<Client>(
-  server: { readonly pid?: number | undefined },
-  clients: readonly Client[],
-  ask: (client: Client) => Promise<void>,
-): Promise<Cost> {
-  for (let round = 0; round < warmRounds; round++) await eachOf(clients, atOnce, ask);
+/** Warms a server up. The cost is then that of its turns, less the processor time that it uses when idle. */
+async function meter(
+  { server, round }: Side,
+  kind: CallKind,
+  count: number,
+): Promise<{ turn(): Promise<void>; cost(): Cost }> {
+  for (let done = 0; done < warmRounds[kind]; done++) await round(kind);
   await sleep(restMs);
   const cpuBeforeRestMs = usageOf(server).cpuMs;
   await sleep(restMs);
-  const cpuBeforeMs = usageOf(server).cpuMs;
-  const idleShare = (cpuBeforeMs - cpuBeforeRestMs) / restMs;
-  const beganAt = performance.now();
-  for (let round = 0; round < rounds; round++) await eachOf(clients, atOnce, ask);
-  const tookMs = performance.now() - beganAt;
-  const cpuMs = usageOf(server).cpuMs - cpuBeforeMs - idleShare * tookMs;
-  const requests = rounds * clients.length;
-  return { cpuUs: (cpuMs * 1_000) / requests, perS: (requests * 1_000) / tookMs };
+  const idleShare = (usageOf(server).cpuMs - cpuBeforeRestMs) / restMs;
+  const sum = { cpuMs: 0, tookMs: 0, requests: 0 };
+  return {
+    turn: async () => {
+      const cpuBeforeMs = usageOf(server).cpuMs;
+      const beganAt = performance.now();
+      for (let done = 0; done < roundsPerTurn; done++) await round(kind);
+      sum.tookMs += performance.now() - beganAt;
+      sum.cpuMs += usageOf(server).cpuMs - cpuBeforeMs;
+      sum.requests += roundsPerTurn * count;
+    },
+    cost: () => ({
+      cpuUs: ((sum.cpuMs - idleShare * sum.tookMs) * 1_000) / sum.requests,
+      perS: (sum.requests * 1_000) / sum.tookMs,
+    }),
+  };
 }

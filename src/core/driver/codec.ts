@@ -9,7 +9,7 @@ import type { Malformed } from "../kernel/bytes.ts";
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { PeerNotification } from "../protocol/peer.ts";
-import { decodeAgentRequest, sealAgentReply } from "../wire/agent-frames.ts";
+import { decodeAgentRequest, replySealer } from "../wire/agent-frames.ts";
 import {
   datagramKeys,
   datagramOf,
@@ -73,7 +73,7 @@ export class Codec {
     return decodeFrame(arrival.bytes, this.#strangersVerifier);
   }
 
-  readonly encodeAgentReply = (reply: AgentReply): Uint8Array => sealAgentReply(reply);
+  readonly encodeAgentReply: (reply: AgentReply) => Uint8Array = replySealer();
 
   /** Decodes the request of an agent. The bytes are untrusted. */
   readAgentRequest(

@@ -49,6 +49,26 @@ export function sealAgentReply(reply: AgentReply): Uint8Array {
   return sealed(encodeAgentReply(reply), agentReplyBytesMax);
 }
 
+/**
+ * A `sealAgentReply` that keeps the bytes of its last `same`, which nearly all check-ins get. Their seal is checked at
+ * each use, or one flipped bit would spoil every later reply.
+ */
+export function replySealer(): (reply: AgentReply) => Uint8Array {
+  let last: { readonly reply: AgentReply; readonly bytes: Uint8Array } | null = null;
+  return (reply) => {
+    if (reply.type !== "same") return sealAgentReply(reply);
+    if (last === null || !hasSameFields(last.reply, reply) || isDamaged(last.bytes))
+      last = { reply, bytes: sealAgentReply(reply) };
+    return last.bytes;
+  };
+}
+
+function hasSameFields(a: AgentReply, b: AgentReply): boolean {
+  if (a === b) return true;
+  const keys = Object.keys(a) as (keyof AgentReply)[];
+  return keys.length === Object.keys(b).length && keys.every((key) => key in b && a[key] === b[key]);
+}
+
 /** Never throws. */
 export function decodeAgentReply(bytes: Uint8Array, verifier: Verifier): AgentReply | Malformed {
   if (bytes.length > agentReplyBytesMax) return new Malformed(`a message of ${bytes.length} bytes`);

@@ -9,12 +9,19 @@ export class WakeTimer {
   readonly #onDue: () => void;
   #timer: NodeJS.Timeout | null = null;
   #immediate: NodeJS.Immediate | null = null;
+  /** The deadline that is waited for. Most steps leave it as it is, and a new timer costs as much as a step. */
+  #at: Micros | undefined;
 
   constructor(onDue: () => void) {
-    this.#onDue = onDue;
+    this.#onDue = () => {
+      this.#at = undefined;
+      onDue();
+    };
   }
 
   set(at: Micros | undefined): void {
+    if (at === this.#at && at !== 0) return;
+    this.#at = at;
     if (this.#timer !== null) clearTimeout(this.#timer);
     if (this.#immediate !== null) clearImmediate(this.#immediate);
     this.#timer = this.#immediate = null;

@@ -6,6 +6,7 @@ import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import {
   decodeAgentReply,
   encodeAgentRequest,
+  replySealer,
   sealAgentReply,
   sealAgentRequest,
 } from "../../../../src/core/wire/agent-frames.ts";
@@ -34,6 +35,16 @@ test.each([
   expect(decode(bytes, toySignatures)).toEqual(message);
   const read = withEachBitFlipped(bytes).map((one) => decode(one, toySignatures));
   for (const one of read.filter((found) => !(found instanceof Malformed))) expect(one).toEqual(message);
+});
+
+test("the bytes of a reply are used again only for an equal one, and only while they are whole", () => {
+  const same = { type: "same", nextMs: 9, spreadMs: 1, fallback: null, wantsRun: false, push: 0 } as const;
+  const seal = replySealer();
+  const kept = seal(same);
+  expect(seal({ ...same })).toBe(kept);
+  kept.fill(0, 0, 1);
+  for (const one of [same, { ...same, hasStandby: true }, same, { ...same, push: 1 }, reply] as const)
+    expect(seal(one)).toEqual(sealAgentReply(one));
 });
 
 test("every flipped bit in the request of an agent is found", () => {
