@@ -41,6 +41,7 @@ interface Cost {
 
 export async function benchAgents(report: Report, { agents: count }: { agents: number }): Promise<void> {
   const { server, agents, rssPerEnvoyKb } = await loadedServer(count);
+  let last = count;
   const bolt: Side = {
     server,
     round: (kind) =>
@@ -52,7 +53,7 @@ export async function benchAgents(report: Report, { agents: count }: { agents: n
       enrollAll(
         server,
         await enrollmentToken(server, more),
-        repeated(more, (number) => count + 1 + number),
+        repeated(more, () => ++last),
       ),
   };
   const bare = await grpcAlone(count);
@@ -66,18 +67,18 @@ export async function benchAgents(report: Report, { agents: count }: { agents: n
     report("checkins_per_s_stream", ofBolt.cost().perS, "1/s");
     // Further agents would fit into the memory that the garbage of unary calls leaves free, so they come before those.
     report("rss_per_envoy_kb", rssPerEnvoyKb, "kB");
-    report("rss_per_further_envoy_kb", await furtherKb(bolt, 2 * count), "kB");
-    report("grpc_alone_rss_per_further_kb", await furtherKb(bare, 2 * count), "kB");
+    report("rss_per_further_envoy_kb", await furtherKb(bolt, count), "kB");
+    report("grpc_alone_rss_per_further_kb", await furtherKb(bare, count), "kB");
   }
   await server.end("SIGKILL");
 }
 
-/** The memory for each further agent. That for the first ones includes V8's young generation, which grows only once. */
+/** The memory for each further agent. The first `count` are left out: they bring V8's young generation to its full size. */
 async function furtherKb({ server, grow }: Side, count: number): Promise<number> {
-  const beforeKb = usageOf(server).rssKb;
   await grow(count);
-  await sleep(restMs);
-  return (usageOf(server).rssKb - beforeKb) / count;
+  const beforeKb = usageOf(server).rssKb;
+  await grow(2 * count);
+  return (usageOf(server).rssKb - beforeKb) / (2 * count);
 }
 
 async function grpcAlone(count: number): Promise<Side> {

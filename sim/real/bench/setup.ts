@@ -108,7 +108,7 @@ export interface LoadedServer {
 /** One real vigosrv with its database, and agents of this process connected to it: `count`, and one to warm up. */
 export async function loadedServer(count: number): Promise<LoadedServer> {
   // The license has room for those that a benchmark adds.
-  const server = await foundedServer({ nodes: 3 * count + 1 });
+  const server = await foundedServer({ nodes: 4 * count + 1 });
   const token = await enrollmentToken(server, count + 1);
   // The first agent warms up the server, so that code and caches do not count as memory of envoys.
   const first = await LoadAgent.enroll(count, server, token);
