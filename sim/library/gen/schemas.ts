@@ -848,7 +848,7 @@ export type Step = {
   | {
       /** Machines get other facts, as by an upgrade or a reboot. Until then each is a Debian 12 on amd64. */ readonly do: "set-facts";
       /** Hostnames of agents, as a pattern. */ readonly envoys: string;
-      /** The facts that change, such as `{release: "13", reboot_due: true}`. */ readonly facts: { readonly [Name in "system" | "release" | "codename" | "kernel" | "architecture" | "processors" | "memory_mb" | "addresses" | "virtualization" | "reboot_due"]?: string | number | boolean };
+      /** The facts that change, such as `{release: "13", reboot_due: true}`. */ readonly facts: { readonly [Name in "system" | "release" | "codename" | "kernel" | "architecture" | "processors" | "memory_mb" | "addresses" | "virtualization" | "reboot_due" | "address" | "nodename"]?: string | number | boolean };
     }
   | {
       /** An operator reads the status of every server, and does what the manual says about each problem. */ readonly do: "repair";
@@ -1494,7 +1494,7 @@ export type State = (
       /** How often an agent has given up before its turn. */ readonly timeouts?: number | string;
     }
   | {
-      /** A note that some bolt has logged. */ readonly noted: "founded" | "invited" | "revoked" | "admitted" | "joined" | "join-refused" | "join-failed" | "join-answer-disbelieved" | "claimed" | "pinned" | "standby-named" | "promoted" | "fenced" | "returned" | "claim-refused" | "patterns-inherited" | "left" | "removed" | "removal-relayed" | "recovery-used" | "recovery-replaced" | "envoy-unconfirmed" | "envoy-of-former-bolt" | "envoy-renamed" | "move-refused" | "jump" | "policy-live" | "policy-refused" | "policy-replaced" | "policy-restated" | "rollout-wave" | "rollout-halted" | "rollout-resumed" | "rollout-finished" | "authors-changed" | "file-fetched" | "file-unavailable" | "file-damaged" | "duplicate" | "dry-run" | "fleet-rollback" | "foreign-spanner" | "journal-broken" | "not-journaled" | "row-refused" | "message-damaged" | "store-failed" | "copy-changed" | "copy-stopped" | "clock-trusted";
+      /** A note that some bolt has logged. */ readonly noted: "founded" | "invited" | "revoked" | "admitted" | "joined" | "join-refused" | "join-failed" | "join-answer-disbelieved" | "claimed" | "pinned" | "standby-named" | "promoted" | "fenced" | "returned" | "claim-refused" | "patterns-inherited" | "left" | "removed" | "removal-relayed" | "recovery-used" | "recovery-replaced" | "envoy-unconfirmed" | "envoy-of-former-bolt" | "envoy-renamed" | "ephemeral-enrolled" | "envoy-forgotten" | "move-refused" | "jump" | "policy-live" | "policy-refused" | "policy-replaced" | "policy-restated" | "rollout-wave" | "rollout-halted" | "rollout-resumed" | "rollout-finished" | "authors-changed" | "file-fetched" | "file-unavailable" | "file-damaged" | "duplicate" | "dry-run" | "fleet-rollback" | "foreign-spanner" | "journal-broken" | "not-journaled" | "row-refused" | "message-damaged" | "store-failed" | "copy-changed" | "copy-stopped" | "clock-trusted";
     }
   | {
       /** The id of a resource, such as `file /etc/motd` or `service nginx`. */ readonly has: string;
