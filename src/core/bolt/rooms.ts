@@ -58,6 +58,7 @@ import { initialRestore, type RestoreState } from "../rooms/restore/state.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { EphemeralReport } from "../protocol/ephemeral.ts";
 import { Newcomers, type NewcomersState } from "../rooms/newcomers/newcomers.ts";
+import { initialEnvoys } from "../rooms/envoys/image.ts";
 
 /** The rooms as plain state. */
 export interface RoomStates {
@@ -101,7 +102,7 @@ export function initialStates({ saved, files = [], restored }: Boot): RoomStates
   return {
     membership: Membership.initial(),
     gossip: Gossip.initial(saved.highWater, saved.settings),
-    envoys: Envoys.initial(saved),
+    envoys: initialEnvoys(saved),
     policy: PolicyPublishing.initial(saved, files),
     rollouts: Rollouts.initial(saved.settings),
     pauses: savedPauses(saved.settings),

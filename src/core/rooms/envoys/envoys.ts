@@ -1,23 +1,20 @@
 /**
- * The envoys room: enrolls agents, answers their check-ins, and hands envoys over to other bolts. This file builds the
- * room's state, and routes agents' requests, timers and finished writes to the other files of the room. Requests of
+ * The envoys room: enrolls agents, answers their check-ins, and hands envoys over to other bolts. This file
+ * routes agents' requests, timers and finished writes to the other files of the room. Requests of
  * operators and peers are routed in handlers.ts.
  *
  * The records on disk alone decide which agents are served. A change of patterns or pins in the roster moves no envoy
  * (PL-15). The bolt stops serving only when it is out of the spanner (PL-26).
  */
 import type { ContactRequest } from "../../fleet-model/agent.ts";
-import { savedOwnTable } from "../../fleet-model/stored-tables.ts";
 import type { OwnMachines } from "../../fleet-model/rollout.ts";
 import { assertNever } from "../../kernel/assert.ts";
-import { clonePlain, extended } from "../../kernel/collections.ts";
+import { extended } from "../../kernel/collections.ts";
 import { NextDeadline, type Deadline, type Micros } from "../../kernel/time.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Counters } from "../../protocol/fleet.ts";
 import type { IssuedEnrollmentToken } from "../../protocol/enrollment-tokens.ts";
-import { followKeepers, savedTokenNotes, tellNewToken, tellTokens } from "./enrollment/kept-tokens.ts";
-import { savedEnrollmentTokens } from "./enrollment/token-store.ts";
-import type { SavedState } from "../../protocol/durable.ts";
+import { followKeepers, tellNewToken, tellTokens } from "./enrollment/kept-tokens.ts";
 import type { CallId, Ahead, WaitsView, World } from "../context.ts";
 import { aheadOf, hasUntold, tellHeldVersions } from "./check-in/ahead.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../room.ts";
@@ -32,50 +29,32 @@ import { endpointsOf } from "./check-in/endpoints.ts";
 import * as tokens from "./enrollment/enrollment-tokens.ts";
 import { enrollAgent, enrolledReply } from "./enrollment/enrollment.ts";
 import { lastingTokens } from "./enrollment/lasting-tokens.ts";
-import { markFallbackStale, onFallbackSigned, savedFallback } from "./check-in/fallback-list.ts";
+import { markFallbackStale, onFallbackSigned } from "./check-in/fallback-list.ts";
 import * as handOver from "./moves/hand-over.ts";
 import { copyHandlers, copiesQuestionFor, replyHandlers, requestHandlers } from "./handlers.ts";
-import { nothingMoving } from "./moves/known-moves.ts";
 import * as notices from "./moves/move-notices.ts";
-import { Ledger, PendingRecords, type LedgerEntry } from "./records/ledger.ts";
+import { Ledger, type LedgerEntry } from "./records/ledger.ts";
 import { OwnRows } from "./records/lookup.ts";
 import { answerStored, answerNotStored } from "./records/outcomes.ts";
-import { OwnFleet } from "./records/own-fleet.ts";
 import { ServedEnvoys } from "./records/presence.ts";
 import * as pushes from "./push/push.ts";
 import * as moving from "./moves/rebalance.ts";
 import * as refusals from "./refusals.ts";
-import {
-  noPushes,
-  type EnvoysRoom,
-  type EnvoysState,
-  type EnvoysContext,
-  type EnvoysContinuations,
-  type PendingAnswer,
-} from "./state.ts";
-import {
-  followFence,
-  noReconciliation,
-  continueReconciliation,
-  onServedElsewhere,
-  reconcileUnheard,
-} from "./records/reconciliation.ts";
+import type { EnvoysRoom, EnvoysState, EnvoysContext, EnvoysContinuations, PendingAnswer } from "./state.ts";
+import { followFence, continueReconciliation, onServedElsewhere, reconcileUnheard } from "./records/reconciliation.ts";
 import { followRemoval, sendAway } from "./push/send-away.ts";
 import { RollbackPush } from "./push/rollback-push.ts";
 import { Duplicates } from "./check-in/duplicates.ts";
 import { followRenames, renameAgent } from "./check-in/rename.ts";
 import { unconfirmedHere } from "./check-in/unconfirmed.ts";
 import { followPairs, onPairDue } from "./standby/pair-duties.ts";
-import { pairReport, unpaired } from "./standby/pair-state.ts";
+import { pairReport } from "./standby/pair-state.ts";
 import type { StatusReport } from "../../protocol/status.ts";
 import type { EnvoyLocation } from "../../protocol/peer.ts";
-import { savedPages } from "../../protocol/removals.ts";
 import { continueCatchUp, isCatchingUp, isRemembering, isUnchecked, park, waitsOf } from "./removals/catch-up.ts";
 import { checkDeadFleets, checkUnservedRecords, enforce, withRemovals } from "./removals/enforcement.ts";
 import { continueRounds, onLinked } from "./removals/exchange.ts";
 import { flush } from "./removals/log-writer.ts";
-import { RemovalLog } from "./removals/removal-log.ts";
-import { initialRemovals } from "./removals/removals-state.ts";
 import {
   followProfiles,
   followRecord,
@@ -86,16 +65,15 @@ import {
 } from "./removals/removals.ts";
 import { continueFetches, fetchLeft, followArrival, onFetchEnded, want } from "./runs/fetching.ts";
 import { countEnvoys, storeHour } from "./runs/hours.ts";
-import { savedRuns } from "./runs/runs-state.ts";
 import { runsView } from "./runs/runs-view.ts";
 import { failedResources, untraced } from "./runs/series.ts";
 import type { RunsView } from "../../protocol/runs.ts";
 import { SharedHostnames } from "./records/shared-hostnames.ts";
-import { noEphemerals } from "./ephemeral/ephemeral-state.ts";
 import { endDeleting, followEphemeral, onForgotten, sweep } from "./ephemeral/forgetting.ts";
 import { ephemeralReport } from "./ephemeral/vanished.ts";
 import type { EphemeralReport } from "../../protocol/ephemeral.ts";
-import { countAbsent, listOverdue, noteAbsent, savedAbsent, startAbsent } from "./records/absent.ts";
+import { listOverdue, noteAbsent, startAbsent } from "./records/absent.ts";
+import { imageOf, roomOf } from "./image.ts";
 
 /** The status names at most this many of the agents that wait for an operator to admit them. */
 const unconfirmedNamed = 3;
@@ -111,45 +89,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   readonly #nextDeadline = new NextDeadline();
 
   constructor(state: EnvoysState) {
-    const ownFleet = new OwnFleet(state.ownFleet);
-    const ledger = new Ledger(state.entries, new RemovalLog(state.removalPages));
-    this.#room = {
-      ledger,
-      writing: new PendingRecords(state.writing, ledger),
-      offers: new Map(state.offers),
-      arrivalChecks: new Set(state.arrivalChecks),
-      served: new ServedEnvoys(state.served, ledger, (envoy) => ownFleet.markDirty(envoy)),
-      pushes: clonePlain(state.pushes),
-      runs: clonePlain(state.runs),
-      runPace: new Map(state.runPace),
-      factsPace: new Map(state.factsPace),
-      unconfirmed: new Map(state.unconfirmed),
-      ahead: new Map(state.ahead),
-      heldVersions: new Map(state.heldVersions),
-      unchangedReply: {
-        type: "same",
-        nextMs: 0,
-        spreadMs: state.spreadMs ?? 0,
-        fallback: null,
-        wantsRun: false,
-        push: 0,
-      },
-      arrivalCheckAt: state.arrivalCheckAt,
-      moves: clonePlain(state.moves),
-      reconciliation: clonePlain(state.reconciliation),
-      fallback: { ...state.fallback },
-      tokens: state.tokens,
-      unsignedTokens: new Set(state.unsignedTokens),
-      tokenNotes: clonePlain(state.tokenNotes),
-      ownFleet,
-      pair: clonePlain(state.pair),
-      moving: clonePlain(state.moving),
-      absent: clonePlain(state.absent),
-      duplicates: new Map(state.duplicates),
-      removals: clonePlain(state.removals),
-      ephemeral: clonePlain(state.ephemeral),
-    };
-    for (const { record } of state.entries) countAbsent(this.#room, record);
+    this.#room = roomOf(state);
+    const { ledger } = this.#room;
     this.#rollbackPush = new RollbackPush(state.rollbackPush);
     this.#sharedHostnames = new SharedHostnames(ledger);
     this.rows = new OwnRows(this.#room);
@@ -161,45 +102,6 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       failedResources: (envoy) => failedResources(this.#room, envoy),
     };
     this.duplicates = new Duplicates(this.#room);
-  }
-
-  /** The state at a start, from what is on disk. */
-  static initial(saved: Pick<SavedState, "envoys" | "settings" | "removalPages" | "health" | "presence">): EnvoysState {
-    const entries = pushes.withSavedPushes(saved);
-    const removalPages = savedPages(saved);
-    return {
-      entries,
-      removalPages,
-      removals: initialRemovals(removalPages.keys()),
-      ephemeral: noEphemerals(),
-      writing: [],
-      offers: new Map(),
-      arrivalChecks: new Set(),
-      arrivalCheckAt: null,
-      served: ServedEnvoys.initial(saved),
-      runs: savedRuns(saved),
-      runPace: new Map(),
-      factsPace: new Map(),
-      unconfirmed: new Map(),
-      ahead: new Map(),
-      heldVersions: new Map(),
-      pushes: noPushes(),
-      rollbackPush: null,
-      moving: nothingMoving(),
-      absent: savedAbsent(saved),
-      pair: unpaired(),
-      moves: moving.savedMoves(saved.settings),
-      reconciliation: noReconciliation,
-      fallback: savedFallback(saved.settings),
-      tokens: savedEnrollmentTokens(saved.settings),
-      unsignedTokens: new Set(),
-      tokenNotes: savedTokenNotes(saved.settings),
-      ownFleet: {
-        history: null,
-        dirty: new Set(entries.map(({ record }) => record.envoy)),
-        agents: savedOwnTable(saved.settings),
-      },
-    };
   }
 
   #start(ctx: EnvoysContext): void {
@@ -509,38 +411,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   }
 
   image(): EnvoysState {
-    const room = this.#room;
-    return {
-      entries: [...room.ledger.entries()],
-      writing: room.writing.records(),
-      offers: new Map(room.offers),
-      arrivalChecks: new Set(room.arrivalChecks),
-      arrivalCheckAt: room.arrivalCheckAt,
-      served: room.served.image(),
-      runs: clonePlain(room.runs),
-      runPace: new Map(room.runPace),
-      factsPace: new Map(room.factsPace),
-      unconfirmed: new Map(room.unconfirmed),
-      ahead: new Map(room.ahead),
-      heldVersions: new Map(room.heldVersions),
-      pushes: clonePlain(room.pushes),
-      rollbackPush: this.#rollbackPush.image(),
-      moves: clonePlain(room.moves),
-      reconciliation: clonePlain(room.reconciliation),
-      fallback: { ...room.fallback },
-      tokens: room.tokens,
-      unsignedTokens: new Set(room.unsignedTokens),
-      tokenNotes: clonePlain(room.tokenNotes),
-      moving: clonePlain(room.moving),
-      absent: clonePlain(room.absent),
-      ownFleet: room.ownFleet.image(),
-      pair: clonePlain(room.pair),
-      duplicates: new Map(room.duplicates),
-      removalPages: room.ledger.log.pages(),
-      removals: clonePlain(room.removals),
-      ephemeral: clonePlain(room.ephemeral),
-      spreadMs: room.unchangedReply.spreadMs,
-    };
+    return imageOf(this.#room, this.#rollbackPush.image());
   }
 
   #assignment(envoy: EnvoyId): LedgerEntry["assignment"] | undefined {
