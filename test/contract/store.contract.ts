@@ -237,7 +237,8 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
       const settings = Object.values(envoySettings(envoy)).map((setting) => settingWrite(setting, "1"));
       return [{ type: "envoy", record, assignment: null }, runWrite(key, runOf(1)), presenceWrite(key, 1), ...settings];
     };
-    const [x, y] = [presenceWrite("x", 1).envoy, presenceWrite("y", 1).envoy];
+    const x = presenceWrite("x", 1).envoy;
+    const y = presenceWrite("y", 1).envoy;
     commitAll(opened.store, [...writesOf("x"), ...writesOf("y")], [{ type: "forget", envoy: x }]);
     const { envoys, health, presence, settings } = await reopened(disk, opened);
     expect([...envoys.map(({ record }) => record), ...health, ...presence].map(({ envoy }) => envoy)).toEqual([

@@ -11,7 +11,8 @@ test("EP-104 a machine that has left is shut out by its name, and the others wit
   const envoys = (...args: string[]) => vigocli(east, ["envoys", ...args]);
   const made = await envoys("token", "create", "{id}.web.east.example.com", "-o", "json");
   const { token, voucher } = JSON.parse(made.out) as { token: string; voucher: { id: string; pattern: string } };
-  const [gone, staying] = [new TrialAgent("unused"), new TrialAgent("unused")];
+  const gone = new TrialAgent("unused");
+  const staying = new TrialAgent("unused");
   for (const agent of [gone, staying]) expect(await agent.vigo("enroll", "--token", token)).toMatchObject({ code: 0 });
   const name = gone.status().hostname ?? "";
   expect(await gone.vigo("leave")).toMatchObject({ code: 0 });

@@ -50,7 +50,7 @@ function judgeEnrolled(evidence: Evidence, server: SimProcess, rows: readonly En
   const { scene, log } = evidence;
   const { nowUs } = scene.world.loop;
   for (const bolt of [server.id, ...(server.outline()?.links ?? [])]) {
-    for (const { record } of scene.world.byId(bolt)?.bolt()?.ledger.entries() ?? []) {
+    for (const { record } of scene.world.byId(bolt)?.disk.saved().envoys ?? []) {
       const machine = log.machines.get(record.envoy);
       if (!isEnrolling(record.state) || machine === undefined || machine.seenUs > nowUs - restUs) continue;
       const isKept = takeOutsOf(evidence, machine, { fromUs: 0, toUs: nowUs }).length === 0;

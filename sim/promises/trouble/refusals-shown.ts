@@ -46,7 +46,7 @@ export class RefusalsShown {
     const known = this.#all.get(key);
     const before =
       known?.epoch === by.epoch() && known.envoy === envoy && nowUs - known.lastUs < keptUs.least ? known : undefined;
-    const isOurs = by.bolt()?.roster.view().byId.has(request.token.message.issuer) === true;
+    const isOurs = by.status()?.bolts.some(({ id }) => id === request.token.message.issuer) === true;
     if (!isOurs || unread.test(reply.refusal.code)) return;
     const firstUs = before?.firstUs ?? nowUs;
     const isLasting =

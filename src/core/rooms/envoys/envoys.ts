@@ -33,10 +33,10 @@ import { markFallbackStale, onFallbackSigned } from "./check-in/fallback-list.ts
 import * as handOver from "./moves/hand-over.ts";
 import { copyHandlers, copiesQuestionFor, replyHandlers, requestHandlers } from "./handlers.ts";
 import * as notices from "./moves/move-notices.ts";
-import { Ledger, type LedgerEntry } from "./records/ledger.ts";
+import type { Ledger, LedgerEntry } from "./records/ledger.ts";
 import { OwnRows } from "./records/lookup.ts";
 import { answerStored, answerNotStored } from "./records/outcomes.ts";
-import { ServedEnvoys } from "./records/presence.ts";
+import type { ServedEnvoys } from "./records/presence.ts";
 import * as pushes from "./push/push.ts";
 import * as moving from "./moves/rebalance.ts";
 import * as refusals from "./refusals.ts";

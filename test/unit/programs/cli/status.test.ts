@@ -57,7 +57,7 @@ test("status says what is off: marks, isolation, contests, alarms, multicast, fo
   expect(out).toMatch(/west-1 +eeeeeeeeee +stale, link down +3 min/u);
   expect(out).not.toContain("multicast:");
   expect((await runAt("spanner status", () => statusAnswer({ multicastWorks: false }))).out).toContain("does not work");
-  const findings = [{ check: "multicast", result: "ok", says: "" } as const];
+  const findings = [{ check: "multicast", result: "ok", says: "", next: "" } as const];
   const status = { ...statusReport({ multicastWorks: false }), findings };
   expect((await runAt("spanner status", () => ({ answer: "status", status }))).out).toContain("not in use");
   expect(out).toContain("isolated:");

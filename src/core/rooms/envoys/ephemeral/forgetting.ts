@@ -150,9 +150,21 @@ export function endDeleting({ writing, ephemeral }: EnvoysRoom, envoys: readonly
 export function onForgotten(room: EnvoysRoom, envoys: readonly EnvoyId[], ctx: EnvoysContext): void {
   const { ephemeral, runs, pair } = room;
   const byEnvoy = [
-    ...[ephemeral.machines, ephemeral.banned, runs.failures, runs.askedAgain, runs.asked, pair.informed],
-    ...[room.runPace, room.factsPace, room.ahead, room.duplicates, room.moves.refused, room.removals.overruled],
-    ...[room.absent.heard, room.absent.awaited, ...pair.asking.values()],
+    ephemeral.machines,
+    ephemeral.banned,
+    runs.failures,
+    runs.askedAgain,
+    runs.asked,
+    pair.informed,
+    room.runPace,
+    room.factsPace,
+    room.ahead,
+    room.duplicates,
+    room.moves.refused,
+    room.removals.overruled,
+    room.absent.heard,
+    room.absent.awaited,
+    ...pair.asking.values(),
   ];
   endDeleting(room, envoys);
   for (const envoy of envoys) {

@@ -4,7 +4,7 @@
  */
 import type { FleetTree, RowChange } from "../../../fleet-model/fleet-tree.ts";
 import { memoized } from "../../../kernel/collections.ts";
-import { type EnvoyId, type BoltId } from "../../../kernel/id.ts";
+import type { EnvoyId, BoltId } from "../../../kernel/id.ts";
 import { toMs } from "../../../kernel/time.ts";
 import { isEphemeral } from "../../../pattern/ephemeral.ts";
 import { usualForgetAfter } from "../../../protocol/ephemeral.ts";

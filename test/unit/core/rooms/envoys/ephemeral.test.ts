@@ -68,7 +68,8 @@ const recordsAt = (bolt: BenchBolt): number => bolt.disk.saved().envoys.length;
 
 test("EP-101 a token gives each key one name, and no other token gives a name of that form", () => {
   const { first, token } = site();
-  const [a, b] = [machineOf("a", token), machineOf("b", token)];
+  const a = machineOf("a", token);
+  const b = machineOf("b", token);
   expect(a.name).toMatch(/^b0-\d{8}-\d{16}\.web$/u);
   for (const wish of [b.name, a.name.replace(".web", ".db"), "ip-10-0-3-7"])
     expect(a.enroll(first, wish)).toMatchObject({ refusal: { code: "VOUCHER_REFUSED", value: a.name } });
@@ -102,7 +103,8 @@ test("no such token is made beside a bolt of 0.2.0", () => {
 
 test("EP-102 another bolt enrolls an ephemeral name of a dead one, while an ordinary name waits", () => {
   const { bench, first, second, token } = site();
-  const [wide, unclaimed] = [tokenFor(first, "*"), tokenFor(first, "{id}.nowhere")];
+  const wide = tokenFor(first, "*");
+  const unclaimed = tokenFor(first, "{id}.nowhere");
   first.crash();
   bench.run(5_000);
   served(second, "a", token);
@@ -145,7 +147,8 @@ test("the count is of the machines at once, and one that signs off makes room", 
 test("EP-104 a ban at any bolt keeps out a forgotten machine, or all of a token, also after a restart", () => {
   const { bench, first, second, token } = site();
   const ban = (name: string): string => said(second.execute({ type: "envoy-ban", name, dryRun: false }));
-  const [a, b] = [served(first, "a", token), served(first, "b", token)];
+  const a = served(first, "a", token);
+  const b = served(first, "b", token);
   const other = served(first, "c", tokenFor(first, "b0-{id}.web"));
   bench.run(12_000);
   expect([recordsAt(first), ban("b0-{id}.web"), ban("b0-db"), ban(a.name)]).toEqual([
