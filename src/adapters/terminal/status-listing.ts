@@ -3,14 +3,14 @@
  * spanner, and below them a table of the bolts. People look here first, so it says what to do about problems.
  */
 import { ageText, countText, shortId, skewText } from "../wording/amount-text.ts";
-import { boltState, totalOf, type Counters } from "../status/bolt-state.ts";
+import { boltState, type Counters } from "../status/bolt-state.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine, Listing } from "./listing.ts";
 import { findingsOf } from "../checks/checks.ts";
 import { problemsOf, checkName } from "../status/finding.ts";
 import { diskText, isDead, rosterTroubles, nameOf } from "../status/trouble-text.ts";
 import type { BoltJson, SightingJson, StatusJson } from "../status/status-json.ts";
-import { fleetParts } from "../status/unserved-json.ts";
+import { listedTotal } from "../status/unserved-json.ts";
 
 /**
  * Columns of bolts, wherever they are listed. A `wide` column is shown only with `-o wide`. `released` has the name and
@@ -171,9 +171,9 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
       "members",
       `listed below (${isWide ? `${countText(rows, "row")}, ` : ""}checksum of the list: ${digest})`,
     ]);
-  if (status.multicastWorks !== null && !isolated) lines.push(["multicast", multicastText(status.multicastWorks)]);
+  if (status.multicastWorks !== null && !isolated) lines.push(["multicast", multicastText(status)]);
   const dead = status.bolts.filter(isDead);
-  const total = totalOf(fleetParts(status));
+  const total = listedTotal(status);
   if (total.envoys > 0) lines.push(["envoys", totalText(total)]);
   for (const { id, name: of, counters, ageMs } of dead) {
     if (ageMs === null) lines.push(["fenced", `this server has no list of the envoys that bolt ${of} had`]);
@@ -235,8 +235,10 @@ function undoneLines(undone: StatusJson["undone"], isWide: boolean): readonly He
   return length <= undoneShown ? lines : [...lines, ["undone", `${length - undoneShown} more, see -o json`]];
 }
 
-function multicastText(works: boolean): string {
-  return works ? "works" : "does not work: heartbeats arrive over direct connections instead";
+function multicastText({ multicastWorks, findings }: StatusJson): string {
+  if (multicastWorks === true) return "works";
+  const isHarmless = findings?.some(({ check, result }) => check === "multicast" && result === "ok") === true;
+  return `${isHarmless ? "not in use" : "does not work"}: heartbeats arrive over direct connections instead`;
 }
 
 function licenseText({ counted, nodes, stage, why }: StatusJson["licence"]): string {
