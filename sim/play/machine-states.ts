@@ -5,7 +5,7 @@ import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import { LivePolicy, policyDigest } from "../../src/core/policy/live.ts";
 import { isAbsent } from "../../src/core/policy/merge.ts";
 import { hidePrivateKeys } from "../../src/core/policy/private-keys.ts";
-import { fieldOf, kindOf, type Resource } from "../../src/core/policy/resource.ts";
+import { keyOf, fieldOf, kindOf, type Resource } from "../../src/core/policy/resource.ts";
 import { secretsOf } from "../../src/core/policy/secrets.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { decodePolicy } from "../../src/core/policy/codec.ts";
@@ -113,7 +113,7 @@ function differenceIn(
 
 /** The value of a field by its key in a crate, as it is written there. */
 function valueOf(resource: Resource, key: string): unknown {
-  if (resource.kind === "file" && key === "source") return resource.source?.path;
+  if ("source" in resource && key === keyOf(resource, "source")) return resource.source?.path;
   if (resource.kind === "file" && key === "template") return resource.template !== undefined;
   const names = [...kindOf(resource).fields].flatMap(([name, field]) => ((field.key ?? name) === key ? name : []));
   return names.map((name) => fieldOf(resource, name) ?? undefined).find((value) => value !== undefined);

@@ -23,9 +23,17 @@ import { resourceId, type FileSource, type Resource } from "../../src/core/polic
 import { sampleFacts, type Facts } from "../../src/core/policy/facts.ts";
 import { HarmLog, type Flake, type HarmKind, type Harms, type Suffered } from "./harms.ts";
 import { mayFailToRender, renderedFor } from "./rendering.ts";
-import { hasConditions, isWanted, type Known } from "../../src/core/policy/conditions/selection.ts";
+import {
+  selectResources,
+  type Exists,
+  hasConditions,
+  isWanted,
+  type Known,
+} from "../../src/core/policy/conditions/selection.ts";
 import { envoyValues } from "../../src/core/policy/fill.ts";
 import { sortResources } from "../../src/core/policy/order.ts";
+import { isAbsent } from "../../src/core/policy/merge.ts";
+import { pathOf } from "../../src/core/policy/subject.ts";
 
 /** The parts of a resource that a simulated machine uses. */
 interface SimResource {
@@ -43,6 +51,15 @@ export const stateOf = memoized((resource: Resource): string =>
 
 function simResourceOf(resource: Resource): SimResource {
   return { id: resourceId(resource), wanted: stateOf(resource), resource, source: sourcesIn([resource])[0] };
+}
+
+/** A simulated machine has no disk. It has the paths that its catalog makes without asking for one, and their folders. */
+export function pathsMadeBy(declared: readonly Resource[], known: Known): Exists {
+  return (path) =>
+    declared.some((one) => {
+      const made = one.kind === "command" ? one.creates : pathOf(one);
+      return `${made ?? ""}/`.startsWith(path.replace(/\/?$/u, "/")) && !isAbsent(one) && isWanted(one, known) === true;
+    });
 }
 
 /** A cache of decoded catalogs by fingerprint: thousands of agents apply the same few. */
@@ -64,9 +81,10 @@ export class Catalogs {
     const values = new Map<string, string>(Object.entries(envoyValues(hostname, facts)));
     const known: Known = (name) => values.get(name);
     const declared = all.map(({ resource }) => resource);
-    const outcome = declared.map((one) => isWanted(one, known)).join();
+    const exists = pathsMadeBy(declared, known);
+    const outcome = declared.map((one) => isWanted(one, known, exists)).join();
     if (!byOutcome.has(outcome)) {
-      const sorted = sortResources(declared, known);
+      const sorted = sortResources(selectResources(declared, known, exists));
       byOutcome.set(
         outcome,
         sorted.ok && !hasConditions(sorted.resources) ? sorted.resources.map(simResourceOf) : null,

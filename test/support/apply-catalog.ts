@@ -24,6 +24,7 @@ const examples: { readonly [Name in KindName]?: Partial<ResourceOf<Name>> } = {
   paths: { name: "/srv/**" },
   mount: { name: "/mnt" },
   locale: { name: "en_US.UTF-8" },
+  apt_repository: { name: "shop", suite: "./" },
   users: { name: "system" },
 };
 

@@ -11,7 +11,7 @@ import type { Crate, Policy, PolicyLine } from "../../../src/core/policy/policy.
 import { resourceId, type Resource } from "../../../src/core/policy/resource.ts";
 import { matches, parsePattern } from "../../../src/core/pattern/glob.ts";
 import { parseHostname } from "../../../src/core/pattern/hostname.ts";
-import { stateOf } from "../../world/machine.ts";
+import { pathsMadeBy, stateOf } from "../../world/machine.ts";
 import { isWanted } from "../../../src/core/policy/conditions/selection.ts";
 import type { Facts } from "../../../src/core/policy/facts.ts";
 import { envoyValues } from "../../../src/core/policy/fill.ts";
@@ -39,12 +39,13 @@ export function resourcesFor(policy: Policy, hostname: string): readonly Resourc
 /** What a machine with these facts applies, in the order of a run. */
 export function appliedOn(policy: Policy, hostname: string, facts: Facts): readonly Resource[] {
   const sent = resourcesFor(policy, hostname) ?? [];
-  return sent.some(({ when }) => when !== undefined) ? decided(sent, { hostname, facts }) : sent;
+  return sent.some(({ when }) => when !== undefined) ? decided(sent, { hostname, facts, sent }) : sent;
 }
 
 interface Machine {
   readonly hostname: string;
   readonly facts: Facts;
+  readonly sent: readonly Resource[];
 }
 
 /** The conditions of the samples have a meaning of their own here. Those of a user's folder are asked of the product. */
@@ -53,7 +54,8 @@ function holds(resource: Resource, machine: Machine | undefined): boolean | unde
   if (meaning !== undefined) return meaning(Number(resource.whenValues?.[0]?.slice("port=".length)), machine?.facts);
   if (resource.when === undefined) return true;
   const values = new Map<string, string>(machine && Object.entries(envoyValues(machine.hostname, machine.facts)));
-  return isWanted(resource, (name) => values.get(name));
+  const known = (name: string): string | undefined => values.get(name);
+  return isWanted(resource, known, machine && pathsMadeBy(machine.sent, known));
 }
 
 /** While a condition is open, declarations stay in their written order, and apart unless they have the same one. */
@@ -63,7 +65,7 @@ function decided(declared: readonly Resource[], machine?: Machine): readonly Res
   const isThere = (id: string): boolean => ids.has(id);
   const byKey = new Map<string, Resource>();
   for (const one of kept) {
-    const { when, whenValues, ...rest } = one;
+    const { when, whenValues, testsPaths: _paths, ...rest } = one;
     const isOpen = holds(one, machine) === undefined;
     const relations = { dependsOn: one.dependsOn.filter(isThere), notify: one.notify.filter(isThere) };
     const resource = { ...(isOpen ? one : rest), ...relations };

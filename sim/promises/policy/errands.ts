@@ -167,7 +167,7 @@ export class Errands implements Judge {
     const names = (content: Policy | null): boolean =>
       content === null ||
       (resourcesFor(content, request.hostname) ?? []).some(
-        (one) => one.kind === "file" && one.source?.digest === request.digest,
+        (one) => "source" in one && one.source?.digest === request.digest,
       );
     const served = by.status()?.policy ?? null;
     if (served !== null && (publications.keptAt(by) ?? [publications.contentOf(served.tree)]).some(names)) return;

@@ -159,7 +159,7 @@ function partsFor(policy: Policy | null, hostname: string): ReadonlyMap<string, 
   const parts = new Map(line === undefined ? [] : [["line", `${line.match} ${line.crates.join()}`]]);
   for (const one of (policy && resourcesFor(policy, hostname)) ?? []) {
     parts.set(`resource ${declarationId(one)}`, stateOf(one));
-    if (one.kind === "file" && one.source !== undefined) parts.set(`file ${one.source.path}`, one.source.digest);
+    if ("source" in one && one.source !== undefined) parts.set(`file ${one.source.path}`, one.source.digest);
   }
   return parts;
 }

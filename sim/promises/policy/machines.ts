@@ -285,7 +285,7 @@ export class Machines implements Judge {
       else if (machine.stateOf(id) === stateOf(resource)) {
         if (machine.suffers("fails", id)) failed.add(id);
       } else if (this.#ahead.mayKeep(envoy, server, audit)) return this.#scene.excuse("machine-ahead");
-      else if (resource.kind === "file" && resource.source && this.#isLost(resource.source.digest, server, audit))
+      else if ("source" in resource && resource.source && this.#isLost(resource.source.digest, server, audit))
         return this.#scene.excuse("source-file-lost");
       else if (!kept.some(isOn) && this.#publications.isBaseLost(server, peersOf(server, audit)))
         return this.#scene.excuse("base-lost");

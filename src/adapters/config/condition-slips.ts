@@ -2,9 +2,16 @@
  * Finds the tests of a condition that cannot mean what their writer meant: a list that is compared with a text, an order
  * of what has none, a value that a fact never has.
  */
-import { usesIn, type Condition, type Operand, type Test } from "../../core/policy/conditions/grammar.ts";
+import { testsIn, usesIn, type Condition, type Operand, type Test } from "../../core/policy/conditions/grammar.ts";
 import { numberOrder, versionOrder } from "../../core/policy/conditions/ordering.ts";
-import { isOfVersions, membersOf, typeOfFact, valueOf, type Lookup } from "../../core/policy/conditions/truth.ts";
+import {
+  testedPath,
+  isOfVersions,
+  membersOf,
+  typeOfFact,
+  valueOf,
+  type Lookup,
+} from "../../core/policy/conditions/truth.ts";
 import { laterFactVariables, factOfVariable, facts, isFactText, type FactType } from "../../core/policy/facts.ts";
 import { isTrueText } from "../../core/policy/variable-value.ts";
 import type { Complaint } from "../yaml/problem.ts";
@@ -19,7 +26,7 @@ export interface Slip extends Complaint {
 /** What is wrong with a whole condition, whatever values its names have. */
 export function slipsOfWhole(condition: Condition): readonly Slip[] {
   const warn = (message: string): Slip[] => [{ message, at: 0, isWarning: true }];
-  if (usesIn(condition).length === 0) {
+  if (usesIn(condition).length === 0 && testsIn(condition).every(({ type }) => type !== "exists")) {
     const isSwitch = condition.type === "truth" && condition.left.type === "literal" && !condition.left.isQuoted;
     return isSwitch ? [] : warn("This condition names no variable or fact; a name stands without quotes.");
   }
@@ -31,6 +38,7 @@ export function slipsOfWhole(condition: Condition): readonly Slip[] {
 /** What is wrong with one test, as far as the values of its names are known. */
 export function slipsOfTest(test: Test, lookup: Lookup): readonly Slip[] {
   if (test.type === "truth") return [];
+  if (test.type === "exists") return slipsOfPath(test, lookup);
   const { left, right } = test;
   const isList = (one: Operand): boolean | undefined => {
     const value = valueOf(one, lookup);
@@ -56,6 +64,17 @@ export function slipsOfTest(test: Test, lookup: Lookup): readonly Slip[] {
     const value = valueOf(other, lookup);
     return typeof value === "string" ? slipsOfValue(one, value, other.at, lookup) : [];
   });
+}
+
+function slipsOfPath(test: Test, lookup: Lookup): readonly Slip[] {
+  const { at } = test.left;
+  // A variable that is not known yet may have the beginning of the path, and a fact never has.
+  const standIn: Lookup = (name) => (typeOfFact(name) === "list" ? [] : name.startsWith("envoy.") ? "x" : "/x");
+  const path = testedPath(test, (name) => lookup(name) ?? standIn(name));
+  if (path === undefined) return [{ message: "A path is a text, and this has a list or a map; use `each`.", at }];
+  if (path === "" || /^\/(?!(?:.*\/)?\.\.(?:\/|$))[^*\n]+$/u.test(path)) return [];
+  const value = testedPath(test, (name) => lookup(name) ?? `{{ ${name} }}`);
+  return [{ message: "`exists` takes one path below /, written from the / on, without `..` or `*`.", value, at }];
 }
 
 function slipAt(operand: Operand, lookup: Lookup, message: string): Slip {

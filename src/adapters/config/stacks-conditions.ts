@@ -5,6 +5,7 @@
  */
 import { append, memoized } from "../../core/kernel/collections.ts";
 import {
+  withJoinedPaths,
   ConditionFault,
   parseCondition,
   testsIn,
@@ -111,7 +112,10 @@ function bound(
   tell(slips);
   if (resource.when.includes("envoy.hostname") && namesIn(JSON.stringify(resource)).some((one) => secrets.has(one)))
     tell([{ message: sentText, at: resource.when.indexOf("envoy.hostname"), isWarning: true }]);
-  return entries.size === 0 ? resource : { ...resource, whenValues: [...entries.values()] };
+  const marked: Resource = testsIn(condition).some(({ type }) => type === "exists")
+    ? { ...resource, when: withJoinedPaths(resource.when), testsPaths: true }
+    : resource;
+  return entries.size === 0 ? marked : { ...marked, whenValues: [...entries.values()] };
 }
 
 const secretText = "A condition cannot use a secret, since dry runs show its values; test a variable beside it.";

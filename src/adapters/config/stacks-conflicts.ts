@@ -8,12 +8,13 @@
  */
 import { append } from "../../core/kernel/collections.ts";
 import { isAbsent, mergePair } from "../../core/policy/merge.ts";
-import { isRightsOnly, keyOf, kindOf, type LineResource, type Resource } from "../../core/policy/resource.ts";
+import { leavesContent, keyOf, kindOf, type LineResource, type Resource } from "../../core/policy/resource.ts";
 import { neededBy, subjectKey } from "../../core/policy/subject.ts";
 import { beginsWith } from "../os/line-beginning.ts";
 import type { Complaint, Path, Problem } from "../yaml/problem.ts";
 import { conditionOf, isWanted, withoutCondition } from "../../core/policy/conditions/selection.ts";
 import { canMeet } from "./condition-overlap.ts";
+import { linePattern } from "../os/line-pattern.ts";
 
 /** One resource as a machine would get it, and where it was written. */
 export interface Declaration {
@@ -126,7 +127,7 @@ export function sectionedFiles(all: readonly Declaration[]): ReadonlySet<string>
 
 const undoing =
   "one takes away the line that the other writes, so they would undo each other in every run; keep one, or give a " +
-  "longer `replaces`";
+  "longer `replaces` or `regexp`";
 
 /** Why two resources with the same subject conflict; null if both can hold. */
 function sameSubject(first: Resource, second: Resource): string | null {
@@ -136,7 +137,7 @@ function sameSubject(first: Resource, second: Resource): string | null {
   }
   if (isAbsent(first) && isAbsent(second)) return null;
   const [line, whole] = first.kind === "line" ? [first, second] : [second, first];
-  if (line.kind === "line" && isRightsOnly(whole)) return null;
+  if (line.kind === "line" && leavesContent(whole)) return null;
   if (line.kind === "line" && whole.kind === "cron" && isAbsent(line)) return null;
   if (line.kind === "line" && whole.kind === "file" && !isAbsent(whole))
     return "one has the whole content of the file and the other a line of it; write the line in that content";
@@ -154,15 +155,27 @@ function asNeeded(resource: Resource): string | null {
   return `one needs ${subjectKey(resource)} as a folder and the other wants it to be ${wanted}; keep one`;
 }
 
-function isRemover({ ensure, replaces }: LineResource): boolean {
-  return ensure === "absent" || replaces !== null;
+function isRemover({ ensure, replaces, regexp }: LineResource): boolean {
+  return ensure === "absent" || (replaces ?? regexp) !== undefined;
+}
+
+/** Whether the `regexp` of a resource finds this line. What a fact or a group decides is left to the run. */
+function finds({ regexp, except, backrefs }: LineResource, { line, backrefs: hasGroups }: LineResource): boolean {
+  if (regexp === undefined || (backrefs ?? hasGroups) === true || `${regexp} ${except ?? ""}`.includes("{{"))
+    return false;
+  const matches = (text: string): boolean => {
+    const pattern = linePattern(text);
+    return typeof pattern !== "string" && pattern.test(line);
+  };
+  return matches(regexp) && (except === undefined || (!line.includes("{{") && !matches(except)));
 }
 
 /** Whether the first would take the line of the second out of their file. */
 function removes(one: LineResource, other: LineResource, isSectioned: boolean): boolean {
   if (other.ensure === "absent") return false;
   const { replaces, after, before, section } = one;
-  const isReplaced = replaces !== null && other.line.startsWith(replaces) && beginsWith(replaces)(other.line);
+  const isReplaced =
+    replaces === null ? finds(one, other) : other.line.startsWith(replaces) && beginsWith(replaces)(other.line);
   const isSamePart = after === other.after && before === other.before && section === other.section;
   if (one.ensure === "present") return isReplaced && isSamePart && !isSectioned && one.line !== other.line;
   return (isReplaced || one.line === other.line) && (isSamePart || (after ?? before ?? section) === undefined);

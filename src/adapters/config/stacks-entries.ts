@@ -7,7 +7,7 @@ import { z } from "zod";
 import { textsOf } from "../../core/kernel/text.ts";
 import { ConditionFault, parseCondition, usesIn } from "../../core/policy/conditions/grammar.ts";
 import type { Form } from "../../core/policy/kinds/value.ts";
-import type { Resource } from "../../core/policy/resource.ts";
+import { keyOf, type Resource } from "../../core/policy/resource.ts";
 import { validateValue, type PathComplaint } from "../yaml/complaints.ts";
 import type { Problem } from "../yaml/problem.ts";
 import { readYaml, type YamlFile, type YamlOptions } from "../yaml/read-yaml.ts";
@@ -72,9 +72,10 @@ export function closedResources(
   return value.resources.map((entry, at) => {
     if (entry === undefined) return undefined;
     const resource = resourceOf(entry);
-    const found = files.withSource(resource, entry["source"]);
+    const key = keyOf(resource, "source");
+    const found = files.withSource(resource, entry[key]);
     if ("kind" in found) return found;
-    problems.push(problemAt(["resources", at, "source"], found));
+    problems.push(problemAt(["resources", at, key], found));
     return resource;
   });
 }

@@ -12,7 +12,7 @@ import { escapeBraces } from "../../core/policy/fill.ts";
 import { isSourcePath } from "../../core/policy/kinds/files.ts";
 import { holdsPrivateKey } from "../../core/policy/private-keys.ts";
 import { resourceLimits } from "../../core/policy/resource-limits.ts";
-import type { FileResource, FileSource, Resource } from "../../core/policy/resource.ts";
+import type { FileSource, Resource, ResourceOf } from "../../core/policy/resource.ts";
 import { linesPath } from "../../core/policy/validity.ts";
 import { digestOfOpen } from "../os/files.ts";
 import { NotPlain, openPlainFile } from "../os/plain-file.ts";
@@ -40,8 +40,9 @@ export class StacksFiles {
 
   /** The resource with the source that its entry names by this path, or what is wrong with that. */
   withSource(resource: Resource, path: unknown): Resource | Complaint {
+    if (resource.kind !== "file" && resource.kind !== "apt_repository") return resource;
     // The source of a file that is taken away may be gone already.
-    if (typeof path !== "string" || resource.kind !== "file" || resource.ensure === "absent") return resource;
+    if (typeof path !== "string" || resource.ensure === "absent") return resource;
     const source = this.#sourceAt(path);
     const found = "digest" in source ? this.#withSource(resource, source) : source;
     return "kind" in found ? found : { ...found, value: path };
@@ -78,8 +79,8 @@ export class StacksFiles {
   }
 
   /** The file with its source. The text of a template is copied into the policy, as if it stood in the crate. */
-  #withSource(file: FileResource, source: FileSource): FileResource | Complaint {
-    if (file.template === undefined) return { ...file, source };
+  #withSource(file: ResourceOf<"file" | "apt_repository">, source: FileSource): Resource | Complaint {
+    if (file.kind !== "file" || file.template === undefined) return { ...file, source };
     const most = resourceLimits.contentBytes;
     const refusal = { message: `A template is text in UTF-8 of at most ${most} bytes; leave \`template\` out.` };
     if (source.size > most) return refusal;

@@ -19,6 +19,7 @@ const kindSynonyms: Synonyms = {
   command: ["shell", "command"],
   archive: ["unarchive"],
   user: ["authorized_key", "user"],
+  apt_repository: ["apt_repository", "deb822_repository", "apt_key"],
   locale: ["locale_gen"],
 };
 
@@ -30,9 +31,10 @@ const keySynonyms: Synonyms = {
   source: ["src"],
   target: ["src"],
   in: ["path", "dest"],
-  replaces: ["regexp"],
-  after: ["insertafter"],
-  before: ["insertbefore"],
+  url: ["uris", "repo"],
+  suite: ["suites"],
+  insert_after: ["insertafter"],
+  insert_before: ["insertbefore"],
   run: ["cmd", "job"],
   cwd: ["chdir"],
   env: ["environment"],
@@ -61,6 +63,8 @@ const variableSynonyms: Synonyms = {
 const asRoot = "The agent runs as root; a `command` takes a `user`.";
 const keysWithoutSynonym: ReadonlyMap<string, string> = new Map([
   ["name", "A resource is named after its kind, as in `package: nginx`; put a description into a comment."],
+  ["force", "A file with `once: true` is written only if it is missing."],
+  ["stat", 'A resource asks for a path with `when: exists("/etc/app")`.'],
   ["become", asRoot],
   ["become_user", asRoot],
   ["register", "No result is kept; a `command` asks with `only_if` or `unless`, and `notify` acts on a change."],

@@ -148,8 +148,9 @@ function resourceFor(entry: Entry, filled: Written, item: Value | undefined, mak
   });
   const checked = validateValue(entry.kind.schema, filled);
   if (!checked.ok) return checked.complaints.map(withPlaces);
-  const resource = making.files.withSource(resourceOf(checked.value), filled["source"]);
-  return "kind" in resource ? resource : [withPlaces({ ...resource, path: ["source"] })];
+  const key = entry.kind.kind.fields.get("source")?.key ?? "source";
+  const resource = making.files.withSource(resourceOf(checked.value), filled[key]);
+  return "kind" in resource ? resource : [withPlaces({ ...resource, path: [key] })];
 }
 
 /** The `whenValues` of an entry's condition: those that no bolt could give it, or else `all`. */

@@ -13,7 +13,7 @@ import type { Complaint, Path, Problem } from "../yaml/problem.ts";
 import type { LoadedCrate } from "./stacks-check.ts";
 import type { StacksFiles } from "./stacks-files.ts";
 import { accessReviewers } from "./stacks-review-access.ts";
-import { lineReviewer } from "./stacks-review-lines.ts";
+import { lineReviewer, patternReviewer } from "./stacks-review-lines.ts";
 import { packageVersionReviewer } from "./stacks-review-packages.ts";
 import { runReviewers } from "./stacks-review-runs.ts";
 import { templateReviewers } from "./stacks-review-templates.ts";
@@ -25,6 +25,7 @@ const reviewers: readonly Reviewer[] = [
   ...runReviewers,
   ...templateReviewers,
   lineReviewer,
+  patternReviewer,
   packageVersionReviewer,
 ];
 

@@ -4,7 +4,7 @@ import { decodeUtf8 } from "../kernel/utf8.ts";
 import { atOnce, eachInSlices, type Sliced } from "../kernel/slices.ts";
 import { allChangesInSlices, changesWithPlan, changesMax, type PolicyChange } from "./difference.ts";
 import { listedResources } from "./expansion.ts";
-import { filesOf } from "./file-source.ts";
+import { sourcesIn, filesOf } from "./file-source.ts";
 import { unescapeBraces } from "./fill.ts";
 import type { Policy, Variables } from "./policy.ts";
 import { hidePrivateKeys, holdsPrivateKey, namesOfKeysIn } from "./private-keys.ts";
@@ -209,11 +209,13 @@ const unshown: ReadonlySet<string> = new Set([
   "values",
   "whenValues",
   "usesFacts",
+  "testsPaths",
   "usesLaterFacts",
 ]);
 
 export function resourceText(resource: Resource): string {
-  const { source, template, content } = resource.kind === "file" ? resource : {};
+  const [source] = sourcesIn([resource]);
+  const { template, content } = resource.kind === "file" ? resource : {};
   const rendered = template === undefined ? {} : { template: true, content: unescapeBraces(content ?? "") };
   const fields = Object.entries({ ...resource, source: source?.path, ...rendered }).map(([name, value]) => {
     const text = Array.isArray(value) ? value.join("\n") : String(value ?? "");

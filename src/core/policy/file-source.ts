@@ -23,7 +23,7 @@ export function partLength({ size }: FileSource, from: number): number {
 }
 
 export function sourcesIn(resources: readonly Resource[]): FileSource[] {
-  return resources.flatMap((resource) => (resource.kind === "file" ? (resource.source ?? []) : []));
+  return resources.flatMap((resource) => ("source" in resource ? (resource.source ?? []) : []));
 }
 
 /** The files of a policy, each path once. */

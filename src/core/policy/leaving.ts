@@ -14,7 +14,7 @@ import { grantId, grantsKeptBy, grantsOf, isOfSystem, keepersOfGrant, leaveComma
 import { contentFor, cratesByName, fillResource, LivePolicy } from "./live.ts";
 import { isAbsent } from "./merge.ts";
 import type { Crate, Policy, PolicyLine, Variables } from "./policy.ts";
-import { isRightsOnly, resourceId, kindOf, type Resource } from "./resource.ts";
+import { leavesContent, resourceId, kindOf, type Resource } from "./resource.ts";
 import { neededBy, subjectKey } from "./subject.ts";
 import { addedFor, keptFor, resourcesAt, selectionsByPlace, usualCount } from "./expansion.ts";
 import { namesIn } from "./fill.ts";
@@ -266,7 +266,7 @@ function keptBy(resources: readonly Resource[]): ReadonlySet<string> {
   for (const one of resources) {
     const key = subjectKey(one);
     kept.add(key).add(resourceId(one));
-    if (!isRightsOnly(one)) kept.add(one.kind === "line" ? `text ${key} ${one.line}` : `whole ${key}`);
+    if (!leavesContent(one)) kept.add(one.kind === "line" ? `text ${key} ${one.line}` : `whole ${key}`);
     for (const needed of [...neededBy(one), ...grantsKeptBy(one)]) kept.add(needed);
   }
   return kept;

@@ -10,8 +10,9 @@ import type { Kind } from "./kinds/kind.ts";
 import { mount } from "./kinds/mount.ts";
 import { paths } from "./kinds/paths.ts";
 import { systemKinds } from "./kinds/system.ts";
+import { aptRepository } from "./kinds/apt-repository.ts";
 
-const declared = [...fileKinds, ...systemKinds, ...accountKinds, paths, mount];
+const declared = [...fileKinds, ...systemKinds, ...accountKinds, paths, mount, aptRepository];
 
 export type Resource = ReturnType<(typeof declared)[number]["create"]>;
 export type KindName = Resource["kind"];
@@ -59,6 +60,11 @@ export function keyOf(resource: Resource, name: string): string {
 /** Whether it is a file of which only mode and owner are managed. */
 export function isRightsOnly(resource: Resource): boolean {
   return resource.kind === "file" && resource.rightsOnly === true;
+}
+
+/** Whether it is a file whose content, once it exists, is the machine's. */
+export function leavesContent(resource: Resource): boolean {
+  return resource.kind === "file" && (resource.rightsOnly ?? resource.once) === true;
 }
 
 export function pathOrName(resource: Resource): string {

@@ -311,7 +311,7 @@ function recountedFacts(facts: readonly string[], others: readonly string[]): st
 function factsOf(part: Part | undefined): string[] {
   return (part?.items ?? []).flatMap((item) => {
     if (typeof item === "string") return [item];
-    const fields = { ...item, source: item.kind === "file" ? item.source?.digest : undefined, notations: undefined };
+    const fields = { ...item, source: "source" in item ? item.source?.digest : undefined, notations: undefined };
     return Object.entries(fields).flatMap(([field, value]) => {
       const lines = linesOf(value);
       return lines.length === 0 ? [] : [field, ...lines.map((line) => `${field} ${line}`)];

@@ -1,14 +1,16 @@
 /** Decides the conditions of a catalog, fills in the machine's own variables, unescapes braces, and checks the order. */
 import { fillAll, fillText, namesIn, unescapeBraces, type EnvoyVariable } from "../../core/policy/fill.ts";
 import { sortResources } from "../../core/policy/order.ts";
-import type { Resource } from "../../core/policy/resource.ts";
+import { resourceId, type Resource } from "../../core/policy/resource.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { foldersFirst } from "./resources/files/folder-order.ts";
-import { selectResources } from "../../core/policy/conditions/selection.ts";
+import { conditionOf, isWanted, selectResources } from "../../core/policy/conditions/selection.ts";
+import { openDeclarations, turnsOf } from "./path-conditions.ts";
 
 /**
  * The resources as they are applied. Throws `Refused` when a variable has no value (VARIABLE_UNKNOWN) or the resources
  * cannot be ordered (CATALOG_BAD), which also happens when values give two conflicting resources the same id.
+ * Declarations whose condition waits for a path keep it, and stand side by side (path-conditions.ts).
  */
 export function fillCatalog(
   resources: readonly Resource[],
@@ -21,20 +23,34 @@ export function fillCatalog(
     return unescapeBraces(fillText(text, (name) => known.get(name)));
   };
   const selected = selectResources(resources, (name) => known.get(name));
-  const undecided = selected.find(({ when }) => when !== undefined);
+  const undecided = selected.find(
+    (one) =>
+      isWanted(
+        one,
+        (name) => known.get(name),
+        () => false,
+      ) === undefined,
+  );
   if (undecided !== undefined) {
     const message =
       "The catalog has a condition that this machine cannot evaluate. Correct the policy and publish it again.";
     throw new Refused({ code: "CATALOG_BAD", message, value: undecided.when ?? "", next: "vigocli config validate" });
   }
   // Most resources have nothing to fill in, and testing for that costs much less than copying them.
-  const ordered = sortResources(selected.map((one) => (JSON.stringify(one).includes("{{") ? fillAll(one, fill) : one)));
+  const filled = selected.map((one) =>
+    JSON.stringify(one).includes("{{") ? { ...fillAll(one, fill), ...conditionOf(one) } : one,
+  );
+  const ordered = sortResources(turnsOf(filled));
   const [name] = unknown;
   if (name !== undefined) {
     const message = "The policy uses a variable that has no value. Set the variable and publish again.";
     throw new Refused({ code: "VARIABLE_UNKNOWN", message, value: name, next: "vigocli config validate" });
   }
-  if (ordered.ok) return foldersFirst(ordered.resources);
+  if (ordered.ok) {
+    const open = openDeclarations(filled);
+    const turns = foldersFirst(ordered.resources);
+    return open.size === 0 ? turns : turns.flatMap((one) => open.get(resourceId(one)) ?? one);
+  }
   const why = {
     unknown: "refers to a resource that it does not contain",
     twice: "has conflicting definitions of one resource",

@@ -5,7 +5,8 @@
  *   fill in the machine's own variables -> put back files whose check was cut off -> remove cron jobs that left long
  *   ago -> take a version back, if the guard says so -> for each resource, in order:
  *     a dependency failed or was skipped  -> skipped
- *     so did one that notifies it         -> no refresh, which stays owed
+ *     its condition on a path is false    -> left out (path-conditions.ts)
+ *     a notifier failed or was skipped    -> no refresh, which stays owed
  *     another resource would undo it      -> failed; nothing is touched (undoing.ts)
  *     a dry run                           -> dry-run/forecast.ts; nothing is touched
  *     check -> as wanted                  -> ok
@@ -40,13 +41,14 @@ import { PendingRefreshes, type RefreshStore } from "./resources/pending-refresh
 import { FileTree } from "./resources/files/file-tree.ts";
 import { createProgramRunner, type RunProgram } from "./resources/commands/program.ts";
 import { daemonReloadId, UnitFiles } from "./resources/services/unit-files.ts";
-import { isInEffect, type CheckResult, type ResourceContext } from "./resources/context.ts";
+import { hasEntry, isInEffect, type CheckResult, type ResourceContext } from "./resources/context.ts";
 import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
 import { SourceCache, type Download } from "./resources/files/source-cache.ts";
 import { UncheckedFiles } from "./resources/files/unchecked-files.ts";
 import { sourcesIn } from "../../core/policy/file-source.ts";
 import { RunSecrets } from "./run-secrets.ts";
 import { leftOutOf } from "../../core/policy/conditions/selection.ts";
+import { PathConditions } from "./path-conditions.ts";
 
 export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   /** The folder that stands for `/`; null: the whole machine. */
@@ -120,9 +122,10 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
       tell(id, { result: "skipped", detail: why });
     await run.guard(tell);
     let sliceEnd = 0;
-    for (const resource of ordered) {
+    for (const resource of run.conditions.turns) {
       const id = resourceId(resource);
-      tell(id, await run.apply(id, resource));
+      const verdict = await (run.conditions.has(resource) ? run.applyIfWanted(id, resource) : run.apply(id, resource));
+      if (verdict !== null) tell(id, verdict);
       if (performance.now() < sliceEnd) continue;
       tree.release();
       await setImmediate();
@@ -146,6 +149,7 @@ function isPlaceholder(catalog: readonly Resource[], { guard }: ApplyOptions): b
 }
 
 class ApplyRun {
+  readonly conditions: PathConditions;
   readonly #options: ApplyOptions;
   readonly #tree: FileTree;
   readonly #refreshes: PendingRefreshes;
@@ -174,11 +178,18 @@ class ApplyRun {
     const downloads = { folder: options.stateFolder, cancel: options.cancel };
     const { hasSystemd = existsSync("/run/systemd/system"), withdrawn } = options;
     const apt = new Apt(run, { withdrawn });
-    const machine = { tree, run, hasSystemd, catalog };
+    const values = new Map<string, string>(Object.entries(options.values));
+    this.conditions = new PathConditions(
+      catalog,
+      (name) => values.get(name),
+      (path) => hasEntry(path, { tree }),
+    );
+    const machine = { tree, run, hasSystemd, catalog: this.conditions.catalog };
     const units = new UnitFiles(machine, refreshes);
     this.#ctx = { ...machine, units, accounts, apt, sources, downloads, secrets, unchecked, withdrawn };
     this.#batches = new PackageBatches(this.#ctx, {
       mayGoEarly: async (one) =>
+        !this.conditions.has(one) &&
         one.dependsOn.every((id) => this.#results.has(id)) &&
         (this.#skipped(one) ?? (await this.#held(resourceId(one)))) === null,
       owe: (one) => void refreshes.add([resourceId(one), ...this.#muted(resourceId(one), one).notify]),
@@ -227,6 +238,27 @@ class ApplyRun {
     this.#refreshes.add(this.#undoing?.finish(report) ?? []);
   }
 
+  /** Decides the condition of a resource, and applies it if that holds. Only a dry run reports one that is left out. */
+  async applyIfWanted(id: string, turn: Resource): Promise<Verdict | null> {
+    // What has failed may have been meant to make the path.
+    const skipped = this.#skipped(turn);
+    if (skipped !== null) return this.#record(id, turn, skipped);
+    const { conditions } = this;
+    const exists = (path: string): boolean => hasEntry(path, this.#forecast?.ctx ?? this.#ctx);
+    let resource: Resource | null;
+    try {
+      resource = conditions.decide(turn, exists, () => this.#undoing?.onCatalogChanged());
+      const unknown = this.#forecast?.doubtCondition(turn, resource, (sure) => conditions.isCertain(turn, sure));
+      if (unknown !== undefined) return this.#record(id, turn, unknown);
+    } catch (caught) {
+      return this.#record(id, turn, this.#failed(turn, caught));
+    }
+    if (resource !== null) return this.apply(id, resource);
+    this.#results.set(id, "ok");
+    if (!this.#unready.has(id)) this.#refreshes.remove(id);
+    return this.#options.dryRun ? { result: "skipped", detail: conditions.whyLeftOut(turn, exists) } : null;
+  }
+
   /** Applies one resource, and records the result for the resources that depend on it or that it notifies. */
   async apply(id: string, resource: Resource, mayRefresh = true): Promise<Verdict> {
     const unready = isRefreshable(resource) ? this.#unready.get(id) : undefined;
@@ -234,6 +266,10 @@ class ApplyRun {
       this.#skipped(resource) ??
       (await this.#held(id)) ??
       (await (mayRefresh ? this.#applyOne(id, resource, unready) : this.#try(id, resource, false)));
+    return this.#record(id, resource, verdict, unready);
+  }
+
+  #record(id: string, resource: Resource, verdict: Verdict, unready?: string): Verdict {
     // A held resource is reported as failed, but does not make the resources that depend on it be skipped.
     const result = verdict.isHeld === true ? "ok" : verdict.result;
     this.#results.set(id, result);

@@ -5,7 +5,7 @@ import { sha256Hex } from "../../core/kernel/digest.ts";
 import { fileLimits } from "../../core/policy/file-source.ts";
 import { irreversibleKinds } from "../../core/policy/irreversible.ts";
 import {
-  isRightsOnly,
+  leavesContent,
   resourceId,
   type KindName,
   type Resource,
@@ -37,9 +37,15 @@ const entriesMax = 1_000;
 /** The kinds that keep lines in a file which others edit too. */
 const editingKinds: ReadonlySet<KindName> = new Set(["line", "mount", "locale"]);
 
-/** Whether its changes leave the content of files alone. */
+/** Whether its changes leave the content of existing files alone. */
 function changesOnlyRights(resource: Resource): boolean {
-  return isRightsOnly(resource) || (resource.kind === "paths" && resource.ensure === "present");
+  return leavesContent(resource) || (resource.kind === "paths" && resource.ensure === "present");
+}
+
+/** The digest of the content with which a file is made, also if that is yet to be fetched. */
+function firstDigest(resource: Resource, entry: EntryChange): string {
+  if (entry.kind === "file" && entry.bytes !== null) return sha256Hex(entry.bytes);
+  return resource.kind === "file" ? (resource.source?.digest ?? resource.sha256?.toLowerCase() ?? "") : "";
 }
 
 /** Even a service that the version leaves as it was may die of a refresh, and without `running` no catalog starts it. */
@@ -169,8 +175,8 @@ export class Keeping {
     if (earlier === undefined) this.#fresh.push(note);
     // The kernel's value may have changed even if the file has not.
     else this.#altered.push({ note: { ...earlier, setting: note.setting }, stamp: this.#at(path, stampAt) });
-    // Others write the content of such a file, so one that was made empty is removed only while it is.
-    const digests = isMade ? ["", sha256Hex("")] : earlier?.digests;
+    // Others write the content of such a file, so one that was made is removed only while it is as it was made.
+    const digests = isMade && changesOnlyRights(resource) ? ["", firstDigest(resource, entry)] : earlier?.digests;
     if (changesOnlyRights(resource)) return this.#kept.save(digests === undefined ? note : { ...note, digests });
     if (!editingKinds.has(resource.kind) || entry.kind !== "file" || entry.bytes === null) return this.#kept.save(note);
     const current = this.#at(path, digestAt) ?? "";

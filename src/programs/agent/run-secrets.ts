@@ -5,7 +5,7 @@
 import { escapeUnsafe } from "../../core/kernel/text.ts";
 import { fillAll } from "../../core/policy/fill.ts";
 import { hidePrivateKeys, privateKeysIn } from "../../core/policy/private-keys.ts";
-import { isRightsOnly, type Resource } from "../../core/policy/resource.ts";
+import { leavesContent, type Resource } from "../../core/policy/resource.ts";
 import { hiddenText, maskOf, secretsOf } from "../../core/policy/secrets.ts";
 import { pathOf } from "../../core/policy/subject.ts";
 import { plainText } from "./resources/commands/program-output.ts";
@@ -74,7 +74,7 @@ export class RunSecrets {
   /** Called when the machine matches this resource. If it is a whole file without secrets, any earlier one is gone. */
   onApplied(resource: Resource): void {
     if (this.#paths.size === 0 || resource.kind !== "file" || secretsOf(resource).length > 0) return;
-    if (!isRightsOnly(resource)) this.#paths.delete(pathOf(resource) ?? "");
+    if (!leavesContent(resource)) this.#paths.delete(pathOf(resource) ?? "");
   }
 
   save(): void {

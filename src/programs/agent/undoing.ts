@@ -129,6 +129,11 @@ export class Undoing {
     }
   }
 
+  /** Called when a condition on a path has added a resource to the run, or taken one out. */
+  onCatalogChanged(): void {
+    this.#index = undefined;
+  }
+
   /** Adds what was undone to the report and saves it; returns the notifications that were withheld without need. */
   finish(report: ApplyReport): readonly string[] {
     const catalog = this.#options.fingerprint;

@@ -164,6 +164,17 @@ export const reportedErrors = {
   ],
   POLICY_WITHDRAWN: ["failed", "A rollback ended the run, so only a part was applied.", "wait for the next run"],
   REDIRECT_IGNORED: ["failed", "A simulated agent ignores a redirect, as its scenario says.", "nothing needs doing"],
+  REPOSITORY_BAD: [
+    "failed",
+    "A field or the key of the repository has the wrong form.",
+    "correct the policy",
+    "lasting",
+  ],
+  REPOSITORY_FAILED: [
+    "failed",
+    "Apt cannot read, fetch or verify the repository, so it was not written.",
+    "check its url, suite and key, and remove other entries for it",
+  ],
   SERVICE_FAILED: [
     "failed",
     "A service ended right after its start or reload, or systemctl failed.",

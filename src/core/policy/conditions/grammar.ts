@@ -5,6 +5,7 @@
  *   condition   all ("or" all)*
  *   all         one ("and" one)*
  *   one         "not" one | "(" condition ")" | value [(== | != | < | <= | > | >= | "in" | "not in") value]
+ *               | "exists" "(" value ("~" value)* ")"
  *   value       name | number or version | "text" | 'text' | true | false | "[" value, ... "]"
  */
 import { memoizedByText } from "../../kernel/collections.ts";
@@ -21,6 +22,8 @@ export type Ordering = "<" | "<=" | ">" | ">=";
 /** A part without `and`, `or` and `not`. `a != b` is read as `not a == b`, and `a not in b` likewise. */
 export type Test =
   | { readonly type: "truth"; readonly left: Operand }
+  /** `left` lists the parts of the path. */
+  | { readonly type: "exists"; readonly left: Operand }
   | { readonly type: "==" | "in" | Ordering; readonly left: Operand; readonly right: Operand };
 
 export type Condition =
@@ -44,12 +47,24 @@ export class ConditionFault extends Error {
 /** Never throws. Equal texts mostly give the same object, so callers must not change it. */
 export const parseCondition: (text: string) => Condition | ConditionFault = memoizedByText(20_000, (text) => {
   try {
-    return new Parser(tokensOf(text), text.length).whole();
+    return new Parser(tokensOf(withJoinedPaths(text)), text.length).whole();
   } catch (caught) {
     if (caught instanceof ConditionFault) return caught;
     throw caught;
   }
 });
+
+/**
+ * Turns `exists("/srv/{{ site }}/x")` into `exists("/srv/"~ site ~"/x")`, which has the same length. That is how it is
+ * published, so that no value is ever filled into the text of a condition.
+ */
+export function withJoinedPaths(text: string): string {
+  return text.replace(/(\bexists\s*\(\s*)?(?:"[^"]*"|'[^']*')/gu, (whole, call?: string) =>
+    call === undefined
+      ? whole
+      : whole.replace(/\{\{(\s*[a-z][\w.-]*\s*)\}\}/gu, `${whole.slice(-1)}~$1~${whole.slice(-1)}`),
+  );
+}
 
 /** The tests of a condition, from left to right. */
 export function testsIn(condition: Condition): readonly Test[] {
@@ -78,6 +93,8 @@ interface Token {
 const token = /"[^"]*"|'[^']*'|[=!<>]=|&&|\|\||-?\d[\w.+~-]*|[A-Za-z_][\w.-]*|\S/gu;
 const keywords: ReadonlySet<string> = new Set(["and", "or", "not", "in"]);
 const comparisons = ["==", "<", "<=", ">", ">=", "in"] as const;
+
+const existsText = 'Ask for a path as in `exists("/etc/app")`.';
 
 /** What people know from other languages, and how it is said here. */
 const habits: ReadonlyMap<string, string> = new Map([
@@ -138,6 +155,7 @@ class Parser {
 
   #test(): Condition {
     const left = this.#operand();
+    if (left.type === "name" && left.name === "exists" && /^[("'/]/u.test(this.#peek().text)) return this.#exists();
     if (this.#takes("!=")) return { type: "not", inner: { type: "==", left, right: this.#operand() } };
     if (this.#takes("not")) {
       if (!this.#takes("in")) throw this.#expected("`in`");
@@ -145,6 +163,16 @@ class Parser {
     }
     const type = comparisons.find((one) => this.#takes(one));
     return type === undefined ? { type: "truth", left } : { type, left, right: this.#operand() };
+  }
+
+  #exists(): Test {
+    const isCall = this.#takes("(");
+    const { text, at } = this.#peek();
+    if (!isCall || text === "/") throw new ConditionFault(existsText, at);
+    const items = [this.#single()];
+    while (this.#takes("~")) items.push(this.#single());
+    if (!this.#takes(")")) throw this.#expected("a closing parenthesis");
+    return { type: "exists", left: { type: "list", items, at } };
   }
 
   #operand(): Operand {
@@ -182,6 +210,7 @@ class Parser {
 
   #expected(what: string): ConditionFault {
     const { text, at } = this.#peek();
+    if (this.#tokens[this.#next + 1]?.text === "exists" && text === "is") return new ConditionFault(existsText, at);
     const plain = text === "" ? `The condition ends where ${what} has to follow.` : `The condition needs ${what} here.`;
     return new ConditionFault(habits.get(text) ?? plain, at);
   }

@@ -10,7 +10,7 @@ import { fillText, namesIn, unescapeBraces } from "../fill.ts";
 import { resourceId, type Resource } from "../resource.ts";
 import { plainValue, type VariableValue } from "../variable-value.ts";
 import { ConditionFault, parseCondition, usesIn } from "./grammar.ts";
-import { truthOf, truthOfTest, typeOfFact, type Lookup, type Truth } from "./truth.ts";
+import { testedPath, truthOf, truthOfTest, typeOfFact, type Lookup, type Truth } from "./truth.ts";
 import { hidePrivateKeys } from "../private-keys.ts";
 
 /** The fields of a resource that make its condition. */
@@ -18,6 +18,9 @@ export type Conditional = Pick<Resource, "when" | "whenValues">;
 
 /** Gives the values of `envoy.*` by name. */
 export type Known = (name: string) => string | undefined;
+
+/** Tells whether a path exists on the machine. */
+export type Exists = (path: string) => Truth;
 
 /** The level that conditions came with. */
 export const conditionsLevel = 5;
@@ -32,13 +35,16 @@ export interface LeftOut {
 }
 
 /** Whether the resource is wanted; undefined while that depends on a name that `known` lacks. */
-export function isWanted(resource: Conditional, known: Known = nothingKnown): Truth {
+export function isWanted(resource: Conditional, known: Known = nothingKnown, exists?: Exists): Truth {
   if (resource.when === undefined) return true;
   const condition = parseCondition(resource.when);
   // A publish refuses such a text, but a policy of another bolt may hold any. Agents refuse what stays undecided.
   if (condition instanceof ConditionFault) return undefined;
   const lookup = lookupIn(resource, known);
-  return truthOf(condition, (test) => truthOfTest(test, lookup));
+  return truthOf(condition, (test) => {
+    const path = test.type === "exists" ? testedPath(test, lookup) : undefined;
+    return path === undefined ? truthOfTest(test, lookup) : path !== "" && exists?.(path);
+  });
 }
 
 /** The same for a resource of a crate, whose variables are not filled in yet. */
@@ -48,12 +54,16 @@ export function isWantedWith({ when, whenValues = [] }: Conditional, values: Rea
 }
 
 /** The resources that are not known to be left out, in their order. Without any condition, that is the same list. */
-export function selectResources(resources: readonly Resource[], known: Known = nothingKnown): readonly Resource[] {
+export function selectResources(
+  resources: readonly Resource[],
+  known: Known = nothingKnown,
+  exists?: Exists,
+): readonly Resource[] {
   if (!hasConditions(resources)) return resources;
   const gone = new Set<string>();
   const kept: Resource[] = [];
   for (const one of resources) {
-    const truth = isWanted(one, known);
+    const truth = isWanted(one, known, exists);
     if (truth === false) gone.add(resourceId(one));
     else kept.push(truth === true ? withoutCondition(one) : one);
   }
@@ -77,7 +87,7 @@ export function conditionOf({ when, whenValues }: Resource): Conditional {
 
 export function withoutCondition(resource: Resource): Resource {
   if (resource.when === undefined) return resource;
-  const { when: _when, whenValues: _values, ...rest } = resource;
+  const { when: _when, whenValues: _values, testsPaths: _paths, ...rest } = resource;
   return rest;
 }
 
@@ -87,9 +97,13 @@ export function declarationId(resource: Resource): string {
 }
 
 /** The declarations that `selectResources` leaves out. */
-export function leftOutOf(resources: readonly Resource[], known: Known = nothingKnown): readonly LeftOut[] {
+export function leftOutOf(
+  resources: readonly Resource[],
+  known: Known = nothingKnown,
+  exists?: Exists,
+): readonly LeftOut[] {
   return resources
-    .filter((one) => isWanted(one, known) === false)
+    .filter((one) => isWanted(one, known, exists) === false)
     .map((one) => ({
       id: unescapeBraces(fillText(resourceId(one), known)),
       why: `left out, since this does not hold: ${conditionText(one, known)}`,

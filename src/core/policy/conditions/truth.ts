@@ -31,6 +31,7 @@ export function truthOf(condition: Condition, ofTest: (test: Test) => Truth): Tr
 
 /** What has no order, such as a release that is `unknown`, is neither less nor greater than anything. */
 export function truthOfTest(test: Test, lookup: Lookup): Truth {
+  if (test.type === "exists") return undefined;
   const left = valueOf(test.left, lookup);
   if (left === undefined) return undefined;
   if (test.type === "truth") return typeof left === "string" ? isTrueText(left) : Object.keys(left).length > 0;
@@ -40,6 +41,12 @@ export function truthOfTest(test: Test, lookup: Lookup): Truth {
   if (test.type === "in") return membersOf(right).some((member) => isEqual(left, member));
   const order = typeof left === "string" && typeof right === "string" ? orderOf(test, left, right) : null;
   return order !== null && (order === 0 ? test.type.endsWith("=") : test.type.startsWith(order < 0 ? "<" : ">"));
+}
+
+/** The path that `exists` asks for; undefined while a part of it is not known, or is no text. */
+export function testedPath({ left }: Test, lookup: Lookup): string | undefined {
+  const parts = valueOf(left, lookup);
+  return Array.isArray(parts) && parts.every((part) => typeof part === "string") ? parts.join("") : undefined;
 }
 
 export function valueOf(operand: Operand, lookup: Lookup): VariableValue | undefined {

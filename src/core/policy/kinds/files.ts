@@ -69,7 +69,7 @@ export function isSourcePath(path: string): boolean {
   return first === filesFolder && names.length > 0 && names.every((name) => !/^\.{0,2}$|\p{Cc}/u.test(name));
 }
 
-const sourcePath = text(
+export const sourcePath = text(
   {
     accepts: isSourcePath,
     message: "A source lies below files/ of stacks/, such as files/motd, and holds no `..`, `.` or `//`.",
@@ -89,7 +89,7 @@ export interface Source {
   readonly size: number;
 }
 
-const source: Codec<Source> = {
+export const source: Codec<Source> = {
   write: (to, { path, digest, size }) => to.text(path).fixed(fromHex(digest)).varint(size),
   read: (from) => {
     const path = from.text(resourceLimits.textBytes);
@@ -103,13 +103,13 @@ const source: Codec<Source> = {
 const webAddress = /^https?:\/\/[^\s/]\S*$/u;
 const digestText = /^[0-9a-fA-F]{64}$/u;
 
-const url = nonEmpty(nameMatching(webAddress, "A URL begins with https:// or http://, and holds no blank."));
-const aboutUrl = {
+export const url = nonEmpty(nameMatching(webAddress, "A URL begins with https:// or http://, and holds no blank."));
+export const aboutUrl = {
   about: "Where the machine fetches it. A password or token in it has to be a secret.",
   whenFilled: nameMatching(webAddress, "this is no URL that begins with https:// or http://."),
 };
-const sha256 = nonEmpty(nameMatching(digestText, "A SHA-256 has 64 hex digits, as sha256sum prints them."));
-const aboutSha256 = {
+export const sha256 = nonEmpty(nameMatching(digestText, "A SHA-256 has 64 hex digits, as sha256sum prints them."));
+export const aboutSha256 = {
   about: "The checksum that the download must have, as sha256sum prints it.",
   whenFilled: nameMatching(digestText, "this is no SHA-256 of 64 hex digits."),
 };
@@ -166,6 +166,12 @@ const file = kind("file", {
     }),
     url: optional(url, { ...aboutUrl, number: 13, level: 5, merge: "exact" }),
     sha256: optional(sha256, { ...aboutSha256, number: 14, level: 5 }),
+    once: optIn({
+      number: 20,
+      level: 6,
+      merge: "exact",
+      about: "Writes the content only if the file is missing; of one that exists, only mode and owner are kept.",
+    }),
     secrets,
   },
   positional: ["path", "ensure", "content", "mode", "owner", "group", "dependsOn", "notify"],
@@ -185,6 +191,11 @@ const file = kind("file", {
       holds: (one) =>
         one.ensure === "absent" || hasContent(one) || !(one.template || one.inPlace || one.check !== undefined),
       message: "A file with `template`, `check` or `in_place` needs its content.",
+    },
+    {
+      at: "once",
+      holds: (one) => !one.once || one.ensure === "absent" || hasContent(one),
+      message: "A file that is written once needs its content; for an empty one, say `if_missing: create`.",
     },
     {
       at: "ifMissing",
@@ -217,6 +228,7 @@ const file = kind("file", {
     return {
       content: template ? escapeBraces(content) : content,
       template: template && ensure === "present" ? [] : undefined,
+      once: (ensure === "present" && written.once) || undefined,
       rightsOnly: (ensure === "present" && !hasContent(written)) || undefined,
       ...splitCheck(check),
     };
@@ -259,6 +271,9 @@ const symlink = kind("symlink", {
   ],
   isFolder: true,
 });
+
+/** The fields of a line that are regular expressions. */
+export const patternFields = ["regexp", "except", "insertAfter", "insertBefore"] as const;
 
 const line = kind("line", {
   number: 3,
@@ -308,6 +323,33 @@ const line = kind("line", {
       merge: "exact",
       about: "Whether a missing file is made (the default) or passed over.",
     }),
+    regexp: optional(oneLine(), {
+      number: 11,
+      level: 6,
+      merge: "exact",
+      about: "A regular expression for the line that is replaced, or for all that should be absent.",
+    }),
+    except: optional(oneLine(), {
+      number: 12,
+      level: 6,
+      about: "A regular expression for lines that `regexp` passes over.",
+    }),
+    backrefs: optIn({
+      number: 13,
+      level: 6,
+      merge: "exact",
+      about: "Rewrites every line that `regexp` matches, with \\1 for its first group, and adds none.",
+    }),
+    insertAfter: optional(oneLine(), {
+      number: 14,
+      level: 6,
+      about: "A new line is added below the last one that this regular expression matches.",
+    }),
+    insertBefore: optional(oneLine(), {
+      number: 15,
+      level: 6,
+      about: "A new line is added above the last one that this regular expression matches; BOF is the top.",
+    }),
     inPlace,
     check: optional(nonEmpty(), { number: 4, level: 2, about: aboutCheck }),
     wholeCheck,
@@ -317,7 +359,7 @@ const line = kind("line", {
   rules: [
     {
       at: "multiple",
-      holds: (one) => !one.multiple || (one.replaces !== undefined && one.ensure === "present"),
+      holds: (one) => !one.multiple || ((one.replaces ?? one.regexp) !== undefined && one.ensure === "present"),
       message: "This says that all lines are replaced which begin as `replaces` says; without one there are none.",
     },
     {
@@ -325,25 +367,46 @@ const line = kind("line", {
       holds: (one) => one.section === undefined || (one.after ?? one.before) === undefined,
       message: "A line has its place by `section`, or by `after` and `before`.",
     },
+    {
+      at: "regexp",
+      holds: (one) => one.regexp === undefined || one.replaces === undefined,
+      message: "A line is found by `replaces` or by `regexp`, not both.",
+    },
+    {
+      at: "line",
+      holds: (one) => one.regexp !== undefined || (one.except === undefined && !one.backrefs),
+      message: "A line with `except` or `backrefs` needs a `regexp`.",
+    },
+    {
+      at: "insertBefore",
+      holds: (one) => one.insertAfter === undefined || one.insertBefore === undefined,
+      message: "A line has `insert_after` or `insert_before`, not both.",
+    },
   ],
+  clashIn: (one) => (one.insertAfter !== undefined && one.insertBefore !== undefined ? "insertBefore" : null),
   convert: ({ check }) => splitCheck(check),
   // A file may have several lines, and two of its sections may have the same one.
-  id: ({ path, line, replaces, section, after }) => {
-    const id = `${path}: ${replaces ?? line}`;
+  id: ({ path, line, replaces, regexp, except, section, after }) => {
+    const id = `${path}: ${replaces ?? regexp ?? line}${except === undefined ? "" : ` except ${except}`}`;
     if (section !== undefined) return `${id} in ${section}`;
     return after === undefined ? id : `${id} after ${after}`;
   },
-  allowsSecrets: (field, { replaces }) => field === "line" && replaces !== null,
+  allowsSecrets: (field, { replaces, regexp, backrefs }) =>
+    field === "line" && (replaces ?? regexp) !== undefined && backrefs !== true,
   secretAdvice: "Runs name a line by its text, or by what it `replaces`; give that, with the secret in `line` alone.",
-  undo: ({ line, replaces, after, before, section, secrets }, path) => ({
-    line,
-    in: path,
-    replaces: secrets === undefined ? undefined : (replaces ?? undefined),
-    after,
-    before,
-    section,
-    ensure: "absent",
-  }),
+  // Removing a line that was only rewritten would not undo that.
+  undo: ({ line, replaces, regexp, except, backrefs, after, before, section, secrets }, path) =>
+    backrefs === true
+      ? null
+      : {
+          line,
+          in: path,
+          ...(secrets === undefined ? {} : { replaces: replaces ?? undefined, regexp, except }),
+          after,
+          before,
+          section,
+          ensure: "absent",
+        },
 });
 
 const hasNames = (pattern: string): boolean => hasAllNames.accepts(`/${pattern.replace(/^\//u, "")}/*`);

@@ -31,6 +31,8 @@ export const common = {
   }),
   /** The variables of the condition, each as `name=value`. The value is `{{ name }}` until it is filled in. */
   whenValues: computed(list(text(), resourceLimits.textBytes).codec, { number: 33, level: 5, key: "when" }),
+  /** Its condition asks whether a path exists, which an older program could not parse. */
+  testsPaths: computed(onlyTrue, { number: 40, level: 6, key: "exists" }),
   /** It names a fact, perhaps through a variable. An agent without facts could not fill that in. */
   usesFacts: computed(onlyTrue, { number: 48, level: 5, key: "facts" }),
   /** The same for one of the `laterFactVariables`, also in its condition. */

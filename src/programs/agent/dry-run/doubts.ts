@@ -9,7 +9,7 @@ import { basename, dirname } from "node:path";
 import type { Trait } from "../../../core/kernel/errors/kinds.ts";
 import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { errorOf, hasTrait } from "../../../core/kernel/errors/catalog.ts";
-import { isRightsOnly, resourceId, type CommandResource, type Resource } from "../../../core/policy/resource.ts";
+import { leavesContent, resourceId, type CommandResource, type Resource } from "../../../core/policy/resource.ts";
 import type { CheckResult } from "../resources/context.ts";
 import { startOf } from "../resources/files/path-search.ts";
 import { foldersAbove, pathOf } from "../../../core/policy/subject.ts";
@@ -86,6 +86,19 @@ export class Doubts {
     }
   }
 
+  /** Takes note of a resource whose condition only a run decides, so that its change is not planned. */
+  addUndecided(resource: Resource): void {
+    const path = placeOf(resource);
+    if (path !== null) this.#named.set(path, resourceId(resource));
+  }
+
+  /** The doubt that an earlier resource may make or remove a path that a condition asks for. */
+  ofExistence(resource: Resource, path: string, isThere: boolean): string | null {
+    const { install, removal, command, service } = this.#last;
+    if (isThere) return mayDo(this.#related({ ...resource, dependsOn: [] }, path) ?? removal, `remove ${path}`);
+    return mayDo(this.#related(resource, path) ?? install ?? command ?? service, `make ${path}`);
+  }
+
   /** The doubt that an earlier resource may create a folder that is missing now. */
   ofMissingFolder(resource: Resource, folder: string): string | null {
     const { install, command, service } = this.#last;
@@ -120,7 +133,7 @@ export class Doubts {
     }
     if ("path" in resource) {
       const { kind, path, ensure } = resource;
-      if (!differs || kind === "line" || isRightsOnly(resource)) return this.#ofPath(resource, path);
+      if (!differs || kind === "line" || leavesContent(resource)) return this.#ofPath(resource, path);
       // Only the policy knows the wanted content of a file, so no earlier resource can have written it.
       if ((kind === "file" || kind === "archive") && ensure === "present") return null;
       return mayDo(this.#related(resource, path), `change ${path}`);

@@ -7,10 +7,16 @@
  *                                                                                               --yes-> unknown
  */
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
-import { pathOrName, type Resource } from "../../../core/policy/resource.ts";
+import { resourceId, pathOrName, type Resource } from "../../../core/policy/resource.ts";
 import type { Verdict } from "../apply-report.ts";
 import { checkResource } from "../resources/behaviors.ts";
-import { isInEffect, type CheckResult, type EntryChange, type ResourceContext } from "../resources/context.ts";
+import {
+  hasEntry,
+  isInEffect,
+  type CheckResult,
+  type EntryChange,
+  type ResourceContext,
+} from "../resources/context.ts";
 import { MissingFolder } from "../resources/files/file-tree.ts";
 import { parentRights } from "../resources/files/parent-folders.ts";
 import { checkSettledPackage } from "../resources/packages/package.ts";
@@ -20,6 +26,7 @@ import { Unforeseeable, refusalLine, refusalOf } from "../resources/resource-ref
 import { Doubts, mayDo } from "./doubts.ts";
 import { PlannedPackages } from "./planned-packages.ts";
 import { PlannedTree } from "./planned-tree.ts";
+import type { Exists } from "../../../core/policy/conditions/selection.ts";
 
 const asWanted: Verdict = { result: "ok", detail: "" };
 const withheld = "its lines are shown on the machine only, as not everybody there may read them";
@@ -67,6 +74,25 @@ export class Forecast {
       const doubt = this.#doubts.ofFailure(resource, refusal.code);
       return doubt === null ? { result: "failed", detail } : this.#unknown(id, resource, doubt, detail);
     }
+  }
+
+  /**
+   * The verdict for a resource whose condition hangs on a path that only a run shows; else undefined. `chosen` is what
+   * the condition gives so far, and `isCertain` whether these answers decide it.
+   */
+  doubtCondition(turn: Resource, chosen: Resource | null, isCertain: (exists: Exists) => boolean): Verdict | undefined {
+    const doubts: string[] = [];
+    const exists: Exists = (path) => {
+      this.#tree.takeDoubt();
+      const isThere = hasEntry(path, this.ctx);
+      const doubt = this.#tree.takeDoubt() ?? this.#doubts.ofExistence(turn, this.#tree.shown(path), isThere);
+      if (doubt !== null) doubts.push(doubt);
+      return doubt === null ? isThere : undefined;
+    };
+    if (isCertain(exists)) return undefined;
+    this.#doubts.addUndecided(turn);
+    const seen = chosen === null ? "its condition does not hold" : "its condition holds";
+    return this.#unknown(resourceId(turn), turn, [...new Set(doubts)].join("; "), seen);
   }
 
   /** Checks the resource, records what its change would leave for the later ones, and words the verdict. */

@@ -7,7 +7,7 @@ import { checkUser } from "./accounts/user.ts";
 import { checkUsers } from "./accounts/users.ts";
 import { checkCommand } from "./commands/command.ts";
 import { checkHealth } from "./commands/health.ts";
-import type { CheckResult, ResourceContext } from "./context.ts";
+import { hasEntry, ok, type CheckResult, type ResourceContext } from "./context.ts";
 import { checkDirectory } from "./files/directory.ts";
 import { checkFileRights } from "./files/file-rights.ts";
 import { rendered } from "./files/file-template.ts";
@@ -21,6 +21,7 @@ import { checkPackage } from "./packages/package.ts";
 import { withDaemon } from "./services/cron-daemon.ts";
 import { checkCron } from "./services/cron.ts";
 import { checkService } from "./services/service.ts";
+import { statusOf } from "./files/entry.ts";
 
 interface Behavior<R> {
   /** Compares the machine with the resource and changes nothing. `isRefreshed`: a notifier has changed (RS-3). */
@@ -35,6 +36,9 @@ const behaviors: { readonly [Name in KindName]: Behavior<ResourceOf<Name>> } = {
   file: {
     check: async (file, ctx) => {
       if (file.rightsOnly === true) return checkFileRights(file, ctx);
+      // A link that stands for the file is the machine's too.
+      if (file.once === true && hasEntry(file.path, ctx))
+        return ctx.tree.within(file.path, statusOf)?.isSymbolicLink() === true ? ok : checkFileRights(file, ctx);
       if (file.url !== undefined && file.ensure === "present")
         return (await import("./downloads/fetched-file.ts")).checkFetchedFile(file, ctx);
       if (file.template !== undefined) return checkFile(await rendered(file), ctx);
@@ -64,6 +68,9 @@ const behaviors: { readonly [Name in KindName]: Behavior<ResourceOf<Name>> } = {
     neededFolder: ({ name }) => foldersAbove(name).at(-1) ?? null,
   },
   locale: { check: async (locale, ctx) => (await import("./packages/locale.ts")).checkLocale(locale, ctx) },
+  apt_repository: {
+    check: async (one, ctx) => (await import("./packages/apt-repository.ts")).checkRepository(one, ctx),
+  },
   users: { check: checkUsers },
 };
 

@@ -9,7 +9,7 @@
 import type { Resource } from "../../../core/policy/resource.ts";
 import type { Accounts } from "./accounts/accounts.ts";
 import type { Apt } from "./packages/apt.ts";
-import type { Rights } from "./files/entry.ts";
+import { statusOf, type Rights } from "./files/entry.ts";
 import { MissingFolder, type FileTree, type EntryLocation } from "./files/file-tree.ts";
 import type { RunProgram } from "./commands/program.ts";
 import type { Download, SourceCache } from "./files/source-cache.ts";
@@ -94,9 +94,14 @@ export function isInEffect(check: CheckResult): boolean {
   return check.type === "ok" || check.isQuiet === true;
 }
 
+/** Whether anything is at this path. A link counts, wherever it leads. */
+export function hasEntry(path: string, ctx: Pick<ResourceContext, "tree">): boolean {
+  return checkPath(ctx, path, "absent", (location) => location !== null && statusOf(location) !== null);
+}
+
 /** Checks a path. `check` gets null when the entry should be absent and its folder is missing. */
 export function checkPath<T = CheckResult>(
-  ctx: ResourceContext,
+  ctx: Pick<ResourceContext, "tree">,
   path: string,
   ensure: Ensure,
   check: (location: EntryLocation | null) => T,

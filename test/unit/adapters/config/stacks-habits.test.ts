@@ -27,7 +27,7 @@ test.for([
 test.for([
   ["{service: web, state: started}", "Did you mean running?"],
   ["{symlink: /x, src: /y}", "Did you mean target?"],
-  ["{line: a, in: /x, regexp: a}", "Did you mean replaces?"],
+  ["{line: a, in: /x, insertafter: a}", "Did you mean insert_after?"],
   ["{name: Install, apt: {name: git}}", /Did you mean package\? Allowed: file, directory, /u],
   ["ansible.builtin.lineinfile: {path: /x}", "Did you mean line?"],
   ["package: {name: git}", "beside it"],

@@ -6,14 +6,12 @@
 import { homedir } from "node:os";
 import type { CommandResource } from "../../../../core/policy/resource.ts";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
-import { statusOf } from "../files/entry.ts";
-import { MissingFolder } from "../files/file-tree.ts";
 import { askGuard, type Shell } from "./guard.ts";
 import { environmentFor, userToRunAs, withoutOwnFailure, wordsFor } from "./other-user.ts";
 import { Unforeseeable } from "../resource-refusal.ts";
 import type { ProgramOptions, ProgramResult } from "./program.ts";
 import { resultText, withOutput, requireEnded } from "./program-result.ts";
-import { ok, type CheckResult, type ResourceContext } from "../context.ts";
+import { hasEntry, ok, type CheckResult, type ResourceContext } from "../context.ts";
 
 /**
  * The command is passed in the environment: every user can read the arguments of a process, but only its own user the
@@ -27,7 +25,7 @@ export async function checkCommand(
   isRefreshed: boolean,
 ): Promise<CheckResult> {
   if (resource.refreshOnly && !isRefreshed) return ok;
-  if (resource.creates !== null && exists(resource.creates, ctx)) return ok;
+  if (resource.creates !== null && hasEntry(resource.creates, ctx)) return ok;
   const as = resource.user === undefined ? "" : ` as ${(await userToRunAs(resource.user, ctx)).name}`;
   const { isNeeded, remarks } = await askGuards(resource, ctx);
   if (!isNeeded) return remarks.length === 0 ? ok : { type: "ok", remark: ["not run", ...remarks].join("; ") };
@@ -54,15 +52,6 @@ async function askGuards(
     if (holds !== mustHold) return { isNeeded: false, remarks };
   }
   return { isNeeded: true, remarks };
-}
-
-function exists(path: string, ctx: ResourceContext): boolean {
-  try {
-    return ctx.tree.within(path, (location) => statusOf(location) !== null);
-  } catch (caught) {
-    if (caught instanceof MissingFolder) return false;
-    throw caught;
-  }
 }
 
 async function runCommand(resource: CommandResource, ctx: ResourceContext): Promise<void> {

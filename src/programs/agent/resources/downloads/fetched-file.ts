@@ -7,7 +7,7 @@ import { digestOfEntry, readEntry, statusOfKind } from "../files/entry.ts";
 import { newFileMode, newModeOf, previewOf, writingOf } from "../files/file.ts";
 import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "../files/ownership.ts";
 import { createHash } from "node:crypto";
-import { Deadline, fetchUrl, shownUrl } from "./fetch-url.ts";
+import { Deadline, fetchUrl, shownUrl, type Wanted } from "./fetch-url.ts";
 
 /** The content is held in memory until it is written. */
 const bytesMax = 268_435_456;
@@ -31,7 +31,7 @@ export async function checkFetchedFile(resource: FileResource, ctx: ResourceCont
   const apply = async (): Promise<void> => {
     const own = isSame ? ctx.tree.within(path, (location) => readEntry(location, bytesMax).bytes) : null;
     const isOwnGood = own !== null && createHash("sha256").update(own).digest("hex") === digest;
-    const content = isOwnGood ? own : await contentOf(resource, ctx);
+    const content = isOwnGood ? own : await fetchedContent(resource, ctx);
     // A secret in the URL is none in the file.
     rights = rightsFor(wanted, current, newModeOf({}, content));
     await writingOf(resource, { content, rights, diff: "" }, ctx).apply();
@@ -47,7 +47,7 @@ export async function checkFetchedFile(resource: FileResource, ctx: ResourceCont
   };
 }
 
-async function contentOf(resource: FileResource, { downloads, withdrawn }: ResourceContext): Promise<Buffer> {
+export async function fetchedContent(resource: Wanted, { downloads, withdrawn }: ResourceContext): Promise<Buffer> {
   const chunks: Buffer[] = [];
   const deadline = new Deadline(resourceLimits.downloadS, downloads.cancel, withdrawn);
   await fetchUrl(resource, { bytesMax, deadline }, (chunk) => void chunks.push(chunk));

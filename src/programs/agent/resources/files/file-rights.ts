@@ -68,7 +68,11 @@ function isMadeByLaterLine(file: FileResource, catalog: readonly Resource[]): bo
     .slice(catalog.indexOf(file) + 1)
     .some(
       (one) =>
-        one.kind === "line" && one.ensure === "present" && one.ifMissing !== "skip" && pathOf(one) === pathOf(file),
+        one.kind === "line" &&
+        one.ensure === "present" &&
+        one.ifMissing !== "skip" &&
+        one.backrefs !== true &&
+        pathOf(one) === pathOf(file),
     );
 }
 

@@ -23,6 +23,7 @@ import {
 } from "./entry.ts";
 import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "./ownership.ts";
 import { ok, checkPath, type CheckResult, type ResourceContext } from "../context.ts";
+import { Refused } from "../../../../adapters/os/refused.ts";
 
 export const newFileMode = 0o644;
 
@@ -55,15 +56,18 @@ export async function checkFile(resource: FileResource, ctx: ResourceContext): P
 
 /** The step that writes the whole file once its check accepts it, with what a dry run shows. */
 export function writingOf(
-  resource: Pick<FileResource, "path" | "inPlace"> & Checks,
+  resource: Pick<FileResource, "path" | "inPlace" | "once"> & Checks,
   { content, rights, diff }: { readonly content: Uint8Array; readonly rights: Rights; readonly diff: string },
   ctx: ResourceContext,
 ): Pick<CheckResult & { type: "differs" }, "preview" | "leaves" | "apply"> {
   const { path, check, wholeCheck, inPlace } = resource;
   const write = (): void =>
     ctx.tree.within(path, (at) => {
-      // Called only to throw, should the path have become another kind of entry since the check.
-      statusOfKind(at, "file");
+      // This also throws if the path has become another kind of entry since the check.
+      if (statusOfKind(at, "file") !== null && resource.once === true) {
+        const message = "Something else has made this file in the meantime, so it was not written.";
+        throw new Refused({ code: "PATH_TAKEN", message, value: path, next: "vigo run --once" });
+      }
       (inPlace === true ? writeMountedEntry : writeEntry)(at, content, rights);
     });
   const leaves = [{ kind: "file", path, rights, bytes: content }] as const;

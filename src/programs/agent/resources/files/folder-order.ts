@@ -56,11 +56,14 @@ function earlierOf(resources: readonly Resource[]): Earlier {
   const entries = resources.filter((one): one is Entry => "path" in one);
   const made = byPath(entries.filter((one) => one.ensure === "present" && kindOf(one).isFolder === true));
   const removed = byPath(entries.filter(({ kind, ensure }) => ensure === "absent" && kind === "directory"));
+  const seeded = byPath(entries.filter((one) => one.kind === "file" && one.once === true));
   const mounts = new Map(
     resources.flatMap((one) => (one.kind === "mount" && one.ensure === "present" ? [[one.name, resourceId(one)]] : [])),
   );
   for (const one of resources) {
     const id = resourceId(one);
+    // A line would make the file, which then never got its first content.
+    if (one.kind === "line") add(id, seeded.get(one.path) ?? id);
     // The check of a link reads the file that it leads to.
     if (one.kind === "symlink" && one.check !== undefined && one.ensure === "present") {
       const target = neededFolderOf(one);

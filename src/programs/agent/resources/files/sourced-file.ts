@@ -51,7 +51,7 @@ export async function checkSourcedFile(
       return [...(isSame ? [] : [contentText(found, source, content)]), ...others].join("; ");
     };
     const apply = async (): Promise<void> => {
-      content ??= (isSame ? ownContent(path, source, ctx) : null) ?? (await contentOf(source, ctx));
+      content ??= (isSame ? ownContent(path, source, ctx) : null) ?? (await sourcedContent(source, ctx));
       if (isModeOpen) rights = { ...rights, mode: newModeOf(resource, content) };
       await writingOf(resource, { content, rights, diff: "" }, ctx).apply();
     };
@@ -83,7 +83,7 @@ function heldContent(source: FileSource, { sources }: ResourceContext): Uint8Arr
   return source.size === 0 ? new Uint8Array(0) : (sources.cache?.load(source) ?? null);
 }
 
-async function contentOf(source: FileSource, ctx: ResourceContext): Promise<Uint8Array> {
+export async function sourcedContent(source: FileSource, ctx: ResourceContext): Promise<Uint8Array> {
   const held = heldContent(source, ctx);
   if (held !== null) return held;
   const { cache, download } = ctx.sources;

@@ -26,7 +26,7 @@ const ignoresIndent = /\/(?:sshd?_config(?:\.d\/[^/]+)?|\.ssh\/config|smb\.conf)
 /** `name = value` or `name: value`. */
 const setting = /^\s*[\w.-]+(?: [\w.-]+){0,8}\s*(?:=|:(?=\s|$))/u;
 const heading = /^\s*\[[^\]]+\]\s*$/u;
-const isComment = (text: string): boolean => /^\s*[#;]/u.test(text);
+export const isComment = (text: string): boolean => /^\s*[#;]/u.test(text);
 const isBlank = (text: string): boolean => text.trim() === "";
 const indentOf = (text: string): number => /^[ \t]*/u.exec(text)?.[0].replaceAll("\t", "        ").length ?? 0;
 
@@ -52,7 +52,9 @@ export class Settings {
    * Whether a line only looks like the wanted setting but continues another, as `User=x` among a command's arguments.
    */
   isLookalike(at: number): boolean {
-    const isOwnSetting = this.#resource.replaces !== null && indentOf(this.#wanted) === 0 && setting.test(this.#wanted);
+    const { replaces, regexp } = this.#resource;
+    const isOwnSetting =
+      (replaces ?? regexp) !== undefined && indentOf(this.#wanted) === 0 && setting.test(this.#wanted);
     return isOwnSetting && this.#firstOf(at) < at;
   }
 

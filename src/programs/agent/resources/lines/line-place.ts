@@ -105,6 +105,11 @@ export function lineTests(
   };
 }
 
+/** In these files, the first line with a keyword counts. */
+export function isSshFile(path: string): boolean {
+  return endings.some((one) => one.section !== null && one.path.test(path));
+}
+
 function isLineOf(resource: Resource, path: string): boolean {
   return resource.kind === "line" && resource.path === path && resource.ensure === "present";
 }

@@ -1,6 +1,7 @@
 /**
  * The `line` resource: keeps one line in a text file, or out of it. The new line may replace an old one that begins as
- * `replaces` says, together with that line's continuation lines (RS-24). Every other byte stays as it is (RS-13).
+ * `replaces` says or that `regexp` matches, together with that line's continuation lines (RS-24).
+ * Every other byte stays as it is (RS-13).
  */
 import { quoted } from "../../../../core/kernel/text.ts";
 import type { LineResource, Resource } from "../../../../core/policy/resource.ts";
@@ -14,6 +15,8 @@ import { lineTests, partFor } from "./line-place.ts";
 import { unchangedRights, requireSettableRights, rightsFor } from "../files/ownership.ts";
 import { ok, checkPath, type CheckResult, type ResourceContext } from "../context.ts";
 import { bytesWith, inBytes, readLines, type TextLine } from "./text-lines.ts";
+import { patternFields } from "../../../../core/policy/kinds/files.ts";
+import type { LineSearch } from "./line-search.ts";
 
 /** The largest file that a line can be changed in. */
 export const editedFileBytesMax = 1_048_576;
@@ -22,6 +25,8 @@ const namedLinesMax = 10;
 export async function checkLine(resource: LineResource, ctx: ResourceContext): Promise<CheckResult> {
   requireOneLine(resource);
   const { path, ensure } = resource;
+  const hasPattern = patternFields.some((field) => resource[field] !== undefined);
+  const search = hasPattern ? new (await import("./line-search.ts")).LineSearch(resource) : null;
   if (resource.ifMissing === "skip" && checkPath(ctx, path, "absent", (at) => at && statusOf(at)) === null) return ok;
   const isNew = ensure === "present" && ctx.tree.within(path, statusOf) === null;
   const wanted = isNew ? await rightsOfNewFile(resource, ctx) : unchangedRights;
@@ -30,8 +35,9 @@ export async function checkLine(resource: LineResource, ctx: ResourceContext): P
       location === null || statusOfKind(location, "file") === null ? null : readEntry(location, editedFileBytesMax);
     if (current !== null) requireText(path, current.bytes);
     const before = current?.bytes ?? Buffer.alloc(0);
+    search?.requireBounded(before.length);
     const file = readLines(before);
-    const after = bytesWith(file, withLine(file.lines, resource, ctx.catalog));
+    const after = bytesWith(file, withLine(file.lines, resource, ctx.catalog, search));
     if (before.equals(after)) return ok;
     if (after.length > editedFileBytesMax) throw tooLarge(path);
     const rights = rightsFor(wanted, current?.status ?? null, newModeOf(resource, after));
@@ -50,29 +56,35 @@ function withLine(
   lines: readonly TextLine[],
   resource: LineResource,
   catalog: readonly Resource[],
+  search: LineSearch | null,
 ): readonly TextLine[] {
   const wanted = inBytes(resource.line);
-  const { isWanted, isReplaced } = lineTests(lines, resource);
+  const { isWanted, isReplaced: begins } = lineTests(lines, resource);
+  const isReplaced = (line: TextLine): boolean => begins(line) || search?.matches(line.text) === true;
   const fits = (line: TextLine): boolean => isWanted(line) || isReplaced(line);
   const part = partFor(lines, resource, fits, catalog);
   const settings = new Settings(lines, resource, catalog);
   const found = lines.flatMap((line, at) => (part.has(at) && fits(line) ? [{ line, at }] : []));
   if (resource.ensure === "absent") return without(lines, settings.removedWith(found.map(({ at }) => at)));
+  if (search !== null && resource.backrefs === true)
+    return lines.map((line, at) => (part.has(at) ? { ...line, text: search.rewritten(line.text) } : line));
   const fitting = found.filter(({ at }) => !settings.isLookalike(at));
   if (fitting.length === 0) {
-    const at = settings.placeFor(part.at);
+    const at = settings.placeFor(search?.placeIn(lines, part, catalog) ?? part.at);
     const end = [lines[at - 1], lines[at]].find((line) => line?.end.endsWith("\n"))?.end ?? "";
     const added = part.heading === undefined ? [wanted] : [part.heading, wanted];
     return lines.toSpliced(at, 0, ...added.map((text) => ({ text, end })));
   }
-  const replaced = fitting.filter(({ line }) => isReplaced(line));
+  const matching = fitting.filter(({ line }) => isReplaced(line));
+  const isThere = fitting.some(({ line }) => isWanted(line));
+  const replaced = search?.chosen(matching, isThere) ?? matching;
   const places = replaced.map(({ at }) => at);
   const rests = (): readonly number[] => places.flatMap((at) => settings.replacedWith(at));
   // The first line may be as wanted and still be followed by the continuation of a former value.
   if (replaced.every(({ line }) => isWanted(line))) return without(lines, rests());
-  if (replaced.length > 1 && resource.multiple !== true) throw unclear(resource.path, replaced);
+  if (replaced.length > 1 && resource.multiple !== true) throw unclear(resource, replaced);
   // The wanted line is there already, so it keeps its position, and the lines that it replaces are only removed.
-  if (replaced.length < fitting.length) return without(lines, settings.removedWith(places));
+  if (matching.length < fitting.length) return without(lines, settings.removedWith(places));
   const firsts = new Set(places);
   const changed = lines.map((line, at) => (firsts.has(at) ? { ...line, text: wanted } : line));
   return without(changed, rests());
@@ -84,12 +96,13 @@ function without(lines: readonly TextLine[], removed: readonly number[]): readon
 }
 
 /** Names lines by number, because a run never reports the content of a file (RS-6). */
-function unclear(path: string, found: readonly { readonly at: number }[]): Refused {
+function unclear({ path, regexp }: LineResource, found: readonly { readonly at: number }[]): Refused {
   const numbers = found.slice(0, namedLinesMax).map(({ at }) => at + 1);
   const more = found.length > numbers.length ? ` and ${found.length - numbers.length} more` : "";
   const message =
     `Only one line can be replaced, and lines ${numbers.join(", ")}${more} all match; nothing was changed. Give a ` +
-    "longer `replaces`, say with `section`, `after` or `before` which part is meant, or `multiple: true` for all.";
+    `longer \`${regexp === undefined ? "replaces" : "regexp"}\`, ` +
+    "say with `section`, `after` or `before` which part is meant, or `multiple: true` for all.";
   const next = `sed -n '${numbers.map((number) => `${number}p`).join(";")}' ${quoted(path)}`;
   return new Refused({ code: "LINE_UNCLEAR", message, value: path, next });
 }
