@@ -37,7 +37,9 @@ export function makeSingleFile(build: Build, name: "vigo" | "vigocli", processor
     assets: {
       name: "name",
       program: join(build.run, programFolders[name], "program.cjs"),
-      ...(name === "vigocli" ? { sqlite: joinSqliteThread(build) } : {}),
+      ...(name === "vigocli"
+        ? { sqlite: joinSqliteThread(build) }
+        : { apply: join(build.run, programFolders.vigo, "apply.cjs") }),
     },
   };
   put(join(folder, "sea.json"), JSON.stringify(config));

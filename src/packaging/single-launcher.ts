@@ -5,6 +5,10 @@ import { runInThisContext } from "node:vm";
 import { tuneEngine } from "../programs/agent/engine.ts";
 
 const name = getAsset("name", "utf8");
-if (name === "vigo") tuneEngine();
-const program = runInThisContext(getAsset("program", "utf8"), name) as (load: NodeJS.Require, url: string) => void;
+const isApply = name === "vigo" && process.argv[2] === "apply";
+if (name === "vigo" && !isApply) tuneEngine();
+const program = runInThisContext(getAsset(isApply ? "apply" : "program", "utf8"), name) as (
+  load: NodeJS.Require,
+  url: string,
+) => void;
 program(require, pathToFileURL(process.execPath).href);

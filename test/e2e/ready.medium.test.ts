@@ -297,6 +297,7 @@ test("TI-19 only what is started is built, and only after a change of what it im
     /into \.build: (.*)/u.exec((await start(`.ci/ready.mjs ${target}`)).err)?.[1];
   put("src/word.ts", 'console.log("first");\n');
   put("src/programs/agent/launcher.ts", "");
+  put("src/programs/authoring/main.ts", "");
   put("src/programs/agent/main.ts", 'import "../../word.ts";\n');
   expect(await builtFor("vigolicense")).toBeUndefined();
   expect(await builtFor("vigo")).toBe("agent");

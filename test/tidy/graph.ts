@@ -1,6 +1,6 @@
 /** What the imports say together: files that nothing reaches (TI-15), and circles (TI-16). */
 import ts from "typescript";
-import { entryPoints, scriptFolders } from "../../src/packaging/bundle/programs.ts";
+import { applyMain, entryPoints, scriptFolders } from "../../src/packaging/bundle/programs.ts";
 import { importsOf, loadText, resolve, walk, type Source } from "./source.ts";
 
 /** Where processes, workers and pages begin, and the files that a bundle for browsers takes in place of others. */
@@ -12,6 +12,7 @@ export const mains: readonly string[] = [
     ([, path]) => `${path}.ts`,
   ),
   ...(loadText("package.json").match(/(?:src|sim)\/\S+-browser\.ts/gu) ?? []),
+  applyMain,
   "src/packaging/bundle/main.ts",
   "src/packaging/single-launcher.ts",
   "src/programs/web/main.tsx",

@@ -49,6 +49,17 @@ export function readTypedValues(root: Command, workingFolder = "."): void {
   });
 }
 
+/** Collects the values of an option that may be repeated. */
+export function repeated(value: string, before: readonly string[] = []): readonly string[] {
+  return [...before, value];
+}
+
+/** Collects the values of an option that may be repeated, and may have several with commas between. */
+export function commaSeparated(value: string, before: readonly string[] = []): readonly string[] {
+  const values = value.split(",").map((one) => one.trim());
+  return [...before, ...values.filter((one) => one !== "")];
+}
+
 /** A mistyped path that exists only causes a warning: it may be in use by a service that was always started so. */
 function readPath(text: string, place: Place): string {
   const slip = pathSlip(text);

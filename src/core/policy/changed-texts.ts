@@ -212,6 +212,10 @@ const unshown: ReadonlySet<string> = new Set([
   "usesLaterFacts",
 ]);
 
+export function isUnwritten(fieldName: string): boolean {
+  return unshown.has(fieldName);
+}
+
 export function resourceText(resource: Resource): string {
   const { source, template, content } = resource.kind === "file" ? resource : {};
   const rendered = template === undefined ? {} : { template: true, content: unescapeBraces(content ?? "") };

@@ -38,6 +38,9 @@ export const entryPoints = {
 /** The programs that have to start quickly, vigo and vigocli. Each is bundled alone, by `scriptBuilds`. */
 export const scriptFolders = { agent: "src/programs/agent", cli: "src/programs/cli" } as const;
 
+/** The second script of vigo, for `vigo apply`. */
+export const applyMain = "src/programs/authoring/main.ts";
+
 /** Packages with native code, which cannot be bundled. */
 export const apart: readonly string[] = ["@photostructure/sqlite"];
 
@@ -51,7 +54,7 @@ export const programParts: Readonly<Record<string, Part>> = {
   server: bundled((places) => [chunkedBuild("server", places)]),
   database: bundled((places) => [chunkedBuild("database", places)]),
   simulator: bundled((places) => [chunkedBuild("simulator", places)]),
-  agent: bundled((places) => [...scriptBuilds(scriptFolders.agent, places), servedLauncherBuild]),
+  agent: bundled((places) => [...scriptBuilds(scriptFolders.agent, places, { apply: applyMain }), servedLauncherBuild]),
   cli: bundled((places) => scriptBuilds(scriptFolders.cli, places)),
   library: bundled((places) => [libraryBuild(places)]),
   viewer: bundled(() => [viewerBuild]),
@@ -87,7 +90,7 @@ function bundled(buildsWith: (places: Plugin) => BuildOptions[]): Part {
       );
       for (const file of built.flatMap(({ outputFiles }) => outputFiles)) {
         mkdirSync(dirname(file.path), { recursive: true });
-        replaceFile(file.path, file.path.endsWith("program.cjs") ? inAscii(file.text) : file.contents);
+        replaceFile(file.path, file.path.endsWith(".cjs") ? inAscii(file.text) : file.contents);
       }
       return {
         inputs: built.flatMap(({ metafile }) => Object.keys(metafile.inputs)),
@@ -112,11 +115,12 @@ function chunkedBuild(part: keyof typeof entryPoints, places: Plugin): BuildOpti
 }
 
 /**
- * The two builds for a program of `scriptFolders`. The program becomes a single script, program.cjs, because Node 20
+ * The builds for a program of `scriptFolders`. The program becomes a single script, program.cjs, because Node 20
  * can cache the compiled code of scripts but not of ES modules. It shares no chunks, so it loads only what it uses. The
  * script is one function, which takes `require` and the launcher's URL. The launcher becomes main.js, and calls it.
+ * `others` are further scripts that the launcher may call instead, by their names.
  */
-function scriptBuilds(from: string, places: Plugin): BuildOptions[] {
+function scriptBuilds(from: string, places: Plugin, others: Readonly<Record<string, string>> = {}): BuildOptions[] {
   const to = join(runDir, from);
   const script: BuildOptions = {
     format: "cjs",
@@ -129,7 +133,11 @@ function scriptBuilds(from: string, places: Plugin): BuildOptions[] {
   };
   return [
     { entryPoints: [join(from, "launcher.ts")], outfile: join(to, "main.js"), format: "esm" },
-    { entryPoints: [join(from, "main.ts")], outfile: join(to, "program.cjs"), ...script },
+    ...Object.entries({ program: join(from, "main.ts"), ...others }).map(([name, main]) => ({
+      entryPoints: [main],
+      outfile: join(to, `${name}.cjs`),
+      ...script,
+    })),
   ];
 }
 

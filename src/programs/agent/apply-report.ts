@@ -6,6 +6,7 @@
 import type { DryRunResult } from "../../core/fleet-model/dry-run.ts";
 import { runLimits, type ResourceOutcome, type ResourceResult, type RunCounts } from "../../core/fleet-model/run.ts";
 import { cutMark, withFewerLines } from "./resources/commands/program-output.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
 
 /** Bytes that a report reserves for its numbers, its error, and the lengths of texts. */
 const headBytes = 2_048;
@@ -15,8 +16,10 @@ const eachBytes = 8;
 export interface Verdict {
   readonly result: DryRunResult;
   readonly detail: string;
-  /** The resource was not applied because a later one would undo it (undoing.ts). Its dependents are still applied. */
+  /** The resource was not applied, as when a later one would undo it (undoing.ts). Its dependents are still applied. */
   readonly isHeld?: true;
+  /** The cause of a failure. Unlike in `detail`, secrets are not hidden in it. */
+  readonly refusal?: Refusal;
 }
 
 /**

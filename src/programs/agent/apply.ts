@@ -47,6 +47,7 @@ import { UncheckedFiles } from "./resources/files/unchecked-files.ts";
 import { sourcesIn } from "../../core/policy/file-source.ts";
 import { RunSecrets } from "./run-secrets.ts";
 import { leftOutOf } from "../../core/policy/conditions/selection.ts";
+import { makeParents, parentRights } from "./resources/files/parent-folders.ts";
 
 export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   /** The folder that stands for `/`; null: the whole machine. */
@@ -83,6 +84,23 @@ export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   readonly hasSystemd?: boolean;
   /** Called after each resource, with details that are not cut to the size of a run. */
   readonly onResult?: (id: string, result: DryRunResult, detail: string) => void;
+  readonly local?: LocalRun;
+}
+
+/** A run of `vigo apply`. Its catalog may be any part of a policy, so nothing counts as having left the policy. */
+export interface LocalRun {
+  /** The agent's state, which is protected like that of this run. */
+  readonly agentState: string;
+  readonly sources: NonNullable<ResourceContext["sources"]["cache"]>;
+  /** Decides whether and how a resource is tried. What it throws ends the run. */
+  readonly around: (resource: Resource, step: LocalStep) => Promise<Verdict>;
+}
+
+/** In a dry run, both steps only plan their change. */
+export interface LocalStep {
+  readonly ctx: ResourceContext;
+  readonly attempt: (resource: Resource) => Promise<Verdict>;
+  readonly makeFolder: (path: string) => void;
 }
 
 /** Has systemd restart or stop this very agent, without waiting for it. Throws `Refused` when systemd refuses. */
@@ -103,7 +121,7 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
   let tree: FileTree | undefined;
   try {
     const refreshes = PendingRefreshes.load(options.refreshes, options.dryRun);
-    tree = FileTree.open(options.root, options.stateFolder);
+    tree = FileTree.open(options.root, options.stateFolder, options.local?.agentState);
     const ordered = withHealthLast(fillCatalog(resources, options.values));
     const run = new ApplyRun(options, tree, refreshes, ordered);
     const tell = (id: string, { result, detail }: Verdict): void => {
@@ -112,7 +130,7 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
       report.add(shown, result === "unknown" ? "changed" : result, detail);
       options.onResult?.(shown, result, detail);
     };
-    const isWhole = !isPlaceholder(ordered, options);
+    const isWhole = options.local === undefined && !isPlaceholder(ordered, options);
     for (const outcome of [...run.putBack(), ...(isWhole ? sweepJobs(ordered, options) : [])])
       tell(outcome.id, outcome);
     const values = new Map<string, string>(options.dryRun ? Object.entries(options.values) : []);
@@ -166,7 +184,10 @@ class ApplyRun {
     const run = options.run ?? createProgramRunner(options.cancel, options.shutdown);
     const cache = options.stateFolder === null ? null : new SourceCache(options.stateFolder);
     if (!options.dryRun && !isPlaceholder(catalog, options)) cache?.keepOnly(sourcesIn(catalog));
-    const sources = { cache, download: options.dryRun ? null : (options.download ?? null) };
+    const sources = {
+      cache: options.local?.sources ?? cache,
+      download: options.dryRun ? null : (options.download ?? null),
+    };
     const secrets = new RunSecrets(catalog, options.stateFolder);
     if (!options.dryRun) secrets.save();
     const unchecked = new UncheckedFiles(tree, options.stateFolder);
@@ -254,12 +275,21 @@ class ApplyRun {
    */
   async #applyOne(id: string, resource: Resource, unready: string | undefined): Promise<Verdict> {
     const mayRefresh = unready === undefined;
-    const verdict = await (this.#forecast?.foresee(id, this.#muted(id, resource), mayRefresh) ??
-      this.#try(id, resource, mayRefresh));
+    const attempt = (one: Resource): Promise<Verdict> =>
+      this.#forecast?.foresee(id, this.#muted(id, one), mayRefresh) ?? this.#try(id, one, mayRefresh);
+    const verdict = await (this.#options.local?.around(resource, this.#localStep(attempt)) ?? attempt(resource));
     if (mayRefresh || !this.#refreshes.has(id)) return verdict;
     const waits = escapeUnsafe(`its refresh is postponed, since ${unready}`);
     if (verdict.result === "ok") return { result: "skipped", detail: waits };
     return verdict.result === "changed" ? { ...verdict, detail: `${verdict.detail}; ${waits}` } : verdict;
+  }
+
+  #localStep(attempt: LocalStep["attempt"]): LocalStep {
+    const makeFolder = (path: string): void => {
+      if (this.#forecast === null) makeParents([path], this.#ctx);
+      else this.#forecast.assume({ kind: "directory", path, rights: parentRights });
+    };
+    return { ctx: this.#ctx, attempt, makeFolder };
   }
 
   #skipped({ dependsOn }: Resource): Verdict | null {
@@ -366,6 +396,7 @@ class ApplyRun {
   }
 
   #failed(resource: Resource, caught: unknown): Verdict {
-    return { result: "failed", detail: refusalLine(refusalOf(pathOrName(resource), caught)) };
+    const refusal = refusalOf(pathOrName(resource), caught);
+    return { result: "failed", detail: refusalLine(refusal), refusal };
   }
 }

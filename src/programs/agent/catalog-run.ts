@@ -1,5 +1,5 @@
 /** One run: applies a catalog to this machine and returns the report for its bolt. */
-import { arch, platform } from "node:os";
+import { platform } from "node:os";
 import type { GuardOrder } from "../../core/agent/machine.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { runLimits, withFailure, type AppliedRun, type RunTrigger } from "../../core/fleet-model/run.ts";
@@ -9,11 +9,12 @@ import type { Catalog } from "../../core/policy/live.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
 import { apply, type ApplyOptions } from "./apply.ts";
 import { fillCatalog } from "./apply-values.ts";
-import { gatherFacts } from "./machine-facts.ts";
+import { gatherFacts, nodeArchOf } from "./machine-facts.ts";
 import { refreshesInFile } from "./resources/pending-refreshes.ts";
 import { codedLine, type Refusal } from "../../core/kernel/refusal.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { refusalLine } from "./resources/resource-refusal.ts";
+import type { Facts } from "../../core/policy/facts.ts";
 
 /** The machine that catalogs are applied to. */
 export interface Machine {
@@ -27,9 +28,11 @@ export interface Machine {
 
 export interface CatalogRunOptions extends Pick<
   ApplyOptions,
-  "dryRun" | "isRemote" | "shutdown" | "cancel" | "withdrawn" | "defer" | "onResult" | "download"
+  "dryRun" | "isRemote" | "shutdown" | "cancel" | "withdrawn" | "defer" | "onResult" | "download" | "local"
 > {
   readonly catalog: Catalog;
+  /** By default those of the machine. */
+  readonly facts?: Facts;
   readonly version: number;
   readonly trigger: RunTrigger;
   /** Null in a run of the agent that has no guard; left out in any other run. */
@@ -48,8 +51,8 @@ export async function runCatalog(
   options: CatalogRunOptions,
   refusal: Refusal | null = null,
 ): Promise<AppliedRun> {
-  const { catalog, version, trigger, guard, ...rest } = options;
-  const values = envoyValues(machine.hostname, gatherFacts(machine.root), platform(), arch());
+  const { catalog, version, trigger, guard, facts = gatherFacts(machine.root), ...rest } = options;
+  const values = envoyValues(machine.hostname, facts, platform(), nodeArchOf(facts.architecture));
   const before = (earlier: Catalog) => (): readonly Resource[] => {
     const read = resourcesOf(earlier);
     return typeof read === "string" ? [] : fillCatalog(read, values);

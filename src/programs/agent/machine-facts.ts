@@ -15,6 +15,11 @@ import { familyAmong } from "../../core/policy/families.ts";
 /** Node's names of processors where Debian has others. */
 const debianNames: Readonly<Record<string, string>> = { x64: "amd64", ia32: "i386", arm: "armhf", ppc64: "ppc64el" };
 
+/** `envoy.arch` on a machine of this `architecture`. */
+export function nodeArchOf(architecture: string): string {
+  return Object.keys(debianNames).find((name) => debianNames[name] === architecture) ?? architecture;
+}
+
 const releaseFiles = ["etc/os-release", "usr/lib/os-release"];
 
 /** It cannot change while this process runs. */

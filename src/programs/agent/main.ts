@@ -2,23 +2,13 @@
  * vigo: the agent. Keeps one machine as its spanner's policy says. Exit codes: 0 done, 1 failed (a resource, a disk),
  * 2 bad usage or input, 4 refused, 5 no answer, 6 conflict.
  */
-import { Command, CommanderError } from "commander";
-import { errorOf } from "../../core/kernel/errors/catalog.ts";
-import { paintFor } from "../../adapters/terminal/colors.ts";
 import { exitCodes, type ExitCode } from "../../core/kernel/errors/exit-codes.ts";
-import { ignoreClosedOutput } from "../../adapters/terminal/closed-output.ts";
-import { endProcess } from "../../adapters/terminal/end-process.ts";
-import { usageText } from "../../adapters/terminal/usage-text.ts";
-import { refusalText } from "../../adapters/terminal/refusal-text.ts";
 import { quoted, sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { connectMs } from "../../core/agent/delays.ts";
-import type { Refusal } from "../../core/kernel/refusal.ts";
-import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { createLoggers, type Log, type LogLevel } from "../../adapters/os/log.ts";
 import { loadText } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { decodeText } from "../../adapters/input/text.ts";
-import { readTypedValues } from "../../adapters/input/command-line.ts";
 import type { Connections, ConnectionOptions } from "./running-agent.ts";
 import { enroll, tokenBytesMax, type AskOptions } from "./enroll.ts";
 import {
@@ -35,6 +25,8 @@ import { runUpgradable } from "./upgrade/upgradable-run.ts";
 import { StateDir } from "./state-dir.ts";
 import { pinOf, savePin } from "./authors/pin.ts";
 import type { HoldFlags } from "./hold-command.ts";
+import { addApply } from "./apply-options.ts";
+import { createProgram, runCommand, runProgram } from "./program.ts";
 
 interface EnrollFlags extends CommonFlags {
   readonly server?: string;
@@ -61,18 +53,7 @@ interface StatusFlags extends CommonFlags {
   readonly output: string;
 }
 
-const program = new Command("vigo")
-  .description("Keeps this machine as the policy of its spanner says.")
-  .version(softwareVersion, "--version", "print the version")
-  .configureOutput({ outputError: (text, write) => write(usageText(text, "vigo")) })
-  .exitOverride()
-  .addHelpText(
-    "after",
-    `
-Begin:      vigo enroll --token TEXT     with a token from vigocli envoys token create
-            vigo run                     until a signal ends it; a service unit does that
-Exit codes: 0 done, 1 failed, 2 bad usage or input, 4 refused, 5 no answer in time, 6 conflict (nothing changed)`,
-  );
+const program = createProgram();
 
 addCommonFlags(program.command("enroll").alias("enrol"))
   .description("Enroll this machine with a token.")
@@ -113,6 +94,9 @@ addCommonFlags(program.command("run"))
   .option("--policy <version>", "with --dry-run: this version instead, by its number in vigocli config history")
   .action((options: RunFlags) => runCommand(options, () => runHere(options)));
 
+// The launchers start another script when `apply` is the first word.
+addApply(program).action(() => program.error("apply has to be the first word after vigo"));
+
 addCommonFlags(program.command("status"))
   .description("What this agent holds: its place, its policy, its last run.")
   .option("-o, --output <form>", "table, wide, json, jsonl, yaml or name", "table")
@@ -144,20 +128,7 @@ addCommonFlags(authorsGroup.command("reset"))
     runCommand(options, () => resetAuthors(options.authors, options)),
   );
 
-ignoreClosedOutput();
-readTypedValues(program);
-void main();
-
-/** This is a function because the built agent is a script, which has no top-level await. */
-async function main(): Promise<void> {
-  try {
-    await program.parseAsync(process.argv);
-  } catch (error) {
-    if (!(error instanceof CommanderError)) throw error;
-    process.exitCode = error.exitCode === 0 ? exitCodes.done : exitCodes.badUsage;
-  }
-  endProcess();
-}
+void runProgram(program);
 
 async function askOptionsOf(options: EnrollFlags, hostname: string | undefined): Promise<AskOptions> {
   // The command prints the refusal itself, so the log does not repeat it.
@@ -326,25 +297,4 @@ function fileMissing(path: string): never {
   const next =
     "check the path, or run `vigocli envoys token create HOSTNAME --out FILE` on a server and copy the file here";
   throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value: path, next });
-}
-
-/** Adds the folder options to the advised command, which would otherwise act on the state of another agent. */
-function withFolders(refusal: Refusal, options: CommonFlags): Refusal {
-  const folders = folderFlagsText(options);
-  const { next = "" } = refusal;
-  return /\bvigo [a-z]/u.test(next) && !next.includes(folders)
-    ? { ...refusal, next: `${next} (vigo with${folders})` }
-    : refusal;
-}
-
-/** Runs a command; a refusal goes to stderr. */
-async function runCommand(options: CommonFlags, command: () => Promise<number>): Promise<void> {
-  try {
-    process.exitCode = await command();
-  } catch (caught) {
-    if (!(caught instanceof Refused)) throw caught;
-    const paint = paintFor("auto", { isTerminal: process.stderr.isTTY === true, environment: process.env });
-    process.stderr.write(refusalText(withFolders(caught.refusal, options), paint));
-    process.exitCode = errorOf(caught.refusal.code).exit;
-  }
 }

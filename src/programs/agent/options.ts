@@ -8,9 +8,12 @@ import { Refused } from "../../adapters/os/refused.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
 import { toMs } from "../../core/kernel/time.ts";
 
-export interface CommonFlags {
+export interface PlaceFlags {
   readonly root?: string;
   readonly state?: string;
+}
+
+export interface CommonFlags extends PlaceFlags {
   readonly logFormat: string;
 }
 
@@ -25,14 +28,14 @@ export function addCommonFlags(command: Command): Command {
 }
 
 /** The root and the state directory. A null root means the whole machine. */
-export function foldersOf({ root, state }: CommonFlags): { readonly root: string | null; readonly folder: string } {
+export function foldersOf({ root, state }: PlaceFlags): { readonly root: string | null; readonly folder: string } {
   const found = root === undefined ? null : resolve(root);
   const folder = state === undefined ? (found === null ? stateDefault : join(found, ".vigo")) : resolve(state);
   return { root: found, folder };
 }
 
 /** The same folders as options for the next command. */
-export function folderFlagsText({ root, state }: CommonFlags): string {
+export function folderFlagsText({ root, state }: PlaceFlags): string {
   const rootFlag = root === undefined ? "" : ` --root ${quoted(root)}`;
   return state === undefined ? rootFlag : `${rootFlag} --state ${quoted(state)}`;
 }

@@ -5,17 +5,6 @@ import { toMs } from "../../core/kernel/time.ts";
 import { drainLimits } from "../../core/protocol/moves.ts";
 import { badUsage } from "./session.ts";
 
-/** Collects the values of an option that may be repeated. */
-export function repeated(value: string, before: readonly string[] = []): readonly string[] {
-  return [...before, value];
-}
-
-/** Collects the values of an option that may be repeated, and may have several with commas between. */
-export function commaSeparated(value: string, before: readonly string[] = []): readonly string[] {
-  const values = value.split(",").map((one) => one.trim());
-  return [...before, ...values.filter((one) => one !== "")];
-}
-
 /** The time in milliseconds for a date, or for a duration that counts back from now; null without the option. */
 export function momentOf(text: string | undefined, nowMs: number): number | null {
   if (text === undefined) return null;

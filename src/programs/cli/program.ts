@@ -14,7 +14,7 @@ import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { Refused } from "../../adapters/os/refused.ts";
-import { readTypedValues } from "../../adapters/input/command-line.ts";
+import { repeated, readTypedValues } from "../../adapters/input/command-line.ts";
 import { helpOf } from "./actions.ts";
 import { addAuthCommands } from "./access/auth-commands.ts";
 import { addBackupCommands } from "./backup/commands.ts";
@@ -40,7 +40,6 @@ import { addWebCommands } from "./access/web-commands.ts";
 import type { CliHost } from "./host.ts";
 import { commandIn, helpLayout, writtenOut } from "./help.ts";
 import { addAuthorsCommands } from "./authors/commands.ts";
-import { repeated } from "./option-values.ts";
 import { addInviteCommands } from "./members/invite-commands.ts";
 
 /**
@@ -111,7 +110,7 @@ From two servers to a spanner:
 
 Exit codes: 0 done, 1 failed, 2 bad usage or input, 3 partial (some bolts did not answer),
             4 refused by role, policy or license, 5 timed out, 6 conflict (nothing changed),
-            7 the rollout that --wait waited for has halted`;
+            7 the rollout that --wait waited for has halted, 8 --exit-code found a difference`;
 
 function addGlobalOptions(root: Command): void {
   root

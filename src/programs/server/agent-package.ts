@@ -1,5 +1,5 @@
 /**
- * The agent as a gzipped tar, built from this very installation: the two files of `vigo` and the licenses of its
+ * The agent as a gzipped tar, built from this very installation: the files of `vigo` and the licenses of its
  * packages. Nothing is downloaded, so machines get the version that this server runs. Built on the first request, with
  * the same bytes each time.
  */
@@ -26,7 +26,11 @@ const compress = promisify(gzip);
 /** Rejects with the system's error when a file of the installation is missing. */
 export async function makeAgentPackage(top: string = installation): Promise<AgentPackage> {
   const files = new Map<string, TarFile>();
-  for (const [packed, file] of Object.entries({ "main.js": "launcher.cjs", "program.cjs": "program.cjs" })) {
+  for (const [packed, file] of Object.entries({
+    "main.js": "launcher.cjs",
+    "program.cjs": "program.cjs",
+    "apply.cjs": "apply.cjs",
+  })) {
     const name = `${launched}/${packed}`;
     files.set(name, { name, bytes: await readFile(join(top, "src", "programs", "agent", file)) });
   }

@@ -38,8 +38,10 @@ export const commandErrors = {
     "A condition on facts cannot be read, or is given with a vector or with source=fanout.",
     "write it as in release=12 or 'kernel<6.1.0-30'",
   ],
+  FOLDERS_DIFFER: ["differs", "The two folders give a machine different things.", "review the changes"],
   FORBIDDEN: ["forbidden", "The caller's role or session does not allow this.", "use a token with the needed role"],
   HOSTNAME_INVALID: ["invalid", "The text is not a hostname.", "give the name as DNS knows it"],
+  HOSTNAME_UNMATCHED: ["notFound", "No line of the folder matches the hostname.", "give another name, or --crate"],
   HOST_REFUSED: [
     "untrusted",
     "The server's certificate does not cover the name in the request.",
@@ -54,6 +56,7 @@ export const commandErrors = {
   ],
   LOGIN_CORRUPT: ["failed", "The file of a saved login is damaged.", "remove it, then vigocli login"],
   NOT_FOUND: ["notFound", "The server has nothing at this address.", "see /api/v1/openapi.json"],
+  NOT_IDEMPOTENT: ["differs", "The second run still changed something.", "correct the resources that it names"],
   NOT_SUPPORTED: [
     "unsupported",
     "The server does not know this request.",
@@ -121,6 +124,7 @@ export const commandErrors = {
   RUN_UNKNOWN: ["notFound", "No bolt keeps such a run.", "vigocli runs list"],
   SESSION_UNKNOWN: ["notFound", "There is no such session of a browser.", "vigocli web sessions", "shows-next"],
   SIGN_IN_AGAIN: ["untrusted", "This order needs a fresh sign-in; nothing was done.", "sign in again"],
+  STAND_IN_UNSAFE: ["failed", "A stand-in could replace a real secret.", "add the secret, or --force-stand-ins"],
   TIMEOUT: ["timedOut", "The command stopped waiting; the server may go on with it.", "check before you send it again"],
   TOKEN_INVALID: ["invalid", "The file does not hold an access token.", "vigocli auth token create on that server"],
   TOO_MANY_AUTH_TOKENS: ["denied", "The server has too many active access tokens.", "revoke those that are not used"],

@@ -9,6 +9,7 @@ export const exitCodes = {
   timedOut: 5,
   conflict: 6,
   halted: 7,
+  differs: 8,
 } as const;
 
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];

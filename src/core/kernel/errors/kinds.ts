@@ -61,6 +61,8 @@ export const kinds = {
   notYet: { exit: "conflict", http: 409, retry: "later" },
   /** The rollout that the command waited for has stopped short of its end. */
   halted: { exit: "halted", http: 409, retry: "check first" },
+  /** The command was asked to fail if it finds a difference, and has found one. */
+  differs: { exit: "differs", http: 409, retry: "no" },
 
   // The remaining kinds exist for an HTTP status of their own, and have few codes each.
   redirected: { exit: "failed", http: 307, retry: "no" },

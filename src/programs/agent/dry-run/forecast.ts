@@ -65,7 +65,7 @@ export class Forecast {
       const refusal = refusalOf(pathOrName(resource), caught);
       const detail = refusalLine(refusal, true);
       const doubt = this.#doubts.ofFailure(resource, refusal.code);
-      return doubt === null ? { result: "failed", detail } : this.#unknown(id, resource, doubt, detail);
+      return doubt === null ? { result: "failed", detail, refusal } : this.#unknown(id, resource, doubt, detail);
     }
   }
 

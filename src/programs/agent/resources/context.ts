@@ -38,7 +38,7 @@ export interface ResourceContext {
   /** Aborts when a rollback has withdrawn the version. A resource that only waits then stops waiting. */
   readonly withdrawn?: AbortSignal | undefined;
   /** Where files with a `source` come from. Without `download`, as in a dry run, the cache is only read. */
-  readonly sources: { readonly cache: SourceCache | null; readonly download: Download | null };
+  readonly sources: { readonly cache: Pick<SourceCache, "load" | "keep"> | null; readonly download: Download | null };
   /** For what is fetched by URL: the folder where it waits, and what ends a download early. */
   readonly downloads: { readonly folder: string | null; readonly cancel: AbortSignal | null };
 }

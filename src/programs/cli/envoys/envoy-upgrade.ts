@@ -21,8 +21,8 @@ import type { UpgradeSigning } from "../authors/upgrade.ts";
 import type { CliHost } from "../host.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
 import { askUpgrades, Rollout, type Pace, type UpgradeRow } from "./upgrade-rollout.ts";
-import { repeated } from "../option-values.ts";
 import { askAllEnvoys } from "./envoy-filter.ts";
+import { repeated } from "../../../adapters/input/command-line.ts";
 
 export interface Outputs {
   readonly "envoys upgrade": UpgradeOutput;

@@ -34,12 +34,13 @@ import { confirmRemoval, noteWhatIsLeft } from "../journal/what-goes.ts";
 import { explainSkippedRestart } from "./prepare.ts";
 import { askPreview, requireFullIds, reviewCut } from "./cut-preview.ts";
 import { joinAgain } from "./join-again.ts";
-import { commaSeparated, momentOf, repeated } from "../option-values.ts";
+import { momentOf } from "../option-values.ts";
 import { addBoltPush } from "../runs/push-commands.ts";
 import { askForSecret, noteShortName } from "../access/secret-output.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { noteSince, noteUndone, undoRemovals, warnOfFuture, type UndoneRemovals } from "./undo-removals.ts";
 import { waitingText } from "../../../adapters/wording/unserved-text.ts";
+import { commaSeparated, repeated } from "../../../adapters/input/command-line.ts";
 
 export interface Outputs {
   readonly "spanner bolt list": readonly BoltJson[];

@@ -27,11 +27,11 @@ import { envoyPageMax } from "../../../core/protocol/envoys.ts";
 import type { License } from "../../../core/rooms/license/terms.ts";
 import { attachMutation, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { commaSeparated } from "../option-values.ts";
 import { localFingerprint, readLicenses } from "../server/license-commands.ts";
 import { configSources, localConfig } from "../server/local-server.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
 import { askStatus } from "./status.ts";
+import { commaSeparated } from "../../../adapters/input/command-line.ts";
 
 export interface Outputs {
   readonly "spanner prepare": {

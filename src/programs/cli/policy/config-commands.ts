@@ -17,6 +17,7 @@ import type { Session } from "../session.ts";
 import { addPolicyCommands } from "./policy-commands.ts";
 import { licenseFindings } from "./license-problem.ts";
 import { patternProblems } from "./pattern-problems.ts";
+import { addRender } from "./render-command.ts";
 
 export interface Outputs {
   readonly "config validate": {
@@ -72,6 +73,7 @@ export function addConfigCommands(root: Command, host: CliHost): void {
     const isThere = path === undefined && folder !== null && existsSync(folder) && !(await holdsNoPolicy(folder));
     showValidation(session, isThere ? [server, await validateStacks(session, folder)] : [server]);
   });
+  addRender(group, host);
   addReloadCommand(group, host);
   addPolicyCommands(group, host);
 }

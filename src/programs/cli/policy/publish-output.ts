@@ -22,11 +22,11 @@ import { asMutation, showOutcome, wideOnly, type DryRunFields, type MutationOpti
 import { showMachine } from "./machine-dry-run.ts";
 import { diffText } from "./policy-diff.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
-import { repeated } from "../option-values.ts";
 import { pauseLines } from "../../../adapters/wording/pause-text.ts";
 import { changeName, otherVersionLines, setbackWarning } from "../../../adapters/wording/publish-text.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
+import { repeated } from "../../../adapters/input/command-line.ts";
 
 export type Published = Answer<"config-publish">;
 

@@ -108,21 +108,22 @@ export class FileTree {
   /** Between `hold` and `release`: the last walk, kept open for the next path in the same folder. */
   #held: Way | null = null;
 
-  private constructor(root: string | null, top: string, stateFolder: string | null) {
+  private constructor(root: string | null, top: string, stateFolders: readonly string[]) {
     this.root = root;
     this.#top = top;
-    this.#stateEntries = stateFolder === null ? new Set() : stateEntries(resolve(stateFolder));
+    this.#stateEntries = new Set(stateFolders.flatMap((folder) => [...stateEntries(resolve(folder))]));
   }
 
   /**
    * `stateFolder`: the agent's own state, which no path may reach (RS-20). Throws `Refused` (ROOT_BAD) when the root is
    * not a usable folder.
    */
-  static open(root: string | null, stateFolder: string | null): FileTree {
-    if (root === null) return new FileTree(null, "/", stateFolder);
+  static open(root: string | null, stateFolder: string | null, otherState: string | null = null): FileTree {
+    const stateFolders = [stateFolder, otherState].filter((folder) => folder !== null);
+    if (root === null) return new FileTree(null, "/", stateFolders);
     try {
       const top = realpathSync(root);
-      if (statSync(top).isDirectory() && top !== "/") return new FileTree(top, top, stateFolder);
+      if (statSync(top).isDirectory() && top !== "/") return new FileTree(top, top, stateFolders);
     } catch (caught) {
       if (systemCode(caught) === undefined) throw caught;
     }
