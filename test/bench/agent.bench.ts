@@ -1,7 +1,7 @@
 /**
  * Compares the agent with CFEngine and Puppet: each keeps the content and mode of 950 files, and finds nothing to
  * change. Whole processes run in turn, with the bare environment of a service; vigo also asks a real server. Then the
- * memory of a resident agent is measured. docs/reference/benchmarks.md says how to install the other two.
+ * time and memory of a resident agent are measured. docs/reference/benchmarks.md says how to install the others.
  */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -27,12 +27,12 @@ const env = {
   LANG: "C.UTF-8",
 };
 
-export async function bench(report: Report, { turns, runs }: { turns: number; runs: number }): Promise<void> {
+export async function bench(report: Report, { turns, runs }: Record<"turns" | "runs", number>): Promise<void> {
   const others = {
     cfengine_installed: cfengine("installed"),
     cfengine_given: cfengine("given"),
     cfengine_edited: cfengine("edited"),
-    puppet: puppet(),
+    ...(pathOf("puppet") !== "" && { puppet: puppet() }),
   };
   mkdirSync(join(folder, "files"));
   const server = await foundedServer({ interval: "10s", checkin: "1s" });
@@ -44,12 +44,17 @@ export async function bench(report: Report, { turns, runs }: { turns: number; ru
   for (const [name, vigo] of agents) {
     for (const other of Object.keys(others))
       report(`${name}_of_${other}`, (times.get(name) ?? NaN) / (times.get(other) ?? NaN), "x");
-    await reportResident(report, name, vigo, runs);
+    await reportResident(report, name, vigo, runs, others.cfengine_installed);
   }
 }
 
+/** Empty for a program that is not installed. */
+function pathOf(program: string): string {
+  return spawnSync("sh", ["-c", `command -v ${program}`], { env, encoding: "utf8" }).stdout.trim();
+}
+
 function installed(program: string): string {
-  const path = spawnSync("sh", ["-c", `command -v ${program}`], { env, encoding: "utf8" }).stdout.trim();
+  const path = pathOf(program);
   if (path === "") throw new Error(`${program} is missing; docs/reference/benchmarks.md says how to install it`);
   return path;
 }
@@ -144,16 +149,27 @@ function processorMs(words: Words): number {
   return stderr.split(" ").reduce((sum, seconds) => sum + Number(seconds) * 1_000, 0);
 }
 
-async function reportResident(report: Report, name: string, vigo: string, residentRuns: number): Promise<void> {
+/** A run includes its check-in and report. The first third warms up. `rival` runs in between, under the same load. */
+async function reportResident(report: Report, name: string, vigo: string, residentRuns: number, rival: Words): Promise<void> {
   const agent = spawn(vigo, ["run", "--log-format", "json", ...state], { env, stdio: ["ignore", "ignore", "pipe"] });
   atExit(() => agent.kill("SIGKILL"));
   const ended = once(agent, "exit");
   let runs = 0;
-  for await (const line of createInterface(agent.stderr))
-    if (line.includes('"applied') && ++runs >= residentRuns) break;
-  const { rssKb, filesKb, peakKb } = usageOf(agent);
+  const warmRuns = Math.ceil(residentRuns / 3);
+  let warmMs = 0;
+  const rivalMs: number[] = [];
+  for await (const line of createInterface(agent.stderr)) {
+    if (!line.includes('"applied')) continue;
+    if (++runs === warmRuns) warmMs = usageOf(agent).cpuMs;
+    else if (runs >= residentRuns) break;
+    if (runs >= warmRuns && (runs - warmRuns) % 4 === 0) rivalMs.push(processorMs(rival));
+  }
+  const { cpuMs, rssKb, filesKb, peakKb } = usageOf(agent);
   agent.kill();
   await ended;
+  const runMs = (cpuMs - warmMs) / (runs - warmRuns);
+  report(`${name}_resident_cpu_ms`, runMs, "ms");
+  report(`${name}_resident_of_cfengine_installed`, runMs / medianOf(rivalMs), "x");
   report(`${name}_rss_mb`, rssKb / 1_024, `MiB after ${runs} runs`);
   report(`${name}_rss_files_mb`, filesKb / 1_024, "MiB");
   report(`${name}_peak_mb`, peakKb / 1_024, "MiB");

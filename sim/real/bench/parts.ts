@@ -216,7 +216,7 @@ export const parts: readonly Part[] = [
     { envoys: 100_000, others: 200_000, agents: 1_000, seconds: 60 },
     "Chromium",
   ),
-  checkoutPart("agent", "the agent beside CFEngine and Puppet", { turns: 7, runs: 60 }, "root, cf-agent and puppet"),
+  checkoutPart("agent", "the agent beside CFEngine and Puppet", { turns: 7, runs: 60 }, "root and cf-agent"),
 ];
 
 /** The source of a part of the kind `checkout`. */

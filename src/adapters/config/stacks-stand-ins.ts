@@ -8,15 +8,15 @@
 import { sha256Hex } from "../../core/kernel/digest.ts";
 import { closestWord } from "../../core/kernel/text.ts";
 import type { SourceFile } from "../../core/policy/policy.ts";
-import { secretsFolder, sharedFolderOf } from "../../core/policy/validity.ts";
+import { secretsFolder, sharedFolderOf, variablesFolder } from "../../core/policy/validity.ts";
 import type { Problem } from "../yaml/problem.ts";
 import { sharedAdvice } from "./stacks-values.ts";
 import type { StacksReadResult } from "./stacks.ts";
 
 export interface StandIn {
   readonly name: string;
-  /** The sentence for the author, with the place of the first use. */
-  readonly warning: string;
+  /** It has the place of the first use. */
+  readonly warning: Problem;
 }
 
 export type WithStandIns = StacksReadResult & { readonly standIns: readonly StandIn[] };
@@ -34,6 +34,7 @@ export function readWithStandIns(
 ): WithStandIns {
   const mayInfer = named.length === 0 && !files.some(({ path }) => sharedFolderOf(path) === secretsFolder);
   const uses = new Map<string, Problem>();
+  const shared = sharedNames(files);
   const rejected = new Set<string>();
   // A reading lists only so many problems, and one hides another. Each name is added and rejected at most once.
   for (;;) {
@@ -46,7 +47,8 @@ export function readWithStandIns(
     for (const problem of problems) {
       const name = missingName(problem);
       if (name === undefined || uses.has(name) || rejected.has(name)) continue;
-      const isTypo = problem.suggestion !== undefined && !uses.has(problem.suggestion);
+      const meant = closestWord(name, shared) ?? problem.suggestion;
+const isTypo = meant !== undefined && !uses.has(meant);
       if (mayInfer ? !isTypo : named.includes(name)) uses.set(name, problem);
     }
     if (misused.length === 0 && uses.size === before) return { ...result, standIns: standInsOf(uses, mayInfer) };
@@ -69,18 +71,19 @@ function isAbout(problem: Problem, name: string, use: Problem): boolean {
 }
 
 function standInsOf(uses: ReadonlyMap<string, Problem>, isInferred: boolean): StandIn[] {
-  return [...uses].map(([name, { file, line, column }]) => {
-    const place = `${file}:${line}:${column}`;
-    if (!isInferred) return { name, warning: `${place} The secret ${name} gets a stand-in.` };
-    const near = closestWord(
-      name,
-      [...uses.keys()].filter((other) => other !== name),
-    );
-    const doubt =
-      near === undefined ? "If it is no secret, correct the name or give it a value." : `Is it a typo for ${near}?`;
-    return {
-      name,
-      warning: `${place} ${name} has no value, so it is taken for a missing secret and gets a stand-in. ${doubt}`,
-    };
+  return [...uses].map(([name, { code, file, line, column }]) => {
+    const others = [...uses.keys()].filter((other) => other !== name);
+    const near = closestWord(name, others);
+    const doubt = near === undefined ? "If it is no secret, correct the name or give it a value." : `Is it a typo for ${near}?`;
+    const message = isInferred
+      ? `${name} has no value, so it is taken for a missing secret and gets a stand-in. ${doubt}`
+      : `The secret ${name} gets a stand-in.`;
+    return { name, warning: { code, file, line, column, path: "", message } };
   });
+}
+
+/** The names in variables/. A problem does not suggest them, since a crate is given only those that it spells rightly. */
+function sharedNames(files: readonly SourceFile[]): readonly string[] {
+  const shared = files.filter(({ path }) => sharedFolderOf(path) === variablesFolder);
+  return shared.flatMap(({ text }) => text.match(/(?<=^["']?)[a-z][a-z0-9_.]*(?=["']?\s*:)/gmu) ?? []);
 }

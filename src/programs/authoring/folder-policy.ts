@@ -41,7 +41,7 @@ export function readFolderPolicy(shown: string, workingFolder: string, flags: Fo
     folder,
     live: new LivePolicy(read.policy, 0, ""),
     standIns: read.standIns.map(({ name }) => name),
-    warnings: [...read.warnings.map(warningText), ...read.standIns.map(({ warning }) => warning)].map(placed),
+    warnings: [...read.warnings, ...read.standIns.map(({ warning }) => warning)].map(warningText).map(placed),
   };
 }
 

@@ -18,12 +18,15 @@ import { addPolicyCommands } from "./policy-commands.ts";
 import { licenseFindings } from "./license-problem.ts";
 import { patternProblems } from "./pattern-problems.ts";
 import { addRender } from "./render-command.ts";
+import { standInOption } from "../../../adapters/input/folder-options.ts";
 
 export interface Outputs {
   readonly "config validate": {
     readonly file: string;
     readonly files: readonly string[];
     readonly valid: boolean;
+    /** The missing secrets that were given made-up values. Left out when there are none. */
+    readonly standIns?: readonly string[];
     /** What may be a mistake in the policy, or keeps the server from starting, each with its place. Left out when there is nothing. */
     readonly warnings?: readonly string[];
     readonly problems: readonly {
@@ -46,6 +49,11 @@ export interface Outputs {
   };
 }
 
+interface SecretFlags {
+  readonly standIn?: readonly string[];
+  readonly withoutSecrets?: true;
+}
+
 export function addConfigCommands(root: Command, host: CliHost): void {
   const group = root.command("config").description("Configuration of servers, and the policy of the fleet.");
   withExample(group, "vigocli config validate", "vigocli config publish");
@@ -56,22 +64,23 @@ export function addConfigCommands(root: Command, host: CliHost): void {
       "[path]",
       "a server.yaml, or a folder with envoys.vgo, or a file of it; both as vigosrv finds them unless given",
     );
+  validate.option("--without-secrets", "in a checkout that lacks secrets/, take names without a value for its secrets").addOption(standInOption());
   withExample(
     validate,
     "vigocli config validate",
     "vigocli config validate /etc/vigo/server.yaml",
     "vigocli config validate ./stacks",
   );
-  attachShow(validate, host, async (session, _options, [path]) => {
+  attachShow<SecretFlags>(validate, host, async (session, options, [path]) => {
     // A named file belongs to no particular server, so a default login to a remote one does not matter.
     if (path === undefined || session.namedServer !== undefined) requireLocalServer(session.options, host);
     const stacks = path === undefined ? null : stacksAt(path, host);
     if (stacks !== null)
-      return showValidation(session, [await validateStacks(session, resolve(host.workingFolder, stacks), stacks)]);
+      return showValidation(session, [await validateStacks(session, options, resolve(host.workingFolder, stacks), stacks)]);
     const server = await validateServerConfig(path, session, host);
     const folder = server.stacks;
     const isThere = path === undefined && folder !== null && existsSync(folder) && !(await holdsNoPolicy(folder));
-    showValidation(session, isThere ? [server, await validateStacks(session, folder)] : [server]);
+    showValidation(session, isThere ? [server, await validateStacks(session, options, folder)] : [server]);
   });
   addRender(group, host);
   addReloadCommand(group, host);
@@ -94,6 +103,7 @@ interface Validation {
   readonly says: string;
   readonly problems: readonly Problem[];
   readonly warnings?: readonly Problem[];
+  readonly standIns?: readonly string[];
 }
 
 async function validateServerConfig(
@@ -127,16 +137,21 @@ function isTrustedConfig(session: Session, host: CliHost): boolean {
   }
 }
 
-async function validateStacks(session: Session, folder: string, shown: string = folder): Promise<Validation> {
-  const { readStacksFolder } = await import("../../../adapters/config/stacks-folder.ts");
-  const answer = readStacksFolder(folder, shown);
+async function validateStacks(session: Session, { standIn, withoutSecrets }: SecretFlags, folder: string, shown: string = folder): Promise<Validation> {
+  const { readCheckout, readStacksFolder } = await import("../../../adapters/config/stacks-folder.ts");
+  const answer = (standIn ?? withoutSecrets) === undefined ? { ...readStacksFolder(folder, shown), standIns: [] } : readCheckout(folder, shown, standIn ?? []);
   if (!answer.ok) return { shown, says: "", problems: answer.problems };
   const { lines, crates } = answer.policy;
+  const standIns = answer.standIns.map(({ name }) => name);
+  const assumed = standIns.length === 0 ? "" : `, with stand-ins for ${standIns.join(", ")}`;
+  // A name that the author has listed is no reason for a warning.
+  const guessed = (standIn ?? []).length === 0 ? answer.standIns.map(({ warning }) => warning) : [];
   return {
     shown,
-    says: `valid: ${countText(lines.length, "line")}, ${countText(crates.length, "crate")}`,
+    says: `valid: ${countText(lines.length, "line")}, ${countText(crates.length, "crate")}${assumed}`,
+ standIns,
     problems: [],
-    warnings: [...answer.warnings, ...(await planWarnings(session, answer))],
+    warnings: [...answer.warnings, ...guessed, ...(await planWarnings(session, answer))],
   };
 }
 
@@ -152,6 +167,7 @@ async function planWarnings({ options, host }: Session, { policy, planFile }: St
 function showValidation(session: Session, validations: readonly Validation[]): void {
   const problems = validations.flatMap((one) => one.problems);
   const warnings = validations.flatMap((one) => one.warnings ?? []).map(warningText);
+  const standIns = validations.flatMap((one) => one.standIns ?? []);
   const [first] = validations;
   const file = (validations.find((one) => one.problems.length > 0) ?? first)?.shown ?? "";
   const valid = problems.length === 0;
@@ -159,6 +175,7 @@ function showValidation(session: Session, validations: readonly Validation[]): v
     file,
     files: validations.map(({ shown }) => shown),
     valid,
+    ...(standIns.length === 0 ? {} : { standIns }),
     problems: problems.map(({ code, file: of, line, column, path, message, value, allowed, suggestion }) => {
       return { code, file: of, line, column, path, message, value, allowed, meant: suggestion };
     }),
@@ -174,7 +191,9 @@ function showValidation(session: Session, validations: readonly Validation[]): v
   if (isText) for (const warning of warnings) session.complain(`warning: ${warning}`);
   if (valid) return;
   if (isText) for (const problem of problems) session.complain(problemText(problem));
-  throw new Refused(summaryOfProblems(problems, file));
+  const mayLackSecrets = problems.some(({ message }) => message.includes("missing from secrets/"));
+  const next = "correct the file; in a checkout without secrets/, add --without-secrets or --stand-in NAME,NAME";
+  throw new Refused({ ...summaryOfProblems(problems, file), ...(mayLackSecrets && { next }) });
 }
 
 function isFolder(path: string): boolean {
