@@ -213,6 +213,10 @@ const unshown: ReadonlySet<string> = new Set([
   "usesLaterFacts",
 ]);
 
+export function isUnwritten(fieldName: string): boolean {
+  return unshown.has(fieldName);
+}
+
 export function resourceText(resource: Resource): string {
   const [source] = sourcesIn([resource]);
   const { template, content } = resource.kind === "file" ? resource : {};
