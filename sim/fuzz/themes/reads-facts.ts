@@ -10,7 +10,8 @@ import {
 const changes = [
   { release: "13", major: "13", codename: "trixie", kernel: "6.12.43+deb13-amd64" },
   { release: "12", major: "12", codename: "bookworm", kernel: "6.1.0-30-amd64" },
-  { system: "ubuntu", release: "24.04", major: "24", codename: "noble" },
+  { system: "alpine", family: "alpine" },
+  { system: "ubuntu", family: "debian", release: "24.04", major: "24", codename: "noble" },
   { release: "unknown", major: "unknown", family: "unknown" },
   { kernel: "6.1.0-9-amd64", reboot_due: true },
   { reboot_due: false, nodename: "renamed" },

@@ -19,6 +19,7 @@ import { judgeRemovedMachines } from "./removed-machines.ts";
 import { judgeRunReadings } from "./run-lists.ts";
 import { judgeUnserved } from "./unserved-machines.ts";
 import { judgeEnrolled, judgeUnmatched } from "./unmatched.ts";
+import { judgeUnable } from "./unable.ts";
 
 const questions =
   /^(?:envoys|envoy-counts|envoy-show|runs|run-show|run-failures|run-failing|run-trend|journal-list|journal-verify)$/u;
@@ -76,6 +77,7 @@ export function readJudges(scene: Scene): Judge[] {
     judgeRemovedMachines(evidence, readings);
     judgeEnvoyReadings(evidence, readings);
     judgeUnmatched(evidence);
+    judgeUnable(evidence);
     judgeLastRuns(evidence);
     judgeRunReadings(evidence, readings);
     judgeFailureReadings(evidence, readings);

@@ -12,7 +12,7 @@ import type { Complaint } from "../yaml/problem.ts";
 type Synonyms = Readonly<Record<string, readonly string[]>>;
 
 const kindSynonyms: Synonyms = {
-  package: ["apt", "package"],
+  package: ["apt", "dnf", "yum", "package"],
   file: ["copy", "template", "get_url", "file"],
   line: ["lineinfile", "ini_file"],
   service: ["systemd", "systemd_service", "service"],

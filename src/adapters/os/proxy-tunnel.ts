@@ -62,6 +62,13 @@ function meaningOf(status: number, { username }: URL, path: string): string {
   return status >= 500 ? `it cannot reach ${path}` : `it opens no tunnel to ${path}`;
 }
 
+/** Where the Debian and the Red Hat family keep the authorities of the machine. */
+const authorityFiles = [
+  "/etc/ssl/certs/ca-certificates.crt",
+  "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
+  "/etc/pki/tls/certs/ca-bundle.crt",
+];
+
 /**
  * Begins TLS if the URL is https. The authorities are those of the machine, and Node's own where it has none. As for apt
  * and curl, one of them is enough even if it is no root.
@@ -69,7 +76,8 @@ function meaningOf(status: number, { username }: URL, path: string): string {
 export function secured(url: URL, socket: Socket): Socket {
   if (url.protocol !== "https:") return socket;
   const host = hostOf(url);
-  const ca = optionalText(process.env["SSL_CERT_FILE"] ?? "/etc/ssl/certs/ca-certificates.crt");
+  const named = process.env["SSL_CERT_FILE"];
+  const ca = (named === undefined ? authorityFiles : [named]).reduce((text, path) => text || optionalText(path), "");
   const servername = isIP(host) === 0 ? host : "";
   return connect({ socket, host, servername, ...(ca !== "" && { ca, allowPartialTrustChain: true }) });
 }

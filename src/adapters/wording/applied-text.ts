@@ -2,6 +2,7 @@
 import type { PolicyState, PolicyStateCounts } from "../../core/fleet-model/policy-state.ts";
 import { isFailing, type EnvoyStatus } from "../../core/fleet-model/run.ts";
 import { countText, namesText } from "./amount-text.ts";
+import type { UnableMachines } from "../../core/protocol/policy.ts";
 
 /** A machine's state; null for `applied`, which needs no remark. */
 const policyRemarks: Readonly<Record<PolicyState, string | null>> = {
@@ -40,6 +41,15 @@ export function unmatchedText(unmatched: {
   const names = namesText(hostnames, count);
   const before = losing === 0 ? "" : `; ${losing} had a line before`;
   return `no line matches ${countText(count, "machine")} (${names}), so no policy is applied there${before}`;
+}
+
+/** The warning of a publish that asks of machines what their system or agent cannot do. */
+export function unableText(
+  unable: Omit<UnableMachines, "hostnames"> & { readonly hostnames: readonly string[] },
+): string {
+  const { system, needs, count, hostnames, resourceCount, resources } = unable;
+  const machines = `${countText(count, "machine")} with ${system} (${namesText(hostnames, count)})`;
+  return `${machines} cannot apply ${namesText(resources, resourceCount)}; that needs ${needs}, or a \`when\` to leave it out`;
 }
 
 /** Which machines a publish changes, as lines of a label and a text: their number, and then each group. */

@@ -58,6 +58,7 @@ import { Restore } from "../rooms/restore/restore.ts";
 import { initialRestore, type RestoreState } from "../rooms/restore/state.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { EphemeralReport } from "../protocol/ephemeral.ts";
+import type { AgentTable } from "../fleet-model/agent-table.ts";
 
 /** The rooms as plain state. */
 export interface RoomStates {
@@ -167,6 +168,7 @@ export class Rooms {
       const { rows } = this.envoys;
       return (world.isInStep ? rows.upToDate(world) : rows.last)?.tree ?? null;
     };
+    world.agentsOf = (bolt): AgentTable => this.query.agentsOf(bolt, world);
     world.unserved = this.query.unserved(world);
     world.duplicates = (): readonly DuplicateEnvoy[] => this.envoys.duplicates.current(world);
     world.moving = this.envoys.rows.moving(world);

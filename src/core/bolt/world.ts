@@ -29,6 +29,7 @@ import type { Boot } from "./machine.ts";
 import { WallClock, wallAtStart, type WallImage } from "./wall-clock.ts";
 import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
 import { noMoves } from "../protocol/moving.ts";
+import { noAgents } from "../fleet-model/agent-table.ts";
 
 const noneUnserved: World["unserved"] = {
   named: () => [],
@@ -98,6 +99,7 @@ export class SharedWorld implements World {
     throw new Bug("an envoy was looked up before the rooms were there");
   };
   oldAgents: World["oldAgents"] = () => ({ agents: [], more: false });
+  agentsOf: World["agentsOf"] = () => noAgents;
   ahead: World["ahead"] = () => ({ machines: [], versions: [] });
   offerFor: World["offerFor"] = () => {
     throw new Bug("a check-in was answered before the rooms were there");

@@ -1,6 +1,6 @@
 /** The families of distributions, by the words that `ID` and `ID_LIKE` of an os-release file have. */
 
-const members: Readonly<Record<string, readonly string[]>> = {
+export const familyMembers: Readonly<Record<string, readonly string[]>> = {
   debian: ["debian", "ubuntu", "raspbian"],
   redhat: ["rhel", "fedora", "centos", "rocky", "almalinux", "amzn", "ol"],
   suse: ["suse", "opensuse", "sles", "opensuse-leap", "opensuse-tumbleweed"],
@@ -10,5 +10,7 @@ const members: Readonly<Record<string, readonly string[]>> = {
 
 /** The family of the first of these systems that has a known one. */
 export function familyAmong(systems: readonly string[]): string | undefined {
-  return systems.flatMap((system) => Object.keys(members).filter((family) => members[family]?.includes(system)))[0];
+  return systems.flatMap((system) =>
+    Object.keys(familyMembers).filter((family) => familyMembers[family]?.includes(system)),
+  )[0];
 }

@@ -241,7 +241,8 @@ export function lineResources(policy: Policy, line: PolicyLine, known?: Known): 
   return sortResources(declaredBy(policy, line), known);
 }
 
-function declaredBy(policy: Policy, line: PolicyLine): readonly Resource[] {
+/** The resources of a line before they are selected, merged and sorted. */
+export function declaredBy(policy: Policy, line: PolicyLine): readonly Resource[] {
   return cratesOf(policy, line).flatMap((crate) => {
     const values = new Map([...crate.variables, ...line.variables]);
     return resourcesFor(crate, line).map((resource) => fillResource(resource, values));

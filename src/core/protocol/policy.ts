@@ -145,6 +145,16 @@ export interface UnmatchedMachines {
   readonly hostnames: readonly Hostname[];
 }
 
+/** The machines of one system that lack the same thing for some of their resources, with the first of both. */
+export interface UnableMachines {
+  readonly system: string;
+  readonly needs: string;
+  readonly count: number;
+  readonly hostnames: readonly Hostname[];
+  readonly resourceCount: number;
+  readonly resources: readonly string[];
+}
+
 /** What a publish removes from the policy of machines. */
 export interface LeavingReport extends Leaving {
   /** Names of bolts whose machines are not counted: they did not answer, and no copy of their fleet is held. */
@@ -312,6 +322,7 @@ export type PolicyAnswer =
       /** What the publish removes from machines' policies; absent if nothing. */
       readonly leaving?: LeavingReport;
       readonly unmatched?: UnmatchedMachines;
+      readonly unable?: readonly UnableMachines[];
       readonly machines?: MachinesReport;
       /** Set for a policy with a plan that comes from a folder. */
       readonly planFit?: PlanFit;

@@ -50,6 +50,7 @@ import type { Paused } from "../fleet-model/pauses.ts";
 import type { FrozenLack, PausesView } from "../protocol/pauses.ts";
 import type { PauseRow } from "../roster/pause-rows.ts";
 import type { RestoreReport } from "../protocol/restore.ts";
+import type { AgentTable } from "../fleet-model/agent-table.ts";
 
 /** Identifies a call, outgoing or incoming, until it is answered. */
 export type CallId = number;
@@ -205,6 +206,8 @@ export interface World {
   fleetHead(): FleetHead;
   /** This bolt's own fleet, or the copy held here of another one's; null without one. */
   fleetOf(bolt: BoltId): FleetTree | null;
+  /** The agents and facts of that fleet. */
+  agentsOf(bolt: BoltId): AgentTable;
   /** The envoys that match a key, a hostname or the beginning of one, in the copy held here of another bolt's fleet. */
   locationsFrom(by: BoltId, envoy: FleetKey | string): readonly EnvoyLocation[];
   standingOf(envoy: FleetKey): AgentStanding;

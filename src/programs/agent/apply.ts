@@ -47,6 +47,8 @@ import { UncheckedFiles } from "./resources/files/unchecked-files.ts";
 import { sourcesIn } from "../../core/policy/file-source.ts";
 import { RunSecrets } from "./run-secrets.ts";
 import { leftOutOf } from "../../core/policy/conditions/selection.ts";
+import { Dnf } from "./resources/packages/dnf.ts";
+import { labelOwn, restoreLabels, unlabeled } from "./resources/files/labels.ts";
 
 export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   /** The folder that stands for `/`; null: the whole machine. */
@@ -81,6 +83,8 @@ export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   readonly run?: RunProgram;
   /** Whether those include a running systemd; by default that is found as in sd_booted(3). */
   readonly hasSystemd?: boolean;
+  /** Whether SELinux is on, enforcing or not; by default the kernel tells, and a `root` has none. */
+  readonly hasSelinux?: boolean;
   /** Called after each resource, with details that are not cut to the size of a run. */
   readonly onResult?: (id: string, result: DryRunResult, detail: string) => void;
 }
@@ -174,7 +178,16 @@ class ApplyRun {
     const downloads = { folder: options.stateFolder, cancel: options.cancel };
     const { hasSystemd = existsSync("/run/systemd/system"), withdrawn } = options;
     const apt = new Apt(run, { withdrawn });
-    const machine = { tree, run, hasSystemd, catalog };
+    const { hasSelinux = tree.root === null && existsSync("/sys/fs/selinux/enforce"), values } = options;
+    const machine = {
+      tree,
+      run,
+      hasSystemd,
+      hasSelinux,
+      family: values["envoy.family"],
+      catalog,
+      dnf: new Dnf(run, options),
+    };
     const units = new UnitFiles(machine, refreshes);
     this.#ctx = { ...machine, units, accounts, apt, sources, downloads, secrets, unchecked, withdrawn };
     this.#batches = new PackageBatches(this.#ctx, {
@@ -292,6 +305,7 @@ class ApplyRun {
       if (check.type === "ok") {
         // A command or package that has notified an idle service may have changed its unit.
         if (resource.kind === "service" && mayRefresh && this.#refreshes.has(id)) this.#ctx.units.oweLoad();
+        if (this.#ctx.hasSelinux && this.#refreshes.has(id)) await labelOwn(resource, this.#ctx);
         if (mayRefresh) this.#refreshes.remove(id);
         return { result: "ok", detail: check.remark ?? "" };
       }
@@ -311,13 +325,20 @@ class ApplyRun {
     mayRefresh: boolean,
   ): Promise<Verdict> {
     const { summary, deferred, finalSummary } = check;
-    const change = (): Promise<void> => changeResource(resource, check.apply, this.#ctx);
+    const fresh = unlabeled(check.leaves?.filter(({ kind }) => kind !== "absent") ?? [], this.#ctx);
+    const isUnpacked = this.#ctx.hasSelinux && resource.kind === "archive";
+    const owesLabel = isUnpacked || (this.#ctx.hasSelinux && this.#refreshes.has(id));
+    const change = async (): Promise<void> => {
+      await changeResource(resource, check.apply, this.#ctx);
+      await restoreLabels(fresh, false, this.#ctx);
+      if (owesLabel) await labelOwn(resource, this.#ctx);
+    };
     const remark = this.#keeping?.keep(id, resource, check) ?? null;
     const notified = isInEffect(check) ? [] : this.#muted(id, resource).notify;
     const added = this.#refreshes.add([...notified, ...this.#ctx.units.owedBy(check.leaves ?? [])]);
     // Dpkg may have work left when the package already looks as wanted, so the change is recorded until it ends
-    // (AG-22).
-    if (resource.kind === "package") this.#refreshes.add([id]);
+    // (AG-22). The same holds for an entry that has no label yet.
+    if (resource.kind === "package" || isUnpacked || fresh.length > 0) this.#refreshes.add([id]);
     try {
       await (this.#undoing === null ? change() : this.#undoing.watch(id, change));
     } catch (caught) {

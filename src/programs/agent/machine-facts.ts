@@ -2,11 +2,18 @@
  * Finds the facts of this machine (core/policy/facts.ts) in files and system calls. No program is started, so that a
  * run that changes nothing stays cheap. What cannot be read is `unknown`, and never an error.
  */
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { arch, availableParallelism, hostname, networkInterfaces, release, totalmem } from "node:os";
 import { join } from "node:path";
 import { compareText } from "../../core/kernel/collections.ts";
-import { asFactWord, factLimits, isFactText, unknownFact, type Facts } from "../../core/policy/facts.ts";
+import {
+  asFactWord,
+  compareVersions,
+  factLimits,
+  isFactText,
+  unknownFact,
+  type Facts,
+} from "../../core/policy/facts.ts";
 import { addressesByRoute, networkTable, type Interfaces } from "./default-route.ts";
 import { startOf } from "./file-start.ts";
 import { virtualizationOf } from "./virtualization.ts";
@@ -27,6 +34,9 @@ export function gatherFacts(root: string | null): Facts {
   const roots = root === null ? ["/"] : own === "" ? [root, "/"] : [root];
   const interfaces = readInterfaces();
   const system = asFactWord(named.get("ID") ?? "");
+  const family = familyAmong([system, ...(named.get("ID_LIKE") ?? "").split(/\s+/u)]) ?? system;
+  const isDue = (one: string): boolean =>
+    existsSync(join(one, "run/reboot-required")) || (family === "redhat" && hasNewerKernel(one));
   return {
     system,
     release: asFactWord(named.get("VERSION_ID") ?? ""),
@@ -37,12 +47,27 @@ export function gatherFacts(root: string | null): Facts {
     memory_mb: String(Math.floor(totalmem() / 2 ** 20)),
     addresses: lastingAddresses(addressesOf(interfaces), () => startOf("/proc/net/if_inet6")).join(" "),
     virtualization: (virtualization ??= asFactWord(virtualizationOf("/"))),
-    reboot_due: String(roots.some((one) => existsSync(join(one, "run/reboot-required")))),
+    reboot_due: String(roots.some(isDue)),
     address: mainAddress(interfaces),
     nodename: asFactWord(hostname()),
-    family: familyAmong([system, ...(named.get("ID_LIKE") ?? "").split(/\s+/u)]) ?? system,
+    family,
     major: asFactWord(/^\d+/u.exec(named.get("VERSION_ID") ?? "")?.[0] ?? ""),
   };
+}
+
+/** Whether a later kernel of the running one's sort is installed. Other sorts have other letters, such as `+debug`. */
+function hasNewerKernel(root: string): boolean {
+  const folder = join(root, "lib/modules");
+  const running = release();
+  const sortOf = (version: string): string => version.replace(/[^a-z]/gu, "");
+  const isNewer = (one: string): boolean => sortOf(one) === sortOf(running) && compareVersions(one, running) > 0;
+  try {
+    const all = readdirSync(folder);
+    // A container runs on a kernel that is not its own.
+    return all.includes(running) && all.some((one) => isNewer(one) && existsSync(join(folder, one, "vmlinuz")));
+  } catch {
+    return false;
+  }
 }
 
 function releaseText(root: string): string {

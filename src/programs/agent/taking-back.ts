@@ -38,6 +38,7 @@ import { putSettingBack } from "./resources/kernel/kernel-setting.ts";
 import { announceFstab, changeMount } from "./resources/kernel/mounting.ts";
 import type { PendingRefreshes } from "./resources/pending-refreshes.ts";
 import { refusalLine, refusalOf } from "./resources/resource-refusal.ts";
+import { restoreLabels, unlabeled } from "./resources/files/labels.ts";
 
 /** The run that takes a version back. */
 export interface UndoingRun {
@@ -80,7 +81,13 @@ export async function takeBack(kept: KeptState, run: UndoingRun): Promise<void> 
   for (const { id, running } of services) if (running === false && !own.has(id)) notified.delete(id);
   run.refreshes.add([...notified.keys(), ...run.ctx.units.owedBy(entries, [...notified.values()])]);
   if (!isGivenUp) await oweOwnRefreshes(kept, run);
+  // The copy of a file has its label.
+  const fresh = unlabeled(
+    entries.filter(({ old }) => old.kind === "directory" || old.kind === "symlink"),
+    run.ctx,
+  );
   await restoreTree(left, kept, run, isGivenUp);
+  for (const note of entries) if (fresh.includes(note.path)) await relabel(note, run);
   if (run.ctx.tree.root === null && entries.flatMap(namesOf).includes(fstabPath)) await announceFstab(run.ctx);
   const locale = entries.find(({ id }) => id.startsWith("locale "));
   if (locale !== undefined && run.ctx.tree.root === null && !isGivenUp) await restoreLocales(locale, run);
@@ -162,6 +169,14 @@ async function restoreLocales({ id, path }: EntryNote, run: UndoingRun): Promise
   const { generateLocales } = await import("./resources/packages/locale.ts");
   try {
     await generateLocales(path, ["--keep-existing"], run.ctx);
+  } catch (caught) {
+    run.report(id, { result: "failed", detail: refusalLine(refusalOf(path, caught)) });
+  }
+}
+
+async function relabel({ id, path }: EntryNote, run: UndoingRun): Promise<void> {
+  try {
+    await restoreLabels([path], false, run.ctx);
   } catch (caught) {
     run.report(id, { result: "failed", detail: refusalLine(refusalOf(path, caught)) });
   }

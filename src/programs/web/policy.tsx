@@ -6,7 +6,7 @@ import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { countText, shortId } from "../../adapters/wording/amount-text.ts";
 import { publisherText, unknownPublisherText } from "../../adapters/wording/explanation-text.ts";
-import { appliedText, unmatchedText } from "../../adapters/wording/applied-text.ts";
+import { appliedText, unableText, unmatchedText } from "../../adapters/wording/applied-text.ts";
 import { changeName, setbackWarning } from "../../adapters/wording/publish-text.ts";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import { isUnderWay, reachText, previewLines } from "../../adapters/status/rollout-text.ts";
@@ -283,6 +283,11 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
         <p>No longer managed, and left on machines: {stays.map((one) => one.resource).join(", ")}.</p>
       )}
       {of.unmatched !== undefined && <p class="state warn">{unmatchedText(of.unmatched)}</p>}
+      {of.unable?.map(unableText).map((text) => (
+        <p key={text} class="state warn">
+          {text}
+        </p>
+      ))}
       {behind.length > 0 && <State shape="warn">Too old to read it: {behind.join(", ")}.</State>}
     </>
   );

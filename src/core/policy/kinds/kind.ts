@@ -6,6 +6,7 @@
  */
 import type { Field } from "./field.ts";
 import type { common, ensure } from "./shared-fields.ts";
+import type { Platform } from "./needs.ts";
 
 /** Every kind has the common fields. It is about a path, which may be absent, or about something with a name. */
 type Fields = Readonly<Record<string, Field>> &
@@ -51,6 +52,8 @@ interface Traits<R, Written> {
   readonly id?: (resource: R) => string;
   /** The file that a resource without a `path` writes. */
   readonly file?: (resource: R) => string;
+  /** What such a machine lacks for the resource, as in "that needs systemd"; else null. A publish warns of it. */
+  readonly needs?: (on: Platform, resource: R) => string | null;
   /** Other paths may lie below its path. */
   readonly isFolder?: true;
   /** True for a field that no run shows, so that it may use secrets. The kind then needs the field `secrets`. */

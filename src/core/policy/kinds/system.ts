@@ -17,6 +17,7 @@ import {
   nonEmpty,
   oneLine,
 } from "./value.ts";
+import { debianName, needsDebianOrRedhat, needsPackageManager, needsSystemd, rpmName } from "./needs.ts";
 
 const environment = assignments(
   { pattern: /^[A-Za-z_]\w*$/u, message: "A name has letters, digits and _, and begins with no digit." },
@@ -65,18 +66,20 @@ const command = kind("command", {
   secretAdvice: useEnvironment,
 });
 
-/** Package names by Debian's policy (5.6.7), optionally with an architecture. */
-export const packageName = /^[a-z0-9][a-z0-9+.-]*[a-z0-9+](?::[a-z0-9]+)?$/;
+const packageName = new RegExp(`${debianName.source}|${rpmName.source}`);
 
-const nameOfPackage = nonEmpty(nameMatching(packageName, "A package is named as Debian names packages."));
+const nameOfPackage = nonEmpty(
+  nameMatching(packageName, "A package is named as apt or dnf names it, and is no pattern, group or file."),
+);
 
-const debianPackage = kind("package", {
+const systemPackage = kind("package", {
   number: 5,
   level: 1,
   about: "A package.",
+  needs: needsPackageManager,
   fields: {
     name: required(nameOfPackage, {
-      about: "Its name in the machine's package manager, or a list of names for one call of apt.",
+      about: "Its name in the machine's package manager, or a list of names for one call of apt or dnf.",
       takesList: true,
       whenFilled: nameMatching(packageName, "this is not the name of a package."),
     }),
@@ -97,7 +100,8 @@ const debianPackage = kind("package", {
     together: optIn({
       number: 5,
       level: 5,
-      about: "Shares one call of apt with the packages next to it that say so too, as those of a list or of `each` do.",
+      about:
+        "Shares one call of apt or dnf with the packages next to it that say so too, as those of a list or of `each` do.",
     }),
     purge: optIn({ number: 6, level: 5, about: "With `ensure: absent`: removes its configuration files too." }),
   },
@@ -127,6 +131,7 @@ const service = kind("service", {
   number: 6,
   level: 1,
   about: "A service.",
+  needs: needsSystemd,
   fields: {
     name: required(nonEmpty(nameMatching(serviceName, "A service is named as systemd names units.")), {
       about: "Its name.",
@@ -292,6 +297,7 @@ const locale = kind("locale", {
   number: 15,
   level: 5,
   about: "A locale that programs can use.",
+  needs: needsDebianOrRedhat,
   fields: {
     name: required(nonEmpty(nameMatching(localeName, "A locale is named as en_US.UTF-8 is.")), {
       number: 1,
@@ -303,4 +309,4 @@ const locale = kind("locale", {
   },
 });
 
-export const systemKinds = [command, debianPackage, service, cron, health, sysctl, locale] as const;
+export const systemKinds = [command, systemPackage, service, cron, health, sysctl, locale] as const;

@@ -13,6 +13,7 @@ import type { World } from "../context.ts";
 import { fleetsOf, leavingReport, machinesOf, machinesReport, unmatchedReport, type Fleets } from "./census.ts";
 import { surveyedBase, surveyOf, type Answers } from "./staging.ts";
 import type { FleetFields, PolicyRoom, PublishReport, PublishRequest } from "./state.ts";
+import { unableReport } from "./unable.ts";
 
 /** Identifies what a report was made for. A report of another moment is made anew. */
 export function momentOf(room: PolicyRoom, plan: Plan | null, world: World): string {
@@ -41,13 +42,14 @@ export function reportOf(
   };
   const fleets = Object.values(wanted).includes(true) ? fleetsOf(answers.census, world) : null;
   const fields = fleets && fleetFields(policy, wanted, fleets, toMs(world.config.checkinUs));
+  const unable = unableReport(policy, world);
   // An author's vigocli compares the texts itself.
   const texts = request.dryRun && request.sent === undefined ? changedTextsInSlices(live, policy, previewBounds) : null;
   const survey = plan && surveyOf(room, plan, policy, answers, world);
   return (function* () {
     yield* allChangesInSlices(live, policy);
     return {
-      difference: { ...policyDifference(live, policy), ...(fields && (yield* fields)) },
+      difference: { ...policyDifference(live, policy), ...(fields && (yield* fields)), ...(unable && (yield* unable)) },
       texts: texts === null ? [] : yield* texts,
       survey: survey && (yield* survey),
     };
@@ -56,7 +58,7 @@ export function reportOf(
 
 function* fleetFields(
   policy: Policy,
-  wanted: Readonly<Record<keyof FleetFields, boolean>>,
+  wanted: Readonly<Record<Exclude<keyof FleetFields, "unable">, boolean>>,
   fleets: Fleets,
   checkinMs: number,
 ): Sliced<FleetFields> {

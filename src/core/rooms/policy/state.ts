@@ -68,7 +68,7 @@ export interface PendingPublish {
   readonly rollback: Rollback | undefined;
 }
 
-export type FleetFields = Pick<Published, "leaving" | "unmatched" | "machines" | "planFit">;
+export type FleetFields = Pick<Published, "leaving" | "unmatched" | "unable" | "machines" | "planFit">;
 
 /** What the machines of all bolts say about a policy with a plan. */
 export interface Survey extends Pick<RolloutPreview, "waves" | "unchanged" | "irreversible"> {

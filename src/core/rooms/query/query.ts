@@ -57,6 +57,8 @@ import { countLeftBy, expectedUnserved, isFetching, unservedFleets, unservedRepo
 import { compareByPlacement, type SourcedRow } from "./merging.ts";
 import { detailOf } from "./presence.ts";
 import { forgottenAt } from "./unserved/expiry.ts";
+import { tableOf } from "./facts.ts";
+import type { AgentTable } from "../../fleet-model/agent-table.ts";
 
 export class Query implements Room<QueryContinuations, QueryState> {
   readonly #room: QueryRoom;
@@ -186,6 +188,10 @@ export class Query implements Room<QueryContinuations, QueryState> {
   /** The replica of another bolt's fleet with the rows that are inherited of it; null without either. */
   lastFleetOf(bolt: BoltId): FleetTree | null {
     return lastFleetOf(this.#room, bolt)?.tree ?? null;
+  }
+
+  agentsOf(bolt: BoltId, world: World): AgentTable {
+    return tableOf(this.#room, bolt, world);
   }
 
   unserved(world: World): UnservedView {

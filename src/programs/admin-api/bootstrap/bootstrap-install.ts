@@ -8,6 +8,7 @@
  *   offers KIND        whether the server has this kind of agent; sets $path, $size and $sha256 of its archive
  *   hold PATH ADVICE   when run as root, fails if another user could change what is at the path
  */
+import { familyMembers } from "../../../core/policy/families.ts";
 
 /** How long a busy server tells machines to wait before they try the download again, in seconds. */
 export const retryAfterS = 10;
@@ -148,7 +149,33 @@ fetch_release() {
 }
 `;
 
-export const installFunctions = `${choosing}${fetching}need_tool() {
+const casesOf = (family: string): string => (familyMembers[family] ?? []).map((id) => `*" ${id} "*`).join(" | ");
+
+/** Says what the agent will not be able to manage here. As for the facts, a root with an os-release is its own system. */
+const limits = `tell_limits() {
+  ids=
+  for file in "$root/etc/os-release" "$root/usr/lib/os-release" /etc/os-release /usr/lib/os-release; do
+    [ -r "$file" ] || continue
+    while IFS="=\\"'" read -r key plain quoted _ || [ -n "$key" ]; do
+      case "$key" in ID | ID_LIKE) ids="$ids $plain$quoted " ;; esac
+    done <"$file"
+    break
+  done
+  case "$ids" in
+    ${casesOf("debian")}) ;;
+    ${casesOf("redhat")})
+      case "$(readlink -e "$(command -v dnf)")" in
+        */dnf | */dnf-3 | */dnf4) ;;
+        *) echo "bootstrap: this system has no dnf 4, so vigo cannot change its packages" >&2 ;;
+      esac ;;
+    *) echo "bootstrap: vigo manages packages and locales only in the Debian and Red Hat families, so not here" >&2 ;;
+  esac
+  [ "$service" = no ] || [ -d /run/systemd/system ] ||
+    echo "bootstrap: systemd does not run here, so vigo cannot manage services, and you have to start it yourself" >&2
+}
+`;
+
+export const installFunctions = `${limits}${choosing}${fetching}need_tool() {
   found=$(command -v "$1") || fail "$1 is needed and not in PATH; install the package $2"
   hold "$(absolute "$found")" "install the package $2 and have its folder first in PATH"
 }

@@ -175,6 +175,8 @@ if [ -n "$state" ]; then
   hold "$state" "choose a folder owned by root with --state"
 fi
 
+tell_limits
+
 # Never two agents: that of the Debian package is enrolled and started instead.
 packaged=no
 if [ -z "$root" ] && [ -x /usr/bin/vigo ] && [ -f /usr/lib/systemd/system/vigo.service ]; then
@@ -230,6 +232,11 @@ if [ "$service" = yes ]; then
   [ "$packaged" = yes ] || cat >/etc/systemd/system/vigo.service <<END
 ${agentUnit(`"$vigo" run --log-format json\${state:+ --state "$state"}`)}END
   keep_proxy ${proxyFile}
+  # With SELinux, the label of a program decides what its service may do.
+  if [ "$packaged" = no ] && [ -e /sys/fs/selinux/enforce ]; then
+    restorecon -R "$prefix/bin" "$prefix/releases" /etc/systemd/system/vigo.service ||
+      echo "bootstrap: the agent has no SELinux labels; install policycoreutils and run this again" >&2
+  fi
   systemctl daemon-reload
   systemctl enable vigo.service
   systemctl restart vigo.service

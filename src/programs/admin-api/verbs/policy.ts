@@ -246,6 +246,19 @@ export const publishedSchema = answer("published", {
     })
     .exactOptional()
     .describe("What leaves the policy of machines; left out if nothing does."),
+  unable: z
+    .array(
+      z.object({
+        system: z.string(),
+        needs: z.string().describe("What they lack, for people."),
+        count: z.number(),
+        hostnames: strings.describe("The first."),
+        resourceCount: z.number(),
+        resources: strings.describe("The first of those that would fail."),
+      }),
+    )
+    .exactOptional()
+    .describe("Machines that cannot apply some of their resources, by system and cause; left out without any."),
   unmatched: z
     .object({
       count: z.number(),

@@ -21,7 +21,7 @@ const unitFolders = ["/etc/systemd", "/run/systemd", "/lib/systemd", "/usr/lib/s
 /** For each trait of an error code, the configuration paths whose change may make that error go away. */
 const settings: ReadonlyMap<Trait, readonly string[]> = new Map([
   ["service-settings", [...unitFolders, "/etc/init.d"]],
-  ["package-settings", ["/etc/apt"]],
+  ["package-settings", ["/etc/apt", "/etc/dnf", "/etc/yum.repos.d", "/etc/pki/rpm-gpg"]],
   ["user-settings", ["/etc/passwd", "/etc/nsswitch.conf"]],
   ["group-settings", ["/etc/group", "/etc/nsswitch.conf"]],
 ]);

@@ -89,7 +89,7 @@ export class Forecast {
       doubt ??= mayDo(notifier, "notify it");
     }
     if (resource.kind === "package" && packages !== undefined) {
-      doubt ??= await this.#packages.plan(resource, packages, this.ctx.run);
+      doubt ??= await this.#packages.plan(resource, packages, this.ctx);
     }
     const isWithheld = this.#isRemote && leaves.some(({ path }) => this.#tree.isPrivate(path));
     const lines = this.ctx.secrets.areInFileOf(resource) ? secret : isWithheld ? withheld : preview;
@@ -107,7 +107,7 @@ export class Forecast {
    * shown.
    */
   async #check(resource: Resource, isRefreshed: boolean): Promise<CheckResult> {
-    if (resource.kind === "package" && resource.hold !== true && this.#packages.isSettled(resource, this.ctx.catalog))
+    if (resource.kind === "package" && resource.hold !== true && this.#packages.isSettled(resource, this.ctx))
       return checkSettledPackage(resource, this.ctx);
     for (const assumed = new Set<string>(); ;) {
       try {

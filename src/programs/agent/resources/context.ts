@@ -19,6 +19,7 @@ import type { MountChange } from "./kernel/mounting.ts";
 import type { UnitFiles } from "./services/unit-files.ts";
 import type { RunSecrets } from "../run-secrets.ts";
 import type { Ensure } from "../../../core/policy/kinds/shared-fields.ts";
+import type { Dnf } from "./packages/dnf.ts";
 
 /** The files of the machine; in a dry run as earlier resources would have left them. */
 export type Tree = Pick<FileTree, "root" | "shown" | "within" | "inFolder" | "list" | "folderStatus" | "requireFolder">;
@@ -31,7 +32,11 @@ export interface ResourceContext {
   readonly hasSystemd: boolean;
   /** All resources of this machine. */
   readonly catalog: readonly Resource[];
+  readonly hasSelinux: boolean;
+  /** The fact of that name. */
+  readonly family: string;
   readonly apt: Apt;
+  readonly dnf: Dnf;
   readonly secrets: RunSecrets;
   readonly unchecked: UncheckedFiles;
   readonly units: UnitFiles;

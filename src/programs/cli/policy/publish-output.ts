@@ -9,7 +9,7 @@
  * stacks/ is the folder that a policy is written in. The "live" version is the one that machines get, and a "tree" is
  * the digest of a policy.
  */
-import { changingLines, unmatchedText } from "../../../adapters/wording/applied-text.ts";
+import { changingLines, unableText, unmatchedText } from "../../../adapters/wording/applied-text.ts";
 import { previewLines } from "../../../adapters/status/rollout-text.ts";
 import type { Command } from "commander";
 import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
@@ -217,7 +217,7 @@ function inWaves({ rollout }: Published): string {
 }
 
 function warningsOf(published: Published): readonly HeadingLine[] {
-  const all = [...(published.warnings ?? []), setbackWarning(published)];
+  const all = [...(published.warnings ?? []), ...(published.unable ?? []).map(unableText), setbackWarning(published)];
   return all.filter((text) => text !== null).map((text) => ["warning", text]);
 }
 
@@ -345,6 +345,7 @@ export function showPublished(
       more,
       ...(leaving === undefined ? {} : { leaving }),
       ...(unmatched === undefined ? {} : { unmatched }),
+      ...(published.unable === undefined ? {} : { unable: published.unable }),
       ...(published.machines === undefined ? {} : { machines: published.machines }),
       ...(published.rollout === undefined ? {} : { rollout: published.rollout }),
       ...(published.overtakes === undefined ? {} : { overtakes: published.overtakes }),

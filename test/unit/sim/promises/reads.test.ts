@@ -55,6 +55,17 @@ test("SM-9: P4 finds a wrong status, a lost run, a changed run and hidden failur
   expect(findings("run-failures", (one) => ({ ...one, failures: [], failing: 0 }))).toContain("0 envoys fail");
 });
 
+test("SM-9: P4 finds a publish that is silent about a machine that cannot apply it", () => {
+  const played = [
+    ...lines.slice(0, 6),
+    '  - {at: 10s, do: set-facts, envoys: "web1.*", facts: {system: alpine, family: alpine}}',
+    '  - {at: 200s, do: publish-crates, on: b1, says: one, lines: [{match: "*", crates: [base, web]}]}',
+    "settle: 1m",
+  ];
+  expect(findings("published", (one) => one, played)).toBe("");
+  expect(findings("published", (one) => ({ ...one, unable: [] }), played)).toContain("what it cannot do");
+});
+
 test("SM-9: P4 and P5 find a wrong policy state, an unknown agent, a false warning and an old copy after an order", () => {
   const lagging = (one: Of<"envoys">): AdminAnswer => {
     const envoys = one.envoys.map((row) => ({ ...row, policyState: "pending" as const }));

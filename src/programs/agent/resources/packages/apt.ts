@@ -4,16 +4,14 @@
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { setTimeout } from "node:timers/promises";
-import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
+import { systemCode } from "../../../../adapters/os/refused.ts";
 import { requireEnded, requireSuccess } from "../commands/program-result.ts";
 import type { ProgramOptions, ProgramResult, RunProgram } from "../commands/program.ts";
+import { PackageLock, type LockWait } from "./package-lock.ts";
 
 const queryTimeoutS = 60;
 /** Enough for the names of all packages of a distribution. */
 const outputBytesMax = 4_194_304;
-/** How long one run waits for other programs in all. */
-const lockWaitS = 120;
 /** Long, because killing dpkg leaves packages half installed. */
 const changeTimeoutS = 3_600;
 
@@ -48,26 +46,18 @@ interface PackageState {
   readonly needsUnpacking: boolean;
 }
 
-/** What ends the waiting for the lock of the package manager. */
-interface LockWait {
-  readonly waitS?: number;
-  readonly withdrawn?: AbortSignal | undefined;
-}
-
 export class Apt {
-  readonly #withdrawn: AbortSignal | undefined;
+  readonly #lock: PackageLock;
   readonly #run: RunProgram;
-  #waitsLeft: number;
   /** The settings of apt that this run has fetched the lists with. */
   #fetchedWith: string | null = null;
   #fetchFailure: ProgramResult | null = null;
   #architecture: string | null = null;
   #marksFile: string | undefined;
 
-  constructor(run: RunProgram, { waitS = lockWaitS, withdrawn }: LockWait = {}) {
+  constructor(run: RunProgram, wait: LockWait = {}) {
     this.#run = run;
-    this.#withdrawn = withdrawn;
-    this.#waitsLeft = waitS;
+    this.#lock = new PackageLock(wait, 1);
   }
 
   /** How fetching the lists ended in this run, if it failed; else null. */
@@ -84,11 +74,7 @@ export class Apt {
       const result = await this.#run(words, unattended);
       const lock = lockIn(result);
       if (lock === null) return result;
-      if (this.#waitsLeft-- <= 0) throw lockedRefusal(lock, "Timed out");
-      await setTimeout(1_000);
-      // A hold that was lifted for a change has to be put back, also for a withdrawn version.
-      if (this.#withdrawn?.aborted === true && !(words[0] === "apt-mark" && words[1] === "hold"))
-        throw lockedRefusal(lock, "A rollback ended the run while it was");
+      await this.#lock.wait(lock, words[0] === "apt-mark" && words[1] === "hold");
     }
   }
 
@@ -265,13 +251,6 @@ function lockIn(result: ProgramResult): string | null {
   if (/^E: Sub-process |^Errors were encountered/mu.test(result.output)) return null;
   const line = /^(?:E: Could not get lock .*|dpkg: error: .*\block.*by another process.*)$/mu.exec(result.output);
   return line?.[0] ?? null;
-}
-
-function lockedRefusal(line: string, how: string): Refused {
-  const holder = /process (?:with pid )?(\d+)/u.exec(line)?.[1];
-  const message = `${how} waiting for another program to release the package manager's lock.`;
-  const next = holder === undefined ? "ps -ef" : `ps -fp ${holder}`;
-  return new Refused({ code: "PACKAGE_LOCKED", message, value: line, next });
 }
 
 function namesIn(folder: string): readonly string[] {

@@ -13,6 +13,16 @@ const timeoutS = 1_800;
 
 export async function checkLocale({ name, ensure }: LocaleResource, ctx: ResourceContext): Promise<CheckResult> {
   const isMeant = (line: string): boolean => plainName(line.trim().split(/\s/u, 1)[0] ?? "") === plainName(name);
+  const isCompiled = async (): Promise<boolean> => {
+    const listed = await ctx.run(["locale", "-a"], { timeoutS: 60, outputBytesMax: editedFileBytesMax });
+    return requireSuccess(listed, "LOCALE_FAILED", "The locales cannot be listed", name).split("\n").some(isMeant);
+  };
+  if (ctx.family === "redhat" && plainName(name) !== "C.utf8") {
+    if ((await isCompiled()) === (ensure === "present")) return ok;
+    const entry = `{package: glibc-langpack-${name.split(/[_.@]/u, 1)[0] ?? ""}, ensure: ${ensure}}`;
+    const message = `The locales of this system come in packages; put \`${entry}\` before this resource.`;
+    throw new Refused({ code: "LOCALE_UNKNOWN", message, value: name, next: "locale -a" });
+  }
   const file = editedFile(listPath, ctx);
   const isListed = file.lines.some(({ text }) => isMeant(text));
   // The C library brings this one along, so it is neither listed nor removed.
@@ -26,10 +36,6 @@ export async function checkLocale({ name, ensure }: LocaleResource, ctx: Resourc
   );
   // The locales belong to the whole machine, so in a root only the list is kept.
   if (ctx.tree.root !== null) return edit;
-  const isCompiled = async (): Promise<boolean> => {
-    const listed = await ctx.run(["locale", "-a"], { timeoutS: 60, outputBytesMax: editedFileBytesMax });
-    return requireSuccess(listed, "LOCALE_FAILED", "The locales cannot be listed", name).split("\n").some(isMeant);
-  };
   if (edit.type === "ok" && (await isCompiled())) return ok;
   const apply = async (): Promise<void> => {
     if (edit.type === "differs") await edit.apply();

@@ -1,5 +1,5 @@
 /**
- * Packages that stand next to each other and say `together`, as those of a list do, share one call of apt. Each stays a
+ * Packages that stand next to each other and say `together`, as those of a list do, share one transaction. Each stays a
  * resource with an outcome of its own. The first that differs changes the others too, and they report it at their turn.
  * If that call fails, each is tried alone, so that one wrong name or conflict fails one resource and says which.
  */

@@ -1,14 +1,16 @@
 /**
- * The marks that `apt-mark` sets on a package. One that is held, by the field `hold`, is not upgraded or removed by apt.
- * One that the policy lists is marked as manually installed, or `apt autoremove` would take it once nothing needs it.
+ * The marks of a package. One that is held, by the field `hold`, is not upgraded by others.
+ * One that the policy lists is marked as manually installed, or `autoremove` would take it once nothing needs it.
  */
 import type { PackageResource } from "../../../../core/policy/resource.ts";
 import type { CheckResult, ResourceContext } from "../context.ts";
-import { requireSuccess, StillRunning } from "../commands/program-result.ts";
+import { StillRunning } from "../commands/program-result.ts";
+import type { Mark, PackageManager } from "./package-manager.ts";
 
 interface Marks {
+  readonly manager: PackageManager;
   readonly isHeld: boolean;
-  /** The names under which apt has it as automatically installed. */
+  /** The names under which it counts as automatically installed. */
   readonly automatic: readonly string[];
 }
 
@@ -19,14 +21,11 @@ interface Marks {
 export function withMarks(
   check: CheckResult,
   { name, hold }: PackageResource,
-  { isHeld, automatic }: Marks,
+  { manager, isHeld, automatic }: Marks,
   ctx: ResourceContext,
 ): CheckResult {
-  const mark = async (verb: "hold" | "unhold" | "manual", names: readonly string[] = [name]): Promise<void> => {
-    if (names.length === 0) return;
-    const result = await ctx.apt.change(["apt-mark", verb, ...names]);
-    const next = verb === "manual" ? "apt-mark showauto" : "apt-mark showhold";
-    requireSuccess(result, "PACKAGE_FAILED", `apt-mark ${verb} failed`, name, next);
+  const mark = async (verb: Mark, names: readonly string[] = [name]): Promise<void> => {
+    if (names.length > 0) await manager.mark(verb, names, name, ctx);
   };
   const changesHold = hold === !isHeld;
   const told = [

@@ -14,14 +14,19 @@ const daemons = [
   "/lib/systemd/system-generators/systemd-crontab-generator",
 ];
 
+export function cronInstallation({ family }: ResourceContext): string {
+  return family === "redhat" ? "dnf install cronie && systemctl enable --now crond" : "apt-get install cron";
+}
+
 /**
  * Adds to the check of a job's file whether a cron daemon is installed. Without one the file is still written, for a
  * cron that comes later, and the resource fails with NO_CRON unless a package of this run may still bring one.
  */
 export function withDaemon(check: CheckResult, job: CronResource, ctx: ResourceContext): CheckResult {
   if (job.ensure === "absent" || ctx.tree.root !== null || daemons.some((path) => existsSync(path))) return check;
-  const message = "The job is in /etc/cron.d, but this machine has no cron to run it; add `package: cron`.";
-  const refusal = new Refused({ code: "NO_CRON", message, value: job.name, next: "apt-get install cron" });
+  const needed = ctx.family === "redhat" ? "`package: cronie` and a running `service: crond`" : "`package: cron`";
+  const message = `The job is in /etc/cron.d, but this machine has no cron to run it; add ${needed}.`;
+  const refusal = new Refused({ code: "NO_CRON", message, value: job.name, next: cronInstallation(ctx) });
   const packages = ctx.catalog.filter((one) => one.kind === "package").filter(({ ensure }) => ensure === "present");
   if (packages.some(({ name }) => ["cron", "cronie", "bcron", "systemd-cron"].includes(name))) return check;
   if (check.type === "ok") throw refusal;

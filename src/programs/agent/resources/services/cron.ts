@@ -11,6 +11,7 @@ import { checkAbsentFile, checkFile } from "../files/file.ts";
 import { MissingFolder } from "../files/file-tree.ts";
 import type { CheckResult, ResourceContext } from "../context.ts";
 import { cronFolder, cronPath } from "../../../../core/policy/kinds/system.ts";
+import { cronInstallation } from "./cron-daemon.ts";
 
 export const jobName: RegExp = /^[A-Za-z0-9_-]{1,100}$/;
 const folderRights = { mode: 0o755, uid: null, gid: null } as const;
@@ -41,7 +42,7 @@ export async function checkCron(resource: CronResource, ctx: ResourceContext): P
     if (!(caught instanceof MissingFolder)) throw caught;
     if (isReal) {
       const message = "This machine has no /etc/cron.d; install cron first.";
-      throw new Refused({ code: "NO_CRON", message, value: resource.name, next: "apt-get install cron" });
+      throw new Refused({ code: "NO_CRON", message, value: resource.name, next: cronInstallation(ctx) });
     }
     return {
       type: "differs",

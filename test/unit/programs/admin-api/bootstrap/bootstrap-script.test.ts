@@ -47,6 +47,21 @@ test.skipIf(!isRoot)("AG-17 a group without members changes nothing, as staff be
   expect(await bootstrap(folder, [])).toContain(fetches);
 });
 
+test.each([
+  ["ID=alpine", "dnf-3", "only in the Debian and Red Hat families"],
+  ["ID=fedora\n", "dnf5", "has no dnf 4"],
+  ['ID="other"\nID_LIKE="rhel fedora"\n', "dnf-3", null],
+  ["ID=pop\nID_LIKE='ubuntu debian'", "dnf5", null],
+])("on %j with %s it tells what cannot be managed, and goes on", async (release, dnf, limit) => {
+  const folder = machine();
+  mkdirSync(join(folder, "root/etc"));
+  writeFileSync(join(folder, "root/etc/os-release"), release);
+  writeFileSync(join(folder, "bin", dnf), "", { mode: 0o755 });
+  symlinkSync(dnf, join(folder, "bin/dnf"));
+  const lines = (await bootstrap(folder, [])).trim().split("\n");
+  expect(lines).toEqual([limit ?? [], fetches].flat().map((text): unknown => expect.stringContaining(text)));
+});
+
 interface Case {
   readonly what: string;
   /** What others can change, as the script names it. */

@@ -1,7 +1,6 @@
 /**
  * Installing or removing one package can make apt remove others. This file simulates the change first, and refuses it
- * if a package would go that must stay (RS-25). A package may be removed only when the policy says so, by `ensure:
- * absent` or `may_remove`, or when a package that is being installed declares that it replaces it.
+ * if a package would go that must stay (RS-25).
  */
 import type { PackageResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
@@ -9,18 +8,11 @@ import { requireSuccess } from "../commands/program-result.ts";
 import type { ProgramResult } from "../commands/program.ts";
 import { replacedBy, type PackageVersion } from "./package-relations.ts";
 import type { ResourceContext } from "../context.ts";
+import { requireRemovable, type PackagePlan } from "./package-manager.ts";
 
 const queryTimeoutS = 120;
 /** Enough for one line for each package of a distribution. */
 const outputBytesMax = 4_194_304;
-
-export interface PackagePlan {
-  readonly installs: readonly PackageVersion[];
-  /** Removals beside the package of the resource. */
-  readonly others: readonly PackageVersion[];
-  /** All removals, each as `name:architecture`. */
-  readonly removed: readonly string[];
-}
 
 /** Arguments of apt-get that change one package. */
 export interface PackageChange {
@@ -44,7 +36,12 @@ export async function planOf(change: PackageChange, ctx: ResourceContext): Promi
   if (removals.length + rests.length === 0) return { installs, others: [], removed: [] };
   const architecture = await ctx.apt.architecture();
   const others = removals.filter((one) => ensure === "present" || !matchesName(name, one.name, architecture));
-  await requireRemovable(change, others, installs, architecture, ctx);
+  const matches = (listed: string, other: string): boolean => matchesName(listed, other, architecture);
+  await requireRemovable(
+    change.resource,
+    { by: "Apt", others, matches, replacedAmong: (some) => replacedBy(installs, some, ctx), next },
+    ctx,
+  );
   return {
     installs,
     others,
@@ -60,11 +57,6 @@ async function simulate({ options, args }: PackageChange, ctx: ResourceContext):
   // Another apt may be half way through. `check` changes nothing either, but takes the lock and so waits for it.
   await ctx.apt.change(["apt-get", "-q", "check"]);
   return ask();
-}
-
-/** A line for each removal beside the package of the resource. */
-export function otherRemovals(plan: PackagePlan | null): string[] {
-  return (plan?.others ?? []).map(({ name, version }) => `also removes ${name} ${version}`);
 }
 
 const unplanned = "not foreseen: ";
@@ -93,42 +85,6 @@ export function requireAsPlanned(change: PackageChange, result: ProgramResult): 
     `Packages changed meanwhile, and apt would now also remove ${names.join(", ")}; nothing was changed. ` +
     "The next run tries again.";
   throw new Refused({ code: "PACKAGE_REMOVES", message, value: change.resource.name, next: nextOf(change) });
-}
-
-async function requireRemovable(
-  change: PackageChange,
-  others: readonly PackageVersion[],
-  installs: readonly PackageVersion[],
-  architecture: string,
-  ctx: ResourceContext,
-): Promise<void> {
-  const isInPolicy = (ensure: string, { name }: PackageVersion): boolean =>
-    ctx.catalog.some(
-      (one) =>
-        one !== change.resource &&
-        one.kind === "package" &&
-        one.ensure === ensure &&
-        matchesName(one.name, name, architecture),
-    );
-  const refuse = (packages: readonly PackageVersion[], why: string): never => {
-    const message = `Apt would also remove packages ${why}`;
-    const details = packages.map(({ name, version }) => `${name} ${version}`);
-    throw new Refused({ code: "PACKAGE_REMOVES", message, value: change.resource.name, next: nextOf(change), details });
-  };
-  // A replaced package must stay too if the policy wants it, or the two would replace each other in turn.
-  const wanted = others.filter((one) => isInPolicy("present", one));
-  if (wanted.length > 0) {
-    refuse(wanted, "that the policy wants on this machine; nothing was changed. Resolve the conflict in the policy.");
-  }
-  const { mayRemove = [] } = change.resource;
-  const isAllowed = ({ name }: PackageVersion): boolean =>
-    mayRemove.some((listed) => matchesName(listed, name, architecture));
-  const unlisted = others.filter((one) => !isInPolicy("absent", one) && !isAllowed(one));
-  if (unlisted.length === 0) return;
-  const replaced = await replacedBy(installs, unlisted, ctx);
-  const left = unlisted.filter((one) => !replaced.has(one));
-  if (left.length === 0) return;
-  refuse(left, "that the policy does not take away; nothing was changed. Name those that may go in `may_remove`.");
 }
 
 /** Whether a name in a policy matches the package: a name without an architecture matches all. */

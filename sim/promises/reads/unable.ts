@@ -1,0 +1,34 @@
+/** P4 for the warning of a publish that machines cannot do what it asks, from docs/policy/systems.md. */
+import { Malformed } from "../../../src/core/kernel/bytes.ts";
+import { decodePolicy } from "../../../src/core/policy/codec.ts";
+import { resourcesFor } from "../policy/catalog-twin.ts";
+import { standingOf, type Evidence } from "./fleet-truth.ts";
+import { sureFacts } from "./machine-facts.ts";
+import { earlierReleaseOf } from "../../scenario/releases.ts";
+
+/** A publish warns only of systems that machines have had. In calm times it counts each Alpine with a package or service. */
+export function judgeUnable(evidence: Evidence): void {
+  const { scene, log, calm } = evidence;
+  const had = new Set(scene.world.envoys.flatMap(({ allFacts }) => allFacts.map(({ system }) => system)));
+  for (const { to, request, answer, sentUs, answeredUs } of scene.history.requests) {
+    if (request.type !== "config-publish" || answer?.type !== "published") continue;
+    const { unable = [] } = answer;
+    if (unable.some(({ system }) => !had.has(system)))
+      scene.fail("P4", to, "warns at a publish of a system that no machine has");
+    const span = { fromUs: sentUs - 8 * calm.heartbeatUs, toUs: answeredUs ?? sentUs };
+    const isOneSpanner = scene.world.processes.length === 1 || answer.row !== null;
+    const isToday = earlierReleaseOf(scene.scenario) === null;
+    if (!had.has("alpine") || !isOneSpanner || !isToday || !calm.holds(span, "members")) continue;
+    const policy = decodePolicy(request.policy);
+    if (policy instanceof Malformed) continue;
+    const failing = [...log.machines.values()].flatMap((machine) => {
+      const stay = standingOf(evidence, machine, span)?.stay;
+      if (stay === undefined || stay.server.status()?.genesis !== to.status()?.genesis) return [];
+      if (sureFacts(evidence, machine, stay, span)?.family !== "alpine") return [];
+      const sure = resourcesFor(policy, stay.hostname)?.filter(({ when }) => when === undefined) ?? [];
+      return sure.some(({ kind }) => kind === "package" || kind === "service") ? stay.hostname : [];
+    });
+    if (unable.reduce((sum, { count }) => sum + count, 0) < new Set(failing).size)
+      scene.fail("P4", to, "asks of a machine at a publish what it cannot do, and does not warn");
+  }
+}

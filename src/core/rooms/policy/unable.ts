@@ -1,0 +1,140 @@
+/**
+ * Finds the machines that cannot do what a policy asks, by what its kinds need (kinds/needs.ts) and by the facts and
+ * agents that this bolt knows of. Nothing is said of a machine without facts, or of a condition that they leave open.
+ */
+import { entryOf, type AgentEntry, type AgentTable } from "../../fleet-model/agent-table.ts";
+import { levelOfAgent } from "../../fleet-model/agent.ts";
+import { isServedRow } from "../../fleet-model/fleet-row.ts";
+import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
+import { factValues, ownFact, type PackedFacts } from "../../fleet-model/packed-facts.ts";
+import { compareText, firstTexts } from "../../kernel/collections.ts";
+import { eachInSlices, type Sliced } from "../../kernel/slices.ts";
+import type { Hostname } from "../../pattern/hostname.ts";
+import { isWanted, type Known } from "../../policy/conditions/selection.ts";
+import { factOfVariable, unknownFact } from "../../policy/facts.ts";
+import { familyAmong } from "../../policy/families.ts";
+import type { Platform } from "../../policy/kinds/needs.ts";
+import { tableOf } from "../../policy/line-table.ts";
+import { declaredBy } from "../../policy/live.ts";
+import type { Policy, PolicyLine } from "../../policy/policy.ts";
+import { kindOf, resourceId, type Resource } from "../../policy/resource.ts";
+import type { UnableMachines } from "../../protocol/policy.ts";
+import type { World } from "../context.ts";
+
+const namedMax = 5;
+const groupsMax = 20;
+
+interface Fleet {
+  readonly tree: FleetTree | null;
+  readonly agents: AgentTable;
+}
+
+type Report = { readonly unable?: readonly UnableMachines[] };
+
+/** A platform that lacks something for the policy, with the resources that fail on it for each line met so far. */
+interface Lacking {
+  readonly platform: Platform;
+  readonly byLine: Map<PolicyLine, readonly Resource[]>;
+}
+
+type Group = Pick<UnableMachines, "system" | "needs"> & { readonly ids: Set<string>; readonly machines: Set<Hostname> };
+
+/** Takes the snapshot now, and returns the work; null if no resource needs anything. */
+export function unableReport(policy: Policy, world: World): Sliced<Report> | null {
+  if (!policy.crates.some(({ resources }) => resources.some((one) => kindOf(one).needs !== undefined))) return null;
+  const { members } = world.roster.view();
+  return findUnable(
+    policy,
+    members.map(({ id }) => ({ tree: world.fleetOf(id), agents: world.agentsOf(id) })),
+  );
+}
+
+function* findUnable(policy: Policy, fleets: readonly Fleet[]): Sliced<Report> {
+  const lackingOf = lackFinder(policy);
+  const groups = new Map<string, Group>();
+  const lines = tableOf(policy.lines);
+  for (const { tree, agents } of fleets) {
+    // In most fleets no machine lacks anything, and then no row is looked at.
+    const suspects = new Map<AgentEntry | undefined, Lacking>();
+    yield* eachInSlices(agents.byKey, (entry) => {
+      const lacking = lackingOf(entry);
+      if (lacking !== null) suspects.set(entry, lacking);
+    });
+    for (const { rows } of suspects.size === 0 ? [] : (tree?.chunks ?? [])) {
+      for (const { envoy, hostname } of rows.filter(isServedRow)) {
+        const entry = entryOf(agents, envoy);
+        const lacking = suspects.get(entry);
+        const line = lacking && lines.find(hostname);
+        if (lacking === undefined || line === undefined || entry?.facts === undefined) continue;
+        const { platform, byLine } = lacking;
+        if (!byLine.has(line)) {
+          byLine.set(
+            line,
+            declaredBy(policy, line).filter((one) => needOf(one, platform) !== null),
+          );
+          yield;
+        }
+        const known = knownOf(hostname, entry.facts);
+        for (const one of byLine.get(line) ?? [])
+          if (isWanted(one, known) === true) add(groups, one, platform, hostname);
+      }
+      yield;
+    }
+  }
+  const sorted = [...groups].sort(
+    ([a, one], [b, other]) => other.machines.size - one.machines.size || compareText(a, b),
+  );
+  const unable = sorted.slice(0, groupsMax).map(([, { ids, machines, ...cause }]) => ({
+    ...cause,
+    count: machines.size,
+    hostnames: firstTexts([...machines], namedMax),
+    resourceCount: ids.size,
+    resources: firstTexts([...ids], namedMax),
+  }));
+  return unable.length === 0 ? {} : { unable };
+}
+
+function needOf(resource: Resource, platform: Platform): string | null {
+  return kindOf(resource).needs?.(platform, resource) ?? null;
+}
+
+function add(groups: Map<string, Group>, resource: Resource, platform: Platform, hostname: Hostname): void {
+  const { system } = platform;
+  const needs = needOf(resource, platform) ?? "";
+  const group: Group = groups.get(`${system} ${needs}`) ?? { system, needs, ids: new Set(), machines: new Set() };
+  groups.set(`${system} ${needs}`, group);
+  group.ids.add(resourceId(resource));
+  group.machines.add(hostname);
+}
+
+/** Judges each platform once. Null stands for one that is unknown, or can do all that the crates have. */
+function lackFinder({ crates }: Policy): (entry: AgentEntry) => Lacking | null {
+  const judged = new Map<string, Lacking | null>();
+  return ({ facts, agent }) => {
+    if (facts === undefined) return null;
+    const [system = "", release = ""] = facts.common.split(" ", 2);
+    const told = ownFact(facts, "family");
+    const level = levelOfAgent(agent);
+    const key = `${system} ${release} ${told} ${level}`;
+    if (!judged.has(key)) {
+      // An agent of 0.2.0 does not tell its family.
+      const family = told === unknownFact ? familyAmong([system]) : told;
+      const platform = family === undefined ? null : { system, family, major: Number.parseInt(release, 10), level };
+      const lacks =
+        platform !== null && crates.some(({ resources }) => resources.some((one) => needOf(one, platform) !== null));
+      judged.set(key, lacks ? { platform, byLine: new Map() } : null);
+    }
+    return judged.get(key) ?? null;
+  };
+}
+
+function knownOf(hostname: Hostname, facts: PackedFacts): Known {
+  const values = factValues(facts);
+  return (name) => {
+    if (name === "envoy.hostname") return hostname;
+    if (name === "envoy.os") return "linux";
+    const fact = factOfVariable(name);
+    const value = fact === undefined ? undefined : values[fact];
+    return value === undefined ? undefined : [value].flat().join(" ");
+  };
+}
