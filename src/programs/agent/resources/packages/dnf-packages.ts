@@ -6,7 +6,7 @@ import { requireSuccess } from "../commands/program-result.ts";
 import type { ProgramResult } from "../commands/program.ts";
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { Unforeseeable, withLastWords } from "../resource-refusal.ts";
-import { argsOf, isResolved, outputOf, planOf, secondArchitecture, specOf, splitName } from "./dnf-plan.ts";
+import { argsOf, outputOf, planOf, secondArchitecture, specOf, splitName } from "./dnf-plan.ts";
 import { offline } from "./dnf.ts";
 import {
   notInstalled,
@@ -32,7 +32,8 @@ export const dnfPackages: PackageManager = {
     const commands = [...earlier, next].map((one) =>
       one.ensure === "absent" ? `remove ${one.name}` : `install ${specOf(one)}`,
     );
-    if (isResolved(await dnf.simulateAll(commands))) return null;
+    // After a conflict, the shell of dnf says that there is nothing to do.
+    if (/^Transaction Summary$/mu.test(outputOf(await dnf.simulateAll(commands)))) return null;
     return `dnf cannot resolve it together with the earlier packages (${earlier.map(specOf).join(" ")}), so it may fail`;
   },
   // Dnf would upgrade or replace an installed provider.

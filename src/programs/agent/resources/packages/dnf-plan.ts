@@ -37,7 +37,7 @@ export function outputOf(result: ProgramResult): string {
 }
 
 /** Whether a simulation has come to a plan, which may be empty. */
-export function isResolved(result: ProgramResult): boolean {
+function isResolved(result: ProgramResult): boolean {
   return /^(?:Transaction Summary$[^]*Operation aborted\.|Nothing to do\.)$/mu.test(outputOf(result));
 }
 

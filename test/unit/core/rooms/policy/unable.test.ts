@@ -11,6 +11,7 @@ const crate = `resources:
   - package: [curl, git]
   - {package: mod_ssl, when: envoy.family == "redhat"}
   - {package: NetworkManager, when: envoy.family != "alpine"}
+  - {apt_repository: own, url: "file:/srv", suite: ./, when: envoy.system != "alpine"}
   - {service: crond, running: true, when: envoy.hostname == "db2.b3.example.com"}`;
 
 test("a publish and its dry run name them by system and cause, on all bolts, unless a condition spares them", () => {
@@ -37,6 +38,7 @@ test("a publish and its dry run name them by system and cause, on all bolts, unl
       expect.stringMatching(/^2 machines with alpine \(db1.*db2.* package curl.* package git; .* Red Hat family/u),
       expect.stringMatching(/^1 machine with alpine \(db2.* service crond; that needs systemd/u),
       expect.stringMatching(/^1 machine with debian \(web2.* apply package NetworkManager; .* apt accepts/u),
+      expect.stringMatching(/^1 machine with rocky \(web1.* apply apt_repository own; .* Debian family/u),
     ]);
   }
 });
