@@ -99,4 +99,5 @@ export const aptRepository = kind("apt_repository", {
   ],
   clashIn: (merged) => (keysOf(merged) > 1 ? "key" : null),
   file: repositoryPath,
+  needs: ({ family }, one) => (family === "debian" || one.ensure === "absent" ? null : "a system of the Debian family"),
 });
