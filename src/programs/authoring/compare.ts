@@ -5,11 +5,12 @@ import { isHostname, type Hostname } from "../../core/pattern/hostname.ts";
 import { overlap } from "../../core/pattern/overlap.ts";
 import { buildTable } from "../../core/pattern/table.ts";
 import type { PolicyLine } from "../../core/policy/policy.ts";
-import { resourceId, type Resource } from "../../core/policy/resource.ts";
+import type { Resource } from "../../core/policy/resource.ts";
 import { secretsOf } from "../../core/policy/secrets.ts";
 import { standInsIn, type FolderPolicy } from "./folder-policy.ts";
 import { bodyText, renderResource, resourcesOn, type ImaginedMachine } from "./render.ts";
 import { alphabet } from "../../core/pattern/alphabet.ts";
+import { declarationId } from "../../core/policy/conditions/selection.ts";
 
 export type Sides<T> = Readonly<Record<"before" | "after", T>>;
 
@@ -72,7 +73,7 @@ async function changesOn(
   showsSecrets: boolean,
 ): Promise<ResourceChange[]> {
   const byId = (side: keyof typeof folders): ReadonlyMap<string, Resource> =>
-    new Map(resourcesOn(folders[side], lines[side], machine).resources.map((one) => [resourceId(one), one]));
+    new Map(resourcesOn(folders[side], lines[side], machine).resources.map((one) => [declarationId(one), one]));
   const old = byId("before");
   const next = byId("after");
   const secrets = showsSecrets ? null : [...new Set([...old.values(), ...next.values()].flatMap(secretsOf))];

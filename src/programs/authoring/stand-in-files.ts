@@ -22,7 +22,7 @@ export class StandInFiles {
   readonly #policy: FolderPolicy;
   readonly #notes: RunNotes<Note>;
   /** The files that may get a stand-in. They are found before the first resource is applied. */
-  #free: ReadonlySet<string> | undefined;
+  #free: Set<string> | undefined;
 
   constructor(policy: FolderPolicy, stateFolder: string) {
     this.#policy = policy;
@@ -38,9 +38,14 @@ export class StandInFiles {
     this.#free ??= this.#freeIn(ctx);
     const names = standInsIn(resource, this.#policy).join(", ");
     const path = fileOf(resource);
-    if (names === "" || (path !== null && this.#free.has(path))) return null;
+    if (names === "") return null;
     const next = "put the real secret into secrets/, or add --force-stand-ins on a throw-away machine";
     if (path === null) return leftOut(`it would pass on the stand-in for ${names}; ${next}`);
+    if (resource.kind === "file" && resource.once === true && ctx.tree.root === null)
+      return leftOut(`it is written once, and would keep the stand-in for ${names} for good; ${next}`);
+    // A condition on a path may have brought the resource in since the run began.
+    if (digestAt(path, ctx.tree) === missing) this.#free.add(path);
+    if (this.#free.has(path)) return null;
     const message = `This file may hold a real secret, so the stand-in for ${names} is not written.`;
     return { result: "failed", detail: refusalLine({ code: "STAND_IN_UNSAFE", message, next }) };
   }
@@ -55,7 +60,7 @@ export class StandInFiles {
     this.#notes.save([...others, ...own]);
   }
 
-  #freeIn({ catalog, tree }: ResourceContext): ReadonlySet<string> {
+  #freeIn({ catalog, tree }: ResourceContext): Set<string> {
     const paths = catalog.filter((one) => standInsIn(one, this.#policy).length > 0).flatMap((one) => fileOf(one) ?? []);
     const isFree = (path: string): boolean => {
       const digest = digestAt(path, tree);
