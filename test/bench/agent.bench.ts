@@ -150,7 +150,13 @@ function processorMs(words: Words): number {
 }
 
 /** A run includes its check-in and report. The first third warms up. `rival` runs in between, under the same load. */
-async function reportResident(report: Report, name: string, vigo: string, residentRuns: number, rival: Words): Promise<void> {
+async function reportResident(
+  report: Report,
+  name: string,
+  vigo: string,
+  residentRuns: number,
+  rival: Words,
+): Promise<void> {
   const agent = spawn(vigo, ["run", "--log-format", "json", ...state], { env, stdio: ["ignore", "ignore", "pipe"] });
   atExit(() => agent.kill("SIGKILL"));
   const ended = once(agent, "exit");

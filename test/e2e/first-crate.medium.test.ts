@@ -13,7 +13,8 @@ test("the first crate goes as its page says, and only vigo apply has the compile
   const unpacked = tempFolder();
   execFileSync("tar", ["-xz", "-C", unpacked], { input: (await makeAgentPackage(join(top, ".build/run"))).bytes });
   const agent = join(unpacked, "app/src/agent");
-  const hasCompiler = (name: string): boolean => readFileSync(join(agent, name), "utf8").includes("function readStacks(");
+  const hasCompiler = (name: string): boolean =>
+    readFileSync(join(agent, name), "utf8").includes("function readStacks(");
   expect(["program.cjs", "apply.cjs"].filter(hasCompiler)).toEqual(["apply.cjs"]);
   const cwd = tempFolder();
   const env = { PATH: process.env.PATH, HOME: cwd, NODE: process.execPath, AGENT: agent, CLI: programs.vigocli };
@@ -21,7 +22,11 @@ test("the first crate goes as its page says, and only vigo apply has the compile
   const steps = stepsOf(readFileSync(join(top, "docs/start/first-crate.md"), "utf8"));
   expect(steps.length).toBeGreaterThan(4);
   for (const { commands, shows } of steps) {
-    const { status, stdout, stderr } = spawnSync("sh", ["-ec", `${start}\n${commands}`], { cwd, env, encoding: "utf8" });
+    const { status, stdout, stderr } = spawnSync("sh", ["-ec", `${start}\n${commands}`], {
+      cwd,
+      env,
+      encoding: "utf8",
+    });
     expect([status, stderr, missingLine(shows, stdout)], stdout).toEqual([0, "", null]);
   }
 });

@@ -48,7 +48,7 @@ export function readWithStandIns(
       const name = missingName(problem);
       if (name === undefined || uses.has(name) || rejected.has(name)) continue;
       const meant = closestWord(name, shared) ?? problem.suggestion;
-const isTypo = meant !== undefined && !uses.has(meant);
+      const isTypo = meant !== undefined && !uses.has(meant);
       if (mayInfer ? !isTypo : named.includes(name)) uses.set(name, problem);
     }
     if (misused.length === 0 && uses.size === before) return { ...result, standIns: standInsOf(uses, mayInfer) };
@@ -74,7 +74,8 @@ function standInsOf(uses: ReadonlyMap<string, Problem>, isInferred: boolean): St
   return [...uses].map(([name, { code, file, line, column }]) => {
     const others = [...uses.keys()].filter((other) => other !== name);
     const near = closestWord(name, others);
-    const doubt = near === undefined ? "If it is no secret, correct the name or give it a value." : `Is it a typo for ${near}?`;
+    const doubt =
+      near === undefined ? "If it is no secret, correct the name or give it a value." : `Is it a typo for ${near}?`;
     const message = isInferred
       ? `${name} has no value, so it is taken for a missing secret and gets a stand-in. ${doubt}`
       : `The secret ${name} gets a stand-in.`;

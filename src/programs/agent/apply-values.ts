@@ -7,12 +7,26 @@ import { foldersFirst } from "./resources/files/folder-order.ts";
 import { conditionOf, isWanted, selectResources } from "../../core/policy/conditions/selection.ts";
 import { openDeclarations, turnsOf } from "./path-conditions.ts";
 
+/** The last result for each catalog, which stays right until a fact changes. */
+const lastFilled = new WeakMap<readonly Resource[], { readonly key: string; readonly filled: readonly Resource[] }>();
+
 /**
  * The resources as they are applied. Throws `Refused` when a variable has no value (VARIABLE_UNKNOWN) or the resources
  * cannot be ordered (CATALOG_BAD), which also happens when values give two conflicting resources the same id.
  * Declarations whose condition waits for a path keep it, and stand side by side (path-conditions.ts).
  */
 export function fillCatalog(
+  resources: readonly Resource[],
+  values: Readonly<Record<EnvoyVariable, string>>,
+): readonly Resource[] {
+  const key = JSON.stringify(values);
+  const last = lastFilled.get(resources);
+  const filled = last?.key === key ? last.filled : fillAnew(resources, values);
+  lastFilled.set(resources, { key, filled });
+  return filled;
+}
+
+function fillAnew(
   resources: readonly Resource[],
   values: Readonly<Record<EnvoyVariable, string>>,
 ): readonly Resource[] {

@@ -15,6 +15,7 @@ import { codedLine, type Refusal } from "../../core/kernel/refusal.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { refusalLine } from "./resources/resource-refusal.ts";
 import type { Facts } from "../../core/policy/facts.ts";
+import { memoized } from "../../core/kernel/collections.ts";
 
 /** The machine that catalogs are applied to. */
 export interface Machine {
@@ -38,6 +39,9 @@ export interface CatalogRunOptions extends Pick<
   /** Null in a run of the agent that has no guard; left out in any other run. */
   readonly guard?: GuardOrder | null;
 }
+
+/** A resident agent applies the same bytes again and again. */
+const decoded = memoized((bytes: Uint8Array) => decodeCatalog(bytes));
 
 const versionWithdrawn: Refusal = {
   code: "POLICY_WITHDRAWN",
@@ -83,7 +87,7 @@ export async function runCatalog(
 
 /** The resources of a catalog, or the reason why it cannot be decoded. */
 function resourcesOf({ bytes }: Catalog): readonly Resource[] | string {
-  const read = decodeCatalog(bytes);
+  const read = decoded(bytes);
   // A bolt sends only policies that it can read, so this agent is older than its bolt.
   return read instanceof Malformed
     ? codedLine("POLICY_UNREADABLE", `This vigo cannot read its policy (${read.message}); upgrade it.`)

@@ -64,7 +64,9 @@ export function addConfigCommands(root: Command, host: CliHost): void {
       "[path]",
       "a server.yaml, or a folder with envoys.vgo, or a file of it; both as vigosrv finds them unless given",
     );
-  validate.option("--without-secrets", "in a checkout that lacks secrets/, take names without a value for its secrets").addOption(standInOption());
+  validate
+    .option("--without-secrets", "in a checkout that lacks secrets/, take names without a value for its secrets")
+    .addOption(standInOption());
   withExample(
     validate,
     "vigocli config validate",
@@ -76,7 +78,9 @@ export function addConfigCommands(root: Command, host: CliHost): void {
     if (path === undefined || session.namedServer !== undefined) requireLocalServer(session.options, host);
     const stacks = path === undefined ? null : stacksAt(path, host);
     if (stacks !== null)
-      return showValidation(session, [await validateStacks(session, options, resolve(host.workingFolder, stacks), stacks)]);
+      return showValidation(session, [
+        await validateStacks(session, options, resolve(host.workingFolder, stacks), stacks),
+      ]);
     const server = await validateServerConfig(path, session, host);
     const folder = server.stacks;
     const isThere = path === undefined && folder !== null && existsSync(folder) && !(await holdsNoPolicy(folder));
@@ -137,9 +141,17 @@ function isTrustedConfig(session: Session, host: CliHost): boolean {
   }
 }
 
-async function validateStacks(session: Session, { standIn, withoutSecrets }: SecretFlags, folder: string, shown: string = folder): Promise<Validation> {
+async function validateStacks(
+  session: Session,
+  { standIn, withoutSecrets }: SecretFlags,
+  folder: string,
+  shown: string = folder,
+): Promise<Validation> {
   const { readCheckout, readStacksFolder } = await import("../../../adapters/config/stacks-folder.ts");
-  const answer = (standIn ?? withoutSecrets) === undefined ? { ...readStacksFolder(folder, shown), standIns: [] } : readCheckout(folder, shown, standIn ?? []);
+  const answer =
+    (standIn ?? withoutSecrets) === undefined
+      ? { ...readStacksFolder(folder, shown), standIns: [] }
+      : readCheckout(folder, shown, standIn ?? []);
   if (!answer.ok) return { shown, says: "", problems: answer.problems };
   const { lines, crates } = answer.policy;
   const standIns = answer.standIns.map(({ name }) => name);
@@ -149,7 +161,7 @@ async function validateStacks(session: Session, { standIn, withoutSecrets }: Sec
   return {
     shown,
     says: `valid: ${countText(lines.length, "line")}, ${countText(crates.length, "crate")}${assumed}`,
- standIns,
+    standIns,
     problems: [],
     warnings: [...answer.warnings, ...guessed, ...(await planWarnings(session, answer))],
   };

@@ -10,16 +10,26 @@ import { policyFolder } from "../../../support/policy-folder.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { pauseLimits } from "../../../../src/core/roster/pause-rows.ts";
 import { enrolledState } from "../../../support/enrolled-state.ts";
+import { fillCatalog } from "../../../../src/programs/agent/apply-values.ts";
+import { envoyValues } from "../../../../src/core/policy/fill.ts";
+import { sampleFacts } from "../../../../src/core/policy/facts.ts";
 
 /** `end` is the exit code, or the code of the refusal. */
-async function apply(folder: string, root: string, flags: Partial<ApplyFlags> = {}, onText = (_text: string): void => undefined) {
+async function apply(
+  folder: string,
+  root: string,
+  flags: Partial<ApplyFlags> = {},
+  onText = (_text: string): void => undefined,
+) {
   let out = "";
   const write = (text: string): void => onText((out += text));
   const host = { write, warn: write, cancel: new AbortController().signal };
-  const end = await applyFolder(folder, { root, hostname: "web1", commands: true, ...flags }, host).catch((caught: unknown) => {
-    if (caught instanceof Refused) return caught.refusal.code;
-    throw caught;
-  });
+  const end = await applyFolder(folder, { root, hostname: "web1", commands: true, ...flags }, host).catch(
+    (caught: unknown) => {
+      if (caught instanceof Refused) return caught.refusal.code;
+      throw caught;
+    },
+  );
   return { end, out };
 }
 const twoFiles = ["/a", "/b"].map((file) => ({ file, content: "" }));
@@ -27,12 +37,16 @@ const twoFiles = ["/a", "/b"].map((file) => ({ file, content: "" }));
 test("a file is written although its package, folder, owner and check are missing; a dry run writes nothing", async () => {
   const file = { file: "/etc/app/a", source: "files/a", owner: "no-such-user", check: "no-such-program %s" };
   const needs = { depends_on: ["package app"] };
-  const folder = policyFolder([{ package: "app" }, { ...file, ...needs }, { command: "c", run: "false", ...needs }], { "files/a": "text\n" });
+  const folder = policyFolder([{ package: "app" }, { ...file, ...needs }, { command: "c", run: "false", ...needs }], {
+    "files/a": "text\n",
+  });
   const root = join(tempFolder(), "new");
   expect((await apply(folder, root, { dryRun: true })).out).toMatch(/\+text[^]*1 would change, 0 are right, 0 failed/u);
   expect(existsSync(root)).toBe(false);
   const { end, out } = await apply(folder, root, { twice: true });
-  expect(out).toMatch(/without its owner[^]*the folder \/etc\/app\n[^]*without its check[^]*Second run: 0 changed, 1 ok/u);
+  expect(out).toMatch(
+    /without its owner[^]*the folder \/etc\/app\n[^]*without its check[^]*Second run: 0 changed, 1 ok/u,
+  );
   expect(end).toBe(0);
   expect(readFileSync(join(root, "etc/app/a"), "utf8")).toBe("text\n");
 });
@@ -55,10 +69,21 @@ test("a stand-in replaces only its own file and reaches no command, unless that 
   for (const key of ["one", "two"]) expect(await apply(folderOf(key), root, { twice: true })).toMatchObject({ end: 0 });
   expect(text()).toMatch(/^two=STANDIN/u);
   writeFileSync(join(root, "a"), "two=real");
-  for (const flags of [{}, {}, { dryRun: true as const }]) expect((await apply(folderOf("two"), root, flags)).out).toContain("STAND_IN_UNSAFE");
+  for (const flags of [{}, {}, { dryRun: true as const }])
+    expect((await apply(folderOf("two"), root, flags)).out).toContain("STAND_IN_UNSAFE");
   expect([text(), existsSync(join(root, "ran"))]).toEqual(["two=real", false]);
   await apply(folderOf("two"), root, { forceStandIns: true });
   expect([text().includes("STANDIN"), existsSync(join(root, "ran"))]).toEqual([true, true]);
+});
+
+test("a catalog that is applied again is filled anew when a fact has changed", () => {
+  const resources = [
+    { kind: "symlink", path: "/a", target: "{{ envoy.release }}", ensure: "present", dependsOn: [], notify: [] },
+  ] as const;
+  for (const release of ["12", "12", "13"])
+    expect(fillCatalog(resources, envoyValues("web1", { ...sampleFacts, release }))).toMatchObject([
+      { target: release },
+    ]);
 });
 
 test("a stopped agent is locked out, and no resource reaches its state", async () => {
@@ -67,7 +92,12 @@ test("a stopped agent is locked out, and no resource reaches its state", async (
   agent.lock()();
   const before = readdirSync(agent.folder);
   let holder: number | null = null;
-  const { out } = await apply(policyFolder([{ file: "/.vigo/key", content: "" }]), root, {}, () => void (holder = agent.lockHolder()));
+  const { out } = await apply(
+    policyFolder([{ file: "/.vigo/key", content: "" }]),
+    root,
+    {},
+    () => void (holder = agent.lockHolder()),
+  );
   expect(out).toContain("PATH_OWN");
   expect([holder, readdirSync(agent.folder)]).toEqual([process.pid, before]);
 });
@@ -78,7 +108,13 @@ test("a running agent has to be held, and the run ends with the hold", async () 
   onTestFinished(agent.lock());
   const folder = policyFolder(twoFiles);
   const flags = { state: agent.folder };
-  const hold = { id: "ab".repeat(pauseLimits.idBytes), kind: "own-hold", by: "ann", reason: "a trial", untilMs: 3_600_000 } as const;
+  const hold = {
+    id: "ab".repeat(pauseLimits.idBytes),
+    kind: "own-hold",
+    by: "ann",
+    reason: "a trial",
+    untilMs: 3_600_000,
+  } as const;
   expect(await apply(folder, root, flags)).toMatchObject({ end: "STATE_DIR_BUSY" });
   agent.holds.saveOwn(hold);
   agent.holds.saveTaken([hold], true);

@@ -14,7 +14,11 @@ const file = (content: string, more: object = {}): object => ({ file: "/etc/a", 
 const secret = (value: string) => ({ "secrets/db.vgo": `token: '${value}'\n` });
 
 test("resources come in the agent's order, with sources, and without what a condition leaves out", async () => {
-  const resources = [{ file: "/srv/a/b", source: "files/b" }, { directory: "/srv/a" }, file("", { when: "envoy.major > 12" })];
+  const resources = [
+    { file: "/srv/a/b", source: "files/b" },
+    { directory: "/srv/a" },
+    file("", { when: "envoy.major > 12" }),
+  ];
   const folder = policyFolder(resources, { "files/b": "one\n\u001b[2J" });
   expect(JSON.parse((await render(folder, "web1 -o json")).out)).toMatchObject({
     resources: [{ id: "directory /srv/a" }, { id: "file /srv/a/b", content: "one\n\u001b[2J" }],
@@ -30,7 +34,10 @@ test.each([
   ["architecture=arm64", "debian debian 12 bookworm arm64"],
 ])("other facts follow from %s", async (fact, out) => {
   const text = ["system", "family", "major", "codename", "arch"].map((name) => `{{ envoy.${name} }}`).join(" ");
-  expect(await render(policyFolder([file(text)]), `web1 --content /etc/a --fact ${fact}`)).toMatchObject({ code: 0, out });
+  expect(await render(policyFolder([file(text)]), `web1 --content /etc/a --fact ${fact}`)).toMatchObject({
+    code: 0,
+    out,
+  });
 });
 
 test.each([
@@ -42,7 +49,10 @@ test.each([
   ["--crate apq", "Did you mean app?"],
   ["db1", "HOSTNAME_UNMATCHED"],
 ])("%s is refused", async (words, said) => {
-  const { code, err } = await render(policyFolder([file("")], { "envoys.vgo": "- {match: web*, crates: [app]}" }), words);
+  const { code, err } = await render(
+    policyFolder([file("")], { "envoys.vgo": "- {match: web*, crates: [app]}" }),
+    words,
+  );
   expect(err).toContain(said);
   expect(code).toBe(2);
 });
@@ -53,7 +63,10 @@ test("--crate and --var stand for a line", async () => {
 });
 
 test("a secret is hidden also behind a filter, and a change of it is named", async () => {
-  const resources = [file("{{ token | upcase }}", { template: true }), { command: "c", run: "true", env: { A: "{{ token }}" } }];
+  const resources = [
+    file("{{ token | upcase }}", { template: true }),
+    { command: "c", run: "true", env: { A: "{{ token }}" } },
+  ];
   const folder = policyFolder(resources, secret('hunter"2'));
   expect((await render(folder, "web1 -o json")).out).toMatch(/^(?![^]*hunter)[^]*A=\(secret\)/iu);
   expect((await render(folder, "web1 --show-secrets")).out).toContain('HUNTER"2');
@@ -71,7 +84,9 @@ test("a comparison finds the machines that a new order of lines moves, and a new
     differences: [{ machines: [{ before: "web*", after: "*.test" }], changes: [{ what: "removed" }] }],
   });
   const two = [file("x"), { package: "a2ps" }];
-  expect((await render(policyFolder(two), `web1 --against ${policyFolder(two.toReversed())}`)).out).toContain("changed order");
+  expect((await render(policyFolder(two), `web1 --against ${policyFolder(two.toReversed())}`)).out).toContain(
+    "changed order",
+  );
 });
 
 test("a change for other facts is pointed out", async () => {
@@ -92,11 +107,19 @@ test("a missing secret gets a stand-in aloud, and validate takes one only on req
 });
 
 test.each([
-  ["near a variable of the line", file("{{ port }} {{ prot }}"), { "envoys.vgo": '- {match: "*", crates: [app], variables: {port: 1}}' }],
+  [
+    "near a variable of the line",
+    file("{{ port }} {{ prot }}"),
+    { "envoys.vgo": '- {match: "*", crates: [app], variables: {port: 1}}' },
+  ],
   ["near a shared variable", file("{{ prot }}"), { "variables/all.vgo": "port: 1" }],
   ["in a path", { directory: "/srv/{{ prot }}" }, {}],
   ["beside real secrets", file("{{ prot }}"), secret("hunter2")],
-  ["that only another line sets", file("{{ prot }}"), { "envoys.vgo": "- {match: a, crates: [app], variables: {prot: 1}}\n- {match: web1, crates: [app]}" }],
+  [
+    "that only another line sets",
+    file("{{ prot }}"),
+    { "envoys.vgo": "- {match: a, crates: [app], variables: {prot: 1}}\n- {match: web1, crates: [app]}" },
+  ],
 ])("a name %s is not taken for a secret", async (_, resource, more) => {
   const { code, err } = await render(policyFolder([resource], more), "web1");
   expect(err).toMatch(/This variable has no value.*prot/u);
