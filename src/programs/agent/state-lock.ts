@@ -47,6 +47,11 @@ export function lockInMemory(folder: string, onLost: () => void): DataDirLock {
   };
 }
 
+/** Keeps an agent from starting, without a write to its directory. Null where there is no lock in memory. */
+export function lockOut(folder: string): DataDirLock | null {
+  return lockMemory(memoryOf(folder));
+}
+
 function busy(folder: string): Refused {
   return new Refused({ code: "DATA_DIR_BUSY", message: "Another process holds this directory.", value: folder });
 }

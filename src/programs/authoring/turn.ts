@@ -3,6 +3,8 @@ import { existsSync } from "node:fs";
 import { Refused } from "../../adapters/os/refused.ts";
 import { isHold } from "../../core/agent/pauses.ts";
 import type { StateDir } from "../agent/state-dir.ts";
+import { lockOut } from "../agent/state-lock.ts";
+import { lockHolder } from "../../adapters/os/lockfile.ts";
 
 export interface Turn {
   /** Throws `Refused` once the agent may run again, as when its hold has run out. */
@@ -16,9 +18,11 @@ export function takeTurn(agent: StateDir, own: StateDir): Turn {
     const message = "Another vigo apply is under way here.";
     throw new Refused({ code: "STATE_DIR_BUSY", message, value: own.folder, next: "wait until it has ended" });
   }
-  const releaseAgent = existsSync(agent.folder) && agent.lockHolder() === null ? agent.lock() : null;
+  const lockedOut = existsSync(agent.folder) && agent.lockHolder() === null ? lockOut(agent.folder) : null;
   const require = (): void => {
-    if (releaseAgent !== null || !existsSync(agent.folder) || agent.lockHolder() === null) return;
+    if (!existsSync(agent.folder)) return;
+    // An agent of another user does not see the lock-out, so its lock on the disk is watched too.
+    if ((lockedOut === null ? agent.lockHolder() : lockHolder(agent.folder)) === null) return;
     const { holds } = agent;
     // The service of a machine that is not enrolled only waits for a token.
     if (agent.loadPlace() === null || holds.inForce().some((one) => isHold(one) && holds.progressOf(one) === "stopped"))
@@ -37,11 +41,11 @@ export function takeTurn(agent: StateDir, own: StateDir): Turn {
     const releaseOwn = own.lock();
     const release = (): void => {
       releaseOwn();
-      releaseAgent?.();
+      lockedOut?.release();
     };
     return { require, release };
   } catch (caught) {
-    releaseAgent?.();
+    lockedOut?.release();
     throw caught;
   }
 }

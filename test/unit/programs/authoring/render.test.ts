@@ -97,7 +97,8 @@ test("a change for other facts is pointed out", async () => {
 test("a missing secret gets a stand-in aloud, and validate takes one only on request", async () => {
   const folder = policyFolder([file("{{ token }}"), { file: "/etc/b", content: "{{ api_key }}", template: true }]);
   const { code, err } = await render(folder, "web1");
-  expect(err).toMatch(/app\.vgo:2:.* token has no value[^]*api_key has no value/u);
+  expect(err).toMatch(/app\.vgo:2:.* token has no value/u);
+  expect(err).toMatch(/app\.vgo:3:.* api_key has no value/u);
   expect(code).toBe(0);
   const validate = async (...words: string[]) => (await cliHere(["config", "validate", folder, ...words])).code;
   expect(await validate()).toBe(2);
