@@ -2,10 +2,10 @@
  * Finds the tests of a condition that cannot mean what their writer meant: a list that is compared with a text, an order
  * of what has none, a value that a fact never has.
  */
-import { leavesOf, usesIn, type Condition, type Operand, type Test } from "../../core/policy/conditions/grammar.ts";
+import { leavesOf, testsIn, usesIn, type Condition, type Operand, type Test } from "../../core/policy/conditions/grammar.ts";
 import { hasOrder, hasTwoOrders } from "../../core/policy/conditions/ordering.ts";
 import {
-  isSecondEdition,
+  isSecondEdition, testedPath,
   isOfVersions,
   membersOf,
   typeOfFact,
@@ -28,7 +28,7 @@ export interface Slip extends Complaint {
 /** What is wrong with a whole condition, whatever values its names have. */
 export function slipsOfWhole(condition: Condition, owner: Conditional): readonly Slip[] {
   const warn = (message: string): Slip[] => [{ message, at: 0, isWarning: true }];
-  if (usesIn(condition).length === 0) {
+  if (usesIn(condition).length === 0 && testsIn(condition).every(({ type }) => type !== "exists")) {
     const isSwitch = condition.type === "truth" && condition.left.type === "literal" && !condition.left.isQuoted;
     return isSwitch ? [] : warn("This condition names no variable or fact; a name stands without quotes.");
   }
@@ -82,6 +82,7 @@ export function partialVersionText(test: Test, lookup: Lookup): string | undefin
 
 function slipsOfSides(test: Test, lookup: Lookup): readonly Slip[] {
   if (test.type === "truth") return [];
+  if (test.type === "exists") return slipsOfPath(test, lookup);
   const { left, right } = test;
   const isList = (one: Operand): boolean | undefined => {
     const value = valueOf(one, lookup);
@@ -107,6 +108,17 @@ function slipsOfSides(test: Test, lookup: Lookup): readonly Slip[] {
     const value = valueOf(other, lookup);
     return typeof value === "string" ? slipsOfValue(one, value, other.at, lookup) : [];
   });
+}
+
+function slipsOfPath(test: Test, lookup: Lookup): readonly Slip[] {
+  const { at } = test.left;
+  // A variable that is not known yet may have the beginning of the path, and a fact never has.
+  const standIn: Lookup = (name) => (typeOfFact(name) === "list" ? [] : name.startsWith("envoy.") ? "x" : "/x");
+  const path = testedPath(test, (name) => lookup(name) ?? standIn(name));
+  if (path === undefined) return [{ message: "A path is a text, and this has a list or a map; use `each`.", at }];
+  if (path === "" || /^\/(?!(?:.*\/)?\.\.(?:\/|$))[^*\n]+$/u.test(path)) return [];
+  const value = testedPath(test, (name) => lookup(name) ?? `{{ ${name} }}`);
+  return [{ message: "`exists` takes one path below /, written from the / on, without `..` or `*`.", value, at }];
 }
 
 function slipAt(operand: Operand, lookup: Lookup, message: string): Slip {
@@ -202,7 +214,8 @@ function slipsOfValue(operand: Operand, text: string, at: number, lookup: Lookup
   const why = text !== "" && isWrong?.(text) === true ? truth : ofForm;
   if (why !== undefined) return [{ message: `No machine has this value: ${name} ${why}.`, value: text, at }];
   const own = lookup(name);
-  return typeof own === "string" ? slipsOfSwitch(name, own, text, at) : unlikelyValue(name, text, at);
+  if (typeof own !== "string") return unlikelyValue(name, text, at);
+  return isSecond ? [] : slipsOfSwitch(name, own, text, at);
 }
 
 function unlikelyValue(name: string, text: string, at: number): readonly Slip[] {
@@ -212,7 +225,7 @@ function unlikelyValue(name: string, text: string, at: number): readonly Slip[] 
 }
 
 function slipsOfSwitch(name: string, own: string, text: string, at: number): readonly Slip[] {
-  if (isSecond || typeof own !== "string" || own === text || !isSameSwitch(own, text)) return [];
+  if (own === text || !isSameSwitch(own, text)) return [];
   const message = `${name} is ${own}, which does not equal ${text}; to test its truth, write \`${name}\` or \`not ${name}\`.`;
   return [{ message, at, isWarning: true }];
 }

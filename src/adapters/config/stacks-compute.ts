@@ -5,7 +5,7 @@ import { restOfTag, TemplateFault } from "../template/template.ts";
 import type { Complaint } from "../yaml/problem.ts";
 import { NoKey, type FactCases } from "./fact-cases.ts";
 import { logicOf, omitted, ownValues, withPercents } from "./stacks-logic.ts";
-import { PublishStandIns, standIn, withPlaceholders, type Secrets } from "./stand-ins.ts";
+import { PublishStandIns, standIn, withPlaceholders, type Secrets } from "./logic-stand-ins.ts";
 
 export interface Surroundings extends Secrets {
   readonly cases: FactCases;

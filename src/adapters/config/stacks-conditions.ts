@@ -5,6 +5,7 @@
  */
 import { append, memoized } from "../../core/kernel/collections.ts";
 import {
+  withJoinedPaths,
   ConditionFault,
   parseCondition,
   testsIn,
@@ -129,7 +130,10 @@ function bound(
   if (slips.length === 0) slips.push(...slipsOfText[edition](condition));
   if (edition === 2) entries.set(editionName, editionEntry);
   tell(slips);
-  return entries.size === 0 ? resource : { ...resource, whenValues: [...entries.values()] };
+  const marked: Resource = testsIn(condition).some(({ type }) => type === "exists")
+    ? { ...resource, when: withJoinedPaths(resource.when), testsPaths: true }
+    : resource;
+  return entries.size === 0 ? marked : { ...marked, whenValues: [...entries.values()] };
 }
 
 /** The resource with the condition that is published: the author's own, which has been checked, within its case. */

@@ -25,7 +25,7 @@ import { memoized, memoizedByText } from "../../core/kernel/collections.ts";
 import { hasLogic, logicOf, omitted, reference } from "./stacks-logic.ts";
 import { compute } from "./stacks-compute.ts";
 import { FactCases } from "./fact-cases.ts";
-import { standIn } from "./stand-ins.ts";
+import { standIn } from "./logic-stand-ins.ts";
 import { isScalar } from "../template/template-values.ts";
 
 /** `FILE:LINE:COLUMN`. It is found only for a problem, since that parses the file again. */

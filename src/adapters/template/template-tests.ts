@@ -86,7 +86,7 @@ export function adaptExpression(expression: Expression): void {
 }
 
 function evaluatorOf(tokens: readonly Token[]): Evaluate {
-  const signs = tokens.map((token) => (TypeGuards.isOperatorToken(token) ? token.operator : ""));
+  const signs = tokens.map((token): string => (TypeGuards.isOperatorToken(token) ? token.operator : ""));
   const joint = ["or", "and"].find((word) => signs.includes(word));
   if (joint !== undefined) {
     const at = signs.indexOf(joint);

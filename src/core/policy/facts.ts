@@ -124,7 +124,7 @@ export function compareUpTo(version: string, bound: string): number {
 }
 
 /** The runs of digits, without leading zeros, and of letters. */
-export function versionParts(version: string): readonly string[] {
+function versionParts(version: string): readonly string[] {
   return (version.match(/\d+|[A-Za-z]+/gu) ?? []).map((part) => part.replace(/^0+(?=\d)/u, ""));
 }
 

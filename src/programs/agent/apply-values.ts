@@ -1,17 +1,33 @@
 /** Decides the conditions of a catalog, fills in the machine's own variables, unescapes braces, and checks the order. */
 import { fillAll, fillText, namesIn, unescapeBraces, type EnvoyVariable } from "../../core/policy/fill.ts";
 import { sortResources } from "../../core/policy/order.ts";
-import type { Resource } from "../../core/policy/resource.ts";
+import { resourceId, type Resource } from "../../core/policy/resource.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { foldersFirst } from "./resources/files/folder-order.ts";
-import { selectResources } from "../../core/policy/conditions/selection.ts";
+import { conditionOf, isWanted, selectResources } from "../../core/policy/conditions/selection.ts";
+import { openDeclarations, turnsOf } from "./path-conditions.ts";
 import { assertionOf } from "../../core/policy/edition.ts";
+
+/** The last result for each catalog, which stays right until a fact changes. */
+const lastFilled = new WeakMap<readonly Resource[], { readonly key: string; readonly filled: readonly Resource[] }>();
 
 /**
  * The resources as they are applied. Throws `Refused` when a variable has no value (VARIABLE_UNKNOWN) or the resources
  * cannot be ordered (CATALOG_BAD), which also happens when values give two conflicting resources the same id.
+ * Declarations whose condition waits for a path keep it, and stand side by side (path-conditions.ts).
  */
 export function fillCatalog(
+  resources: readonly Resource[],
+  values: Readonly<Record<EnvoyVariable, string>>,
+): readonly Resource[] {
+  const key = JSON.stringify(values);
+  const last = lastFilled.get(resources);
+  const filled = last?.key === key ? last.filled : fillAnew(resources, values);
+  lastFilled.set(resources, { key, filled });
+  return filled;
+}
+
+function fillAnew(
   resources: readonly Resource[],
   values: Readonly<Record<EnvoyVariable, string>>,
 ): readonly Resource[] {
@@ -22,7 +38,14 @@ export function fillCatalog(
     return unescapeBraces(fillText(text, (name) => known.get(name)));
   };
   const selected = selectResources(resources, (name) => known.get(name));
-  const undecided = selected.find(({ when }) => when !== undefined);
+  const undecided = selected.find(
+    (one) =>
+      isWanted(
+        one,
+        (name) => known.get(name),
+        () => false,
+      ) === undefined,
+  );
   if (undecided !== undefined) {
     const message =
       "The catalog has a condition that this machine cannot evaluate. Correct the policy and publish it again.";
@@ -34,13 +57,20 @@ export function fillCatalog(
     throw new Refused({ code: "ASSERTION_FAILED", message: `Nothing was applied: ${fill(broken)}`, next });
   }
   // Most resources have nothing to fill in, and testing for that costs much less than copying them.
-  const ordered = sortResources(selected.map((one) => (JSON.stringify(one).includes("{{") ? fillAll(one, fill) : one)));
+  const filled = selected.map((one) =>
+    JSON.stringify(one).includes("{{") ? { ...fillAll(one, fill), ...conditionOf(one) } : one,
+  );
+  const ordered = sortResources(turnsOf(filled));
   const [name] = unknown;
   if (name !== undefined) {
     const message = "The policy uses a variable that has no value. Set the variable and publish again.";
     throw new Refused({ code: "VARIABLE_UNKNOWN", message, value: name, next: "vigocli config validate" });
   }
-  if (ordered.ok) return foldersFirst(ordered.resources);
+  if (ordered.ok) {
+    const open = openDeclarations(filled);
+    const turns = foldersFirst(ordered.resources);
+    return open.size === 0 ? turns : turns.flatMap((one) => open.get(resourceId(one)) ?? one);
+  }
   const why = {
     unknown: "refers to a resource that it does not contain",
     twice: "has conflicting definitions of one resource",

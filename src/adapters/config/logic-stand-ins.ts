@@ -110,9 +110,8 @@ export class PublishStandIns implements StandIns {
   #holds(test: string): boolean {
     const parsed = parseCondition(test);
     const lookup = lookupIn({ whenValues: [editionEntry] });
-    const slips =
+    const [slip] =
       parsed instanceof ConditionFault ? [parsed] : testsIn(parsed).flatMap((one) => slipsOfTest(one, lookup));
-    const slip = slips.find((one) => !("isWarning" in one));
     if (slip !== undefined) throw new Error(`it tests ${test}. ${slip.message.slice(0, -1)}`);
     return this.#cases.holds(test);
   }
