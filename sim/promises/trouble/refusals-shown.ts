@@ -46,7 +46,8 @@ export class RefusalsShown {
     const known = this.#all.get(key);
     const before =
       known?.epoch === by.epoch() && known.envoy === envoy && nowUs - known.lastUs < keptUs.least ? known : undefined;
-    const isOurs = by.status()?.bolts.some(({ id }) => id === request.token.message.issuer) === true;
+    const { genesis, issuer } = request.token.message;
+    const isOurs = by.genesis() === genesis || by.status()?.bolts.some(({ id }) => id === issuer) === true;
     if (!isOurs || unread.test(reply.refusal.code)) return;
     const firstUs = before?.firstUs ?? nowUs;
     const isLasting =
