@@ -26,6 +26,11 @@ export function remarksOn(texts: Texts): readonly string[] {
   return read.ok ? read.warnings.map((one) => `warning ${warningText(one)}`) : read.problems.map(problemText);
 }
 
+/** The same for a crate whose variables serve many tests, each of which reads only some. */
+export function remarksOnResources(texts: Texts): readonly string[] {
+  return remarksOn(texts).filter((remark) => !remark.includes("Nothing in this crate reads"));
+}
+
 /** The policy as another bolt would serve it. Throws if it is refused. */
 export function served(texts: Texts): LivePolicy {
   const read = readTexts(texts);

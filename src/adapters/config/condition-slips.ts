@@ -2,10 +2,18 @@
  * Finds the tests of a condition that cannot mean what their writer meant: a list that is compared with a text, an order
  * of what has none, a value that a fact never has.
  */
-import { leavesOf, testsIn, usesIn, type Condition, type Operand, type Test } from "../../core/policy/conditions/grammar.ts";
+import {
+  leavesOf,
+  testsIn,
+  usesIn,
+  type Condition,
+  type Operand,
+  type Test,
+} from "../../core/policy/conditions/grammar.ts";
 import { hasOrder, hasTwoOrders } from "../../core/policy/conditions/ordering.ts";
 import {
-  isSecondEdition, testedPath,
+  isSecondEdition,
+  testedPath,
   isOfVersions,
   membersOf,
   typeOfFact,

@@ -1,4 +1,4 @@
-/** Finds the keys that the condition of an entry with `each` tests, and that none of its items has on any line. */
+/** Collects the keys of the items of an `each`, and finds those that its condition tests and no item has on any line. */
 import { closestWord } from "../../core/kernel/text.ts";
 import type { Complaint } from "../yaml/problem.ts";
 import { namesOfCondition, type Written } from "./stacks-entries.ts";

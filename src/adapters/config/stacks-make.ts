@@ -354,9 +354,7 @@ function boundOf(
     const isItem = item !== undefined && isItemName(name);
     const variable = isItem ? "item" : scope.variableOf(name);
     if (variable === undefined || bound.has(variable) || !(isItem || scope.isComposed(variable))) continue;
-    const value = scope.find(variable, item);
-    if (value === undefined) continue;
-    const given = packed(value);
+    const given = packed(scope.find(variable, item) ?? textValue("", () => ""));
     if (!fitting.accepts(given.value)) throw new ValueFault({ message: fitting.message, value: variable });
     bound.set(variable, given);
   }

@@ -360,6 +360,8 @@ export class Scope {
       // A plain variable keeps its spelling, since the bytes of a policy must not depend on whether it came this way.
       if (found.type === "text" && found.text === `{{ ${name} }}`) return { ...found, text: whole };
       if (found.type !== "missing") return found;
+      // The value of the variable is `omit`.
+      if (this.#ownerOf(name) !== undefined && !isItemName(name)) return undefined;
       // Lines may still give it a value. stacks-check.ts reports those that do not.
       if (found.fault === null && isSimple(referred)) return textValue(whole, place);
       throw new ValueFault(found.fault?.() ?? this.#unknown(name));

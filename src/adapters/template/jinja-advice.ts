@@ -28,8 +28,7 @@ const incomplete = /^a value or an operator is missing/u;
 /** `tag` is tested on the text from the place of the fault to the end of its tag. */
 const habits: readonly { readonly fault: RegExp; readonly tag?: RegExp; readonly advice: string }[] = [
   {
-    fault: /^expected "\|"|^invalid range/u,
-    tag: /\blookup ?\(|^\(/u,
+    fault: /^invalid range/u,
     advice: "Liquid has no functions or parentheses; use a variable or a secret.",
   },
   { fault: /^expected ":" after filter/u, advice: 'Arguments follow a colon, as in {{ names | join: "," }}.' },

@@ -75,14 +75,13 @@ export function addConfigCommands(root: Command, host: CliHost): void {
     "vigocli config validate ./stacks --strict",
   );
   attachShow<SecretFlags & { readonly strict?: boolean }>(validate, host, async (session, options, [path]) => {
-    const show = (all: readonly Validation[]): void => showValidation(session, options.strict === true ? all.map(strictly) : all);
+    const show = (all: readonly Validation[]): void =>
+      showValidation(session, options.strict === true ? all.map(strictly) : all);
     // A named file belongs to no particular server, so a default login to a remote one does not matter.
     if (path === undefined || session.namedServer !== undefined) requireLocalServer(session.options, host);
     const stacks = path === undefined ? null : stacksAt(path, host);
     if (stacks !== null)
-      return show([
-        await validateStacks(session, options, resolve(host.workingFolder, stacks), stacks),
-      ]);
+      return show([await validateStacks(session, options, resolve(host.workingFolder, stacks), stacks)]);
     const server = await validateServerConfig(path, session, host);
     const folder = server.stacks;
     const isThere = path === undefined && folder !== null && existsSync(folder) && !(await holdsNoPolicy(folder));

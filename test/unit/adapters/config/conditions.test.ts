@@ -15,7 +15,7 @@ import { resourceId } from "../../../../src/core/policy/resource.ts";
 import { leftOutReport } from "../../../../src/core/rooms/policy/dry-run-left-out.ts";
 import { fillCatalog } from "../../../../src/programs/agent/apply-values.ts";
 import { a, applyIn } from "../../../support/apply-catalog.ts";
-import { remarksOn, sentTo, served, type Texts } from "../../../support/stacks-texts.ts";
+import { remarksOnResources, sentTo, served, type Texts } from "../../../support/stacks-texts.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 const web = "web1" as Hostname;
@@ -93,7 +93,7 @@ describe("a publish", () => {
     [`${"(".repeat(20)}tls${")".repeat(20)}`, "5:28", "nested at most"],
     [">\n      tls and\n      prot", "5:11", "at character 9 of the condition"],
   ])("PO-41 refuses %s at its place", (when, place, words) => {
-    const remarks = remarksOn(withCondition(when));
+    const remarks = remarksOnResources(withCondition(when));
     expect(remarks).toEqual([expect.stringContaining(words)]);
     expect(remarks[0]).toContain(`app.vgo:${place} CONFIG_INVALID`);
     expect(remarks[0]).not.toContain("hunter2");
@@ -106,7 +106,9 @@ describe("a publish", () => {
     [`'"envoy.system" == "debian"'`, "names no variable"],
     ["tls == true", "to test its truth"],
   ])("warns of %s", (when, words) => {
-    expect(remarksOn(withCondition(when))).toEqual([expect.stringMatching(new RegExp(`^warning .*${words}`, "u"))]);
+    expect(remarksOnResources(withCondition(when))).toEqual([
+      expect.stringMatching(new RegExp(`^warning .*${words}`, "u")),
+    ]);
   });
 
   const twice = (first: string, second: string): Texts =>
@@ -123,7 +125,7 @@ describe("a publish", () => {
     ["own == 12", "own == 13"],
     ["tls", "off"],
   ])("PO-42 takes two declarations under %s and %s", (first, second) => {
-    expect(remarksOn(twice(first, second))).toEqual([]);
+    expect(remarksOnResources(twice(first, second))).toEqual([]);
   });
 
   test.each([
@@ -132,7 +134,7 @@ describe("a publish", () => {
     ["envoy.release == 12", 'envoy.architecture == "arm64"'],
     ["tls", "envoy.reboot_due"],
   ])("PO-42 refuses a contradiction that only machines with %s and %s meet", (first, second) => {
-    expect(remarksOn(twice(first, second))).toEqual([expect.stringContaining("no machine can meet together")]);
+    expect(remarksOnResources(twice(first, second))).toEqual([expect.stringContaining("no machine can meet together")]);
   });
 
   test("PO-42 finds the one line among many whose values make two declarations meet", () => {
@@ -141,8 +143,8 @@ describe("a publish", () => {
   - {file: /a, content: two, when: envoy.release == 13}`;
     const lines = (...olds: number[]): string =>
       olds.map((old, at) => `- {match: h${at}, crates: [app], variables: {old: ${old}}}`).join("\n");
-    expect(remarksOn(app(crate, lines(11, 12)))).toEqual([]);
-    expect(remarksOn(app(crate, lines(11, 12, 13)))).toEqual([expect.stringContaining("contradicts file /a")]);
+    expect(remarksOnResources(app(crate, lines(11, 12)))).toEqual([]);
+    expect(remarksOnResources(app(crate, lines(11, 12, 13)))).toEqual([expect.stringContaining("contradicts file /a")]);
   });
 
   test("PO-42 never calls two conditions exclusive that a machine meets together", () => {
@@ -175,7 +177,7 @@ describe("a publish", () => {
   - {file: /a, content: one, when: envoy.release == 12, depends_on: [package curl]}
   - {file: /a, content: two, when: envoy.release == 13}
   - {package: curl, depends_on: [file /a]}`;
-    expect(remarksOn(app(crate))).toEqual([expect.stringContaining("file /a -> package curl -> file /a")]);
+    expect(remarksOnResources(app(crate))).toEqual([expect.stringContaining("file /a -> package curl -> file /a")]);
   });
 });
 

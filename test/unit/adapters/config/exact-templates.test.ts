@@ -219,8 +219,8 @@ test("a publish names the files whose rendering changes, and shows values as the
 
 test.each([
   [fileOf("{# note #}"), "no comment in Liquid"],
-  [fileOf("{% if v %}{{ v }}{% endif %}", false), "`template: true`"],
-  ['{line: "{% if v %}a{% endif %}", in: /f}', "`template: true`"],
+  ['{file: /f, content: "{% if v %}{{ v }}{% endif %}"}', "`template: true`"],
+  ['{line: "{% if v %}a{% endif %}", in: /f}', "`edition: 2`"],
   [fileOf("deb [arch={{ envoy.arch }}]", false), "amd64"],
   [fileOf('{% if envoy.arch == "amd64" %}{% endif %}'), "amd64"],
   [fileOf("{{ v | json }}"), "in quotes"],
@@ -228,7 +228,7 @@ test.each([
   [fileOf(`printf '{%s}' \${x%}`, false), null],
   [fileOf('{{ envoy.arch | replace: "x64", "amd64" }}'), null],
 ])("%s is published, with a warning of %j", (resource, why) => {
-  expect(warningsOf(folder(`variables: {v: 1.0}\nresources: [${resource}]`))).toEqual(
+  expect(warningsOf(folder(`variables: {v: 1.0}\nresources: [${resource}, {directory: "/{{ v }}"}]`))).toEqual(
     why === null ? [] : [expect.stringContaining(why)],
   );
 });

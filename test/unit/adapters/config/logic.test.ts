@@ -108,28 +108,44 @@ test("FA-106 a machine is sent every case of a look-up by a fact, and picks its 
     },
     resources: [
       { service: "{{ os.name }}", depends_on: ["package {{ item }}"] },
-      { file: "/etc/{{ os.name }}/a", content: "x", notify: ["service {{ os.name }}"], depends_on: ["package {{ os.packages }}"] },
+      {
+        file: "/etc/{{ os.name }}/a",
+        content: "x",
+        notify: ["service {{ os.name }}"],
+        depends_on: ["package {{ os.packages }}"],
+      },
       { package: "{{ systems[envoy.family].packages }}" },
     ],
   });
   expect(said(texts)).toBe("");
   expect(applied(texts, rocky).map(resourceId)).toEqual(["package httpd", "file /etc/httpd/a", "service httpd"]);
-  expect(applied(texts).at(-2)).toMatchObject({ dependsOn: ["package apache2", "package ssl-cert"], notify: ["service apache2"] });
+  expect(applied(texts).at(-2)).toMatchObject({
+    dependsOn: ["package apache2", "package ssl-cert"],
+    notify: ["service apache2"],
+  });
   expect(() => applied(texts, { family: "suse" })).toThrow("systems has no key suse");
 });
 
 test("a default or a condition spares the machines that a map has no key for", () => {
   const texts = second({
-    variables: { names: { debian: "a" }, byRelease: { "8": "c", "8.10": "d" } },
+    variables: { names: { debian: "a" }, by_release: { "8": "c", "8.10": "d" } },
     resources: [
       { package: "{{ names[envoy.family] }}", when: "envoy.family == 'debian'" },
       { package: "{{ names[envoy.family] | default: [] }}" },
-      { package: "{{ byRelease[envoy.release] | default: 'b' }}" },
+      { package: "{{ by_release[envoy.release] | default: 'b' }}" },
     ],
   });
   expect(said(texts)).toBe("");
   expect(applied(texts, rocky).map(resourceId)).toEqual(["package d"]);
   expect(applied(texts).map(resourceId)).toEqual(["package a", "package b"]);
+});
+
+test("a variable that is omitted leaves its field out, and is empty in a template", async () => {
+  const texts = second({
+    variables: { x: "{{ y | default: omit }}" },
+    resources: [{ file: "/a", owner: "{{ x }}", template: true, content: "{{ x }}" }],
+  });
+  expect([applied(texts)[0], await contents(texts)]).toMatchObject([{ owner: null }, [""]]);
 });
 
 test("SC-1 what a filter makes of a secret is a secret", () => {
@@ -172,7 +188,10 @@ test("an assertion stops the publish for its line, and leaves no trace where it 
     assert: [{ that: "port < 1024", message: "Port {{ port }} is too high." }],
     resources: [{ directory: "/{{ item }}", each: ["{{ port }}"] }],
   });
-  const withPort = (port: number): Texts => ({ ...crate, "envoys.vgo": `- {match: a, crates: [app]}\n- {match: b, crates: [app], variables: {port: ${port}}}` });
+  const withPort = (port: number): Texts => ({
+    ...crate,
+    "envoys.vgo": `- {match: a, crates: [app]}\n- {match: b, crates: [app], variables: {port: ${port}}}`,
+  });
   expect(remarksOn(withPort(8080))).toEqual([
     "stacks/configcrates/app.vgo:7:12 CONFIG_INVALID assert[0].that: This does not hold for b at stacks/envoys.vgo:2: Port 8080 is too high.",
   ]);
@@ -186,7 +205,11 @@ test("an assertion on facts stops the machines that break it", () => {
   expect(() => applied(texts, rocky)).toThrow("Not for rocky.");
 });
 
-const asking = (condition: string): object => ({ file: "/a", template: true, content: `{% if ${condition} %}{% endif %}` });
+const asking = (condition: string): object => ({
+  file: "/a",
+  template: true,
+  content: `{% if ${condition} %}{% endif %}`,
+});
 
 test.each<[object, object, string]>([
   [{ x: "{{ stage == 'prod' }}" }, { directory: "/a", when: "x" }, "variables.x: This logic stays as text"],
@@ -220,7 +243,10 @@ test("a source with a variable of its crate warns, unless it is said to be no te
   writeFileSync(join(folder, "envoys.vgo"), '- {match: "*", crates: [app]}');
   writeFileSync(join(folder, "files/a"), "{{instance}}\n{{ port }}");
   const readWith = (more: string): unknown => {
-    writeFileSync(join(folder, "configcrates/app.vgo"), `{variables: {port: 1}, resources: [{file: "/{{ port }}", source: files/a${more}}]}`);
+    writeFileSync(
+      join(folder, "configcrates/app.vgo"),
+      `{variables: {port: 1}, resources: [{file: "/{{ port }}", source: files/a${more}}]}`,
+    );
     return readStacksFolder(folder);
   };
   expect(readWith("")).toHaveProperty("warnings.0.message", expect.stringContaining("files/a:2 has the variable port"));

@@ -1,8 +1,8 @@
 /** What an author is told who writes a crate with the habits of Ansible and Jinja. */
 import { expect, test } from "vitest";
-import { remarksOn } from "../../../support/stacks-texts.ts";
+import { remarksOnResources } from "../../../support/stacks-texts.ts";
 
-const told = (crate: string): string => remarksOn({ "configcrates/app.vgo": crate }).join("\n");
+const told = (crate: string): string => remarksOnResources({ "configcrates/app.vgo": crate }).join("\n");
 const ofEntry = (entry: string): string => told(`variables: {l: [a], m: {a: 1}, s: x}\nresources:\n  - ${entry}\n`);
 const ofField = (field: string): string => ofEntry(`file: /x\n    content: x\n    ${field}`);
 const ofTemplate = (text: string): string => ofEntry(`{file: /x, template: true, content: ${JSON.stringify(text)}}`);

@@ -126,7 +126,7 @@ test("a source may be a template, and its mistakes are told in its own file", as
   expect(problemsOf(read("\n{{ prot }}"))).toEqual([expect.stringMatching(/^s\/files\/t:2:4 /u)]);
   read("{% if port %}{% endif %}");
   expect(stacks("{file: /f, source: files/t}", "", folder)).toMatchObject({
-    warnings: [{ path: "resources[0].source" }],
+    warnings: expect.arrayContaining([expect.objectContaining({ path: "resources[0].source" })]) as unknown,
   });
   for (const bytes of [Buffer.from([255]), Buffer.alloc(262_145)])
     expect(problemsOf(read(bytes))).toEqual([expect.stringContaining("in UTF-8 of at most")]);

@@ -196,6 +196,16 @@ test("config validate shows every problem with its line and ends with 2, a good 
   expect([good.code, good.err]).toEqual([0, ""]);
 });
 
+test("config validate --strict fails on a warning", async () => {
+  const workingFolder = tempFolder();
+  mkdirSync(join(workingFolder, "variables"));
+  writeFileSync(join(workingFolder, "envoys.vgo"), '- {match: "*"}');
+  writeFileSync(join(workingFolder, "variables/all.vgo"), "prot: 1");
+  const err: unknown = expect.stringContaining("variables/all.vgo:1:");
+  expect(await run("config validate .", undefined, { workingFolder })).toMatchObject({ code: 0, err });
+  expect(await run("config validate . --strict", undefined, { workingFolder })).toMatchObject({ code: 2, err });
+});
+
 test("config validate says that spanner mode needs a license, and fails where a restart would stop a server", async () => {
   const workingFolder = tempFolder();
   const spanner = "spanner: {mode: spanner, spanner_id: trial, name: east}";
