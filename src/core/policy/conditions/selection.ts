@@ -12,7 +12,7 @@ import { typedValue, plainValue, type VariableValue } from "../variable-value.ts
 import { ConditionFault, parseCondition, usesIn } from "./grammar.ts";
 import { testedPath, truthOf, truthOfTest, typeOfFact, type Lookup, type Truth } from "./truth.ts";
 import { hidePrivateKeys } from "../private-keys.ts";
-import { editionEntry, editionQuestion } from "../edition.ts";
+import { assertionOf, editionEntry, editionQuestion } from "../edition.ts";
 
 /** The fields of a resource that make its condition. */
 export type Conditional = Pick<Resource, "when" | "whenValues">;
@@ -97,14 +97,14 @@ export function declarationId(resource: Resource): string {
   return resource.when === undefined ? resourceId(resource) : `${resourceId(resource)} when ${conditionText(resource)}`;
 }
 
-/** The declarations that `selectResources` leaves out. */
+/** The declarations that `selectResources` leaves out, but for the assertions that hold. */
 export function leftOutOf(
   resources: readonly Resource[],
   known: Known = nothingKnown,
   exists?: Exists,
 ): readonly LeftOut[] {
   return resources
-    .filter((one) => isWanted(one, known, exists) === false)
+    .filter((one) => isWanted(one, known, exists) === false && assertionOf(one) === undefined)
     .map((one) => ({
       id: unescapeBraces(fillText(resourceId(one), known)),
       why: `left out, since this does not hold: ${conditionText(one, known)}`,

@@ -11,7 +11,7 @@ const key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQE
 
 function problemsIn(folder: string): readonly string[] {
   const read = readStacksFolder(folder);
-  return read.ok ? [] : read.problems.map(problemText);
+  return (read.ok ? read.warnings : read.problems).map(problemText);
 }
 
 test("the examples are a valid policy once they have the admin's key, and not before", () => {

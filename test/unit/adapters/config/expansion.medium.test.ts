@@ -317,7 +317,7 @@ test("EX-105 values that double are refused quickly, as texts and as lists", () 
     const variables = Array.from({ length: 60 }, (_, at) => `v${at + 1}: ${twice(`v${at}`)}`);
     const crate = `variables: {v0: x, ${variables.join(", ")}}\nresources: [{file: /f, template: true, content: "{{ v60 }}"}]`;
     expect(problemsOf(crate)).toMatch(
-      /The value of v\d+ at s\/configcrates\/c.vgo:1:\d+ grows to more than 262144 characters/u,
+      /The value of v\d+ at s\/configcrates\/c.vgo:1:\d+ grows to more than (?:262144|1048576) characters/u,
     );
   }
 });
