@@ -121,7 +121,7 @@ function unreadKeys(keys: ReadonlyMap<string, Place>, code: string): string[] {
     .slice(0, warningsMax)
     .map(([key, place]) => {
       const meant = key === "state" && read.includes("ensure") ? "ensure" : closestWord(key, read);
-      const advice = meant === undefined ? `Use it as item.${key}` : `Write ${meant}`;
+      const advice = meant === undefined ? `Use it as item.${key}` : `The crate reads ${meant}; make the two agree`;
       return `Nothing reads the key ${key} of the item at ${place()}, so it has no effect. ${advice}, or take it out.`;
     });
 }

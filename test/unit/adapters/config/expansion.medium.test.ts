@@ -233,7 +233,7 @@ test.each(["{{ v }}", "{{v}}/x", "{{ v | default: 1 }}"])(
 
 test("a default in a value stays a text, and gets a warning", () => {
   const result = read(`variables: {v: "{{ a | default: 'x' }}"}\nresources: [{file: /f, content: "{{ v }}"}]`);
-  expect(result.ok && result.warnings.map(problemText)).toEqual([expect.stringMatching(/1:16 .*only in a resource/u)]);
+  expect(result.ok && result.warnings.map(problemText)).toEqual([expect.stringMatching(/1:16 .*stays as text/u)]);
 });
 
 test("EX-101 a template has its item, and variables that use others, with their quotes", async () => {
@@ -578,7 +578,10 @@ test("a condition on a key that no item has gets a warning", () => {
     return (result.ok ? result.warnings : result.problems).map(problemText);
   };
   expect(warningsOf("admin")).toEqual([]);
-  expect(warningsOf("amdin")).toEqual([expect.stringMatching(/c.vgo:1:\d+ .*No item has this key.*item\.admin/su)]);
+  expect(warningsOf("amdin")).toEqual([
+    expect.stringContaining("Nothing reads the key admin"),
+    expect.stringMatching(/c.vgo:1:\d+ .*No item has this key.*item\.admin/su),
+  ]);
 });
 
 test.each([
