@@ -62,6 +62,8 @@ describe.each(["bookworm", "trixie"] as const)("%s", (suite) => {
     await expectApplied(east, web, "upgraded");
     east("vigocli envoys upgrade --pattern '*' --yes");
     expect(web("vigo --version")).toBe(versionIn(releases.next));
+    web("mkdir -p /tmp/s/configcrates; echo 'resources: [{directory: /a}]' > /tmp/s/configcrates/a.vgo");
+    expect(web("vigo apply /tmp/s --crate a --hostname web1 --root /tmp/try")).toContain("1 changed");
 
     const passphrase = "--passphrase-file /mnt/passphrase";
     east(`umask 077; echo correct horse battery > /mnt/passphrase; vigocli backup create /mnt/backup ${passphrase}`);

@@ -54,7 +54,7 @@ export class StacksSecrets {
         `this makes a secret of more than ${resourceLimits.textBytes} bytes; use a file with \`template: true\``,
       );
     for (let number = 1; ; number++) {
-      const name = `${from.replace(/__filtered_\d+$/u, "")}__filtered_${number}`;
+      const name = `${originOfSecret(from)}__filtered_${number}`;
       if (variables.get(name) === value) return name;
       if (variables.has(name)) continue;
       if (variables.size >= resourceLimits.variables)
@@ -123,6 +123,11 @@ export class StacksSecrets {
       };
     });
   }
+}
+
+/** The name of the secret that a filter has made this one from; else the name itself. */
+export function originOfSecret(name: string): string {
+  return name.replace(/__filtered_\d+$/u, "");
 }
 
 /** The texts of a resource that runs may show. */

@@ -22,7 +22,7 @@ export interface StandIn {
 export type WithStandIns = StacksReadResult & { readonly standIns: readonly StandIn[] };
 
 /** It has no part of the name, since every piece of a secret is hidden in messages. */
-export function standInValue(name: string): string {
+function standInValue(name: string): string {
   return `STANDIN${sha256Hex(name, 16)}`;
 }
 

@@ -11,11 +11,12 @@ import { standInsIn, type FolderPolicy } from "./folder-policy.ts";
 import { bodyText, renderResource, resourcesOn, type ImaginedMachine } from "./render.ts";
 import { alphabet } from "../../core/pattern/alphabet.ts";
 import { declarationId } from "../../core/policy/conditions/selection.ts";
+import { Refused } from "../../adapters/os/refused.ts";
 
 export type Sides<T> = Readonly<Record<"before" | "after", T>>;
 
 export interface ResourceChange {
-  /** That of the resource, or `order`. */
+  /** That of the resource, or `order`, or `run` if the machine would refuse the whole catalog. */
   readonly id: string;
   readonly what: "added" | "removed" | "changed";
   /** Each begins with +, - or a blank; `@` alone stands for unchanged lines that are left out. */
@@ -72,12 +73,12 @@ async function changesOn(
   lines: Sides<PolicyLine | undefined>,
   showsSecrets: boolean,
 ): Promise<ResourceChange[]> {
-  const byId = (side: keyof typeof folders): ReadonlyMap<string, Resource> =>
-    new Map(resourcesOn(folders[side], lines[side], machine).resources.map((one) => [declarationId(one), one]));
-  const old = byId("before");
-  const next = byId("after");
+  const { byId: old, refusal: refusedBefore } = runOn(machine, folders.before, lines.before);
+  const { byId: next, refusal } = runOn(machine, folders.after, lines.after);
+  const changes: ResourceChange[] =
+    refusal === refusedBefore ? [] : [{ id: "run", what: "changed", lines: diffLines(refusedBefore, refusal) }];
+  if (refusal !== "") return changes;
   const secrets = showsSecrets ? null : [...new Set([...old.values(), ...next.values()].flatMap(secretsOf))];
-  const changes: ResourceChange[] = [];
   for (const id of new Set([...next.keys(), ...old.keys()]))
     changes.push(...(await changeOf({ before: old.get(id), after: next.get(id) }, folders, secrets)));
   const kept = [...next].filter(([id]) => old.has(id));
@@ -87,6 +88,21 @@ async function changesOn(
   for (const [id, one] of kept) shown.set(id, `${(await renderResource(one, folders.after.folder, secrets)).id}\n`);
   const moved = diffLines(oldOrder.map((id) => shown.get(id)).join(""), [...shown.values()].join(""));
   return [...changes, { id: "order", what: "changed", lines: moved }];
+}
+
+/** `refusal` is a line if the machine would apply nothing, as when an assertion fails with its facts; else empty. */
+function runOn(
+  machine: ImaginedMachine,
+  folder: FolderPolicy,
+  line: PolicyLine | undefined,
+): { readonly byId: ReadonlyMap<string, Resource>; readonly refusal: string } {
+  try {
+    const { resources } = resourcesOn(folder, line, machine);
+    return { byId: new Map(resources.map((one) => [declarationId(one), one])), refusal: "" };
+  } catch (caught) {
+    if (!(caught instanceof Refused)) throw caught;
+    return { byId: new Map(), refusal: `${caught.refusal.code}: ${caught.refusal.message}\n` };
+  }
 }
 
 async function changeOf(

@@ -1,7 +1,7 @@
 /** Compiles a folder as a publish does, for an author who has no server and perhaps no secrets/. */
 import { resolve } from "node:path";
 import { readCheckout } from "../../adapters/config/stacks-folder.ts";
-import { missingName, standInValue } from "../../adapters/config/stacks-stand-ins.ts";
+import { missingName } from "../../adapters/config/stacks-stand-ins.ts";
 import type { FolderFlags } from "../../adapters/input/folder-options.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { problemText, summaryOfProblems, warningText, type Problem } from "../../adapters/yaml/problem.ts";
@@ -12,6 +12,8 @@ import type { PolicyLine, SourceFile } from "../../core/policy/policy.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { secretsOf } from "../../core/policy/secrets.ts";
 import { linesFolder, linesPath } from "../../core/policy/validity.ts";
+import { originOfSecret } from "../../adapters/config/stacks-secrets.ts";
+import { unescapeBraces } from "../../core/policy/fill.ts";
 
 export interface FolderPolicy {
   /** Absolute. */
@@ -95,8 +97,20 @@ export function requireLine({ live }: FolderPolicy, hostname: Hostname, choice: 
   throw new Refused({ code: "HOSTNAME_UNMATCHED", message, next: `${choice}, or name crates with --crate` });
 }
 
-/** The names of the stand-ins that a resource uses. */
-export function standInsIn(resource: Resource, { standIns }: Pick<FolderPolicy, "standIns">): readonly string[] {
+/** The names of the stand-ins that a resource uses, also through a filter. */
+export function standInsIn(resource: Resource, { standIns, live }: FolderPolicy): readonly string[] {
   const secrets = secretsOf(resource);
-  return standIns.filter((name) => secrets.some((value) => value.includes(standInValue(name))));
+  if (secrets.length === 0) return [];
+  const mayStemFrom = (name: string, variable: string): boolean => {
+    const origin = originOfSecret(variable);
+    // A filter may join a stand-in to a real secret, and the result is then named after that one.
+    return origin === name || (origin !== variable && !standIns.includes(origin));
+  };
+  return standIns.filter((name) =>
+    live.policy.crates.some(
+      ({ variables }) =>
+        variables.some(([one]) => originOfSecret(one) === name) &&
+        variables.some(([one, value]) => mayStemFrom(name, one) && secrets.includes(unescapeBraces(value))),
+    ),
+  );
 }

@@ -76,6 +76,18 @@ test("a stand-in replaces only its own file and reaches no command, unless that 
   expect([text().includes("STANDIN"), existsSync(join(root, "ran"))]).toEqual([true, true]);
 });
 
+test.each(["token | downcase", "real | append: token | downcase", "alias"])(
+  "{{ %s }} is still a stand-in",
+  async (text) => {
+    const root = tempFolder();
+    writeFileSync(join(root, "a"), "real");
+    const resources = [{ file: "/a", content: `{{ ${text} }}` }];
+    const crate = { edition: 2, variables: { alias: "{{ token }}" }, secrets: { real: "hunter2" }, resources };
+    const folder = policyFolder([], { "configcrates/app.vgo": JSON.stringify(crate) });
+    expect((await apply(folder, root)).out).toContain("STAND_IN_UNSAFE");
+  },
+);
+
 test("a catalog that is applied again is filled anew when a fact has changed", () => {
   const resources = [
     { kind: "symlink", path: "/a", target: "{{ envoy.release }}", ensure: "present", dependsOn: [], notify: [] },

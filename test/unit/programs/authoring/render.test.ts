@@ -89,6 +89,13 @@ test("a comparison finds the machines that a new order of lines moves, and a new
   );
 });
 
+test("an assertion that would stop a machine is a difference", async () => {
+  const crate = { edition: 2, resources: [{ assert: "envoy.major > 12", message: "Too old." }, file("x")] };
+  const folder = policyFolder([], { "configcrates/app.vgo": JSON.stringify(crate) });
+  const { out, err } = await render(folder, `--against ${policyFolder([file("x")])}`);
+  expect(out, err).toMatch(/changed run\n\+ +ASSERTION_FAILED/u);
+});
+
 test("a change for other facts is pointed out", async () => {
   const folderOf = (text: string): string => policyFolder([file(text, { when: "envoy.major > 12" })]);
   expect((await render(folderOf("a"), `--against ${folderOf("b")}`)).out).toContain("may differ with other facts");
