@@ -1,5 +1,5 @@
 /** Real agents that enroll from a token file, start on copied disks, and leave. */
-import { cpSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
@@ -14,7 +14,8 @@ const troubleOf = (agent: TrialAgent) => expect.poll(() => agent.status().contac
 const fileOf = ({ state }: TrialAgent): string => join(state, "enroll.conf");
 
 function give(agent: TrialAgent, text: string): void {
-  mkdirSync(agent.state, { recursive: true, mode: 0o700 });
+  // As cloud-init or a script makes it.
+  mkdirSync(agent.state, { recursive: true, mode: 0o755 });
   writeFileSync(fileOf(agent), text);
 }
 
@@ -55,6 +56,18 @@ test("the service outlasts a bad file, an outage and a refusal, and then deletes
   give(agent, `${other}\nnew_key: true`);
   await expect.poll(listed).toContain("web2.east.example.com");
   expect(await agent.end()).toBe(0);
+});
+
+test("a folder that others could write in, or read a key from, is not closed for a token file", async () => {
+  const token = await groupToken();
+  for (const [agent, mode] of [
+    [new TrialAgent("localhost"), 0o777],
+    [await ephemeralAgent(token), 0o755],
+  ] as const) {
+    give(agent, token);
+    chmodSync(agent.state, mode);
+    expect((await agent.vigo("run", "--once")).err).toContain("SECRET_MODE");
+  }
 });
 
 test("a copy of an ephemeral machine becomes another, and a crash before the deletion makes no third", async () => {

@@ -4,10 +4,10 @@
  * The file "enrolling" names the token file's digest, and the key that the disk had before it. After a crash, that tells
  * an enrollment which this token file brought about from one that came with the image.
  */
-import { existsSync } from "node:fs";
+import { chmodSync, existsSync, lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { loadText, removeFile, saveFile, secretFileMode } from "../../adapters/os/files.ts";
+import { loadText, removeFile, saveFile, secretFileMode, secretFolderMode } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { SavedEnrollment } from "../../core/agent/machine.ts";
 import { sha256Hex } from "../../core/kernel/digest.ts";
@@ -32,6 +32,7 @@ const noKey = "none";
 export async function enrollFromTokenFile(options: RunOptions, stop: AbortSignal): Promise<void> {
   const { state, log } = options;
   if (!state.hasTokenFile() && !existsSync(notePath(state))) return;
+  closeNewFolder(state);
   const release = state.lockToRun();
   const contact = new ContactRecorder(state);
   let change = new AbortController();
@@ -59,6 +60,20 @@ export async function enrollFromTokenFile(options: RunOptions, stop: AbortSignal
     stop.removeEventListener("abort", interrupt);
     endWatch();
     release();
+  }
+}
+
+/**
+ * Whoever writes the token file may have made its folder, readable by all. That is put right while the folder holds no
+ * key that others could have read, and nothing that they could have written.
+ */
+function closeNewFolder({ folder }: StateDir): void {
+  try {
+    const { mode, uid } = lstatSync(folder);
+    const isOwn = uid === process.getuid?.() && (mode & 0o022) === 0;
+    if (isOwn && readdirSync(folder).join() === tokenFileName) chmodSync(folder, secretFolderMode);
+  } catch {
+    // The lock names what is wrong with the folder.
   }
 }
 
