@@ -53,15 +53,19 @@ test("AM-11 the script installs the agent, enrolls the machine, and again change
   expect(agent.status()).toEqual(before);
   expect(readFileSync(join(inPath, "vigo"), "utf8")).toBe("another program");
 
+  expect(await run("--token-file deleted.txt")).toMatchObject({ code: 0 });
+
   // As on a copy of its disk.
   const refusal = (code: string): object => ({ code: 6, out: "", err: expect.stringContaining(code) as string });
   const renamed = `--token ${await tokenOf(east, "*.east.example.com")} --hostname web2.east.example.com`;
   const group = `--token ${await tokenOf(east, "{id}.east.example.com")} --hostname ''`;
-  for (const asked of [renamed, group]) expect(await run(asked)).toMatchObject(refusal("ALREADY_ENROLLED"));
+  for (const asked of [renamed, group, "--token-file deleted.txt --hostname web2"])
+    expect(await run(asked)).toMatchObject(refusal("ALREADY_ENROLLED"));
   expect(await cli(east, ["envoys", "remove", agent.hostname, "--yes"])).toMatchObject({ code: 0 });
   expect(await run("--token-file token.txt")).toMatchObject(refusal("ENVOY_REMOVED"));
   expect(await run(`${group} --new-key`)).toMatchObject({ code: 0 });
   expect(agent.status().isEphemeral).toBe(true);
+  expect(await run("--token-file deleted.txt --hostname ''")).toMatchObject({ code: 0 });
 
   writeFileSync(join(prefix, "package.json"), "{}");
   expect(await run("--token x")).toMatchObject({ code: 2, err: expect.stringContaining("a server is") as string });

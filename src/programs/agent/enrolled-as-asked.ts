@@ -49,9 +49,10 @@ export function whyNotAsAsked(place: SavedEnrollment, settings: EnrollmentSettin
   return isSame ? null : enrolledOtherwise(place, "but in another spanner than that of the token");
 }
 
-/** Whoever runs the bootstrap line only to upgrade may give any word for the token. */
+/** Whoever runs the bootstrap line only to upgrade may give any word for the token, or have deleted its file. */
 function whyNotNamed(place: SavedEnrollment, options: AskOptions): Refusal | null {
   if (decodeToken(options.token, createEd25519()).ok) return whyNotAsAsked(place, settingsOf(options));
+  if (options.token === "" && options.hostname === undefined && isEphemeral(place.receipt.message)) return null;
   const asked = hostnameOf(options.hostname).toLowerCase();
   return asked === place.receipt.message.hostname ? null : otherName(place, asked);
 }

@@ -202,6 +202,8 @@ enroll() {
 if [ "$new_key" = no ] && "$vigo" status "$@" -o json | grep -q '"state": "enrolled"'; then
   # Without a token and a name, only the installation is asked for.
   if [ -n "$token$token_file$hostname" ]; then
+    # The token's file is deleted after its use.
+    [ "$token_file" = - ] || [ -e "$token_file" ] || token_file=
     if "$vigo" enrol --help | grep -q -e --check; then
       enroll "$@" --check >/dev/null
     else
