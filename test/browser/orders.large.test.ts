@@ -12,6 +12,7 @@ import { PageAdmin } from "../support/page-admin.ts";
 import { patienceMs } from "../support/patience.ts";
 import { cli, programs } from "../support/run-program.ts";
 import { sharedFleet, TrialFleet } from "../support/trial-fleet.ts";
+import { TrialAgent } from "../support/trial-agent.ts";
 
 const hostname = "web1.west.example.com";
 const envoyPage = `/envoys/${hostname}`;
@@ -264,6 +265,25 @@ test("an envoy is replaced, and the next one removed", async () => {
   await bob.submit(hostname);
   await bob.page.waitForURL("**/envoys");
   await expect.poll(() => agent.log()).toContain("ENVOY_REMOVED");
+});
+
+test("a group is added by its token file, and the runs of a machine outlast it", async () => {
+  await ann.visit("/enrollment");
+  await ann.begin("Add a machine", { Hostname: "{id}.web.east.example.com" });
+  await ann.sees("1 machine at once");
+  await ann.confirm("enroll.conf");
+  const member = new TrialAgent("unused");
+  mkdirSync(member.state);
+  writeFileSync(join(member.state, "enroll.conf"), await shownOnce());
+  expect(await member.vigo("run", "--once")).toMatchObject({ code: 0 });
+  await ann.sees(`${member.status().hostname} checked in at east`);
+  await ann.expectSound();
+  expect(await member.vigo("leave")).toMatchObject({ code: 0 });
+  const reader = await PageAdmin.signIn(await open(), server("east"), "reader", "owner");
+  await reader.visit(`/envoys/${member.status().envoy}?run=1`);
+  await reader.sees("No bolt serves this machine");
+  await reader.sees("file /motd");
+  await reader.page.close();
 });
 
 test("the audit log tells who gave each order, at whichever bolt", async () => {

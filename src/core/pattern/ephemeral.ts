@@ -56,6 +56,11 @@ export function nameWithId(pattern: string, id: string): string {
   return pattern.replace(idPlaceholder, id);
 }
 
+/** A pattern of hostnames that matches all the machines of a token, with or without {id} and its tag. */
+export function globOfToken(pattern: string): string {
+  return nameWithId(pattern.toLowerCase(), "[0-9]*[0-9]");
+}
+
 /** The name that a token with this pattern gives the machine with this key. */
 export function ephemeralName(pattern: string, envoy: EnvoyId): string {
   return nameWithId(pattern, idOf(envoy));

@@ -1,6 +1,6 @@
 /** The page `/envoys/{key}`: one envoy, its last run, and the runs before. */
 import type { JSX } from "preact";
-import { countText } from "../../adapters/wording/amount-text.ts";
+import { countText, shortId } from "../../adapters/wording/amount-text.ts";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
@@ -30,10 +30,7 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
   const run = useLive(() => ask("run-show", { envoy: id, number: chosen }), `${id} ${chosen}`);
   const runs = useLive(() => ask("runs", { envoy: id, limit: historyRows }), id);
   const current = envoy.value.value;
-  if (current === null) {
-    const cli = commandFor("vigocli envoys show", id);
-    return <Loading title="Envoy" cli={cli} columns={["Outcome", "Resource"]} about={envoy} />;
-  }
+  if (current === null) return <WithoutRecord id={id} envoy={envoy} run={run} runs={runs} />;
   // A bolt that an envoy has just come to has not heard of its runs, but they are there.
   const newest = runs.value.value?.runs[0];
   const { hostname, duplicate, moving, boltName, unserved } = current.envoy;
@@ -84,6 +81,38 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
           <EnvoyFacts of={current.envoy} />
           <Details of={current} />
         </div>
+      </div>
+    </>
+  );
+}
+
+interface Answers {
+  readonly id: string;
+  readonly envoy: Live<Envoy>;
+  readonly run: Live<VerbAnswer<"run-show">>;
+  readonly runs: Live<VerbAnswer<"runs">>;
+}
+
+/** The page while it loads, and that of a machine whose runs have outlasted it. */
+function WithoutRecord({ id, envoy, run, runs }: Answers): JSX.Element {
+  const kept = run.value.value?.run;
+  if (kept === undefined || envoy.trouble.value?.refusal?.code !== "ENVOY_UNKNOWN") {
+    const cli = commandFor("vigocli envoys show", id);
+    return <Loading title="Envoy" cli={cli} columns={["Outcome", "Resource"]} about={envoy} />;
+  }
+  return (
+    <>
+      <Head
+        title={`Envoy ${kept.hostname ?? shortId(kept.envoy)}`}
+        basis="No bolt serves this machine. It may be forgotten or removed; its runs are kept."
+        cli={commandFor("vigocli runs show", kept.envoy)}
+        about={run}
+      />
+      <div class="columns">
+        <section class="part">
+          <RunReport run={kept} />
+        </section>
+        <History runs={runs} at={kept.number} keeper={kept.boltName} />
       </div>
     </>
   );

@@ -39,7 +39,7 @@ import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import type { CliHost } from "../host.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
 import { askForSecret, noteShortName } from "../access/secret-output.ts";
-import { isEphemeralPattern, nameWithId } from "../../../core/pattern/ephemeral.ts";
+import { globOfToken, isEphemeralPattern } from "../../../core/pattern/ephemeral.ts";
 import { bannedText, noteUnenforced } from "./envoy-ban.ts";
 
 export interface Outputs {
@@ -285,7 +285,7 @@ async function createToken(session: Session, options: CreateOptions, pattern: st
   const { voucher, doors, install, lines } = answer;
   const json = { voucher, doors, token: shown, ...(lines && { lines }), ...dryRunFields(dryRun, would) };
   if (!session.isTable) session.showFacts([], json, shown ?? voucher?.id ?? "");
-  const owners = await ownersOf(session, nameWithId(pattern.toLowerCase(), "[0-9]*[0-9]"));
+  const owners = await ownersOf(session, globOfToken(pattern));
   for (const warning of lineWarnings(lines)) session.note(warning);
   if (owners?.length === 0) {
     session.note(`Warning: no bolt's patterns match ${pattern}, so enrolling fails unless the hostname is pinned.`);

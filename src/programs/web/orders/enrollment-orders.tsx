@@ -16,12 +16,18 @@ import { boltName } from "./moves.tsx";
 import { ShownOnce, ttlField } from "./shown-once.tsx";
 import type { Order } from "./use-order.ts";
 import { useLive } from "../live.ts";
+import { globOfToken, isEphemeralPattern } from "../../../core/pattern/ephemeral.ts";
+import { lineWarnings } from "../../../adapters/wording/token-text.ts";
 
 export const addMachine: Order<"token-create"> = {
   verb: "token-create",
   label: "Add a machine",
   fields: [
-    { name: "pattern", label: "Hostname", hint: "Or a pattern, such as *.east.example.com." },
+    {
+      name: "pattern",
+      label: "Hostname",
+      hint: "Or a pattern, such as *.east.example.com. For an autoscaling group: {id}.web.east.example.com.",
+    },
     { name: "count", label: "Machines", initial: "1", max: 100_000, hint: "How many may enroll with it at each bolt." },
     ttlField("24h"),
   ],
@@ -31,22 +37,57 @@ export const addMachine: Order<"token-create"> = {
       `vigocli envoys token create --count ${value("count")}${optionText("ttl", value("ttl"))}`,
       value("pattern"),
     ),
-  preview: (_answer, value) =>
-    `A token will let ${countText(Number(value("count")), "machine")} enroll as ${value("pattern")}. ` +
-    "Whoever has it gets the policy of any free hostname that it matches, with its secrets.",
+  preview: ({ lines }, value) => {
+    const machines = countText(Number(value("count")), "machine");
+    if (!isEphemeralPattern(value("pattern")))
+      return (
+        `A token will let ${machines} enroll as ${value("pattern")}. ` +
+        "Whoever has it gets the policy of any free hostname that it matches, with its secrets."
+      );
+    return (
+      <>
+        <p>
+          A token will name its machines {value("pattern")}. Each bolt takes <b>{machines} at once,</b> counting those
+          that are gone and not yet forgotten. Whoever has it gets their policy, with its secrets.
+        </p>
+        {lineWarnings(lines).map((warning) => (
+          <p key={warning}>{warning}</p>
+        ))}
+      </>
+    );
+  },
   done: ({ token, voucher }) => (
     <>
-      <ShownOnce text={`${session.value.value?.install ?? ""} ${quoted(token ?? "")}`}>
+      <TokenUse token={token ?? ""} isForGroup={isEphemeralPattern(voucher?.pattern ?? "")} />
+      {voucher !== null && <NewMachines token={voucher} />}
+    </>
+  ),
+};
+
+function TokenUse({ token, isForGroup }: { token: string; isForGroup: boolean }): JSX.Element {
+  const install = `${session.value.value?.install ?? ""} ${quoted(token)}`;
+  return isForGroup ? (
+    <>
+      <ShownOnce text={`token: ${token}`}>
+        <b>In the user data of the group,</b> write this to /var/lib/vigo/enroll.conf:
+      </ShownOnce>
+      <details>
+        <summary>If vigo is not in the image</summary>
+        <Cli>{install}</Cli>
+      </details>
+    </>
+  ) : (
+    <>
+      <ShownOnce text={install}>
         <b>On the new machine,</b> run as root:
       </ShownOnce>
       <details>
         <summary>If vigo is installed there already</summary>
         <Cli>{`vigo enroll${optionText("token", token)}`}</Cli>
       </details>
-      {voucher !== null && <NewMachines token={voucher} />}
     </>
-  ),
-};
+  );
+}
 
 /** With more matching envoys than this, the new ones are only counted. */
 const comparedMax = 200;
@@ -61,7 +102,10 @@ function NewMachines({
 }: {
   token: NonNullable<VerbAnswer<"token-create">["voucher"]>;
 }): JSX.Element {
-  const found = useLive(() => ask("envoys", { hostname: pattern, limit: comparedMax, source: "fanout" }), id);
+  const found = useLive(
+    () => ask("envoys", { hostname: globOfToken(pattern), limit: comparedMax, source: "fanout" }),
+    id,
+  );
   const tokens = useLive(() => ask("token-list", {}), id);
   const before = useRef<ReadonlySet<string> | null>(null);
   const envoys = found.value.value?.envoys;
