@@ -78,6 +78,8 @@ async function signOff({ state, root, log, openConnections }: LeaveOptions, time
       onStep: (reply) => {
         if (agent.process.hasEnded()) end(reply?.type === "left" ? null : new Refused(boltBehind));
         if (reply?.type !== "wait" && reply?.type !== "refused") return;
+        // Another bolt only points to the silent owner, and its advice is for a machine that stays.
+        if (reply.refusal.code === "OWNER_ELSEWHERE") return;
         last = reply.refusal;
         if (last.code === "ENVOY_REMOVED") end(new Refused({ ...last, next: "systemctl disable --now vigo" }));
       },

@@ -155,6 +155,12 @@ export function enrollmentTokenRefused(why: string): Refusal {
   };
 }
 
+export function ephemeralReplace(hostname: Hostname): Refusal {
+  const message = "The name of an ephemeral machine follows from its key, so no other machine can take it.";
+  const next = `start another machine with the token. To shut this one out, run vigocli envoys remove ${hostname}`;
+  return { code: "REQUEST_INVALID", message, value: hostname, next };
+}
+
 export const ephemeralRename: Refusal = {
   ...enrollmentTokenRefused("no machine is renamed to or from a name that a token with {id} gives"),
   next: "to enroll it as a new machine, run `vigo enroll --new-key` with the token",

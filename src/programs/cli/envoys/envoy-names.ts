@@ -6,11 +6,15 @@ import { isKeyBeginning } from "../../../core/fleet-model/record.ts";
 import { parseHostname } from "../../../core/pattern/hostname.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { isFactText, unknownFact } from "../../../core/policy/facts.ts";
+import { tokenPatternOf } from "../../../core/pattern/ephemeral.ts";
 
 /** For help texts. */
 export const envoyNames = "its hostname, its short name such as web1, or its key (ten digits are enough)";
 
 const namedMax = 5;
+const ifForgotten =
+  "if it is forgotten, take its whole key from the line envoy-forgotten in its bolt's log, and run vigocli runs list --envoy KEY";
+
 const unknownCodes: ReadonlySet<RefusalCode> = new Set(["ENVOY_UNKNOWN", "RUN_UNKNOWN", "ANSWERS_MISSING"]);
 
 /** Whether a valid hostname can begin with the text. */
@@ -32,8 +36,9 @@ export async function askByName<Result>(
   } catch (caught) {
     if (!(caught instanceof Refused && unknownCodes.has(caught.refusal.code))) throw caught;
     const hostname = (await beginningWith(session, text)) ?? (await withFact(session, text));
-    if (hostname === null) throw caught;
-    return ask(hostname);
+    if (hostname !== null) return ask(hostname);
+    const mayBeForgotten = tokenPatternOf(text) !== null && caught.refusal.code !== "ANSWERS_MISSING";
+    throw mayBeForgotten ? new Refused({ ...caught.refusal, next: ifForgotten }) : caught;
   }
 }
 

@@ -72,19 +72,23 @@ export function addEnvoyOutCommands(group: Command, host: CliHost): void {
 async function needsBan(session: Session, text: string): Promise<boolean> {
   if (isEphemeralPattern(text)) return true;
   if (!isBannable(text.toLowerCase()) || (await nameForOrder(session, text)) !== text) return false;
-  if ((await session.ask("where", { envoy: text })).where.found !== null) return false;
-  await requireWholeName(session, text);
-  session.note("No bolt that answered knows this machine. It may be forgotten, so it is banned by its name.");
-  return true;
+  return (await session.ask("where", { envoy: text })).where.found === null;
 }
 
-/** A ban of a short or mistyped name would report success and shut nobody out. The tag tells, while its token is listed. */
+/** A ban of a short or mistyped name would report success and shut nobody out. The tag tells what the rest must be. */
 async function requireWholeName(session: Session, text: string): Promise<void> {
-  const pattern = tokenPatternOf(text.toLowerCase()) ?? "";
+  const pattern = tokenPatternOf(text.toLowerCase()) ?? text.toLowerCase();
+  const tag = tagOf(pattern);
+  if (tag === undefined) return;
   const { vouchers } = await session.ask("token-list", {});
-  const token = vouchers.find((one) => tagOf(one.pattern) === tagOf(pattern));
-  if (token === undefined || token.pattern === pattern) return;
-  const message = `No bolt knows this machine, and the names of its token have the form ${token.pattern}.`;
+  // Machines outlive their token.
+  const { envoys } = await session.ask("envoys", { hostname: `*${tag}*` });
+  const all = [...vouchers.map((one) => one.pattern), ...envoys.flatMap((one) => tokenPatternOf(one.hostname) ?? [])];
+  if (all.includes(pattern)) return;
+  const known = all.find((one) => tagOf(one) === tag);
+  if (known === undefined)
+    return session.note(`Warning: no listed token or machine has names like ${pattern}, so check the spelling.`);
+  const message = `This would shut nobody out, because the names of its token have the form ${known}.`;
   throw new Refused({ code: "ENVOY_UNKNOWN", message, value: text, next: "repeat the command with the whole name" });
 }
 
@@ -93,6 +97,9 @@ async function takeOut(session: Session, kind: TakeOutKind, name: string, dryRun
   // This asks nothing. Without a terminal it refuses before any request is sent, unless --yes or --dry-run is given.
   if (!session.host.canConfirm) await session.confirm("", dryRun);
   if (kind === "remove" && (await needsBan(session, name))) {
+    await requireWholeName(session, name);
+    if (!isEphemeralPattern(name))
+      session.note("No bolt that answered knows this machine. It may be forgotten, so it is banned by its name.");
     await session.confirm(`Shut out ${bannedText(name)} for good?`, dryRun);
     return banAndShow(session, name, dryRun);
   }

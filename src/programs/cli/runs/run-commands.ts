@@ -1,6 +1,5 @@
 /** `runs`: list and show, over all bolts; and `spanner bolt runs`, of one. */
 import { Option, type Command } from "commander";
-import { shortId } from "../../../adapters/wording/amount-text.ts";
 import { countLine, sourceLines, statusTone } from "../../../adapters/terminal/envoy-listing.ts";
 import { gapsText } from "../../../adapters/wording/run-text.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -143,7 +142,8 @@ function askRunsOf(session: Session, name: string, input: VerbInput<"runs">): Pr
 
 const runColumns: readonly Column<RunJson>[] = [
   ageColumn("STARTED", ({ startedMs }) => startedMs),
-  { name: "HOSTNAME", of: ({ hostname, envoy }) => hostname ?? shortId(envoy) },
+  // Without a record, only the whole key finds the runs of a machine.
+  { name: "HOSTNAME", of: ({ hostname, envoy }) => hostname ?? envoy },
   { name: "RUN", of: ({ number }) => String(number), sortKey: ({ number }) => number },
   { name: "STATUS", of: ({ status }) => status, tone: ({ status }) => statusTone(status) },
   { name: "CHANGED", of: ({ counts }) => String(counts.changed), sortKey: ({ counts }) => counts.changed },

@@ -23,6 +23,7 @@ import * as refusals from "../refusals.ts";
 import { refuse, type EnvoysRoom, type EnvoysContext, type TakeOutCaller, type TakeOutJob } from "../state.ts";
 import { isUndone } from "../removals/enforcement.ts";
 import { announce, removalEntry } from "../removals/log-writer.ts";
+import { isEphemeral } from "../../../pattern/ephemeral.ts";
 
 const timeout = ofMs(5_000);
 
@@ -45,6 +46,7 @@ export function onTakeOutLookedUp(
   const caller = { type: "admin", call } as const;
   if (first === undefined) return refuse(caller, refusals.noEnvoyFound(text, missing), ctx);
   if (others.length > 0) return refuse(caller, refusals.envoyAmbiguous(text, others.length + 1), ctx);
+  if (kind === "replace" && isEphemeral(first)) return refuse(caller, refusals.ephemeralReplace(first.hostname), ctx);
   // A machine whose removal a cut has undone may be removed again before it is back.
   const [highest] = room.ledger.log.removalsOf(first.envoy);
   const isNew = first.state !== "removed" || (highest !== undefined && isUndone(highest, ctx.world));
