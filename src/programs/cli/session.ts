@@ -157,6 +157,11 @@ export class Session {
     if (this.isTable && this.options.headers) this.#put(text, text);
   }
 
+  /** Prints a text as it is, in any format. */
+  showText(text: string): void {
+    this.#put(text, text);
+  }
+
   /** Prints a note for people to stderr, unless --quiet. */
   note(text: string): void {
     if (!this.options.quiet && this.#sink === null) this.host.err(`${sanitizeForTerminal(text)}\n`);

@@ -134,9 +134,10 @@ async function showMachine(
   requireRendered(resources.filter(({ error }) => error !== undefined));
 }
 
-function showContent({ host }: Session, resources: readonly RenderedResource[], path: string): void {
+function showContent(session: Session, resources: readonly RenderedResource[], path: string): void {
   const file = resources.find(({ id }) => id === `file ${path}`);
-  if (file?.content !== undefined) return host.out(host.outIsTerminal ? printable(file.content) : file.content);
+  if (file?.content !== undefined)
+    return session.showText(session.host.outIsTerminal ? printable(file.content) : file.content);
   if (file?.error !== undefined) requireRendered([file]);
   const paths = resources.flatMap(({ id, content }) => (content === undefined ? [] : id.slice("file ".length)));
   const meant = closestWord(path, paths);
@@ -201,8 +202,8 @@ interface Output {
 }
 
 function show(session: Session, { heading, json, body, names }: Output): void {
-  if (session.format === "name") session.host.out(names.map((name) => `${escapeUnsafe(name)}\n`).join(""));
-  else if (session.isTable && !session.options.headers) session.host.out(printable(body));
+  if (session.format === "name") session.showText(names.map((name) => `${escapeUnsafe(name)}\n`).join(""));
+  else if (session.isTable && !session.options.headers) session.showText(printable(body));
   else session.showFacts(heading, json, "", printable(body));
 }
 

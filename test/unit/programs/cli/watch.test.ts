@@ -1,5 +1,5 @@
 /** `--watch` on every command, and the options of lists on commands that show one thing. */
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { ErrorCode } from "../../../../src/core/kernel/errors/catalog.ts";
@@ -19,6 +19,7 @@ import {
 import { commandsOf, sampleLines } from "../../../support/command-tree.ts";
 import { sampleAnswer } from "../../../support/sample-answer.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
+import { policyFolder } from "../../../support/policy-folder.ts";
 
 const answers: Answers = (verb) => {
   // `peer status` needs a pair, which is optional in a status.
@@ -30,7 +31,7 @@ const answers: Answers = (verb) => {
 
 /** One line for every command. Those that change something have --dry-run. */
 const lines = [
-  ...sampleLines().map(({ line }) => line.trim()),
+  ...sampleLines().map(({ line }) => line.trim().replace(/^config render$/u, "$& web1 --stacks policy")),
   "logins",
   "logout --dry-run",
   "login https://a.test --pin x --token-file t --dry-run",
@@ -56,14 +57,16 @@ const looks = [
   "envoys list --all",
   "envoys count web-* --status failed",
   "config validate bad.yaml",
+  "config render web1 --stacks policy --content /a",
 ];
 
-/** A working folder with a good server.yaml and a bad one. */
+/** A working folder with a good server.yaml, a bad one, and a policy. */
 function folderHere(): string {
   const folder = tempFolder();
   mkdirSync(join(folder, "data"));
   writeFileSync(join(folder, "server.yaml"), "server: {data_dir: data, hostname: east-1.example.com}\n");
   writeFileSync(join(folder, "bad.yaml"), "server: {data_dirr: x}\n");
+  symlinkSync(policyFolder([{ file: "/a", content: "text\n" }]), join(folder, "policy"));
   return folder;
 }
 
