@@ -26,6 +26,7 @@ test("EP-104 a machine that has left is shut out by its name, and the others wit
 
   expect(await envoys("token", "revoke", voucher.id, "--machines", "--dry-run")).toMatchObject({ code: 0 });
   expect(await staying.vigo("run", "--once")).toMatchObject({ code: 0 });
+  expect((await envoys("list", "--hostname", voucher.pattern)).out).toContain(staying.status().hostname);
   const revoked = await envoys("token", "revoke", voucher.id, "--machines", "--yes", "-o", "json");
   expect(JSON.parse(revoked.out)).toMatchObject({ ban: { name: voucher.pattern, missing: [] } });
   expect((await staying.vigo("run", "--once")).err).toContain("ENVOY_REMOVED");

@@ -205,7 +205,12 @@ if [ "$new_key" = no ] && "$vigo" status "$@" -o json | grep -q '"state": "enrol
     # The token's file is deleted after its use.
     [ "$token_file" = - ] || [ -e "$token_file" ] || token_file=
     if "$vigo" enrol --help | grep -q -e --check; then
-      enroll "$@" --check >/dev/null
+      enroll "$@" --check >/dev/null || {
+        code=$?
+        # The name fits, and no bolt has answered. An outage must not fail a line that is run at every boot.
+        [ "$code" = 5 ] || exit "$code"
+        echo "Warning: no bolt has confirmed that this machine is still in the fleet." >&2
+      }
     else
       # An older package can only tell its name.
       "$vigo" status "$@" -o name | grep -qixF -e "\${hostname:-$(hostname -f)}" -e "\${hostname:-$(uname -n)}" ||

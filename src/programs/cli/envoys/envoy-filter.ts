@@ -7,6 +7,7 @@ import { envoyPageMax } from "../../../core/protocol/envoys.ts";
 import { missingIn } from "../actions.ts";
 import { factOption, factsHelp } from "./envoy-facts.ts";
 import type { Answer, Session } from "../session.ts";
+import { nameWithId } from "../../../core/pattern/ephemeral.ts";
 
 export interface FilterOptions {
   readonly bolt?: string;
@@ -79,7 +80,8 @@ export function filterOf(options: FilterOptions): VerbInput<"envoy-counts"> {
   const { bolt, hostname, status, failing, pending, noPolicy, drift, reachability, misplaced, policy, at } = options;
   return {
     bolt: bolt ?? null,
-    hostname: hostname ?? null,
+    // The pattern of an ephemeral token selects its machines.
+    hostname: hostname === undefined ? null : nameWithId(hostname, "*"),
     status: joined(status, failing && "failed,degraded"),
     drift: drift ?? null,
     reachability: reachability ?? null,

@@ -38,7 +38,7 @@ export function followEphemeral({ ephemeral, ledger }: EnvoysRoom, record: Envoy
   ephemeral.machines.delete(envoy);
   ephemeral.banned.delete(envoy);
   if (pattern === null || state.type === "removed" || !isEphemeral(record)) return;
-  const isHeard = state.type === "held" || (state.type === "moved" && state.agent === "arrived");
+  const isHeard = state.type === "held";
   if (isHeard) onReturn(ephemeral, pattern, envoy);
   ephemeral.machines.set(envoy, { pattern, changedAt: world.now, absence: isHeard ? null : absence });
   if (ledger.log.isBanned(record)) ephemeral.banned.add(envoy);
