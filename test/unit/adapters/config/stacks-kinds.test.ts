@@ -58,7 +58,7 @@ test("each name of a list is a resource that merges, can be named, and has its o
     /differ in `ensure`.* item at s\/configcrates\/a\.vgo:1:45/u,
   );
   expect(told(read("{package: [aa, bb]}, {service: s, notify: [none]}"))).toContain("resources[1].notify[0]");
-  expect(told(read("{package: [aa, B_B]}"))).toMatch(/A package is named as.*a\.vgo:1:28/u);
+  expect(told(read("{package: [aa, B*B]}"))).toMatch(/A package is named as.*a\.vgo:1:28/u);
 });
 
 test("the packages of `each` share a call too, and the new fields take variables", () => {

@@ -338,7 +338,7 @@ test("what is valid can be published, and no machine refuses it", () => {
     '{file: /etc/x, ensure: absent, check: "sshd -t -f %s"}',
     "{line: a, in: /etc/x, multiple: true}",
     '{line: a, in: /etc/x, after: ""}',
-    "{package: NetworkManager}",
+    "{package: Network*}",
     "{service: my web}",
     `{cron: a, schedule: "@daily", run: ${"x".repeat(999)}}`,
   ];
