@@ -130,9 +130,11 @@ function bound(
   if (slips.length === 0) slips.push(...slipsOfText[edition](condition));
   if (edition === 2) entries.set(editionName, editionEntry);
   tell(slips);
-  const marked: Resource = testsIn(condition).some(({ type }) => type === "exists")
-    ? { ...resource, when: withJoinedPaths(resource.when), testsPaths: true }
-    : resource;
+  const onPath = testsIn(condition).find(({ type }) => type === "exists");
+  if (onPath !== undefined && assertionOf(resource) !== undefined)
+    tell([{ message: assertedText, at: onPath.left.at }]);
+  const marked: Resource =
+    onPath === undefined ? resource : { ...resource, when: withJoinedPaths(resource.when), testsPaths: true };
   return entries.size === 0 ? marked : { ...marked, whenValues: [...entries.values()] };
 }
 
@@ -157,6 +159,7 @@ function completed(
   return factCase === undefined ? { ...resource, when } : { ...resource, when, whenValues };
 }
 
+const assertedText = "An assertion is decided before the run, so it cannot ask for a path; use a `health` resource.";
 const secretText = "A condition cannot use a secret, since dry runs show its values; test a variable beside it.";
 const sentText =
   "Every machine of a line is sent this resource with its secret, and decides this condition itself; to keep the " +

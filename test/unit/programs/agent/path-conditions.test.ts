@@ -21,7 +21,10 @@ test.for([
   ['exists(whole) and exists(folder ~ "/a")', true],
 ] as const)("%s is %s", async ([when, holds]) => {
   const machine = new CrateMachine({ "d/a": "", "web-1.example": "", 'q")': "" });
-  const catalog = catalogOf(file("/f", when), `folder: /d, name: a, odd: 'q")', whole: "{{ folder }}/a"`);
+  const catalog = catalogOf(
+    file("/f", when, '"{{ name }}{{ odd }}{{ whole }}"'),
+    `folder: /d, name: a, odd: 'q")', whole: "{{ folder }}/a"`,
+  );
   expect(levelOf(catalog)).toBe(6);
   expect(await machine.thrice(catalog)).toEqual(holds ? ["changed", "changed", "ok"] : ["skipped", "", ""]);
 });
@@ -82,4 +85,13 @@ test.for([
   [`${file("/f", 'exists("/a")', "a")}, ${file("/f", 'not exists("/b")')}`, "contradicts"],
 ] as const)("a publish refuses %s", ([resources, message]) => {
   expect(() => catalogOf(resources, "name: a, all: [/a]")).toThrow(message);
+});
+
+test("it works in edition 2, but not in an assertion", async () => {
+  const second = (rest: string) => catalogOf("", "", { "configcrates/a.vgo": `edition: 2\n${rest}` });
+  const catalog = second(
+    `resources: [{file: "/{{ item | upcase }}", content: x, each: [a, b], when: 'exists("/{{ item }}")'}]`,
+  );
+  expect(await new CrateMachine({ b: "" }).thrice(catalog)).toEqual(["skipped, changed", "changed", "ok"]);
+  expect(() => second(`resources: []\nassert: [{that: 'exists("/a")', message: m}]`)).toThrow("cannot ask for a path");
 });

@@ -125,3 +125,8 @@ test("a running agent has to be held, and the run ends with the hold", async () 
   });
   expect([end, existsSync(join(root, "a")), existsSync(join(root, "b"))]).toEqual([1, true, false]);
 });
+
+test("a new file gets its stand-in when its condition comes true during the run", async () => {
+  const folder = policyFolder([{ directory: "/d" }, { file: "/a", content: "{{ token }}", when: 'exists("/d")' }]);
+  expect(await apply(folder, tempFolder(), { twice: true })).toMatchObject({ end: 0 });
+});

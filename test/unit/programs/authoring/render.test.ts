@@ -126,3 +126,9 @@ test.each([
   expect(err).toMatch(/This variable has no value.*prot/u);
   expect(code).toBe(2);
 });
+
+test("a comparison has each declaration that a path chooses between", async () => {
+  const folderOf = (text: string): string =>
+    policyFolder([file(text, { when: 'exists("/m")' }), file("c", { when: 'not exists("/m")' })]);
+  expect((await render(folderOf("newer"), `--against ${folderOf("older")}`)).out).toMatch(/older[^]*newer/u);
+});
