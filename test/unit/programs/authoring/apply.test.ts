@@ -76,6 +76,18 @@ test("a stand-in replaces only its own file and reaches no command, unless that 
   expect([text().includes("STANDIN"), existsSync(join(root, "ran"))]).toEqual([true, true]);
 });
 
+test.each(["token | downcase", "real | append: token | downcase", "alias"])(
+  "{{ %s }} is still a stand-in",
+  async (text) => {
+    const root = tempFolder();
+    writeFileSync(join(root, "a"), "real");
+    const resources = [{ file: "/a", content: `{{ ${text} }}` }];
+    const crate = { edition: 2, variables: { alias: "{{ token }}" }, secrets: { real: "hunter2" }, resources };
+    const folder = policyFolder([], { "configcrates/app.vgo": JSON.stringify(crate) });
+    expect((await apply(folder, root)).out).toContain("STAND_IN_UNSAFE");
+  },
+);
+
 test("a catalog that is applied again is filled anew when a fact has changed", () => {
   const resources = [
     { kind: "symlink", path: "/a", target: "{{ envoy.release }}", ensure: "present", dependsOn: [], notify: [] },
@@ -124,4 +136,9 @@ test("a running agent has to be held, and the run ends with the hold", async () 
     if (out.includes("changed  file /a")) agent.holds.saveOwn(null);
   });
   expect([end, existsSync(join(root, "a")), existsSync(join(root, "b"))]).toEqual([1, true, false]);
+});
+
+test("a new file gets its stand-in when its condition comes true during the run", async () => {
+  const folder = policyFolder([{ directory: "/d" }, { file: "/a", content: "{{ token }}", when: 'exists("/d")' }]);
+  expect(await apply(folder, tempFolder(), { twice: true })).toMatchObject({ end: 0 });
 });

@@ -89,6 +89,13 @@ test("a comparison finds the machines that a new order of lines moves, and a new
   );
 });
 
+test("an assertion that would stop a machine is a difference", async () => {
+  const crate = { edition: 2, assert: [{ that: "envoy.major > 12", message: "Too old." }], resources: [file("x")] };
+  const folder = policyFolder([], { "configcrates/app.vgo": JSON.stringify(crate) });
+  const { out, err } = await render(folder, `--against ${policyFolder([file("x")])}`);
+  expect(out, err).toMatch(/changed run\n\+ +ASSERTION_FAILED/u);
+});
+
 test("a change for other facts is pointed out", async () => {
   const folderOf = (text: string): string => policyFolder([file(text, { when: "envoy.major > 12" })]);
   expect((await render(folderOf("a"), `--against ${folderOf("b")}`)).out).toContain("may differ with other facts");
@@ -125,4 +132,10 @@ test.each([
   const { code, err } = await render(policyFolder([resource], more), "web1");
   expect(err).toMatch(/This variable has no value.*prot/u);
   expect(code).toBe(2);
+});
+
+test("a comparison has each declaration that a path chooses between", async () => {
+  const folderOf = (text: string): string =>
+    policyFolder([file(text, { when: 'exists("/m")' }), file("c", { when: 'not exists("/m")' })]);
+  expect((await render(folderOf("newer"), `--against ${folderOf("older")}`)).out).toMatch(/older[^]*newer/u);
 });
