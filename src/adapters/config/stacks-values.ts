@@ -10,6 +10,7 @@ import { expansionLimits } from "../../core/policy/expansion.ts";
 import { escapeBraces, unescapeBraces, fillText, namesIn } from "../../core/policy/fill.ts";
 import { resourceLimits } from "../../core/policy/resource-limits.ts";
 import {
+  isSameSwitch,
   typedValue,
   unpackValue,
   isCollection,
@@ -337,7 +338,7 @@ export class Scope {
       throw new ValueFault(
         origin.isInResource ? found : { ...found, message: `${found.message} It stands at ${place()}.` },
       );
-    const value = valueOfResult(found.result, place);
+    const value = valueOfResult(origin.isInResource ? found.result : withoutLayout(found.result, written), place);
     this.#requireRoom(value?.size ?? 0, origin);
     return value;
   }
@@ -477,7 +478,13 @@ export class Scope {
   #unknown(name: string): Complaint {
     const names = this.#owners.flatMap(({ variables }) => [...variables.keys()]);
     const [line, crate] = this.#owners;
-    return noValue(name, names, crate === undefined || line === undefined ? undefined : line.placeOf([]));
+    const complaint = noValue(name, names, crate === undefined || line === undefined ? undefined : line.placeOf([]));
+    const variable = this.variableOf(name) ?? "";
+    if (this.edition === 2 || !hasLogic(this.#written(variable))) return complaint;
+    return {
+      ...complaint,
+      message: `${noValueText}, since the logic in ${variable} stays text; give the crate \`edition: 2\`.`,
+    };
   }
 }
 
@@ -528,6 +535,14 @@ export function notText(value: Value, written: string): Complaint {
 
 export function textValue(text: string, place: Place, isQuoted: () => boolean = () => false): Value {
   return { type: "text", text, size: text.length, place, isQuoted };
+}
+
+/** A block of YAML leaves blanks and line breaks around a computed truth, and with them `false` would be true. */
+function withoutLayout(result: unknown, written: string): unknown {
+  if (typeof result !== "string" || result === result.trim()) return result;
+  const word = result.trim();
+  const isTruth = word === "" ? /[\n ]$|%\}\s+\{%/u.test(written) : isSameSwitch(word, word);
+  return isTruth ? typedValue(word) : result;
 }
 
 /** Undefined if it is omitted. */

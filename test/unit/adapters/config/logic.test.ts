@@ -148,6 +148,11 @@ test("a variable that is omitted leaves its field out, and is empty in a templat
   expect([applied(texts)[0], await contents(texts)]).toMatchObject([{ owner: null }, [""]]);
 });
 
+test.each(["{{ 1 == 2 }}\n", "{% if 1 == 2 %} yes {% else %} no {% endif %}", "{% if 1 == 2 %}a{% endif %}\n"])(
+  "the variable %j is false despite its blanks",
+  (x) => expect(applied(second({ variables: { x }, resources: [{ directory: "/a", when: "x" }] }))).toEqual([]),
+);
+
 test("SC-1 what a filter makes of a secret is a secret", () => {
   const secrets = { pw: "{% if hunter2 %}" };
   const encoded = Buffer.from(`me:${secrets.pw}`).toString("base64");
