@@ -1,12 +1,13 @@
 /**
- * The topic `days`: versions go out in waves while machines reboot, go off, arrive, retire and fail now and then. No
- * other fault happens and nobody tends a rollout, so R6 can judge it. The fleet is small and the day is short, so the
+ * The topic `days`: versions go out in waves while machines reboot, go off, arrive, retire and fail now and then. On
+ * most days no other fault happens and nobody tends a rollout, so R6 can judge it. Fleet and day are small, so the
  * rates are far above real ones: a rollout meets a few events, and now and then more than its budgets take.
  */
 import { harmKinds } from "../world/harms.ts";
 import { at, momentText, type EventGroup, type EventInput, type TimedEvent } from "./event-group.ts";
 import { ScenarioRandom } from "./scenario-random.ts";
 import type { PlanInput, Publish } from "./themes/rollout-versions.ts";
+import { churnOf } from "./churn.ts";
 
 const checkinMs = 10_000;
 /** About the time of a rollout with three waves. */
@@ -40,16 +41,17 @@ export function ordinaryDay(seed: number, beginMs: number) {
   const endMs = day.endMs + (isGrowing ? rolloutMs : 0);
   const events = [base, ...fleet, ...oldTroubles(day), ...publishes(day), ...noise(day), ...maintenance(day)];
   if (isGrowing || random.percent(40)) events.push(arrivals({ ...day, endMs }, isGrowing ? 15 : 2));
+  const churn = churnOf(day);
   return {
     about: "days",
     seed,
     servers,
     members: servers,
-    shaping: { checkin: momentText(checkinMs), ...(servers === 1 && { each: { b1: { standalone: true } } }) },
+    shaping: { ...churn.bolts, checkin: momentText(checkinMs), ...(servers === 1 && { each: { b1: { standalone: true } } }) },
     settings: random.percent(20) ? [{ multicast: false }] : [],
     runSettings: random.percent(10) ? [{ bytes: true }] : [],
-    eventGroups: events.map((event): EventGroup => [event]),
-    faultsMs: [beginMs, endMs],
+    eventGroups: [...events.map((event): EventGroup => [event]), ...churn.groups],
+    faultsMs: [beginMs, Math.max(endMs, churn.endMs)],
     activates: true,
   } as const;
 }

@@ -20,6 +20,7 @@ interface Placed {
   readonly isHealthy: boolean;
   /** Whether its disk says that it was removed from the fleet. */
   readonly isRemoved: boolean;
+ readonly mayBeGone: boolean;
 }
 
 export class Counts {
@@ -119,7 +120,7 @@ export function placedOf(envoys: readonly SimEnvoy[]): ReadonlyMap<EnvoyId, Plac
     const other = placed.get(envoy.id);
     if (placement === null || (other !== undefined && comparePlacements(other.placement, placement) > 0)) continue;
     const isRemoved = envoy.saved?.isRemoved === true;
-    placed.set(envoy.id, { hostname: envoy.hostname, placement, isHealthy: envoy.isHealthy(), isRemoved });
+    placed.set(envoy.id, { hostname: envoy.hostname, placement, isHealthy: envoy.isHealthy(), isRemoved, mayBeGone: envoy.mayBeForgotten() });
   }
   return placed;
 }
@@ -136,7 +137,8 @@ function missingFindings(
 ): string[] {
   const ledger = process.bolt()?.ledger;
   const absent = new Set(absentAt(process));
-  return [...placed].flatMap(([envoy, { hostname, placement, isHealthy }]) => {
+  return [...placed].flatMap(([envoy, { hostname, placement, isHealthy, mayBeGone }]) => {
+ if (mayBeGone) return [];
     if (placement.owner !== process.id || waiting.has(envoy) || (absent.has(envoy) && !isHealthy)) return [];
     const state =
       ledger?.get(envoy)?.record.state.type ?? (ledger?.log.removalsOf(envoy).length ? "removed" : undefined);

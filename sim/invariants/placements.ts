@@ -316,6 +316,7 @@ function roundUs({ saved, interval }: SimEnvoy, healthy: readonly SimProcess[]):
 function isTakenOut(envoy: SimEnvoy, healthy: readonly SimProcess[], all: readonly SimProcess[]): boolean {
   const held = envoy.placement();
   if (held === null) return false;
+  if (envoy.bannedUs < Infinity) return true;
   const removed = envoy.removedPlacement;
   if (removed !== null && comparePlacements(removed, held) >= 0) return true;
   // A bolt that had not heard of the removal may have sent the agent on to a standby, which then refused it.

@@ -24,6 +24,10 @@ export function applyAgentFault(run: ScenarioRun, fault: AgentFault, strike: Str
     case "agent-restart":
       strike(agents.length);
       return agents.forEach(restart);
+    case "agent-leave":
+      strike(agents.filter((envoy) => envoy.isUp()).length);
+      if (fault.until !== undefined) run.world.at(fault.until, () => agents.forEach((envoy) => envoy.start()));
+      return agents.forEach((envoy) => envoy.leave());
     case "agent-crash-loop":
       for (let at: number = fault.at; at < fault.until; at += fault.every)
         run.world.at(at, () => {

@@ -16,6 +16,9 @@ import type { Flake } from "../world/harms.ts";
 import { entityOf, randomStreams } from "../world/sim-random.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 import type { Strike } from "./strikes.ts";
+import { idPlaceholder, isEphemeralPattern } from "../../src/core/pattern/ephemeral.ts";
+import { keptToken } from "../scenario/steps/token-steps.ts";
+import { simOperator } from "./sim-operator.ts";
 
 type FaultOf<Kind> = Extract<EverydayFault, { fault: Kind }>;
 
@@ -31,16 +34,19 @@ const words = 2 ** 32;
 export function applyEverydayFault(stage: Stage, fault: EverydayFault): void {
   if (fault.fault === "resource-flakes") return flake(stage, fault);
   if (fault.fault === "machines-arrive") return arrive(stage, fault);
+  if (fault.fault === "machines-scale") return scale(stage, fault);
   const { run, strike, cause } = stage;
   atRate(run, fault, runningOf(run, fault.envoys).length, (word) => {
     const envoy = chosenBy(word, runningOf(run, fault.envoys));
     if (envoy === undefined) return;
     const at = micros(run.world.loop.nowUs);
-    const crash = { at, fault: "agent-crash", envoys: envoy.hostname } as const;
+    const signsOff = envoy.isEphemeral && word % 2 === 0;
+ const crash = { at, fault: signsOff ? "agent-leave" : "agent-crash", envoys: envoy.hostname } as const;
     strike();
     if (fault.fault === "machines-retire") {
       cause(crash);
-      return removeAt(stage, envoy, at + fault.after, fault.until);
+      if (!envoy.isEphemeral) removeAt(stage, envoy, at + fault.after, fault.until);
+ return;
     }
     const { min, max } = fault.takes;
     cause({ ...crash, until: micros(Math.min(fault.until, at + min + wholeMsUs(((max - min) * word) / words))) });
@@ -109,6 +115,21 @@ function arrive({ run, strike, cause }: Stage, fault: FaultOf<"machines-arrive">
     strike();
     const at = micros(run.world.loop.nowUs);
     cause({ at, do: "enrol", on: [on], envoys: 1, hostname: hostnameOf(number), apart: micros(0) });
+  });
+}
+
+function scale({ run, strike, cause }: Stage, fault: FaultOf<"machines-scale">): void {
+  const { enrollment_token, killed } = fault;
+  atRate(run, fault, 0, (word) => {
+    const token = keptToken(simOperator(run), enrollment_token);
+    if (token === undefined || !isEphemeralPattern(token.message.pattern)) return;
+    const group = run.world.envoys.filter((envoy) => envoy.isUp() && envoy.enrollment.token === token);
+    const harmed = group.filter(({ machine }) => machine.harms().length > 0);
+    const envoys = chosenBy(word, harmed.length > 0 ? harmed : group)?.hostname;
+    const at = micros(run.world.loop.nowUs);
+    strike();
+    if (envoys !== undefined) cause({ at, fault: word % 1_000_000 < killed ? "agent-crash" : "agent-leave", envoys });
+    cause({ at, do: "enrol-with", enrollment_token, envoys: 1, hostname: idPlaceholder, reinstalled: false });
   });
 }
 

@@ -73,6 +73,13 @@ export function differenceFrom(state: MachineState, run: ScenarioRun): Differenc
     };
   }
   if ("version" in state) return differenceFromVersion(state.version, run);
+  if ("forgotten" in state) {
+    return ({ id }) => {
+      const keeper = run.world.processes.find((one) => one.bolt()?.ledger.get(id) !== undefined);
+      if ((keeper === undefined) === state.forgotten) return null;
+      return keeper === undefined ? "is on no record" : `is on record at ${keeper.name}`;
+    };
+  }
   const { harmed } = state;
   return ({ machine }) => {
     const kinds = machine.harms().map(({ kind }) => kind);

@@ -143,7 +143,8 @@ function heldToken(run: ScenarioRun, minter: SimProcess, token: SignedEnrollment
 function enroll(run: ScenarioRun, settings: EnrollmentSettings, beside: string): void {
   const site = sitesOf(run.scenario).get(beside);
   if (site !== undefined) run.world.conditions.sites.set(site.index, beside);
-  run.envoys.set(settings.hostname, run.world.addEnvoy(settings, site ?? run.bolt(beside)));
+  const envoy = run.world.addEnvoy(settings, site ?? run.bolt(beside));
+ run.envoys.set(envoy.hostname, envoy);
 }
 
 /** The settings by which each renamed machine has got its hostname. */

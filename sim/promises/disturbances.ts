@@ -14,7 +14,7 @@ export function noteFault(calm: Calm, fault: Fault): void {
 }
 
 const ofMembers = /^(?:init|join|leave|remove|remove-signed|takeover|promote|return|reconfigure)$/u;
-const ofMoves = /^(?:reassign|drain|rebalance|take-out|leave|remove|remove-signed|takeover|promote|return)$/u;
+const ofMoves = /^(?:reassign|drain|rebalance|take-out|envoy-ban|leave|remove|remove-signed|takeover|promote|return)$/u;
 
 /** Call it when a request is sent, and when it is answered. Questions and dry runs disturb nothing. */
 export function noteRequest(calm: Calm, request: AdminRequest): void {

@@ -69,7 +69,7 @@ function warnOfEmptyReplays({ steps }: Scenario, warn: Complain): void {
 
 export function agentsStartedBy(step: ScenarioEvent): number {
   if ("do" in step && step.do === "enrol-hosts") return step.hostnames.length;
-  if ("fault" in step && step.fault === "machines-arrive") return mostEvents(step);
+  if ("fault" in step && (step.fault === "machines-arrive" || step.fault === "machines-scale")) return mostEvents(step);
   return "apart" in step ? step.envoys * step.on.length : 0;
 }
 

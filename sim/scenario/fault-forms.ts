@@ -159,6 +159,12 @@ const everydayForms = [
       .regex(/\{n\}/u, "Each new machine needs a hostname of its own; put {n} into this one.")
       .describe("The hostname of each; {n} counts from 1 and skips names in use, {name} is the bolt's name."),
   }),
+  form("machines-scale", indirect, "Now and then an autoscaler replaces a machine of its group, a harmed one first.", {
+    until: ends,
+    rate: countRate.describe("How often on average, such as 6/h."),
+    enrollment_token: name("The token of the group, with {id} in its hostnames."),
+    killed: perMillion.prefault("10%").describe("The share of the machines that go without signing off."),
+  }),
   form("resource-flakes", indirect, "Now and then a resource fails, for one run of one machine.", {
     until: ends,
     envoys: among,
@@ -331,6 +337,7 @@ export const faultForms = [
   }),
   form("clock-freeze", lasting(ofServer), "The wall clock stands still.", { until, bolt }),
   form("agent-crash", ofMachine, "The agents die; their disks stay.", { until, envoys }),
+  form("agent-leave", ofMachine, "The machines shut down; ephemeral ones sign off first.", { until, envoys }),
   form("agent-restart", ofMachine, "The agents die and start, all in one moment.", { envoys }),
   form("agent-crash-loop", repeating(ofMachine), "The agents die and start again, over and over.", {
     until: moment.describe("When they stay up."),

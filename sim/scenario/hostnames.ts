@@ -7,6 +7,7 @@ import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import type { Scenario } from "./grammar.ts";
 import { numbered } from "./steps/step.ts";
 import { mostEvents } from "./rates.ts";
+import { isEphemeralPattern, nameWithId, tokenPatternOf } from "../../src/core/pattern/ephemeral.ts";
 
 /** A hostname with `{n}` for the numbers from 1 to `count`. */
 interface Series {
@@ -25,6 +26,7 @@ export class Hostnames {
     for (const step of steps) {
       if (!("do" in step)) continue;
       if (step.do === "enrol-hosts") for (const hostname of step.hostnames) this.#add(hostname, 1);
+      if (step.do === "make-token" && isEphemeralPattern(step.hostnames)) this.#add(step.hostnames, 1);
       if (step.do === "enrol-with") this.#add(step.hostname, step.envoys);
       if (step.do === "enrol") for (const on of step.on) this.#add(step.hostname.replaceAll("{name}", on), step.envoys);
     }
@@ -63,7 +65,7 @@ export class Hostnames {
   }
 
   #add(hostname: string, count: number): void {
-    this.#series.push({ hostname, count });
+    this.#series.push({ hostname: nameWithId(hostname, "0-0"), count });
   }
 
   #some(isMeant: (hostname: string) => boolean): boolean {
@@ -78,6 +80,9 @@ export class Hostnames {
 
 /** The agents of the run whose current hostname matches. */
 export function agentsOf<Agent>(run: { readonly envoys: ReadonlyMap<string, Agent> }, pattern: string): Agent[] {
+  // No other spelling of an ephemeral name can exist, and an autoscaler names thousands, one by one.
+  const named = tokenPatternOf(pattern) === null ? undefined : run.envoys.get(pattern);
+  if (named !== undefined) return [named];
   const parsed = parsePattern(pattern);
   if (!parsed.ok) return [];
   return [...run.envoys].flatMap(([name, envoy]) => {

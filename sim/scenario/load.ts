@@ -188,7 +188,7 @@ function stepsExpectedToFail({ expect }: Scenario): ReadonlySet<string | undefin
 /** Warns of a hostname that is invalid by a slip: `web{i}` keeps its braces, and curly quotes stay a part of it. */
 function checkHostname(event: ScenarioEvent, path: Path, warn: Complain): void {
   if (!("hostname" in event) || event.hostname === undefined) return;
-  const value = /\{(?!n\}|name\})\w*\}/u.exec(event.hostname)?.[0];
+  const value = /\{(?!n\}|name\}|id\})\w*\}/u.exec(event.hostname)?.[0];
   const message = "Nothing is filled in for this, so no machine can have this hostname.";
   if (value !== undefined) return warn([...path, "hostname"], { message, value, suggestion: "{n}" });
   if (/^[“„‘]/u.test(event.hostname))

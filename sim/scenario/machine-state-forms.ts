@@ -36,10 +36,11 @@ export const machineStateForms = [
     harmed: z.union([z.boolean(), z.enum(harmKinds)]).describe("Whether it suffers any harm, or which one."),
     ...machines,
   }),
+  z.strictObject({ forgotten: z.boolean().describe("Whether no running bolt has a record of it."), ...machines }),
 ] as const;
 
 export type MachineState = z.infer<(typeof machineStateForms)[number]>;
 
 export function isMachineState(state: object): state is MachineState {
-  return "has" in state || "lacks" in state || "version" in state || "harmed" in state;
+  return "has" in state || "lacks" in state || "version" in state || "harmed" in state || "forgotten" in state;
 }

@@ -42,6 +42,7 @@ import { pausesLeft, type SavedPauses } from "../../src/core/agent/pauses.ts";
 import { longest, type Pause } from "../../src/core/roster/pause-rows.ts";
 import { sampleFacts, type Facts } from "../../src/core/policy/facts.ts";
 import { signedPause } from "../../src/core/policy/signing.ts";
+import { isEphemeralPattern } from "../../src/core/pattern/ephemeral.ts";
 
 const timeout = ofMs(requestMs);
 /** The pause between two attempts of an agent without back-off, µs. */
@@ -50,6 +51,8 @@ const hastyUs = 1_000_000;
 const syncUs = 1_000;
 /** The time without a message after which a connection counts as lost, µs. */
 const silenceUs = 80_000_000;
+/** How long a machine that shuts down tries to sign off, µs. */
+const leavingUs = 5_000_000;
 const usualFacts: readonly Facts[] = [sampleFacts];
 const noNames: readonly string[] = [];
 
@@ -167,6 +170,14 @@ export class SimEnvoy implements AgentPorts {
   isFetching = false;
   /** Its placement when an operator removed it from the fleet. */
   removedPlacement: Placement | null = null;
+  /** Whether its token has given it its name. */
+  readonly isEphemeral: boolean;
+  /** When an operator first ordered a ban of it, µs. */
+  bannedUs = Infinity;
+  /** When a bolt last began to delete its record, µs. Other oracles rely on the judge of forgetting for that. */
+  forgottenUs = -1;
+  /** Whether its process is that of `vigo leave`, which counts as down. */
+  #isLeaving = false;
   /** Made at first use, because most machines of large worlds apply nothing. */
   #machine: SimMachine | null = null;
   /** A planned crash: `left` more disk writes succeed, and the agent dies just before or just after the next. */
@@ -184,6 +195,7 @@ export class SimEnvoy implements AgentPorts {
     this.signer = signer;
     this.id = signer.id as string as EnvoyId;
     this.hostname = enrollment.hostname;
+    this.isEphemeral = isEphemeralPattern(enrollment.token.message.pattern);
     this.site = site;
     this.enrollment = enrollment;
     this.#seed = seed;
@@ -205,7 +217,12 @@ export class SimEnvoy implements AgentPorts {
   }
 
   isUp(): boolean {
-    return this.#driver !== null;
+    return this.#driver !== null && !this.#isLeaving;
+  }
+
+  /** Whether it is banned, or a bolt has deleted its record and none has served it since. */
+  mayBeForgotten(): boolean {
+    return this.bannedUs < Infinity || this.forgottenUs >= 1_000 * (this.servedMs ?? 0);
   }
 
   /** Rises with each start and each crash. */
@@ -260,6 +277,21 @@ export class SimEnvoy implements AgentPorts {
 
   /** Starts the agent from its disk. With `rename` it first enrolls again, under that hostname. */
   start(rename?: SimEnvoy["enrollment"]): void {
+    if (this.#isLeaving) this.crash();
+    this.#boot(rename);
+  }
+
+  /** Shuts down cleanly: the agent stops, and on an ephemeral machine `vigo leave` tries to sign off. */
+  leave(): void {
+    if (!this.isUp()) return;
+    this.crash();
+    if (!this.isEphemeral || this.saved === null || this.installed !== thisBuild) return;
+    this.#isLeaving = true;
+    this.#boot();
+    this.#later(leavingUs, () => this.crash());
+  }
+
+  #boot(rename?: SimEnvoy["enrollment"]): void {
     if (this.#driver !== null || this.#machine?.suffers("powers-off") === true) return;
     if (this.unreadable === "key" || (this.unreadable === "place" && rename === undefined)) return;
     const isNew = this.#life++ === 0;
@@ -277,6 +309,7 @@ export class SimEnvoy implements AgentPorts {
       ...(this.holdFiles.taken && { pauses: pausesLeft(this.holdFiles.taken, this.#wallMs()) }),
       hasAuthors: gate?.isOn() === true,
       isOnce: false,
+      isLeaving: this.#isLeaving,
       askedNames: this.askedNames,
       ...(rename === undefined ? { enrollment: this.enrollment } : { enrollment: rename, saved: null }),
     };
@@ -311,6 +344,7 @@ export class SimEnvoy implements AgentPorts {
     this.#endStream();
     this.#driver?.die();
     this.#driver = null;
+    this.#isLeaving = false;
     this.#life++;
     this.#requestId++;
     this.#armedMs = null;
@@ -764,6 +798,7 @@ export class SimEnvoy implements AgentPorts {
     else if ("nextMs" in outcome.reply || outcome.reply.type === "refused")
       this.#context.onAgent(this, "is answered", outcome.reply);
     this.#driver?.onReply(outcome);
+    if (outcome.ok && outcome.reply.type === "left") return this.crash();
     if (this.#context.habits.backoff !== false || (outcome.ok && outcome.reply.type !== "wait")) return;
     // The core cannot be told to leave out its pause, but a push ends it.
     this.#later(hastyUs, () => {

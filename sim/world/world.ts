@@ -36,6 +36,7 @@ import type { AgentHabits, EnvoyContext, JoinCall, ProcessContext, Watch } from 
 import { LinkConditions } from "./link-conditions.ts";
 import { settingSharer } from "./disk.ts";
 import { Calm } from "./calm.ts";
+import { nameToAsk } from "../../src/core/agent/contact.ts";
 
 /** The options of a world. */
 export interface WorldOptions {
@@ -202,7 +203,8 @@ export class SimWorld {
       signatures,
       signatures.generate(this.random.bytes(randomStreams.envoyKeys, this.#envoysMade, 32)),
     );
-    const envoy = this.#makeEnvoy(signer, site.index, enrollment);
+    const hostname = nameToAsk(enrollment, signer.id as string as EnvoyId);
+ const envoy = this.#makeEnvoy(signer, site.index, { ...enrollment, hostname });
     this.#envoysById.set(envoy.id, envoy);
     this.onNewEnvoy?.(envoy);
     envoy.start();
@@ -268,6 +270,10 @@ export class SimWorld {
     const index = this.#indexes.get(id);
     return index === undefined ? undefined : this.processes[index];
   }
+
+  envoyById(id: EnvoyId): SimEnvoy | undefined {
+ return this.#envoysById.get(id);
+}
 
   /** Whether two servers have this key. Nobody can tell which of them an answer is from. */
   hasTwin(id: BoltId): boolean {

@@ -14,6 +14,7 @@ import { Removals } from "./removals.ts";
 import { Strangers } from "./strangers.ts";
 import { TokenAnswers } from "./token-answers.ts";
 import { Tokens } from "./tokens.ts";
+import { ephemeralJudges } from "../ephemeral/judges.ts";
 
 export function enrollmentJudges(scene: Scene): Judge[] {
   const knowledge = new Knowledge(scene);
@@ -89,5 +90,5 @@ export function enrollmentJudges(scene: Scene): Judge[] {
     },
   };
   const isGraceFollowed = hasFewSeats(scene.scenario) && scene.scenario.bolts.count <= 20;
-  return [judge, licenseChoice(scene), ...(isGraceFollowed ? [graceJudge(scene)] : [])];
+  return [...ephemeralJudges(facts), judge, licenseChoice(scene), ...(isGraceFollowed ? [graceJudge(scene)] : [])];
 }

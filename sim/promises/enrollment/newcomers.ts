@@ -15,6 +15,7 @@ export function auditNewcomers({ scene, machines }: Facts, { members, quietUs }:
   for (const { envoy, last } of machines.all()) {
     const { endpoints, token } = envoy.enrollment;
     if (envoy.saved !== null || !envoy.isHealthy() || envoy.lostAnswerType !== null) continue;
+    if (envoy.bannedUs < Infinity) continue;
     // The reply is for a hostname that it no longer asks for, if its disk was restored to before its enrollment.
     if (last?.reply.type === "enrolled" && last.reply.assignment.message.hostname !== last.request.hostname) continue;
     const isOpen = endpoints.every(({ bolt, addresses, tlsPin }) =>

@@ -99,7 +99,7 @@ export class Removals {
 
   /** Called when a bolt tells a machine that it is out. */
   onTurnedAway(machine: Machine, by: SimProcess): void {
-    if (machine.removal !== null) return;
+    if (machine.removal !== null || machine.envoy.bannedUs < Infinity) return;
     const { scene, machines } = this.#facts;
     const orders = machines.takeOutsOf(machine);
     const [order] = orders;
@@ -189,6 +189,7 @@ export class Removals {
       const { id, saved, servedMs, refusal } = machine.envoy;
       const held = saved?.receipt.message;
       if (held === undefined || (text !== id && text !== held.hostname) || servedMs === null) return false;
+      if (machine.envoy.mayBeForgotten()) return false;
       const owner = bolts.find((one) => one.id === held.placement.owner);
       if (owner === undefined || refusal !== null || mayHaveForgotten(scene, owner, 0)) return false;
       const isAsBefore =

@@ -42,7 +42,12 @@ export class StoredLog {
     for (const { settings, atUs } of this.#unread.splice(0))
       for (const { payload } of savedPages({ settings }).values())
         for (const entry of entriesOf(payload))
-          append(this.#entries, "envoy" in entry ? entry.envoy : entry.token, { entry, atUs });
+          append(this.#entries, subjectIn(entry), { entry, atUs });
     return this.#entries.get(subject)?.find(({ entry }) => isMeant(entry))?.atUs ?? Infinity;
   }
+}
+
+function subjectIn(entry: RemovalEntry): string {
+  if (entry.type === "ban") return entry.subject;
+  return "envoy" in entry ? entry.envoy : entry.token;
 }

@@ -7,7 +7,8 @@ import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import { askedBy, mayBeCut, mayHaveForgotten, type Facts, type Question } from "./facts.ts";
 import { isSurelyInherited, mayBeInherited, mustOutliveMaker } from "./kept-tokens.ts";
-import type { Token, Tokens, Use } from "./tokens.ts";
+import { isStillThere, type Token, type Tokens, type Use } from "./tokens.ts";
+import { withoutTag } from "../../../src/core/pattern/ephemeral.ts";
 
 type AnswerOf<Type> = Extract<AdminAnswer, { type: Type }>;
 
@@ -59,7 +60,7 @@ export class TokenAnswers {
     const { pattern, count, expiresMs } = answer.token.message;
     const madeMs = expiresMs - asked.ttlMs;
     const isInTime = clocks.earliestMs(to, sentUs) <= madeMs && madeMs <= clocks.latestOfAllMs();
-    if (!isCountValid || count !== asked.count || pattern !== asked.pattern.toLowerCase() || !isInTime)
+    if (!isCountValid || count !== asked.count || withoutTag(pattern) !== withoutTag(asked.pattern.toLowerCase()) || !isInTime)
       scene.fail("P6", to, "makes a token with other terms than it was asked for", "orders");
   }
 
@@ -159,7 +160,8 @@ export class TokenAnswers {
         fail(`with ${hostname}, which is out`);
     }
     if (next !== null) return;
-    for (const { machine } of this.#visible(token.uses, question, missing)) {
+    const uses = token.uses.filter((use) => !use.machine.envoy.isEphemeral || isStillThere(scene, use));
+    for (const { machine } of this.#visible(uses, question, missing)) {
       if (machines.takeOutsOf(machine).length === 0 && !envoys.some(({ envoy }) => envoy === machine.envoy.id))
         fail(`without ${machine.envoy.hostname}`);
     }

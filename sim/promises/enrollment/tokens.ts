@@ -13,6 +13,7 @@ import { askedBy, mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
 import { mayBeInherited, type MadeToken } from "./kept-tokens.ts";
 import { idOf, type Admission, type Enroll, type Machine } from "./machines.ts";
 import type { News } from "./news.ts";
+import { idDigits, nameWithId } from "../../../src/core/pattern/ephemeral.ts";
 
 /** A restored bolt gets back each use of a token for at most this many machines. */
 const exactUsesMax = 100;
@@ -36,6 +37,15 @@ export interface Token extends MadeToken {
   readonly revocations: News[];
   /** False for the token of a standalone server. */
   readonly isOfSpanner: boolean;
+}
+
+function isFor(pattern: string, hostname: string): boolean {
+  return matchesText(nameWithId(pattern, "?".repeat(idDigits)), hostname);
+}
+
+/** A token with {id} counts a machine only where it is now. */
+export function isStillThere({ world }: Facts["scene"], { machine, sinceUs }: Use): boolean {
+  return machine.envoy.forgottenUs < 0 && !world.calm.had("move", { fromUs: sinceUs, toUs: Infinity });
 }
 
 export class Tokens {
@@ -129,7 +139,7 @@ export class Tokens {
     const isKnown = (news: News): boolean => deciders.every((one) => knowledge.binds(one, news, sinceUs));
     if (!this.#mayHaveUsedOther(token, admission.machine))
       token.uses.push({ ...admission, atUs: scene.world.loop.nowUs, news: this.#newsOf(token, admission) });
-    if (!matchesText(pattern, assignment.hostname)) fail("for other hostnames", "authority");
+    if (!isFor(pattern, assignment.hostname)) fail("for other hostnames", "authority");
     if (deciders.every((one) => clocks.earliestMs(one, sinceUs) >= expiresMs)) fail("that has expired", "authority");
     const hasRemoval = (one: SimProcess): boolean => (knowledge.logOf(one).removedUs.get(issuer) ?? Infinity) < sinceUs;
     const isOut = deciders.every(hasRemoval) && !mayBeCut(scene) && !this.#isMember(issuer, owner);
@@ -143,6 +153,7 @@ export class Tokens {
 
   #newsOf({ id, signed }: Token, { machine, request, owner, sinceUs }: Admission): News | null {
     const { scene, knowledge } = this.#facts;
+    if (machine.envoy.isEphemeral) return null;
     if (owner === null || signed.message.count > exactUsesMax || scene.world.envoys.length > followedMax) return null;
     // A repeated request may have been decided by a process that died before it had logged the use.
     const isFresh =
@@ -172,7 +183,7 @@ export class Tokens {
     const isRight =
       code === "VOUCHER_EXPIRED"
         ? clocks.latestOfAllMs() >= expiresMs
-        : !matchesText(pattern, request.hostname) ||
+        : !isFor(pattern, request.hostname) ||
           machines.isSample() ||
           this.mayBeRevoked(token) ||
           this.mayBeVoid(token) ||
@@ -240,8 +251,10 @@ export class Tokens {
   lastingUses(token: Token): Use[] {
     const { scene, machines } = this.#facts;
     const isReplace = ({ request }: SentRequest): boolean => request.type === "take-out" && request.kind === "replace";
-    const lasting = token.uses.filter(({ machine }) => {
+    const lasting = token.uses.filter((use) => {
+      const { machine } = use;
       const takeOuts = machines.takeOutsOf(machine);
+      if (machine.envoy.isEphemeral) return takeOuts.length === 0 && isStillThere(scene, use);
       if (takeOuts.some(isReplace) && !this.#isEndedByRemoval(token, machine)) return false;
       if (takeOuts.length === 0 || token.signed.message.count <= exactUsesMax) return true;
       const hasOther = [...this.byId.values()].some((other) => other !== token && other.askers.has(machine));

@@ -47,6 +47,7 @@ export class Placements {
   dependsOnOwner(envoy: SimEnvoy): boolean {
     const held = envoy.placement();
     if (held === null || this.#hasGoneBack(envoy, held) || this.ordersAbout(envoy, "take-out").length > 0) return false;
+    if (envoy.mayBeForgotten()) return false;
     // A clone that is gone may have taken the key elsewhere.
     const given = this.#given.get(envoy.id) ?? [];
     if (given.some(({ placement, to }) => to !== envoy && comparePlacements(placement, held) > 0)) return false;

@@ -229,7 +229,7 @@ function noteServed(
   const stay = stays.at(-1);
   const epoch = server.epoch();
   const { restores } = server.disk;
-  if (stay?.server !== server || stay.restores !== restores || !isSamePlacement(stay.placement, placement)) {
+  if (stay?.server !== server || stay.restores !== restores || agent.forgottenUs > stay.toUs || !isSamePlacement(stay.placement, placement)) {
     hostnames.add(hostname);
     stays.push({
       server,

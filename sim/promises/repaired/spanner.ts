@@ -118,7 +118,7 @@ export class Spanner {
       if (request.type !== "take-out" || request.dryRun || outcomeOf(sent) === "refused") return false;
       return answer?.type !== "taken-out" || answer.envoy === envoy.id;
     });
-    if (!isSilent || owner === undefined || mayBeRemoved) return null;
+    if (!isSilent || owner === undefined || mayBeRemoved || envoy.mayBeForgotten()) return null;
     const mayBeForgotten = history.hasRewoundSince(0, [owner]) || this.scene.world.hasTwin(owner.id);
     if (!mayBeForgotten || hasGotBack(owner, envoy.id)) return `lacks ${hostname}, which is off`;
     this.scene.excuse("silent-machine-forgotten");

@@ -72,7 +72,7 @@ const causes: readonly (readonly [check: RegExp, ...Cause[]])[] = [
   [/^roster$/u, hasTwoHistories, hasOtherSpanner],
   [/^time$/u, wasClockAhead],
   [/^(?:standby|primary|copy|role of)\b/u, lacksPartner],
-  [/^(?:fleet|unserved|unconfirmed|enrollments|convergence)$/u, hasAbsentMachines],
+  [/^(?:fleet|unserved|unconfirmed|enrollments|convergence|ephemeral machines)$/u, hasAbsentMachines],
   [/^convergence$/u, trustsOtherAuthors],
   [/^fleet$/u, hasLingeringMove],
   [/^run history$/u, hasDamagedRun],

@@ -119,6 +119,8 @@ export class Courses implements Judge {
   }
 
   onRequest({ request }: SentRequest): void {
+    if (request.type === "envoy-ban" && !request.dryRun)
+      this.#confuse(({ envoy, hostname }) => [hostname, envoy.enrollment.token.message.pattern].includes(request.name));
     if (request.type === "take-out" && !isDryRun(request))
       this.#confuse(({ envoy, hostname }) => hostname.startsWith(request.envoy) || envoy.id.startsWith(request.envoy));
   }

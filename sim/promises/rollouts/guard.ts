@@ -29,6 +29,7 @@ const plainFaults: ReadonlySet<string> = new Set([
   "power-cut",
   "restart",
   "agent-crash",
+  "agent-leave",
   "agent-restart",
   "agent-crash-at-write",
 ]);

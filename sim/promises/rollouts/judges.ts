@@ -14,6 +14,7 @@ import { Told } from "./told.ts";
 import { Waves } from "./waves.ts";
 import { isOrdinaryDay, OrdinaryDay } from "./ordinary-day.ts";
 import { Trials } from "./trials.ts";
+import { leaversJudge } from "./leavers.ts";
 
 export function rolloutJudges(scene: Scene, publications: Publications): Judge[] {
   if (!hasPlans(scene.scenario)) return [];
@@ -36,7 +37,7 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
   };
   const guards = new Guards(scene, publications, courses, rollouts, around);
   const trials = new Trials(scene, courses);
-  const ofDays = isOrdinaryDay(scene.scenario) ? [trials, new OrdinaryDay(scene, courses, trials)] : [];
+  const ofDays = isOrdinaryDay(scene.scenario) ? [trials, new OrdinaryDay(scene, courses, trials), leaversJudge(scene, courses, trials)] : [];
   rollouts.judges.push(...ofDays);
   return [observer, courses, ...ofDays, rollouts, halts, guards, told];
 }

@@ -43,6 +43,11 @@ export class Trial {
     this.givenUs = nowUs;
   }
 
+  /** Whether a machine that was well before has failed on this catalog from its first run on. */
+  hasNeverRunWell(): boolean {
+    return this.hasFailedFirst && !this.#hasRunWell && this.oldFailures.length === 0;
+  }
+
   longestFailureUs(nowUs: number): number {
     return Math.max(this.#longestFailureUs, nowUs - this.#failingSinceUs);
   }

@@ -185,6 +185,14 @@ export const parts: readonly Part[] = [
     load: async () => (await import("../../bench/rollouts.ts")).benchRollouts,
   }),
   part({
+    name: "churn",
+    measures: "what stays of ephemeral machines that pass through a fleet, and how its rollouts fare",
+    sizes: { machines: 10_000, fleet: 100, hourly: 100, kill: 1_000, seed: 1 },
+    kind: "playing",
+    onlyNamed: "it takes minutes",
+    load: async () => (await import("../../bench/churn.ts")).benchChurn,
+  }),
+  part({
     name: "halt",
     measures: "the time until all real servers know of the halt of a rollout",
     sizes: { bolts: 16, halts: 32 },

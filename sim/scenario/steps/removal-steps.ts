@@ -1,6 +1,6 @@
 /** The steps of scenario files about the removal log. */
 import { name, span } from "../fields.ts";
-import { on, simulatedStep } from "./step.ts";
+import { hosts, on, simulatedStep } from "./step.ts";
 import { toMs } from "../../../src/core/kernel/time.ts";
 
 export const removalSteps = [
@@ -20,6 +20,16 @@ export const removalSteps = [
       const sinceMs = step.within === undefined ? null : Math.max(0, Math.floor(nowMs - toMs(step.within)));
       const order = { bolt: simulator.keyOf(step.bolt), cut: mark === undefined ? [] : [mark], sinceMs, dryRun: false };
       simulator.ask(step.on, step.id, { type: "removals-undo", ...order });
+    },
+  }),
+  simulatedStep("ban", {
+    about: "An operator shuts out an ephemeral machine for good, by its name: the first one that matches.",
+    fields: { on, envoys: hosts },
+    answers: ["banned"],
+    notReal: "Only the simulator plays ephemeral machines.",
+    play: (step, simulator) => {
+      const hostname = simulator.machines(step.envoys)[0]?.hostname ?? step.envoys;
+      simulator.ask(step.on, step.id, { type: "envoy-ban", name: hostname, dryRun: false });
     },
   }),
 ] as const;

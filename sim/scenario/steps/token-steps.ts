@@ -27,6 +27,10 @@ const noToken = "no token";
 const tokenName = name("The name that make-token gave the token.");
 const via = names("The bolts that the agents ask, in turn; those in the token unless given.").optional();
 
+export function keptToken(simulator: Simulator, named: string): SignedEnrollmentToken | undefined {
+  return simulator.state(keptTokens).get(named)?.token;
+}
+
 /** Plays a step with its token, if there is one. */
 function withToken<Step extends { readonly id?: string | undefined; readonly enrollment_token: string }>(
   play: (step: Step, simulator: Simulator, kept: KeptToken) => void,
@@ -48,7 +52,7 @@ export const tokenSteps = [
     fields: {
       on,
       as: name("The name of the token."),
-      hostnames: z.string().max(300).describe("The hostnames that it lets in, a pattern."),
+      hostnames: z.string().max(300).describe("The hostnames that it lets in, a pattern; with {id} its machines are ephemeral."),
       uses: z.number().int().min(0).max(1_000_000).default(1).describe("How many machines it lets in."),
       ttl: span(enrollmentTokenLimits.lifetime.min, enrollmentTokenLimits.lifetime.max)
         .prefault("1d")
@@ -69,7 +73,7 @@ export const tokenSteps = [
     fields: {
       enrollment_token: tokenName,
       envoys: z.number().int().min(1).max(500).default(1).describe("How many agents start."),
-      hostname: z.string().max(300).describe("The hostname of each; {n} counts from 1."),
+      hostname: z.string().max(300).describe("The hostname of each; {n} counts from 1. Write {id} where the token gives it."),
       via,
       beside: name("The bolt whose side of the network they are on; the first one asked unless given.").optional(),
       site,
@@ -123,6 +127,7 @@ export const tokenSteps = [
       on,
       enrollment_token: tokenName,
       by_text: z.boolean().default(false).describe("Gives the token's text, which works without its maker."),
+      machines: z.boolean().default(false).describe("Also bans all machines of a token with {id}."),
       digits: z.number().int().min(1).max(64).default(64).describe("How much of its id is given, without the text."),
     },
     answers: ["voucher-revoked"],
@@ -134,6 +139,7 @@ export const tokenSteps = [
         ? { token: id, terms: { id, issuer, pattern, count, expiresMs } }
         : { token: id.slice(0, step.digits), terms: null };
       simulator.ask(step.on, step.id, { type: "token-revoke", ...named, dryRun: false });
+ if (step.machines) simulator.ask(step.on, undefined, { type: "envoy-ban", name: pattern, dryRun: false });
     }),
   }),
   simulatedStep("token-uses", {

@@ -1,0 +1,93 @@
+/** EP-102 to EP-104: an ephemeral machine gets in while any active bolt runs, and back in later, unless it is banned. */
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { subjectOf } from "../../../src/core/pattern/ephemeral.ts";
+import { matchesText } from "../../../src/core/pattern/glob.ts";
+import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
+import { askedBy, type Facts } from "../enrollment/facts.ts";
+import type { News } from "../enrollment/news.ts";
+import type { SentRequest } from "../history.ts";
+import type { Judge } from "../judge.ts";
+import type { Visits } from "./visits.ts";
+
+/** An agent that has failed for long asks again within this time, or within a few intervals. */
+const retryUs = 70_000_000;
+/** Other judges hold each of these refusals to its reason. */
+const judgedElsewhere = /^(?:VOUCHER_(?:REFUSED|EXPIRED)|LICENSE_\w+|NO_OWNER|ENVOY_UNCONFIRMED|BOLT_TOO_OLD)$/u;
+
+export class Service implements Judge {
+  readonly #facts: Facts;
+  readonly #visits: Visits;
+  /** By the name or pattern: when a ban was first ordered, and the confirmed one. */
+  readonly #orderedUs = new Map<string, number>();
+  readonly #bans = new Map<string, News>();
+
+  constructor(facts: Facts, visits: Visits) {
+    this.#facts = facts;
+    this.#visits = visits;
+  }
+
+  onRequest({ request, sentUs }: SentRequest): void {
+    if (request.type !== "envoy-ban" || request.dryRun || this.#orderedUs.has(request.name)) return;
+    this.#orderedUs.set(request.name, sentUs);
+    for (const envoy of this.#facts.scene.world.envoys) this.onAgent(envoy);
+  }
+
+  onAgent(envoy: SimEnvoy): void {
+    if (envoy.isEphemeral && this.#orderedUs.size > 0)
+      envoy.bannedUs = Math.min(...namesOf(envoy).map((name) => this.#orderedUs.get(name) ?? Infinity));
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    if (answer.type !== "banned" || answer.dryRun) return;
+    const { scene, knowledge } = this.#facts;
+    const { name, missing } = answer;
+    const told = [sent.to, ...askedBy(scene, sent, missing)];
+    const isEntry: News["isEntry"] = ({ type }) => type === "ban";
+    this.#bans.set(name, knowledge.tell({ text: `the ban of ${name}`, subject: subjectOf(name), isEntry, told }));
+  }
+
+  onBoltReply(envoy: SimEnvoy, by: SimProcess, _request: AgentRequest, reply: AgentReply): void {
+    if (!envoy.isEphemeral) return;
+    const { scene, knowledge } = this.#facts;
+    const { hostname } = envoy;
+    if (scene.world.installer?.isMixed() === true) return;
+    const bans = namesOf(envoy).flatMap((name) => this.#bans.get(name) ?? []);
+    if ("nextMs" in reply && bans.some((ban) => knowledge.binds(by, ban)))
+      scene.fail("P2", by, `serves ${hostname}, which an operator has banned`, "withdrawals");
+    if (!("refusal" in reply) || reply.refusal.code !== "NO_OWNER" || !isActive(by)) return;
+    if (by.status()?.bolts.some(({ patterns }) => patterns.some((one) => matchesText(one, hostname))) === true)
+      scene.fail("P6", by, `does not stand in for the owner of ${hostname}`);
+  }
+
+  check(): void {
+    const { scene } = this.#facts;
+    const { world, scenario } = scene;
+    const patienceUs = retryUs + 3 * scenario.bolts.checkin;
+    const fromUs = world.loop.nowUs - patienceUs;
+    for (const [envoy, { sinceUs }] of this.#visits.lives) {
+      if (sinceUs > fromUs || 1_000 * (envoy.servedMs ?? 0) > sinceUs - 2_000_000 || !isWelcome(envoy)) continue;
+      const owner = envoy.placement()?.owner;
+      const asked = owner === undefined ? envoy.enrollment.endpoints.map(({ bolt }) => bolt) : [owner];
+      const server = world.processes.find((one) => asked.includes(one.id) && isActive(one));
+      const isHindered = world.calm.had(/^(?:cut-off|lost-answer|agent-(?:slow|deaf))$/u, { fromUs, toUs: Infinity });
+      if (server !== undefined && !isHindered && this.#visits.isSteadyFor(patienceUs))
+        scene.fail("P6", server, `does not let ${envoy.hostname} in; the last answer was ${envoy.refusal ?? "none"}`);
+    }
+  }
+}
+
+function namesOf({ hostname, enrollment }: SimEnvoy): string[] {
+  return [hostname, enrollment.token.message.pattern];
+}
+
+function isWelcome(envoy: SimEnvoy): boolean {
+  const isOut = envoy.bannedUs < Infinity || envoy.removedPlacement !== null;
+  return envoy.isHealthy() && !envoy.isAsking && !isOut && !judgedElsewhere.test(envoy.refusal ?? "");
+}
+
+function isActive(server: SimProcess): boolean {
+  const own = server.status()?.bolts.find(({ id }) => id === server.id);
+  return own?.marks.every((mark) => !/^(?:drain|fenced|orphaned)/u.test(mark)) === true;
+}

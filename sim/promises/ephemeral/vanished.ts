@@ -1,0 +1,60 @@
+/** P10: a bolt warns when half of a token's machines, and at least five, vanish without signing off, and only then. */
+import { ephemeralFindings } from "../../../src/adapters/checks/ephemeral-checks.ts";
+import { append } from "../../../src/core/kernel/collections.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Judge, Scene } from "../judge.ts";
+import type { Visit, Visits } from "./visits.ts";
+
+const fewest = 5;
+/** In check-in intervals: a bolt has found a machine offline by the first, and the judge looks until the second. */
+const noticed = { from: 6, to: 8 } as const;
+
+export function vanishedJudge(scene: Scene, visits: Visits): Judge {
+  const { loop, processes } = scene.world;
+  const { checkin } = scene.scenario.bolts;
+  /** When each server last had no warning about each token, and when it last had a reason for one. */
+  const quietUs = new Map<string, number>();
+  const reasonUs = new Map<string, number>();
+  const intervalsSince = (atUs = 0): number => (loop.nowUs - atUs) / checkin;
+
+  function judge(server: SimProcess, pattern: string, all: readonly Visit[], warns: boolean): void {
+    const key = `${server.name} ${pattern}`;
+    const unsigned = all.filter(({ reply }) => reply !== "left");
+    const steady = unsigned.filter(({ envoy, atUs }) => {
+      return envoy.isUp() && intervalsSince(atUs) < 1.2 && (visits.lives.get(envoy)?.sinceUs ?? Infinity) < atUs;
+    });
+    const silent = unsigned.length - steady.length;
+    const survivors = steady.filter(({ envoy }) => intervalsSince(visits.lives.get(envoy)?.sinceUs) > 2 * noticed.to);
+    const isNew = intervalsSince(quietUs.get(key)) < 1;
+    const isSteady = (): boolean => visits.isSteadyFor((noticed.to + 1) * checkin);
+    if (silent >= fewest && (!isNew || silent >= survivors.length || !isSteady())) reasonUs.set(key, loop.nowUs);
+    if (warns) {
+      // After a start a bolt no longer knows which of the machines that it has kept have signed off.
+      const mayNotKnow = server.epoch() > 1 && all.length - steady.length >= fewest;
+      if (intervalsSince(reasonUs.get(key)) > 2 && !mayNotKnow)
+        scene.fail("P10", server, `warns that the machines of ${pattern} have vanished; only ${silent} are silent`);
+      return;
+    }
+    quietUs.set(key, loop.nowUs);
+    const recent = all.filter(({ atUs }) => intervalsSince(atUs) < 2 * noticed.to);
+    const lost = recent.filter(({ envoy, reply, atUs }) => {
+      const isDue = intervalsSince(atUs) > noticed.from && intervalsSince(atUs) < noticed.to;
+      return isDue && (reply === "same" || reply === "policy") && !envoy.isUp() && envoy.bannedUs === Infinity;
+    });
+    if (lost.length < fewest || 2 * lost.length < recent.length || !isSteady()) return;
+    scene.fail("P10", server, `does not warn that the machines of ${pattern} have vanished`);
+  }
+
+  return {
+    check() {
+      if (scene.world.installer?.isMixed() === true) return;
+      for (const server of processes.filter((one) => one.status() !== null)) {
+        const byToken = new Map<string, Visit[]>();
+        for (const visit of visits.at(server).values()) append(byToken, visit.envoy.enrollment.token.message.pattern, visit);
+        const [{ says } = { says: "" }] = ephemeralFindings(server.bolt()?.checkFacts().ephemeral);
+        if (says.includes("other tokens")) continue;
+        for (const [pattern, all] of byToken) judge(server, pattern, all, says.includes(pattern));
+      }
+    },
+  };
+}

@@ -1,0 +1,33 @@
+/**
+ * An autoscaler stops exactly the machines that a version has broken. They stay on record while it is rolled out, and it
+ * does not finish once they are more than its budget and its tolerance take.
+ */
+import type { Scene } from "../judge.ts";
+import type { Courses } from "./courses.ts";
+import type { RolloutJudge, Sight } from "./rollouts.ts";
+import type { Trials } from "./trials.ts";
+
+const silentShare = 0.005;
+
+export function leaversJudge(scene: Scene, courses: Courses, trials: Trials): RolloutJudge {
+  const finished = new Set<Sight["rollout"]>();
+  return {
+    onSight({ server, rollout, brief }) {
+      if (finished.has(rollout)) return;
+      const all = courses.all();
+      const broken = all.filter((course) => {
+        const { envoy } = course;
+        const trial = envoy.isEphemeral && !envoy.isUp() ? trials.of(rollout, course) : undefined;
+        if (trial?.rollout !== rollout || !trial.hasNeverRunWell() || rollout.changes(course) === false) return false;
+        if (brief !== undefined && envoy.forgottenUs > trial.givenUs && envoy.placement()?.owner === server.id)
+          scene.fail("R1", server, `has forgotten ${envoy.hostname}, on which ${rollout.name} has failed`);
+        return scene.world.loop.nowUs - course.askedUs > 4 * scene.scenario.bolts.checkin;
+      });
+      if (brief !== undefined) return;
+      finished.add(rollout);
+      const tolerated = rollout.plan.waves.reduce((sum, _, at) => sum + rollout.tolerated(at + 1), 0);
+      if (broken.length > 1 + silentShare * all.length + tolerated)
+        scene.fail("R1", server, `has finished ${rollout.name}, although the machines that it broke have only gone away`);
+    },
+  };
+}
