@@ -1,6 +1,7 @@
 /**
  * What a rollout makes of ephemeral machines that go. An autoscaler stops exactly the machines that a version has broken,
- * so only a healthy one stops counting when it signs off. Any other is silent, and is kept until the rollout ends.
+ * so only a healthy one stops counting when it signs off. Any other is silent, and is kept until the rollout ends,
+ * unless the turnover of its group explains it (turnover.ts).
  */
 import type { EnvoyId } from "../../kernel/id.ts";
 import { mark } from "../../kernel/mark.ts";
@@ -10,6 +11,7 @@ import { sceneOf } from "./rollout.ts";
 import { roundSoon } from "./round.ts";
 import type { RolloutsRoom } from "./state.ts";
 import { isExcused, isExempt } from "./watch.ts";
+import { countLeaver } from "./turnover.ts";
 
 export function isInDoubt(room: RolloutsRoom, envoy: EnvoyId, world: World): boolean {
   const watch = room.state.watches.get(envoy);
@@ -20,13 +22,18 @@ export function isInDoubt(room: RolloutsRoom, envoy: EnvoyId, world: World): boo
   return scene.rollout.isLoading || (watch.wave !== null && !isExempt(watch) && !isExcused(watch, scene));
 }
 
-export function onSignedOff({ state }: RolloutsRoom, envoy: EnvoyId, world: World): void {
+export function onSignedOff(room: RolloutsRoom, envoy: EnvoyId, world: World): void {
+  const { state } = room;
   const watch = state.watches.get(envoy);
+  const waiter = state.waiters.get(envoy);
+  if (watch === undefined && waiter !== undefined) countLeaver(state, waiter.hostname, "untouched");
   if (watch === undefined) return;
   const { hasRunWell = false, hasBaked = false, isInDoubt = false } = watch.past;
   const isWell = watch.trouble === null && hasRunWell && !isInDoubt;
-  if (watch.isHealthy || (isWell && hasBaked)) dropWatch(state, watch);
-  else if (isWell) {
+  if (watch.isHealthy || (isWell && hasBaked)) {
+    if (watch.wave !== null) countLeaver(state, watch.hostname, "baked");
+    dropWatch(state, watch);
+  } else if (isWell) {
     mark("a machine signed off during its bake");
     remember(state, watch, { hasLeftWell: true });
   }

@@ -105,6 +105,15 @@ export interface Waiter {
   isNewcomer?: boolean;
 }
 
+/** The machines of one token that have signed off here during a rollout (turnover.ts). */
+export interface Turnover {
+  /** Those that did not have the candidate, and those that had baked it. */
+  readonly untouched: number;
+  readonly baked: number;
+  /** Those that went during their bake, and count no more. */
+  readonly excused: number;
+}
+
 /** How far the newest rollout has come here. It is on disk, under these names. */
 export interface SavedProgress {
   readonly of: RowId;
@@ -119,6 +128,8 @@ export interface SavedProgress {
   /** When each wave was seen to pass at all bolts. */
   readonly passedMs: number[];
   isHalted: boolean;
+  /** By the pattern of an ephemeral token. */
+  turnover?: Readonly<Record<string, Turnover>>;
   /** The counts of all bolts, once it has ended. */
   final?: readonly WaveCounts[];
   /** The machines of this bolt that it has left out, once it has finished. */

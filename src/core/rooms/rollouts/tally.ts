@@ -17,6 +17,7 @@ import type { Scene } from "./rollout.ts";
 import type { Doubt, Waiter, Watch } from "./state.ts";
 import type { PausesView } from "../../protocol/pauses.ts";
 import { required } from "../../kernel/assert.ts";
+import { excuseLeavers } from "./turnover.ts";
 
 /** A machine that has left this bolt is silent once no other has had it for so many check-in intervals. */
 const missedMax = 4;
@@ -32,7 +33,7 @@ export interface Tally {
   readonly doubted: Readonly<Record<Doubt, Watch[]>>;
   /** The machines that go first, since an earlier candidate has hurt them. */
   hurt: readonly Watch[];
-  /** The machines that were removed after their bake. They count nowhere, and no halt for silence stands for them. */
+  /** Those removed after their bake, and excused leavers. They count nowhere, and no halt for silence stands for them. */
   readonly retired: Watch[];
   /** The number of machines whose first run of the candidate is expected, and of those that a resume has named. */
   unapplied: number;
@@ -53,6 +54,7 @@ export interface Tally {
 
 export function tallyOf(scene: Scene): Tally {
   const { room, rollout } = scene;
+  const excused = excuseLeavers(scene);
   const tally: Tally = {
     waves: rollout.plan.waves.map(noCounts),
     canaries: new Map(),
@@ -60,7 +62,7 @@ export function tallyOf(scene: Scene): Tally {
     troubled: [],
     doubted: { failed: [], silent: [] },
     hurt: [],
-    retired: [],
+    retired: [...excused],
     unapplied: 0,
     resumed: 0,
     newcomers: [],
@@ -75,7 +77,7 @@ export function tallyOf(scene: Scene): Tally {
   for (const watch of room.state.watches.values()) {
     if (watch.wave === null) inheritSilence(scene, watch);
     const { envoy, hostname, wave } = watch;
-    if (wave === null) continue;
+    if (wave === null || excused.has(watch)) continue;
     // A hold hides no failure and no silence, since the version may be why somebody works on the machine.
     const isClean = watch.trouble === null && watch.silentSince === null && watch.past.isFailing !== true;
     if (isClean && pauses.isHeld(envoy)) {
