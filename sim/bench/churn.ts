@@ -30,7 +30,11 @@ export function benchChurn(report: Report, sizes: Sizes): void {
   const count = Math.ceil((60 * sizes.machines) / sizes.hourly / roundMin.whole);
   const bolts = { count: 3, each: { b1: { peers: { standby: "b3" } } } };
   const scenario = scenarioSchema.parse({ name: "bench", bolts, steps: stepsOf(sizes, count) });
-  const run = playUntil(scenario, { seed: sizes.seed, inBytes: true, realCrypto: false, keepRecords: 0 }, 10 * minuteUs);
+  const run = playUntil(
+    scenario,
+    { seed: sizes.seed, inBytes: true, realCrypto: false, keepRecords: 0 },
+    10 * minuteUs,
+  );
   const { world } = run;
   // No verdict is asked for, and the oracles would take most of the time.
   world.onStep = world.onBoltReply = world.onAgent = world.onRun = null;
@@ -84,7 +88,7 @@ function reportSizes(report: Report, when: string, { processes, envoys }: SimWor
   report(`churn_${when}_memory`, weightOf(processes.map((one) => one.bolt()?.image())) / 1_024, "KiB");
   report(`churn_${when}_database`, weightOf(disks.map((one) => one.saved())) / 1_024, "KiB");
   report(`churn_${when}_gossip`, hourlyBytes / 1_024, "KiB/h");
-  if (process.env.D) { const d=(v:any,p:string,n:number)=>{const w=weightOf(v); if(w<2500) return; const e=v instanceof Map?(p.endsWith("settings")||v.size<4?[...v]:[]):(typeof v=="object"&&!Array.isArray(v)&&!ArrayBuffer.isView(v))?Object.entries(v):[]; console.log("D",when,p,w,v.size??v.length??""); if(n<5) for(const [k,x] of e) d(x,p+"."+String(k).slice(0,22),n+1)}; d(processes[0].bolt().image(),"m",0); d(disks[0].saved(),"d",0);} //DEBUG
+  report(`churn_${when}_roster`, weightOf(processes.map(({ disk }) => disk.saved().rows)) / 1_024, "KiB");
 }
 
 /** The bytes of plain data: the length of each text and buffer, and eight for any other value. */
@@ -103,7 +107,8 @@ function stepsOf({ fleet, hourly, kill }: Sizes, rounds: number): object[] {
     { at: "0s", do: "found", on: "b1" },
     { at: "2s", do: "admit", bolts: ["b2", "b3"], by: "b1" },
     { at: "10s", do: "publish", on: "b1", says: "base" },
-    ...(process.env.PERM ? [{ at: "1m", do: "enrol", on: groups, hostname: "web{n}.{name}.example.com" }] : []), //DEBUG
+    // An ephemeral canary that is scaled in would hold the rollout.
+    { at: "1m", do: "enrol", on: groups, hostname: "web{n}.{name}.example.com" },
     ...groups.flatMap((on) => [
       { at: "1m", do: "make-token", on, as: on, hostnames: `{id}.${on}.example.com`, uses: 100_000, ttl: "365d" },
       { at: "2m", do: "enrol-with", enrollment_token: on, envoys: Math.ceil(fleet / groups.length), hostname: "{id}" },

@@ -81,5 +81,8 @@ function troubleAtBolt({ random, beginMs, endMs }: Day, trouble: (typeof trouble
     return [at(atMs, { do: "backup", bolt, as: "churn" }), at(laterMs, { do: "restore", bolt, backup: "churn" })];
   const crash = at(atMs, { fault: "crash", bolt, until: momentText(laterMs) });
   if (trouble === "outage") return [crash];
-  return [crash, at(atMs + 25_000, trouble === "death" ? { do: "takeover", on: "b2", bolt } : { do: "promote", on: "b2" })];
+  return [
+    crash,
+    at(atMs + 25_000, trouble === "death" ? { do: "takeover", on: "b2", bolt } : { do: "promote", on: "b2" }),
+  ];
 }

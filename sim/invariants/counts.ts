@@ -20,7 +20,7 @@ interface Placed {
   readonly isHealthy: boolean;
   /** Whether its disk says that it was removed from the fleet. */
   readonly isRemoved: boolean;
- readonly mayBeGone: boolean;
+  readonly mayBeGone: boolean;
 }
 
 export class Counts {
@@ -120,7 +120,13 @@ export function placedOf(envoys: readonly SimEnvoy[]): ReadonlyMap<EnvoyId, Plac
     const other = placed.get(envoy.id);
     if (placement === null || (other !== undefined && comparePlacements(other.placement, placement) > 0)) continue;
     const isRemoved = envoy.saved?.isRemoved === true;
-    placed.set(envoy.id, { hostname: envoy.hostname, placement, isHealthy: envoy.isHealthy(), isRemoved, mayBeGone: envoy.mayBeForgotten() });
+    placed.set(envoy.id, {
+      hostname: envoy.hostname,
+      placement,
+      isHealthy: envoy.isHealthy(),
+      isRemoved,
+      mayBeGone: envoy.mayBeForgotten(),
+    });
   }
   return placed;
 }
@@ -138,7 +144,7 @@ function missingFindings(
   const ledger = process.bolt()?.ledger;
   const absent = new Set(absentAt(process));
   return [...placed].flatMap(([envoy, { hostname, placement, isHealthy, mayBeGone }]) => {
- if (mayBeGone) return [];
+    if (mayBeGone) return [];
     if (placement.owner !== process.id || waiting.has(envoy) || (absent.has(envoy) && !isHealthy)) return [];
     const state =
       ledger?.get(envoy)?.record.state.type ?? (ledger?.log.removalsOf(envoy).length ? "removed" : undefined);

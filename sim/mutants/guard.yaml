@@ -16,8 +16,8 @@ guard:
     bug: A machine keeps a version although its test of health fails.
     about: guard
     in: src/core/agent/guard.ts
-    replace: if (sick !== undefined &&
-    with: if (sick !== undefined && trials < 0 &&
+    replace: sick !== undefined &&
+    with: sick !== undefined && trials < 0 &&
   abort-undoes-nothing:
     bug: After an abort, what the version added stays on the machine.
     about: guard

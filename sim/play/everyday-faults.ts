@@ -41,12 +41,12 @@ export function applyEverydayFault(stage: Stage, fault: EverydayFault): void {
     if (envoy === undefined) return;
     const at = micros(run.world.loop.nowUs);
     const signsOff = envoy.isEphemeral && word % 2 === 0;
- const crash = { at, fault: signsOff ? "agent-leave" : "agent-crash", envoys: envoy.hostname } as const;
+    const crash = { at, fault: signsOff ? "agent-leave" : "agent-crash", envoys: envoy.hostname } as const;
     strike();
     if (fault.fault === "machines-retire") {
       cause(crash);
       if (!envoy.isEphemeral) removeAt(stage, envoy, at + fault.after, fault.until);
- return;
+      return;
     }
     const { min, max } = fault.takes;
     cause({ ...crash, until: micros(Math.min(fault.until, at + min + wholeMsUs(((max - min) * word) / words))) });

@@ -354,7 +354,7 @@ function configOf(scenario: Scenario, name: string, signatures: SignatureScheme)
     tier2Us: own?.tier2 ?? bolts.tier2,
     checkinUs: scenario.bolts.checkin,
     retentionUs: retention,
- ...(bolts.forget_after !== undefined && { forgetAfterUs: bolts.forget_after }),
+    ...(bolts.forget_after !== undefined && { forgetAfterUs: bolts.forget_after }),
     fallbackAdmin: "local",
     policyAccept: own?.accept ?? null,
     staleAfterUs: own?.stale_after ?? bolts.stale_after ?? null,

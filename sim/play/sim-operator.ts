@@ -144,7 +144,7 @@ function enroll(run: ScenarioRun, settings: EnrollmentSettings, beside: string):
   const site = sitesOf(run.scenario).get(beside);
   if (site !== undefined) run.world.conditions.sites.set(site.index, beside);
   const envoy = run.world.addEnvoy(settings, site ?? run.bolt(beside));
- run.envoys.set(envoy.hostname, envoy);
+  run.envoys.set(envoy.hostname, envoy);
 }
 
 /** The settings by which each renamed machine has got its hostname. */

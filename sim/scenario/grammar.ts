@@ -72,7 +72,7 @@ const bolts = z.strictObject({
   tier2: settings.tier2.prefault("5m"),
   stale_after: settings.stale_after.optional(),
   checkin: settings.checkin.prefault("5m"),
- forget_after: span("1s", "30d").optional().describe("How long a silent ephemeral machine is kept; 1h unless given."),
+  forget_after: span("1s", "30d").optional().describe("How long a silent ephemeral machine is kept; 1h unless given."),
   multicast: settings.multicast.default(true),
   spanner_id: settings.spanner_id.default("example"),
   license_mode: settings.license_mode.default("local"),

@@ -204,7 +204,7 @@ export class SimWorld {
       signatures.generate(this.random.bytes(randomStreams.envoyKeys, this.#envoysMade, 32)),
     );
     const hostname = nameToAsk(enrollment, signer.id as string as EnvoyId);
- const envoy = this.#makeEnvoy(signer, site.index, { ...enrollment, hostname });
+    const envoy = this.#makeEnvoy(signer, site.index, { ...enrollment, hostname });
     this.#envoysById.set(envoy.id, envoy);
     this.onNewEnvoy?.(envoy);
     envoy.start();
@@ -272,8 +272,8 @@ export class SimWorld {
   }
 
   envoyById(id: EnvoyId): SimEnvoy | undefined {
- return this.#envoysById.get(id);
-}
+    return this.#envoysById.get(id);
+  }
 
   /** Whether two servers have this key. Nobody can tell which of them an answer is from. */
   hasTwin(id: BoltId): boolean {

@@ -36,7 +36,8 @@ export class Seats {
     const { nowUs } = this.#scene.world.loop;
     const last = this.#current.get(machine);
     const isSame = last?.at === at && last.restores === at.disk.restores && isSamePlacement(last.placement, placement);
-    const stay = isSame && machine.envoy.forgottenUs <= last.lastServedUs ? last : this.#begin(machine, at, placement, Infinity);
+    const stay =
+      isSame && machine.envoy.forgottenUs <= last.lastServedUs ? last : this.#begin(machine, at, placement, Infinity);
     stay.firstServedUs = Math.min(stay.firstServedUs, nowUs);
     stay.lastServedUs = nowUs;
   }

@@ -41,8 +41,7 @@ export class StoredLog {
   storedUs(subject: string, isMeant: (entry: RemovalEntry) => boolean): number {
     for (const { settings, atUs } of this.#unread.splice(0))
       for (const { payload } of savedPages({ settings }).values())
-        for (const entry of entriesOf(payload))
-          append(this.#entries, subjectIn(entry), { entry, atUs });
+        for (const entry of entriesOf(payload)) append(this.#entries, subjectIn(entry), { entry, atUs });
     return this.#entries.get(subject)?.find(({ entry }) => isMeant(entry))?.atUs ?? Infinity;
   }
 }

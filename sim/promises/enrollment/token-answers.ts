@@ -60,7 +60,12 @@ export class TokenAnswers {
     const { pattern, count, expiresMs } = answer.token.message;
     const madeMs = expiresMs - asked.ttlMs;
     const isInTime = clocks.earliestMs(to, sentUs) <= madeMs && madeMs <= clocks.latestOfAllMs();
-    if (!isCountValid || count !== asked.count || withoutTag(pattern) !== withoutTag(asked.pattern.toLowerCase()) || !isInTime)
+    if (
+      !isCountValid ||
+      count !== asked.count ||
+      withoutTag(pattern) !== withoutTag(asked.pattern.toLowerCase()) ||
+      !isInTime
+    )
       scene.fail("P6", to, "makes a token with other terms than it was asked for", "orders");
   }
 

@@ -83,8 +83,10 @@ export class Forgetting implements Judge {
     const { world, scenario } = this.#scene;
     const { nowUs } = world.loop;
     const spreadUs = scenario.bolts.checkin + 4 * world.calm.heartbeatUs;
+    // The source of a move counts anew when the target has forgotten the machine.
+    const keptUs = 1.1 * this.#afterUs * (world.calm.had("move") ? 2 : 1);
     // A bolt that has seen long gaps between check-ins waits longer before it calls a machine offline.
-    const boundUs = Math.max(1.1 * this.#afterUs, 8 * scenario.bolts.checkin) + spreadUs;
+    const boundUs = Math.max(keptUs, 8 * scenario.bolts.checkin) + spreadUs;
     if (nowUs - this.#keptUs < spreadUs || !this.#visits.isSteadyFor(boundUs)) return [];
     return [...this.#visits.lives].flatMap(([envoy, { life, sinceUs }]) => {
       const isGone = !envoy.isUp() && life === envoy.life() && nowUs - sinceUs > boundUs;
@@ -93,7 +95,9 @@ export class Forgetting implements Judge {
   }
 
   #search(envoy: SimEnvoy): void {
-    const running = this.#scene.world.processes.filter((one) => /^(?:member|standalone)$/u.test(one.status()?.phase ?? ""));
+    const running = this.#scene.world.processes.filter((one) =>
+      /^(?:member|standalone)$/u.test(one.status()?.phase ?? ""),
+    );
     for (const server of running) {
       const place = traceAt(server, envoy, running);
       if (place !== null) this.#scene.fail("P6", server, `has ${envoy.hostname} ${place}, although it is long gone`);
@@ -103,7 +107,8 @@ export class Forgetting implements Judge {
 
 function traceAt(server: SimProcess, { id }: SimEnvoy, running: readonly SimProcess[]): string | null {
   const bolt = server.bolt();
-  const isIn = (rows: Iterable<{ readonly envoy: string }> = []): boolean => [...rows].some(({ envoy }) => envoy === id);
+  const isIn = (rows: Iterable<{ readonly envoy: string }> = []): boolean =>
+    [...rows].some(({ envoy }) => envoy === id);
   const isStored = ({ envoys, health, presence, settings }: SavedState): boolean =>
     [envoys.map(({ record }) => record), health, presence].some((rows) => isIn(rows)) ||
     [...settings.keys()].some((name) => name.includes(id));

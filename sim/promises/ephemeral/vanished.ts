@@ -50,7 +50,8 @@ export function vanishedJudge(scene: Scene, visits: Visits): Judge {
       if (scene.world.installer?.isMixed() === true) return;
       for (const server of processes.filter((one) => one.status() !== null)) {
         const byToken = new Map<string, Visit[]>();
-        for (const visit of visits.at(server).values()) append(byToken, visit.envoy.enrollment.token.message.pattern, visit);
+        for (const visit of visits.at(server).values())
+          append(byToken, visit.envoy.enrollment.token.message.pattern, visit);
         const [{ says } = { says: "" }] = ephemeralFindings(server.bolt()?.checkFacts().ephemeral);
         if (says.includes("other tokens")) continue;
         for (const [pattern, all] of byToken) judge(server, pattern, all, says.includes(pattern));

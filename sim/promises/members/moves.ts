@@ -77,9 +77,10 @@ export class MovesJudge implements Judge {
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
-    if (reply.type !== "placed" && reply.type !== "enrolled" && reply.type !== "refused") return;
+    if (reply.type !== "placed" && reply.type !== "enrolled" && reply.type !== "refused" && reply.type !== "wait")
+      return;
     if (!this.#sights.isSmallWorld()) return;
-    if (reply.type === "refused") {
+    if ("refusal" in reply) {
       if (request.type === "enroll" && reply.refusal.code === "NO_OWNER") this.#judgeLanding(envoy, by, request, null);
       return;
     }
@@ -108,6 +109,9 @@ export class MovesJudge implements Judge {
     const dueBy = (one: Sight): BoltId | null => ownerOf(one, hostname)?.bolt ?? null;
     const due = dueBy(sight);
     if (due === owner) return;
+    const mayStandIn = envoy.isEphemeral && owner !== null;
+    if (mayStandIn && (due === null || !this.#scene.world.calm.holdsSince(this.#scene.world.loop.nowUs, "members")))
+      return;
     // A placement names a key, so a clone or a thief may have enrolled the machine, by rows of its own.
     const mayHaveEnrolled = (twin: SimProcess): boolean => {
       if (twin === server || twin.id !== owner || !twin.isUp()) return false;

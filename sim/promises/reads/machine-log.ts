@@ -229,7 +229,12 @@ function noteServed(
   const stay = stays.at(-1);
   const epoch = server.epoch();
   const { restores } = server.disk;
-  if (stay?.server !== server || stay.restores !== restores || agent.forgottenUs > stay.toUs || !isSamePlacement(stay.placement, placement)) {
+  if (
+    stay?.server !== server ||
+    stay.restores !== restores ||
+    agent.forgottenUs > stay.toUs ||
+    !isSamePlacement(stay.placement, placement)
+  ) {
     hostnames.add(hostname);
     stays.push({
       server,

@@ -14,6 +14,7 @@ import type { Audit } from "../judge.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
 import type { Machine, Stay } from "./machine-log.ts";
 import type { Span } from "../../world/calm.ts";
+import { usualForgetAfter } from "../../../src/core/protocol/ephemeral.ts";
 
 /** The bolts that are asked. */
 const askedMax = 3;
@@ -137,6 +138,8 @@ function judgeLeft(
   const row = rows.find(({ envoy }) => envoy === machine.agent.id);
   const isExpected = expected.envoys.some(({ envoy }) => envoy === machine.agent.id);
   if (row === undefined && !isExpected) {
+    const mayHaveExpired = scene.world.loop.nowUs - stay.toUs > (server.config.forgetAfterUs ?? usualForgetAfter);
+    if (machine.agent.isEphemeral && (mayHaveExpired || machine.agent.mayBeForgotten())) return;
     if (witnesses.length === 0) scene.excuse("machine-in-no-copy");
     else scene.fail("P5", server, `has lost sight of ${hostname}, which nobody has removed`);
   }

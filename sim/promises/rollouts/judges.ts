@@ -37,7 +37,9 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
   };
   const guards = new Guards(scene, publications, courses, rollouts, around);
   const trials = new Trials(scene, courses);
-  const ofDays = isOrdinaryDay(scene.scenario) ? [trials, new OrdinaryDay(scene, courses, trials), leaversJudge(scene, courses, trials)] : [];
+  const ofDays = isOrdinaryDay(scene.scenario)
+    ? [trials, new OrdinaryDay(scene, courses, trials), leaversJudge(scene, courses, trials)]
+    : [];
   rollouts.judges.push(...ofDays);
   return [observer, courses, ...ofDays, rollouts, halts, guards, told];
 }

@@ -6,28 +6,40 @@ import type { Scene } from "../judge.ts";
 import type { Courses } from "./courses.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
 import type { Trials } from "./trials.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
 
 const silentShare = 0.005;
 
 export function leaversJudge(scene: Scene, courses: Courses, trials: Trials): RolloutJudge {
   const finished = new Set<Sight["rollout"]>();
+  const signedOff = new Set<SimEnvoy>();
   return {
+    onBoltReply(envoy, _by, _request, { type }) {
+      if (type === "left") signedOff.add(envoy);
+    },
     onSight({ server, rollout, brief }) {
       if (finished.has(rollout)) return;
       const all = courses.all();
       const broken = all.filter((course) => {
         const { envoy } = course;
         const trial = envoy.isEphemeral && !envoy.isUp() ? trials.of(rollout, course) : undefined;
-        if (trial?.rollout !== rollout || !trial.hasNeverRunWell() || rollout.changes(course) === false) return false;
-        if (brief !== undefined && envoy.forgottenUs > trial.givenUs && envoy.placement()?.owner === server.id)
-          scene.fail("R1", server, `has forgotten ${envoy.hostname}, on which ${rollout.name} has failed`);
-        return scene.world.loop.nowUs - course.askedUs > 4 * scene.scenario.bolts.checkin;
+        if (trial?.rollout !== rollout || rollout.changes(course) === false) return false;
+        const isForgotten = envoy.forgottenUs > trial.givenUs && envoy.placement()?.owner === server.id;
+        const isInDoubt =
+          trial.hasNeverRunWell() || (!signedOff.has(envoy) && trial.oldFailures.length === 0 && trial.hasReached);
+        if (brief !== undefined && isForgotten && isInDoubt)
+          scene.fail("R1", server, `has forgotten ${envoy.hostname}, which ${rollout.name} may have harmed`);
+        return trial.hasNeverRunWell() && scene.world.loop.nowUs - course.askedUs > 4 * scene.scenario.bolts.checkin;
       });
       if (brief !== undefined) return;
       finished.add(rollout);
       const tolerated = rollout.plan.waves.reduce((sum, _, at) => sum + rollout.tolerated(at + 1), 0);
       if (broken.length > 1 + silentShare * all.length + tolerated)
-        scene.fail("R1", server, `has finished ${rollout.name}, although the machines that it broke have only gone away`);
+        scene.fail(
+          "R1",
+          server,
+          `has finished ${rollout.name}, although the machines that it broke have only gone away`,
+        );
     },
   };
 }

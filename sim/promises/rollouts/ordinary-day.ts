@@ -20,7 +20,8 @@ const stated = { lastingCheckins: 2.25, spells: 3, silentShare: 0.005, smallWave
 /** A wave is given the version a tenth at a time, and each tenth has to run it first. */
 const tenthsUs = 30_000_000;
 
-const ordinarySteps = /^(?:found|admit|enrol|enrol-hosts|make-token|enrol-with|take-out|publish|publish-crates|rollout-status|repair)$/u;
+const ordinarySteps =
+  /^(?:found|admit|enrol|enrol-hosts|make-token|enrol-with|take-out|publish|publish-crates|rollout-status|repair)$/u;
 const ordinaryFaults = /^(?:agent-crash|agent-leave|agent-restart|resource-fails|stop|restart)$/u;
 
 /** Whether nothing happens in a scenario but publishes, everyday noise and the maintenance of servers. */

@@ -40,7 +40,7 @@ const unplayable: Readonly<Partial<Record<Fault["fault"], string>>> = {
   "copy-full": disk,
   slow: ownSpeed,
   "agent-slow": ownSpeed,
- "agent-leave": "Only the simulator plays ephemeral machines; use agent-crash.",
+  "agent-leave": "Only the simulator plays ephemeral machines; use agent-crash.",
   flood: misbehaving,
   "agent-deaf": misbehaving,
   "lost-answer": "The network cannot pick one answer out of a TLS stream.",

@@ -52,7 +52,10 @@ export const tokenSteps = [
     fields: {
       on,
       as: name("The name of the token."),
-      hostnames: z.string().max(300).describe("The hostnames that it lets in, a pattern; with {id} its machines are ephemeral."),
+      hostnames: z
+        .string()
+        .max(300)
+        .describe("The hostnames that it lets in, a pattern; with {id} its machines are ephemeral."),
       uses: z.number().int().min(0).max(1_000_000).default(1).describe("How many machines it lets in."),
       ttl: span(enrollmentTokenLimits.lifetime.min, enrollmentTokenLimits.lifetime.max)
         .prefault("1d")
@@ -73,7 +76,10 @@ export const tokenSteps = [
     fields: {
       enrollment_token: tokenName,
       envoys: z.number().int().min(1).max(500).default(1).describe("How many agents start."),
-      hostname: z.string().max(300).describe("The hostname of each; {n} counts from 1. Write {id} where the token gives it."),
+      hostname: z
+        .string()
+        .max(300)
+        .describe("The hostname of each; {n} counts from 1. Write {id} where the token gives it."),
       via,
       beside: name("The bolt whose side of the network they are on; the first one asked unless given.").optional(),
       site,
@@ -139,7 +145,7 @@ export const tokenSteps = [
         ? { token: id, terms: { id, issuer, pattern, count, expiresMs } }
         : { token: id.slice(0, step.digits), terms: null };
       simulator.ask(step.on, step.id, { type: "token-revoke", ...named, dryRun: false });
- if (step.machines) simulator.ask(step.on, undefined, { type: "envoy-ban", name: pattern, dryRun: false });
+      if (step.machines) simulator.ask(step.on, undefined, { type: "envoy-ban", name: pattern, dryRun: false });
     }),
   }),
   simulatedStep("token-uses", {

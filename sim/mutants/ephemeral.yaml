@@ -1,0 +1,50 @@
+# Planted bugs for docs/concepts/ephemeral.md, for vigosim mutants --catalog.
+ephemeral:
+  forgotten-early:
+    bug: "P6: a machine is forgotten as soon as it is offline."
+    about: days
+    in: src/core/rooms/envoys/ephemeral/forgetting.ts
+    replace: lastSignOf(room, envoy, machine) >= forgetAfterUs
+    with: lastSignOf(room, envoy, machine) >= 0
+  killed-machines-stay:
+    bug: "P6: only machines that sign off are forgotten."
+    about: days
+    in: src/core/rooms/envoys/ephemeral/forgetting.ts
+    replace: if (!isOver ||
+    with: if (machine.absence !== "left" ||
+  health-stays-on-disk:
+    bug: "P6: the health of a forgotten machine is never deleted."
+    about: days
+    in: src/adapters/store/stored-state.ts
+    replace: "[this.#envoys, this.#health, this.#presence]"
+    with: "[this.#envoys, this.#presence]"
+  banned-machines-return:
+    bug: "P2: a banned machine is deleted, and served again by its receipt."
+    about: days
+    in: src/core/rooms/envoys/check-in/decision.ts
+    replace: if (room.ledger.log.isBanned(key)) return refuse(bannedRefusal(key));
+    with: ""
+  nobody-stands-in:
+    bug: "P6: no ephemeral machine enrolls while the owner of its name is drained or dead."
+    about: days
+    in: src/core/rooms/envoys/enrollment/enrollment.ts
+    replace: return standIn ?? world
+    with: return world
+  machines-in-doubt-are-forgotten:
+    bug: "R1: a machine that went before it had proved a version is forgotten during the rollout."
+    about: days
+    in: src/core/rooms/envoys/ephemeral/forgetting.ts
+    replace: if (world.isInDoubt(record.envoy))
+    with: if (false)
+  one-loss-is-many:
+    bug: "P10: the check warns of fewer than five machines."
+    about: days
+    in: src/core/rooms/envoys/ephemeral/vanished.ts
+    replace: vanished >= vanishedMin &&
+    with: vanished >= 1 &&
+  losses-go-unnoticed:
+    bug: "P10: the check does not warn when all machines of a token vanish."
+    about: days
+    in: src/core/rooms/envoys/ephemeral/vanished.ts
+    replace: if (!isMany(lost.recent.size, of)) return;
+    with: if (of > 0) return;
