@@ -96,7 +96,8 @@ function weightOf(value: unknown, seen = new Set<object>()): number {
   if (typeof value === "string" || value instanceof Uint8Array) return value.length;
   if (typeof value !== "object" || value === null || seen.has(value)) return 8;
   seen.add(value);
-  const parts = value instanceof Map || value instanceof Set ? Array.from<unknown>(value) : Object.values(value);
+  const parts: unknown[] =
+    value instanceof Map || value instanceof Set ? Array.from<unknown>(value) : Object.values(value);
   return parts.reduce<number>((sum, part) => sum + weightOf(part, seen), 8);
 }
 
