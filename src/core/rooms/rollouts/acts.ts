@@ -11,7 +11,7 @@ import type { CallId, World } from "../context.ts";
 import { madeUpId, ordersIn, unrepeatedLapse } from "../rollout-acts.ts";
 import { whyNoWrites } from "../storage.ts";
 import { actsWrite } from "./disk.ts";
-import { awaitedBolts, heededBolts, openWaves, progressOf, wavesOverTolerance } from "./gate.ts";
+import { isReporting, awaitedBolts, heededBolts, openWaves, progressOf, wavesOverTolerance } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsContext, Watch } from "./state.ts";
 import { isJustBegun, presentWave } from "./status.ts";
@@ -128,8 +128,12 @@ function firstThatFit(watches: readonly Watch[]): readonly HaltedMachine[] {
 /** WV-116: a halt for silence ends when its machines are heard healthy, at whichever bolt, or no longer count. */
 function lapseOf(scene: Scene, relieved: readonly Watch[]): Act | null {
   const ended = new Set([...scene.room.state.recovered, ...relieved.map(({ envoy }) => envoy)]);
-  for (const { id, act } of scene.orders.halts) {
-    const envoys = act.machines.map(({ envoy }) => envoy).filter((envoy) => ended.has(envoy));
+  for (const { id, act, author } of scene.orders.halts) {
+    // Two bolts may judge a moved machine differently. The one that still counts it would halt again after each lapse.
+    const isOfPeer = author !== null && author !== scene.world.self && isReporting(scene, author);
+    const isUpheld = isOfPeer && (progressOf(scene, author)?.waves[act.wave]?.troubled ?? 0) > 0;
+    const over = isUpheld ? scene.room.state.recovered : ended;
+    const envoys = act.machines.map(({ envoy }) => envoy).filter((envoy) => over.has(envoy));
     if (act.why !== "silent" || envoys.length === 0) continue;
     mark("a machine of a halt for silence was heard healthy");
     if (envoys.length === act.machines.length || hasRested(scene)) return { type: "lapse", halt: id, envoys };
