@@ -48,11 +48,10 @@ export function ordinaryDay(seed: number, beginMs: number) {
     servers,
     members: servers,
     shaping: {
-      ...churn.bolts,
       checkin: momentText(checkinMs),
       ...(servers === 1 && { each: { b1: { standalone: true } } }),
     },
-    settings: random.percent(20) ? [{ multicast: false }] : [],
+    settings: [churn.bolts, ...(random.percent(20) ? [{ multicast: false }] : [])],
     runSettings: random.percent(10) ? [{ bytes: true }] : [],
     eventGroups: [...events.map((event): EventGroup => [event]), ...churn.groups],
     faultsMs: [beginMs, Math.max(endMs, churn.endMs)],

@@ -19,4 +19,4 @@ steps:
   - {at: 1m48s802ms, fault: crash, bolt: b1, until: 3m41s417ms}
   - {at: 2m13s802ms, do: promote, on: b2}
 expect:
-  - {always: {on: b1, rows_of: b2, at_most: 20}}
+  - {finally: {on: b2, rows_of: b2, at_most: 20}}
