@@ -12,13 +12,14 @@ import type { Complaint } from "../yaml/problem.ts";
 type Synonyms = Readonly<Record<string, readonly string[]>>;
 
 const kindSynonyms: Synonyms = {
-  package: ["apt", "package"],
+  package: ["apt", "dnf", "yum", "package"],
   file: ["copy", "template", "get_url", "file"],
   line: ["lineinfile", "ini_file"],
   service: ["systemd", "systemd_service", "service"],
   command: ["shell", "command"],
   archive: ["unarchive"],
   user: ["authorized_key", "user"],
+  apt_repository: ["apt_repository", "deb822_repository", "apt_key"],
   locale: ["locale_gen"],
 };
 
@@ -30,9 +31,10 @@ const keySynonyms: Synonyms = {
   source: ["src"],
   target: ["src"],
   in: ["path", "dest"],
-  replaces: ["regexp"],
-  after: ["insertafter"],
-  before: ["insertbefore"],
+  url: ["uris", "repo"],
+  suite: ["suites"],
+  insert_after: ["insertafter"],
+  insert_before: ["insertbefore"],
   run: ["cmd", "job"],
   cwd: ["chdir"],
   env: ["environment"],
@@ -45,8 +47,10 @@ const keySynonyms: Synonyms = {
 
 const variableSynonyms: Synonyms = {
   "envoy.hostname": ["inventory_hostname", "ansible_fqdn", "ansible_hostname"],
-  "envoy.system": ["ansible_distribution", "ansible_os_family"],
-  "envoy.release": ["ansible_distribution_major_version", "ansible_distribution_version"],
+  "envoy.system": ["ansible_distribution"],
+  "envoy.family": ["ansible_os_family"],
+  "envoy.release": ["ansible_distribution_version"],
+  "envoy.major": ["ansible_distribution_major_version"],
   "envoy.codename": ["ansible_distribution_release"],
   "envoy.kernel": ["ansible_kernel"],
   "envoy.architecture": ["ansible_architecture"],
@@ -61,6 +65,8 @@ const variableSynonyms: Synonyms = {
 const asRoot = "The agent runs as root; a `command` takes a `user`.";
 const keysWithoutSynonym: ReadonlyMap<string, string> = new Map([
   ["name", "A resource is named after its kind, as in `package: nginx`; put a description into a comment."],
+  ["force", "A file with `once: true` is written only if it is missing."],
+  ["stat", 'A resource asks for a path with `when: exists("/etc/app")`.'],
   ["become", asRoot],
   ["become_user", asRoot],
   ["register", "No result is kept; a `command` asks with `only_if` or `unless`, and `notify` acts on a change."],

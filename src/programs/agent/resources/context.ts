@@ -9,7 +9,7 @@
 import type { Resource } from "../../../core/policy/resource.ts";
 import type { Accounts } from "./accounts/accounts.ts";
 import type { Apt } from "./packages/apt.ts";
-import type { Rights } from "./files/entry.ts";
+import { statusOf, type Rights } from "./files/entry.ts";
 import { MissingFolder, type FileTree, type EntryLocation } from "./files/file-tree.ts";
 import type { RunProgram } from "./commands/program.ts";
 import type { Download, SourceCache } from "./files/source-cache.ts";
@@ -19,6 +19,7 @@ import type { MountChange } from "./kernel/mounting.ts";
 import type { UnitFiles } from "./services/unit-files.ts";
 import type { RunSecrets } from "../run-secrets.ts";
 import type { Ensure } from "../../../core/policy/kinds/shared-fields.ts";
+import type { Dnf } from "./packages/dnf.ts";
 
 /** The files of the machine; in a dry run as earlier resources would have left them. */
 export type Tree = Pick<FileTree, "root" | "shown" | "within" | "inFolder" | "list" | "folderStatus" | "requireFolder">;
@@ -31,14 +32,18 @@ export interface ResourceContext {
   readonly hasSystemd: boolean;
   /** All resources of this machine. */
   readonly catalog: readonly Resource[];
+  readonly hasSelinux: boolean;
+  /** The fact of that name. */
+  readonly family: string;
   readonly apt: Apt;
+  readonly dnf: Dnf;
   readonly secrets: RunSecrets;
   readonly unchecked: UncheckedFiles;
   readonly units: UnitFiles;
   /** Aborts when a rollback has withdrawn the version. A resource that only waits then stops waiting. */
   readonly withdrawn?: AbortSignal | undefined;
   /** Where files with a `source` come from. Without `download`, as in a dry run, the cache is only read. */
-  readonly sources: { readonly cache: SourceCache | null; readonly download: Download | null };
+  readonly sources: { readonly cache: Pick<SourceCache, "load" | "keep"> | null; readonly download: Download | null };
   /** For what is fetched by URL: the folder where it waits, and what ends a download early. */
   readonly downloads: { readonly folder: string | null; readonly cancel: AbortSignal | null };
 }
@@ -94,9 +99,14 @@ export function isInEffect(check: CheckResult): boolean {
   return check.type === "ok" || check.isQuiet === true;
 }
 
+/** Whether anything is at this path. A link counts, wherever it leads. */
+export function hasEntry(path: string, ctx: Pick<ResourceContext, "tree">): boolean {
+  return checkPath(ctx, path, "absent", (location) => location !== null && statusOf(location) !== null);
+}
+
 /** Checks a path. `check` gets null when the entry should be absent and its folder is missing. */
 export function checkPath<T = CheckResult>(
-  ctx: ResourceContext,
+  ctx: Pick<ResourceContext, "tree">,
   path: string,
   ensure: Ensure,
   check: (location: EntryLocation | null) => T,

@@ -20,14 +20,14 @@ test.for([
   ["when: [s, l]", "join several with `and`"],
   ["when: {{ s }}", "without braces"],
   ["notify: restart web", "[service nginx]"],
-  ['when: ansible_os_family == "Debian"', "Did you mean envoy.system?"],
+  ['when: ansible_os_family == "Debian"', "Did you mean envoy.family?"],
   ['each: "{{ m | dict2items }}"', "no filter but default"],
 ] as const)("the field %s", ([field, advice]) => expect(ofField(field)).toMatch(advice));
 
 test.for([
   ["{service: web, state: started}", "Did you mean running?"],
   ["{symlink: /x, src: /y}", "Did you mean target?"],
-  ["{line: a, in: /x, regexp: a}", "Did you mean replaces?"],
+  ["{line: a, in: /x, insertafter: a}", "Did you mean insert_after?"],
   ["{name: Install, apt: {name: git}}", /Did you mean package\? Allowed: file, directory, /u],
   ["ansible.builtin.lineinfile: {path: /x}", "Did you mean line?"],
   ["package: {name: git}", "beside it"],
