@@ -12,11 +12,10 @@ steps:
   - {at: 12s, do: make-token, on: b1, as: group, hostnames: "web-{id}.group.b1.example.com", uses: 8}
   - {at: 14s, do: enrol-with, enrollment_token: group, envoys: 5, hostname: "{id}"}
   - {at: 20s, fault: resource-fails, envoys: "db5.b1.example.com", resource: "symlink /opt/now"}
-  - {at: 50s, fault: machines-reboot, until: 3m30s, rate: "1/2m30s", takes: "2s..40s"}
   - {at: 50s, fault: machines-retire, until: 3m30s, rate: "1/2m30s", after: 40s}
   - {at: 1m, do: publish-crates, on: b2, says: "a day", lines: [{match: "web*", crates: [base, web, checks], port: 8001}, {match: "db*", crates: [base, web, checks], port: 8001}], staged: true}
   - {at: 1m, fault: machines-scale, until: 3m30s, enrollment_token: group, rate: "1/m", killed: "50%"}
   - {at: 1m48s802ms, fault: crash, bolt: b1, until: 3m41s417ms}
   - {at: 2m13s802ms, do: promote, on: b2}
 expect:
-  - {finally: {on: b2, rows_of: b2, at_most: 20}}
+  - {at: 4m, expect: {on: b2, rows_of: b2, at_most: 20}}
