@@ -8,6 +8,7 @@ import { cli, type Ended } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
+import { freePort } from "../../src/programs/trial/trial.ts";
 
 function sh(script: string, cwd: string): Promise<Ended> {
   return new Promise((resolve) => {
@@ -66,6 +67,14 @@ test("AM-11 the script installs the agent, enrolls the machine, and again change
   expect(await run(`${group} --new-key`)).toMatchObject({ code: 0 });
   expect(agent.status().isEphemeral).toBe(true);
   expect(await run("--token-file deleted.txt --hostname ''")).toMatchObject({ code: 0 });
+
+  // The line comes from this server, and the machine cannot reach its port for agents.
+  await east.end();
+  const moved = readFileSync(east.configFile, "utf8").replace(`:${east.grpcPort}`, `:${await freePort()}`);
+  writeFileSync(east.configFile, moved);
+  await fleet.start();
+  const unconfirmed = await run("--token-file deleted.txt --hostname ''");
+  expect(unconfirmed).toMatchObject({ code: 0, err: expect.stringContaining("no bolt has confirmed") as string });
 
   writeFileSync(join(prefix, "package.json"), "{}");
   expect(await run("--token x")).toMatchObject({ code: 2, err: expect.stringContaining("a server is") as string });

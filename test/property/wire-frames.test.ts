@@ -186,6 +186,7 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   fleetKey.map((key) => ({ type: "duplicate" as const, ...key, addresses: ["192.0.2.1:1", "[::1]:2"], lastsMs: 900 })),
   fc.record({
     type: as("newcomers"),
+    signedOff: fc.nat(),
     seats: small,
     refused: few(
       fc.record({

@@ -18,6 +18,7 @@ export type Scenario = {
     /** Interval of audits. */ readonly tier2?: string;
     /** Age at which a bolt counts as stale. */ readonly stale_after?: string;
     /** How often agents are told to check in. */ readonly checkin?: string;
+    /** How long a silent ephemeral machine is kept; 1h unless given. */ readonly forget_after?: string;
     /** Whether it uses multicast at all. */ readonly multicast?: boolean;
     /** As in server.yaml. */ readonly spanner_id?: string;
     /** Whether own envoys count against the license, or all. */ readonly license_mode?: "local" | "aggregate";
@@ -237,7 +238,7 @@ export type Step = {
       /** An operator makes an enrollment token, and keeps it for later steps. */ readonly do: "make-token";
       /** The bolt that gets the request. */ readonly on: string;
       /** The name of the token. */ readonly as: string;
-      /** The hostnames that it lets in, a pattern. */ readonly hostnames: string;
+      /** The hostnames that it lets in, a pattern; with {id} its machines are ephemeral. */ readonly hostnames: string;
       /** How many machines it lets in. */ readonly uses?: number;
       /** How long it lasts. */ readonly ttl?: string;
     }
@@ -245,7 +246,7 @@ export type Step = {
       /** New agents start and enroll with a kept token. */ readonly do: "enrol-with";
       /** The name that make-token gave the token. */ readonly enrollment_token: string;
       /** How many agents start. */ readonly envoys?: number;
-      /** The hostname of each; {n} counts from 1. */ readonly hostname: string;
+      /** The hostname of each; {n} counts from 1. Write {id} where the token gives it. */ readonly hostname: string;
       /** The bolts that the agents ask, in turn; those in the token unless given. */ readonly via?: string | ReadonlyArray<string>;
       /** The bolt whose side of the network they are on; the first one asked unless given. */ readonly beside?: string;
       /** A place of their own on the network, which faults of links can name like a bolt. */ readonly site?: string;
@@ -269,6 +270,7 @@ export type Step = {
       /** The bolt that gets the request. */ readonly on: string;
       /** The name that make-token gave the token. */ readonly enrollment_token: string;
       /** Gives the token's text, which works without its maker. */ readonly by_text?: boolean;
+      /** Also bans all machines of a token with {id}. */ readonly machines?: boolean;
       /** How much of its id is given, without the text. */ readonly digits?: number;
     }
   | {
@@ -873,6 +875,11 @@ export type Step = {
       /** Undoes those of this last span of time instead. */ readonly within?: string;
     }
   | {
+      /** An operator shuts out an ephemeral machine for good, by its name: the first one that matches. */ readonly do: "ban";
+      /** The bolt that gets the request. */ readonly on: string;
+      /** Hostnames of agents, as a pattern. */ readonly envoys: string;
+    }
+  | {
       /** The intervals in server.yaml are changed and reloaded, or put back if the reload is refused. */ readonly do: "set-intervals";
       /** The server. */ readonly bolt: string;
       /** Interval of beacons. */ readonly tier1?: string;
@@ -1130,6 +1137,11 @@ export type Fault = {
       /** Hostnames of agents, as a pattern. */ readonly envoys: string;
     }
   | {
+      /** The machines shut down; ephemeral ones sign off first. */ readonly fault: "agent-leave";
+      /** When it ends; never unless given. */ readonly until?: string;
+      /** Hostnames of agents, as a pattern. */ readonly envoys: string;
+    }
+  | {
       /** The agents die and start, all in one moment. */ readonly fault: "agent-restart";
       /** Hostnames of agents, as a pattern. */ readonly envoys: string;
     }
@@ -1285,6 +1297,13 @@ export type Fault = {
       /** How often on average, such as 6/h. */ readonly rate: string;
       /** The bolts; each machine asks one of those that run. */ readonly on: string | ReadonlyArray<string>;
       /** The hostname of each; {n} counts from 1 and skips names in use, {name} is the bolt's name. */ readonly hostname: string;
+    }
+  | {
+      /** Now and then an autoscaler replaces a machine of its group, a harmed one first. */ readonly fault: "machines-scale";
+      /** When it ends. */ readonly until: string;
+      /** How often on average, such as 6/h. */ readonly rate: string;
+      /** The token of the group, with {id} in its hostnames. */ readonly enrollment_token: string;
+      /** The share of the machines that go without signing off. */ readonly killed?: string;
     }
   | {
       /** Now and then a resource fails, for one run of one machine. */ readonly fault: "resource-flakes";
@@ -1525,6 +1544,14 @@ export type State = (
     }
   | {
       /** Whether it suffers any harm, or which one. */ readonly harmed: boolean | "fails" | "cuts-off" | "restarts" | "powers-off";
+      /** A hostname. */ readonly envoy?: string;
+      /** Hostnames, as a pattern; all machines without it and envoy. */ readonly envoys?: string;
+      /** It holds for so many of them; for all unless a number is given. */ readonly exactly?: number;
+      /** It holds for so many of them, or more. */ readonly at_least?: number;
+      /** It holds for so many of them, or fewer. */ readonly at_most?: number;
+    }
+  | {
+      /** Whether no running bolt has a record of it. */ readonly forgotten: boolean;
       /** A hostname. */ readonly envoy?: string;
       /** Hostnames, as a pattern; all machines without it and envoy. */ readonly envoys?: string;
       /** It holds for so many of them; for all unless a number is given. */ readonly exactly?: number;
@@ -1845,6 +1872,7 @@ export type Status = {
       readonly offline: number;
     };
   }>;
+  /** By the name of a bolt, how many of its offline machines have signed off. */ readonly signedOff?: { readonly [name: string]: number };
   /** The machines whose enrollment this bolt or a linked one has lately refused, the latest first. */ readonly refusedEnrollments?: ReadonlyArray<{
     /** As the machine gave it, in printable ASCII; it need not be valid. */ readonly hostname: string;
     readonly code: string;

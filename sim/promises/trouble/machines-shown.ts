@@ -118,15 +118,17 @@ export class MachinesShown {
 
   /**
    * The checks warn of the machines of all bolts but dead ones: when one fails, and when more than one in twenty are
-   * offline, or five or more that are most of one bolt's.
+   * offline, or five or more that are most of one bolt's. Those that have signed off do not count.
    */
   #judgeChecks(look: Look): void {
-    const { bolts, unserved = [], overdue } = look.status;
+    const { bolts, unserved = [], overdue, signedOff = {} } = look.status;
     const living = [
       ...bolts.filter(({ marks, linkUp }) => !marks.includes("fenced") || linkUp !== false),
       ...unserved,
-      ...(overdue === undefined ? [] : [{ counters: overdue }]),
-    ];
+      ...(overdue === undefined ? [] : [{ name: "", counters: overdue }]),
+    ].map(({ name, counters }) => ({
+      counters: { ...counters, offline: Math.max(0, counters.offline - (signedOff[name] ?? 0)) },
+    }));
     const sumOf = (counter: keyof Counters): number => living.reduce((sum, one) => sum + one.counters[counter], 0);
     const hasDarkSite = living.some(({ counters: { offline, envoys } }) => offline >= 5 && 2 * offline > envoys);
     if (20 * sumOf("offline") > sumOf("envoys") || hasDarkSite) expectCheck(look, "fleet", "machines are offline");

@@ -24,10 +24,12 @@ export function fleetFindings(status: StatusJson, facts: FleetFacts): Finding[] 
   const moving = (status.moving ?? 0) - (status.overdue?.envoys ?? 0);
   if (sumOf(parts, "envoys") + moving === 0) return [];
   const caveats = caveatsText(status, parts, moving);
-  return [offlineFinding(parts, facts), convergenceFinding(parts, status.machines?.pending ?? 0)].map((one) => ({
-    ...one,
-    says: one.says + caveats,
-  }));
+  return [offlineFinding(parts, status, facts), convergenceFinding(parts, status.machines?.pending ?? 0)].map(
+    (one) => ({
+      ...one,
+      says: one.says + caveats,
+    }),
+  );
 }
 
 /** What the sums cannot vouch for: counts that nobody keeps current, and envoys that they leave out. */
@@ -54,17 +56,22 @@ function remarkText(label: string, items: readonly (string | false)[]): string {
   return given.length === 0 ? "" : `; ${label}: ${given.join(", and ")}`;
 }
 
-function offlineFinding(bolts: readonly FleetPart[], facts: FleetFacts): Finding {
+function offlineFinding(bolts: readonly FleetPart[], { signedOff = {} }: StatusJson, facts: FleetFacts): Finding {
   const { offline = [], offlineShare = usualOfflinePercent / 100 } = facts;
   const all = countText(sumOf(bolts, "envoys"), "envoy");
   const count = sumOf(bolts, "offline");
   if (count === 0) return ok("fleet", `${all}, none known to be offline`);
   const names = offline.length === 0 ? "" : `; most recent on this server: ${offline.join(", ")}`;
-  const says = `${count} of ${all} offline (${placesOf(bolts, "offline")})${names}`;
-  const isDark = ({ counters }: FleetPart): boolean =>
-    counters.offline >= darkSite.offlineMin &&
-    counters.offline / counters.envoys > Math.max(darkSite.share, offlineShare);
-  if (count / sumOf(bolts, "envoys") <= offlineShare && !bolts.some(isDark))
+  // A machine that has signed off is missed by nobody, although a rollout may keep it on record.
+  const left = new Map(Object.entries(signedOff));
+  const missedAt = ({ name, counters }: FleetPart): number => Math.max(0, counters.offline - (left.get(name) ?? 0));
+  const missed = bolts.reduce((sum, bolt) => sum + missedAt(bolt), 0);
+  const leavers = missed === count ? "" : `, ${count - missed} of them signed off`;
+  const says = `${count} of ${all} offline (${placesOf(bolts, "offline")})${leavers}${names}`;
+  const isDark = (bolt: FleetPart): boolean =>
+    missedAt(bolt) >= darkSite.offlineMin &&
+    missedAt(bolt) / bolt.counters.envoys > Math.max(darkSite.share, offlineShare);
+  if (missed / sumOf(bolts, "envoys") <= offlineShare && !bolts.some(isDark))
     return { ...ok("fleet", `${says}; that is within checks.offline_share`), count };
   const next = "vigocli envoys list --reachability offline";
   return { check: "fleet", result: "warning", title: "Envoys are offline", says, next, count };

@@ -222,6 +222,10 @@ export const statusSchema = z
       .array(z.object({ bolt: z.string(), name: z.string(), counters: countersSchema }))
       .exactOptional()
       .describe("All moving envoys by the bolt that they move to, at which lists have them."),
+    signedOff: z
+      .record(z.string(), z.number())
+      .exactOptional()
+      .describe("By the name of a bolt, how many of its offline machines have signed off."),
     refusedEnrollments: z
       .array(
         z.object({

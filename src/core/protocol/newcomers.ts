@@ -20,9 +20,11 @@ export interface NewcomersReport {
   /** The envoys in the bolt's fleet and those that it expects; 0 while it expects none, as its beacons then say all. */
   readonly seats: number;
   readonly refused: readonly RefusedEnrollment[];
+  /** The machines that its beacons count as offline, although they have signed off. */
+  readonly signedOff: number;
 }
 
-export const noNewcomers: NewcomersReport = { seats: 0, refused: [] };
+export const noNewcomers: NewcomersReport = { seats: 0, refused: [], signedOff: 0 };
 
 /** `refused` limits the hostnames that a bolt remembers, and those in a status. A full report fits one message. */
 export const newcomerLimits = { refused: 32, textCharacters: 640, addressCharacters: 64 } as const;

@@ -197,6 +197,8 @@ export interface StatusReport {
   readonly arriving?: readonly { readonly bolt: BoltId; readonly name: string; readonly counters: Counters }[];
   /** The enrollments that this bolt and the linked ones refuse, the latest first; left out without any. */
   readonly refusedEnrollments?: readonly RefusedEnrollment[];
+  /** By the name of a bolt, how many of its offline machines have signed off, and are not forgotten yet. */
+  readonly signedOff?: Readonly<Record<string, number>>;
   /** What has happened and what helps; left out unless this server has lost its database. */
   readonly lostDatabase?: { readonly code: RefusalCode; readonly message: string; readonly next?: string };
 }

@@ -1,7 +1,7 @@
 /**
  * The newcomers room tells all bolts of the machines that this bolt's fleet does not show: how many seats are taken
- * with those that it expects (QU-120), and whose enrollment it has refused (EN-120). It sends nothing while there are
- * none. A bolt of an earlier release refuses the report, and sends none.
+ * with those that it expects (QU-120), whose enrollment it has refused (EN-120), and how many have signed off.
+ * It sends nothing while there are none. A bolt of an earlier release refuses the report, and sends none.
  */
 import type { AgentCaller, AgentReply, AgentRequest } from "../../fleet-model/agent.ts";
 import { clonePlain } from "../../kernel/collections.ts";
@@ -34,6 +34,7 @@ interface OwnSeats {
   expected(world: World): number;
   /** Whether that number is above zero, or may rise without a change of a record. */
   mayExpect(): boolean;
+  signedOff(): number;
 }
 
 type NoContinuations = Record<never, never>;
@@ -64,15 +65,16 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
   handlers(ctx: NewcomersContext): Handlers<NoContinuations> {
     const state = this.#state;
     const followSeats = (): void => {
-      if (this.#envoys.mayExpect() || (state.told?.report.seats ?? 0) > 0) this.#lookSoon(ctx.world);
+      const { seats, signedOff } = state.told?.report ?? noNewcomers;
+      if (this.#envoys.mayExpect() || seats > 0 || signedOff !== this.#envoys.signedOff()) this.#lookSoon(ctx.world);
       else if (state.told === null && state.refused.size === 0) state.dueAt = null;
     };
     return {
       start: followSeats,
       due: () => this.#onDue(ctx),
       member: {
-        newcomers: ({ seats, refused }, call, from) => {
-          state.reports.set(from, { seats, refused });
+        newcomers: ({ seats, refused, signedOff }, call, from) => {
+          state.reports.set(from, { seats, refused, signedOff });
           ctx.respond(call, { type: "accepted" });
         },
       },
@@ -115,14 +117,19 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
     return this.#state.reports.get(bolt)?.seats ?? 0;
   }
 
-  /** The status with the enrollments that this bolt and the linked ones refuse. */
+  /** The status with the enrollments that this bolt and the linked ones refuse, and the machines that have signed off. */
   complete(status: StatusReport, { self, roster, links }: World): StatusReport {
     const { refused, reports } = this.#state;
-    if (refused.size + reports.size === 0) return status;
+    if (refused.size + reports.size + this.#envoys.signedOff() === 0) return status;
     const peers = roster.view().members.filter(({ id }) => id !== self && links.has(id));
     const ofPeers = peers.map(({ id }) => reports.get(id)?.refused ?? []);
     const refusedEnrollments = refusals.mergeRefused([refusals.shownOf(refused), ...ofPeers]);
-    return refusedEnrollments.length === 0 ? status : { ...status, refusedEnrollments };
+    const left = status.bolts.flatMap(({ id, name }) => {
+      const count = id === self ? this.#envoys.signedOff() : (reports.get(id)?.signedOff ?? 0);
+      return count === 0 ? [] : [[name, count] as const];
+    });
+    const counted = left.length === 0 ? status : { ...status, signedOff: Object.fromEntries(left) };
+    return refusedEnrollments.length === 0 ? counted : { ...counted, refusedEnrollments };
   }
 
   deadline(): Deadline | undefined {
@@ -153,12 +160,12 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
     state.dueAt = this.#envoys.mayExpect() || state.refused.size > 0 ? after(world.now, world.config.tier1Us) : null;
     const expected = this.#envoys.expected(world);
     const seats = expected === 0 ? 0 : expected + world.counters.envoys;
-    const report = { seats, refused: refusals.shownOf(state.refused) };
+    const report = { seats, refused: refusals.shownOf(state.refused), signedOff: this.#envoys.signedOff() };
     const { report: before, at } = state.told ?? { report: noNewcomers, at: world.now };
     const isRepeated = seats + report.refused.length > 0 && world.now - at >= repeatAfter;
     if (!isRepeated && JSON.stringify(report) === JSON.stringify(before)) return;
-    // From now on peers go by the beacon, so they need one that has the envoys which were expected.
-    if (seats === 0 && before.seats > 0) ctx.offer({ type: "moved" });
+    // From now on peers go by the beacon, so they need one with the expected envoys, and without the forgotten ones.
+    if ((seats === 0 && before.seats > 0) || report.signedOff < before.signedOff) ctx.offer({ type: "moved" });
     state.told = { report, at: world.now };
     for (const { id } of world.roster.view().members) if (world.links.has(id)) this.#tell(id, ctx);
   }

@@ -46,6 +46,7 @@ const refusedEnrollment: Codec<RefusedEnrollment, wire.RefusedEnrollment> = code
 
 export const newcomers: Codec<Request<"newcomers">, wire.Newcomers> = codec(wire.NewcomersSchema, {
   seats: uint32,
+  signedOff: uint32,
   refused: list(refusedEnrollment, newcomerLimits.refused),
 });
 

@@ -26,10 +26,19 @@ export interface EphemeralState {
   readonly deleting: Set<EnvoyId>;
   /** By the pattern of a token. */
   readonly losses: Map<string, Losses>;
+  /** The number of served machines that have signed off, and that the last sweep had to keep. */
+  signedOff: number;
   /** Null while there is nothing to look after. */
   sweepAt: Micros | null;
 }
 
 export function noEphemerals(): EphemeralState {
-  return { machines: new Map(), banned: new Set(), deleting: new Set(), losses: new Map(), sweepAt: null };
+  return {
+    machines: new Map(),
+    banned: new Set(),
+    deleting: new Set(),
+    losses: new Map(),
+    signedOff: 0,
+    sweepAt: null,
+  };
 }

@@ -91,7 +91,18 @@ export function sweep(room: EnvoysRoom, ctx: EnvoysContext): void {
   if (ephemeral.sweepAt === null || ephemeral.sweepAt > world.now) return;
   followLosses(room, world);
   ephemeral.sweepAt = ephemeral.machines.size + ephemeral.losses.size === 0 ? null : nextSweep(world);
-  if (whyNoWrites(world) !== null || oldStandby(world) !== null) return;
+  if (whyNoWrites(world) === null && oldStandby(world) === null) deleteDue(room, ctx);
+  const before = ephemeral.signedOff;
+  ephemeral.signedOff = 0;
+  for (const [envoy, { absence }] of ephemeral.machines)
+    if (absence === "left" && room.served.get(envoy) !== undefined && !ephemeral.deleting.has(envoy))
+      ephemeral.signedOff++;
+  if (ephemeral.signedOff !== before) ctx.offer({ type: "seats" });
+}
+
+function deleteDue(room: EnvoysRoom, ctx: EnvoysContext): void {
+  const { ephemeral } = room;
+  const { world } = ctx;
   const envoys = dueEnvoys(room, world);
   if (envoys.length === 0) return;
   if (envoys.length === pageMax) ephemeral.sweepAt = after(world.now, micros(restOf(room)));

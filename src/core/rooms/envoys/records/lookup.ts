@@ -223,6 +223,10 @@ export class OwnRows {
     return absent.awaited.size + writing.enrolling() + promised.length;
   }
 
+  signedOff(): number {
+    return this.#room.ephemeral.signedOff;
+  }
+
   mayExpect(): boolean {
     const { absent, writing, ledger } = this.#room;
     return absent.awaited.size + writing.enrolling() + ledger.promised() > 0;

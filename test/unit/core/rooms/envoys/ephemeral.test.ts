@@ -17,6 +17,7 @@ import { checkIn, checkInOf } from "../../../../support/bench-agents.ts";
 import type { BenchBolt } from "../../../../support/bench-bolt.ts";
 import { settled } from "../../../../support/bench-gossip.ts";
 import { envoyOf, keyOf, signerOf } from "../../../../support/toy-signatures.ts";
+import { fleetFindings } from "../../../../../src/adapters/checks/fleet-checks.ts";
 
 function said(reply: { readonly type: string; readonly refusal?: { readonly code: string } }): string {
   return reply.refusal?.code ?? reply.type;
@@ -176,6 +177,16 @@ test("EP-104 a bolt that cannot delete a banned machine does not serve it", () =
   first.breakDisk("full");
   second.execute({ type: "envoy-ban", name: machine.name, dryRun: false });
   expect([recordsAt(first), machine.checkIn(first)]).toEqual([1, "ENVOY_REMOVED"]);
+});
+
+test("a machine that has signed off and is still on record alarms no bolt", () => {
+  const { bench, first, second, token } = site();
+  const machine = served(first, "a", token);
+  first.breakDisk("full");
+  machine.checkIn(first, { isLeaving: true });
+  bench.run(4_000);
+  for (const bolt of [first, second])
+    expect(fleetFindings(bolt.status(), {})[0]).toMatchObject({ result: "ok", count: 1 });
 });
 
 test("a removed machine keeps its tombstone, and its token does not let it in again", () => {
