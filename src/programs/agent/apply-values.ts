@@ -7,6 +7,7 @@ import { foldersFirst } from "./resources/files/folder-order.ts";
 import { conditionOf, isWanted, selectResources } from "../../core/policy/conditions/selection.ts";
 import { openDeclarations, turnsOf } from "./path-conditions.ts";
 import { assertionOf } from "../../core/policy/edition.ts";
+import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
 
 /** The last result for each catalog, which stays right until a fact changes. */
 const lastFilled = new WeakMap<readonly Resource[], { readonly key: string; readonly filled: readonly Resource[] }>();
@@ -25,6 +26,19 @@ export function fillCatalog(
   const filled = last?.key === key ? last.filled : fillAnew(resources, values);
   lastFilled.set(resources, { key, filled });
   return filled;
+}
+
+/** The same, but where an assertion fails, its refusal is returned beside no resources. */
+export function fillOrStop(...given: Parameters<typeof fillCatalog>): {
+  readonly filled: readonly Resource[];
+  readonly stop: Refused | null;
+} {
+  try {
+    return { filled: fillCatalog(...given), stop: null };
+  } catch (caught) {
+    if (caught instanceof Refused && caught.refusal.code === "ASSERTION_FAILED") return { filled: [], stop: caught };
+    throw caught;
+  }
 }
 
 function fillAnew(
@@ -54,7 +68,11 @@ function fillAnew(
   const [broken] = selected.flatMap((one) => (one.when === undefined ? assertionOf(one) : undefined) ?? []);
   if (broken !== undefined) {
     const next = "correct the crate, or take it from this machine in envoys.vgo";
-    throw new Refused({ code: "ASSERTION_FAILED", message: `Nothing was applied: ${fill(broken)}`, next });
+    throw new Refused({
+      code: "ASSERTION_FAILED",
+      message: `Nothing was applied: ${hidePrivateKeys(fill(broken))}`,
+      next,
+    });
   }
   // Most resources have nothing to fill in, and testing for that costs much less than copying them.
   const filled = selected.map((one) =>

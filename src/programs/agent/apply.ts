@@ -23,7 +23,7 @@ import type { EnvoyVariable } from "../../core/policy/fill.ts";
 import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
 import { resourceId, pathOrName, type Resource } from "../../core/policy/resource.ts";
 import { ApplyReport, cutBytes, type Verdict } from "./apply-report.ts";
-import { fillCatalog } from "./apply-values.ts";
+import { fillOrStop } from "./apply-values.ts";
 import { Forecast } from "./dry-run/forecast.ts";
 import { FollowUps } from "./follow-ups.ts";
 import { Keeping, type KeepingOptions } from "./keeping.ts";
@@ -128,15 +128,17 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
   try {
     const refreshes = PendingRefreshes.load(options.refreshes, options.dryRun);
     tree = FileTree.open(options.root, options.stateFolder, options.local?.agentState);
-    const ordered = withHealthLast(fillCatalog(resources, options.values));
-    const run = new ApplyRun(options, tree, refreshes, ordered);
+    const { filled, stop } = fillOrStop(resources, options.values);
+    const ordered = withHealthLast(filled);
+    const isPolicy = stop === null && !isPlaceholder(ordered, options);
+    const run = new ApplyRun(options, tree, refreshes, ordered, isPolicy);
     const tell = (id: string, { result, detail }: Verdict): void => {
       // The id of a `line` resource contains its text, which may be a key.
       const shown = result === "ok" ? id : hidePrivateKeys(id);
       report.add(shown, result === "unknown" ? "changed" : result, detail);
       options.onResult?.(shown, result, detail);
     };
-    const isWhole = options.local === undefined && !isPlaceholder(ordered, options);
+    const isWhole = options.local === undefined && isPolicy;
     for (const outcome of [...run.putBack(), ...(isWhole ? sweepJobs(ordered, options) : [])])
       tell(outcome.id, outcome);
     const values = new Map<string, string>(options.dryRun ? Object.entries(options.values) : []);
@@ -154,6 +156,8 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
       sliceEnd = performance.now() + sliceMs;
     }
     for (const outcome of await run.followUp()) tell(outcome.id, outcome);
+    // A failed assertion must not keep the changes of another version from being taken back.
+    if (stop !== null) throw stop;
     run.finish(report);
     if (isWhole) refreshes.keepOnly([...ordered.map(resourceId), daemonReloadId]);
     return { counts: report.counts(), outcomes: report.outcomes(), error: null };
@@ -185,13 +189,20 @@ class ApplyRun {
   readonly #followUps: FollowUps;
   #keeping: Keeping | null = null;
 
-  constructor(options: ApplyOptions, tree: FileTree, refreshes: PendingRefreshes, catalog: readonly Resource[]) {
+  /** `isPolicy` is false for an empty catalog that stands in for one which is not applied. */
+  constructor(
+    options: ApplyOptions,
+    tree: FileTree,
+    refreshes: PendingRefreshes,
+    catalog: readonly Resource[],
+    isPolicy: boolean,
+  ) {
     this.#options = options;
     this.#tree = tree;
     this.#refreshes = refreshes;
     const run = options.run ?? createProgramRunner(options.cancel, options.shutdown);
     const cache = options.stateFolder === null ? null : new SourceCache(options.stateFolder);
-    if (!options.dryRun && !isPlaceholder(catalog, options)) cache?.keepOnly(sourcesIn(catalog));
+    if (!options.dryRun && isPolicy) cache?.keepOnly(sourcesIn(catalog));
     const sources = {
       cache: options.local?.sources ?? cache,
       download: options.dryRun ? null : (options.download ?? null),

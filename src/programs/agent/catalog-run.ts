@@ -8,7 +8,7 @@ import { envoyValues } from "../../core/policy/fill.ts";
 import type { Catalog } from "../../core/policy/live.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
 import { apply, type ApplyOptions } from "./apply.ts";
-import { fillCatalog } from "./apply-values.ts";
+import { fillOrStop } from "./apply-values.ts";
 import { gatherFacts, nodeArchOf } from "./machine-facts.ts";
 import { refreshesInFile } from "./resources/pending-refreshes.ts";
 import { codedLine, type Refusal } from "../../core/kernel/refusal.ts";
@@ -59,7 +59,7 @@ export async function runCatalog(
   const values = envoyValues(machine.hostname, facts, platform(), nodeArchOf(facts.architecture));
   const before = (earlier: Catalog) => (): readonly Resource[] => {
     const read = resourcesOf(earlier);
-    return typeof read === "string" ? [] : fillCatalog(read, values);
+    return typeof read === "string" ? [] : fillOrStop(read, values).filled;
   };
   const startedMs = wallMs();
   const startedAt = performance.now();
