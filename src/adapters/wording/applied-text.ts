@@ -3,6 +3,7 @@ import type { PolicyState, PolicyStateCounts } from "../../core/fleet-model/poli
 import { isFailing, type EnvoyStatus } from "../../core/fleet-model/run.ts";
 import { countText, namesText } from "./amount-text.ts";
 import type { UnableMachines } from "../../core/protocol/policy.ts";
+import { assertionNeeds } from "../../core/policy/edition.ts";
 
 /** A machine's state; null for `applied`, which needs no remark. */
 const policyRemarks: Readonly<Record<PolicyState, string | null>> = {
@@ -49,6 +50,8 @@ export function unableText(
 ): string {
   const { system, needs, count, hostnames, resourceCount, resources } = unable;
   const machines = `${countText(count, "machine")} with ${system} (${namesText(hostnames, count)})`;
+  if (needs === assertionNeeds)
+    return `${machines} will apply nothing at all, since an assertion fails: ${namesText(resources, resourceCount)}`;
   return `${machines} cannot apply ${namesText(resources, resourceCount)}; that needs ${needs}, or a \`when\` to leave it out`;
 }
 

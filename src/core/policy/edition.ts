@@ -24,6 +24,11 @@ export function usesEdition(resource: Resource): boolean {
 /** An assertion travels as a command whose name is this and the message, under the condition in which it fails. */
 export const assertionPrefix = "assert: ";
 
+export const assertionsLevel = 6;
+
+/** What a machine lacks, in the warning of a publish, if it fails an assertion. */
+export const assertionNeeds = "facts that pass the assertions";
+
 /** The message of an assertion; undefined for any other resource. */
 export function assertionOf(resource: Resource): string | undefined {
   const isAssertion = resource.kind === "command" && resource.stopsRun === true;

@@ -1,6 +1,7 @@
 /**
- * Finds the machines that cannot do what a policy asks, by what its kinds need (kinds/needs.ts) and by the facts and
- * agents that this bolt knows of. Nothing is said of a machine without facts, or of a condition that they leave open.
+ * Finds the machines that cannot do what a policy asks, by its assertions, by what its kinds need (kinds/needs.ts), and
+ * by the facts and agents that this bolt knows of. Nothing is said of a machine without facts, or of a condition that
+ * they leave open.
  */
 import { entryOf, type AgentEntry, type AgentTable } from "../../fleet-model/agent-table.ts";
 import { levelOfAgent } from "../../fleet-model/agent.ts";
@@ -20,6 +21,9 @@ import type { Policy, PolicyLine } from "../../policy/policy.ts";
 import { kindOf, resourceId, type Resource } from "../../policy/resource.ts";
 import type { UnableMachines } from "../../protocol/policy.ts";
 import type { World } from "../context.ts";
+import { assertionNeeds, assertionOf, assertionsLevel } from "../../policy/edition.ts";
+import { fillText, unescapeBraces } from "../../policy/fill.ts";
+import { hidePrivateKeys } from "../../policy/private-keys.ts";
 
 const namedMax = 5;
 const groupsMax = 20;
@@ -41,7 +45,8 @@ type Group = Pick<UnableMachines, "system" | "needs"> & { readonly ids: Set<stri
 
 /** Takes the snapshot now, and returns the work; null if no resource needs anything. */
 export function unableReport(policy: Policy, world: World): Sliced<Report> | null {
-  if (!policy.crates.some(({ resources }) => resources.some((one) => kindOf(one).needs !== undefined))) return null;
+  const mayFail = (one: Resource): boolean => (kindOf(one).needs ?? assertionOf(one)) !== undefined;
+  if (!policy.crates.some(({ resources }) => resources.some(mayFail))) return null;
   const { members } = world.roster.view();
   return findUnable(
     policy,
@@ -76,7 +81,7 @@ function* findUnable(policy: Policy, fleets: readonly Fleet[]): Sliced<Report> {
         }
         const known = knownOf(hostname, entry.facts);
         for (const one of byLine.get(line) ?? [])
-          if (isWanted(one, known) === true) add(groups, one, platform, hostname);
+          if (isWanted(one, known) === true) add(groups, one, platform, hostname, known);
       }
       yield;
     }
@@ -95,15 +100,26 @@ function* findUnable(policy: Policy, fleets: readonly Fleet[]): Sliced<Report> {
 }
 
 function needOf(resource: Resource, platform: Platform): string | null {
+  // An agent that cannot read an assertion does not tell all facts either.
+  if (assertionOf(resource) !== undefined) return platform.level < assertionsLevel ? null : assertionNeeds;
   return kindOf(resource).needs?.(platform, resource) ?? null;
 }
 
-function add(groups: Map<string, Group>, resource: Resource, platform: Platform, hostname: Hostname): void {
+function add(
+  groups: Map<string, Group>,
+  resource: Resource,
+  platform: Platform,
+  hostname: Hostname,
+  known: Known,
+): void {
   const { system } = platform;
   const needs = needOf(resource, platform) ?? "";
   const group: Group = groups.get(`${system} ${needs}`) ?? { system, needs, ids: new Set(), machines: new Set() };
   groups.set(`${system} ${needs}`, group);
-  group.ids.add(resourceId(resource));
+  const message = assertionOf(resource);
+  group.ids.add(
+    message === undefined ? resourceId(resource) : hidePrivateKeys(unescapeBraces(fillText(message, known))),
+  );
   group.machines.add(hostname);
 }
 
