@@ -176,7 +176,9 @@ function localRun({ flags, policy, machine, agentState }: Job, turn: Turn | null
         return leftOut("--no-commands leaves it out");
       const resource =
         !flags.commands && ("check" in declared || "wholeCheck" in declared) ? withoutCheck(declared) : declared;
-      return machine.root === null ? step.attempt(resource) : applyInRoot(resource, step);
+      const verdict = await (machine.root === null ? step.attempt(resource) : applyInRoot(resource, step));
+      if (turn !== null && verdict.result === "changed") standIns.onChanged(resource, step.ctx.tree);
+      return verdict;
     },
   };
 }

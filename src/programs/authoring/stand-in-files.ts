@@ -41,13 +41,21 @@ export class StandInFiles {
     if (names === "") return null;
     const next = "put the real secret into secrets/, or add --force-stand-ins on a throw-away machine";
     if (path === null) return leftOut(`it would pass on the stand-in for ${names}; ${next}`);
-    if (resource.kind === "file" && resource.once === true && ctx.tree.root === null)
+    const isOnce = resource.kind === "file" && resource.once === true;
+    // Its content stays as it is.
+    if (isOnce && ![missing, null].includes(digestAt(path, ctx.tree))) return null;
+    if (isOnce && ctx.tree.root === null)
       return leftOut(`it is written once, and would keep the stand-in for ${names} for good; ${next}`);
     // A condition on a path may have brought the resource in since the run began.
     if (digestAt(path, ctx.tree) === missing) this.#free.add(path);
     if (this.#free.has(path)) return null;
     const message = `This file may hold a real secret, so the stand-in for ${names} is not written.`;
     return { result: "failed", detail: refusalLine({ code: "STAND_IN_UNSAFE", message, next }) };
+  }
+
+  /** Records a change at once, so that a run that is killed can be repeated. */
+  onChanged(resource: Resource, tree: Tree): void {
+    if (this.#free?.has(fileOf(resource) ?? "") === true) this.save(tree);
   }
 
   /** Records the files as the run has left them. */

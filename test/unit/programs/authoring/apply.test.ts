@@ -1,5 +1,5 @@
 /** `vigo apply` in throw-away roots. */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { Refused } from "../../../../src/adapters/os/refused.ts";
@@ -141,4 +141,24 @@ test("a running agent has to be held, and the run ends with the hold", async () 
 test("a new file gets its stand-in when its condition comes true during the run", async () => {
   const folder = policyFolder([{ directory: "/d" }, { file: "/a", content: "{{ token }}", when: 'exists("/d")' }]);
   expect(await apply(folder, tempFolder(), { twice: true })).toMatchObject({ end: 0 });
+});
+
+test("a run that is killed after it has written a stand-in can be repeated", async () => {
+  const folder = policyFolder([{ file: "/a", content: "{{ token }}" }]);
+  const root = tempFolder();
+  const left = tempFolder();
+  await apply(folder, root, {}, (out) => {
+    if (/changed {2}file.*\n$/u.test(out))
+      cpSync(root, left, { recursive: true, filter: (path) => !path.slice(root.length).includes("lock") });
+  });
+  expect((await apply(folder, left)).out).toContain("0 changed, 1 ok, 0 failed");
+});
+
+test("a file that is written once gets a stand-in in a root, and keeps a real secret without failing", async () => {
+  const folder = policyFolder([{ file: "/a", content: "{{ token }}", once: true }]);
+  const root = tempFolder();
+  await apply(folder, root);
+  expect(readFileSync(join(root, "a"), "utf8")).toMatch(/^STANDIN/u);
+  writeFileSync(join(root, "a"), "real");
+  expect([(await apply(folder, root)).end, readFileSync(join(root, "a"), "utf8")]).toEqual([0, "real"]);
 });
