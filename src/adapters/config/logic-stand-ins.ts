@@ -10,9 +10,9 @@ import { lookupIn } from "../../core/policy/conditions/selection.ts";
 import { typeOfFact } from "../../core/policy/conditions/truth.ts";
 import { editionEntry } from "../../core/policy/edition.ts";
 import { escapeBraces, fillAll } from "../../core/policy/fill.ts";
-import { isMap, type Apply } from "../template/template-exact.ts";
+import { isMap, listOf, type Apply } from "../template/template-exact.ts";
 import type { StandIns } from "../template/template-tests.ts";
-import { isScalar } from "../template/template-values.ts";
+import { isScalar, isTrue } from "../template/template-values.ts";
 import { slipsOfTest } from "./condition-slips.ts";
 import type { FactCases } from "./fact-cases.ts";
 
@@ -40,6 +40,8 @@ const hasStandIn = (value: unknown): value is string => typeof value === "string
 const moving =
   "for append prepend default join concat compact map where reject bool ternary keys values combine flatten difference";
 const movingItems = "first last reverse size slice";
+/** The filters whose first argument is a key of the items. */
+const keyed = ["map", "where", "reject"];
 const useTemplate = "compare it, look it up in a map, or do this in a file with `template: true`";
 
 export interface Secrets {
@@ -63,9 +65,12 @@ export class PublishStandIns implements StandIns {
     if (!hasStandIn(left) && !hasStandIn(right)) return undefined;
     const [name = ""] = namesWithin([left]);
     const isWholeFact = isFact(name) && left === standIn(name);
-    // An empty secret has no stand-in.
-    if (type === "truth") return !isWholeFact || this.#holds(name);
-    if (type === "==" && [left, right].some((one) => (toValue(one) ?? "") === "")) return false;
+    if (type === "truth") return isWholeFact ? this.#holds(name) : isTrue(this.#opened(left));
+    if (type === "==" && [left, right].some((one) => (toValue(one) ?? "") === "")) {
+      // An empty secret has no stand-in, and only a list among the facts can be empty.
+      const list = namesWithin([left, right].filter(hasStandIn)).find((one) => typeOfFact(one) === "list");
+      return list !== undefined && [left, right].includes(standIn(list)) && !this.#holds(list);
+    }
     if (type !== "contains") return this.#holds(`${operandOf(left)} ${type} ${operandOf(right)}`);
     const test = `${operandOf(right)} in ${operandOf(left)}`;
     if (isWholeFact && typeOfFact(name) === "list") return this.#holds(test);
@@ -85,7 +90,8 @@ export class PublishStandIns implements StandIns {
     return found ?? key;
   }
 
-  filter(name: string, apply: Apply, given: readonly unknown[]): unknown {
+  filter(name: string, apply: Apply, written: readonly unknown[]): unknown {
+    const given = keyed.includes(name) ? this.#withKey(written) : written;
     const [value, ...args] = given;
     const isAmong = (names: string): boolean => names.split(" ").includes(name);
     const isMoved = isAmong(moving) || (isAmong(movingItems) && typeof value === "object");
@@ -99,12 +105,25 @@ export class PublishStandIns implements StandIns {
     if (fact !== undefined) throw new Error(`${name} needs ${fact}, which only the machine knows; ${useTemplate}`);
     const secret = names.find((one) => !isFact(one));
     if (secret === undefined) return apply(value, ...args);
-    const [open, ...rest] = fillAll(given, (text) =>
-      text.replace(standIns, (whole, one: string) => (isFact(one) ? whole : this.#secrets.valueOf(one))),
-    );
+    const [open, ...rest] = this.#opened(given);
     const result = apply(open, ...rest);
+    if (result === "") return result;
     if (isScalar(result) && !hasStandIn(result)) return standIn(this.#secrets.derive(secret, String(result)));
     throw new Error(`${name} cannot keep this secret hidden; do this in a file with \`template: true\``);
+  }
+
+  #withKey(given: readonly unknown[]): readonly unknown[] {
+    const [items, key, ...rest] = given;
+    if (!hasStandIn(key)) return given;
+    const entries = listOf(items).flatMap((item) => (isMap(item) ? Object.entries(item) : []));
+    return [items, this.key(Object.fromEntries(entries), key), ...rest];
+  }
+
+  /** The value with its secrets in the place of their stand-ins. */
+  #opened<T>(value: T): T {
+    return fillAll(value, (text) =>
+      text.replace(standIns, (whole, one: string) => (isFact(one) ? whole : this.#secrets.valueOf(one))),
+    );
   }
 
   #holds(test: string): boolean {

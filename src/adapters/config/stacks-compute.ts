@@ -1,7 +1,7 @@
 /** Works out the logic of one field or value for a line (stacks-logic.ts). */
 import { envoyVariables, escapeBraces, fillAll } from "../../core/policy/fill.ts";
 import { jinjaAdvice } from "../template/jinja-advice.ts";
-import { restOfTag, TemplateFault } from "../template/template.ts";
+import { restOfTag, TemplateFault, tooSlow } from "../template/template.ts";
 import type { Complaint } from "../yaml/problem.ts";
 import { NoKey, type FactCases } from "./fact-cases.ts";
 import { logicOf, omitted, ownValues, withPercents } from "./stacks-logic.ts";
@@ -15,6 +15,7 @@ export interface Surroundings extends Secrets {
   readonly read: (variable: string) => unknown;
   readonly unknown: (name: string) => Complaint;
   readonly spend: (steps: number) => void;
+  readonly stop: (message: string) => never;
 }
 
 /** The result is a text, number, truth, list or map. Throws `NoKey`, and what `read` throws. */
@@ -51,6 +52,8 @@ export function compute(text: string, around: Surroundings): { readonly result: 
   } catch (caught) {
     if (failure !== undefined) throw failure;
     if (!(caught instanceof TemplateFault)) throw caught;
+    // Each further item, case and line would take as long again.
+    if (caught.message === tooSlow) around.stop(logicComplaint(text, caught).message);
     const fact = standIns.missed.find((one) => caught.message.endsWith(`.${standIn(one)} has no value`));
     if (fact === undefined) return logicComplaint(text, caught);
     const [map = ""] = caught.message.split(`.${standIn(fact)}`);

@@ -236,6 +236,7 @@ class CrateExpansion {
       secrets: shared.secrets.names,
       reachOf: memoizedByText(1_000, (name) => this.#reach([name])),
       usual: new Map(),
+      stop: (message) => this.#stop(required(this.#current, "a value is made for no entry"), message),
       spend: (count, what) =>
         this.#spend(required(this.#current, "a value is made for no entry"), what ?? "characters", count),
     };
@@ -282,7 +283,7 @@ class CrateExpansion {
     /** The entries that every line so far has had values for. The others have been made with the defaults. */
     let unmade = [...this.#varying.values()];
     for (const placed of lines.length === 0 ? [undefined] : lines) {
-      const variables = placed?.line.variables.filter(([name]) => this.#reaching.has(name)) ?? [];
+      const variables = placed === undefined ? [] : this.#distinguishing(placed.line);
       const key = this.#keyOf(variables, this.#shaped);
       const known = groups.get(key);
       if (known !== undefined) {
@@ -300,6 +301,15 @@ class CrateExpansion {
       this.#isNeeded ||= scope.hasExpanded;
     }
     return [...groups.values()];
+  }
+
+  /** The values by which lines are told apart. For logic, "80" differs from 80. */
+  #distinguishing(line: PolicyLine): Variables {
+    const isQuoted = (name: string): boolean =>
+      this.#written.edition === 2 && this.#shaped.has(name) && this.#shared.notations.of(line, name).notation === "1";
+    return line.variables
+      .filter(([name]) => this.#reaching.has(name))
+      .map(([name, value]) => [name, isQuoted(name) ? `${value}\u0000` : value]);
   }
 
   #add(written: Written, at: number): void {

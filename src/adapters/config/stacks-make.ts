@@ -42,6 +42,7 @@ import { hasLogic } from "./stacks-logic.ts";
 import { editionEntry } from "../../core/policy/edition.ts";
 import { casesMax, NoKey } from "./fact-cases.ts";
 import { required } from "../../core/kernel/assert.ts";
+import { ConditionFault, parseCondition, testsIn } from "../../core/policy/conditions/grammar.ts";
 
 /** An entry of a crate's `resources`, and what is known about it before any line. */
 export interface Entry extends Mentions {
@@ -172,13 +173,24 @@ export function inEachCase(
       const { when } = entry.written;
       const isAsked = typeof when === "string" && (within !== null || !namesOfCondition({ when }).some(isItemName));
       if (isAsked && isLeftOut(entry.written, within?.item, making.scope)) return;
-      const written = assertionEntry(caught.message, isAsked ? { when: `not (${when})` } : {});
+      const written = entryForNoKey(caught.message, isAsked ? when : undefined, isAssertion(entry.written));
       const kind = required(writtenKindOf(written), "an assertion has no kind");
       take(make({ ...entry, written, kind }, within?.item, making));
     }
   });
   const message = `Facts make more than ${casesMax} cases of this; use a file with \`template: true\`, or lines of envoys.vgo.`;
   if (!areFew) take([{ path: [], message }]);
+}
+
+/** `isAsserted`: the condition is that of an assertion, and so says which machines are spared. */
+function entryForNoKey(message: string, when: string | undefined, isAsserted: boolean): Written {
+  if (when === undefined) return assertionEntry(message, {});
+  if (isAsserted) return assertionEntry(message, { when });
+  const condition = parseCondition(when);
+  const testsPath = !(condition instanceof ConditionFault) && testsIn(condition).some(({ type }) => type === "exists");
+  // Only the run knows of a path, so a command fails there in the place of the resource.
+  if (testsPath) return { command: message, run: "false", unless: "false", when };
+  return assertionEntry(message, { when: `not (${when})` });
 }
 
 /** The entry as it would be written without `each` and variables. A field with a fault is missing from it. */

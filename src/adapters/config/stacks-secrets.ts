@@ -15,6 +15,8 @@ import { loadCrate, type LoadedCrate } from "./stacks-check.ts";
 import { secretsFolder, sharedFolderOf } from "../../core/policy/validity.ts";
 import { atMostBytes } from "../../core/policy/kinds/value.ts";
 import { resourceLimits } from "../../core/policy/resource-limits.ts";
+import { filteredName, originOfSecret } from "../../core/policy/crate-notes.ts";
+import { assertionOf } from "../../core/policy/edition.ts";
 
 /** What can define variables and secrets: a crate, or a line (an entry of envoys.vgo). */
 interface Owner {
@@ -54,7 +56,7 @@ export class StacksSecrets {
         `this makes a secret of more than ${resourceLimits.textBytes} bytes; use a file with \`template: true\``,
       );
     for (let number = 1; ; number++) {
-      const name = `${originOfSecret(from)}__filtered_${number}`;
+      const name = filteredName(from, number);
       if (variables.get(name) === value) return name;
       if (variables.has(name)) continue;
       if (variables.size >= resourceLimits.variables)
@@ -84,8 +86,9 @@ export class StacksSecrets {
           .flatMap(namesIn)
           .find((name) => names.has(name));
         if (open === undefined) return { ...resource, secrets };
-        const why = kindOf(resource).secretAdvice ?? `Runs would show this secret; it may stand in ${places}.`;
-        problems.push(problemAt(["resources", at], { message: why, value: `{{ ${open} }}` }));
+        const advice = assertionOf(resource) === undefined ? kindOf(resource).secretAdvice : undefined;
+        const why = advice ?? `Runs would show this secret; it may stand in ${places}.`;
+        problems.push(problemAt(["resources", at], { message: why, value: `{{ ${originOfSecret(open)} }}` }));
         return resource;
       });
       crates.set(crate.name, loadCrate({ ...crate, resources }, problemAt));
@@ -123,11 +126,6 @@ export class StacksSecrets {
       };
     });
   }
-}
-
-/** The name of the secret that a filter has made this one from; else the name itself. */
-export function originOfSecret(name: string): string {
-  return name.replace(/__filtered_\d+$/u, "");
 }
 
 /** The texts of a resource that runs may show. */

@@ -28,6 +28,7 @@ import { compute } from "./stacks-compute.ts";
 import { FactCases } from "./fact-cases.ts";
 import { standIn } from "./logic-stand-ins.ts";
 import { isScalar } from "../template/template-values.ts";
+import { originOfSecret } from "../../core/policy/crate-notes.ts";
 
 /** `FILE:LINE:COLUMN`. It is found only for a problem, since that parses the file again. */
 export type Place = () => string;
@@ -180,6 +181,8 @@ export interface CrateValues {
   readonly usual: Map<string, Worked>;
   /** Counts the characters or steps of a value that was worked out, and throws when they are too many. */
   readonly spend: (count: number, what?: "steps") => void;
+  /** Ends the whole expansion with this problem. */
+  readonly stop: (message: string) => never;
 }
 
 export class Scope {
@@ -281,7 +284,10 @@ export class Scope {
       const value = this.#ownerOf(name)?.variables.get(name);
       if (value === undefined) throw new ValueFault(this.#unknown(name));
       if (this.#ofCrate.secrets.has(name))
-        throw new ValueFault({ message: "Runs would show this secret here; use a variable.", value: `{{ ${name} }}` });
+        throw new ValueFault({
+          message: "Runs would show this secret here; use a variable.",
+          value: `{{ ${originOfSecret(name)} }}`,
+        });
       if ((size += value.length) > sizeMax) throw new ValueFault({ message: tooLarge("This") });
       return value;
     });
@@ -327,11 +333,15 @@ export class Scope {
       variableOf: (name) => (item !== undefined && isItemName(name) ? "item" : this.variableOf(name)),
       read: (variable) => {
         const value = this.find(variable, item);
-        return value && this.#forLiquid(value);
+        const typed = value && this.#forLiquid(value);
+        // The value of a plain variable is shared by all lines, and so does not have the quotes of this one.
+        const isQuoted = isScalar(typed) && value !== item && this.#ownerOf(variable)?.notationOf(variable) === 1;
+        return isQuoted ? String(typed) : typed;
       },
       valueOf: (secret) => unescapeBraces(this.#written(secret)),
       derive: (from, value) => this.#ofCrate.derive(from, escapeBraces(value)),
       unknown: (name) => this.#unknown(name),
+      stop: this.#ofCrate.stop,
       spend: (steps) => this.#ofCrate.spend(steps, "steps"),
     });
     if (!("result" in found))

@@ -192,10 +192,12 @@ function bounded<T>(work: () => T): T {
   }
 }
 
+export const tooSlow = `it takes more than ${templateLimits.timeS} seconds`;
+
 /** Replaces the library's messages where they do not help, or quote more of a file than a run may report (RS-6). */
 const ownWords: readonly (readonly [RegExp, string])[] = [
   [/(?:, line:\d+, col:\d+)+$/u, ""],
-  [/^(?:Script execution timed out|template render limit).*/u, `it takes more than ${templateLimits.timeS} seconds`],
+  [/^(?:Script execution timed out|template render limit).*/u, tooSlow],
   [/^Maximum call stack.*/u, "it is nested too deeply"],
   [/^tag "(include|render|layout)" not found/u, "there is no tag $1, because a template reads no other files"],
   [/^tag "elif" not found/u, "elif is written elsif"],

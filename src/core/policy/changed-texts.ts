@@ -14,7 +14,7 @@ import { planText } from "./plan-review.ts";
 import { secrecyOf, shownName, type Secrecy } from "./secrecy.ts";
 import { hiddenText } from "./secrets.ts";
 import { isNotationName, notationName, shownValue } from "./variable-value.ts";
-import { isMadeName } from "./crate-notes.ts";
+import { isMadeName, noteText } from "./crate-notes.ts";
 
 /** A text is empty if the part does not exist on that side. For a file it is the digest, a space and the size. */
 export interface ChangedText extends PolicyChange {
@@ -65,7 +65,7 @@ export function* rawTexts(
     const known = new Map(was.flatMap(({ variables = [] }) => variables));
     const shown = ([name, value]: Variables[number], all: ReadonlyMap<string, string>): string =>
       isMadeName(name)
-        ? field(name.slice(name.indexOf(".") + 1), value.replaceAll(" ", ", "))
+        ? field(name.slice(name.indexOf(".") + 1), noteText(name, value))
         : isSecret(name)
           ? `${name}: ${hiddenText}${(known.get(name) ?? value) === value ? "" : ", another value"}\n`
           : field(name, shownValue(value, all.get(notationName(name))));

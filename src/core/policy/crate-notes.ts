@@ -32,7 +32,7 @@ export function layersNote(layers: readonly LayerNote[]): readonly [string, stri
   return [layersName, parts.join(";")];
 }
 
-export function layersOf({ variables }: PolicyLine): readonly LayerNote[] {
+export function layersOf({ variables }: Pick<PolicyLine, "variables">): readonly LayerNote[] {
   const parts = variables.find(([name]) => name === layersName)?.[1].split(";") ?? [];
   return parts.map((part) => {
     const [layer = "", crates = "", names = ""] = part.split(":");
@@ -40,7 +40,27 @@ export function layersOf({ variables }: PolicyLine): readonly LayerNote[] {
   });
 }
 
+/** The value of a note as a diff shows it. */
+export function noteText(name: string, value: string): string {
+  if (name !== layersName) return value.replaceAll(" ", ", ");
+  const texts = layersOf({ variables: [[name, value]] }).map(({ layer, crates, variables }) => {
+    const given = [...crates, ...variables].join(", ");
+    return given === "" ? layer : `${layer} (${given})`;
+  });
+  return texts.join(", ");
+}
+
 /** Whether a publish has made this variable: a note, or the notation of another variable. */
 export function isMadeName(name: string): boolean {
   return name.startsWith("envoy.");
+}
+
+/** The name of what a filter has made of a secret. */
+export function filteredName(secret: string, number: number): string {
+  return `${originOfSecret(secret)}__filtered_${number}`;
+}
+
+/** The name of the secret that a filter has made this one from; else the name itself. */
+export function originOfSecret(name: string): string {
+  return name.replace(/__filtered_\d+$/u, "");
 }

@@ -9,7 +9,7 @@ import { hiddenText } from "./secrets.ts";
 import { notationName, shownValue } from "./variable-value.ts";
 import { append } from "../kernel/collections.ts";
 import { conditionText, isWanted } from "./conditions/selection.ts";
-import { layersOf, isMadeName, noteOf } from "./crate-notes.ts";
+import { originOfSecret, layersOf, isMadeName, noteOf } from "./crate-notes.ts";
 import { resourceId } from "./resource.ts";
 
 /** `variables` and `conditions`: of all crates together. `lines`: that match in vain, or that come close. */
@@ -120,7 +120,7 @@ function namesOf(crate: Crate, line: PolicyLine): string[] {
     ...(expansion?.secrets ?? []),
   ]);
   const names = [...variables, ...line.variables.filter(([name]) => used.has(name))].map(([name]) => name);
-  return [...new Set(names)].filter((name) => !isMadeName(name)).sort();
+  return [...new Set(names)].filter((name) => !isMadeName(name) && originOfSecret(name) === name).sort();
 }
 
 function explained(names: readonly string[], crate: Crate, line: PolicyLine, secrecy: Secrecy): ExplainedVariable[] {

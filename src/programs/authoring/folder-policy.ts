@@ -12,7 +12,7 @@ import type { PolicyLine, SourceFile } from "../../core/policy/policy.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { secretsOf } from "../../core/policy/secrets.ts";
 import { linesFolder, linesPath } from "../../core/policy/validity.ts";
-import { originOfSecret } from "../../adapters/config/stacks-secrets.ts";
+import { originOfSecret } from "../../core/policy/crate-notes.ts";
 import { unescapeBraces } from "../../core/policy/fill.ts";
 
 export interface FolderPolicy {

@@ -1,7 +1,7 @@
 /** Logic in fields and values, the one meaning of tests, assertions, and the warnings for crates of edition 1. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { readStacksFolder } from "../../../../src/adapters/config/stacks-folder.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import { sampleFacts, type Facts } from "../../../../src/core/policy/facts.ts";
@@ -12,6 +12,7 @@ import { fillCatalog } from "../../../../src/programs/agent/apply-values.ts";
 import { rendered } from "../../../../src/programs/agent/resources/files/file-template.ts";
 import { remarksOn, sentTo, served, type Texts } from "../../../support/stacks-texts.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
+import { explain } from "../../../../src/core/policy/explanation.ts";
 
 const rocky = { system: "rocky", family: "redhat", release: "8.10", major: "8" };
 const first = (crate: object): Texts => ({ "configcrates/app.vgo": JSON.stringify(crate, null, 1) });
@@ -267,4 +268,66 @@ test("2,000 sites and a deep map feed a template, at level 6", async () => {
   };
   expect((await contents(texts))[0]).toHaveLength(400_001);
   expect(served(texts).levelFor("web1" as Hostname)).toBe(6);
+});
+
+test.each([
+  ["{{ names | map: envoy.family | join }}", "a b"],
+  ["{{ names | where: envoy.family, 'b' | size }}", "1"],
+  ["{{ envoy.addresses == empty }}", "true"],
+  ["{{ wipe | ternary: 'wipe', 'keep' }}", "keep"],
+  ["{% assign rest = wipe | remove: 'false' %}{{ rest == '' }}", "true"],
+  ["{{ port | json }}", '"80"'],
+])("%s is the same at the publish as on the machine", async (content, wanted) => {
+  const texts = second({
+    variables: { names: [{ debian: "a", redhat: "c" }, { debian: "b" }], port: "80" },
+    secrets: { wipe: "false" },
+    resources: [
+      { file: "/a", content },
+      { file: "/b", content, template: true },
+    ],
+  });
+  expect(await contents(texts, { addresses: "" })).toEqual([wanted, wanted]);
+});
+
+test("layers that differ only in quotes keep them", async () => {
+  const texts = {
+    ...second({ resources: [{ file: "/a", content: "{{ n | json }}" }] }),
+    "envoys.vgo": '[{match: "{s}", crates: [app]}, {layer: s=a, variables: {n: "5"}}, {layer: s=b, variables: {n: 5}}]',
+  };
+  expect([await contents(texts, {}, "a"), await contents(texts, {}, "b")]).toEqual([['"5"'], ["5"]]);
+});
+
+test("a key that is missing in its message does not turn an assertion round", () => {
+  const assert = [{ that: "envoy.major > 8", message: "Too old for {{ names[envoy.family] }}." }];
+  const texts = second({ variables: { names: { debian: "a" } }, assert, resources: [{ directory: "/a" }] });
+  expect(applied(texts, { ...rocky, major: "9" })).toHaveLength(1);
+  expect(() => applied(texts, rocky)).toThrow("Nothing was applied");
+});
+
+test("a look-up may stand beside a condition on a path", () => {
+  const when = 'exists("/srv")';
+  const texts = second({
+    variables: { names: { debian: "a" } },
+    resources: [{ directory: "/{{ names[envoy.family] }}", when }],
+  });
+  expect(said(texts)).toBe("");
+  expect(applied(texts).map(resourceId)).toEqual(["directory /a"]);
+  expect(applied(texts, rocky)).toMatchObject([{ run: "false", testsPaths: true }]);
+});
+
+test("logic that runs out of time is the last that is worked out", () => {
+  let now = 0;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 6_000));
+  onTestFinished(() => clock.mockRestore());
+  const resources = ["/a", "/b"].map((file) => ({ file, content: "{{ 1 | plus: 1 }}" }));
+  expect(remarksOn(second({ resources }))).toEqual([expect.stringContaining("more than 5 seconds")]);
+});
+
+test("problems and explanations name a filtered secret as its author does", () => {
+  const content = "{{ token | upcase }}";
+  const crate = { secrets: { token: "hunter2" }, resources: [{ file: "/a", content }] };
+  expect(said(second({ ...crate, assert: [{ that: "envoy.major > 8", message: content }] }))).toMatch(
+    /Runs would show.*\{\{ token \}\}/u,
+  );
+  expect(explain(served(second(crate)), "web1" as Hostname).crates).toMatchObject([{ variables: [{ name: "token" }] }]);
 });

@@ -4,6 +4,7 @@ import { hideSecrets } from "../../../../src/adapters/config/hide-secrets.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import { explain } from "../../../../src/core/policy/explanation.ts";
 import { remarksOn, sentTo, served } from "../../../support/stacks-texts.ts";
+import { changedTexts } from "../../../../src/core/policy/changed-texts.ts";
 
 const crates = {
   "configcrates/base.vgo": "resources: [{directory: /srv}]",
@@ -82,4 +83,9 @@ test("too many combinations are refused before any is made", () => {
   expect(remarksOn(folder("- match: '{a}.{b}.{c}.{d}.{e}.{f}'", ...layers))).toEqual([
     expect.stringContaining("at most 20000"),
   ]);
+});
+
+test("a diff says what each layer gives", () => {
+  const [first] = changedTexts(null, served(folder(...usual)).policy);
+  expect(first?.after).toContain("layers: role=web (web), stage=prod (workers)\n");
 });
