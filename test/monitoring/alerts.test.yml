@@ -107,6 +107,52 @@ tests:
           - { labels: '{alertname="VigoRolloutSilent",job="dead"}', value: 1 }
           - { labels: '{alertname="VigoRolloutHalted",job="revert"}', value: 1 }
 
+  - name: a halt names its version once for all bolts, and links to a bolt that knows of it and has pages
+    interval: 1m
+    input_series:
+      - { series: 'vigo_check_result{job="vigo",instance="a",check="rollout"}', values: 0x40 }
+      - { series: 'vigo_rollout_version{job="vigo",instance="a"}', values: 46x40 }
+      - { series: 'vigo_rollout_halted{job="vigo",instance="a"}', values: 0x40 }
+      - { series: 'vigo_pages_info{job="vigo",instance="a",url="https://a:8443"}', values: 1x40 }
+      - { series: 'vigo_check_result{job="vigo",instance="b",check="rollout"}', values: 2x40 }
+      - { series: 'vigo_rollout_version{job="vigo",instance="b"}', values: 47x40 }
+      - { series: 'vigo_rollout_halted{job="vigo",instance="b"}', values: 1x40 }
+      - { series: 'vigo_pages_info{job="vigo",instance="b",url="https://b:8443"}', values: 1x40 }
+      - { series: 'vigo_check_result{job="vigo",instance="c",check="rollout"}', values: 2x40 }
+      - { series: 'vigo_rollout_version{job="vigo",instance="c"}', values: 47x40 }
+      - { series: 'vigo_rollout_halted{job="vigo",instance="c"}', values: 1x40 }
+      - { series: 'vigo_pages_info{job="vigo",instance="c",url="https://c:8443"}', values: 1x40 }
+      - { series: 'vigo_check_result{job="no-pages",instance="d",check="rollout"}', values: 2x40 }
+      - { series: 'vigo_rollout_version{job="no-pages",instance="d"}', values: 9x40 }
+      - { series: 'vigo_rollout_halted{job="no-pages",instance="d"}', values: 1x40 }
+      - { series: 'vigo_check_result{job="silent",instance="e",check="rollout"}', values: 2x40 }
+      - { series: 'vigo_rollout_version{job="silent",instance="e"}', values: 3x40 }
+      - { series: 'vigo_rollout_halted{job="silent",instance="e"}', values: 1x40 }
+      - { series: 'vigo_pages_info{job="silent",instance="e",url="https://e:8443"}', values: 1x40 }
+      - { series: 'vigo_rollout_halted_for_silence{job="silent",instance="e"}', values: 1x40 }
+    alert_rule_test:
+      - alertname: VigoRolloutHalted
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { job: vigo, check: rollout, severity: critical }
+            exp_annotations:
+              summary: The rollout of version 47 in vigo is halted.
+              link: https://b:8443/policy?version=47
+              description: &advice vigocli rollout status names the cause; vigocli rollout abort goes back.
+          - exp_labels: { job: no-pages, check: rollout, severity: critical }
+            exp_annotations:
+              summary: The rollout of version 9 in no-pages is halted.
+              link: ""
+              description: *advice
+      - alertname: VigoRolloutSilent
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: { job: silent, check: rollout, severity: critical }
+            exp_annotations:
+              summary: The rollout of version 3 in silent is halted because machines fell silent.
+              link: https://e:8443/policy?version=3
+              description: vigocli rollout status names them; vigocli rollout abort goes back.
+
   - name: the only server is down
     interval: 1m
     input_series:

@@ -14,6 +14,7 @@ const bootOnly: readonly (readonly [keyof ServerConfig, string])[] = [
   ["advertise", "server.advertise"],
   ["dataDir", "server.data_dir"],
   ["tls", "server.tls"],
+  ["trustedProxies", "server.trusted_proxies"],
   ["multicast", "spanner.transport"],
   ["fallbackAdmin", "spanner.fallback_admin"],
   ["acceptPolicyOf", "policy.accept"],

@@ -15,6 +15,7 @@ import {
   listenAddress,
   multicastGroup,
   networkInterface,
+  proxyRange,
 } from "./value-types.ts";
 import { advertisedAddress } from "./advertise.ts";
 import { peersSection } from "./peers.ts";
@@ -51,6 +52,11 @@ const server = z.strictObject({
   data_dir: filePath().default("/srv/vigo").describe("Where everything is kept; other paths are relative to it."),
   tls: tls.prefault({}).describe("TLS files, made on first boot when absent."),
   tls_sans: z.array(hostAddress()).max(64).default([]).describe("More names and addresses for the certificate."),
+  trusted_proxies: z
+    .array(proxyRange())
+    .max(64)
+    .default([])
+    .describe("Addresses and ranges of reverse proxies whose X-Forwarded-For names the caller."),
 });
 
 const transport = z.strictObject({

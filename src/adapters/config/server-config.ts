@@ -8,7 +8,7 @@ import { parseHostname } from "../../core/pattern/hostname.ts";
 import type { Problem } from "../yaml/problem.ts";
 import { readYaml, type YamlFile } from "../yaml/read-yaml.ts";
 import { collide, listenText, type ListenAddress } from "./listen.ts";
-import { isIpv4, isIpv6 } from "../yaml/ip-address.ts";
+import { type IpRange, isIpv4, isIpv6 } from "../yaml/ip-address.ts";
 import { retiredComplaints } from "./retired.ts";
 import { serverFile, type ServerFile } from "./schema.ts";
 import { boltNameForm } from "./value-types.ts";
@@ -44,6 +44,7 @@ export interface ServerConfig {
     readonly caKeyFile: string;
   };
   readonly tlsSans: readonly string[];
+  readonly trustedProxies: readonly IpRange[];
   readonly tier1Us: Micros;
   readonly tier2Us: Micros;
   /** Null means three heartbeat intervals of the bolt in question. */
@@ -99,7 +100,13 @@ const limits = { characters: 262_144, depth: 12, nodes: 10_000 };
 /** Reads server.yaml: a config, or every problem in it. `file` is the name shown; null stands for no file at all. */
 export function readServerConfig(text: string, file: string | null, machine: MachineFacts): ConfigResult {
   const before = retiredComplaints;
-  const read = readYaml(text, { file: file ?? "(no server.yaml)", schema: serverFile, limits, before });
+  const read = readYaml(text, {
+    file: file ?? "(no server.yaml)",
+    schema: serverFile,
+    limits,
+    before,
+    isReadOnce: true,
+  });
   if (!read.ok) return read;
   const hostname = resolveHostname(read.value, machine);
   const problems = [...wholeProblems(read), ...hostProblems(read, hostname)];
@@ -217,6 +224,7 @@ function resolve(file: ServerFile, path: string | null, hostname: string, machin
       caKeyFile: inData(server.tls.ca_key_file),
     },
     tlsSans: server.tls_sans,
+    trustedProxies: server.trusted_proxies,
     tier1Us: spanner.snapshot.tier1_interval,
     tier2Us: spanner.snapshot.tier2_interval,
     staleAfterUs: spanner.freshness.stale_after ?? null,

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { parseHostname } from "../../core/pattern/hostname.ts";
 import { parseListen, type ListenAddress } from "./listen.ts";
-import { isIpv4, isIpv6, isMulticastGroup } from "../yaml/ip-address.ts";
+import { isIpv4, isIpv6, isMulticastGroup, parseIpRange, type IpRange } from "../yaml/ip-address.ts";
 
 /** `:1530`, `127.0.0.1:1530` or `[::1]:1530`. */
 export function listenAddress(): z.ZodType<ListenAddress, string> {
@@ -24,6 +24,24 @@ export function hostAddress(): z.ZodType<string, string> {
     context.addIssue({
       code: "custom",
       message: /^(?:[^:]+|\[.+\]):\d+$/u.test(text) ? withPort : hostname.refusal.message,
+    });
+    return z.NEVER;
+  });
+}
+
+/** The address of a reverse proxy, or a range of them. */
+export function proxyRange(): z.ZodType<IpRange, string> {
+  return z.string().transform((text, context) => {
+    const range = parseIpRange(text);
+    if (range !== null && range.bits > 0) return range;
+    const message =
+      range === null
+        ? "This is neither an IP address nor a range; names and ports are not accepted here."
+        : "This range holds every address, so any caller could pass for any other.";
+    context.addIssue({
+      code: "custom",
+      message,
+      params: { allowed: "for example 10.0.0.5, 10.0.0.0/28 or fd00::/64" },
     });
     return z.NEVER;
   });

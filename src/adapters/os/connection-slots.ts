@@ -43,7 +43,21 @@ export class ConnectionSlots {
 
   /** Gives a new connection a slot, for which another may be closed; or closes it unread and returns false. */
   take(connection: Connection): boolean {
-    const source = sourceOfAddress(connection.remoteAddress ?? "");
+    const isTaken = this.#place(connection, sourceOfAddress(connection.remoteAddress ?? ""));
+    if (isTaken) connection.once("close", () => this.#free(connection));
+    return isTaken;
+  }
+
+  /** Counts an anonymous connection of a proxy as a new one of the caller at `address`, which may close it. */
+  move(connection: Connection, address: string): void {
+    const slot = this.#slots.get(connection);
+    const source = sourceOfAddress(address);
+    if (slot === undefined || slot.vouchers > 0 || slot.source === source) return;
+    this.#free(connection);
+    this.#place(connection, source);
+  }
+
+  #place(connection: Connection, source: string): boolean {
     const loser = source === "" ? connection : this.#loserTo(connection, source);
     if (loser !== null) {
       this.#free(loser);
@@ -53,7 +67,6 @@ export class ConnectionSlots {
     this.#slots.set(connection, { source, vouchers: 0 });
     if (source !== localhost) this.#remote++;
     this.#setAnonymous(connection, source, true);
-    connection.once("close", () => this.#free(connection));
     return true;
   }
 

@@ -27,9 +27,10 @@ type RawIssue = z.core.$ZodRawIssue;
 export function validateValue<T>(
   schema: z.ZodType<T>,
   value: unknown,
+  jitless = false,
 ): { readonly ok: true; readonly value: T } | { readonly ok: false; readonly complaints: PathComplaint[] } {
   const known: KnownKeys = new WeakMap();
-  const outcome = schema.safeParse(value, { error: (issue) => messageOf(issue, known) });
+  const outcome = schema.safeParse(value, { jitless, error: (issue) => messageOf(issue, known) });
   if (outcome.success) return { ok: true, value: outcome.data };
   const complaints: PathComplaint[] = [];
   for (const issue of outcome.error.issues) {

@@ -11,6 +11,20 @@ export function isIpv6(text: string): boolean {
   return isIPv6(text) && !text.includes("%");
 }
 
+export interface IpRange {
+  readonly address: string;
+  readonly bits: number;
+}
+
+/** One address, or a range such as 10.0.0.0/24; null for other text. */
+export function parseIpRange(text: string): IpRange | null {
+  const [, address = "", written] = /^([^/]+)(?:\/(\d{1,3}))?$/u.exec(text) ?? [];
+  if (!isIpv4(address) && !isIpv6(address)) return null;
+  const bitsMax = isIpv4(address) ? 32 : 128;
+  const bits = Number(written ?? bitsMax);
+  return bits > bitsMax ? null : { address, bits };
+}
+
 const groups = new BlockList();
 groups.addSubnet("224.0.0.0", 4);
 

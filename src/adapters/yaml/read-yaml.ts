@@ -26,6 +26,8 @@ export interface YamlOptions<T> {
   /** The code of its problems; `CONFIG_INVALID` unless given. */
   readonly code?: ErrorCode;
   readonly limits?: Partial<YamlLimits>;
+  /** A process reads one such file, so compiling the schema would take longer than it saves. */
+  readonly isReadOnce?: boolean;
   readonly isText?: IsText;
   /** Whether a key at that path that has no value counts as not given; by default optional maps and lists. */
   readonly mayBeEmpty?: (path: Path) => boolean;
@@ -59,7 +61,7 @@ export function readYaml<T>(text: string, reading: YamlOptions<T>): YamlResult<T
   }
   const { source } = parsed;
   const early = before?.(source.value) ?? [];
-  const judged = validateValue(schema, source.value);
+  const judged = validateValue(schema, source.value, reading.isReadOnce);
   const late = judged.ok ? [] : judged.complaints.filter(({ path }) => !early.some((one) => isWithin(path, one.path)));
   const problems = [...early, ...late.map(withCause)].slice(0, complaintLimit).map((complaint) => {
     const { path, isKey } = complaint;

@@ -83,7 +83,13 @@ groups:
           (vigo_check_result{check="rollout"} unless on (job, instance) vigo_rollout_halted_for_silence == 1) == 2
         labels: { severity: critical }
         annotations:
-          summary: "A rollout in {{ $labels.job }} is halted."
+          summary: >-
+            {{ with printf "max(vigo_rollout_version{job=%q} and vigo_rollout_halted == 1)" $labels.job | query -}}
+            The rollout of version {{ first . | value | printf "%.0f" }}{{ else }}A rollout{{ end }}
+            in {{ $labels.job }} is halted.
+          link: &rollout-page >-
+            {{ with printf "vigo_pages_info{job=%q} * ignoring (url) group_left () (vigo_rollout_version and vigo_rollout_halted == 1)" $labels.job | query -}}
+            {{ with sortByLabel "url" . | first }}{{ label "url" . }}/policy?version={{ value . | printf "%.0f" }}{{ end }}{{ end }}
           description: "vigocli rollout status names the cause; vigocli rollout abort goes back."
 
       # A canary that reboots halts the rollout until it is back and has completed its bake.
@@ -94,7 +100,11 @@ groups:
         for: 30m
         labels: { severity: critical }
         annotations:
-          summary: "A rollout in {{ $labels.job }} is halted because machines fell silent."
+          summary: >-
+            {{ with printf "max(vigo_rollout_version{job=%q} and vigo_rollout_halted == 1)" $labels.job | query -}}
+            The rollout of version {{ first . | value | printf "%.0f" }}{{ else }}A rollout{{ end }}
+            in {{ $labels.job }} is halted because machines fell silent.
+          link: *rollout-page
           description: "vigocli rollout status names them; vigocli rollout abort goes back."
 
       - alert: VigoRolloutHeld

@@ -144,6 +144,11 @@ export class AdminClient {
         reject(isOutcomeKnown ? unreachable(server, error, deadline.aborted) : answerLost(server, deadline.aborted));
       };
       const sent = request(url, { method, headers, createConnection: () => socket, signal: deadline }, (response) => {
+        if (isFromGateway(response)) {
+          lost(new Error(`its reverse proxy answered with status ${response.statusCode}`));
+          response.resume();
+          return;
+        }
         const leftS = Number(response.headers[tokenEndHeader]);
         if (Number.isFinite(leftS)) this.#options.onTokenEnding?.(1_000 * leftS);
         take(response).then(resolve, lost);
@@ -249,6 +254,11 @@ function pinOf(socket: TLSSocket): string {
   const { raw } = socket.getPeerCertificate();
   const key = new X509Certificate(raw).publicKey.export({ format: "der", type: "spki" });
   return createHash("sha256").update(key).digest("hex");
+}
+
+/** Whether a reverse proxy says that the server gave it no answer. The server's own errors are JSON. */
+function isFromGateway({ statusCode = 0, headers }: IncomingMessage): boolean {
+  return [502, 503, 504].includes(statusCode) && headers["content-type"]?.startsWith("text/") === true;
 }
 
 /** Other JSON may come from a proxy, or from the HTTP library of a server that is stopping. */

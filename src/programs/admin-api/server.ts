@@ -3,6 +3,7 @@
  * everything but join and health needs a credential and a role (AM-1, AM-2, AC-1).
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import type { IpRange } from "../../adapters/yaml/ip-address.ts";
 import { Bug } from "../../core/kernel/assert.ts";
 import { allows, roleRefusal, type Role } from "../../core/protocol/access.ts";
 import { frameBytesMax } from "../../core/wire/frame.ts";
@@ -51,6 +52,7 @@ export interface AdminServerOptions extends ServerParts {
   readonly onWrongToken: (source: string) => void;
   /** Connections at once; `ConnectionSlots` shares them out. */
   readonly connectionsMax: number;
+  readonly trustedProxies?: readonly IpRange[];
   readonly version: string;
 }
 
@@ -107,7 +109,7 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
   if (place.at === "api") addPages(app, guarded, place.files, pagesMax);
   else addSigns(app, options.web);
   const connectionsMax = options.connectionsMax - (place.at === "apart" ? pagesMax : 0);
-  const api = await listen(app, { ...options, connectionsMax });
+  const api = await listen(app, { ...options, connectionsMax }, options.trustedProxies);
   let pages: Listening | null = null;
   let closeLocal: (() => Promise<void>) | null = null;
   return {
@@ -152,7 +154,7 @@ async function openPages(options: Guarded, files: WebFiles, at: Parameters<typeo
   // WebSockets may take only half of the connections. The rest stay free for loading pages, because a browser whose
   // connection is closed unread can show no explanation.
   addPages(app, options, files, Math.ceil(at.connectionsMax / 2));
-  return listen(app, at);
+  return listen(app, at, options.trustedProxies);
 }
 
 function isForPages(name: VerbName): boolean {
@@ -172,7 +174,7 @@ function addPages(app: FastifyInstance, options: Guarded, files: WebFiles, socke
     holdBack: (request, reply) => guard.holdBack(request, reply),
   });
   const live = addLive(app.server, {
-    admit: (request) => admitSocket(request, { sessions: web.sessions, hosts }),
+    admit: (request, address) => admitSocket(request, address, { sessions: web.sessions, hosts }),
     ask: (address, caller) => answerQuestion(address, options, caller),
     socketsMax,
   });

@@ -46,6 +46,8 @@ export interface MetricsSource {
   signatures(): SignatureCounts;
   /** The number of open browser pages that get live updates. */
   livePages(): number;
+  /** Where browsers find the pages; null if they are off. */
+  pagesUrl(): string | null;
   diskFigures(): DiskFigures | undefined;
   readonly monitor: Pick<Monitor, "certificateEnds" | "lastFacts">;
 }
@@ -258,6 +260,18 @@ export class Metrics {
       registers,
       collect() {
         this.set(livePages());
+      },
+    });
+    const pagesUrl = (): string | null => this.#source?.pagesUrl() ?? null;
+    new Gauge({
+      name: "vigo_pages_info",
+      help: "Always 1; the label is where browsers find the pages. Absent when they are off.",
+      labelNames: ["url"],
+      registers,
+      collect() {
+        const url = pagesUrl();
+        this.reset();
+        if (url !== null) this.set({ url }, 1);
       },
     });
   }

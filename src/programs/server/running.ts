@@ -235,6 +235,11 @@ export class RunningServer {
     return this.#admin?.livePages() ?? 0;
   }
 
+  pagesUrl(): string | null {
+    const { config } = this.#options.ctx;
+    return config.webListen === "off" ? null : webUrlOf(config, { api: this.apiPort, web: this.#webPort });
+  }
+
   agents(): AgentsStats {
     return this.#net.agents();
   }
@@ -342,6 +347,7 @@ export class RunningServer {
       onBroken: (error) => log.error("a request failed", { err: error }),
       onWrongToken: (source) => this.#onWrongToken(source),
       connectionsMax: this.#options.connections.api,
+      trustedProxies: config.trustedProxies,
       version: softwareVersion,
       signatures,
       backup: () => this.#backup(),

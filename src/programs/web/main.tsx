@@ -71,6 +71,7 @@ const notLoaded = (
   </Blank>
 );
 
+document.querySelector("#not-loaded")?.remove();
 applyTheme();
 watchKeys();
 if (location.pathname === "/sign-in") render(<SignIn />, document.body);

@@ -70,7 +70,7 @@ export function addBootstrap(
 
 /** Sends an archive, or the byte range that was asked for, by which a machine resumes an interrupted download. */
 function sendFile(reply: FastifyReply, file: AgentFile, downloads: Downloads, refuse: Refuse): FastifyReply {
-  const { headers, method, socket } = reply.request;
+  const { headers, method, ip } = reply.request;
   const etag = `"${file.sha256}"`;
   const asked = (headers["if-range"] ?? etag) === etag ? rangeOf(headers.range, file.size) : null;
   const { start, end } = asked ?? { start: 0, end: file.size };
@@ -78,7 +78,7 @@ function sendFile(reply: FastifyReply, file: AgentFile, downloads: Downloads, re
     const refusal: Refusal = { code: "BAD_USAGE", message: "The file has no such range.", next: "ask without Range" };
     return refuse(reply.header("content-range", `bytes */${file.size}`), 416, refusal);
   }
-  const body = method === "HEAD" ? undefined : downloads.open(file, { start, end }, socket.remoteAddress ?? "");
+  const body = method === "HEAD" ? undefined : downloads.open(file, { start, end }, ip);
   if (body === null) {
     const message = "Too many machines fetch the agent here at once.";
     return refuse(reply.header("retry-after", String(retryAfterS)), 503, { code: "BUSY", message, retryAfterS });

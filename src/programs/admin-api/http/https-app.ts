@@ -1,5 +1,6 @@
 /** An HTTPS server with the bounds and refusals that every address of a vigosrv has. */
 import Fastify, { type FastifyInstance } from "fastify";
+import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import type { z } from "zod";
 import { ConnectionSlots, endsOf } from "../../../adapters/os/connection-slots.ts";
@@ -8,6 +9,8 @@ import { refusedJson } from "../refusal-json.ts";
 import { headerKiBMax, nothingHere, sendError, sendUnreadable, challenge } from "./http-errors.ts";
 import { sendRefusal } from "./refusal-page.ts";
 import { InputRefused, validateInput } from "../verb-schema.ts";
+import { TrustedProxies } from "./trusted-proxies.ts";
+import type { IpRange } from "../../../adapters/yaml/ip-address.ts";
 
 export interface TlsPair {
   readonly cert: string;
@@ -58,6 +61,12 @@ export function createApp(options: {
     if (error instanceof InputRefused) return reply.status(400).send(refusedJson(error.refusal));
     return sendError(error, reply, options.onBroken);
   });
+  app.addHook("onRequest", (request, reply, done) => {
+    const address = admitCaller(request.raw);
+    if (address === null) void reply.hijack();
+    else Object.defineProperty(request, "ip", { value: address });
+    done();
+  });
   // Answers must not be cached. Routes whose answers may be, such as the files of the pages, say so themselves (AM-23).
   app.addHook("onRequest", async (_request, reply) => {
     void reply.headers({ "cache-control": "no-store", "x-content-type-options": "nosniff" });
@@ -82,9 +91,10 @@ export interface Listening {
 export async function listen(
   app: FastifyInstance,
   at: { readonly host: string; readonly port: number; readonly connectionsMax: number },
+  proxies: readonly IpRange[] = [],
 ): Promise<Listening> {
   const slots = new ConnectionSlots(at.connectionsMax);
-  const sockets = admitSockets(app.server, slots);
+  const sockets = admitSockets(app.server, slots, new TrustedProxies(proxies));
   await app.listen({ host: at.host, port: at.port });
   // A connection that is refused for lack of descriptors must not end the server.
   app.server.on("error", () => undefined);
@@ -100,18 +110,30 @@ export async function listen(
   };
 }
 
+/** The key is the TLS socket, which is all that a route sees; the slot belongs to the TCP socket below it. */
+const connections = new WeakMap<Socket, { socket: Socket; slots: ConnectionSlots; proxies: TrustedProxies }>();
+
 /**
- * For each connection, the function behind `vouchFor`. The key is the TLS socket, which is all that a route sees; the
- * slot belongs to the TCP socket below it.
+ * The address of the caller, which routes get as `request.ip`. A trusted proxy's connection counts as this caller's
+ * from now on. Null if the caller has too many, so that it was closed.
  */
-const vouchers = new WeakMap<Socket, () => () => void>();
+export function admitCaller({ socket, headers }: IncomingMessage): string | null {
+  const peer = socket.remoteAddress ?? "";
+  const connection = connections.get(socket);
+  const forwardedFor = headers["x-forwarded-for"];
+  if (connection === undefined || forwardedFor === undefined) return peer;
+  const address = connection.proxies.callerOf(peer, String(forwardedFor));
+  connection.slots.move(connection.socket, address);
+  return connection.socket.destroyed ? null : address;
+}
 
 /**
  * When all slots for connections are taken, the server closes some to make room for new ones. This protects the
  * connection of an authenticated caller from that, until the returned function is called.
  */
 export function vouchFor(socket: Socket): () => void {
-  return vouchers.get(socket)?.() ?? (() => undefined);
+  const connection = connections.get(socket);
+  return connection?.slots.vouchFor(connection.socket) ?? (() => undefined);
 }
 
 /**
@@ -119,7 +141,11 @@ export function vouchFor(socket: Socket): () => void {
  * open TCP sockets by the addresses of their two ends, for the shutdown. They include those still in the TLS handshake,
  * which the HTTP server does not know of and `close` would wait for.
  */
-function admitSockets(server: FastifyInstance["server"], slots: ConnectionSlots): ReadonlyMap<string, Socket> {
+function admitSockets(
+  server: FastifyInstance["server"],
+  slots: ConnectionSlots,
+  proxies: TrustedProxies,
+): ReadonlyMap<string, Socket> {
   const sockets = new Map<string, Socket>();
   const listeners = server.listeners("connection") as ((socket: Socket) => void)[];
   server.removeAllListeners("connection").on("connection", (socket: Socket) => {
@@ -131,7 +157,7 @@ function admitSockets(server: FastifyInstance["server"], slots: ConnectionSlots)
   });
   server.on("secureConnection", (secure: Socket) => {
     const socket = sockets.get(endsOf(secure));
-    vouchers.set(secure, () => slots.vouchFor(socket));
+    if (socket !== undefined) connections.set(secure, { socket, slots, proxies });
   });
   return sockets;
 }

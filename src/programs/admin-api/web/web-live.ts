@@ -17,7 +17,7 @@ import type { Refusal } from "../../../core/kernel/refusal.ts";
 import type { AnswerJson } from "../verbs.ts";
 import type { Caller } from "../access/caller.ts";
 import { refuseSocket } from "../http/http-errors.ts";
-import { vouchFor } from "../http/https-app.ts";
+import { admitCaller, vouchFor } from "../http/https-app.ts";
 import { LiveQuestions, type Follower, type LiveAnswer } from "./live-questions.ts";
 
 export const liveLimits = {
@@ -37,7 +37,7 @@ const liveEnds = { sessionEnded: 4_401, misused: 1_008, stopping: 1_001 } as con
 
 export interface LiveOptions {
   /** The session that may open a socket by this request, or why it may not. */
-  readonly admit: (request: IncomingMessage) => Caller | Refusal;
+  readonly admit: (request: IncomingMessage, address: string) => Caller | Refusal;
   /** Answers as the REST route of this address would, and never rejects. */
   readonly ask: (address: string, caller: Caller) => Promise<AnswerJson>;
   /** Sockets at once. */
@@ -78,7 +78,9 @@ export function addLive(server: Server, options: LiveOptions): LivePages {
   server.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) => {
     // A socket that breaks while it is refused must not end the server.
     socket.on("error", () => undefined);
-    const admitted = pages.size < options.socketsMax ? options.admit(request) : tooMany;
+    const address = admitCaller(request);
+    if (address === null) return;
+    const admitted = pages.size < options.socketsMax ? options.admit(request, address) : tooMany;
     if (!("actor" in admitted)) return refuseSocket(socket, errorOf(admitted.code).http, admitted);
     upgrades.handleUpgrade(request, socket, head, (opened) => {
       const page = new LivePage(opened, questions, admitted);

@@ -219,7 +219,8 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
  * such a request, so the header Origin is required instead (T40).
  */
 export function admitSocket(
-  { headers, url, socket }: IncomingMessage,
+  { headers, url }: IncomingMessage,
+  address: string,
   { sessions, hosts }: Pick<Routes, "sessions" | "hosts">,
 ): Caller | Refusal {
   const host = headers.host ?? "";
@@ -227,7 +228,7 @@ export function admitSocket(
   if (!hosts.isOwn(host)) return hostRefusal(host);
   if (headers.origin === undefined || !isOwnOrigin(headers, host)) return foreignPage(headers);
   const secret = secretIn({ headers }, sessions);
-  return (secret === null ? null : sessions.use(secret, socket.remoteAddress ?? "")) ?? tokenWrong;
+  return (secret === null ? null : sessions.use(secret, address)) ?? tokenWrong;
 }
 
 /** Why this request cannot be from a page of this server: another host or origin, or no page header (T39). */
@@ -242,15 +243,24 @@ function isOwnOrigin(headers: IncomingHttpHeaders, host: string): boolean {
   return (origin === undefined || origin === `https://${host}`) && (site === undefined || site === "same-origin");
 }
 
+const passHost = "have the reverse proxy pass Host unchanged (nginx: proxy_set_header Host $http_host)";
+
 function foreignPage(headers: IncomingHttpHeaders): Refusal {
+  const { origin, host = "" } = headers;
+  // The browser says that it asked the page's own server, so Host was changed on the way.
+  if (headers["sec-fetch-site"] === "same-origin" && origin !== undefined && origin !== `https://${host}`) {
+    const changed = `The page is at ${origin}, but its request arrived with the header Host: ${host}.`;
+    const next = origin.startsWith("http:") ? "have the reverse proxy serve the pages over https" : passHost;
+    return { code: "ORIGIN_REFUSED", message: changed, value: origin, next };
+  }
   const message = "This request is accepted only from this server's own web pages.";
   const value = String(headers.origin ?? headers["sec-fetch-site"] ?? "");
   return { code: "ORIGIN_REFUSED", message, value, next: "open the page of this server" };
 }
 
 function hostRefusal(host: string): Refusal {
-  const message = "This server's certificate does not cover this name.";
-  const next = "open the address that vigocli web prints, or add the name to server.tls_sans in server.yaml";
+  const message = "This server's certificate does not cover the name in the header Host.";
+  const next = `open the address that vigocli web prints, add the name to server.tls_sans in server.yaml, or ${passHost}`;
   return { code: "HOST_REFUSED", message, value: host, next };
 }
 

@@ -79,6 +79,7 @@ function scrape(monitor: Monitor, status: StatusJson): Promise<string> {
     drops: () => new Map(),
     agentAnswers: () => ({}),
     livePages: () => 0,
+    pagesUrl: () => null,
     diskFigures: () => undefined,
     agents: () => ({ streams: 0, waiting: 0, refused: new Map() }),
     signatures: () => ({ fast: 0, slow: 0, deferred: 0 }),
