@@ -74,7 +74,8 @@ export function makeImage(build: Build, processor: Processor): void {
     user: [`${user}:${user}`],
     workingdir: ["/srv/vigo"],
     volume: ["/srv/vigo"],
-    env: ["PATH=/usr/bin"],
+    // The home is the data directory, where the compiled code of vigocli does not belong.
+    env: ["PATH=/usr/bin", "XDG_CACHE_HOME=/tmp"],
     entrypoint: ["/usr/bin/entrypoint"],
     cmd: ["vigosrv"],
     exposedports: ["1530/tcp", "8443/tcp"],

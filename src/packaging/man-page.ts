@@ -1,6 +1,6 @@
 /** The man page of a program, made of its help. */
 import { programFolders, type Build, type Program } from "./build.ts";
-import type { Help } from "./help-tree.ts";
+import { listsCommands, type Help } from "./help-tree.ts";
 
 export function manPage(build: Pick<Build, "version" | "time">, program: Program, tree: readonly Help[]): string {
   const [usage = "", about = "", ...rest] = paragraphsOf(tree[0]?.text ?? "");
@@ -27,7 +27,7 @@ function paragraphsOf(text: string): string[] {
 /** Lists are reflowed for the reader's width; text that is laid out with spaces stays as it is. */
 function paragraph(text: string): string {
   const [title = "", ...items] = text.split(/\n {2}(?=\S)/u);
-  if (!["Options:", "Arguments:", "Commands:"].includes(title)) {
+  if (!["Options:", "Arguments:"].includes(title) && !listsCommands(text)) {
     return text.includes("  ") ? `.PP\n.nf\n${escaped(text)}\n.fi` : `.PP\n${escaped(text)}`;
   }
   const entries = items.map((item) => {

@@ -55,6 +55,6 @@ test("T42 a scenario or recording that the disk does not give is refused", async
 test("vigocli keeps its compiled code, and starts without the modules that few commands use", () => {
   const report = 'data:text/javascript,process.on("exit", () => console.log(process.moduleLoadList.join("\\n")))';
   const loaded = execFileSync(process.execPath, ["--import", report, programs.vigocli, "logins"], { encoding: "utf8" });
-  expect(loaded.match(/^NativeModule (https?|tls|worker_threads)$/gmu)).toEqual(["NativeModule http"]);
-  expect(existsSync(programs.vigocli.replace("main.js", "program.cjs.cache"))).toBe(true);
+  expect(loaded.match(/^NativeModule (crypto|https?|tls|worker_threads)$/gmu)).toEqual(["NativeModule http"]);
+  expect(existsSync(programs.vigocli.replace("main.js", "program.logins.cjs.cache"))).toBe(true);
 });

@@ -1,6 +1,6 @@
 /** The tree of commands of vigocli, flat. */
 import type { Argument, Command, Option } from "commander";
-import { buildProgram } from "../../src/programs/cli/program.ts";
+import { buildProgram, loadCommands } from "../../src/programs/cli/program.ts";
 import type { CliHost } from "../../src/programs/cli/host.ts";
 
 export interface CommandAt {
@@ -9,10 +9,12 @@ export interface CommandAt {
   readonly path: string;
 }
 
+const allCommands = await loadCommands();
+
 /** Every command and group there is, but the hidden one that completion scripts call. */
 export function commandsOf(): CommandAt[] {
   const world = { out: () => undefined, err: () => undefined } as unknown as CliHost;
-  return below(buildProgram(world), "").filter(({ path }) => path !== "complete");
+  return below(buildProgram(world, allCommands), "").filter(({ path }) => path !== "complete");
 }
 
 function below(command: Command, path: string): CommandAt[] {

@@ -9,6 +9,7 @@ import { readFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { BuildOptions, Plugin } from "esbuild";
 import { replaceFile, runDir, type Part } from "./part.ts";
+import { joinedChunks } from "./joined-chunks.ts";
 
 /** Where processes and threads begin, by their part. */
 export const entryPoints = {
@@ -122,21 +123,22 @@ function chunkedBuild(part: keyof typeof entryPoints, places: Plugin): BuildOpti
  */
 function scriptBuilds(from: string, places: Plugin, others: Readonly<Record<string, string>> = {}): BuildOptions[] {
   const to = join(runDir, from);
-  const script: BuildOptions = {
-    format: "cjs",
-    banner: { js: '(function (require, launcherUrl) {"use strict";' },
-    footer: { js: "})" },
-    supported: { "dynamic-import": false },
+  const head = '(function (require, launcherUrl) {"use strict";';
+  const foot = "})";
+  const whole = { banner: { js: head }, footer: { js: foot }, supported: { "dynamic-import": false } };
+  const script = (outfile: string): BuildOptions => ({
     logOverride: { "empty-import-meta": "error" },
     define: { "import.meta.url": "launcherUrl" },
-    plugins: [places],
-  };
+    // A command of vigocli needs a small part of its program, and a run of the agent most of its own.
+    ...(from === scriptFolders.cli
+      ? { format: "esm", splitting: true, outdir: to, plugins: [places, joinedChunks(outfile, head, foot)] }
+      : { format: "cjs", outfile, ...whole, plugins: [places] }),
+  });
   return [
     { entryPoints: [join(from, "launcher.ts")], outfile: join(to, "main.js"), format: "esm" },
     ...Object.entries({ program: join(from, "main.ts"), ...others }).map(([name, main]) => ({
       entryPoints: [main],
-      outfile: join(to, `${name}.cjs`),
-      ...script,
+      ...script(join(to, `${name}.cjs`)),
     })),
   ];
 }

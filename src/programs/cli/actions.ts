@@ -14,6 +14,7 @@ import { ClientRefused } from "../admin-api/client.ts";
 import type { CliHost } from "./host.ts";
 import { badUsage, Session, type Answer } from "./session.ts";
 import type { VerbName } from "../admin-api/verbs.ts";
+import { pathOf } from "./help.ts";
 
 /** Gets the session, the options of its own command, and its arguments. */
 export type Action<Options> = (session: Session, options: Options, args: readonly string[]) => Promise<void> | void;
@@ -84,9 +85,7 @@ function refuseRowOptions({ options: { sortBy, filter } }: Session, command: Com
 
 /** The command line that prints its help. */
 export function helpOf(command: Command): string {
-  const names: string[] = [];
-  for (let at: Command | null = command; at !== null; at = at.parent) names.unshift(at.name());
-  return `${names.join(" ")} --help`;
+  return `${`vigocli ${pathOf(command)}`.trim()} --help`;
 }
 
 /** --dry-run and --yes, which every mutation takes. */

@@ -17,7 +17,8 @@ import { fieldsOf } from "./session.ts";
 import { targetOf } from "./target.ts";
 import type { LocalServerOptions } from "./server/local-server.ts";
 import type { CliHost, Ask } from "./host.ts";
-import { shortcuts, writtenOut } from "./help.ts";
+import { writtenOut } from "./help.ts";
+import { shortcuts } from "./tasks.ts";
 
 /** How long a key press waits for the server. */
 const namesMs = 1_500;

@@ -17,7 +17,10 @@ export const processHost: CliHost = {
   err: (text) => void process.stderr.write(text),
   outIsTerminal: process.stdout.isTTY === true,
   outSize: () => ({ columns: process.stdout.columns, rows: process.stdout.rows }),
-  canConfirm: process.stdin.isTTY === true && process.stderr.isTTY === true,
+  // Node makes a stream at its first use, which takes time.
+  get canConfirm() {
+    return process.stdin.isTTY === true && process.stderr.isTTY === true;
+  },
   environment: process.env,
   workingFolder: workingFolder(),
   homeFolder: homedir(),
@@ -34,7 +37,7 @@ export const processHost: CliHost = {
     const answer = await confirm({ message, initialValue: false, output: process.stderr });
     return !isCancel(answer) && answer;
   },
-  input: process.stdin,
+  input: { [Symbol.asyncIterator]: () => process.stdin[Symbol.asyncIterator]() },
   pause,
 };
 

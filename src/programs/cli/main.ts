@@ -1,4 +1,5 @@
 /** vigocli: runs the program on this process. */
+import "../../adapters/crypto/install-sha256.ts";
 import { exitOnClosedOutput } from "../../adapters/terminal/closed-output.ts";
 import { runCli } from "./program.ts";
 import { processHost } from "./host.ts";

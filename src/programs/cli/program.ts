@@ -16,31 +16,10 @@ import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { repeated, readTypedValues } from "../../adapters/input/command-line.ts";
 import { helpOf } from "./actions.ts";
-import { addAuthCommands } from "./access/auth-commands.ts";
-import { addBackupCommands } from "./backup/commands.ts";
-import { addBoltCommands } from "./members/bolt-commands.ts";
-import { addCompletion } from "./completion.ts";
-import { addConfigCommands } from "./policy/config-commands.ts";
-import { addDoctor } from "./server/doctor.ts";
-import { addEnvoyCommands } from "./envoys/envoy-commands.ts";
-import { addEvidence } from "./members/evidence.ts";
-import { addJournalCommands } from "./journal/journal-commands.ts";
-import { addMemberCommands } from "./members/member-commands.ts";
-import { addLicenseCommands } from "./server/license-commands.ts";
-import { addLoginCommands } from "./access/login-commands.ts";
-import { addLogin } from "./access/login.ts";
-import { addPinCommands, addRouteCommands } from "./placement/placement-commands.ts";
-import { addPeerCommands } from "./standby/peer-commands.ts";
-import { addRebalance } from "./placement/rebalance-command.ts";
-import { addRolloutCommands } from "./rollout/rollout-commands.ts";
-import { addRunCommands } from "./runs/run-commands.ts";
-import { addDatabaseCommands } from "./server/database-commands.ts";
-import { addStatus } from "./members/status.ts";
-import { addWebCommands } from "./access/web-commands.ts";
 import type { CliHost } from "./host.ts";
 import { commandIn, helpLayout, writtenOut } from "./help.ts";
-import { addAuthorsCommands } from "./authors/commands.ts";
-import { addInviteCommands } from "./members/invite-commands.ts";
+import { guessed } from "./guesses.ts";
+import { shortcuts } from "./tasks.ts";
 
 /**
  * Each file with commands exports an interface of this name, with the type of each command's `-o json`. These make up
@@ -50,11 +29,37 @@ export interface Outputs {
   readonly error: ErrorJson;
 }
 
-/**
- * Builds the tree of commands. Setting up completion walks the whole tree, so that is skipped when `typed` names
- * another command.
- */
-export function buildProgram(host: CliHost, typed: readonly string[] = []): Command {
+type AddCommands = (root: Command, host: CliHost) => void;
+
+/** The parts of the tree, by the first words of their commands. */
+const parts: Readonly<Record<string, () => Promise<AddCommands>>> = {
+  spanner: async () => (await import("./members/spanner-commands.ts")).addSpannerCommands,
+  "peer server": async () => (await import("./standby/peer-commands.ts")).addPeerCommands,
+  "envoys force-push": async () => (await import("./envoys/envoy-commands.ts")).addEnvoyCommands,
+  runs: async () => (await import("./runs/run-commands.ts")).addRunCommands,
+  "events audit": async () => (await import("./journal/journal-commands.ts")).addJournalCommands,
+  config: async () => (await import("./policy/config-commands.ts")).addConfigCommands,
+  rollout: async () => (await import("./rollout/rollout-commands.ts")).addRolloutCommands,
+  authors: async () => (await import("./authors/commands.ts")).addAuthorsCommands,
+  license: async () => (await import("./server/license-commands.ts")).addLicenseCommands,
+  backup: async () => (await import("./backup/commands.ts")).addBackupCommands,
+  database: async () => (await import("./server/database-commands.ts")).addDatabaseCommands,
+  doctor: async () => (await import("./server/doctor.ts")).addDoctor,
+  auth: async () => (await import("./access/auth-commands.ts")).addAuthCommands,
+  login: async () => (await import("./access/login.ts")).addLogin,
+  "logins logout": async () => (await import("./access/login-commands.ts")).addLoginCommands,
+  web: async () => (await import("./access/web-commands.ts")).addWebCommands,
+};
+
+/** Loads only the part for this first word, which makes the start faster. For any other word it loads all. */
+export async function loadCommands(word = ""): Promise<AddCommands[]> {
+  const [, load] = Object.entries(parts).find(([words]) => words.split(" ").includes(word)) ?? [];
+  if (load !== undefined) return [await load()];
+  const all = await Promise.all(Object.values(parts).map((one) => one()));
+  return [...all, (await import("./completion.ts")).addCompletion];
+}
+
+export function buildProgram(host: CliHost, commands: readonly AddCommands[]): Command {
   const root = new Command("vigocli")
     .description(
       "Administers Vigo Spanner through the REST API of any bolt: the local one, unless --server names another.",
@@ -66,48 +71,11 @@ export function buildProgram(host: CliHost, typed: readonly string[] = []): Comm
     .addHelpText("after", rootHelp);
   addGlobalOptions(root);
   readTypedValues(root, host.workingFolder);
-  const spanner = root
-    .command("spanner")
-    .description("The spanner this server belongs to: found it, show its state, change its members.")
-    .addHelpText(
-      "after",
-      "\nExample:\n  vigocli spanner status\n  vigocli spanner bolt invite --ttl 24h --out invite.txt",
-    );
-  addStatus(spanner, host);
-  addMemberCommands(spanner, host);
-  addBoltCommands(spanner, host);
-  addInviteCommands(spanner, host);
-  addRouteCommands(spanner, host);
-  addPinCommands(spanner, host);
-  addRebalance(spanner, host);
-  addEvidence(spanner, host);
-  addPeerCommands(root, host);
-  addEnvoyCommands(root, host);
-  addRunCommands(root, host);
-  addJournalCommands(root, host);
-  addConfigCommands(root, host);
-  addRolloutCommands(root, host);
-  addAuthorsCommands(root, host);
-  addLicenseCommands(root, host);
-  addBackupCommands(root, host);
-  addDatabaseCommands(root, host);
-  addDoctor(root, host);
-  addAuthCommands(root, host);
-  addLogin(root, host);
-  addLoginCommands(root, host);
-  addWebCommands(root, host);
-  if (commandIn(writtenOut(typed, root), root).command === root) addCompletion(root, host);
+  for (const add of commands) add(root, host);
   return root;
 }
 
 const rootHelp = `
-From two servers to a spanner:
-  vigocli spanner prepare --help                          on both; then restart them
-  vigocli spanner init                                    on the first server
-  vigocli spanner bolt invite --ttl 24h --out invite.txt  on the first server
-  vigocli spanner bolt join --code-file invite.txt        on the second server
-  vigocli spanner status                                  on either
-
 Exit codes: 0 done, 1 failed, 2 bad usage or input, 3 partial (some bolts did not answer),
             4 refused by role, policy or license, 5 timed out, 6 conflict (nothing changed),
             7 the rollout that --wait waited for has halted, 8 --exit-code found a difference`;
@@ -129,9 +97,14 @@ function addGlobalOptions(root: Command): void {
 
 /** Runs one command line (without program name). Rejects only for bugs. */
 export async function runCli(typed: readonly string[], host: CliHost): Promise<ExitCode> {
-  const program = buildProgram(host, typed);
+  const program = buildProgram(host, []);
+  const word = typed[commandIn(typed, program).restAt] ?? "";
+  for (const add of await loadCommands(shortcuts.get(word)?.[0] ?? word)) add(program, host);
   const args = writtenOut(typed, program);
   try {
+    // For `deploy --help`, commander would print the help of the group and say nothing of the word.
+    const pointer = args.some(asksForHelp) ? await pointerFor(args, program, host) : null;
+    if (pointer !== null) throw new Refused(pointer);
     await program.parseAsync([...args], { from: "user" });
     return exitCodes.done;
   } catch (caught) {
@@ -139,12 +112,19 @@ export async function runCli(typed: readonly string[], host: CliHost): Promise<E
   }
 }
 
-function exitCodeAfter(caught: unknown, args: readonly string[], program: Command, host: CliHost): ExitCode {
+async function exitCodeAfter(
+  caught: unknown,
+  args: readonly string[],
+  program: Command,
+  host: CliHost,
+): Promise<ExitCode> {
   if (caught instanceof CommanderError) {
     // --help, or a group without a command: the help is printed already.
     if (caught.exitCode === 0) return exitCodes.done;
     if (caught.code === "commander.help") return exitCodes.badUsage;
-    printRefusal(usageRefusal(caught, args, program), args, host);
+    const message = usageMessage(caught.message);
+    const pointer = await pointerFor(args, program, host, !message.includes("Did you mean"));
+    printRefusal(pointer ?? { code: "BAD_USAGE", message, next: helpOf(commandIn(args, program).command) }, args, host);
     return exitCodes.badUsage;
   }
   if (!(caught instanceof Refused || caught instanceof ClientRefused)) throw caught;
@@ -174,25 +154,28 @@ function wantsJson(args: readonly string[]): boolean {
   });
 }
 
-/**
- * The refusal for a command line that cannot be parsed. If an unknown command exists in another group, it points there:
- * first to commands below the typed group, else, unless commander has a suggestion itself, to any in the tree.
- */
-function usageRefusal(caught: CommanderError, args: readonly string[], program: Command): Refusal {
-  const { command, restAt } = commandIn(args, program);
-  const message = usageMessage(caught.message);
-  const word = caught.code === "commander.unknownCommand" ? (args[restAt] ?? "") : "";
-  const below = commandsNamed(word, command);
-  const meant = below.length > 0 || message.includes("Did you mean") ? below : commandsNamed(word, program);
-  if (meant.length === 0 || meant.length > 3) return { code: "BAD_USAGE", message, next: helpOf(command) };
-  return {
-    code: "BAD_USAGE",
-    message: `Unknown command '${word}'; it is in another group.`,
-    next: meant.map(helpOf).join(", or "),
-  };
+function asksForHelp(word: string): boolean {
+  return ["help", "--help", "-h"].includes(word);
 }
 
-/** The commands with this name anywhere below the group. */
-function commandsNamed(word: string, group: Command): Command[] {
-  return group.commands.flatMap((one) => (one.name() === word ? [one] : commandsNamed(word, one)));
+/** The refusal that names what a word in the place of a command may mean; null without such a word or a good guess. */
+async function pointerFor(
+  args: readonly string[],
+  program: Command,
+  host: CliHost,
+  looksFar = true,
+): Promise<Refusal | null> {
+  const words = writtenOut(
+    args.filter((word) => !asksForHelp(word)),
+    program,
+  );
+  const { command, restAt } = commandIn(words, program);
+  const before = words[restAt - 1] ?? "";
+  // Behind an option of a group's default command, the word may be that option's value.
+  const isValue = /^-[^=]+$/u.test(before) && !program.options.some(({ long }) => long === before);
+  if (restAt < 0 || isValue || command.commands.length === 0) return null;
+  const whole = buildProgram(host, await loadCommands());
+  const meant = guessed(words.slice(restAt), commandIn(words, whole).command, looksFar);
+  if (meant.length === 0 || meant.length > 3) return null;
+  return { code: "BAD_USAGE", message: `Unknown command '${words[restAt]}'.`, next: meant.map(helpOf).join(", or ") };
 }

@@ -52,8 +52,6 @@ postinst() {
     adopt_links vigosrv vigocli vigolicense vigosim
     [ -n "$(own_units)" ] || set_up
   fi
-  # Leaves its compiled code, which only root may write.
-  /usr/bin/vigocli --version >/dev/null
   enable_timer
   restart_units
   if has_systemd; then deb-systemd-invoke start "$timer" >/dev/null || true; fi

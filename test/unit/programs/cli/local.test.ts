@@ -381,7 +381,7 @@ test("every command and group has help with an example that names it", async () 
   for (const { path, command } of commandsOf()) {
     const { code, out } = await run(`${path} --help`);
     expect(code).toBe(0);
-    expect(out, path).toMatch(new RegExp(`(Example|From two servers)[^]*\\n {2}.*vigocli ${path}`, "u"));
+    expect(out, path).toMatch(new RegExp(`Example[^]*\\n {2}.*vigocli ${path}`, "u"));
     // Groups name their commands; what every command takes stands with the commands and at the top.
     expect(out.includes("--no-headers"), path).toBe(path === "" || command.commands.length === 0);
   }
