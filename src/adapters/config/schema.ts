@@ -20,6 +20,7 @@ import { advertisedAddress } from "./advertise.ts";
 import { peersSection } from "./peers.ts";
 import { usualForgetAfter } from "../../core/protocol/ephemeral.ts";
 import { secondUs } from "../../core/kernel/time.ts";
+import { signInSection } from "./sign-in.ts";
 
 const interval = (max: string): ReturnType<typeof duration> => duration({ min: "200ms", max });
 
@@ -122,6 +123,7 @@ export const serverFile = z.strictObject({
         .describe("Publishers may send a policy from their own machines; their token is then root on the fleet."),
     })
     .prefault({}),
+  sign_in: signInSection.prefault({}),
   license: z
     .strictObject({
       mode: z.enum(["local", "aggregate"]).default("local").describe("Count own envoys, or the whole fleet's."),

@@ -16,6 +16,7 @@ import { slipsIn } from "./server-slips.ts";
 import type { Advertised } from "./advertise.ts";
 import { peerSettingsOf, peersProblems } from "./peers.ts";
 import type { PeerSettings } from "../../core/protocol/pair.ts";
+import { signInProblems, type SignInSettings } from "./sign-in.ts";
 
 /** All paths are absolute, all spans in microseconds. */
 export interface ServerConfig {
@@ -58,6 +59,7 @@ export interface ServerConfig {
   readonly fallbackAdmin: "local" | "fanout";
   readonly acceptPolicyOf: "all" | readonly string[];
   readonly remotePublish: boolean;
+  readonly signIn: SignInSettings;
   readonly licenseMode: "local" | "aggregate";
   readonly peers: PeerSettings;
   readonly checkinUs: Micros;
@@ -128,7 +130,7 @@ function wholeProblems(read: YamlFile<ServerFile>): Problem[] {
     const message = "grpc_listen and api_listen cannot share an address and port.";
     problems.push(problemAt(["server", "api_listen"], { message, value: listenText(server.api_listen) }));
   }
-  problems.push(...webProblems(read));
+  problems.push(...webProblems(read), ...signInProblems(value.sign_in, problemAt));
   const stale = spanner.freshness.stale_after;
   if (stale !== undefined && stale <= spanner.snapshot.tier1_interval) {
     const message = "Every bolt would always be stale: stale_after must be longer than snapshot.tier1_interval.";
@@ -229,6 +231,7 @@ function resolve(file: ServerFile, path: string | null, hostname: string, machin
     fallbackAdmin: spanner.fallback_admin,
     acceptPolicyOf: file.policy.accept,
     remotePublish: file.policy.remote_publish,
+    signIn: file.sign_in,
     licenseMode: file.license.mode,
     peers: peerSettingsOf(file.peers),
     checkinUs: file.checkin.interval,

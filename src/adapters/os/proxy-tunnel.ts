@@ -64,12 +64,12 @@ function meaningOf(status: number, { username }: URL, path: string): string {
 
 /**
  * Begins TLS if the URL is https. The authorities are those of the machine, and Node's own where it has none. As for apt
- * and curl, one of them is enough even if it is no root.
+ * and curl, one of them is enough even if it is no root. `caPem` takes their place.
  */
-export function secured(url: URL, socket: Socket): Socket {
+export function secured(url: URL, socket: Socket, caPem?: string): Socket {
   if (url.protocol !== "https:") return socket;
   const host = hostOf(url);
-  const ca = optionalText(process.env["SSL_CERT_FILE"] ?? "/etc/ssl/certs/ca-certificates.crt");
+  const ca = caPem ?? optionalText(process.env["SSL_CERT_FILE"] ?? "/etc/ssl/certs/ca-certificates.crt");
   const servername = isIP(host) === 0 ? host : "";
   return connect({ socket, host, servername, ...(ca !== "" && { ca, allowPartialTrustChain: true }) });
 }

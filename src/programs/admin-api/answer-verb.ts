@@ -25,6 +25,7 @@ import { refusedJson } from "./refusal-json.ts";
 import type { RequestTools, ServerParts, Warned } from "./server-parts.ts";
 import type { BoltVerb, ServerVerb, Verb } from "./verb.ts";
 import { onlyNamed, unfilteredJson, verbs, type AnswerJson, type VerbAnswer, type VerbName } from "./verbs.ts";
+import { lastingAccessRefusal } from "./sign-in/refusals.ts";
 
 export interface Answerer extends ServerParts {
   readonly makers: Makers;
@@ -76,7 +77,8 @@ async function answerWithOrigins(
 /** Checks the caller's role and carries the verb out. A request above that role is journaled even if it only reads. */
 async function answerAlone(name: VerbName, input: object, answerer: Answerer, caller: Caller): Promise<AnswerJson> {
   const { actor } = caller;
-  const forbidden = roleRefusal(actor.role, verbs[name].role);
+  const forbidden =
+    roleRefusal(actor.role, verbs[name].role) ?? (verbs[name].givesLastingAccess ? lastingAccessRefusal(caller) : null);
   const order =
     forbidden !== null || isJournaled(name, input) ? orderOf(name, input, actor, answerer.tokens) : undefined;
   const asked = { name, answerer, caller, order };

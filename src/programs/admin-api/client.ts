@@ -15,7 +15,7 @@ import { routes } from "./gen/routes.ts";
 import { connectLocally, userHeader } from "./http/local-socket.ts";
 import type { AnswerJson, VerbAnswer, VerbInput, VerbName } from "./verbs.ts";
 import type { RefusedJson } from "./verbs/refusal.ts";
-import { tokenEndHeader } from "./words.ts";
+import { signInPaths, type SignInAnswers, tokenEndHeader } from "./words.ts";
 import { byEitherRoute, proxyForBolt, type Attempt } from "../../adapters/os/proxy-fallback.ts";
 import { environmentSettings, hostOf, portOf } from "../../adapters/os/proxy-settings.ts";
 import { openTunnel, ProxyFailed, proxyName, proxyUrl } from "../../adapters/os/proxy-tunnel.ts";
@@ -91,6 +91,16 @@ export class AdminClient {
     const isOrder = !onlyReads && rest["dryRun"] !== true;
     const text = await this.#send(method, `/api/v1${path}${query}`, body, isOrder, read);
     return answerIn(text) as VerbAnswer<Name> | RefusedJson;
+  }
+
+  /** Asks one of the routes for signing in, by POST if there is a body. Rejects as `ask` does. */
+  async signIn<Route extends keyof SignInAnswers>(
+    route: Route,
+    body: object | null,
+  ): Promise<SignInAnswers[Route] | RefusedJson> {
+    const method = body === null ? "GET" : "POST";
+    const text = await this.#send(method, signInPaths[route], body && JSON.stringify(body), false, read);
+    return answerIn(text) as SignInAnswers[Route] | RefusedJson;
   }
 
   /** A plain page, such as /healthz. */

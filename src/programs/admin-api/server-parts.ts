@@ -11,6 +11,7 @@ import type { Order } from "../../core/protocol/journal.ts";
 import type { AccessTokens } from "./access/access-tokens.ts";
 import type { WebFiles } from "./web-files.ts";
 import type { WebSessions } from "./web/web-sessions.ts";
+import type { SignIns } from "./sign-in/sign-ins.ts";
 
 /** Asks the bolt, which writes a journal entry for a request that comes with an order. */
 export type AskBolt = (user: string, request: AdminRequest, order?: Order) => Promise<AdminAnswer>;
@@ -63,6 +64,8 @@ export interface DiskParts {
 /** What a verb may use when the server answers it without the bolt. */
 export interface ServerParts extends RequestTools {
   readonly tokens: AccessTokens;
+  /** A simulated server has none. */
+  readonly signIns?: SignIns;
   readonly web: WebParts;
   /** A simulated server has none. */
   readonly disk?: DiskParts;

@@ -1,6 +1,6 @@
 /**
  * The server of api_listen: the REST verbs for operators, the join port for new bolts, health and metrics. TLS only;
- * everything but join and health needs a credential and a role (AM-1, AM-2, AC-1).
+ * everything but join, health and signing in needs a credential and a role (AM-1, AM-2, AC-1).
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { Bug } from "../../core/kernel/assert.ts";
@@ -30,6 +30,7 @@ import { addSigns, addWebRoutes, admitSocket, WebHosts, type WebOptions } from "
 import { installCommand } from "./bootstrap/bootstrap-script.ts";
 import { isPageOrder, planHeader } from "./web/page-orders.ts";
 import { WebPlans, type PageRequest } from "./web/web-plans.ts";
+import { SignInRoutes } from "./sign-in/sign-in-routes.ts";
 
 /** The parts behind the routes. */
 export interface AdminServerOptions extends ServerParts {
@@ -61,6 +62,7 @@ interface Guarded extends AdminServerOptions, Pick<Answerer, "makers" | "questio
   /** The WebSockets of browser pages: one item for each port that serves pages. */
   readonly live: LivePages[];
   readonly plans: WebPlans;
+  readonly signInRoutes: SignInRoutes | undefined;
 }
 
 export interface AdminServer extends Listening {
@@ -89,11 +91,13 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
     hosts,
     live,
     plans,
+    signInRoutes: options.signIns && new SignInRoutes({ ...options, signIns: options.signIns, hosts }),
     makers: new Makers(options.ask),
     questions: new Questions(options.ask),
     onUnnamed: reportOnce(options),
   };
   addJoin(app, options);
+  guarded.signInRoutes?.addToApi(app);
   addBootstrap(app, options.bootstrap, (reply, status, refusal) => reply.status(status).send(refusedJson(refusal)));
   const { place } = options.web;
   // The API's port accepts the session cookies of browsers only if it serves the pages too.
@@ -162,8 +166,10 @@ function isForPages(name: VerbName): boolean {
 /** Adds the files of the pages, the routes for signing in, and the WebSocket for live updates. */
 function addPages(app: FastifyInstance, options: Guarded, files: WebFiles, socketsMax: number): void {
   const { web, hosts, tokens, guard } = options;
+  options.signInRoutes?.addToPages(app);
   addWebRoutes(app, {
     ...web,
+    issuer: () => options.signIns?.settings.people?.issuer,
     hosts,
     files,
     tokens,

@@ -29,6 +29,8 @@ interface Declaration<Input, Output, Field = string> {
   readonly route: `${Method} /${string}`;
   /** The role that a caller needs, for a dry run too (AC-1). */
   readonly role: Role;
+  /** It gives access that would outlast a sign-in through a provider, so such callers are refused (AC-24). */
+  readonly givesLastingAccess?: true;
   readonly about: string;
   /** The parameters of the path together with the query or the body. */
   readonly input: Input;

@@ -14,6 +14,28 @@ export const tokenLifetime = { min: "1s", max: "3650d", usual: "90d" } as const;
 /** An answer has this header if the token of its request ends soon. It gives the seconds that are left. */
 export const tokenEndHeader = "vigo-token-ends-in";
 
+/** The token of a person or job that has signed in through a provider begins with this. */
+export const signInTokenPrefix = "vigo_sso_";
+
+export const signInPaths = {
+  offer: "/api/v1/auth/provider",
+  exchange: "/api/v1/auth/exchange",
+  start: "/sign-in/start",
+  callback: "/sign-in/callback",
+} as const;
+
+export interface SignInAnswers {
+  readonly offer: { readonly answer: "sign-in-offer"; readonly issuer: string; readonly url: string };
+  /** A dry run gives no token and no expiry. */
+  readonly exchange: {
+    readonly answer: "signed-in";
+    readonly name: string;
+    readonly role: string;
+    readonly expiresMs: number | null;
+    readonly token: string | null;
+  };
+}
+
 /** A name is shorter than the text of any token, so a token pasted in its place is never stored as a name. */
 export const tokenName = {
   form: /^[A-Za-z0-9][\w.@-]{0,62}$/u,

@@ -267,6 +267,7 @@ export function isServerAway(caught: unknown): boolean {
 
 /** Whether the same request may succeed later. */
 export function isTemporary(code: RefusalCode): boolean {
+  if (code === "JOB_SIGNED_OUT") return false;
   const exit = errorOf(code).exit;
   return exit === exitCodes.failed || exit === exitCodes.partial || exit === exitCodes.timedOut;
 }

@@ -23,6 +23,8 @@ import { ClientRefused, type Target } from "../admin-api/client.ts";
 import type { Ask, CliHost } from "./host.ts";
 import { chosenServer, targetOf } from "./target.ts";
 import { routes } from "../admin-api/gen/routes.ts";
+import { askSignedIn } from "./access/sign-in.ts";
+import { signInTokenPrefix } from "../admin-api/words.ts";
 
 /** The options that every command takes, as typed. */
 export interface GlobalOptions {
@@ -93,6 +95,8 @@ export class Session {
 
   /** A way to ask this server. If the token ends soon, a note says so once. */
   connect(target: Target): Ask {
+    if ("token" in target && target.token.startsWith(signInTokenPrefix))
+      return askSignedIn(target, (login) => this.host.connect(login, this.timeoutMs), this);
     return this.host.connect(target, this.timeoutMs, (leftMs) => {
       // With these formats a refusal is JSON on stderr, which a program may read as a whole.
       if (this.#hasNotedTokenEnd || this.format === "json" || this.format === "jsonl") return;

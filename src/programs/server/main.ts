@@ -157,6 +157,7 @@ async function runOnce(config: ServerConfig, shared: SharedContext, isRestart: b
     active = active.then(async (before) => {
       const after = await reload(reloadOptions, before, readAgain);
       running.reloaded = after.config;
+      running.signIns.follow(after.config.signIn);
       return after;
     });
   });

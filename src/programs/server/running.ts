@@ -60,6 +60,8 @@ import type { DiskFigures } from "./disk-metrics.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { backupNotice } from "../../adapters/backup/restore-notice.ts";
+import type { SignIns } from "../admin-api/sign-in/sign-ins.ts";
+import { signInsOf } from "./sign-ins.ts";
 
 const joinTimeout = ofMs(20_000);
 const wallEveryMs = 10_000;
@@ -106,6 +108,7 @@ export class RunningServer {
   readonly #stacks: OwnStacks;
   readonly #mark: MarkKeeper;
   readonly monitor: Monitor;
+  readonly signIns: SignIns;
   /** server.yaml as the last reload has accepted it; null before the first one. */
   reloaded: ServerConfig | null = null;
   /** Runs the health checks. It is set once the bolt has started, so `#ready` also uses it as the sign of that. */
@@ -142,6 +145,7 @@ export class RunningServer {
       log: options.log,
       onEvent: (verb, detail) => recordEvent(this, verb, detail),
     });
+    this.signIns = signInsOf(ctx.config, options.log, { apiUrl: this.#bootstrap().url, nowMs: () => this.wallMs() });
     net.attach(this.#driver);
   }
 
@@ -327,6 +331,7 @@ export class RunningServer {
       port: apiListen.port,
       tls: { cert: tls.certPem, key: tls.keyPem },
       tokens: this.#tokens,
+      signIns: this.signIns,
       ask: async (user, request, order) => withFindings(await this.ask(user, request, order), this.monitor),
       join: (frame, source) => this.#join(frame, source),
       ready: () => this.#ready(),

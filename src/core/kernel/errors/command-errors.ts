@@ -52,6 +52,8 @@ export const commandErrors = {
     "A journal was changed after it was written, by a restore or by somebody with access to the database.",
     "after a restore or lost writes, vigocli audit verify --since a later time; otherwise treat that server as broken into",
   ],
+  JOB_SIGNED_OUT: ["timedOut", "A job's sign-in has ended, and it cannot sign in again.", "run the job again"],
+  JOB_TOKEN_MISSING: ["misused", "The job has no identity token.", "let the CI system give it one"],
   LOGIN_CORRUPT: ["failed", "The file of a saved login is damaged.", "remove it, then vigocli login"],
   NOT_FOUND: ["notFound", "The server has nothing at this address.", "see /api/v1/openapi.json"],
   NOT_SUPPORTED: [
@@ -64,6 +66,7 @@ export const commandErrors = {
   NO_ANSWER: ["timedOut", "A bolt or an agent did not answer in time.", "check that it runs and can be reached"],
   NO_LOCAL_SERVER: ["failed", "vigocli finds no server on this host.", "start vigosrv, or give --config or --server"],
   NO_LOGIN: ["misused", "vigocli has no login for this server.", "vigocli login"],
+  NO_ROLE: ["forbidden", "No rule gives this person or job a role.", "compare sign_in with the claims in the log"],
   OFFSET_INVALID: ["invalid", "An offset cannot go with a cursor or with source=fanout.", "leave out the offset"],
   ORIGIN_REFUSED: ["untrusted", "The request is not from the server's own pages.", "open the page of this server"],
   OUTPUT_FAILED: [
@@ -119,8 +122,11 @@ export const commandErrors = {
     "correct the change, or vigocli rollout abort, or vigocli rollout resume",
   ],
   RUN_UNKNOWN: ["notFound", "No bolt keeps such a run.", "vigocli runs list"],
+  PROVIDER_UNAVAILABLE: ["unanswered", "The identity provider cannot be used.", "try again, or use an access token"],
   SESSION_UNKNOWN: ["notFound", "There is no such session of a browser.", "vigocli web sessions", "shows-next"],
   SIGN_IN_AGAIN: ["untrusted", "This order needs a fresh sign-in; nothing was done.", "sign in again"],
+  SIGN_IN_OFF: ["denied", "The server has no identity provider.", "set sign_in in server.yaml, or use an access token"],
+  SIGN_IN_REFUSED: ["unauthenticated", "The proof of a sign-in through a provider is not valid.", "sign in again"],
   TIMEOUT: ["timedOut", "The command stopped waiting; the server may go on with it.", "check before you send it again"],
   TOKEN_INVALID: ["invalid", "The file does not hold an access token.", "vigocli auth token create on that server"],
   TOO_MANY_AUTH_TOKENS: ["denied", "The server has too many active access tokens.", "revoke those that are not used"],

@@ -49,8 +49,14 @@ export const webSessionSchema = z
     ageMs: z.number(),
     idleMs: z.number(),
   })
-  .meta({ id: "WebSession", description: "A browser that is signed in." });
+  .meta({
+    id: "WebSession",
+    description: "A browser that is signed in, or a vigocli that a provider has vouched for.",
+  });
 export type WebSessionJson = Json<typeof webSessionSchema>;
 
-/** Why a session ended. `unknown`: the server has no memory of it, as after a restart. */
-export type SessionEnd = "idle" | "old" | "expired" | "revoked" | "ended" | "crowded" | "unknown";
+/**
+ * Why a session ended. `unknown`: the server has no memory of it, as after a restart. `lapsed`: its sign-in
+ * through a provider has ended.
+ */
+export type SessionEnd = "idle" | "old" | "expired" | "revoked" | "lapsed" | "ended" | "crowded" | "unknown";

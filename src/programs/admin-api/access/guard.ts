@@ -9,12 +9,14 @@ import type { WebSessions } from "../web/web-sessions.ts";
 import { tokenEndHeader } from "../words.ts";
 import { soonEndingMs } from "./token-ends.ts";
 import { WrongTokens } from "./wrong-tokens.ts";
+import type { SignIns } from "../sign-in/sign-ins.ts";
 
 /** The credentials that a route accepts. */
 export type Credentials = "token" | "session" | "both";
 
 export interface GuardOptions {
   readonly tokens: AccessTokens;
+  readonly signIns?: SignIns;
   readonly sessions: WebSessions;
   readonly hosts: WebHosts;
   readonly onWrongToken: (source: string) => void;
@@ -42,7 +44,7 @@ export class Guard {
    * request has a token, only that token is looked at, even at the local socket or when there is a session cookie too.
    */
   async identify(request: FastifyRequest, reply: FastifyReply, opens: Credentials): Promise<Caller | null> {
-    const { tokens, sessions, hosts } = this.#options;
+    const { tokens, signIns, sessions, hosts } = this.#options;
     const { authorization, [userHeader]: user } = request.headers;
     // A request without any token does not count as a wrong guess.
     if (authorization === undefined) {
@@ -51,7 +53,7 @@ export class Guard {
     }
     if (opens === "session") return null;
     const text = /^Bearer +(\S+)$/iu.exec(authorization)?.[1];
-    const caller = text === undefined ? null : tokens.use(text, request.ip);
+    const caller = text === undefined ? null : (signIns?.use(text, request.ip) ?? tokens.use(text, request.ip));
     if (caller === null) await this.holdBack(request, reply);
     const leftMs = caller === null ? null : soonEndingMs(tokens, caller);
     if (leftMs !== null) void reply.header(tokenEndHeader, String(Math.floor(leftMs / 1_000)));

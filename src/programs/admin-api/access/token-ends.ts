@@ -13,9 +13,9 @@ export function datedTokens(listed: readonly AccessTokenJson[]): DatedToken[] {
 }
 
 /** The time that the caller's token has left, if it ends soon; else null. So does an old text in its grace period. */
-export function soonEndingMs(tokens: AccessTokens, { actor, expiresMs }: Caller): number | null {
+export function soonEndingMs(tokens: AccessTokens, { actor, expiresMs, vouched }: Caller): number | null {
   const leftMs = (expiresMs ?? Infinity) - tokens.nowMs();
-  if (leftMs > noticeMaxMs) return null;
+  if (vouched !== undefined || leftMs > noticeMaxMs) return null;
   const token = datedTokens(tokens.list()).find(({ name }) => name === actor.name);
   return token?.expiresMs !== expiresMs || leftMs <= noticeMs(token) ? leftMs : null;
 }

@@ -11,6 +11,7 @@ import type { Caller } from "../access/caller.ts";
 import { unauthorized, type Guard } from "../access/guard.ts";
 import { vouchFor } from "./https-app.ts";
 import { refuse } from "./http-errors.ts";
+import { lastingAccessRefusal } from "../sign-in/refusals.ts";
 
 /** Gives the archive; throws `Refused`. */
 export type BackupSource = () => AsyncGenerator<Uint8Array>;
@@ -36,7 +37,7 @@ export function addBackup(app: FastifyInstance, source: BackupSource, { guard, a
     const caller = await guard.identify(request, reply, "token");
     if (caller === null) return refuse(reply, refusedJson(unauthorized));
     const order = { verb: schema.operationId, actor: caller.actor, input: [] };
-    let refusal = roleRefusal(caller.actor.role, "owner") ?? (isBusy ? busy : null);
+    let refusal = roleRefusal(caller.actor.role, "owner") ?? lastingAccessRefusal(caller) ?? (isBusy ? busy : null);
     if (refusal === null) {
       isBusy = true;
       const release = vouchFor(request.socket);

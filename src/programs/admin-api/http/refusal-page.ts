@@ -19,18 +19,19 @@ export function sendRefusal(reply: FastifyReply, status: number, refusal: Refusa
   const isForPerson = method === "GET" && !url.startsWith("/api/") && headers.accept?.includes("text/html") === true;
   if (!isForPerson) return reply.status(status).send(refusedJson(refusal));
   void reply.status(status).header("content-security-policy", policy);
-  return reply.type("text/html; charset=utf-8").send(pageOf(refusal));
+  return reply.type("text/html; charset=utf-8").send(pageOf(refusal, url.startsWith("/sign-in/")));
 }
 
-function pageOf({ code, message, value, next }: Refusal): string {
+function pageOf({ code, message, value, next }: Refusal, isOfSignIn: boolean): string {
   // The next step of these two is meant for programmers.
   const isAstray = code === "NOT_FOUND" || code === "REQUEST_INVALID";
   const advice = isAstray ? '<a href="/">Go to the overview</a>' : escaped(next === undefined ? "" : `Next: ${next}.`);
+  const back = isOfSignIn ? '<p><a href="/sign-in">Back to the sign-in page</a></p>' : "";
   return (
     '<!doctype html><html lang="en"><meta charset="utf-8">' +
     '<meta name="viewport" content="width=device-width, initial-scale=1">' +
     `<title>Vigo Spanner</title><style>${style}</style>` +
-    `<main><h1>${escaped(message)}</h1><p>${advice}</p><p><code>${code} ${escaped(value ?? "")}</code></p></main></html>`
+    `<main><h1>${escaped(message)}</h1><p>${advice}</p>${back}<p><code>${code} ${escaped(value ?? "")}</code></p></main></html>`
   );
 }
 

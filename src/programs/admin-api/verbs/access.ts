@@ -4,12 +4,19 @@ import { strings } from "../../../adapters/status/json.ts";
 import { duration } from "../../../adapters/yaml/amounts.ts";
 import { toMs, type Micros } from "../../../core/kernel/time.ts";
 import { roles } from "../../../core/protocol/access.ts";
-import { accessTokenSchema, actorSchema, madeSchema, webSessionSchema } from "../access/access-json.ts";
+import {
+  type WebSessionJson,
+  accessTokenSchema,
+  actorSchema,
+  madeSchema,
+  webSessionSchema,
+} from "../access/access-json.ts";
 import { refusedJson } from "../refusal-json.ts";
 import { answer, serverVerb } from "../verb.ts";
 import { webSessionLimits } from "../web/web-sessions.ts";
 import { tokenLifetime, tokenName } from "../words.ts";
 import { dryRun, maybe, noInput } from "./fields.ts";
+import type { ServerParts } from "../server-parts.ts";
 
 const issuedSchema = answer("auth-token", {
   info: accessTokenSchema,
@@ -42,6 +49,7 @@ export const accessVerbs = {
   "auth-token-create": serverVerb({
     route: "POST /auth/tokens",
     role: "owner",
+    givesLastingAccess: true,
     about: "Makes a token for this server; the answer holds its text.",
     input: z.strictObject({
       name: name.describe("Who or what will use it."),
@@ -96,6 +104,7 @@ export const accessVerbs = {
   "auth-token-rotate": serverVerb({
     route: "POST /auth/tokens/{name}/rotate",
     role: "owner",
+    givesLastingAccess: true,
     about: "Gives a token another text, which the answer holds.",
     input: z.strictObject({
       name: known,
@@ -126,6 +135,12 @@ export const accessVerbs = {
           message: "A browser cannot sign another one in.",
           next: "vigocli web",
         });
+      if (caller.vouched?.kind === "job")
+        return refusedJson({
+          code: "FORBIDDEN",
+          message: "A job cannot sign a browser in.",
+          next: "sign in as a person",
+        });
       const url = `${web.url()}/sign-in#${web.sessions.makeCode(caller)}`;
       return { answer: "web-link", url, goodForS: webSessionLimits.codeMs / 1_000 };
     },
@@ -136,7 +151,7 @@ export const accessVerbs = {
     about: "Browsers that are signed in here.",
     input: noInput,
     output: answer("web-sessions", { sessions: z.array(webSessionSchema) }),
-    answer: (_input, { web }) => ({ answer: "web-sessions", sessions: web.sessions.list() }),
+    answer: (_input, parts) => ({ answer: "web-sessions", sessions: sessionsOf(parts) }),
   }),
   "web-sessions-end": serverVerb({
     route: "POST /web/sessions/end",
@@ -145,17 +160,24 @@ export const accessVerbs = {
     input: z.strictObject({ session: maybe(z.string().min(1).max(64)).describe("Its id; null: all of them."), dryRun }),
     journal: "first",
     output: answer("web-sessions-ended", { sessions: z.array(webSessionSchema), dryRun: z.boolean() }),
-    answer: ({ session, dryRun }, { web }) => {
-      const sessions = web.sessions.list().filter(({ id }) => session === null || id === session);
+    answer: ({ session, dryRun }, parts) => {
+      const sessions = sessionsOf(parts).filter(({ id }) => session === null || id === session);
       if (session !== null && sessions.length === 0) {
         const message = "There is no such session.";
         return refusedJson({ code: "SESSION_UNKNOWN", message, value: session, next: "vigocli web sessions" });
       }
-      if (!dryRun) web.sessions.end(session);
+      if (!dryRun) {
+        parts.web.sessions.end(session);
+        parts.signIns?.end(session);
+      }
       return { answer: "web-sessions-ended", sessions, dryRun };
     },
   }),
 };
+
+function sessionsOf({ web, signIns }: ServerParts): WebSessionJson[] {
+  return [...web.sessions.list(), ...(signIns?.list() ?? [])];
+}
 
 function wholeMs(span: Micros): number {
   return Math.ceil(toMs(span));

@@ -52,6 +52,7 @@ export const memberVerbs = {
   init: verb({
     route: "POST /spanner/init",
     role: "owner",
+    givesLastingAccess: true,
     about: "Founds a spanner.",
     input: z.strictObject({
       recoveryKey: key.optional().describe("Its public half; without it the server makes one."),
@@ -72,6 +73,7 @@ export const memberVerbs = {
   invite: verb({
     route: "POST /spanner/invites",
     role: "owner",
+    givesLastingAccess: true,
     about: "Mints an invite; the answer holds its text.",
     input: z.strictObject({
       ttl: duration({ min: "1m", max: "30d" }).prefault("24h").describe("How long it may be used."),

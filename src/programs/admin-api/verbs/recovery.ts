@@ -73,6 +73,7 @@ export const recoveryVerbs = {
   "recovery-replace": verb({
     route: "POST /spanner/recovery",
     role: "owner",
+    givesLastingAccess: true,
     about: "Replaces the recovery key.",
     input: z.strictObject({
       genesis: rowId,

@@ -62,6 +62,8 @@ export interface PageSession {
   readonly name: string;
   readonly role: Role;
   readonly credential: string;
+  /** Set if the user signed in through the identity provider. */
+  readonly isByProvider?: true;
   /** When the token of the session expires; null unless that is soon. */
   readonly tokenEndMs: number | null;
   readonly orders: Readonly<Record<PageOrder, { readonly path: string; readonly role: Role }>>;
@@ -73,5 +75,7 @@ export interface PageSession {
 export interface SignInFacts {
   readonly name: string;
   readonly tlsPin: string;
+  /** The identity provider for people, if there is one. */
+  readonly issuer?: string;
   readonly signedOut: SessionEnd | null;
 }

@@ -68,7 +68,8 @@ export class WebPlans {
     if (plan.answer !== undefined) return plan.user === user ? plan.answer : refuse(request, noPlan);
     // How old the sign-in may be, by what the verb demands. For `new` it must be younger than the preview.
     const ageMax = { any: Infinity, recent: recentSignInMs, new: Math.min(recentSignInMs, atMs - plan.atMs) };
-    if (atMs - (caller.signedInAtMs ?? 0) >= ageMax[pageOrders[name]]) return refuse(request, signInAgain);
+    if (atMs - (caller.signedInAtMs ?? 0) >= ageMax[pageOrders[name]])
+      return refuse(request, { ...signInAgain, ...(caller.vouched && { next: "sign in again at your provider" }) });
     const carry = (): Promise<AnswerJson> => carryOut(request, plan);
     const answer = (this.#turns.get(name) ?? Promise.resolve()).then(carry, carry);
     this.#turns.set(name, answer);

@@ -30,6 +30,8 @@ export interface WebOptions extends WebParts {
 interface Routes extends WebOptions {
   readonly files: WebFiles;
   readonly tokens: AccessTokens;
+  /** The identity provider for people, if there is one. */
+  readonly issuer: () => string | undefined;
   readonly install: () => string;
   /** Counts a wrong token or code of this source, and resolves when it may be answered (AM-12). */
   readonly holdBack: (request: FastifyRequest, reply: FastifyReply) => Promise<void>;
@@ -127,7 +129,7 @@ export function addWebRoutes(app: FastifyInstance, routes: Routes): void {
     if (!hosts.isOwn(request.host)) return sendRefusal(reply, 403, hostRefusal(request.host));
     const secret = secretIn(request, sessions);
     const facts: SignInFacts = { ...routes.server(), signedOut: secret === null ? null : sessions.whyEnded(secret) };
-    return reply.send(facts);
+    return reply.send({ ...facts, issuer: routes.issuer() });
   });
   addSessionRoutes(app, routes);
 }
@@ -188,8 +190,9 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
     const secret = sessions.begin(caller, request.ip, browser);
     // The journal entry names the new session as its credential, and says in its detail which token began it.
     const { actor } = sessions.use(secret, request.ip) ?? caller;
-    const by = `by ${isCode ? "a link of " : ""}${caller.actor.credential}`;
-    await record({ verb: "sign-in", actor, input: [] }, by);
+    const source = `${isCode ? "a link of " : ""}${caller.actor.credential}`;
+    const by = `by ${caller.signedInAtMs === undefined ? source : "the identity provider"}`;
+    await record({ verb: "sign-in", actor, input: caller.vouched?.facts ?? [] }, by);
     // The cookie outlasts its session, so that the sign-in page can say why that ended.
     const keptS = (2 * webSessionLimits.longestMs) / 1_000;
     void reply.header("set-cookie", `${sessions.cookieName}=${secret}; ${cookieTraits}; Max-Age=${keptS}`);
@@ -199,7 +202,13 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
     const caller = callerOfPage(request, sessions, hosts);
     if (caller === null) return reply.status(401).send(refusedJson(tokenWrong));
     const tokenEndMs = soonEndingMs(tokens, caller) === null ? null : caller.expiresMs;
-    const session: PageSession = { ...caller.actor, tokenEndMs, orders: orderRoutes, install: install() };
+    const session: PageSession = {
+      ...caller.actor,
+      tokenEndMs,
+      orders: orderRoutes,
+      install: install(),
+      ...(caller.vouched && { isByProvider: true }),
+    };
     return reply.send({ answer: "signed-in", ...session });
   });
   app.delete(path, { schema: hidden }, async (request, reply) => {
@@ -248,7 +257,7 @@ function foreignPage(headers: IncomingHttpHeaders): Refusal {
   return { code: "ORIGIN_REFUSED", message, value, next: "open the page of this server" };
 }
 
-function hostRefusal(host: string): Refusal {
+export function hostRefusal(host: string): Refusal {
   const message = "This server's certificate does not cover this name.";
   const next = "open the address that vigocli web prints, or add the name to server.tls_sans in server.yaml";
   return { code: "HOST_REFUSED", message, value: host, next };

@@ -22,7 +22,7 @@ export const webSessionLimits = {
 } as const;
 
 /** A session or a code: it has the rights of whoever asked for it, as long as those last. */
-interface Grant {
+export interface Grant {
   readonly by: Caller;
   usedMs: number;
 }
@@ -73,9 +73,10 @@ export class WebSessions {
     session.usedMs = this.#now();
     const { by, id, beganMs, usedMs } = session;
     return {
+      ...by,
       actor: { ...by.actor, address, credential: `session:${id}` },
-      expiresMs: by.expiresMs,
-      signedInAtMs: beganMs,
+      // Only the provider can make its sign-in a recent one; a link of `vigocli web` cannot.
+      signedInAtMs: by.vouched === undefined ? beganMs : (by.signedInAtMs ?? beganMs - webSessionLimits.longestMs),
       signInAgeMs: Math.floor(usedMs - beganMs),
       isValid: () => this.#sessions.has(hash) && this.#isOpen(session),
     };
@@ -146,6 +147,7 @@ export class WebSessions {
 
 /** Why a session that is not open any more has ended. The token comes first, since it will not sign in again. */
 function endOf({ by, beganMs, usedMs }: OpenSession): SessionEnd {
+  if (!by.isValid() && by.vouched !== undefined) return "lapsed";
   if (!by.isValid()) return by.expiresMs !== null && by.expiresMs <= Date.now() ? "expired" : "revoked";
   return usedMs + webSessionLimits.idleMs < beganMs + webSessionLimits.longestMs ? "idle" : "old";
 }
@@ -154,7 +156,7 @@ function endOf({ by, beganMs, usedMs }: OpenSession): SessionEnd {
  * The entry to drop if the map is full: the least recently used one of the user who has most. So a viewer cannot sign an
  * owner out by signing in many times.
  */
-function surplusOf(grants: ReadonlyMap<string, Grant>, max: number): readonly string[] {
+export function surplusOf(grants: ReadonlyMap<string, Grant>, max: number): readonly string[] {
   if (grants.size < max) return [];
   const counts = new Map<string, number>();
   const countOf = ({ by }: Grant): number => counts.get(by.actor.name) ?? 0;

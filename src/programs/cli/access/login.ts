@@ -3,15 +3,25 @@ import type { Command } from "commander";
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { ClientRefused, type TlsTarget, type Trust } from "../../admin-api/client.ts";
+import { ClientRefused, type Trust } from "../../admin-api/client.ts";
 import { unquoted } from "../../../core/kernel/pasted-text.ts";
 import { attachMutation, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { serverArgument } from "./login-commands.ts";
-import { defaultServer, loginFor, loginPath, serverUrls, setDefaultServer, storeLogin } from "./logins.ts";
+import {
+  findLogin,
+  type Login,
+  defaultServer,
+  loginFor,
+  loginPath,
+  serverUrls,
+  setDefaultServer,
+  storeLogin,
+} from "./logins.ts";
 import { badUsage, fieldsOf, type Session } from "../session.ts";
 import { chosenServer } from "../target.ts";
 import { fileInput } from "../bounded-input.ts";
+import { signInJob, signInPerson } from "./sign-in.ts";
 
 export interface Outputs {
   readonly login: { readonly server: string; readonly name: string; readonly key: string | null } & DryRunFields;
@@ -21,6 +31,11 @@ interface LoginOptions extends MutationOptions {
   readonly pin?: string;
   readonly caFile?: string;
   readonly tokenFile?: string;
+  readonly sso?: true;
+  readonly job?: true;
+  readonly jobTokenFile?: string;
+  readonly jobTokenCommand?: string;
+  readonly audience?: string;
 }
 
 const example = "vigocli login east-1.example.com --pin SHA256 --token-file alice.token";
@@ -32,16 +47,23 @@ export function addLogin(root: Command, host: CliHost): void {
     .argument("[url]", "HOST or HOST:PORT of its API; alone, it makes a saved login the default")
     .option("--pin <sha256>", "its pin, from vigocli spanner identity there")
     .option("--ca-file <file>", "or the certificate of its CA")
-    .option("--token-file <file>", "a file with a token from vigocli auth token create there");
-  withExample(command, example, "vigocli spanner status");
+    .option("--token-file <file>", "a file with a token from vigocli auth token create there")
+    .option("--sso", "or sign in at its identity provider, with a browser")
+    .option("--job", "or sign in as this job of GitHub Actions, or by the identity token in VIGO_ID_TOKEN")
+    .option("--job-token-file <file>", "or as a job whose identity token is in this file")
+    .option("--job-token-command <command>", "or as a job whose identity token this shell command prints")
+    .option("--audience <text>", "with --job, the audience to ask GitHub for; https://HOST:PORT unless given");
+  withExample(command, example, "vigocli login east-1.example.com --pin SHA256 --sso", "vigocli spanner status");
   attachMutation<LoginOptions>(command, host, async (session, options, [url]) => {
-    const { target, name, key } = await firstAnswering(targetsOf(serverArgument(session, url), options, host), session);
+    const targets = targetsOf(serverArgument(session, url), options, host);
+    const { target, name, key } = await firstAnswering(targets, session, options);
     const { server } = target;
     const path = loginPath(host, server);
-    const replacing = options.tokenFile !== undefined && existsSync(path) ? ", replacing the earlier login" : "";
+    const replacing = hasProof(options) && existsSync(path) ? ", replacing the earlier login" : "";
     if (!options.dryRun) {
       const before = defaultServer(host) ?? server;
-      storeLogin(path, target);
+      // A saved login of a job may just have been renewed.
+      storeLogin(path, hasProof(options) ? target : { ...target, token: findLogin(path)?.token ?? target.token });
       setDefaultServer(host, server);
       if (before !== server)
         session.note(`The login at ${before} is kept, but is no longer the default. To use it, add --server.`);
@@ -59,16 +81,47 @@ export function addLogin(root: Command, host: CliHost): void {
   });
 }
 
-/** The URLs to try, each with trust and token. Options that were left out are taken from the saved login. */
-function targetsOf(typed: string, options: LoginOptions, host: CliHost): readonly TlsTarget[] {
+/**
+ * The URLs to try, each with trust and token. Options that were left out are taken from the saved login. The token is
+ * empty if it has to come from a sign-in.
+ */
+function targetsOf(typed: string, options: LoginOptions, host: CliHost): readonly Login[] {
   const { pin, caFile, tokenFile } = options;
   const urls = serverUrls(typed);
   const hasTrust = pin !== undefined || caFile !== undefined;
-  const saved = hasTrust && tokenFile !== undefined ? undefined : loginFor(host, typed);
+  const isNew = hasProof(options);
+  const saved = hasTrust && isNew ? undefined : loginFor(host, typed);
   const trust = hasTrust || saved === undefined ? trustOf(options, host) : saved.trust;
-  const token = tokenFile === undefined ? saved?.token : tokenIn(tokenFile, host);
-  if (token === undefined) throw badUsage("The first login at a server needs --token-file.", typed, example);
-  return (saved === undefined ? urls : [saved.server]).map((server) => ({ server, trust, token }));
+  const token = tokenFile === undefined ? (isNew ? "" : saved?.token) : tokenIn(tokenFile, host);
+  if (token === undefined)
+    throw badUsage("The first login at a server needs --token-file, --sso or --job.", typed, example);
+  const job = isNew ? jobSourceOf(options, host) : saved?.job;
+  return (saved === undefined ? urls : [saved.server]).map((server) => ({ server, trust, token, ...(job && { job }) }));
+}
+
+/** Whether the options say who logs in. Throws `Refused` if they contradict each other. */
+function hasProof({ tokenFile, sso, job, jobTokenFile, jobTokenCommand, audience }: LoginOptions): boolean {
+  const given = [tokenFile, sso, job, jobTokenFile, jobTokenCommand].filter((one) => one !== undefined);
+  const ways = "--token-file, --sso, --job, --job-token-file and --job-token-command";
+  if (given.length > 1) throw badUsage(`A login takes only one of ${ways}.`, "login", example);
+  if (audience !== undefined && job === undefined)
+    throw badUsage("--audience goes only with --job.", audience, "name the audience where the token is made");
+  return given.length === 1;
+}
+
+function jobSourceOf(options: LoginOptions, { workingFolder: folder }: CliHost): Login["job"] {
+  const { job, jobTokenFile, jobTokenCommand: command, audience } = options;
+  if (jobTokenFile !== undefined) return { from: "file", path: resolve(folder, jobTokenFile) };
+  if (command !== undefined) return { from: "command", command, folder };
+  return job && { from: "ci", audience };
+}
+
+/** The login with the token of a new sign-in. In a dry run the token stays empty. */
+async function signedIn(login: Login, session: Session, { dryRun }: LoginOptions): Promise<Login> {
+  const { job } = login;
+  const answer = await (job ? signInJob(login, job, session, dryRun) : signInPerson(login, session, dryRun));
+  if (answer !== null) session.note(`The server knows you as ${answer.name}, with the role ${answer.role}.`);
+  return { ...login, token: answer?.token ?? "" };
 }
 
 function tokenIn(file: string, host: CliHost): string {
@@ -80,12 +133,15 @@ function tokenIn(file: string, host: CliHost): string {
 
 /** Tries the targets in turn. If none answers, rejects with the error of the first. */
 async function firstAnswering(
-  targets: readonly TlsTarget[],
+  targets: readonly Login[],
   session: Session,
-): Promise<{ readonly target: TlsTarget; readonly name: string; readonly key: string | null }> {
+  options: LoginOptions,
+): Promise<{ readonly target: Login; readonly name: string; readonly key: string | null }> {
   let failure: unknown;
-  for (const target of targets) {
+  for (const given of targets) {
     try {
+      const target = given.token === "" ? await signedIn(given, session, options) : given;
+      if (target.token === "") return { target, name: "", key: null };
       const answer = await session.connect(target)("identity", {});
       // The token is valid, although its role may not ask for the identity.
       if (answer.answer === "refused" && answer.refusal.code === "FORBIDDEN") return { target, name: "", key: null };

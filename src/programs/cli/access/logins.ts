@@ -21,11 +21,15 @@ import type { TlsTarget } from "../../admin-api/client.ts";
 import { unquoted } from "../../../core/kernel/pasted-text.ts";
 import { addressSlip } from "../../../adapters/input/address.ts";
 import type { CliHost } from "../host.ts";
+import { jobSource, type JobSource } from "./job-token.ts";
 
 type Home = Pick<CliHost, "environment" | "homeFolder">;
 
+/** The login of a CI job also says where the job gets a new identity token. */
+export type Login = TlsTarget & { readonly job?: JobSource | undefined };
+
 const trust = z.union([z.strictObject({ pin: z.string() }), z.strictObject({ caPem: z.string() })]);
-const loginFile = z.strictObject({ trust, token: z.string() });
+const loginFile = z.strictObject({ trust, token: z.string(), job: jobSource.optional() });
 const loginLimitBytes = 4 * 1_024 * 1_024;
 
 export function configPath({ environment, homeFolder }: Home, name: "authors" | "logins" | "default-server"): string {
@@ -59,7 +63,7 @@ export function serverUrls(typed: string): readonly [string, ...string[]] {
 }
 
 /** The login kept at the path, if any. Throws `Refused`: SECRET_MODE when others can read it, LOGIN_CORRUPT. */
-export function findLogin(path: string): Omit<TlsTarget, "server"> | undefined {
+export function findLogin(path: string): Omit<Login, "server"> | undefined {
   requireSecretMode(path);
   const text = loadText(path, loginLimitBytes);
   if (text === undefined) return undefined;
@@ -72,7 +76,7 @@ export function findLogin(path: string): Omit<TlsTarget, "server"> | undefined {
 }
 
 /** The login for a server as people type it. Throws as `serverUrls` and `findLogin` do. */
-export function loginFor(host: Home, typed: string): TlsTarget | undefined {
+export function loginFor(host: Home, typed: string): Login | undefined {
   for (const server of serverUrls(typed)) {
     const login = findLogin(loginPath(host, server));
     if (login !== undefined) return { server, ...login };
@@ -81,9 +85,9 @@ export function loginFor(host: Home, typed: string): TlsTarget | undefined {
 }
 
 /** Keeps a login at the path, in place of the one that is there. */
-export function storeLogin(path: string, { trust: trusted, token }: TlsTarget): void {
+export function storeLogin(path: string, { trust: trusted, token, job }: Login): void {
   makeFolder(dirname(path), secretFolderMode);
-  const login: z.infer<typeof loginFile> = { trust: trusted, token };
+  const login: z.infer<typeof loginFile> = { trust: trusted, token, job };
   saveFile(path, Buffer.from(`${JSON.stringify(login, null, 2)}\n`), secretFileMode);
 }
 

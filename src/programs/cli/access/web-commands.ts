@@ -41,7 +41,7 @@ export function addWebCommands(root: Command, host: CliHost): void {
   });
   const list = web
     .command("sessions")
-    .description("Browsers that are signed in; each ends 15 minutes after its last page.");
+    .description("Browsers that are signed in, and logins through an identity provider.");
   attachList(withExample(list, "vigocli web sessions -o wide"), host, async (session) => {
     const { sessions } = await session.ask("web-sessions", {});
     session.show({
@@ -58,9 +58,9 @@ export function addWebCommands(root: Command, host: CliHost): void {
 function addEnd(web: Command, host: CliHost): void {
   const command = web
     .command("end")
-    .description("Sign a browser out.")
+    .description("Sign out a browser, or a login through an identity provider.")
     .argument("[id]", "the session, from vigocli web sessions")
-    .option("--all", "every browser", false);
+    .option("--all", "all of them", false);
   withExample(command, "vigocli web end 4f2a91c0de", "vigocli web end --all");
   attachMutation<{ readonly all: boolean }>(command, host, async (session, { dryRun, all }, [id]) => {
     if ((id === undefined) !== all)

@@ -8,8 +8,9 @@ import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { pageOrders, type PageOrder } from "../../admin-api/web/page-orders.ts";
 import { Cli, State } from "../parts.tsx";
 import { printable } from "../printable.ts";
-import { whyForbidden } from "../session.ts";
+import { session, whyForbidden } from "../session.ts";
 import { usePreview, useSending, type Failure, type Field, type Order, type Stage } from "./use-order.ts";
+import { signInPaths } from "../../admin-api/words.ts";
 
 interface FormProps<Verb extends PageOrder> {
   readonly order: Order<Verb>;
@@ -35,9 +36,12 @@ export function OrderForm<Verb extends PageOrder>({ order, onClose }: FormProps<
   // The orders that demand a new sign-in are those that cannot be undone.
   const isFinal = pageOrders[verb] === "new";
   const wantsProof = isEditing && (isFinal || stage.wantsSignIn === true);
+  // Such a user signs in again in another tab, and only the server knows whether that has happened.
+  const isByProvider = session.value.value?.isByProvider === true;
   const objection = preview === undefined ? null : (order.objection?.(preview.answer) ?? null);
   // Besides the order's own fields, `values` holds `typed`, the subject's name, and `proof`, a token or sign-in link.
-  const isConfirmed = (!isFinal || value("typed") === subject) && (!wantsProof || value("proof") !== "");
+  const isConfirmed =
+    (!isFinal || value("typed") === subject) && (!wantsProof || isByProvider || value("proof") !== "");
   const isReady = isEditing && preview !== undefined && objection === null && isConfirmed;
   const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
@@ -59,7 +63,7 @@ export function OrderForm<Verb extends PageOrder>({ order, onClose }: FormProps<
       {objection !== null && <State shape="warn">{objection}</State>}
       {incomplete(fields, value) === null && <Cli>{printable(order.command(value))}</Cli>}
       {isFinal && preview !== undefined && input({ name: "typed", label: `Type ${subject} to confirm` })}
-      {wantsProof && preview !== undefined && input(proofField)}
+      {wantsProof && preview !== undefined && (isByProvider ? <ProviderLink /> : input(proofField))}
       {isEditing && stage.failure !== undefined && failure === undefined && <Failed failure={stage.failure} />}
       {stage.is === "lost" && (
         <p role="alert" class="state gone">
@@ -75,6 +79,18 @@ export function OrderForm<Verb extends PageOrder>({ order, onClose }: FormProps<
         </button>
       </div>
     </form>
+  );
+}
+
+function ProviderLink(): JSX.Element {
+  return (
+    <p>
+      First{" "}
+      <a href={`${signInPaths.start}?again`} target="_blank" rel="noopener">
+        sign in again
+      </a>{" "}
+      in a new tab, then confirm here.
+    </p>
   );
 }
 

@@ -1,0 +1,77 @@
+/**
+ * One HTTP request for a small document. Unlike Node's `fetch`, it uses the machine's proxy and its certificate
+ * authorities. It follows no redirect.
+ */
+import { once } from "node:events";
+import { request, type IncomingMessage } from "node:http";
+import type { Socket } from "node:net";
+import { connectionErrorText } from "./connection-error.ts";
+import { connectByName } from "./first-connection.ts";
+import { proxyForBolt } from "./proxy-fallback.ts";
+import { hostOf, portOf, type Settings } from "./proxy-settings.ts";
+import { openTunnel, proxyUrl, secured } from "./proxy-tunnel.ts";
+
+interface SmallRequest {
+  readonly proxies: Settings;
+  /** Trusted in place of the machine's authorities. */
+  readonly caPem?: string | undefined;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** With a body, the request is a POST. */
+  readonly body?: string | undefined;
+}
+
+type SmallAnswer =
+  | { readonly status: number; readonly type: string; readonly text: string }
+  /** There is no answer for now. The cause is a few words without a full stop. */
+  | { readonly failure: string };
+
+const timeoutMs = 8_000;
+const bytesMax = 512 * 1_024;
+
+export async function smallRequest(url: URL, { proxies, caPem, headers, body }: SmallRequest): Promise<SmallAnswer> {
+  const signal = AbortSignal.timeout(timeoutMs);
+  const proxy = proxyForBolt(url, proxies);
+  let line: Socket | undefined;
+  try {
+    line = await (proxy === null
+      ? connectByName(hostOf(url), portOf(url), signal)
+      : openTunnel(proxyUrl(proxy), url, timeoutMs, signal));
+    const socket = secured(url, line, caPem).on("error", () => undefined);
+    const sent = request({
+      method: body === undefined ? "GET" : "POST",
+      path: url.pathname + url.search,
+      headers: { accept: "application/json", ...headers, host: url.host, "user-agent": "vigo" },
+      createConnection: () => socket,
+      signal,
+    });
+    sent.on("error", () => undefined).end(body);
+    const [response] = (await once(sent, "response")) as [IncomingMessage];
+    return await answerOf(response);
+  } catch (caught) {
+    return { failure: signal.aborted && line !== undefined ? "no answer in time" : connectionErrorText(caught) };
+  } finally {
+    line?.destroy();
+  }
+}
+
+async function answerOf(response: IncomingMessage): Promise<SmallAnswer> {
+  const { statusCode: status = 500, headers } = response;
+  if (status >= 500 || status === 429) return { failure: `it answers with status ${status}` };
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > bytesMax) return { failure: "its answer is too large" };
+    chunks.push(chunk);
+  }
+  return { status, type: headers["content-type"] ?? "", text: Buffer.concat(chunks).toString("utf8") };
+}
+
+/** The fields of a JSON object; none if the text is anything else. */
+export function jsonFields(text: string): Readonly<Record<string, unknown>> {
+  try {
+    return { ...(JSON.parse(text) as object) };
+  } catch {
+    return {};
+  }
+}

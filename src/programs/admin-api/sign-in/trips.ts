@@ -1,0 +1,55 @@
+/**
+ * A browser's trip to the provider and back. The browser carries it in an encrypted cookie, so strangers who begin
+ * many trips fill nothing at the server. Each trip has its own cookie, since several tabs may sign in at once.
+ */
+import { randomBytes } from "node:crypto";
+import { unwrap, wrap } from "../../../adapters/os/secrets.ts";
+import { signInRefused } from "./refusals.ts";
+
+/** What the sign-in is for: to see a page, to confirm an order with a new proof (OR-4), or for `vigocli login`. */
+export type Aim =
+  | { readonly is: "page"; readonly to: string }
+  | { readonly is: "again" }
+  | { readonly is: "terminal"; readonly challenge: string };
+
+export interface Trip {
+  readonly aim: Aim;
+  readonly callback: string;
+  readonly state: string;
+  readonly nonce: string;
+  readonly verifier: string;
+  readonly beganMs: number;
+}
+
+const tripS = 600;
+/** Lax, because the way back begins at the provider's site. */
+const cookieTraits = "Path=/; Secure; HttpOnly; SameSite=Lax";
+
+export class Trips {
+  readonly #key = randomBytes(32);
+
+  begin(aim: Aim, callback: string, beganMs: number): { readonly trip: Trip; readonly cookie: string } {
+    const draw = (): string => randomBytes(32).toString("base64url");
+    const trip: Trip = { aim, callback, beganMs, state: draw(), nonce: draw(), verifier: draw() };
+    const sealed = Buffer.from(wrap(this.#key, trip.state, Buffer.from(JSON.stringify(trip)))).toString("base64url");
+    return { trip, cookie: `${cookieStart(trip.state)}${sealed}; ${cookieTraits}; Max-Age=${tripS}` };
+  }
+
+  /** The trip of this state among the browser's cookies, and a cookie that deletes it. Throws `Refused`. */
+  end(state: string, cookies: string, nowMs: number): { readonly trip: Trip; readonly cookie: string } {
+    const start = cookieStart(state);
+    const sealed = cookies
+      .split("; ")
+      .find((one) => one.startsWith(start))
+      ?.slice(start.length);
+    const bytes = unwrap(this.#key, state, Buffer.from(sealed ?? "", "base64url"));
+    const trip = bytes === undefined ? null : (JSON.parse(Buffer.from(bytes).toString()) as Trip);
+    if (trip === null || nowMs - trip.beganMs > 1_000 * tripS)
+      throw signInRefused("its state is not one that this browser got here in the last ten minutes", "sign in again");
+    return { trip, cookie: `${start}; ${cookieTraits}; Max-Age=0` };
+  }
+}
+
+function cookieStart(state: string): string {
+  return `__Host-vigo-trip-${state.slice(0, 8)}=`;
+}
