@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect } from "vitest";
 import { runCli } from "../../src/programs/cli/program.ts";
-import { processHost } from "../../src/programs/cli/host.ts";
+import { processHost, type CliHost } from "../../src/programs/cli/host.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { patienceMs } from "./patience.ts";
 import { expectPublished } from "./verb-schemas.ts";
@@ -63,7 +63,7 @@ export async function cli(server: TrialServer, args: readonly string[], input = 
 }
 
 /** A command line of vigocli, run in this process. */
-export async function cliHere(args: readonly string[], input = ""): Promise<Ended> {
+export async function cliHere(args: readonly string[], input = "", changes: Partial<CliHost> = {}): Promise<Ended> {
   let out = "";
   let err = "";
   const code = await runCli(args, {
@@ -73,6 +73,7 @@ export async function cliHere(args: readonly string[], input = ""): Promise<Ende
     input: Readable.from([Buffer.from(input)]),
     out: (text) => void (out += text),
     err: (text) => void (err += text),
+    ...changes,
   });
   return { code, out, err };
 }

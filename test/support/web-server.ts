@@ -44,7 +44,7 @@ export interface WebServer {
 
 type Bolt = (request: AdminRequest) => AdminAnswer;
 
-interface ServeOptions extends Partial<Pick<AdminServerOptions, "connectionsMax" | "backup">> {
+interface ServeOptions extends Partial<Pick<AdminServerOptions, "connectionsMax" | "backup" | "signIns">> {
   readonly web?: Partial<WebOptions>;
   readonly onEntry?: () => void;
 }

@@ -6,7 +6,7 @@ import type { Complaint, Path, Problem } from "../yaml/problem.ts";
 import { filePath, textMatching } from "./value-types.ts";
 
 const word = z.string().min(1).max(512);
-const claimValue = z.union([word, z.int({ error: "Write this value in quotes." }), z.boolean()]);
+const claimValue = z.union([word, z.int(), z.boolean()]);
 const lifetime = duration({ min: "1s", max: "12h" });
 
 const rule = {

@@ -208,7 +208,10 @@ function end({ id, name = "", source }: Browser): Order<"web-sessions-end"> {
     subject: name,
     input: () => ({ session: id }),
     command: () => commandFor("vigocli web end", id),
-    preview: () => `The browser at ${source} will be signed out. Its token stays valid.`,
+    preview: () =>
+      /^(?:sso|job):/u.test(name)
+        ? `${name} at ${source} will be signed out, and can sign in again while a rule allows it.`
+        : `The browser at ${source} will be signed out. Its token stays valid.`,
     done: () => "The session has ended.",
   };
 }

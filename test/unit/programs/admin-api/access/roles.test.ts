@@ -18,6 +18,8 @@ import {
   type WebServer,
 } from "../../../../support/web-server.ts";
 import { webOptions } from "../../../../support/web-options.ts";
+import { signInSection } from "../../../../../src/adapters/config/sign-in.ts";
+import { SignIns } from "../../../../../src/programs/admin-api/sign-in/sign-ins.ts";
 
 const routes = [
   ...Object.values(verbs).map((verb) => ({ ...verb, path: `/api/v1${verb.path.replace(/\{\w+\}/gu, "x")}` })),
@@ -39,14 +41,46 @@ function quickAsker({ port }: WebServer): WebServer["ask"] {
 
 test("AC-1 T44 every route answers the roles that its verb allows, and no other and nobody", async () => {
   const server = await serveWeb();
-  const ask = quickAsker(server);
-  const callers: { readonly role: Role | null; readonly headers: Record<string, string> }[] = [
+  const callers: Asker[] = [
     { role: null, headers: own },
     ...roles.map((role) => ({ role, headers: bearer(server, role) })),
   ];
   for (const role of roles.slice(1)) {
     callers.push({ role, headers: { ...own, cookie: await signedIn(server, tokenFor(server, role, `${role}-page`)) } });
   }
+  await expectTable(server, callers);
+});
+
+test.each(["person", "job"] as const)("AC-1 the table holds for a %s whom a provider has vouched for", async (kind) => {
+  const issuer = "https://id.example.com";
+  const rules = roles.map((role) => ({ role, claims: { sub: role } }));
+  const jobs = [{ kind: "other", issuer, audience: "vigo", rules: rules.map((rule) => ({ ...rule, name: "ci" })) }];
+  const settings = signInSection.parse({ people: { issuer, client_id: "vigo", rules }, jobs });
+  const unused = (): never => expect.fail("no provider is asked");
+  const signIns = new SignIns(settings, {
+    dataDir: "/",
+    apiUrl: unused,
+    proxies: unused,
+    onRefused: unused,
+    nowMs: Date.now,
+  });
+  const { sessions } = webOptions();
+  const callers = roles.flatMap((role): Asker[] => {
+    const { caller, handOutToken } =
+      signIns.admit({ kind, issuer, subject: role, audience: "vigo", claims: { sub: role } }, "") ?? expect.fail(role);
+    const page = { role, headers: { ...own, cookie: `${sessions.cookieName}=${sessions.begin(caller, "", "")}` } };
+    return [{ role, headers: { authorization: `Bearer ${handOutToken()}` } }, ...(kind === "person" ? [page] : [])];
+  });
+  await expectTable(await serveWeb(undefined, { signIns, web: { sessions } }), callers);
+});
+
+interface Asker {
+  readonly role: Role | null;
+  readonly headers: Record<string, string>;
+}
+
+async function expectTable(server: WebServer, callers: readonly Asker[]): Promise<void> {
+  const ask = quickAsker(server);
   for (const { role, headers } of callers) {
     for (const { method, path, role: needed } of routes) {
       // A field that no verb has: who gets past the guard is told so, and changes nothing.
@@ -57,7 +91,7 @@ test("AC-1 T44 every route answers the roles that its verb allows, and no other 
       expect([...wanted, ...ofPages], `${role}: ${method} ${path}`).toContain(status);
     }
   }
-});
+}
 
 test("AC-1 roles allow what the manual says, and only owners change who has access", () => {
   const of = (role: Role): string[] =>

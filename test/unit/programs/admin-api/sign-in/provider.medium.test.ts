@@ -1,0 +1,241 @@
+/** People and jobs sign in at a real REST server through a real provider, without a browser. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { connect } from "node:net";
+import { join } from "node:path";
+import { pipeline } from "node:stream";
+import { UnsecuredJWT } from "jose";
+import { expect, test } from "vitest";
+import { signInSection } from "../../../../../src/adapters/config/sign-in.ts";
+import { hashOf } from "../../../../../src/programs/admin-api/access/caller.ts";
+import { SignIns } from "../../../../../src/programs/admin-api/sign-in/sign-ins.ts";
+import { verbs } from "../../../../../src/programs/admin-api/verbs.ts";
+import { loginPath } from "../../../../../src/programs/cli/access/logins.ts";
+import { processHost, type CliHost } from "../../../../../src/programs/cli/host.ts";
+import { cliHere } from "../../../../support/run-program.ts";
+import {
+  clientSecret,
+  IdentityProvider,
+  listening,
+  newKey,
+  pushToMain,
+  type Claims,
+} from "../../../../support/identity-provider.ts";
+import { tempFolder } from "../../../../support/temp-folder.ts";
+import { askerOf, cookieIn, own, serveWeb, token, type Reply } from "../../../../support/web-server.ts";
+
+const fieldOf = ({ body }: Reply, name: string): string => (JSON.parse(body) as Record<string, string>)[name] ?? "";
+const codeIn = (address = ""): string => address.split("#")[1] ?? "";
+const bearer = (text: string) => ({ authorization: `Bearer ${text}` });
+
+async function site() {
+  const log: string[] = [];
+  const proxies = new Map<string, string>();
+  const signIns: SignIns = new SignIns(
+    { jobs: [] },
+    {
+      dataDir: "/",
+      apiUrl: () => url,
+      proxies: () => (name) => proxies.get(name),
+      nowMs: Date.now,
+      onRefused: (refusal, facts) =>
+        void log.push([...Object.values<unknown>({ ...refusal }), ...facts].map(String).join(" ")),
+    },
+  );
+  const server = await serveWeb(
+    () => ({ type: "refused", refusal: { code: "FORBIDDEN", message: "No." }, row: null }),
+    { signIns, backup: () => expect.fail("no backup is made") },
+  );
+  const { ask } = server;
+  const url = `https://127.0.0.1:${server.port}`;
+  const provider = await IdentityProvider.start([url]);
+  provider.accounts.set("ann", { groups: ["owner"] });
+  const reload = (people = {}, job = {}): void =>
+    signIns.follow(signInSection.parse(JSON.parse(provider.settings(people, job).slice("sign_in:".length))));
+  reload();
+  /** Goes to the provider as Ann. The result comes back to the server, perhaps by a changed address. */
+  const travel = async (query = "") => {
+    const begun = await ask("GET", `/sign-in/start${query}`);
+    let next = new URL(begun.headers.location ?? expect.fail(begun.body));
+    const jar: string[] = [];
+    while (next.origin !== url) {
+      const body = next.pathname.startsWith("/interaction") ? { user: "ann" } : undefined;
+      const reply = await askerOf(provider.port)(
+        body ? "POST" : "GET",
+        next.pathname + next.search,
+        { cookie: jar.join("; ") },
+        body,
+      );
+      jar.push(...(reply.headers["set-cookie"] ?? []).map((one) => one.replace(/;.*/u, "")));
+      next = new URL(reply.headers.location ?? expect.fail(reply.body), next);
+    }
+    return (change = (search: string) => search, cookie = cookieIn(begun)) =>
+      ask("GET", next.pathname + change(next.search), { cookie });
+  };
+  const exchange = (body: object): Promise<Reply> => ask("POST", "/api/v1/auth/exchange", {}, body);
+  const job = async (claims: Claims = {}): Promise<Reply> =>
+    exchange({ jobToken: await provider.sign({ ...pushToMain, aud: url, ...claims }) });
+  const code = async (query = ""): Promise<string> => codeIn((await (await travel(query))()).headers.location);
+  return { ...server, url, log, proxies, signIns, provider, reload, travel, exchange, job, code };
+}
+
+test("AC-20 each wrong proof is refused, with its cause in the log and no secret", async () => {
+  const { ask, url, log, provider, travel, exchange, job, code, signIns } = await site();
+  const refuses = async (cause: RegExp, coming: Promise<Reply>): Promise<void> => {
+    const { status, body } = await coming;
+    const said = log.splice(0).join("\n");
+    expect([status, said]).toEqual([401, expect.stringMatching(cause)]);
+    expect(said + body).not.toMatch(new RegExp(`eyJ|[\\w-]{32}|${clientSecret}`, "u"));
+  };
+  const changed = (changes: Claims) => (claims: Claims) => provider.sign({ ...claims, ...changes });
+  const forgeries: [RegExp, (claims: Claims) => Promise<string>][] = [
+    [/\(issuer\)|issuer \S+ is not trusted/u, changed({ iss: `${provider.issuer}/other` })],
+    [/"aud"/u, changed({ aud: "another-bolt" })],
+    [/"aud"/u, changed({ aud: undefined })],
+    [/"exp"/u, changed({ exp: Math.floor(Date.now() / 1_000) - 60 })],
+    [/"exp"/u, changed({ exp: undefined })],
+    [/subject/u, changed({ sub: undefined })],
+    [/signature/u, (claims) => provider.sign(claims, newKey())],
+    [/"alg"/u, (claims) => provider.sign(claims, Buffer.from(clientSecret), "HS256")],
+    [/"alg"/u, async (claims) => new UnsecuredJWT({ ...claims, iss: provider.issuer }).encode()],
+  ];
+  for (const [cause, forge] of forgeries) {
+    provider.forge = forge;
+    await refuses(cause, (await travel())());
+    await refuses(cause, exchange({ jobToken: await forge({ ...pushToMain, aud: url }) }));
+  }
+  provider.forge = changed({ nonce: "other" });
+  await refuses(/"nonce"/u, (await travel())());
+  provider.forge = changed({ auth_time: 1_000 });
+  await refuses(/last End-User authentication/u, (await travel("?again"))());
+  provider.forge = null;
+  const back = await travel();
+  await refuses(
+    /state/u,
+    back((search) => search.replace(/state=[^&]*/u, "$&x")),
+  );
+  await refuses(/state/u, back(undefined, cookieIn(await ask("GET", "/sign-in/start"))));
+  await refuses(
+    /"iss"/u,
+    back((search) => search.replace("iss=", "iss=x")),
+  );
+  await refuses(
+    /access_denied/u,
+    back((search) => `${search}&error=access_denied`),
+  );
+  expect((await back()).status).toBe(303);
+  await refuses(/invalid_grant/u, back());
+  for (const to of ["https://localhost/", "//localhost", "/\\localhost", "/\t/localhost"])
+    await refuses(/return address/u, ask("GET", `/sign-in/start?to=${encodeURIComponent(to)}`));
+  await refuses(/another login/u, exchange({ code: await code(`?terminal=${hashOf("mine")}`), verifier: "theirs" }));
+  await refuses(/Invalid JWT/u, exchange({ jobToken: clientSecret }));
+  expect((await ask("GET", "/sign-in/start", { host: "other.example.com" })).body).toContain("HOST_REFUSED");
+  expect((await job({ event_name: "pull_request_target" })).status).toBe(403);
+  expect(log.at(-1)).toContain("event_name,pull_request_target");
+  expect(signIns.list()).toEqual([]);
+});
+
+test("AC-24 OR-4 nothing that a signed-in owner makes gives longer or fresher access", async () => {
+  const { ask, exchange, job, code, signIns, provider } = await site();
+  const proof = { code: await code(`?terminal=${hashOf("mine")}`), verifier: "mine" };
+  const ann = bearer(fieldOf(await exchange(proof), "token"));
+  expect((await exchange(proof)).status).toBe(401);
+  const key = "ab".repeat(32);
+  const orders = {
+    "/auth/tokens": { name: "mine", role: "viewer" },
+    "/auth/tokens/admin/rotate": {},
+    "/backup": {},
+    [verbs.invite.path]: {},
+    [verbs.init.path]: {},
+    "/spanner/recovery": { genesis: key, by: key, former: key, key, cut: [], consent: null },
+  };
+  for (const [path, body] of Object.entries(orders))
+    expect((await ask("POST", `/api/v1${path}`, ann, body)).body, path).toContain("outlasts your sign-in");
+  expect((await ask("POST", "/api/v1/web/links", bearer(fieldOf(await job(), "token")), {})).status).toBe(403);
+  const pageBy = async (given: string) => ({
+    ...own,
+    cookie: cookieIn(await ask("POST", "/api/v1/web/session", own, { code: given })),
+  });
+  const endAll = async (page: Record<string, string>): Promise<string> => {
+    const headers = {
+      ...page,
+      host: "east.example.com",
+      origin: "https://east.example.com",
+      "vigo-plan": crypto.randomUUID(),
+    };
+    await ask("POST", "/api/v1/web/sessions/end", headers, { dryRun: true });
+    return (await ask("POST", "/api/v1/web/sessions/end", headers, {})).body;
+  };
+  const linked = await pageBy(codeIn(fieldOf(await ask("POST", "/api/v1/web/links", ann, {}), "url")));
+  expect(await endAll(linked)).toContain("SIGN_IN_AGAIN");
+  await ask("POST", "/api/v1/web/sessions/end", bearer(token), { session: signIns.list()[0]?.id });
+  for (const headers of [ann, linked]) expect((await ask("GET", "/api/v1/auth/whoami", headers)).status).toBe(401);
+  provider.forge = (claims) => provider.sign({ ...claims, auth_time: Number(claims["auth_time"]) - 600 });
+  expect(await endAll(await pageBy(await code()))).toContain("SIGN_IN_AGAIN");
+  provider.forge = null;
+  expect(await endAll(await pageBy(await code()))).toContain("job:policy");
+  expect(signIns.list()).toEqual([]);
+});
+
+test("the provider is reached by its CA and through a proxy, and its keys may rotate", async () => {
+  const { ask, provider, proxies, reload, job, code } = await site();
+  const tunnels = new Set<string>();
+  const proxy = createServer().on("connect", ({ url = "" }, socket) => {
+    tunnels.add(url);
+    socket.write("HTTP/1.1 200 OK\r\n\r\n");
+    pipeline(socket, connect(provider.port, "127.0.0.1"), socket, () => undefined);
+  });
+  proxies.set("https_proxy", `127.0.0.1:${await listening(proxy)}`);
+  reload({ client_auth: "post" });
+  for (let round = 0; round < 2; round++) {
+    provider.rotateKey();
+    expect([(await job()).status, (await code()).length]).toEqual([200, 32]);
+  }
+  expect([...tunnels]).toEqual([`localhost:${provider.port}`]);
+  for (const [people, said] of [
+    [{ ca_file: undefined }, "certificate"],
+    [{ issuer: `${provider.issuer}/` }, "calls itself"],
+    [{ client_secret_file: join(tempFolder(), "none") }, "FILE_MISSING"],
+  ] as const) {
+    reload(people);
+    expect((await ask("GET", "/sign-in/start")).body).toContain(said);
+  }
+});
+
+test("AC-25 a job of any kind signs in again by itself, or exits with 5", async () => {
+  const { url, pin, provider, signIns, reload } = await site();
+  const homeFolder = tempFolder();
+  const jwt = await provider.sign({ ...pushToMain, aud: url });
+  writeFileSync(join(homeFolder, "jwt"), `\ufeff${jwt}\r\n`);
+  const host = { homeFolder, workingFolder: homeFolder, environment: { PATH: processHost.environment["PATH"] } };
+  const run = (args: readonly string[], more: Partial<CliHost> = {}) =>
+    cliHere(["--server", url, ...args], "", { ...host, ...more });
+  const login = ["login", "--pin", pin];
+  for (const words of [["--job"], ["--job", "--sso"], ["--job-token-file", "none"], ["--job-token-command", "false"]])
+    expect((await run([...login, ...words])).code).toBe(2);
+  expect((await run([...login, "--job-token-file", "jwt", "--dry-run"])).err).toContain("role publisher");
+  expect(signIns.list()).toEqual([]);
+  for (const [words, more] of [
+    [["--job"], { environment: await provider.actions() }],
+    [["--job"], { environment: { VIGO_ID_TOKEN: jwt } }],
+    [["--job-token-command", "cat jwt"], {}],
+    [["--job-token-file", "jwt"], {}],
+  ] as const) {
+    expect(await run([...login, ...words], more)).toMatchObject({ code: 0 });
+    signIns.end(null);
+    for (let times = 0; times < 2; times++) expect((await run(["auth", "whoami"], more)).out).toContain("job:policy");
+    expect(signIns.list()).toHaveLength(1);
+    expect(readFileSync(loginPath(host, url), "utf8")).not.toContain(jwt);
+  }
+  signIns.end(null);
+  reload();
+  provider.isDown = true;
+  expect((await run(["auth", "whoami"], { pause: async () => true })).code).toBe(5);
+  const pause = async (): Promise<boolean> => {
+    provider.isDown = false;
+    return true;
+  };
+  expect((await run(["auth", "whoami"], { pause })).code).toBe(0);
+  reload({}, { audience: "another" });
+  expect(await run(["auth", "whoami"])).toMatchObject({ code: 5, err: expect.stringContaining('"aud"') as string });
+});

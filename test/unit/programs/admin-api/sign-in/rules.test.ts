@@ -1,0 +1,115 @@
+/** The rules from claims to roles: which are refused, whom they match, and what a change of them ends. */
+import { expect, test } from "vitest";
+import { readServerConfig } from "../../../../../src/adapters/config/server-config.ts";
+import { signInSection } from "../../../../../src/adapters/config/sign-in.ts";
+import {
+  entitlementOf,
+  noRole,
+  type Claims,
+  type Identity,
+} from "../../../../../src/programs/admin-api/sign-in/claims.ts";
+import { SignIns } from "../../../../../src/programs/admin-api/sign-in/sign-ins.ts";
+
+const issuer = "https://id.example.com";
+const people = (claims: object, role = "operator", more = {}) => ({
+  people: { issuer, client_id: "vigo", rules: [{ role, claims }], ...more },
+});
+const jobs = (kind: string, claims: object, more = {}) => ({
+  jobs: [{ kind, issuer, rules: [{ name: "ci", role: "publisher", claims }], ...more }],
+});
+const person = (claims: Claims, subject = "1"): Identity => ({
+  kind: "person",
+  issuer,
+  subject,
+  audience: "vigo",
+  claims,
+});
+const job = (claims: Claims): Identity => ({ kind: "job", issuer, subject: "1", audience: undefined, claims });
+const hub = { repository_id: "42", ref: "refs/heads/main" };
+const lab = { project_id: "42", ref: "main" };
+const ops = { groups: "ops" };
+
+test.each([
+  ["any account", people({})],
+  ["any account", people({ email_verified: true })],
+  ["claim email can be changed", people({ email: "ann@example.com" })],
+  ["only at the end of ref", people({ groups: "*" })],
+  ["too large", people({ sub: 1e20 })],
+  ["https URL", people(ops, "viewer", { issuer: "http://id.example.com" })],
+  ["12h", people(ops, "viewer", { lifetime: "13h" })],
+  ["add repository_id and ref", jobs("github", { sub: "repo:acme/policy:ref:refs/heads/main" })],
+  ["add ref", jobs("gitlab", { project_id: 42 })],
+  ["add sub", jobs("other", {})],
+  ["every branch", jobs("github", { ...hub, ref: "refs/heads/*" })],
+  ["every branch", jobs("gitlab", { ...lab, ref: ["main", "*"] })],
+  ["ref in full", jobs("github", { ...hub, ref: "main" })],
+  ["without refs/heads/", jobs("gitlab", { ...lab, ref: hub.ref })],
+  ["needs kind: gitlab", jobs("other", { sub: "x" }, { issuer: "https://gitlab.com" })],
+  ["listed twice", { jobs: [...jobs("github", hub).jobs, ...jobs("github", hub).jobs] }],
+])("AC-22 server.yaml is refused: %s", (said, section) => {
+  const read = readServerConfig(`sign_in: ${JSON.stringify(section)}`, null, { hostname: "east", folder: "/" });
+  expect(JSON.stringify(read.ok ? [] : read.problems)).toContain(said);
+});
+
+test.each([
+  [true, people(ops), person({ groups: ["dev", "ops"] })],
+  [true, people({ "realm.roles": ["a", "b"] }), person({ realm: { roles: ["b"] } })],
+  [true, people({ "https://example.com/team": 7 }), person({ "https://example.com/team": "7" })],
+  [false, people(ops), person({ groups: ["devops", "Ops", "*", ["ops"], { ops: 1 }, null] })],
+  [false, people({ ...ops, hd: "example.com" }), person(ops)],
+  [false, people(ops), job(ops)],
+  [true, jobs("github", hub), job({ ...hub, event_name: "push" })],
+  [false, jobs("github", hub), job({ ...hub, event_name: "push", repository_id: "43" })],
+  [false, jobs("github", hub), job({ ...hub, event_name: "push", ref: "refs/heads/main2" })],
+  [false, jobs("github", hub), job({ ...hub, event_name: "pull_request_target" })],
+  [false, jobs("github", hub), job({ ...hub, event_name: "workflow_run" })],
+  [
+    true,
+    jobs("github", { ...hub, ref: "refs/pull/*", event_name: "pull_request" }),
+    job({ ...hub, ref: "refs/pull/7/merge", event_name: "pull_request" }),
+  ],
+  [true, jobs("gitlab", lab), job({ ...lab, ref_type: "branch", pipeline_source: "push" })],
+  [false, jobs("gitlab", lab), job({ ...lab, ref_type: "tag", pipeline_source: "push" })],
+  [false, jobs("gitlab", lab), job({ ...lab, ref_type: "branch", pipeline_source: "merge_request_event" })],
+])("AC-21 case %#: that a rule gives a role is %s", (isGiven, section, identity) => {
+  expect(entitlementOf(identity, signInSection.parse(section)) !== null).toBe(isGiven);
+});
+
+test("two people of one name differ, and no name is long or has markup", () => {
+  const claims = { ...ops, preferred_username: `<b>\u001b\n${"ü".repeat(99)}` };
+  const names = ["1", "2"].map((sub) => entitlementOf(person(claims, sub), signInSection.parse(people(ops)))?.name);
+  expect(names[0]).toMatch(/^sso:_b___ü{21}:[\da-f]{8}$/u);
+  expect(names[0]).not.toBe(names[1]);
+});
+
+test("a person whose groups the provider left out is told so", () => {
+  expect(noRole(person({ _claim_names: { groups: "src1" } })).message).toContain("too many");
+});
+
+test.each([
+  [true, 7, people(ops)],
+  [true, 7, people(ops, "owner")],
+  [false, 8, people(ops, "operator", { lifetime: "12h" })],
+  [false, 1, people(ops, "operator", { lifetime: "1h" })],
+  [false, 0, people(ops, "viewer")],
+  [false, 0, people({ groups: "dev" })],
+  [false, 0, people(ops, "operator", { client_id: "other" })],
+  [false, 0, people(ops, "operator", { issuer: "https://other.example.com" })],
+  [false, 0, {}],
+])("AC-23 case %#: that a sign-in outlasts a reload and its undoing is %s", (isKept, hours, section) => {
+  let nowMs = 0;
+  const first = signInSection.parse(people(ops));
+  const unused = (): never => expect.fail("no provider is asked");
+  const signIns = new SignIns(first, {
+    dataDir: "/",
+    apiUrl: unused,
+    proxies: unused,
+    onRefused: unused,
+    nowMs: () => nowMs,
+  });
+  const token = signIns.admit(person(ops), "::1")?.handOutToken() ?? "";
+  signIns.follow(signInSection.parse(section));
+  signIns.follow(first);
+  nowMs = hours * 3_600_000;
+  expect(signIns.use(token, "::1")?.actor.role).toBe(isKept ? "operator" : undefined);
+});
