@@ -96,7 +96,7 @@ test("AC-21 AC-23 one login opens two bolts and vigocli, for as long as a rule c
   await heading(page, "No rule of this server gives you a role");
   expect(await whoami()).toMatchObject({ code: 4, err: expect.stringContaining("--sso") as string });
   await page.goto(west.url);
-  await ann.sees("sso:ann:");
+  await page.getByText("sso:ann:").first().waitFor({ state: "attached" });
   writeFileSync(west.configFile, readFileSync(west.configFile, "utf8").replace('"groups":"owner"', '"groups":"root"'));
   west.signal("SIGHUP");
   await ann.sees("no longer gives you your role");
