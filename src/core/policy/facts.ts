@@ -32,6 +32,8 @@ export const facts = {
   reboot_due: { type: "flag", level: 5, about: "Whether an installed package asks for a reboot." },
   address: { type: "address", level: 6, about: "The IP address of the machine on its default route." },
   nodename: { type: "word", level: 6, about: "The hostname that the machine gives itself, as uname -n prints it." },
+  family: { type: "word", level: 6, about: "The family of the distribution, such as debian or redhat." },
+  major: { type: "version", level: 6, about: "The first number of the release, such as 9 for 9.4." },
 } as const satisfies Readonly<Record<string, Fact>>;
 
 export type FactName = keyof typeof facts;
@@ -116,8 +118,13 @@ export function compareVersions(a: string, b: string): number {
   return left.length - right.length;
 }
 
+/** Compares a version, or a number, with a bound, in as many parts as that has. */
+export function compareUpTo(version: string, bound: string): number {
+  return compareVersions(versionParts(version).slice(0, versionParts(bound).length).join("."), bound);
+}
+
 /** The runs of digits, without leading zeros, and of letters. */
-export function versionParts(version: string): readonly string[] {
+function versionParts(version: string): readonly string[] {
   return (version.match(/\d+|[A-Za-z]+/gu) ?? []).map((part) => part.replace(/^0+(?=\d)/u, ""));
 }
 
@@ -139,4 +146,6 @@ export const sampleFacts: Facts = {
   reboot_due: "false",
   address: "192.0.2.10",
   nodename: "ip-192-0-2-10",
+  family: "debian",
+  major: "12",
 };

@@ -5,7 +5,8 @@
  *   fill in the machine's own variables -> put back files whose check was cut off -> remove cron jobs that left long
  *   ago -> take a version back, if the guard says so -> for each resource, in order:
  *     a dependency failed or was skipped  -> skipped
- *     so did one that notifies it         -> no refresh, which stays owed
+ *     its condition on a path is false    -> left out (path-conditions.ts)
+ *     a notifier failed or was skipped    -> no refresh, which stays owed
  *     another resource would undo it      -> failed; nothing is touched (undoing.ts)
  *     a dry run                           -> dry-run/forecast.ts; nothing is touched
  *     check -> as wanted                  -> ok
@@ -40,13 +41,17 @@ import { PendingRefreshes, type RefreshStore } from "./resources/pending-refresh
 import { FileTree } from "./resources/files/file-tree.ts";
 import { createProgramRunner, type RunProgram } from "./resources/commands/program.ts";
 import { daemonReloadId, UnitFiles } from "./resources/services/unit-files.ts";
-import { isInEffect, type CheckResult, type ResourceContext } from "./resources/context.ts";
+import { hasEntry, isInEffect, type CheckResult, type ResourceContext } from "./resources/context.ts";
 import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
 import { SourceCache, type Download } from "./resources/files/source-cache.ts";
 import { UncheckedFiles } from "./resources/files/unchecked-files.ts";
 import { sourcesIn } from "../../core/policy/file-source.ts";
 import { RunSecrets } from "./run-secrets.ts";
 import { leftOutOf } from "../../core/policy/conditions/selection.ts";
+import { Dnf } from "./resources/packages/dnf.ts";
+import { labelOwn, restoreLabels, unlabeled } from "./resources/files/labels.ts";
+import { PathConditions } from "./path-conditions.ts";
+import { makeParents, parentRights } from "./resources/files/parent-folders.ts";
 
 export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   /** The folder that stands for `/`; null: the whole machine. */
@@ -81,8 +86,27 @@ export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   readonly run?: RunProgram;
   /** Whether those include a running systemd; by default that is found as in sd_booted(3). */
   readonly hasSystemd?: boolean;
+  /** Whether SELinux is on, enforcing or not; by default the kernel tells, and a `root` has none. */
+  readonly hasSelinux?: boolean;
   /** Called after each resource, with details that are not cut to the size of a run. */
   readonly onResult?: (id: string, result: DryRunResult, detail: string) => void;
+  readonly local?: LocalRun;
+}
+
+/** A run of `vigo apply`. Its catalog may be any part of a policy, so nothing counts as having left the policy. */
+export interface LocalRun {
+  /** The agent's state, which is protected like that of this run. */
+  readonly agentState: string;
+  readonly sources: NonNullable<ResourceContext["sources"]["cache"]>;
+  /** Decides whether and how a resource is tried. What it throws ends the run. */
+  readonly around: (resource: Resource, step: LocalStep) => Promise<Verdict>;
+}
+
+/** In a dry run, both steps only plan their change. */
+export interface LocalStep {
+  readonly ctx: ResourceContext;
+  readonly attempt: (resource: Resource) => Promise<Verdict>;
+  readonly makeFolder: (path: string) => void;
 }
 
 /** Has systemd restart or stop this very agent, without waiting for it. Throws `Refused` when systemd refuses. */
@@ -103,7 +127,7 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
   let tree: FileTree | undefined;
   try {
     const refreshes = PendingRefreshes.load(options.refreshes, options.dryRun);
-    tree = FileTree.open(options.root, options.stateFolder);
+    tree = FileTree.open(options.root, options.stateFolder, options.local?.agentState);
     const ordered = withHealthLast(fillCatalog(resources, options.values));
     const run = new ApplyRun(options, tree, refreshes, ordered);
     const tell = (id: string, { result, detail }: Verdict): void => {
@@ -112,7 +136,7 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
       report.add(shown, result === "unknown" ? "changed" : result, detail);
       options.onResult?.(shown, result, detail);
     };
-    const isWhole = !isPlaceholder(ordered, options);
+    const isWhole = options.local === undefined && !isPlaceholder(ordered, options);
     for (const outcome of [...run.putBack(), ...(isWhole ? sweepJobs(ordered, options) : [])])
       tell(outcome.id, outcome);
     const values = new Map<string, string>(options.dryRun ? Object.entries(options.values) : []);
@@ -120,9 +144,10 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
       tell(id, { result: "skipped", detail: why });
     await run.guard(tell);
     let sliceEnd = 0;
-    for (const resource of ordered) {
+    for (const resource of run.conditions.turns) {
       const id = resourceId(resource);
-      tell(id, await run.apply(id, resource));
+      const verdict = await (run.conditions.has(resource) ? run.applyIfWanted(id, resource) : run.apply(id, resource));
+      if (verdict !== null) tell(id, verdict);
       if (performance.now() < sliceEnd) continue;
       tree.release();
       await setImmediate();
@@ -146,6 +171,7 @@ function isPlaceholder(catalog: readonly Resource[], { guard }: ApplyOptions): b
 }
 
 class ApplyRun {
+  readonly conditions: PathConditions;
   readonly #options: ApplyOptions;
   readonly #tree: FileTree;
   readonly #refreshes: PendingRefreshes;
@@ -166,7 +192,10 @@ class ApplyRun {
     const run = options.run ?? createProgramRunner(options.cancel, options.shutdown);
     const cache = options.stateFolder === null ? null : new SourceCache(options.stateFolder);
     if (!options.dryRun && !isPlaceholder(catalog, options)) cache?.keepOnly(sourcesIn(catalog));
-    const sources = { cache, download: options.dryRun ? null : (options.download ?? null) };
+    const sources = {
+      cache: options.local?.sources ?? cache,
+      download: options.dryRun ? null : (options.download ?? null),
+    };
     const secrets = new RunSecrets(catalog, options.stateFolder);
     if (!options.dryRun) secrets.save();
     const unchecked = new UncheckedFiles(tree, options.stateFolder);
@@ -174,11 +203,20 @@ class ApplyRun {
     const downloads = { folder: options.stateFolder, cancel: options.cancel };
     const { hasSystemd = existsSync("/run/systemd/system"), withdrawn } = options;
     const apt = new Apt(run, { withdrawn });
-    const machine = { tree, run, hasSystemd, catalog };
+    const values = new Map<string, string>(Object.entries(options.values));
+    this.conditions = new PathConditions(
+      catalog,
+      (name) => values.get(name),
+      (path) => hasEntry(path, { tree }),
+    );
+    const { hasSelinux = tree.root === null && existsSync("/sys/fs/selinux/enforce") } = options;
+    const system = { hasSystemd, hasSelinux, family: options.values["envoy.family"], dnf: new Dnf(run, options) };
+    const machine = { tree, run, ...system, catalog: this.conditions.catalog };
     const units = new UnitFiles(machine, refreshes);
     this.#ctx = { ...machine, units, accounts, apt, sources, downloads, secrets, unchecked, withdrawn };
     this.#batches = new PackageBatches(this.#ctx, {
       mayGoEarly: async (one) =>
+        !this.conditions.has(one) &&
         one.dependsOn.every((id) => this.#results.has(id)) &&
         (this.#skipped(one) ?? (await this.#held(resourceId(one)))) === null,
       owe: (one) => void refreshes.add([resourceId(one), ...this.#muted(resourceId(one), one).notify]),
@@ -227,6 +265,27 @@ class ApplyRun {
     this.#refreshes.add(this.#undoing?.finish(report) ?? []);
   }
 
+  /** Decides the condition of a resource, and applies it if that holds. Only a dry run reports one that is left out. */
+  async applyIfWanted(id: string, turn: Resource): Promise<Verdict | null> {
+    // What has failed may have been meant to make the path.
+    const skipped = this.#skipped(turn);
+    if (skipped !== null) return this.#record(id, turn, skipped);
+    const { conditions } = this;
+    const exists = (path: string): boolean => hasEntry(path, this.#forecast?.ctx ?? this.#ctx);
+    let resource: Resource | null;
+    try {
+      resource = conditions.decide(turn, exists, () => this.#undoing?.onCatalogChanged());
+      const unknown = this.#forecast?.doubtCondition(turn, resource, (sure) => conditions.isCertain(turn, sure));
+      if (unknown !== undefined) return this.#record(id, turn, unknown);
+    } catch (caught) {
+      return this.#record(id, turn, this.#failed(turn, caught));
+    }
+    if (resource !== null) return this.apply(id, resource);
+    this.#results.set(id, "ok");
+    if (!this.#unready.has(id)) this.#refreshes.remove(id);
+    return this.#options.dryRun ? { result: "skipped", detail: conditions.whyLeftOut(turn, exists) } : null;
+  }
+
   /** Applies one resource, and records the result for the resources that depend on it or that it notifies. */
   async apply(id: string, resource: Resource, mayRefresh = true): Promise<Verdict> {
     const unready = isRefreshable(resource) ? this.#unready.get(id) : undefined;
@@ -234,6 +293,10 @@ class ApplyRun {
       this.#skipped(resource) ??
       (await this.#held(id)) ??
       (await (mayRefresh ? this.#applyOne(id, resource, unready) : this.#try(id, resource, false)));
+    return this.#record(id, resource, verdict, unready);
+  }
+
+  #record(id: string, resource: Resource, verdict: Verdict, unready?: string): Verdict {
     // A held resource is reported as failed, but does not make the resources that depend on it be skipped.
     const result = verdict.isHeld === true ? "ok" : verdict.result;
     this.#results.set(id, result);
@@ -254,12 +317,21 @@ class ApplyRun {
    */
   async #applyOne(id: string, resource: Resource, unready: string | undefined): Promise<Verdict> {
     const mayRefresh = unready === undefined;
-    const verdict = await (this.#forecast?.foresee(id, this.#muted(id, resource), mayRefresh) ??
-      this.#try(id, resource, mayRefresh));
+    const attempt = (one: Resource): Promise<Verdict> =>
+      this.#forecast?.foresee(id, this.#muted(id, one), mayRefresh) ?? this.#try(id, one, mayRefresh);
+    const verdict = await (this.#options.local?.around(resource, this.#localStep(attempt)) ?? attempt(resource));
     if (mayRefresh || !this.#refreshes.has(id)) return verdict;
     const waits = escapeUnsafe(`its refresh is postponed, since ${unready}`);
     if (verdict.result === "ok") return { result: "skipped", detail: waits };
     return verdict.result === "changed" ? { ...verdict, detail: `${verdict.detail}; ${waits}` } : verdict;
+  }
+
+  #localStep(attempt: LocalStep["attempt"]): LocalStep {
+    const makeFolder = (path: string): void => {
+      if (this.#forecast === null) makeParents([path], this.#ctx);
+      else this.#forecast.assume({ kind: "directory", path, rights: parentRights });
+    };
+    return { ctx: this.#ctx, attempt, makeFolder };
   }
 
   #skipped({ dependsOn }: Resource): Verdict | null {
@@ -292,6 +364,7 @@ class ApplyRun {
       if (check.type === "ok") {
         // A command or package that has notified an idle service may have changed its unit.
         if (resource.kind === "service" && mayRefresh && this.#refreshes.has(id)) this.#ctx.units.oweLoad();
+        if (this.#ctx.hasSelinux && this.#refreshes.has(id)) await labelOwn(resource, this.#ctx);
         if (mayRefresh) this.#refreshes.remove(id);
         return { result: "ok", detail: check.remark ?? "" };
       }
@@ -311,13 +384,20 @@ class ApplyRun {
     mayRefresh: boolean,
   ): Promise<Verdict> {
     const { summary, deferred, finalSummary } = check;
-    const change = (): Promise<void> => changeResource(resource, check.apply, this.#ctx);
+    const fresh = unlabeled(check.leaves?.filter(({ kind }) => kind !== "absent") ?? [], this.#ctx);
+    const isUnpacked = this.#ctx.hasSelinux && resource.kind === "archive";
+    const owesLabel = isUnpacked || (this.#ctx.hasSelinux && this.#refreshes.has(id));
+    const change = async (): Promise<void> => {
+      await changeResource(resource, check.apply, this.#ctx);
+      await restoreLabels(fresh, false, this.#ctx);
+      if (owesLabel) await labelOwn(resource, this.#ctx);
+    };
     const remark = this.#keeping?.keep(id, resource, check) ?? null;
     const notified = isInEffect(check) ? [] : this.#muted(id, resource).notify;
     const added = this.#refreshes.add([...notified, ...this.#ctx.units.owedBy(check.leaves ?? [])]);
     // Dpkg may have work left when the package already looks as wanted, so the change is recorded until it ends
-    // (AG-22).
-    if (resource.kind === "package") this.#refreshes.add([id]);
+    // (AG-22). The same holds for an entry that has no label yet.
+    if (resource.kind === "package" || isUnpacked || fresh.length > 0) this.#refreshes.add([id]);
     try {
       await (this.#undoing === null ? change() : this.#undoing.watch(id, change));
     } catch (caught) {
@@ -366,6 +446,7 @@ class ApplyRun {
   }
 
   #failed(resource: Resource, caught: unknown): Verdict {
-    return { result: "failed", detail: refusalLine(refusalOf(pathOrName(resource), caught)) };
+    const refusal = refusalOf(pathOrName(resource), caught);
+    return { result: "failed", detail: refusalLine(refusal), refusal };
   }
 }

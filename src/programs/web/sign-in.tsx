@@ -101,7 +101,7 @@ function TerminalCode({ code }: { code: string }): JSX.Element {
       <p>
         Paste it where <code>vigocli login</code> is waiting. It works once, within five minutes.
       </p>
-      <Cli>{code}</Cli>
+      <Cli kind="text">{code}</Cli>
       <p class="muted">If somebody else sent you this link, close the page: the code would sign them in as you.</p>
     </main>
   );

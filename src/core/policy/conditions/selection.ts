@@ -8,16 +8,20 @@
  */
 import { fillText, namesIn, unescapeBraces } from "../fill.ts";
 import { resourceId, type Resource } from "../resource.ts";
-import { plainValue, type VariableValue } from "../variable-value.ts";
+import { typedValue, plainValue, type VariableValue } from "../variable-value.ts";
 import { ConditionFault, parseCondition, usesIn } from "./grammar.ts";
-import { truthOf, truthOfTest, typeOfFact, type Lookup, type Truth } from "./truth.ts";
+import { testedPath, truthOf, truthOfTest, typeOfFact, type Lookup, type Truth } from "./truth.ts";
 import { hidePrivateKeys } from "../private-keys.ts";
+import { editionEntry, editionQuestion } from "../edition.ts";
 
 /** The fields of a resource that make its condition. */
 export type Conditional = Pick<Resource, "when" | "whenValues">;
 
 /** Gives the values of `envoy.*` by name. */
 export type Known = (name: string) => string | undefined;
+
+/** Tells whether a path exists on the machine. */
+export type Exists = (path: string) => Truth;
 
 /** The level that conditions came with. */
 export const conditionsLevel = 5;
@@ -32,13 +36,16 @@ export interface LeftOut {
 }
 
 /** Whether the resource is wanted; undefined while that depends on a name that `known` lacks. */
-export function isWanted(resource: Conditional, known: Known = nothingKnown): Truth {
+export function isWanted(resource: Conditional, known: Known = nothingKnown, exists?: Exists): Truth {
   if (resource.when === undefined) return true;
   const condition = parseCondition(resource.when);
   // A publish refuses such a text, but a policy of another bolt may hold any. Agents refuse what stays undecided.
   if (condition instanceof ConditionFault) return undefined;
   const lookup = lookupIn(resource, known);
-  return truthOf(condition, (test) => truthOfTest(test, lookup));
+  return truthOf(condition, (test) => {
+    const path = test.type === "exists" ? testedPath(test, lookup) : undefined;
+    return path === undefined ? truthOfTest(test, lookup) : path !== "" && exists?.(path);
+  });
 }
 
 /** The same for a resource of a crate, whose variables are not filled in yet. */
@@ -48,12 +55,16 @@ export function isWantedWith({ when, whenValues = [] }: Conditional, values: Rea
 }
 
 /** The resources that are not known to be left out, in their order. Without any condition, that is the same list. */
-export function selectResources(resources: readonly Resource[], known: Known = nothingKnown): readonly Resource[] {
+export function selectResources(
+  resources: readonly Resource[],
+  known: Known = nothingKnown,
+  exists?: Exists,
+): readonly Resource[] {
   if (!hasConditions(resources)) return resources;
   const gone = new Set<string>();
   const kept: Resource[] = [];
   for (const one of resources) {
-    const truth = isWanted(one, known);
+    const truth = isWanted(one, known, exists);
     if (truth === false) gone.add(resourceId(one));
     else kept.push(truth === true ? withoutCondition(one) : one);
   }
@@ -77,7 +88,7 @@ export function conditionOf({ when, whenValues }: Resource): Conditional {
 
 export function withoutCondition(resource: Resource): Resource {
   if (resource.when === undefined) return resource;
-  const { when: _when, whenValues: _values, ...rest } = resource;
+  const { when: _when, whenValues: _values, testsPaths: _paths, ...rest } = resource;
   return rest;
 }
 
@@ -87,9 +98,13 @@ export function declarationId(resource: Resource): string {
 }
 
 /** The declarations that `selectResources` leaves out. */
-export function leftOutOf(resources: readonly Resource[], known: Known = nothingKnown): readonly LeftOut[] {
+export function leftOutOf(
+  resources: readonly Resource[],
+  known: Known = nothingKnown,
+  exists?: Exists,
+): readonly LeftOut[] {
   return resources
-    .filter((one) => isWanted(one, known) === false)
+    .filter((one) => isWanted(one, known, exists) === false)
     .map((one) => ({
       id: unescapeBraces(fillText(resourceId(one), known)),
       why: `left out, since this does not hold: ${conditionText(one, known)}`,
@@ -118,14 +133,18 @@ export function conditionText(resource: Resource, known: Known = nothingKnown): 
  * as in `db.port`. A key that is missing has the empty value.
  */
 export function lookupIn({ whenValues = [] }: Conditional, known: Known = nothingKnown): Lookup {
+  const isSecond = whenValues.includes(editionEntry);
   return (name) => {
+    if (name === editionQuestion) return isSecond ? "2" : "1";
     const steps = name.split(".");
     for (let length = steps.length; length > 0; length--) {
       const start = `${steps.slice(0, length).join(".")}=`;
       const entry = whenValues.find((one) => one.startsWith(start));
       if (entry === undefined) continue;
       const text = fillText(entry.slice(start.length), known);
-      return namesIn(text).length > 0 ? undefined : valueAt(plainValue(unescapeBraces(text)), steps.slice(length));
+      return namesIn(text).length > 0
+        ? undefined
+        : valueAt(plainValue(unescapeBraces(text)), steps.slice(length), isSecond);
     }
     const text = name.startsWith("envoy.") ? known(name) : undefined;
     return text !== undefined && typeOfFact(name) === "list" ? text.split(" ").filter((one) => one !== "") : text;
@@ -133,12 +152,21 @@ export function lookupIn({ whenValues = [] }: Conditional, known: Known = nothin
 }
 
 /** What these steps of a name lead to; the empty value if a key is missing. A key may have dots, and the longest counts. */
-export function valueAt(value: VariableValue, steps: readonly string[]): VariableValue {
+export function valueAt(value: VariableValue, steps: readonly string[], isSecond = false): VariableValue {
   if (steps.length === 0) return value;
   const byKey = new Map<string, VariableValue>(typeof value === "string" ? [] : Object.entries(value));
+  if (isSecond) for (const [key, inner] of propertiesOf(value)) byKey.set(key, inner);
   for (let length = steps.length; length > 0; length--) {
     const inner = byKey.get(steps.slice(0, length).join("."));
-    if (inner !== undefined) return valueAt(inner, steps.slice(length));
+    if (inner !== undefined) return valueAt(inner, steps.slice(length), isSecond);
   }
   return "";
+}
+
+/** What a template reads from a list or text as if it were a key. */
+export function propertiesOf(value: VariableValue): readonly (readonly [string, VariableValue])[] {
+  if (typeof value === "string") return typedValue(value) === value ? [["size", String(value.length)]] : [];
+  if (!Array.isArray(value)) return [];
+  const items = value as readonly VariableValue[];
+  return Object.entries({ size: String(items.length), first: items[0] ?? "", last: items.at(-1) ?? "" });
 }

@@ -1,5 +1,4 @@
 /** Gets the identity token of a CI job. A login saves where it comes from, and never the token. */
-import { spawnSync } from "node:child_process";
 import { z } from "zod";
 import { loadText } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -24,6 +23,8 @@ const commandMs = 60_000;
 export async function jobToken(source: JobSource, server: string, { environment }: CliHost): Promise<string> {
   if (source.from === "file") return tokenIn(loadText(source.path, bytesMax), `The file ${source.path}`);
   if (source.from === "command") {
+    // Imported on demand, since every command of vigocli loads this file.
+    const { spawnSync } = await import("node:child_process");
     const options = { shell: true, cwd: source.folder, env: environment, timeout: commandMs, maxBuffer: bytesMax };
     const { status, stdout } = spawnSync(source.command, { ...options, encoding: "utf8" });
     if (status === 0) return tokenIn(stdout, "The command's output");

@@ -23,6 +23,7 @@ import {
 } from "./entry.ts";
 import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "./ownership.ts";
 import { ok, checkPath, type CheckResult, type ResourceContext } from "../context.ts";
+import { Refused } from "../../../../adapters/os/refused.ts";
 
 export const newFileMode = 0o644;
 
@@ -42,7 +43,8 @@ export async function checkFile(resource: FileResource, ctx: ResourceContext): P
       current !== null && rightsDifferences(rightsFor(wanted, current, newFileMode), current).length === 0;
     if (location !== null && hasRights && holdsShortText(location, resource.content)) return ok;
     const content = Buffer.from(resource.content, "utf8");
-    const before = location === null || current === null ? null : readEntry(location, resourceLimits.contentBytes);
+    const most = Math.max(resourceLimits.contentBytes, content.length);
+    const before = location === null || current === null ? null : readEntry(location, most);
     const rights = rightsFor(wanted, before?.status ?? null, newModeOf(resource, content));
     const differences = fileDifferences(before, content, rights);
     if (differences.length === 0) return ok;
@@ -55,15 +57,18 @@ export async function checkFile(resource: FileResource, ctx: ResourceContext): P
 
 /** The step that writes the whole file once its check accepts it, with what a dry run shows. */
 export function writingOf(
-  resource: Pick<FileResource, "path" | "inPlace"> & Checks,
+  resource: Pick<FileResource, "path" | "inPlace" | "once"> & Checks,
   { content, rights, diff }: { readonly content: Uint8Array; readonly rights: Rights; readonly diff: string },
   ctx: ResourceContext,
 ): Pick<CheckResult & { type: "differs" }, "preview" | "leaves" | "apply"> {
   const { path, check, wholeCheck, inPlace } = resource;
   const write = (): void =>
     ctx.tree.within(path, (at) => {
-      // Called only to throw, should the path have become another kind of entry since the check.
-      statusOfKind(at, "file");
+      // This also throws if the path has become another kind of entry since the check.
+      if (statusOfKind(at, "file") !== null && resource.once === true) {
+        const message = "Something else has made this file in the meantime, so it was not written.";
+        throw new Refused({ code: "PATH_TAKEN", message, value: path, next: "vigo run --once" });
+      }
       (inPlace === true ? writeMountedEntry : writeEntry)(at, content, rights);
     });
   const leaves = [{ kind: "file", path, rights, bytes: content }] as const;
