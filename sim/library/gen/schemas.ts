@@ -848,7 +848,7 @@ export type Step = {
   | {
       /** Machines get other facts, as by an upgrade or a reboot. Until then each is a Debian 12 on amd64. */ readonly do: "set-facts";
       /** Hostnames of agents, as a pattern. */ readonly envoys: string;
-      /** The facts that change, such as `{release: "13", reboot_due: true}`. */ readonly facts: { readonly [Name in "system" | "release" | "codename" | "kernel" | "architecture" | "processors" | "memory_mb" | "addresses" | "virtualization" | "reboot_due" | "address" | "nodename"]?: string | number | boolean };
+      /** The facts that change, such as `{release: "13", reboot_due: true}`. */ readonly facts: { readonly [Name in "system" | "release" | "codename" | "kernel" | "architecture" | "processors" | "memory_mb" | "addresses" | "virtualization" | "reboot_due" | "address" | "nodename" | "family" | "major"]?: string | number | boolean };
     }
   | {
       /** An operator reads the status of every server, and does what the manual says about each problem. */ readonly do: "repair";

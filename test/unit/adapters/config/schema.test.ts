@@ -9,9 +9,9 @@ test("the committed schema is the one that the source gives; `npm run generate` 
   expect(JSON.parse(readFileSync(path, "utf8"))).toEqual(JSON.parse(JSON.stringify(serverJsonSchema())));
 });
 
-test("nothing is required in it, unknown keys are refused, and durations have their form", () => {
-  const text = JSON.stringify(serverJsonSchema());
-  expect(text).not.toContain('"required"');
+test("only an identity provider has required keys, unknown keys are refused, and durations have their form", () => {
+  const withoutProviders = (key: string, value: unknown): unknown => (["people", "jobs"].includes(key) ? null : value);
+  expect(JSON.stringify(serverJsonSchema(), withoutProviders)).not.toContain('"required"');
   expect(serverJsonSchema()).toMatchObject({
     additionalProperties: false,
     properties: {

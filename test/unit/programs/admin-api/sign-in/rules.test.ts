@@ -1,4 +1,5 @@
 /** The rules from claims to roles: which are refused, whom they match, and what a change of them ends. */
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { readServerConfig } from "../../../../../src/adapters/config/server-config.ts";
 import { signInSection } from "../../../../../src/adapters/config/sign-in.ts";
@@ -73,6 +74,12 @@ test.each([
   [false, jobs("gitlab", lab), job({ ...lab, ref_type: "branch", pipeline_source: "merge_request_event" })],
 ])("AC-21 case %#: that a rule gives a role is %s", (isGiven, section, identity) => {
   expect(entitlementOf(identity, signInSection.parse(section)) !== null).toBe(isGiven);
+});
+
+test.each(["operating/single-sign-on", "policy/ci"])("the settings in the guide %s are valid", (page) => {
+  const [, text = ""] = /```yaml\n(.*?)```/su.exec(readFileSync(`docs/${page}.md`, "utf8")) ?? [];
+  expect(text).toContain("sign_in:");
+  expect(readServerConfig(text, null, { hostname: "east", folder: "/" })).toMatchObject({ ok: true });
 });
 
 test("two people of one name differ, and no name is long or has markup", () => {
