@@ -38,9 +38,8 @@ test("AC-25 --queue and --wait outlast a restart if the job gets a new token, an
     ["--wait", 0],
     ["--wait", 5],
   ] as const) {
-    expect(await cliHere(["login", "--pin", east.pin(), "--job"], "", { environment: runner })).toMatchObject({
-      code: 0,
-    });
+    const login = await cliHere(["login", "--pin", east.pin(), "--job"], "", { environment: runner });
+    expect(login.code, login.err).toBe(0);
     repository.commit(policy(`v${way}${code}`));
     const events = [() => east.end(), () => fleet.start().then(() => agent.vigo("run", "--once"))];
     const pause = async (): Promise<boolean> => {
