@@ -39,7 +39,7 @@ export async function openTunnel(proxy: URL, to: URL, timeoutMs: number, cancel:
   let cause: string;
   try {
     line = await connectByName(hostOf(proxy), portOf(proxy), signal);
-    const socket = secured(proxy, line).on("error", () => undefined);
+    const socket = (await secured(proxy, line, signal)).on("error", () => undefined);
     const asked = request({ method: "CONNECT", path, headers, createConnection: () => socket });
     asked.on("error", () => undefined).end();
     const [{ statusCode = 0 }] = (await once(asked, "connect", { signal })) as [IncomingMessage];
@@ -73,14 +73,26 @@ const authorityFiles = [
  * Begins TLS if the URL is https. The authorities are those of the machine, and Node's own where it has none. As for apt
  * and curl, one of them is enough even if it is no root. `caPem` takes their place.
  */
-export function secured(url: URL, socket: Socket, caPem?: string): Socket {
+export async function secured(url: URL, socket: Socket, signal: AbortSignal, caPem?: string): Promise<Socket> {
   if (url.protocol !== "https:") return socket;
   const host = hostOf(url);
   const named = process.env["SSL_CERT_FILE"];
   const ca =
     caPem ?? (named === undefined ? authorityFiles : [named]).reduce((text, path) => text || optionalText(path), "");
   const servername = isIP(host) === 0 ? host : "";
-  return connect({ socket, host, servername, ...(ca !== "" && { ca, allowPartialTrustChain: true }) });
+  const secure = connect({ socket, host, servername, ...(ca !== "" && { ca, allowPartialTrustChain: true }) });
+  try {
+    // Node 24 drops a request whose socket has unread bytes, as it has when a quick server answers the handshake.
+    await once(
+      secure.on("error", () => undefined),
+      "secureConnect",
+      { signal },
+    );
+    return secure;
+  } catch (caught) {
+    secure.destroy();
+    throw caught;
+  }
 }
 
 /** The header for the user and password of a URL, if it has any. */

@@ -36,7 +36,7 @@ export async function smallRequest(url: URL, { proxies, caPem, headers, body }: 
     line = await (proxy === null
       ? connectByName(hostOf(url), portOf(url), signal)
       : openTunnel(proxyUrl(proxy), url, timeoutMs, signal));
-    const socket = secured(url, line, caPem).on("error", () => undefined);
+    const socket = (await secured(url, line, signal, caPem)).on("error", () => undefined);
     const sent = request({
       method: body === undefined ? "GET" : "POST",
       path: url.pathname + url.search,

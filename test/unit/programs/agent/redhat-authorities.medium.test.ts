@@ -9,9 +9,8 @@ const handshake = `
   const own = { key: fs.readFileSync("key"), cert: fs.readFileSync("cert") };
   const tell = (text) => process.stdout.write(text + " ", () => process.exit());
   tls.createServer(own).listen("socket-" + process.pid, () =>
-    secured(new URL("https://localhost"), net.connect("socket-" + process.pid))
-      .on("secureConnect", () => tell("trusted"))
-      .on("error", () => tell("refused")));`;
+    secured(new URL("https://localhost"), net.connect("socket-" + process.pid), new AbortController().signal)
+      .then(() => tell("trusted"), () => tell("refused")));`;
 
 test.skipIf(process.geteuid?.() !== 0)("an authority counts once it is in the bundle below /etc/pki", () => {
   const script = `

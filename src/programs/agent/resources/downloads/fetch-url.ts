@@ -162,19 +162,27 @@ async function get(url: URL, account: URL, signal: AbortSignal): Promise<Incomin
   const path = `${url.pathname}${url.search}`;
   const headers = { host: url.host, "user-agent": "vigo", accept: "*/*", ...basicHeader("authorization", account) };
   let request: ClientRequest;
-  if (proxy === null) request = send(url, await dial(url, signal), { path, headers, signal });
+  if (proxy === null) request = await send(url, await dial(url, signal), { path, headers, signal });
   else if (url.protocol === "http:") {
     const all = { ...headers, ...basicHeader("proxy-authorization", proxy) };
-    request = send(proxy, await dial(proxy, signal), { path: `${url.origin}${path}`, headers: all, signal });
-  } else request = send(url, await openTunnel(proxy, url, silenceMs, signal), { path, headers, signal });
+    request = await send(proxy, await dial(proxy, signal), { path: `${url.origin}${path}`, headers: all, signal });
+  } else request = await send(url, await openTunnel(proxy, url, silenceMs, signal), { path, headers, signal });
   const [response] = (await once(request, "response")) as [IncomingMessage];
   return response;
 }
 
-async function dial(to: URL, signal: AbortSignal): Promise<Socket> {
+function dial(to: URL, signal: AbortSignal): Promise<Socket> {
+  return unlessSilent(to, signal, (either) => connectByName(hostOf(to), portOf(to), either));
+}
+
+async function unlessSilent(
+  to: URL,
+  signal: AbortSignal,
+  open: (signal: AbortSignal) => Promise<Socket>,
+): Promise<Socket> {
   const patience = AbortSignal.timeout(silenceMs);
   try {
-    return await connectByName(hostOf(to), portOf(to), AbortSignal.any([signal, patience]));
+    return await open(AbortSignal.any([signal, patience]));
   } catch (caught) {
     throw patience.aborted ? silence(to) : caught;
   }
@@ -185,9 +193,9 @@ function silence({ host }: URL): Error {
 }
 
 /** Sends a request over a connection to `to`, which ends with it. */
-function send(to: URL, socket: Socket, options: RequestOptions): ClientRequest {
-  const createConnection = (): Socket => secured(to, socket);
-  const request = httpRequest({ ...options, createConnection });
+async function send(to: URL, line: Socket, options: RequestOptions & { signal: AbortSignal }): Promise<ClientRequest> {
+  const socket = await unlessSilent(to, options.signal, (either) => secured(to, line, either));
+  const request = httpRequest({ ...options, createConnection: () => socket });
   request.setTimeout(silenceMs, () => request.destroy(silence(to)));
   // An error after the response has begun reaches the reader of the response too.
   request.on("error", () => undefined);
