@@ -45,7 +45,7 @@ export interface WebServer {
 type Bolt = (request: AdminRequest) => AdminAnswer;
 
 interface ServeOptions extends Partial<
-  Pick<AdminServerOptions, "connectionsMax" | "backup" | "trustedProxies" | "onWrongToken">
+  Pick<AdminServerOptions, "connectionsMax" | "backup" | "trustedProxies" | "onWrongToken" | "signIns">
 > {
   readonly web?: Partial<WebOptions>;
   readonly onEntry?: () => void;
