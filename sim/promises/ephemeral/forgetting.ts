@@ -1,11 +1,11 @@
 /** EP-103: a bolt forgets no ordinary machine, no live one and none early, and an ephemeral one that is gone leaves no trace. */
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
-import type { SavedState } from "../../../src/core/protocol/durable.ts";
 import { listRequest } from "../../scenario/steps/operator.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import type { Visits } from "./visits.ts";
+import { traceAt } from "../../invariants/traces.ts";
 
 const hourUs = 3_600_000_000;
 
@@ -103,24 +103,4 @@ export class Forgetting implements Judge {
       if (place !== null) this.#scene.fail("P6", server, `has ${envoy.hostname} ${place}, although it is long gone`);
     }
   }
-}
-
-function traceAt(server: SimProcess, { id }: SimEnvoy, running: readonly SimProcess[]): string | null {
-  const bolt = server.bolt();
-  const isIn = (rows: Iterable<{ readonly envoy: string }> = []): boolean =>
-    [...rows].some(({ envoy }) => envoy === id);
-  const isStored = ({ envoys, health, presence, settings }: SavedState): boolean =>
-    [envoys.map(({ record }) => record), health, presence].some((rows) => isIn(rows)) ||
-    [...settings.keys()].some((name) => name.includes(id));
-  if (bolt === null) return null;
-  if (bolt.ledger.get(id) !== undefined || bolt.served.get(id) !== undefined) return "on record";
-  if (isStored(server.disk.saved())) return "on its disk";
-  for (const other of running) {
-    const fleet = other === server ? bolt.fleetRows : bolt.replicaOf(other.id);
-    if (isIn(fleet?.tree.rows())) return `in the fleet of ${other.name}`;
-    const copy = server.copies.stored.whole.get(other.id)?.saved();
-    // The copy of a restored primary stands still until an operator decides.
-    if (copy !== undefined && other.disk.restores === 0 && isStored(copy)) return `in its copy of ${other.name}`;
-  }
-  return null;
 }

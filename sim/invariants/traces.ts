@@ -1,0 +1,25 @@
+/** Looks into a bolt, its disk and its copies for what is left of a machine. */
+import type { SavedState } from "../../src/core/protocol/durable.ts";
+import type { SimEnvoy } from "../world/envoy.ts";
+import type { SimProcess } from "../world/process.ts";
+
+/** The first place that has the machine, in words; null if none has. */
+export function traceAt(server: SimProcess, { id }: SimEnvoy, running: readonly SimProcess[]): string | null {
+  const bolt = server.bolt();
+  const isIn = (rows: Iterable<{ readonly envoy: string }> = []): boolean =>
+    [...rows].some(({ envoy }) => envoy === id);
+  const isStored = ({ envoys, health, presence, settings }: SavedState): boolean =>
+    [envoys.map(({ record }) => record), health, presence].some((rows) => isIn(rows)) ||
+    [...settings.keys()].some((name) => name.includes(id));
+  if (bolt === null) return null;
+  if (bolt.ledger.get(id) !== undefined || bolt.served.get(id) !== undefined) return "on record";
+  if (isStored(server.disk.saved())) return "on its disk";
+  for (const other of running) {
+    const fleet = other === server ? bolt.fleetRows : bolt.replicaOf(other.id);
+    if (isIn(fleet?.tree.rows())) return `in the fleet of ${other.name}`;
+    const copy = server.copies.stored.whole.get(other.id)?.saved();
+    // The copy of a restored primary stands still until an operator decides.
+    if (copy !== undefined && other.disk.restores === 0 && isStored(copy)) return `in its copy of ${other.name}`;
+  }
+  return null;
+}
