@@ -1,5 +1,5 @@
 /** Works out the logic of one field or value for a line (stacks-logic.ts). */
-import { envoyVariables, escapeBraces, fillAll } from "../../core/policy/fill.ts";
+import { envoyVariables, fillAll } from "../../core/policy/fill.ts";
 import { jinjaAdvice } from "../template/jinja-advice.ts";
 import { restOfTag, TemplateFault, tooSlow } from "../template/template.ts";
 import type { Complaint } from "../yaml/problem.ts";
@@ -13,6 +13,8 @@ export interface Surroundings extends Secrets {
   readonly variableOf: (name: string) => string | undefined;
   /** The value of a variable as Liquid takes it. It is asked only for the branches that are taken. */
   readonly read: (variable: string) => unknown;
+  /** For a map of which only the entry that is picked may be worked out, how to read each; otherwise undefined. */
+  readonly entriesOf: (variable: string) => readonly (readonly [string, () => unknown])[] | undefined;
   readonly unknown: (name: string) => Complaint;
   readonly spend: (steps: number) => void;
   readonly stop: (message: string) => never;
@@ -25,7 +27,7 @@ export function compute(text: string, around: Surroundings): { readonly result: 
   const scope = { ...ownValues, ...Object.fromEntries(envoyVariables.map((name) => [name, standIn(name)])) };
   // Liquid would wrap what is thrown within it.
   let failure: Error | undefined;
-  const define = (name: string, work: () => unknown): void => {
+  const define = (owner: object, name: string, work: () => unknown): void => {
     let value: unknown;
     const get = (): unknown => {
       try {
@@ -34,11 +36,18 @@ export function compute(text: string, around: Surroundings): { readonly result: 
         throw (failure = caught as Error);
       }
     };
-    Object.defineProperty(scope, name, { get, configurable: true });
+    Object.defineProperty(owner, name, { get, configurable: true, enumerable: owner !== scope });
+  };
+  const read = (variable: string): unknown => {
+    const entries = isOnlyPickedFrom(variable, text) ? around.entriesOf(variable) : undefined;
+    if (entries === undefined) return around.read(variable);
+    const map = {};
+    for (const [key, work] of entries) define(map, key, work);
+    return map;
   };
   for (const name of logic.names) {
     const variable = around.variableOf(name);
-    if (variable !== undefined) define(variable, () => around.read(variable));
+    if (variable !== undefined) define(scope, variable, () => read(variable));
     else if (logic.needed.has(name) && !Object.hasOwn(scope, name.split(".", 2).join("."))) return around.unknown(name);
   }
   const standIns = new PublishStandIns(around.cases, around);
@@ -58,11 +67,16 @@ export function compute(text: string, around: Surroundings): { readonly result: 
     if (fact === undefined) return logicComplaint(text, caught);
     const [map = ""] = caught.message.split(`.${standIn(fact)}`);
     throw new NoKey(
-      `${escapeBraces(map)} has no key {{ ${fact} }}, this machine's ${fact}. Add the key, or a default.`,
+      `${withPlaceholders(map)} has no key {{ ${fact} }}, this machine's ${fact}. Add the key, or a default.`,
     );
   } finally {
     around.spend(template.steps - before);
   }
+}
+
+/** Whether a key follows the name wherever the text has it. */
+function isOnlyPickedFrom(variable: string, text: string): boolean {
+  return !text.split(/[^\w.[]+/u).includes(variable);
 }
 
 export function logicComplaint(text: string, fault: TemplateFault): Complaint {

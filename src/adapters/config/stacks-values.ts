@@ -338,6 +338,7 @@ export class Scope {
         const isQuoted = isScalar(typed) && value !== item && this.#ownerOf(variable)?.notationOf(variable) === 1;
         return isQuoted ? String(typed) : typed;
       },
+      entriesOf: (variable) => (item !== undefined && isItemName(variable) ? undefined : this.#entriesOf(variable)),
       valueOf: (secret) => unescapeBraces(this.#written(secret)),
       derive: (from, value) => this.#ofCrate.derive(from, escapeBraces(value)),
       unknown: (name) => this.#unknown(name),
@@ -351,6 +352,39 @@ export class Scope {
     const value = valueOfResult(origin.isInResource ? found.result : withoutLayout(found.result, written), place);
     this.#requireRoom(value?.size ?? 0, origin);
     return value;
+  }
+
+  /**
+   * The entries of a map that has logic on facts, each to be worked out alone. A look-up within the entry for Debian
+   * must neither stop a machine of Red Hat nor multiply its cases.
+   */
+  #entriesOf(name: string): (readonly [string, () => unknown])[] | undefined {
+    const owner = this.#ownerOf(name);
+    if (owner === undefined || this.#values.has(name) || !this.#mayTestFacts(name)) return undefined;
+    const map = plainValue(this.#written(name));
+    if (typeof map === "string" || isList(map)) return undefined;
+    this.hasExpanded = true;
+    this.#ofCrate.spend(this.#written(name).length);
+    const entry = (key: string, inner: VariableValue, at: number): unknown => {
+      const notations = new Map(partsOf(owner.notationOf(name)) as readonly (readonly [number, Notation])[]);
+      const { value, chain } = this.#workOut(name, packValue({ [key]: inner }), {
+        placeOf: (path) => owner.placeOf(["variables", name, ...path]),
+        notation: () => [[0, notations.get(at) ?? 0]],
+      });
+      this.#chain = Math.max(this.#chain, chain);
+      return value && (this.#forLiquid(value) as Readonly<Record<string, unknown>>)[key];
+    };
+    return Object.entries(map).map(([key, inner], at) => [key, () => entry(key, inner, at)]);
+  }
+
+  #mayTestFacts(name: string): boolean {
+    const reached = new Set([name]);
+    for (const one of reached) {
+      const { names, isComputed } = this.#ofCrate.read(one, this.#written(one));
+      if (isComputed && /envoy\.\w+\b(?!\s*\}\})/u.test(this.#written(one))) return true;
+      for (const used of names) reached.add(this.variableOf(used) ?? name);
+    }
+    return false;
   }
 
   /** Each item of a long list may look into one large map, which is converted once. */

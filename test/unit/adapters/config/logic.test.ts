@@ -127,6 +127,21 @@ test("FA-106 a machine is sent every case of a look-up by a fact, and picks its 
   expect(() => applied(texts, { family: "suse" })).toThrow("systems has no key suse");
 });
 
+test("a look-up within one entry of a map concerns only the machines that pick this entry", async () => {
+  const texts = second({
+    variables: {
+      versions: { debian: { "12": "8.2" } },
+      version: "{{ versions[envoy.system][envoy.major] }}",
+      systems: { debian: { name: "php{{ version }}", port: 1 }, redhat: { name: "php", port: "2" } },
+      os: "{{ systems[envoy.family] }}",
+    },
+    resources: [{ file: "/a", content: "{{ os.name }} {{ os.port | json }}" }],
+  });
+  expect([await contents(texts), await contents(texts, rocky)]).toEqual([["php8.2 1"], ['php "2"']]);
+  expect(() => applied(texts, { release: "10", major: "10" })).toThrow("versions.debian has no key 10");
+  expect(() => applied(texts, { family: "suse" })).toThrow("systems has no key suse");
+});
+
 test("a default or a condition spares the machines that a map has no key for", () => {
   const texts = second({
     variables: { names: { debian: "a" }, by_release: { "8": "c", "8.10": "d" } },
