@@ -90,9 +90,10 @@ export function withAdvice(complaint: PathComplaint): PathComplaint {
 function withKeyAdvice(complaint: PathComplaint): PathComplaint {
   const { path, isKey, message } = complaint;
   const key = String(path.at(-1));
-  const advice = keysWithoutSynonym.get(key);
-  if (advice !== undefined) return { path, isKey, message: `${message} ${advice}` };
   const allowed = complaint.allowed?.split(", ") ?? [];
+  const isOfLine = allowed.includes("line") && ["mode", "owner", "group"].includes(key);
+  const advice = isOfLine ? "Give it to a `file` with the same path and no content." : keysWithoutSynonym.get(key);
+  if (advice !== undefined) return { path, isKey, message: `${message} ${advice}` };
   // For an entry without a kind, the schema lists all fields of all kinds.
   const lacksKind = kindNames.every((name) => allowed.includes(name));
   const words = lacksKind ? ourWords(kindSynonyms, key.slice(key.lastIndexOf(".") + 1)) : ourWords(keySynonyms, key);
@@ -110,6 +111,11 @@ function withValueAdvice(complaint: PathComplaint): PathComplaint {
   // The value is left out, since YAML has made 644 of 0644, and 420 of 0o644.
   if (key === "mode" && typeof value === "number")
     return { path, isKey, message: 'This must be a text, in quotes, such as "0644".' };
+  if (key === "tries" && typeof value === "number" && value > 1)
+    return {
+      ...complaint,
+      message: `${complaint.message} To wait longer, retry within \`run\` and raise \`timeout\`.`,
+    };
   if (key === "when" && Array.isArray(value))
     return { ...complaint, message: "This must be a text with one condition; join several with `and`." };
   if ((key === "notify" || key === "depends_on") && typeof value === "string")

@@ -44,7 +44,7 @@ type Content = Pick<RenderedResource, "content" | "withheld" | "error">;
 /** A shorter secret is hidden only in the resources that use it: elsewhere the same characters are chance. */
 const shortestCopy = 6;
 
-/** The resources in the order of a run, and the declarations that conditions leave out. */
+/** The resources in the order of a run, and those of which conditions leave out every declaration. */
 export function resourcesOn(
   { live }: FolderPolicy,
   line: PolicyLine | undefined,
@@ -54,10 +54,10 @@ export function resourcesOn(
   if (sent?.ok !== true) return { resources: [], leftOut: [] };
   const values = envoyValues(hostname, facts, "linux", nodeArchOf(facts.architecture));
   const known = new Map<string, string>(Object.entries(values));
-  return {
-    resources: withHealthLast(fillCatalog(sent.resources, values)),
-    leftOut: [...live.leftOutFor(hostname), ...leftOutOf(sent.resources, (name) => known.get(name))],
-  };
+  const resources = withHealthLast(fillCatalog(sent.resources, values));
+  const ids = new Set(resources.map(resourceId));
+  const leftOut = [...live.leftOutFor(hostname), ...leftOutOf(sent.resources, (name) => known.get(name))];
+  return { resources, leftOut: leftOut.filter(({ id }) => !ids.has(id)) };
 }
 
 /**

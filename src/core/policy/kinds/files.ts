@@ -210,7 +210,8 @@ const file = kind("file", {
     {
       at: "path",
       holds: (one) => (one.url === undefined) === (one.sha256 === undefined),
-      message: "A file that is fetched needs both its `url` and its `sha256`.",
+      message:
+        "A file that is fetched needs both its `url` and its `sha256`; fetch one whose content varies with a `command`.",
     },
     {
       at: "source",

@@ -17,6 +17,7 @@ test("resources come in the agent's order, with sources, and without what a cond
   const resources = [
     { file: "/srv/a/b", source: "files/b" },
     { directory: "/srv/a" },
+    { directory: "/srv/a", mode: "0700", when: "envoy.major > 12" },
     file("", { when: "envoy.major > 12" }),
   ];
   const folder = policyFolder(resources, { "files/b": "one\n\u001b[2J" });
