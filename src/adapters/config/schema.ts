@@ -15,11 +15,13 @@ import {
   listenAddress,
   multicastGroup,
   networkInterface,
+  proxyRange,
 } from "./value-types.ts";
 import { advertisedAddress } from "./advertise.ts";
 import { peersSection } from "./peers.ts";
 import { usualForgetAfter } from "../../core/protocol/ephemeral.ts";
 import { secondUs } from "../../core/kernel/time.ts";
+import { signInSection } from "./sign-in.ts";
 
 const interval = (max: string): ReturnType<typeof duration> => duration({ min: "200ms", max });
 
@@ -51,6 +53,11 @@ const server = z.strictObject({
   data_dir: filePath().default("/srv/vigo").describe("Where everything is kept; other paths are relative to it."),
   tls: tls.prefault({}).describe("TLS files, made on first boot when absent."),
   tls_sans: z.array(hostAddress()).max(64).default([]).describe("More names and addresses for the certificate."),
+  trusted_proxies: z
+    .array(proxyRange())
+    .max(64)
+    .default([])
+    .describe("Addresses and ranges of reverse proxies whose X-Forwarded-For names the caller."),
 });
 
 const transport = z.strictObject({
@@ -122,6 +129,7 @@ export const serverFile = z.strictObject({
         .describe("Publishers may send a policy from their own machines; their token is then root on the fleet."),
     })
     .prefault({}),
+  sign_in: signInSection.prefault({}),
   license: z
     .strictObject({
       mode: z.enum(["local", "aggregate"]).default("local").describe("Count own envoys, or the whole fleet's."),

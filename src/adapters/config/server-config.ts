@@ -8,7 +8,7 @@ import { parseHostname } from "../../core/pattern/hostname.ts";
 import type { Problem } from "../yaml/problem.ts";
 import { readYaml, type YamlFile } from "../yaml/read-yaml.ts";
 import { collide, listenText, type ListenAddress } from "./listen.ts";
-import { isIpv4, isIpv6 } from "../yaml/ip-address.ts";
+import { type IpRange, isIpv4, isIpv6 } from "../yaml/ip-address.ts";
 import { retiredComplaints } from "./retired.ts";
 import { serverFile, type ServerFile } from "./schema.ts";
 import { boltNameForm } from "./value-types.ts";
@@ -16,6 +16,7 @@ import { slipsIn } from "./server-slips.ts";
 import type { Advertised } from "./advertise.ts";
 import { peerSettingsOf, peersProblems } from "./peers.ts";
 import type { PeerSettings } from "../../core/protocol/pair.ts";
+import { signInProblems, type SignInSettings } from "./sign-in.ts";
 
 /** All paths are absolute, all spans in microseconds. */
 export interface ServerConfig {
@@ -44,6 +45,7 @@ export interface ServerConfig {
     readonly caKeyFile: string;
   };
   readonly tlsSans: readonly string[];
+  readonly trustedProxies: readonly IpRange[];
   readonly tier1Us: Micros;
   readonly tier2Us: Micros;
   /** Null means three heartbeat intervals of the bolt in question. */
@@ -58,6 +60,7 @@ export interface ServerConfig {
   readonly fallbackAdmin: "local" | "fanout";
   readonly acceptPolicyOf: "all" | readonly string[];
   readonly remotePublish: boolean;
+  readonly signIn: SignInSettings;
   readonly licenseMode: "local" | "aggregate";
   readonly peers: PeerSettings;
   readonly checkinUs: Micros;
@@ -99,7 +102,13 @@ const limits = { characters: 262_144, depth: 12, nodes: 10_000 };
 /** Reads server.yaml: a config, or every problem in it. `file` is the name shown; null stands for no file at all. */
 export function readServerConfig(text: string, file: string | null, machine: MachineFacts): ConfigResult {
   const before = retiredComplaints;
-  const read = readYaml(text, { file: file ?? "(no server.yaml)", schema: serverFile, limits, before });
+  const read = readYaml(text, {
+    file: file ?? "(no server.yaml)",
+    schema: serverFile,
+    limits,
+    before,
+    isReadOnce: true,
+  });
   if (!read.ok) return read;
   const hostname = resolveHostname(read.value, machine);
   const problems = [...wholeProblems(read), ...hostProblems(read, hostname)];
@@ -128,7 +137,7 @@ function wholeProblems(read: YamlFile<ServerFile>): Problem[] {
     const message = "grpc_listen and api_listen cannot share an address and port.";
     problems.push(problemAt(["server", "api_listen"], { message, value: listenText(server.api_listen) }));
   }
-  problems.push(...webProblems(read));
+  problems.push(...webProblems(read), ...signInProblems(value.sign_in, problemAt));
   const stale = spanner.freshness.stale_after;
   if (stale !== undefined && stale <= spanner.snapshot.tier1_interval) {
     const message = "Every bolt would always be stale: stale_after must be longer than snapshot.tier1_interval.";
@@ -217,6 +226,7 @@ function resolve(file: ServerFile, path: string | null, hostname: string, machin
       caKeyFile: inData(server.tls.ca_key_file),
     },
     tlsSans: server.tls_sans,
+    trustedProxies: server.trusted_proxies,
     tier1Us: spanner.snapshot.tier1_interval,
     tier2Us: spanner.snapshot.tier2_interval,
     staleAfterUs: spanner.freshness.stale_after ?? null,
@@ -229,6 +239,7 @@ function resolve(file: ServerFile, path: string | null, hostname: string, machin
     fallbackAdmin: spanner.fallback_admin,
     acceptPolicyOf: file.policy.accept,
     remotePublish: file.policy.remote_publish,
+    signIn: file.sign_in,
     licenseMode: file.license.mode,
     peers: peerSettingsOf(file.peers),
     checkinUs: file.checkin.interval,

@@ -15,7 +15,7 @@ import { routes } from "./gen/routes.ts";
 import { connectLocally, userHeader } from "./http/local-socket.ts";
 import type { AnswerJson, VerbAnswer, VerbInput, VerbName } from "./verbs.ts";
 import type { RefusedJson } from "./verbs/refusal.ts";
-import { tokenEndHeader } from "./words.ts";
+import { signInPaths, type SignInAnswers, tokenEndHeader } from "./words.ts";
 import { byEitherRoute, proxyForBolt, type Attempt } from "../../adapters/os/proxy-fallback.ts";
 import { environmentSettings, hostOf, portOf } from "../../adapters/os/proxy-settings.ts";
 import { openTunnel, ProxyFailed, proxyName, proxyUrl } from "../../adapters/os/proxy-tunnel.ts";
@@ -93,6 +93,16 @@ export class AdminClient {
     return answerIn(text) as VerbAnswer<Name> | RefusedJson;
   }
 
+  /** Asks one of the routes for signing in, by POST if there is a body. Rejects as `ask` does. */
+  async signIn<Route extends keyof SignInAnswers>(
+    route: Route,
+    body: object | null,
+  ): Promise<SignInAnswers[Route] | RefusedJson> {
+    const method = body === null ? "GET" : "POST";
+    const text = await this.#send(method, signInPaths[route], body && JSON.stringify(body), false, read);
+    return answerIn(text) as SignInAnswers[Route] | RefusedJson;
+  }
+
   /** A plain page, such as /healthz. */
   get(path: string): Promise<string> {
     return this.#send("GET", path, null, false, read);
@@ -144,6 +154,11 @@ export class AdminClient {
         reject(isOutcomeKnown ? unreachable(server, error, deadline.aborted) : answerLost(server, deadline.aborted));
       };
       const sent = request(url, { method, headers, createConnection: () => socket, signal: deadline }, (response) => {
+        if (isFromGateway(response)) {
+          lost(new Error(`its reverse proxy answered with status ${response.statusCode}`));
+          response.resume();
+          return;
+        }
         const leftS = Number(response.headers[tokenEndHeader]);
         if (Number.isFinite(leftS)) this.#options.onTokenEnding?.(1_000 * leftS);
         take(response).then(resolve, lost);
@@ -249,6 +264,11 @@ function pinOf(socket: TLSSocket): string {
   const { raw } = socket.getPeerCertificate();
   const key = new X509Certificate(raw).publicKey.export({ format: "der", type: "spki" });
   return createHash("sha256").update(key).digest("hex");
+}
+
+/** Whether a reverse proxy says that the server gave it no answer. The server's own errors are JSON. */
+function isFromGateway({ statusCode = 0, headers }: IncomingMessage): boolean {
+  return [502, 503, 504].includes(statusCode) && headers["content-type"]?.startsWith("text/") === true;
 }
 
 /** Other JSON may come from a proxy, or from the HTTP library of a server that is stopping. */

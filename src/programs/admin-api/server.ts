@@ -1,8 +1,9 @@
 /**
  * The server of api_listen: the REST verbs for operators, the join port for new bolts, health and metrics. TLS only;
- * everything but join and health needs a credential and a role (AM-1, AM-2, AC-1).
+ * everything but join, health and signing in needs a credential and a role (AM-1, AM-2, AC-1).
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import type { IpRange } from "../../adapters/yaml/ip-address.ts";
 import { Bug } from "../../core/kernel/assert.ts";
 import { allows, roleRefusal, type Role } from "../../core/protocol/access.ts";
 import { frameBytesMax } from "../../core/wire/frame.ts";
@@ -30,6 +31,7 @@ import { addSigns, addWebRoutes, admitSocket, WebHosts, type WebOptions } from "
 import { installCommand } from "./bootstrap/bootstrap-script.ts";
 import { isPageOrder, planHeader } from "./web/page-orders.ts";
 import { WebPlans, type PageRequest } from "./web/web-plans.ts";
+import { SignInRoutes } from "./sign-in/sign-in-routes.ts";
 
 /** The parts behind the routes. */
 export interface AdminServerOptions extends ServerParts {
@@ -51,6 +53,7 @@ export interface AdminServerOptions extends ServerParts {
   readonly onWrongToken: (source: string) => void;
   /** Connections at once; `ConnectionSlots` shares them out. */
   readonly connectionsMax: number;
+  readonly trustedProxies?: readonly IpRange[];
   readonly version: string;
 }
 
@@ -61,6 +64,7 @@ interface Guarded extends AdminServerOptions, Pick<Answerer, "makers" | "questio
   /** The WebSockets of browser pages: one item for each port that serves pages. */
   readonly live: LivePages[];
   readonly plans: WebPlans;
+  readonly signInRoutes: SignInRoutes | undefined;
 }
 
 export interface AdminServer extends Listening {
@@ -89,11 +93,13 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
     hosts,
     live,
     plans,
+    signInRoutes: options.signIns && new SignInRoutes({ ...options, signIns: options.signIns, hosts }),
     makers: new Makers(options.ask),
     questions: new Questions(options.ask),
     onUnnamed: reportOnce(options),
   };
   addJoin(app, options);
+  guarded.signInRoutes?.addToApi(app);
   addBootstrap(app, options.bootstrap, (reply, status, refusal) => reply.status(status).send(refusedJson(refusal)));
   const { place } = options.web;
   // The API's port accepts the session cookies of browsers only if it serves the pages too.
@@ -107,7 +113,7 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
   if (place.at === "api") addPages(app, guarded, place.files, pagesMax);
   else addSigns(app, options.web);
   const connectionsMax = options.connectionsMax - (place.at === "apart" ? pagesMax : 0);
-  const api = await listen(app, { ...options, connectionsMax });
+  const api = await listen(app, { ...options, connectionsMax }, options.trustedProxies);
   let pages: Listening | null = null;
   let closeLocal: (() => Promise<void>) | null = null;
   return {
@@ -152,7 +158,7 @@ async function openPages(options: Guarded, files: WebFiles, at: Parameters<typeo
   // WebSockets may take only half of the connections. The rest stay free for loading pages, because a browser whose
   // connection is closed unread can show no explanation.
   addPages(app, options, files, Math.ceil(at.connectionsMax / 2));
-  return listen(app, at);
+  return listen(app, at, options.trustedProxies);
 }
 
 function isForPages(name: VerbName): boolean {
@@ -162,8 +168,10 @@ function isForPages(name: VerbName): boolean {
 /** Adds the files of the pages, the routes for signing in, and the WebSocket for live updates. */
 function addPages(app: FastifyInstance, options: Guarded, files: WebFiles, socketsMax: number): void {
   const { web, hosts, tokens, guard } = options;
+  options.signInRoutes?.addToPages(app);
   addWebRoutes(app, {
     ...web,
+    issuer: () => options.signIns?.settings.people?.issuer,
     hosts,
     files,
     tokens,
@@ -172,7 +180,7 @@ function addPages(app: FastifyInstance, options: Guarded, files: WebFiles, socke
     holdBack: (request, reply) => guard.holdBack(request, reply),
   });
   const live = addLive(app.server, {
-    admit: (request) => admitSocket(request, { sessions: web.sessions, hosts }),
+    admit: (request, address) => admitSocket(request, address, { sessions: web.sessions, hosts }),
     ask: (address, caller) => answerQuestion(address, options, caller),
     socketsMax,
   });
