@@ -63,7 +63,7 @@ function playRound(run: ScenarioRun, says: string): Round {
   const warnings = new Set<string>();
   let result: Omit<Round, "warnings"> | undefined;
   publish({ staged: true });
-  for (let minutes = roundMin.look; minutes <= roundMin.whole; minutes += roundMin.look) {
+  for (let minutes: number = roundMin.look; minutes <= roundMin.whole; minutes += roundMin.look) {
     world.run(world.loop.nowUs + roundMin.look * minuteUs);
     if (run.answers.get("version") !== "published") throw new Error(`a publish got ${run.answers.get("version")}`);
     for (const { check } of problemsOf(world.processes.flatMap(checksOf))) warnings.add(check.replaceAll(" ", "_"));

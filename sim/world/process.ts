@@ -76,7 +76,7 @@ export class SimProcess implements Endpoint {
   readonly diskWatch = new SimDiskWatch(this.disk, this.copies);
   /** Null until a fault sets its dates. */
   certificate: SimCertificate | null = null;
-  /** The agents that know its bolt's key, and so accept it with any TLS key (KE-2). Filled when that key changes. */
+  /** The agents that it served when its TLS key changed. Those of earlier releases accept another key only then. */
   readonly provenTo = new Set<object>();
   readonly clock = new SimClock();
   readonly crashTrigger = new CrashTrigger();

@@ -27,7 +27,7 @@ export function agentsContract(newWorld: () => World): void {
       expect(agent.news).toMatchObject([{ outcome: { reply: { type: "enrolled" } } }, { outcome: { reply: same } }]);
     });
 
-    test("a wrong or empty pin, a dead process and a missing answer each end a question", async () => {
+    test("another bolt under a wrong pin, a dead process and a missing answer each end a question", async () => {
       const world = newWorld();
       const bolt = await CarriedBolt.start(world);
       const dead = await world.addHost();
@@ -37,11 +37,18 @@ export function agentsContract(newWorld: () => World): void {
         agent.kill();
         return news.type === "reply" && !news.outcome.ok ? news.outcome.why : news;
       };
-      expect(await whyOf({ tlsPin: dead.address.tlsPin }, false)).toBe("wrong-identity");
-      expect(await whyOf({ tlsPin: "" }, false)).toBe("wrong-identity");
+      expect(await whyOf({ bolt: dead.signer.id, tlsPin: dead.address.tlsPin }, false)).toBe("wrong-identity");
+      expect(await whyOf({ bolt: dead.signer.id, tlsPin: "" }, false)).toBe("wrong-identity");
       expect(await whyOf({ addresses: dead.address.grpc }, false)).toBe("unreachable");
       expect(bolt.questions).toEqual([]);
       expect(await whyOf({}, true)).toBe("late");
+    });
+
+    test("an agent asks the right bolt although its pin is out of date", async () => {
+      const world = newWorld();
+      const bolt = await CarriedBolt.start(world);
+      world.addAgent(enrollmentAt(bolt, { tlsPin: "ab".repeat(32) }), false);
+      expect(await entry(world, bolt.questions, 0)).toMatchObject({ request: { type: "enroll" } });
     });
 
     test("an agent passes over an address at which no process runs", async () => {

@@ -179,7 +179,8 @@ test.each<[object, RegExp]>([
   [{ command: "c", run: "true", unless: "no-such-tool '{{ envoy.hostname }}' | grep -q {{ envoy.os }}" }, /^$/u],
   [{ command: "c", run: "true", unless: "id $UID", env: { UID: "1" } }, /^$/u],
 ])("a publish names guards and checks that sh does not understand: %j", (resource, warning) => {
-  expect(warningsOf(stacksWith({ variables: { guard: "id a &>/dev/null" }, resources: [resource] }))).toMatch(warning);
+  const variables = "only_if" in resource ? { guard: "id a &>/dev/null" } : {};
+  expect(warningsOf(stacksWith({ variables, resources: [resource] }))).toMatch(warning);
 });
 
 test.each(["s3cr>?t", "correct ~horse? battery>>staple, é"])(

@@ -18,7 +18,8 @@ function fleet(source: EnvoySource["source"] = "live"): Answers {
     const placement = { fence: 0, generation: 1, owner: east };
     const place = { bolt: east, name: "east-1", placement, state: "served", misplaced: null } as const;
     const found = envoy ? { envoy: envoy.envoy, hostname: envoy.hostname, placedBy: envoy.placedBy, ...place } : null;
-    if (verb === "envoys") return json({ type: "envoys", envoys, next: null, ...basis });
+    if (verb === "envoys")
+      return json({ type: "envoys", envoys: (input as { fact?: string }).fact ? [] : envoys, next: null, ...basis });
     if (verb === "expected") return json({ type: "expected", envoys: [], more: false, missing: [] });
     if (verb === "runs") return json({ type: "runs", runs: [], next: null, complete: true, bolts });
     if (verb === "where") return json({ type: "where", where: { found, missing: [] } });
