@@ -20,12 +20,14 @@ export const signInTokenPrefix = "vigo_sso_";
 export const signInPaths = {
   offer: "/api/v1/auth/provider",
   exchange: "/api/v1/auth/exchange",
+  end: "/api/v1/auth/sign-out",
   start: "/sign-in/start",
   callback: "/sign-in/callback",
 } as const;
 
 export interface SignInAnswers {
   readonly offer: { readonly answer: "sign-in-offer"; readonly issuer: string; readonly url: string };
+  readonly end: { readonly answer: "signed-out" };
   /** A dry run gives no token and no expiry. */
   readonly exchange: {
     readonly answer: "signed-in";

@@ -45,6 +45,8 @@ const proof = z.union([
   z.strictObject({ code: z.string().min(1).max(256), verifier: z.string().min(1).max(256) }),
 ]);
 
+const ending = z.strictObject({ token: z.string().min(1).max(256).describe("The token that the exchange gave.") });
+
 /** A caller whom the provider knows, and no rule. */
 class WithoutRole extends Refused {
   readonly facts: OrderInput;
@@ -75,6 +77,8 @@ export class SignInRoutes {
     const summary = "Exchanges a job's identity token, or a code of the sign-in page, for a short-lived bearer token.";
     const exchange = this.#handler(({ body, ip }) => this.#exchange(body as z.output<typeof proof>, ip));
     app.post(signInPaths.exchange, { schema: { security: [], summary, body: proof } }, exchange);
+    const end = this.#handler(({ body, ip }) => this.#end(body as z.output<typeof ending>, ip));
+    app.post(signInPaths.end, { schema: { security: [], summary: "Ends a sign-in by its token.", body: ending } }, end);
   }
 
   /** These two are reached from other sites, so the trip's cookie stands in for the check of the origin. */
@@ -168,6 +172,15 @@ export class SignInRoutes {
     const order = { verb: "sign-in", actor: { ...actor, address }, input: vouched?.facts ?? [] };
     await recordOrder(this.#parts.ask, order, "by the identity provider");
     return { answer: "signed-in", name: actor.name, role: actor.role, expiresMs, token: handOutToken() };
+  }
+
+  /** The answer is the same for any token, so it confirms no guess, and a sign-in that has ended is no error. */
+  async #end({ token }: z.output<typeof ending>, address: string): Promise<SignInAnswers["end"]> {
+    const { signIns, ask } = this.#parts;
+    const caller = signIns.use(token, address);
+    signIns.signOut(token);
+    if (caller !== null) await recordOrder(ask, { verb: "sign-out", actor: caller.actor, input: [] });
+    return { answer: "signed-out" };
   }
 
   #spend(code: string, verifier: string): Admitted {

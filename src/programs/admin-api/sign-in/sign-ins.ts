@@ -2,7 +2,7 @@
  * The people and jobs that have signed in through a provider. They are kept in memory alone, and tokens only as hashes.
  * A browser's session and a token of vigocli both rest on a sign-in, and end with it.
  *
- *   signed in --lifetime | no rule covers it any more | ended by an owner | restart--> gone
+ *   signed in --lifetime | no rule covers it any more | signed out | ended by an owner | restart--> gone
  */
 import { randomBytes } from "node:crypto";
 import type { SignInSettings } from "../../../adapters/config/sign-in.ts";
@@ -115,6 +115,11 @@ export class SignIns {
       const { name, role, address: source } = by.actor;
       return { id, name, role, source, browser: "vigocli", ageMs: nowMs - beganMs, idleMs: nowMs - usedMs };
     });
+  }
+
+  /** Ends the sign-in of this token. */
+  signOut(token: string): void {
+    this.#open.delete(hashOf(token));
   }
 
   /** Ends one by its id, or all. */

@@ -1,10 +1,12 @@
-/** `logins` and `logout`: the servers that this user is logged in to. Neither asks a server. */
+/** `logins` and `logout`: the servers that this user is logged in to. */
 import type { Command } from "commander";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { attachList, attachMutation, showOutcome, withExample, type DryRunFields } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { defaultServer, findLogin, loggedInServers, loginPath, noLogin, removeLogin, serverUrls } from "./logins.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
+import { signInTokenPrefix } from "../../admin-api/words.ts";
+import { signOut } from "./sign-in.ts";
 
 export interface Outputs {
   readonly logins: readonly Login[];
@@ -45,24 +47,40 @@ export function addLoginCommands(root: Command, host: CliHost): void {
   });
   const logout = root
     .command("logout")
-    .description("Forget the login of a server. Its token stays valid until it is revoked.")
+    .description("Forget the login of a server. A sign-in by --sso or --job ends; an access token stays valid.")
     .argument("[url]", "the server; the default one unless given")
     .option("--all", "every server", false);
   withExample(logout, "vigocli logout", "vigocli logout east-1.example.com");
-  attachMutation<{ readonly all: boolean }>(logout, host, (session, { dryRun, all }, [url]) => {
+  attachMutation<{ readonly all: boolean }>(logout, host, async (session, { dryRun, all }, [url]) => {
     const named = url ?? session.namedServer;
     if (all && named !== undefined) throw badUsage("Give a server or --all, not both.", named, "vigocli logins");
     const servers = all ? loggedInServers(host) : [loggedInAs(serverArgument(session, url), host)];
-    if (!dryRun) for (const server of servers) removeLogin(host, server);
+    const ended = dryRun ? [] : await Promise.all(servers.map((server) => logOut(server, session)));
+    const rest = ". A token stays valid until it expires or you revoke it with vigocli auth token revoke";
     const names = servers.join(", ") || "no server";
     showOutcome(session, {
       would: `log out of ${names}`,
-      done: `Logged out of ${names}. A token stays valid until it expires or you revoke it with vigocli auth token revoke`,
+      done: `Logged out of ${names}${ended.includes("token") ? rest : ""}`,
       facts: servers.map((server) => ["server", server] as const),
       json: { servers },
       name: servers.join(" "),
     });
   });
+}
+
+/** Forgets a login, even if it is damaged or its server is away, and says what it held. */
+async function logOut(server: string, session: Session): Promise<"token" | "sign-in"> {
+  const { host } = session;
+  const login = trustAt(server, host).problem === null ? findLogin(loginPath(host, server)) : undefined;
+  removeLogin(host, server);
+  if (login?.token.startsWith(signInTokenPrefix) !== true) return "token";
+  try {
+    await signOut({ ...login, server }, session);
+  } catch (caught) {
+    const next = "let it expire, or have an owner run vigocli web end";
+    session.note(`Warning: your sign-in at ${server} may still be valid. ${refusalIn(caught).message} Next: ${next}`);
+  }
+  return "sign-in";
 }
 
 /** The server of a command that also takes it as its argument. Throws `Refused` (BAD_USAGE) for two, or none. */

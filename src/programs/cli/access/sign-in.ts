@@ -57,6 +57,10 @@ export async function signInJob(
   return call("exchange", { jobToken: await jobToken(job, target.server, context.host), dryRun }, target, context);
 }
 
+export async function signOut(target: TlsTarget, context: Context): Promise<void> {
+  await call("end", { token: target.token }, target, context);
+}
+
 async function call<Route extends keyof SignInAnswers>(
   route: Route,
   body: object | null,

@@ -239,3 +239,20 @@ test("AC-25 a job of any kind signs in again by itself, or exits with 5", async 
   reload({}, { audience: "another" });
   expect(await run(["auth", "whoami"])).toMatchObject({ code: 5, err: expect.stringContaining('"aud"') as string });
 });
+
+test("logout ends its own sign-in at the server, and forgets the login even if the server is away", async () => {
+  const { url, pin, provider, signIns, entries, job, close } = await site();
+  const host = { homeFolder: tempFolder(), environment: await provider.actions() };
+  const run = (...args: string[]) => cliHere(args, "", host);
+  await job();
+  await run("login", url, "--pin", pin, "--job");
+  await run("logout", "--dry-run");
+  expect(signIns.list()).toHaveLength(2);
+  expect(await run("logout")).toMatchObject({ code: 0, err: "" });
+  expect(signIns.list()).toHaveLength(1);
+  expect(entries.at(-1)).toMatchObject({ verb: "sign-out", actor: { name: "job:policy" } });
+  await run("login", url, "--pin", pin, "--job");
+  await close();
+  expect(await run("logout")).toMatchObject({ code: 0, err: expect.stringContaining("may still be valid") as string });
+  expect((await run("logins")).out).not.toContain(url);
+});
