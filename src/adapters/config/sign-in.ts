@@ -87,7 +87,9 @@ const kindsOfHosts = new Map([
   ["token.actions.githubusercontent.com", "github"],
   ["gitlab.com", "gitlab"],
 ]);
-const changeableClaims = ["email", "preferred_username", "name", "nickname", "upn", "unique_name"];
+/** Also after a provider's prefix, as in `cognito:username` or `https://example.com/email`. */
+const changeableClaim =
+  /^name$|(?:^|[:/.])(?:e?mails?|email_?address|upn|phone_number|(?:preferred_user|user|nick|unique|given|family|display)_?name)$/iu;
 const everybodysClaims = ["iss", "aud", "azp", "email_verified", "acr", "amr"];
 
 /** The values that a rule accepts for a claim, as text. */
@@ -106,6 +108,7 @@ export function signInProblems(
     ...(settings.people?.rules ?? []).flatMap((one, n) => at(["people", "rules", n, "claims"], personRuleFault(one))),
     ...settings.jobs.flatMap((job, index) => [
       ...at(["jobs", index, "issuer"], issuerFault(job, settings.jobs.slice(0, index))),
+      ...at(["jobs", index, "audience"], audienceFault(job, settings)),
       ...job.rules.flatMap((one, n) => at(["jobs", index, "rules", n, "claims"], jobRuleFault(one, job))),
     ]),
   ];
@@ -118,9 +121,14 @@ function issuerFault(job: JobSettings, earlier: readonly JobSettings[]): string 
   return kind === job.kind ? null : `This issuer needs kind: ${kind}.`;
 }
 
+function audienceFault(job: JobSettings, settings: SignInSettings): string | null {
+  if (job.issuer !== settings.people?.issuer || job.audience !== settings.people.client_id) return null;
+  return "With client_id as the audience, a person's ID token would pass for a job's; use this server's address.";
+}
+
 function personRuleFault({ claims }: ClaimRule): string | null {
   const names = Object.keys(claims);
-  const changeable = names.find((name) => changeableClaims.includes(name));
+  const changeable = names.find((name) => changeableClaim.test(name));
   if (changeable !== undefined)
     return `The claim ${changeable} can be changed or pass to somebody else; name a group, or the person's sub.`;
   if (names.every((name) => everybodysClaims.includes(name)))
@@ -134,6 +142,8 @@ function jobRuleFault({ role, claims }: ClaimRule, { kind }: JobSettings): strin
   const refs = acceptedValues(claims, "ref");
   if (!allows("viewer", role) && refs.some((ref) => ref.endsWith("*") && "refs/heads/".startsWith(ref.slice(0, -1))))
     return `This rule would give the role ${role} to every branch; name one in ref.`;
+  if (!allows("viewer", role) && refs.some((ref) => ref.endsWith("*") && "refs/pull/".startsWith(ref.slice(0, -1))))
+    return `This rule would give the role ${role} to every pull request; give them viewer, or name a branch in ref.`;
   if (kind === "github" && refs.some((ref) => !/^(?:refs\/|\*$)/u.test(ref)))
     return "GitHub gives ref in full, so write it as in refs/heads/main.";
   if (kind === "gitlab" && refs.some((ref) => ref.startsWith("refs/heads/")))
