@@ -126,6 +126,7 @@ export const memberVerbs = {
   join: verb({
     route: "POST /spanner/join",
     role: "owner",
+    givesLastingAccess: true,
     about: "Joins a spanner with an invite.",
     input: z.strictObject({
       code: z.string().max(16_384).describe("The invite, as vigocli spanner bolt invite printed it."),

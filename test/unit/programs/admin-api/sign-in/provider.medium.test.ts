@@ -147,6 +147,7 @@ test("AC-24 OR-4 nothing that a signed-in owner makes gives longer or fresher ac
     "/backup": {},
     [verbs.invite.path]: {},
     [verbs.init.path]: {},
+    [verbs.join.path]: { code: "an-invite" },
     "/spanner/recovery": { genesis: key, by: key, former: key, key, cut: [], consent: null },
   };
   for (const [path, body] of Object.entries(orders))
