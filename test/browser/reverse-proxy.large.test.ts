@@ -1,7 +1,7 @@
 /** The manual's recipe for a reverse proxy, with real nginx before a real server. Only addresses and paths differ. */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { parse, stringify } from "yaml";
@@ -9,11 +9,12 @@ import { openTls } from "../../src/adapters/crypto/tls.ts";
 import { processHost } from "../../src/programs/cli/host.ts";
 import { sharedBrowser } from "../support/browser.ts";
 import { patienceMs } from "../support/patience.ts";
-import { cli, programs } from "../support/run-program.ts";
+import { cli, cliHere, programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { sharedFleet, TrialFleet } from "../support/trial-fleet.ts";
 import { askerOf } from "../support/web-server.ts";
 import { freePort } from "../../src/programs/trial/trial.ts";
+import { IdentityProvider } from "../support/identity-provider.ts";
 
 const manual = readFileSync("docs/operating/reverse-proxy.md", "utf8");
 const port = await freePort();
@@ -101,6 +102,24 @@ test("AM-103 vigocli, the API and live pages work through nginx, and the server 
     expect(new Set(vigocli(line).match(/(?<=")\d+\.\d+\.\d+\.\d+(?=")/gu))).toEqual(new Set(["127.0.0.1"]));
   }
   expect((await askerOf(port)("GET", "/metrics", headers)).body).toContain(`vigo_pages_info{url="${origin}"} 1`);
+});
+
+test("people and jobs sign in through nginx, and the server sees their address", async () => {
+  const folder = await startNginx();
+  const provider = await IdentityProvider.start([origin]);
+  provider.accounts.set("ann", { groups: ["owner"] });
+  appendFileSync(server("east").configFile, provider.settings({}, { audience: origin }));
+  await cli(server("east"), ["config", "reload"]);
+  expect((await askerOf(port)("GET", "/api/v1/auth/provider")).body).toContain(`${origin}/sign-in/start`);
+  const { page } = await open();
+  await page.goto(`${origin}/sign-in/start`);
+  await page.locator("[name=user]").fill("ann");
+  await page.keyboard.press("Enter");
+  await page.getByRole("heading", { name: "Overview", level: 1 }).waitFor();
+  const host = { homeFolder: folder, environment: await provider.actions() };
+  await cliHere(["login", origin, "--ca-file", join(folder, "company-ca.pem"), "--job"], "", host);
+  const { out } = await cli(server("east"), ["web", "sessions"]);
+  expect(out.match(/(?:sso:ann|job:policy).*127\.0\.0\.1/gu), out).toHaveLength(2);
 });
 
 test("without the line for Host, the sign-in page names the header and that line", async () => {

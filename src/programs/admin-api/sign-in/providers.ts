@@ -74,10 +74,9 @@ export class Providers {
       const job = jobs.find(({ issuer }) => issuer === iss);
       if (job === undefined) throw signInRefused(`the issuer ${String(iss).slice(0, 200)} is not trusted`, next);
       const { issuer, audience } = job;
-      const { origin, hostname, port } = new URL(this.#around.apiUrl());
+      const { origin } = new URL(this.#around.apiUrl());
       next = `give a new identity token with the audience ${audience ?? origin}, and check the server's clock`;
-      const accepted = audience === undefined ? [origin, `https://${hostname}:${port || 443}`] : [audience];
-      const claims = await this.#issuerOf(job).verify(token, accepted);
+      const claims = await this.#issuerOf(job).verify(token, spellingsOf(audience ?? origin));
       return { kind: "job", issuer, subject: claims.sub, audience, claims };
     } catch (caught) {
       throw refusedByLibrary(caught, next);
@@ -105,4 +104,10 @@ export class Providers {
     requireSecretMode(path);
     return (way === "basic" ? client.ClientSecretBasic : client.ClientSecretPost)(settingFile(path));
   }
+}
+
+/** vigocli names the port 443 of an address, and people leave it out. */
+function spellingsOf(audience: string): string[] {
+  const origin = /^(https:\/\/(?:[^:/]+|\[[^\]]+\]))(?::443)?$/u.exec(audience)?.[1];
+  return origin === undefined ? [audience] : [origin, `${origin}:443`];
 }

@@ -221,6 +221,6 @@ function aimOf({ searchParams, origin }: URL): Aim {
   const to = searchParams.get("to") ?? "/";
   if (!to.startsWith("/") || !URL.canParse(to, origin) || new URL(to, origin).origin !== origin)
     throw signInRefused("its return address is not a page of this server", "begin at this server's sign-in page");
-  // Browsers drop a cookie of more than 4 KiB.
-  return { is: "page", to: Buffer.byteLength(to) > 2_000 ? "/" : to };
+  // Browsers drop a cookie of more than 4 KiB, and nginx an answer whose headers together have more.
+  return { is: "page", to: encodeURIComponent(to).length > 1_500 ? "/" : to };
 }

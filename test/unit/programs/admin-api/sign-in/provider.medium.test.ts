@@ -257,3 +257,13 @@ test("logout ends its own sign-in at the server, and forgets the login even if t
   expect(await run("logout")).toMatchObject({ code: 0, err: expect.stringContaining("may still be valid") as string });
   expect((await run("logins")).out).not.toContain(url);
 });
+
+test("sign-ins fit a reverse proxy: its port 443 may be left out, and a long return address is dropped", async () => {
+  const { reload, job, travel } = await site();
+  const audience = "https://vigo.example.com";
+  reload({}, { audience });
+  const replies = await Promise.all(["", ":443", ":8443"].map((port) => job({ aud: audience + port })));
+  expect(replies.map(({ status }) => status)).toEqual([200, 200, 401]);
+  const back = await travel(`?to=/envoys?q=${"a,".repeat(990)}`);
+  expect(JSON.stringify((await back()).headers).length).toBeLessThan(4_096);
+});
