@@ -267,3 +267,10 @@ test("sign-ins fit a reverse proxy: its port 443 may be left out, and a long ret
   const back = await travel(`?to=/envoys?q=${"a,".repeat(990)}`);
   expect(JSON.stringify((await back()).headers).length).toBeLessThan(4_096);
 });
+
+test("ending all sessions also ends a code that has not been pasted yet", async () => {
+  const { ask, code, exchange } = await site();
+  const proof = { code: await code(`?terminal=${hashOf("mine")}`), verifier: "mine" };
+  await ask("POST", "/api/v1/web/sessions/end", bearer(token), {});
+  expect((await exchange(proof)).status).toBe(401);
+});
