@@ -18,6 +18,7 @@ const topics: Meanings = {
   "errors failed": ["runs failing"],
   "undo revert": ["config rollback", "rollout abort"],
   "plan preview": ["config render", "config publish"],
+  "secret secrets vault": ["config publish"],
   lint: ["config validate"],
   versions: ["config history"],
   facts: ["envoys show"],

@@ -27,7 +27,7 @@ export const firstWords: readonly string[] = Object.values(ofProgram).flatMap((n
 /** What the help of the program says of each entry. It fits one line, and names the tasks that a group hides. */
 export const summaries: Readonly<Record<string, string>> = {
   envoys: "Machines: enroll, list, show, hold, upgrade, remove.",
-  config: "The policy: validate, publish, diff, roll back, freeze.",
+  config: "Policy and secrets: validate, publish, diff, roll back, freeze.",
   rollout: "Follow, halt, resume or abort a version on its way.",
   "force-push": "Have machines apply their policy now.",
   authors: "Who signs the policy.",
