@@ -249,7 +249,7 @@ test("logout ends its own sign-in at the server, and forgets the login even if t
   await run("login", url, "--pin", pin, "--job");
   await run("logout", "--dry-run");
   expect(signIns.list()).toHaveLength(2);
-  expect(await run("logout")).toMatchObject({ code: 0, err: "" });
+  expect(await run("logout")).toMatchObject({ code: 0, err: `Logged out of ${url}\n` });
   expect(signIns.list()).toHaveLength(1);
   expect(entries.at(-1)).toMatchObject({ verb: "sign-out", actor: { name: "job:policy" } });
   await run("login", url, "--pin", pin, "--job");
