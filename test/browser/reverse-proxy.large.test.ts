@@ -119,7 +119,7 @@ test("people and jobs sign in through nginx, and the server sees their address",
   const host = { homeFolder: folder, environment: await provider.actions() };
   await cliHere(["login", origin, "--ca-file", join(folder, "company-ca.pem"), "--job"], "", host);
   const { out } = await cli(server("east"), ["web", "sessions"]);
-  expect(out.match(/(?:sso:ann|job:policy).*127\.0\.0\.1/gu), out).toHaveLength(2);
+  expect(out.match(/127\.0\.0\.1 .*(?:sso:ann|job:policy)/gu), out).toHaveLength(2);
 });
 
 test("without the line for Host, the sign-in page names the header and that line", async () => {
