@@ -45,6 +45,8 @@ const proof = z.union([
   z.strictObject({ code: z.string().min(1).max(256), verifier: z.string().min(1).max(256) }),
 ]);
 
+const ending = z.strictObject({ token: z.string().min(1).max(256).describe("The token that the exchange gave.") });
+
 /** A caller whom the provider knows, and no rule. */
 class WithoutRole extends Refused {
   readonly facts: OrderInput;
@@ -75,6 +77,8 @@ export class SignInRoutes {
     const summary = "Exchanges a job's identity token, or a code of the sign-in page, for a short-lived bearer token.";
     const exchange = this.#handler(({ body, ip }) => this.#exchange(body as z.output<typeof proof>, ip));
     app.post(signInPaths.exchange, { schema: { security: [], summary, body: proof } }, exchange);
+    const end = this.#handler(({ body, ip }) => this.#end(body as z.output<typeof ending>, ip));
+    app.post(signInPaths.end, { schema: { security: [], summary: "Ends a sign-in by its token.", body: ending } }, end);
   }
 
   /** These two are reached from other sites, so the trip's cookie stands in for the check of the origin. */
@@ -170,6 +174,15 @@ export class SignInRoutes {
     return { answer: "signed-in", name: actor.name, role: actor.role, expiresMs, token: handOutToken() };
   }
 
+  /** The answer is the same for any token, so it confirms no guess, and a sign-in that has ended is no error. */
+  async #end({ token }: z.output<typeof ending>, address: string): Promise<SignInAnswers["end"]> {
+    const { signIns, ask } = this.#parts;
+    const caller = signIns.use(token, address);
+    signIns.signOut(token);
+    if (caller !== null) await recordOrder(ask, { verb: "sign-out", actor: caller.actor, input: [] });
+    return { answer: "signed-out" };
+  }
+
   #spend(code: string, verifier: string): Admitted {
     const waiting = this.#waiting.get(hashOf(code));
     this.#waiting.delete(hashOf(code));
@@ -208,6 +221,6 @@ function aimOf({ searchParams, origin }: URL): Aim {
   const to = searchParams.get("to") ?? "/";
   if (!to.startsWith("/") || !URL.canParse(to, origin) || new URL(to, origin).origin !== origin)
     throw signInRefused("its return address is not a page of this server", "begin at this server's sign-in page");
-  // Browsers drop a cookie of more than 4 KiB.
-  return { is: "page", to: Buffer.byteLength(to) > 2_000 ? "/" : to };
+  // Browsers drop a cookie of more than 4 KiB, and nginx an answer whose headers together have more.
+  return { is: "page", to: encodeURIComponent(to).length > 1_500 ? "/" : to };
 }

@@ -147,6 +147,7 @@ test("AC-24 OR-4 nothing that a signed-in owner makes gives longer or fresher ac
     "/backup": {},
     [verbs.invite.path]: {},
     [verbs.init.path]: {},
+    [verbs.join.path]: { code: "an-invite" },
     "/spanner/recovery": { genesis: key, by: key, former: key, key, cut: [], consent: null },
   };
   for (const [path, body] of Object.entries(orders))
@@ -238,4 +239,38 @@ test("AC-25 a job of any kind signs in again by itself, or exits with 5", async 
   expect((await run(["auth", "whoami"], { pause })).code).toBe(0);
   reload({}, { audience: "another" });
   expect(await run(["auth", "whoami"])).toMatchObject({ code: 5, err: expect.stringContaining('"aud"') as string });
+});
+
+test("logout ends its own sign-in at the server, and forgets the login even if the server is away", async () => {
+  const { url, pin, provider, signIns, entries, job, close } = await site();
+  const host = { homeFolder: tempFolder(), environment: await provider.actions() };
+  const run = (...args: string[]) => cliHere(args, "", host);
+  await job();
+  await run("login", url, "--pin", pin, "--job");
+  await run("logout", "--dry-run");
+  expect(signIns.list()).toHaveLength(2);
+  expect(await run("logout")).toMatchObject({ code: 0, err: `Logged out of ${url}\n` });
+  expect(signIns.list()).toHaveLength(1);
+  expect(entries.at(-1)).toMatchObject({ verb: "sign-out", actor: { name: "job:policy" } });
+  await run("login", url, "--pin", pin, "--job");
+  await close();
+  expect(await run("logout")).toMatchObject({ code: 0, err: expect.stringContaining("may still be valid") as string });
+  expect((await run("logins")).out).not.toContain(url);
+});
+
+test("sign-ins fit a reverse proxy: its port 443 may be left out, and a long return address is dropped", async () => {
+  const { reload, job, travel } = await site();
+  const audience = "https://vigo.example.com";
+  reload({}, { audience });
+  const replies = await Promise.all(["", ":443", ":8443"].map((port) => job({ aud: audience + port })));
+  expect(replies.map(({ status }) => status)).toEqual([200, 200, 401]);
+  const back = await travel(`?to=/envoys?q=${"a,".repeat(990)}`);
+  expect(JSON.stringify((await back()).headers).length).toBeLessThan(4_096);
+});
+
+test("ending all sessions also ends a code that has not been pasted yet", async () => {
+  const { ask, code, exchange } = await site();
+  const proof = { code: await code(`?terminal=${hashOf("mine")}`), verifier: "mine" };
+  await ask("POST", "/api/v1/web/sessions/end", bearer(token), {});
+  expect((await exchange(proof)).status).toBe(401);
 });
