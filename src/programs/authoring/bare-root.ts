@@ -33,7 +33,7 @@ export function withoutCheck(resource: Resource): Resource {
 export async function applyInRoot(resource: Resource, step: LocalStep): Promise<Verdict> {
   const { catalog } = step.ctx;
   const why = whyNotTried(resource, catalog);
-  if (why !== null) return leftOut(`not in a root: ${why}`);
+  if (why !== null) return leftOut(`under --root, ${why}`);
   const remarks = new Map<"folder" | "owner" | "check", string>();
   const made = new Set<string>();
   for (let tried = resource; ;) {
@@ -72,16 +72,16 @@ function whyNotTried({ kind, dependsOn }: Resource, catalog: readonly Resource[]
 /** Null for a failure that a real machine would have too, as far as a root can tell. */
 function excused(resource: Resource, refusal: Refusal, catalog: readonly Resource[]): Verdict | null {
   const { code, value = "" } = refusal;
-  if (code.endsWith("_IN_ROOT")) return leftOut(`not in a root: ${wholeMachineText}`);
-  if (ofAccounts.has(code)) return leftOut(`not in a root: it needs another account (${code}: ${value})`);
+  if (code.endsWith("_IN_ROOT")) return leftOut(`under --root, ${wholeMachineText}`);
+  if (ofAccounts.has(code)) return leftOut(`under --root, it needs another account (${code}: ${value})`);
   const isOwnFile =
     resource.kind === "line" &&
     catalog.some((one) => one.kind === "file" && one.rightsOnly !== true && one.path === resource.path);
   if (ofMissingFiles.has(code) && !isOwnFile)
-    return leftOut(`not in a root: it needs a file of the system or of a package (${code}: ${value})`);
+    return leftOut(`under --root, it needs a file of the system or of a package (${code}: ${value})`);
   const mayBeBrought = lacksProgram(refusal) && catalog.some(({ kind }) => kind === "package");
   return mayBeBrought
-    ? leftOut("not in a root: it calls a program that is not installed here, which a package may bring")
+    ? leftOut("under --root, it calls a program that is not installed here, which a package may bring")
     : null;
 }
 

@@ -99,6 +99,8 @@ function fieldsOf(resource: Resource): RenderedResource["fields"] {
     const isOfContent = resource.kind === "file" && ["content", "source", "template", "rightsOnly"].includes(name);
     if (value === "" || isDefault || isOfContent || isUnwritten(name) || name === "secrets") continue;
     if (Array.isArray(value)) fields[key] = value.map(String);
+    else if (typeof value === "object" && "path" in value && "digest" in value)
+      fields[key] = `${String(value.path)} (SHA-256 ${String(value.digest)})`;
     else
       fields[key] =
         typeof value === "string" || typeof value === "number" || typeof value === "boolean"
