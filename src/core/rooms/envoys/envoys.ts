@@ -243,7 +243,11 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           checkUnservedRecords(room, ctx);
           checkDeadFleets(room, ctx);
         },
-        "primary-away": () => fetchLeft(room, ctx),
+        "primary-away": () => {
+          fetchLeft(room, ctx);
+          // The copy of a former primary opens after the start, when no partner keeps the pair's timer running.
+          room.pair.dueAt ??= ctx.world.now;
+        },
         "served-elsewhere": (fact) => onServedElsewhere(room, fact, ctx),
         recorded: ({ checkIns }) => serveRecorded(room, checkIns, ctx),
         retry: ({ envoys }) => pushes.pushForRetry(room, envoys, ctx),
