@@ -135,7 +135,7 @@ test("the machines of a system or an old kernel are found in three steps, at ano
   expect(await page.evaluate<number>("document.documentElement.scrollWidth")).toBeLessThanOrEqual(390);
   expect(await faultsOf(page)).toEqual([]);
   await page.getByRole("link", { name }).click();
-  await page.getByRole("link", { name: "b_plan9", exact: true }).waitFor();
+  await page.getByRole("link", { name: "b_plan9", exact: true }).first().waitFor();
   const listed = ["envoys", "list", "--fact", "release<5", "-o", "name"];
   await expect.poll(async () => (await cli(server("west"), listed)).out).toBe(`${name}\n`);
   expect(troubles).toEqual([]);

@@ -11,7 +11,6 @@ import { watchKeys } from "./keys.tsx";
 import { Overview } from "./overview.tsx";
 import { printable } from "./printable.ts";
 import { applyTheme, Shell, status } from "./shell.tsx";
-import { SignIn } from "./sign-in.tsx";
 import { OpenOrder } from "./orders/action.tsx";
 import { Blank } from "./parts.tsx";
 
@@ -74,7 +73,13 @@ const notLoaded = (
 document.querySelector("#not-loaded")?.remove();
 applyTheme();
 watchKeys();
-if (location.pathname === "/sign-in") render(<SignIn />, document.body);
+if (location.pathname === "/sign-in")
+  void import("./sign-in.tsx")
+    .then(
+      ({ SignIn }) => <SignIn />,
+      () => notLoaded,
+    )
+    .then((page) => render(page, document.body));
 else {
   keepSession();
   void loadPage()
