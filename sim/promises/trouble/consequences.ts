@@ -148,9 +148,12 @@ function lastingIn({ writes, drafts: [draft] }: Extract<Effect, { type: "store" 
   if (draft?.type === "assignment" && "agent" in draft.record.state && draft.record.state.agent === "arrived")
     return null;
   if (draft !== undefined) return `a signed ${draft.type === "row" ? `${draft.draft.body.kind} row` : draft.type}`;
-  const write = writes.find((one) => !bookkeeping.has(one.type) && !("name" in one && one.name === "journal-head"));
+  const write = writes.find((one) => !bookkeeping.has(one.type) && !("name" in one && derivedSettings.has(one.name)));
   return write === undefined ? null : `a write of ${write.type === "setting" ? write.name : write.type}`;
 }
+
+/** Any order may be the step in which a bolt brings these up to date, as with a freeze that has run out. */
+const derivedSettings: ReadonlySet<string> = new Set(["journal-head", "frozen-versions"]);
 
 function taken<Value>(map: Map<number, Value>, key: number): Value | undefined {
   const value = map.size === 0 ? undefined : map.get(key);
