@@ -182,7 +182,7 @@ test("who enrolled and never came is named at any bolt, holds a seat, and uses i
   if (made.type !== "token-created" || made.token === null) throw new Error("no token");
   const enrollment = { ...first.enrollment, hostname, token: made.token };
   run.world.addEnvoy(enrollment, run.bolt("b2")).crashAtWrite(0, true);
-  advance(verdict, 20);
+  advance(verdict, 10);
   const expectedAt = (on: string): AdminAnswer => askSim(verdict, on, { type: "expected" });
   const seatsAt = (on: string): AdminAnswer => askSim(verdict, on, { type: "licence" });
   expect(expectedAt("b2")).toMatchObject({
@@ -192,6 +192,10 @@ test("who enrolled and never came is named at any bolt, holds a seat, and uses i
   });
   expect([seatsAt("b1"), seatsAt("b2")]).toMatchObject([{ licence: { expected: 1 } }, { licence: { expected: 0 } }]);
   expect(listAt(verdict, "b3").tokens.map(({ used }) => used)).toEqual([1, 1]);
+  // Once it is overdue, it holds its seat as an offline machine.
+  const counted = run.bolt("b1").license()?.counted ?? 0;
+  advance(verdict, 10);
+  expect(seatsAt("b1")).toMatchObject({ licence: { counted: counted + 1, expected: 0 } });
   askSim(verdict, "b2", { type: "take-out", envoy: hostname, kind: "remove", dryRun: false });
   expect([expectedAt("b1"), seatsAt("b1")]).toMatchObject([{ envoys: [] }, { licence: { expected: 0 } }]);
 });
