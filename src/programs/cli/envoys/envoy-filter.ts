@@ -7,7 +7,7 @@ import { envoyPageMax } from "../../../core/protocol/envoys.ts";
 import { missingIn } from "../actions.ts";
 import { factOption, factsHelp } from "./envoy-facts.ts";
 import type { Answer, Session } from "../session.ts";
-import { nameWithId } from "../../../core/pattern/ephemeral.ts";
+import { globOfToken } from "../../../core/pattern/ephemeral.ts";
 
 export interface FilterOptions {
   readonly bolt?: string;
@@ -81,7 +81,7 @@ export function filterOf(options: FilterOptions): VerbInput<"envoy-counts"> {
   return {
     bolt: bolt ?? null,
     // The pattern of an ephemeral token selects its machines.
-    hostname: hostname === undefined ? null : nameWithId(hostname, "*"),
+    hostname: hostname === undefined ? null : globOfToken(hostname),
     status: joined(status, failing && "failed,degraded"),
     drift: drift ?? null,
     reachability: reachability ?? null,
