@@ -33,7 +33,8 @@ async function becomes(server: TrialServer, phase: string): Promise<void> {
 const renew = ["spanner", "identity", "--new", "--yes"];
 
 test("SY-14 PL-26 a removed server gets a new key, is unadmitted and joins; a member is refused", async () => {
-  fleet = await TrialFleet.founded({ names: ["east", "west"] });
+  // After 2.5 check-in intervals, a machine that has only enrolled would be in the fleet of its bolt.
+  fleet = await TrialFleet.founded({ names: ["east", "west"], checkin: "1h" });
   const east = fleet.server("east");
   const west = fleet.server("west");
   const old = await keyOf(west);
@@ -76,7 +77,7 @@ test("SY-14 PL-26 a removed server gets a new key, is unadmitted and joins; a me
   await becomes(west, "member");
   const { status } = expectAnswer(await east.ask("status", {}), "status");
   expect(status.bolts.map(({ id, name }) => [name, id])).toContainEqual(["west", key]);
-  // A machine that was off since its enrollment is in no fleet, so it waits for an operator.
+  // The machine was off since its enrollment and is in no fleet yet, so it waits for an operator.
   await agent.vigo("run", "--once");
   // It waits at east, which west asks only over an open stream.
   const links = async (): Promise<(boolean | null)[]> => {
