@@ -1,4 +1,4 @@
-/** Two servers, an agent and ssh-keygen, used as docs/policy/authors.md says. Each test goes on from the one before. */
+/** Two servers, an agent and ssh-keygen, used as docs/policy/authors.md says. */
 import { execFileSync, spawn } from "node:child_process";
 import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +15,8 @@ import { sharedFleet, TrialFleet } from "../support/trial-fleet.ts";
 const server = sharedFleet({ names: ["east", "west"], multicast: "off", checkin: "1s" });
 const home = (...path: string[]): string => join(server("east").folder, "laptop", ...path);
 const stacksOf = (name: string): string => join(server(name).dataDir, "stacks");
-const machine = (): TrialAgent => new TrialAgent("web1.west.example.com", home("machine"));
+let web1: TrialAgent | undefined;
+const machine = (): TrialAgent => (web1 ??= new TrialAgent("web1.west.example.com", home("machine")));
 const soon = <T>(look: () => T) => expect.poll(look, { timeout: patienceMs });
 const motd = (): string => readFileSync(home("machine", "motd"), "utf8");
 /** ssh-keygen gets an empty passphrase from `true`, instead of waiting for one from whoever runs the test. */
@@ -51,7 +52,21 @@ function write(folder: string, says: string): void {
 const waitingIn = (text: string): string => /waits for .*vigocli (config publish \d+)/u.exec(text)?.[1] ?? text;
 const spread = () => soon(() => cli("config status")).toMatch(/east .* live\nwest .* live\n/u);
 
-test("PO-25 PO-27 PO-29 two admins publish what they have seen, and not over each other", async () => {
+const story = [publishAsAdmins, turnAuthorsOn, addAuthors, mergeLists, loseAllKeys, loseDatabase];
+const played: Promise<void>[] = [];
+
+/** Each step goes on from the one before and is played once, so a test that runs alone catches up first. */
+async function playThrough(last: () => Promise<void>): Promise<void> {
+  for (const [at, step] of story.slice(0, story.indexOf(last) + 1).entries()) {
+    await (played[at] ??= step());
+    await machine().end("SIGKILL");
+  }
+}
+
+test("PO-25 PO-27 PO-29 two admins publish what they have seen, and not over each other", () =>
+  playThrough(publishAsAdmins));
+
+async function publishAsAdmins(): Promise<void> {
   mkdirSync(home(".ssh"), { recursive: true });
   write(stacksOf("east"), "zero");
   const confirm = (): Promise<boolean> => Promise.resolve(write(stacksOf("east"), "one") ?? true);
@@ -69,9 +84,11 @@ test("PO-25 PO-27 PO-29 two admins publish what they have seen, and not over eac
   chmodSync(join(stacksOf("east"), "envoys.vgo"), 0o666);
   expect(await cli("config publish --yes --force")).toMatch(/^4 STACKS_UNSAFE/u);
   expect(await cli("doctor")).toMatch(/stacks +failed/u);
-});
+}
 
-test("AU-11 AU-16 AU-19 authors are turned on, and publish, look and go back", async () => {
+test("AU-11 AU-16 AU-19 authors are turned on, and publish, look and go back", () => playThrough(turnAuthorsOn));
+
+async function turnAuthorsOn(): Promise<void> {
   for (const name of [".ssh/id_ed25519", "bob", "new", "ecdsa"])
     execFileSync("ssh-keygen", ["-q", "-t", name === "ecdsa" ? name : "ed25519", "-N", "", "-f", home(name)]);
   expect(await cli("config pull --stacks stacks")).toMatch(/^0 /u);
@@ -108,9 +125,12 @@ test("AU-11 AU-16 AU-19 authors are turned on, and publish, look and go back", a
   expect(await showing(before)).not.toContain("POLICY_BEHIND");
   const verify = /ssh-keygen -Y.*/u.exec(await cli("authors list --out out -o json"))?.[0] ?? "false";
   expect(execFileSync("sh", ["-c", verify], { cwd: home("out") }).toString()).toContain("Good");
-});
+}
 
-test("AU-7 AU-15 a second author signs from an ssh-agent, and the spare replaces a lost key", async () => {
+test("AU-7 AU-15 a second author signs from an ssh-agent, and the spare replaces a lost key", () =>
+  playThrough(addAuthors));
+
+async function addAuthors(): Promise<void> {
   const sshAgent = spawn("ssh-agent", ["-D", "-a", home("agent")], { stdio: "ignore" });
   onTestFinished(() => void sshAgent.kill());
   await soon(() => existsSync(home("agent"))).toBe(true);
@@ -137,9 +157,11 @@ test("AU-7 AU-15 a second author signs from an ssh-agent, and the spare replaces
   for (const change of ["add anne new.pub", "remove anna", "need 1"])
     expect(await cli(`authors ${change} --key vigo-spare-key --key bob`)).toMatch(/^0 .*is published/su);
   await soon(() => machine().status().authors).toMatchObject({ list: { need: 1, names: ["spare", "bob", "anne"] } });
-});
+}
 
-test("lists that were changed on both sides of a split are merged", async () => {
+test("lists that were changed on both sides of a split are merged", () => playThrough(mergeLists));
+
+async function mergeLists(): Promise<void> {
   const east = server("east");
   const west = server("west");
   cpSync(home(".config"), home("bobs", ".config"), { recursive: true });
@@ -156,9 +178,12 @@ test("lists that were changed on both sides of a split are merged", async () => 
   await soon(() => cli("authors")).toContain("vigocli authors merge");
   expect(await cli("authors merge --key bob")).toMatch(/^0 /u);
   await soon(() => machine().status().authors).toMatchObject({ list: { number: 8, names: ["spare", "bob"] } });
-});
+}
 
-test("AU-17 with all keys lost each bolt and machine is reset; then authors are turned off", async () => {
+test("AU-17 with all keys lost each bolt and machine is reset; then authors are turned off", () =>
+  playThrough(loseAllKeys));
+
+async function loseAllKeys(): Promise<void> {
   const pin =
     /pin: +(\S+)/u.exec(await cli("authors init --anew --yes --key-here --key new --spare bob.pub"))?.[1] ?? "";
   expect(await cli(`authors reset --authors ${pin}`, "west")).toMatch(/^0 /u);
@@ -173,9 +198,12 @@ test("AU-17 with all keys lost each bolt and machine is reset; then authors are 
   await spread();
   expect(await cli("config publish --force", "west")).toMatch(/^0 /u);
   await soon(motd).toBe("two");
-});
+}
 
-test("a server that has lost its database gets its authors back, and machines go on with theirs", async () => {
+test("a server that has lost its database gets its authors back, and machines go on with theirs", () =>
+  playThrough(loseDatabase));
+
+async function loseDatabase(): Promise<void> {
   const east = server("east");
   await spread();
   expect(await cli("authors init --key-here --key new --spare bob.pub")).toMatch(/^0 /u);
@@ -198,7 +226,7 @@ test("a server that has lost its database gets its authors back, and machines go
   expect((await machine().vigo("enroll", "--again", "--token", await tokenOf(east, "*"))).code).toBe(0);
   expect([(await machine().vigo("run", "--once")).code, motd()]).toEqual([0, "five"]);
   expect(machine().status().authors).toMatchObject({ list: { number: 3 } });
-});
+}
 
 test.each(["has", "has not"])("after a cut, an author who %s seen the undone version restores", async (seen) => {
   const fleet = await TrialFleet.founded({ names: ["east", "west"], multicast: "off", checkin: "1s" });
