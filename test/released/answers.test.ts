@@ -65,8 +65,15 @@ function changedSince(commit: string, now: readonly Answer[]): string[] {
 const garbage = /_gc_duration_seconds.*kind=|^vigo_build_info/u;
 
 function lostSeries({ series = [] }: Answer, now: Answer): string[] {
-  const promised = series.filter((one) => !garbage.test(one));
+  const promised = series.filter((one) => !garbage.test(one)).map(onThisNode);
   return promised.filter((one) => now.series?.includes(one) !== true).map((one) => `${one} is missing`);
+}
+
+/** One series tells the version of Node, which need not be the one that the answers were recorded with. */
+function onThisNode(series: string): string {
+  const [major, minor, patch] = process.versions.node.split(".");
+  const labels = `version="${process.version}",major="${major}",minor="${minor}",patch="${patch}"`;
+  return series.replace(/(?<=^vigo_nodejs_version_info\{)[^}]*/u, labels);
 }
 
 interface Api {
