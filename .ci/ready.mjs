@@ -38,6 +38,7 @@ const targets = {
   vigocli: ["cli", "database"],
   vigolicense: ["server"],
   vigosim: ["simulator", "viewer", "switch"],
+  playground: ["simulator", "playground"],
   library: ["library", "declarations", "viewer"],
   scripts: ["modules"],
 };

@@ -18,6 +18,7 @@ import { addFuzz } from "./cli/fuzz-command.ts";
 import { addImport } from "./cli/import-command.ts";
 import { tuneEngine } from "./cli/engine-flags.ts";
 import { addMutants } from "./cli/mutants-command.ts";
+import { addPlayground } from "./cli/playground-command.ts";
 import { addReal } from "./cli/real-command.ts";
 import { addRehearse } from "./cli/rehearse-command.ts";
 import { addReplay } from "./cli/replay-command.ts";
@@ -41,6 +42,7 @@ A first round:
   vigosim run scenarios --seeds 1..20`,
   );
 addRun(root);
+addPlayground(root);
 addReal(root);
 addFuzz(root);
 addCampaign(root);

@@ -3,7 +3,7 @@ import { performance } from "node:perf_hooks";
 import { required } from "../../src/core/kernel/assert.ts";
 import { historyReport } from "../campaign/play-seed.ts";
 import { tryHistories } from "../fuzz/convergence/histories.ts";
-import { generateScenario, loadGenerated, type Topic } from "../fuzz/generated-scenario.ts";
+import { generateScenario, loadGenerated, scenarioText, type Topic } from "../fuzz/generated-scenario.ts";
 import { replayedTimeline, tracedMax } from "../report/record-history.ts";
 import type { RunTimeline } from "../report/timeline.ts";
 import { play } from "../play/play.ts";
@@ -38,7 +38,7 @@ export function playOrder(files: readonly ScenarioFile[], order: PlayOrder, mode
   const one =
     typeof order.file === "number"
       ? required(files[order.file], "a run names an unknown scenario file")
-      : { file: "", scenario: loadGenerated(generateScenario(order.file, order.seed)) };
+      : generatedFile(order.file, order);
   try {
     return played(one, order, mode);
   } catch (cause) {
@@ -48,7 +48,20 @@ export function playOrder(files: readonly ScenarioFile[], order: PlayOrder, mode
   }
 }
 
-function played({ file, scenario }: ScenarioFile, { seed, traceTo, timeline }: PlayOrder, mode: RunMode): PlayResult {
+function generatedFile(topic: Topic, { seed, timeline }: PlayOrder): ScenarioFile {
+  const generated = generateScenario(topic, seed);
+  return {
+    file: "",
+    scenario: loadGenerated(generated),
+    ...(timeline !== "never" && { text: scenarioText(generated) }),
+  };
+}
+
+function played(
+  { file, scenario, text = "" }: ScenarioFile,
+  { seed, traceTo, timeline }: PlayOrder,
+  mode: RunMode,
+): PlayResult {
   const options = {
     seed,
     inBytes: mode.bytes,
@@ -63,5 +76,5 @@ function played({ file, scenario }: ScenarioFile, { seed, traceTo, timeline }: P
   const report = reportOf(file, verdict, performance.now() - startedMs);
   const traceFailure = traceTo === null ? null : writeTrace(traceTo, verdict);
   const isExplained = timeline === "always" || (timeline === "if it failed" && !verdict.ok);
-  return { report, traceFailure, timeline: isExplained ? replayedTimeline(scenario, options, verdict) : null };
+  return { report, traceFailure, timeline: isExplained ? replayedTimeline(scenario, options, verdict, text) : null };
 }

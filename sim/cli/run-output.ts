@@ -1,6 +1,6 @@
 /** Prints runs as they end. After the last it prints a summary, writes the report files and sets the exit code. */
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
-import { reportPage, viewerScript, type ReportedRun } from "../report/page.ts";
+import { reportPage, viewerAssets, type ReportedRun } from "../report/page.ts";
 import { junitOfRuns } from "./junit.ts";
 import type { OutputFormat } from "./option-values.ts";
 import { unwrittenText, whyUnwritable, writePieces } from "../host/out-file.ts";
@@ -50,7 +50,7 @@ export class RunOutput {
     if (output === "text") process.stdout.write(summaryOf(runs, this.#hasUnprinted));
     if (junit !== undefined) reportUnwritten(writePieces(junit, [junitOfRuns(runs)]));
     if (report !== undefined)
-      reportUnwritten(writePieces(report, [reportPage(this.#runs, this.#options, viewerScript())]));
+      reportUnwritten(writePieces(report, [reportPage(this.#runs, this.#options, viewerAssets())]));
     if (runs.some(({ ok }) => !ok)) process.exitCode = 1;
   }
 }

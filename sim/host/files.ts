@@ -15,6 +15,8 @@ import { rangeSlip } from "../../src/core/pattern/number-range.ts";
 export interface ScenarioFile {
   readonly file: string;
   readonly scenario: Scenario;
+  /** What the file says; absent for a scenario that was made in memory. */
+  readonly text?: string;
   readonly warnings?: readonly Problem[];
 }
 
@@ -54,7 +56,7 @@ export function openScenarios(paths: readonly string[], check?: ScenarioCheck): 
     // Bytes that are not UTF-8 do no harm in a comment.
     const isGarbled = badLine !== null && JSON.stringify(loaded).includes(undecoded);
     if (isGarbled) refused(file, notUtf8, problems, badLine);
-    else if (loaded.ok) files.push({ file, scenario: loaded.scenario, warnings: loaded.warnings });
+    else if (loaded.ok) files.push({ file, text, scenario: loaded.scenario, warnings: loaded.warnings });
     else problems.push(...loaded.problems);
   }
   return { files, problems };

@@ -4,7 +4,7 @@ import { refusalText } from "../../src/adapters/terminal/refusal-text.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { quoted } from "../../src/core/kernel/text.ts";
 import { whyUnavailable } from "../releases/bundle.ts";
-import { agentsStartedBy } from "../scenario/bounds.ts";
+import { agentCount } from "../scenario/bounds.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { earlierReleaseOf } from "../scenario/releases.ts";
 import type { ScenarioFile } from "./files.ts";
@@ -27,10 +27,6 @@ export function outOfMemory(): Refusal {
   const message = `A run took more than the ${hereMb} MiB of memory that this process may use.`;
   const next = `use fewer agents, or the same command after NODE_OPTIONS=--max-old-space-size=${2 * hereMb}`;
   return { code: "SCENARIO_LARGE", message, next };
-}
-
-function agentCount({ steps }: Scenario): number {
-  return steps.reduce((sum, step) => sum + agentsStartedBy(step), 0);
 }
 
 function heapLimitMb(): number {

@@ -4,7 +4,7 @@ import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import type { Violation } from "../invariants/violation.ts";
 import { writePieces } from "../host/out-file.ts";
 import { findingLines, reportOf, spanText, type RunReport } from "../report/verdict-text.ts";
-import { reportPage, viewerScript } from "../report/page.ts";
+import { reportPage, viewerAssets } from "../report/page.ts";
 import { replayedTimeline } from "../report/record-history.ts";
 import { contentText } from "../scenario/content-text.ts";
 import { play, type PlayOptions, type Verdict } from "../play/play.ts";
@@ -51,9 +51,14 @@ function writeReport(
   report: RunReport,
   violations: readonly Violation[],
 ): void {
-  const timeline = replayedTimeline(scenario, options, { ...play(scenario, options), violations });
+  const timeline = replayedTimeline(
+    scenario,
+    options,
+    { ...play(scenario, options), violations },
+    contentText(content),
+  );
   const mode = { bytes: false, realCrypto: options.realCrypto, strict: options.isStrict === true };
-  const page = reportPage([{ report, timeline, unsaved: contentText(content) }], mode, viewerScript());
+  const page = reportPage([{ report, timeline, isUnsaved: true }], mode, viewerAssets());
   const why = writePieces(file, [page]);
   if (why === null) return;
   const message = `The report was not written: ${sanitizeForTerminal(why, 300)}.`;

@@ -8,7 +8,7 @@ import { eventText } from "../scenario/event-text.ts";
 import type { Fault } from "../scenario/fault-forms.ts";
 import type { ScenarioRun } from "../play/scenario-run.ts";
 import { holdsOn, type LinkRule } from "../world/link-conditions.ts";
-import type { FaultLane } from "./history.ts";
+import type { FaultLane, LinkFault } from "./history.ts";
 import { lasting } from "./timeline.ts";
 
 interface Tracked {
@@ -26,6 +26,9 @@ export const cutsStreams = (effect: LinkRule["effect"]): boolean =>
 
 export class FaultLanes {
   readonly lanes: FaultLane[] = [];
+  readonly links: LinkFault[] = [];
+  /** The entries of `links` that have not ended. */
+  readonly #open = new Map<LinkRule, LinkFault>();
   readonly #run: ScenarioRun;
   readonly #tracked: Tracked[] = [];
   /** The fault that each event belongs to. That includes the actions that a fault has scheduled. */
@@ -39,7 +42,13 @@ export class FaultLanes {
 
   begin(fault: Fault): void {
     const event = this.#run.world.loop.event();
-    const lane: FaultLane = { text: sanitizeForTerminal(eventText(fault), 300), event, spans: [[fault.at, null]] };
+    const step = this.#run.scenario.steps.indexOf(fault);
+    const lane: FaultLane = {
+      text: sanitizeForTerminal(eventText(fault), 300),
+      event,
+      step,
+      spans: [[fault.at, null]],
+    };
     const epoch = "bolt" in fault ? this.#run.bolt(fault.bolt).epoch() : 0;
     const tracked = { fault, lane, epoch, hasRules: false, isOn: true };
     this.lanes.push(lane);
@@ -55,6 +64,7 @@ export class FaultLanes {
     const owner = this.#byEvent.get(sequence) ?? this.#byEvent.get(parent);
     if (owner !== undefined) this.#byEvent.set(sequence, owner);
     this.#rules = new Map(this.#run.world.conditions.rules().map((rule) => [rule, this.#rules.get(rule) ?? owner]));
+    this.#updateLinks(timeUs);
     const ruling = new Set(this.#rules.values());
     for (const tracked of this.#tracked) {
       tracked.hasRules ||= ruling.has(tracked);
@@ -86,6 +96,27 @@ export class FaultLanes {
     const own = this.#tracked.filter(({ fault, isOn }) => isOn && "bolt" in fault && fault.bolt === process.name);
     const faults = faultsText(own.filter(({ fault }) => /^(?:crash|power-cut|stop|pause)/u.test(fault.fault)));
     return `${process.name} was ${process.isUp() ? "paused" : "down"}${faults === "" ? "" : ` by ${faults}`}`;
+  }
+
+  #updateLinks(nowUs: number): void {
+    for (const [rule, link] of this.#open) {
+      if (this.#rules.has(rule)) continue;
+      link.untilUs = nowUs;
+      this.#open.delete(rule);
+    }
+    for (const [rule, tracked] of this.#rules) {
+      if (tracked === undefined || this.#open.has(rule)) continue;
+      const link: LinkFault = {
+        lane: this.lanes.indexOf(tracked.lane),
+        from: rule.from && [...rule.from],
+        to: rule.to && [...rule.to],
+        isCut: rule.effect.type === "cut" && rule.effect.carries === "all",
+        fromUs: nowUs,
+        untilUs: null,
+      };
+      this.#open.set(rule, link);
+      this.links.push(link);
+    }
   }
 
   /** Whether a fault without rules is still in force. `heal` and `start` end some faults before their time. */

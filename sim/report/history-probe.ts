@@ -13,7 +13,14 @@ import type { Verdict } from "../play/play.ts";
 import type { ScenarioRun } from "../play/scenario-run.ts";
 import { events, nobody } from "../world/kinds.ts";
 import { FaultLanes } from "./fault-lanes.ts";
-import { secondsText, type AgentChange, type History, type HistoryEvent, type HistoryMessage } from "./history.ts";
+import {
+  pictureLimits,
+  secondsText,
+  type AgentChange,
+  type History,
+  type HistoryEvent,
+  type HistoryMessage,
+} from "./history.ts";
 import type { MachineLog } from "./machine-log.ts";
 import { MessageLog, messagesMax } from "./message-log.ts";
 import { StateLog } from "./state-log.ts";
@@ -21,6 +28,9 @@ import { stepMarkOf } from "./timeline.ts";
 import { recordText } from "./trace-index.ts";
 import { Wording, rowTopicsMax } from "./wording.ts";
 import { violationText } from "../invariants/violation.ts";
+import { FleetLog } from "./fleet-log.ts";
+import { endOf } from "../scenario/bounds.ts";
+import { namerOf } from "../world/names.ts";
 
 /** The part of a run that is recorded, counted in records of its trace. */
 export interface Stretch {
@@ -32,7 +42,9 @@ const phrasesMax = 16;
 
 export class HistoryProbe implements Probe {
   readonly network: MessageLog;
-  readonly machines: MachineLog;
+  /** Follows the machines that the violations of an earlier run have named. */
+  readonly machines: MachineLog | undefined;
+  readonly #fleet: FleetLog;
   readonly #run: ScenarioRun;
   readonly #stretch: Stretch;
   readonly #wording: Wording;
@@ -51,10 +63,11 @@ export class HistoryProbe implements Probe {
   #arriving: HistoryMessage | undefined;
   #event: LoopEvent | null = null;
 
-  constructor(run: ScenarioRun, stretch: Stretch, machines: MachineLog) {
+  constructor(run: ScenarioRun, stretch: Stretch, machines?: MachineLog) {
     this.#run = run;
     this.machines = machines;
     this.#stretch = stretch;
+    this.#fleet = new FleetLog(run.world, endOf(run.scenario));
     this.#wording = new Wording(run.world);
     this.#faults = new FaultLanes(run);
     this.#states = new StateLog(run.world, this.#wording, this.#faults);
@@ -70,6 +83,7 @@ export class HistoryProbe implements Probe {
     if (!this.network.isRecording) return;
     this.#touched.clear();
     this.#states.passTime(event.timeUs);
+    this.#fleet.passTime(event.timeUs);
     this.#arriving = this.network.beforeEvent(event);
   }
 
@@ -77,12 +91,12 @@ export class HistoryProbe implements Probe {
     const step = required(this.#run.model.history.events[at], "a step has not been played");
     if ("fault" in step) this.#faults.begin(step);
     else this.#steps.push({ ...stepMarkOf(step, this.#run), event: this.#run.world.loop.event() });
-    this.machines.onScenarioStep(step);
+    this.machines?.onScenarioStep(step);
     this.#phrases.push(`${"fault" in step ? "fault" : "step"}: ${eventText(step)}`);
   }
 
   onInput(bolt: number, input: Input, effects: readonly Effect[]): void {
-    this.machines.onEffects(this.#name(bolt), effects);
+    this.machines?.onEffects(this.#name(bolt), effects);
     if (!this.network.isRecording) return;
     const wording = this.#wording;
     this.#touched.add(bolt);
@@ -150,6 +164,8 @@ export class HistoryProbe implements Probe {
     if (messages.length === messagesMax)
       limits.push(`Messages after ${secondsText(messages.at(-1)?.atUs ?? 0)} are left out.`);
     if (this.#wording.hasLeftOutRows) limits.push(`Only the first ${rowTopicsMax} rows are followed.`);
+    if (this.#run.world.envoys.length > pictureLimits.machines)
+      limits.push(`The picture shows only the first ${pictureLimits.machines} machines.`);
     return {
       bolts: this.#run.world.processes.map(({ name }) => name),
       fromUs,
@@ -161,6 +177,9 @@ export class HistoryProbe implements Probe {
       events: this.#events,
       messages,
       faults: this.#faults.lanes,
+      links: this.#faults.links.filter((link) => link.fromUs <= untilUs && (link.untilUs ?? Infinity) >= fromUs),
+      machines: this.#fleet.tracks(),
+      story: this.#story().filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs),
       steps: this.#steps.filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs),
       states: this.#states.states,
       agents: [...this.#agents].map(([hostname, outcomes]) => [sanitizeForTerminal(hostname), outcomes]),
@@ -168,6 +187,19 @@ export class HistoryProbe implements Probe {
         return { atUs, text: sanitizeForTerminal(violationText({ oracle, bolt, text })) };
       }),
     };
+  }
+
+  #story(): History["story"] {
+    const named = namerOf(this.#run.world);
+    const logged = this.#run.eventLog.entries().flatMap(({ atUs, type, bolt, text }) => {
+      if (type !== "step" && type !== "fault" && type !== "refusal") return [];
+      return { atUs, text: sanitizeForTerminal(named(type === "refusal" ? `refused on ${bolt}: ${text}` : text), 400) };
+    });
+    const ends = this.#faults.lanes.flatMap(({ text, spans }) => {
+      const [fromUs, atUs = null] = spans.at(-1) ?? [];
+      return atUs === null || atUs === fromUs ? [] : { atUs, text: `end of ${text}` };
+    });
+    return [...ends, ...logged].sort((a, b) => a.atUs - b.atUs);
   }
 
   /** The event at which the report opens; see `History.suspect`. */

@@ -15,6 +15,10 @@ export interface History {
   /** In the order in which they were sent. */
   readonly messages: readonly HistoryMessage[];
   readonly faults: readonly FaultLane[];
+  readonly links: readonly LinkFault[];
+  readonly machines: readonly MachineTrack[];
+  /** Steps, refusals, and the beginnings and ends of faults, in the order of time. */
+  readonly story: readonly { readonly atUs: number; readonly text: string }[];
   /** In the order of time, each with the event in which it began. */
   readonly steps: readonly (StepMark & { readonly event: number })[];
   readonly topics: readonly Topic[];
@@ -51,9 +55,42 @@ export interface HistoryMessage {
 export interface FaultLane {
   readonly text: string;
   readonly event: number;
+  /** Its index among the steps of the scenario; -1 if another fault has caused it. */
+  readonly step: number;
   /** When it was in force; null for no end. */
   readonly spans: [fromUs: number, untilUs: number | null][];
 }
+
+/** What a fault does to the messages from some bolts to others; null stands for all bolts. */
+export interface LinkFault {
+  /** The index of the fault in `History.faults`. */
+  readonly lane: number;
+  readonly from: readonly number[] | null;
+  readonly to: readonly number[] | null;
+  /** Whether nothing at all gets through. */
+  readonly isCut: boolean;
+  readonly fromUs: number;
+  untilUs: number | null;
+}
+
+/** `unserved`: its last request was refused, or got no answer. */
+export type MachineHealth = "ok" | "failing" | "unserved" | "off";
+
+export interface MachineState {
+  readonly atUs: number;
+  readonly hostname: string;
+  /** The bolt of its placement, or -1. */
+  readonly bolt: number;
+  /** The version of its policy, or 0. */
+  readonly version: number;
+  readonly health: MachineHealth;
+}
+
+/** The states of one machine, in the order of time. */
+export type MachineTrack = MachineState[];
+
+/** The most that the picture of a spanner shows. */
+export const pictureLimits = { servers: 16, machines: 1_000 };
 
 /** An operator's step in a diagram. */
 export interface StepMark {
@@ -112,6 +149,8 @@ export const acceptField = "accepts policies of";
 export interface BoltHistory {
   /** Texts by the name of the field. */
   readonly fields: Changes;
+  /** The digest of its roster, as a text; the empty text while it is no member. */
+  readonly digests: Change[];
   /** How this bolt sees each other bolt, as a text. */
   readonly peers: Changes;
   /** The moment of the newest beacon that it has of each other bolt, or -1. */

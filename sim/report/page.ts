@@ -1,13 +1,20 @@
 /** The report that `vigosim run --report` writes: one HTML file that needs nothing else, and no network. */
-import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
-import { repeatCommand, spanText, warningLines, type RunReport, type RunMode } from "./verdict-text.ts";
+import {
+  convergenceSummaries,
+  convergenceText,
+  repeatCommand,
+  spanText,
+  warningLines,
+  type RunReport,
+  type RunMode,
+} from "./verdict-text.ts";
 import type { LogEntry } from "../play/event-log.ts";
 import type { MachineEntry, MachineHistory } from "./machine-log.ts";
 import { Markup, markup } from "./markup.ts";
 import { preciseText, spaceTime } from "./space-time.ts";
 import type { CauseChain, RunTimeline } from "./timeline.ts";
 import { oracleText } from "../invariants/violation.ts";
+import { readAssets, singleFilePage, type Assets } from "./single-file.ts";
 
 /** A run, with its timeline when the report shows one. */
 export interface ReportedRun {
@@ -15,8 +22,8 @@ export interface ReportedRun {
   readonly timeline: RunTimeline | null;
   /** The log of a real run. It has no timeline, because its messages cannot be observed. */
   readonly story?: Story;
-  /** The text of a scenario that is in no file. */
-  readonly unsaved?: string;
+  /** Whether its scenario is in no file, so that the reader has to save it. */
+  readonly isUnsaved?: boolean;
 }
 
 type Story = Pick<RunTimeline, "logEntries" | "bolts">;
@@ -26,14 +33,17 @@ const columns = ["verdict", "scenario", "seed", "simulated", "events", "fingerpr
 /** The largest number of rows in the table; failed runs come first. */
 const rowsMax = 2_000;
 
-/** The viewer, as the build has left it beside this file. */
-export function viewerScript(): string {
-  return readFileSync(new URL("./viewer.js", import.meta.url), "utf8");
+/** The script and the styles of a report, as the build has left them beside this file. */
+export function viewerAssets(): Assets {
+  return readAssets(new URL("./viewer", import.meta.url));
 }
 
-/** `script` is the built viewer, the only code that the page allows to run. Without it the diagrams are static. */
-export function reportPage(runs: readonly ReportedRun[], mode: RunMode, script = ""): string {
-  const hash = createHash("sha256").update(script).digest("base64");
+/** Without the `assets`, the page is plain and its diagrams are static. */
+export function reportPage(
+  runs: readonly ReportedRun[],
+  mode: RunMode,
+  assets: Assets = { script: "", style: "" },
+): string {
   const failed = runs.filter(({ report }) => !report.ok);
   const verdict = failed.length === 0 ? "all passed" : `${failed.length} failed`;
   const count = `${runs.length} ${runs.length === 1 ? "run" : "runs"}`;
@@ -41,17 +51,7 @@ export function reportPage(runs: readonly ReportedRun[], mode: RunMode, script =
   const more = runs.length - shown.length;
   const moreFailed = Math.max(0, failed.length - rowsMax);
   const rest = `${moreFailed === 0 ? "" : `${moreFailed} more failed, and `}${more - moreFailed} more passed.`;
-  const page = markup`<html lang="en">
-<head>
-<meta charset="utf-8"/>
-<meta name="viewport" content="width=device-width"/>
-<meta http-equiv="Content-Security-Policy"
-  content="default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'"/>
-<title>vigosim: ${count}, ${verdict}</title>
-<style>${new Markup([style], [])}</style>
-</head>
-<body>
-<main>
+  const body = markup`<main class="report">
 <h1>${count}, <span class="${failed.length === 0 ? "pass" : "fail"}">${verdict}</span></h1>
 <p>Equal file, seed and build give an equal fingerprint: what is below can be had again with the command beside it.</p>
 <table>
@@ -61,21 +61,19 @@ ${shown.map(({ report }) => rowOf(report, mode))}
 </tbody>
 </table>
 ${more === 0 ? "" : markup`<p>${rest}</p>`}
+${convergenceSummaries(runs.map(({ report }) => report)).map((line) => markup`<p>${line}</p>`)}
 ${runs.flatMap((run) => sectionOf(run, mode) ?? [])}
-</main>
-${script === "" ? "" : new Markup([`<script>${script}</script>`], [])}
-</body>
-</html>
-`;
-  return `<!doctype html>\n${page.toString()}`;
+</main>`;
+  return singleFilePage(`vigosim: ${count}, ${verdict}`, body, assets);
 }
 
 function rowOf(run: RunReport, mode: RunMode): Markup {
   const { scenario, seed, simulated_ms, events, fingerprint, unjudged } = run;
   const caveat =
     unjudged === undefined ? "" : markup` <span class="quiet">(no oracle judged the end: ${unjudged})</span>`;
+  const converged = convergenceText(run);
   const warnings = warningLines(run).map((line) => markup`<div class="warning">${line}</div>`);
-  return markup`<tr><td>${verdictOf(run)}</td><td>${scenario}${caveat}${warnings}</td><td>${seed}</td>
+  return markup`<tr><td>${verdictOf(run)}</td><td>${scenario}${caveat}${converged === null ? "" : markup`<div class="quiet">${converged}</div>`}${warnings}</td><td>${seed}</td>
 <td>${spanText(simulated_ms)}</td><td>${events}</td><td><code>${fingerprint}</code></td>
 <td><code>${repeatCommand(run, mode)}</code></td></tr>`;
 }
@@ -84,8 +82,8 @@ function verdictOf({ ok }: RunReport): Markup {
   return ok ? markup`<span class="pass">pass</span>` : markup`<span class="fail">FAIL</span>`;
 }
 
-function sectionOf({ report, timeline, story, unsaved }: ReportedRun, mode: RunMode): Markup | null {
-  if (timeline !== null) return runSection(report, timeline, mode, unsaved);
+function sectionOf({ report, timeline, story, isUnsaved = false }: ReportedRun, mode: RunMode): Markup | null {
+  if (timeline !== null) return runSection(report, timeline, mode, isUnsaved);
   return story === undefined ? null : realSection(report, story, mode);
 }
 
@@ -106,7 +104,7 @@ function violationOf({ oracle, bolt, atUs, text }: Omit<CauseChain["violation"],
   return markup`<p><strong>${oracleText(oracle)}</strong> at ${preciseText(atUs)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}</p>`;
 }
 
-function runSection(run: RunReport, timeline: RunTimeline, mode: RunMode, unsaved?: string): Markup {
+function runSection(run: RunReport, timeline: RunTimeline, mode: RunMode, isUnsaved: boolean): Markup {
   const faults = (run.faults ?? []).map(({ text }) => markup`<li>${text}</li>`);
   const stretch = timeline.isWhole
     ? "the whole run"
@@ -114,7 +112,7 @@ function runSection(run: RunReport, timeline: RunTimeline, mode: RunMode, unsave
   return markup`<section>
 <h2>${verdictOf(run)} ${run.scenario}, seed ${run.seed}</h2>
 <p><code>${repeatCommand(run, mode)}</code></p>
-${unsaved === undefined ? "" : scenarioOf(run.file, unsaved)}
+${timeline.source === undefined ? "" : scenarioOf(timeline.source, isUnsaved ? run.file : null)}
 ${timeline.chains.map(chainOf)}
 <div data-history="${new Markup([timeline.history ?? ""], [])}">
 <p>Where scripts may run, this part also shows states, causes and lost messages.</p>
@@ -133,9 +131,11 @@ ${timeline.logEntries.length === 0 ? markup`<p>Nothing was logged.</p>` : logTab
 </section>`;
 }
 
-function scenarioOf(file: string, text: string): Markup {
-  const lines = text.split("\n").map((line) => markup`${line}`);
-  return markup`<details><summary>Save this as ${file} for that command, which plays it without your own oracles</summary>
+function scenarioOf(text: string, saveAs: string | null): Markup {
+  const advice =
+    saveAs === null ? "" : `. Save this as ${saveAs} for that command, which plays it without your own oracles`;
+  const lines = text.split(/\r?\n/u).map((line) => markup`${line}`);
+  return markup`<details><summary>The scenario${advice}</summary>
 <pre>${lines}</pre>
 </details>`;
 }
@@ -183,36 +183,3 @@ function entryTable(entries: readonly (LogEntry | MachineEntry)[]): Markup {
 ${rows}
 </tbody></table>`;
 }
-
-const style = `
-:root { color-scheme: light dark; --fail: #b3261e; --pass: #1b6e3c; --line: #8886; --cause: #b3261e; }
-@media (prefers-color-scheme: dark) { :root { --fail: #ff8a80; --pass: #7ddc9a; --cause: #ff8a80; } }
-body { font: 15px/1.45 system-ui, sans-serif; margin: 2rem; max-width: 110rem; }
-table { border-collapse: collapse; } 
-td, th { text-align: left; padding: 0.15rem 0.7rem 0.15rem 0; vertical-align: top; }
-code { font-size: 13px; } .pass { color: var(--pass); } .fail { color: var(--fail); font-weight: bold; }
-section { border-top: 2px solid var(--line); margin-top: 2rem; } .quiet { opacity: 0.7; }
-.moment { font-variant-numeric: tabular-nums; white-space: nowrap; }
-.warning { border-left: 4px solid #e0a800; padding-left: 0.5rem; }
-.violated { border-left: 4px solid var(--fail); padding-left: 1rem; }
-.diagram { overflow-x: auto; border: 1px solid var(--line); } tr.refusal td, tr.fault td { font-weight: bold; }
-svg text { font: 12px system-ui, sans-serif; fill: currentColor; } svg text.tick { font-size: 10px; opacity: 0.7; }
-svg .lane { stroke: currentColor; opacity: 0.5; } svg line.tick { stroke: var(--line); }
-svg .message { stroke: #3778c2; stroke-width: 1.2; } svg .message.cause { stroke: var(--cause); stroke-width: 3; }
-svg rect.fault { fill: #e0a80055; } svg .violation { stroke: var(--fail); stroke-width: 2; stroke-dasharray: 5 3; }
-svg .step text { fill: #1f9d6b; } tr.violation td, tr.failure td { color: var(--fail); } pre { white-space: pre-wrap; }
-.machine { margin-top: 1rem; } .machine h3 { display: inline; } tr.violation td { font-weight: bold; }
-svg text.crash { fill: var(--fail); font-weight: bold; }
-button, select, input { font: inherit; } select { max-width: min(22rem, 100%); }
-select[aria-label=Who] { max-width: 9rem; } input[type=number] { width: 8rem; }
-.controls { display: flex; flex-wrap: wrap; gap: 0.5rem; margin: 1rem 0 0.5rem; } input[type=range] { flex: 1; }
-.lanes { position: relative; max-height: 60vh; overflow: hidden auto; border: 1px solid var(--line); }
-canvas { display: block; width: 100%; cursor: crosshair; touch-action: pan-y; }
-.cursor { position: absolute; top: 0; border-left: 1px dashed; pointer-events: none; }
-.panels { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(max(28rem, 40%), 100%), 1fr)); gap: 1rem; }
-.panels [role=group] { border: 1px solid var(--line); padding: 0 1rem 1rem; max-height: 34rem; overflow: auto; }
-.panels [aria-label=Why] { max-height: none; }
-.panels ul { padding-left: 1.1rem; } .panels .events { list-style: none; padding: 0; } h4 { margin: 1rem 0 0; }
-.panels th { white-space: nowrap; } .findings li:first-child, [aria-current=true] { font-weight: bold; }
-.link { border: 0; padding: 0; background: none; color: LinkText; text-decoration: underline; cursor: pointer; }
-`;

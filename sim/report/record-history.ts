@@ -24,9 +24,16 @@ function recordsMaxOf({ run }: Verdict): number {
 }
 
 /** All that a report shows of a run. Few runs fail, so only those are traced: a second run of a seed is identical. */
-export function replayedTimeline(scenario: Scenario, options: PlayOptions, first: Verdict): RunTimeline {
+export function replayedTimeline(scenario: Scenario, options: PlayOptions, first: Verdict, text: string): RunTimeline {
   const { verdict, history, machines } = recordHistory(scenario, { ...options, keepRecords: tracedMax }, first);
-  return { ...timelineOf(scenario, verdict), machines, history: gzipSync(JSON.stringify(history)).toString("base64") };
+  const source =
+    scenario.folders !== undefined ? "# Left out, since it may quote a secret of the folders that it publishes." : text;
+  return {
+    ...timelineOf(scenario, verdict),
+    machines,
+    source,
+    history: gzipSync(JSON.stringify(history)).toString("base64"),
+  };
 }
 
 /**
@@ -51,7 +58,7 @@ export function recordHistory(
   const verdict = { ...play(scenario, { ...options, probeOf }), violations };
   const probe = required(made, "a run was played without its probe");
   const history = probe.history(verdict);
-  const machines = probe.machines.histories(verdict.simulatedMs * 1_000);
+  const machines = probe.machines?.histories(verdict.simulatedMs * 1_000) ?? [];
   if (verdict.fingerprint === first.fingerprint) return { verdict, history, machines };
   const warning = "This run went differently when it was played again for the report; vigosim compare looks for where.";
   return { verdict, history: { ...history, limits: [warning, ...history.limits] }, machines };

@@ -51,7 +51,14 @@ export class StateLog {
   sample(process: SimProcess, atUs: number, event: number): void {
     this.#atUs = atUs;
     this.#event = event;
-    const state = (this.states[process.index] ??= { fields: {}, peers: {}, heard: {}, links: {}, rows: {} });
+    const state = (this.states[process.index] ??= {
+      fields: {},
+      digests: [],
+      peers: {},
+      heard: {},
+      links: {},
+      rows: {},
+    });
     const bolt = process.bolt();
     const running = bolt === null ? "down" : process.isPaused() ? "paused" : "running";
     const hasRestarted = bolt !== null && (this.#epochs[process.index] ?? process.epoch()) !== process.epoch();
@@ -64,6 +71,7 @@ export class StateLog {
     const status = bolt.view(process.clock.monotonic(atUs));
     for (const [name, text] of Object.entries(fieldsOf(status, bolt, process))) this.#setText(state.fields, name, text);
     this.#samplePeers(process.index, state, status);
+    this.#setText({ digests: state.digests }, "digests", status.phase === "member" ? (status.digest ?? "") : "");
     if (this.#digests[process.index] === status.digest) return;
     this.#digests[process.index] = status.digest;
     const held = new Set(bolt.roster.image().rows.flatMap((row) => this.#wording.rowTopic(row) ?? []));
@@ -119,6 +127,7 @@ function fieldsOf(status: StatusReport, bolt: Bolt, { config, name }: SimProcess
     roster: digest === null ? "" : `${status.rows} rows, ${status.bolts.length} bolts, digest ${digest.slice(0, 8)}`,
     patterns: own?.patterns.join(", ") ?? "",
     policy: policy === null ? "none" : `version ${policy.version}: ${policyText(bolt.policy?.policy ?? null)}`,
+    rollout: rolloutText(status),
     [acceptField]: config.policyAccept === null ? "" : [...new Set([name, ...config.policyAccept])].join(", "),
     envoys: [envoys, ...counts].join(", "),
     license: `${licence.stage}, ${licence.counted} of ${licence.nodes} envoys`,
@@ -129,6 +138,12 @@ function fieldsOf(status: StatusReport, bolt: Bolt, { config, name }: SimProcess
     undone: status.undone.map(({ says }) => says).join("; "),
     standby: status.bolts.find(({ id }) => id === status.standbys?.[status.self ?? ""])?.name ?? "",
   };
+}
+
+function rolloutText({ rollout }: StatusReport): string {
+  if (rollout === undefined) return "";
+  const { version, state, wave, waveCount } = rollout;
+  return `version ${version} ${state}${state === "running" || state === "halted" ? ` in wave ${wave} of ${waveCount}` : ""}`;
 }
 
 function peerText({ marks, heardBy, counters }: BoltReport): string {

@@ -77,6 +77,8 @@ export interface RunTimeline {
   readonly machines?: readonly MachineHistory[];
   /** The `History` for the script of the page: JSON, gzip, base64. */
   readonly history?: string;
+  /** The scenario as YAML. */
+  readonly source?: string;
 }
 
 /** The largest number of messages shown, and of those after the first violation. */

@@ -311,7 +311,7 @@ function periodText(moments: readonly number[]): string {
   return first === last ? `at ${first}` : `from ${first} to ${last}`;
 }
 
-function listText(items: readonly string[]): string {
+export function listText(items: readonly string[]): string {
   const more = items.length > groupsMax ? ` and ${items.length - groupsMax} more` : "";
   return items.length === 0 ? "nobody" : items.slice(0, groupsMax).join(", ") + more;
 }

@@ -73,6 +73,10 @@ export function agentsStartedBy(step: ScenarioEvent): number {
   return "apart" in step ? step.envoys * step.on.length : 0;
 }
 
+export function agentCount({ steps }: Pick<Scenario, "steps">): number {
+  return steps.reduce((sum, step) => sum + agentsStartedBy(step), 0);
+}
+
 /** A limit on the sum of `of` over all steps. `field` is where the complaint points. */
 interface Budget {
   readonly what: string;
@@ -106,10 +110,11 @@ const budgets: readonly Budget[] = [
   { what: "rows of floods", field: "rows", max: 1_000_000, of: (step) => ("rows" in step ? step.rows : 0) },
 ];
 
-/** Complains at the step with which a sum passes its limit. */
-export function checkSums({ steps }: Scenario, complain: Complain): void {
-  const agents = steps.reduce((sum, step) => sum + agentsStartedBy(step), 0);
-  for (const { what, field, max, of } of budgets) {
+/** Complains at the step with which a sum passes its limit, or that `share` of it. */
+export function checkSums({ steps }: Scenario, complain: Complain, share = 1): void {
+  const agents = agentCount({ steps });
+  for (const { what, field, max: whole, of } of budgets) {
+    const max = Math.floor(whole * share);
     let sum = 0;
     const at = steps.findIndex((step) => (sum += of(step, agents)) > max);
     if (at >= 0) complain(["steps", at, field], { message: `This makes ${sum} ${what}; at most ${max} are played.` });

@@ -1,6 +1,6 @@
 /** What the imports say together: files that nothing reaches (TI-15), and circles (TI-16). */
 import ts from "typescript";
-import { applyMain, entryPoints, scriptFolders } from "../../src/packaging/bundle/programs.ts";
+import { applyMain, browserEntries, entryPoints, scriptFolders } from "../../src/packaging/bundle/programs.ts";
 import { importsOf, loadText, resolve, walk, type Source } from "./source.ts";
 
 /** Where processes, workers and pages begin, and the files that a bundle for browsers takes in place of others. */
@@ -16,7 +16,10 @@ export const mains: readonly string[] = [
   "src/packaging/bundle/main.ts",
   "src/packaging/single-launcher.ts",
   "src/programs/web/main.tsx",
-  "sim/report/viewer/main.tsx",
+  ...Object.values(browserEntries)
+    .flat()
+    .map((entry) => entry.in)
+    .filter((path) => path.endsWith(".tsx")),
   "test/support/fuzz-reporter.ts",
   "vitest.config.ts",
 ];

@@ -48,7 +48,7 @@ export const ladder: readonly (readonly string[])[] = [
   ["sim/play"],
   ["sim/fuzz"],
   ["sim/report", "sim/rehearsal", "sim/bench"],
-  ["sim/campaign"],
+  ["sim/campaign", "sim/playground"],
   ["sim/mutants"],
   ["sim/host"],
   ["sim/library", "sim/cli"],

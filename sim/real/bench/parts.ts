@@ -224,6 +224,12 @@ export const parts: readonly Part[] = [
     { envoys: 100_000, others: 200_000, agents: 1_000, seconds: 60 },
     "Chromium",
   ),
+  checkoutPart(
+    "playground",
+    "the size of the playground, its first picture, and its frames with 200 machines",
+    { runs: 5 },
+    "Chromium",
+  ),
   checkoutPart("agent", "the agent beside CFEngine and Puppet", { turns: 7, runs: 60 }, "root and cf-agent"),
 ];
 

@@ -3,16 +3,20 @@ import type { JSX } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { countUntil, labelWidth, secondsText, stepRows, type History, type HistoryEvent } from "../history.ts";
 import { Layout, gutter, paint, placedSteps, type View } from "./painter.tsx";
-import type { Selection } from "./selection.tsx";
+import { useRunState, type Selection } from "./selection.tsx";
 
 const spanMinUs = 1_000;
 /** How near the pointer has to be to an event. A drag shorter than this counts as a click. */
 const reachPixels = 5;
 
 export function Diagram(selection: Selection): JSX.Element {
-  const { history, atUs, chain } = selection;
+  const { history, clock, moments, atUs, chain } = selection;
   const wholeUs = Math.max(spanMinUs, history.untilUs - history.fromUs);
-  const [view, setView] = useState<View>({ fromUs: history.fromUs, spanUs: wholeUs });
+  // At first the view leaves out the end of the run, in which nothing changes any more.
+  const [view, setView] = useRunState<View>(history, () => {
+    const activeUs = Math.max(moments.at(-1) ?? 0, atUs) - history.fromUs;
+    return { fromUs: history.fromUs, spanUs: Math.min(wholeUs, 1.1 * activeUs + 1e6) };
+  });
   const [width, setWidth] = useState(1_000);
   const canvas = useRef<HTMLCanvasElement>(null);
   const dragged = useRef(0);
@@ -27,9 +31,14 @@ export function Diagram(selection: Selection): JSX.Element {
   useLayoutEffect(() => {
     const observer = new ResizeObserver(() => setWidth(Math.max(2 * gutter, canvas.current?.clientWidth ?? 0)));
     if (canvas.current !== null) observer.observe(canvas.current);
+    return () => observer.disconnect();
   }, []);
   useLayoutEffect(() => {
-    if (canvas.current !== null) paint(canvas.current, history, layout, chain);
+    const repaint = (): void => void (canvas.current && paint(canvas.current, history, layout, chain));
+    repaint();
+    const scheme = matchMedia("(prefers-color-scheme: dark)");
+    scheme.addEventListener("change", repaint);
+    return () => scheme.removeEventListener("change", repaint);
   }, [layout, chain]);
   const isInSight = atUs >= view.fromUs && atUs <= view.fromUs + view.spanUs;
   // When the chosen moment is out of sight, `zoom(1)` centers the view on it without zooming.
@@ -52,7 +61,6 @@ export function Diagram(selection: Selection): JSX.Element {
   const height = `${layout.height}px`;
   return (
     <>
-      <Controls {...selection} zoom={zoom} />
       <div class="lanes" tabIndex={0}>
         <canvas
           ref={canvas}
@@ -64,35 +72,28 @@ export function Diagram(selection: Selection): JSX.Element {
           onPointerMove={onMove}
           onClick={(e) => dragged.current < reachPixels && pick(selection, layout, e)}
         />
-        {isInSight && <div class="cursor" style={{ left: `${layout.x(atUs)}px`, height }} />}
+        {isInSight && <Cursor clock={clock} layout={layout} />}
       </div>
-      <p class="quiet">
-        Yellow: a fault. Green: an operator's step. Gray band: down or paused. Blue: a message (zoom in if there are
-        many). Red mark: a message that this bolt did not get. Red bar: a violation. Purple: causes. Click to choose,
-        drag to pan, Ctrl+wheel to zoom.
-      </p>
+      <Controls {...selection} zoom={zoom} />
     </>
   );
 }
 
+function Cursor({ clock, layout }: Pick<Selection, "clock"> & { readonly layout: Layout }): JSX.Element {
+  const transform = `translateX(${layout.x(clock.atUs.value) - 1}px)`;
+  return <div class="cursor" style={{ transform, height: `${layout.height}px` }} />;
+}
+
 function Controls(props: Selection & { readonly zoom: (factor: number) => void }): JSX.Element {
-  const { history, atUs, setMoment, zoom } = props;
-  const go = ({ currentTarget: { valueAsNumber } }: { readonly currentTarget: HTMLInputElement }): void => {
-    if (Number.isFinite(valueAsNumber)) setMoment(Math.round(valueAsNumber * 1_000_000));
-  };
-  const range = { min: history.fromUs / 1e6, max: history.untilUs / 1e6, step: "any", value: atUs / 1e6 };
+  const { history, clock, zoom } = props;
   const violations = [...new Map(history.violations.map((one) => [one.atUs, one.text]))].slice(0, 3);
   return (
     <div class="controls">
-      <label>
-        Second <input type="number" {...range} onChange={go} />
-      </label>
-      <input type="range" aria-label="Moment" {...range} onInput={go} />
       <button onClick={() => zoom(1 / 4)}>Zoom in</button>
       <button onClick={() => zoom(4)}>Zoom out</button>
       <button onClick={() => zoom(Infinity)}>Whole run</button>
       {violations.map(([us, text]) => (
-        <button title={text} onClick={() => setMoment(us)}>
+        <button title={text} onClick={() => clock.seek(us)}>
           Violation at {secondsText(us)}
         </button>
       ))}
@@ -101,13 +102,13 @@ function Controls(props: Selection & { readonly zoom: (factor: number) => void }
 }
 
 /** Handles a click: chooses the bolt of that lane, and the fault, step or event under the pointer, or else the moment. */
-function pick({ history, choose, setBolt, setMoment }: Selection, layout: Layout, pointer: MouseEvent): void {
+function pick({ history, choose, setBolt, clock }: Selection, layout: Layout, pointer: MouseEvent): void {
   const bolt = layout.boltAt(pointer.offsetY);
   if (history.bolts[bolt] !== undefined) setBolt(bolt);
   const marked = history.faults[layout.faultAt(pointer.offsetY)] ?? stepAt(history, layout, pointer);
   const event = marked?.event ?? eventAt(history, layout, pointer)?.[1];
   if (event !== undefined) choose(event);
-  else if (pointer.offsetX >= gutter) setMoment(layout.momentAt(pointer.offsetX));
+  else if (pointer.offsetX >= gutter) clock.seek(layout.momentAt(pointer.offsetX));
 }
 
 /** The step whose label is under the pointer, or whose mark on the lane of the scenario. */

@@ -1,20 +1,34 @@
-/** The interactive view of one run: its diagram and four panels. It opens at the first violation. */
-import type { JSX } from "preact";
-import { useMemo, useState } from "preact/hooks";
+/** The interactive view of one run, in a report or the playground: its picture, its diagram and four panels. */
+import type { ComponentChildren, JSX } from "preact";
+import { useMemo, useRef, useState } from "preact/hooks";
 import type { History, HistoryEvent } from "../history.ts";
-import { openQuestions } from "../why.ts";
+import { changeMoments } from "../snapshot.ts";
+import { openQuestions, type Question } from "../why.ts";
+import type { Clock } from "./clock.tsx";
 import { Diagram } from "./diagram.tsx";
 import { CausePanel, EventPanel } from "./event-panels.tsx";
-import type { Selection } from "./selection.tsx";
+import { Picture, type PictureProps } from "./picture.tsx";
+import { Player } from "./player.tsx";
+import { useRunState, type Selection } from "./selection.tsx";
 import { StatePanel } from "./state-panel.tsx";
 import { WhyPanel } from "./why-panel.tsx";
 
-export function Explorer({ history }: { readonly history: History }): JSX.Element {
-  const inside = (us: number): number => Math.min(history.untilUs, Math.max(history.fromUs, us));
-  const [atUs, setAtUs] = useState(inside(history.violations[0]?.atUs ?? history.untilUs));
-  const [bolt, setBolt] = useState(() =>
-    Math.max(0, history.bolts.indexOf(openQuestions(history, atUs)[0]?.who ?? "")),
+interface ExplorerProps extends Pick<PictureProps, "onLink"> {
+  readonly history: History;
+  readonly clock: Clock;
+  /** Further controls, above the picture. */
+  readonly tools?: (selection: Selection) => ComponentChildren;
+}
+
+export function Explorer({ history, clock, tools, onLink }: ExplorerProps): JSX.Element {
+  const atUs = clock.textUs.value;
+  const panels = useRef<HTMLDivElement>(null);
+  const [question, setQuestion] = useRunState<Question>(
+    history,
+    () => openQuestions(history, atUs)[0] ?? { who: history.bolts[0] ?? "", topic: -1, atUs },
   );
+  // The name stays right when the scenario is edited, and the index may not.
+  const [boltName, setBoltName] = useState(question.who);
   // An event is the tuple [atUs, id, parent, ...], and its parent is the event that caused it.
   const byId = useMemo(() => new Map(history.events.map((event) => [event[1], event])), [history]);
   const causesOf = (id: number): readonly HistoryEvent[] => {
@@ -22,24 +36,59 @@ export function Explorer({ history }: { readonly history: History }): JSX.Elemen
     for (let event = byId.get(id); event !== undefined; event = byId.get(event[2])) causes.push(event);
     return causes;
   };
-  const [chain, setChain] = useState(() => causesOf(history.suspect));
-  const choose = (id: number): void => {
-    setChain(causesOf(id));
-    setAtUs(byId.get(id)?.[0] ?? atUs);
+  const [chain, setChain] = useRunState(history, () => causesOf(history.suspect));
+  const selection: Selection = {
+    history,
+    clock,
+    atUs,
+    chain,
+    moments: useMemo(() => changeMoments(history), [history]),
+    bolt: Math.max(0, history.bolts.indexOf(boltName)),
+    setBolt: (bolt) => setBoltName(history.bolts[bolt] ?? ""),
+    choose(id) {
+      setChain(causesOf(id));
+      clock.seek(byId.get(id)?.[0] ?? atUs);
+    },
+    explain(who, topic) {
+      clock.pause();
+      setQuestion({ who, topic, atUs: clock.atUs.value });
+      panels.current?.querySelector("select")?.focus({ preventScroll: true });
+      requestAnimationFrame(() => panels.current?.firstElementChild?.scrollIntoView({ block: "nearest" }));
+    },
   };
-  const selection: Selection = { history, atUs, bolt, chain, setMoment: (us) => setAtUs(inside(us)), setBolt, choose };
   return (
     <>
       {history.limits.map((text) => (
         <p class="fail">{text}</p>
       ))}
+      <Player {...selection} />
+      {tools?.(selection)}
+      <Picture {...selection} onLink={onLink} />
       <Diagram {...selection} />
-      <div class="panels">
-        <WhyPanel {...selection} />
+      <Legend />
+      <div class="panels" ref={panels}>
+        <WhyPanel {...selection} question={question} setQuestion={setQuestion} />
         <StatePanel {...selection} />
         <CausePanel {...selection} />
         <EventPanel {...selection} />
       </div>
     </>
+  );
+}
+
+function Legend(): JSX.Element {
+  return (
+    <div class="legend quiet">
+      <p>
+        <b>Picture.</b> Bolts with the same letter hold the same roster. A tile is a machine with its version: ! its
+        last run failed, ? no bolt serves it, struck out: it is off. ● is a message, ◆ one with roster rows, and × a
+        lost one. A link with × is cut, and one with ~ is impaired.
+      </p>
+      <p>
+        <b>Diagram.</b> Bands show faults, the roster of each bolt, and when it was down. ◆ is a step, a tick below a
+        lane a message that this bolt did not get, a bar across all lanes a violation, and a thick line the causes of
+        the chosen event. Click to choose, drag to pan, Ctrl+wheel to zoom.
+      </p>
+    </div>
   );
 }

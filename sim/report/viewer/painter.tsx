@@ -3,6 +3,9 @@
  * apart, only the marks of events and losses are drawn, each pixel once.
  */
 import { countUntil, labelWidth, rowFinder, stepRows, type History, type HistoryEvent } from "../history.ts";
+import { memoizedByText } from "../../../src/core/kernel/collections.ts";
+import { rosterGroups } from "../snapshot.ts";
+import { rosterClass } from "./rosters.tsx";
 
 export interface View {
   readonly fromUs: number;
@@ -21,6 +24,7 @@ const colors = {
   fault: "#e0a80066",
   step: "#1f9d6b",
   cause: "#b054e0",
+  down: "#8888",
   grid: "#8884",
 };
 
@@ -31,17 +35,17 @@ export class Layout {
   readonly height: number;
   readonly faultHeight: number;
   readonly stepsTop: number;
-  readonly #boltHeight: number;
+  readonly boltHeight: number;
   readonly #boltsTop: number;
 
   constructor({ faults, bolts }: History, view: View, width: number) {
     this.view = view;
     this.width = width;
     this.faultHeight = Math.min(18, lanesHeightMax / faults.length);
-    this.#boltHeight = Math.min(bolts.length > 10 ? 18 : 32, lanesHeightMax / bolts.length);
+    this.boltHeight = Math.min(bolts.length > 10 ? 18 : 32, lanesHeightMax / bolts.length);
     this.stepsTop = this.faultTop(faults.length);
     this.#boltsTop = this.stepsTop + stepRows.count * stepRows.height;
-    this.height = this.#boltsTop + (bolts.length + 1) * this.#boltHeight;
+    this.height = this.#boltsTop + (bolts.length + 1) * this.boltHeight;
   }
 
   x(us: number): number {
@@ -54,11 +58,11 @@ export class Layout {
 
   /** Bolt -1 is the scenario. */
   y(bolt: number): number {
-    return this.#boltsTop + (bolt + 1.5) * this.#boltHeight;
+    return this.#boltsTop + (bolt + 1.5) * this.boltHeight;
   }
 
   boltAt(y: number): number {
-    return Math.floor((y - this.#boltsTop) / this.#boltHeight) - 1;
+    return Math.floor((y - this.#boltsTop) / this.boltHeight) - 1;
   }
 
   faultTop(fault: number): number {
@@ -93,6 +97,7 @@ export function paint(
   pen.font = "12px system-ui, sans-serif";
   const scene = { pen, history, layout, ink: getComputedStyle(canvas).color };
   paintAxis(scene);
+  paintRosters(scene, canvas);
   paintLanes(scene);
   paintEvents(scene);
   paintMessages(scene);
@@ -122,6 +127,33 @@ function paintAxis({ pen, layout, ink }: Scene): void {
   }
 }
 
+/** Paints each lane in the color of its bolt's roster, with the letter wherever that changes and there is room. */
+function paintRosters({ pen, history, layout }: Scene, canvas: HTMLCanvasElement): void {
+  // A canvas cannot read the variables of a stylesheet, so its element has them resolved.
+  const colorOf = memoizedByText(30, (letter) => {
+    canvas.style.outlineColor = `var(--${rosterClass(letter)})`;
+    return getComputedStyle(canvas).outlineColor;
+  });
+  const end = Math.floor(Math.min(layout.width, layout.x(history.untilUs)));
+  const bands = history.bolts.map(() => ({ letter: "", left: gutter }));
+  for (let x = gutter; x <= end; x++) {
+    const groups = x === end ? [] : rosterGroups(history, layout.momentAt(x + 0.5));
+    bands.forEach(({ letter, left }, bolt) => {
+      const next = groups.find(({ bolts }) => bolts.includes(bolt))?.letter ?? "";
+      if (next === letter) return;
+      bands[bolt] = { letter: next, left: x };
+      if (letter === "") return;
+      const top = layout.y(bolt) - layout.boltHeight / 2 + 1;
+      pen.fillStyle = colorOf(letter);
+      pen.globalAlpha = letter === "A" ? 0.15 : 0.3;
+      pen.fillRect(left, top, x - left, layout.boltHeight - 2);
+      pen.globalAlpha = 1;
+      pen.fillRect(left, top, 1, layout.boltHeight - 2);
+      if (x - left > 14) pen.fillText(letter, left + 4, top + 11);
+    });
+  }
+}
+
 /** Paints a band for each period of a fault, and a line for each bolt, with a band wherever it was not running. */
 function paintLanes({ pen, history, layout, ink }: Scene): void {
   /** Draws a band. Returns its left edge, or Infinity when it is out of sight. */
@@ -141,12 +173,17 @@ function paintLanes({ pen, history, layout, ink }: Scene): void {
     const lastFit = Math.max(gutter, layout.width - pen.measureText(text).width - 12);
     if (left < Infinity) pen.fillText(text, Math.min(left + 5, lastFit), top + 12);
   });
-  pen.fillStyle = colors.grid;
   history.states.forEach(({ fields: { process = [] } }, bolt) => {
+    pen.fillStyle = colors.grid;
     pen.fillRect(gutter, layout.y(bolt), layout.width, 1);
     process.forEach(([us, , text], at) => {
       const untilUs = process[at + 1]?.[0];
-      if (history.texts[text] !== "running" && untilUs !== 0) band(us, untilUs, layout.y(bolt) - 9, 18);
+      if (history.texts[text] === "running" || untilUs === 0) return;
+      pen.fillStyle = colors.down;
+      const left = band(us, untilUs, layout.y(bolt) - layout.boltHeight / 2 + 1, layout.boltHeight - 2);
+      pen.fillStyle = ink;
+      if (layout.x(untilUs ?? history.untilUs) - left > 70)
+        pen.fillText(history.texts[text] ?? "", left + 18, layout.y(bolt) - 4);
     });
   });
 }
@@ -181,7 +218,7 @@ function paintMessages(scene: Scene): void {
   const seen = history.messages.filter(
     (one) => one.atUs <= fromUs + spanUs && (one.arrival?.[0] ?? one.atUs) >= fromUs,
   );
-  pen.globalAlpha = seen.length > 200 ? 0.25 : 0.8;
+  pen.globalAlpha = seen.length > 200 ? 0.12 : 0.6;
   for (const { atUs, arrival, from, to, lost } of seen.length > linesMax ? [] : seen) {
     pen.strokeStyle = lost === null ? colors.message : colors.lost;
     pen.beginPath();

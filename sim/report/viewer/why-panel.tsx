@@ -2,16 +2,21 @@
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { secondsText } from "../history.ts";
-import { openQuestions, why } from "../why.ts";
+import { openQuestions, why, type Question } from "../why.ts";
 import { EventLink, type Selection } from "./selection.tsx";
 
-const suggestionsMax = 5;
+const suggestionsMax = 10;
 const groups = { row: "Rows of the roster", beacons: "Beacons", messages: "Messages" };
 
-export function WhyPanel({ history, atUs, choose }: Selection): JSX.Element {
+interface WhyProps extends Selection {
+  readonly question: Question;
+  readonly setQuestion: (question: Question) => void;
+}
+
+export function WhyPanel({ history, atUs, choose, question, setQuestion }: WhyProps): JSX.Element {
   const { bolts, agents, topics } = history;
-  const open = useMemo(() => openQuestions(history, atUs).slice(0, suggestionsMax), [history, atUs]);
-  const [question, setQuestion] = useState(open[0] ?? { who: bolts[0] ?? "", topic: -1, atUs });
+  const open = useMemo(() => openQuestions(history, atUs), [history, atUs]);
+  const [shownMax, setShownMax] = useState(suggestionsMax);
   const findings = useMemo(() => why(history, question), [history, question]);
   const names = useMemo(
     () => [...bolts, ...agents.map(([hostname]) => hostname)].map((name) => <option>{name}</option>),
@@ -54,11 +59,13 @@ export function WhyPanel({ history, atUs, choose }: Selection): JSX.Element {
           </li>
         ))}
       </ul>
-      {question.atUs !== atUs && <button onClick={() => ask(who, topic)}>Ask again for {secondsText(atUs)}</button>}
+      {findings.length > 0 && question.atUs !== atUs && (
+        <button onClick={() => ask(who, topic)}>Ask again for {secondsText(atUs)}</button>
+      )}
       <h4>Missing at {secondsText(atUs)}</h4>
       {open.length === 0 && <p>No bolt lacks a row or sees another as stale, and no agent's last request failed.</p>}
       <ul>
-        {open.map((one) => (
+        {open.slice(0, shownMax).map((one) => (
           <li>
             <button class="link" onClick={() => setQuestion(one)}>
               {one.who}: {topics[one.topic]?.text ?? "its last request failed"}
@@ -66,6 +73,9 @@ export function WhyPanel({ history, atUs, choose }: Selection): JSX.Element {
           </li>
         ))}
       </ul>
+      {open.length > shownMax && (
+        <button onClick={() => setShownMax(10 * shownMax)}>Show more of the {open.length} entries</button>
+      )}
     </div>
   );
 }

@@ -36,6 +36,19 @@ export const entryPoints = {
   ],
 } as const;
 
+/** The scripts and styles that vigosim puts into its pages, by their part. `out` is below .build/run. */
+export const browserEntries = {
+  viewer: [
+    { in: "sim/report/viewer/main.tsx", out: "sim/report/viewer" },
+    { in: "sim/report/viewer/style.css", out: "sim/report/viewer" },
+  ],
+  playground: [
+    { in: "sim/playground/page/main.tsx", out: "sim/playground/page" },
+    { in: "sim/playground/page/style.css", out: "sim/playground/page" },
+    { in: "sim/playground/page/worker.tsx", out: "sim/playground/worker" },
+  ],
+};
+
 /** The programs that have to start quickly, vigo and vigocli. Each is bundled alone, by `scriptBuilds`. */
 export const scriptFolders = { agent: "src/programs/agent", cli: "src/programs/cli" } as const;
 
@@ -58,7 +71,8 @@ export const programParts: Readonly<Record<string, Part>> = {
   agent: bundled((places) => [...scriptBuilds(scriptFolders.agent, places, { apply: applyMain }), servedLauncherBuild]),
   cli: bundled((places) => scriptBuilds(scriptFolders.cli, places)),
   library: bundled((places) => [libraryBuild(places)]),
-  viewer: bundled(() => [viewerBuild]),
+  viewer: bundled((places) => [browserBuild(browserEntries.viewer, places)]),
+  playground: bundled((places) => [browserBuild(browserEntries.playground, places)]),
   // The network switch of `vigosim real` is written in Python, so its files are only copied.
   switch: {
     reads: switchFiles,
@@ -172,16 +186,18 @@ const privateZod: Plugin = {
   },
 };
 
-/** The script that vigosim puts into each report. */
-const viewerBuild: BuildOptions = {
-  entryPoints: ["sim/report/viewer/main.tsx"],
-  outfile: join(runDir, "sim/report/viewer.js"),
-  tsconfig: "sim/report/viewer/tsconfig.json",
-  platform: "browser",
-  target: "es2022",
-  format: "iife",
-  minify: true,
-};
+function browserBuild(entries: typeof browserEntries.viewer, places: Plugin): BuildOptions {
+  return {
+    entryPoints: entries,
+    outdir: runDir,
+    tsconfig: "sim/report/viewer/tsconfig.json",
+    platform: "browser",
+    target: "es2022",
+    format: "iife",
+    minify: true,
+    plugins: [places],
+  };
+}
 
 /**
  * Escapes all characters beyond ASCII, which esbuild leaves in comments and regular expressions. A single one can make

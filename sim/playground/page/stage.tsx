@@ -1,0 +1,160 @@
+/** The side of the playground on which the scenario is played: its verdict, the actions, and the explorer of a report. */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { fieldAt, linkFaultsAt } from "../../report/snapshot.ts";
+import { convergenceText, warningLines } from "../../report/verdict-text.ts";
+import { Explorer } from "../../report/viewer/explorer.tsx";
+import type { Selection } from "../../report/viewer/selection.tsx";
+import type { Click } from "../clicks.ts";
+import type { Played } from "../protocol.ts";
+import type { Session } from "./session.tsx";
+
+interface Props {
+  readonly session: Session;
+}
+
+const violationsMax = 20;
+
+export function Stage({ session }: Props): JSX.Element {
+  const shown = session.shown.value;
+  const name = (bolt: number): string => shown?.history.bolts[bolt] ?? "";
+  return (
+    <section class="stage" aria-label="Run">
+      {shown !== null && (
+        <p class="about">
+          <b role="heading" aria-level={2}>
+            {shown.report.scenario}
+          </b>{" "}
+          {shown.about}
+        </p>
+      )}
+      <div class="controls verdict">
+        <Status session={session} />
+        {shown !== null && <Seed session={session} seed={shown.report.seed} />}
+      </div>
+      {shown !== null && (
+        <Explorer
+          history={shown.history}
+          clock={session.clock}
+          tools={(selection) => <Actions {...selection} session={session} />}
+          onLink={(a, b) => session.click({ type: "link", bolt: name(a), peer: name(b) })}
+        />
+      )}
+    </section>
+  );
+}
+
+function Status({ session }: Props): JSX.Element {
+  const outcome = session.outcome.value;
+  const stale = session.shown.value === null ? "" : " The picture shows the last run.";
+  return (
+    <div role="status" aria-label="Verdict">
+      {outcome === null && (
+        <>
+          Simulating <progress aria-hidden max="100" value={session.runner.progress.value ?? 0} />{" "}
+          <button onClick={() => session.stop()}>Stop</button>
+        </>
+      )}
+      {outcome?.type === "stopped" && (
+        <>
+          The run was stopped.{stale} <button onClick={() => session.run()}>Run again</button>
+        </>
+      )}
+      {outcome?.type === "invalid" && <span class="fail">The editor shows a mistake in the scenario.{stale}</span>}
+      {outcome?.type === "refused" && (
+        <p class="violated">
+          <code>{outcome.refusal.code}</code> {outcome.refusal.message} Next: {outcome.refusal.next}
+        </p>
+      )}
+      {outcome?.type === "played" && <Verdict session={session} {...outcome} />}
+    </div>
+  );
+}
+
+function Verdict({ session, report, history: { violations } }: Props & Played): JSX.Element {
+  const warnings = warningLines(report);
+  const unjudged = report.unjudged === undefined ? null : `no oracle judged the end: ${report.unjudged}`;
+  const gist = violations[0]?.text ?? unjudged ?? convergenceText(report) ?? "all oracles and expectations hold";
+  return (
+    <details>
+      <summary>
+        <b class={report.ok ? "pass" : "fail"}>{report.ok ? "pass" : "FAIL"}</b> {gist}
+        {warnings.length > 0 && ", with a warning"}
+      </summary>
+      {violations.slice(0, violationsMax).map(({ atUs, text }) => (
+        <p class="violated">
+          <button class="link" onClick={() => session.clock.seek(atUs)}>
+            At {atUs / 1e6} s
+          </button>{" "}
+          {text}
+        </p>
+      ))}
+      {violations.length > violationsMax && <p>There are {violations.length - violationsMax} more violations.</p>}
+      {[...warnings, ...(unjudged === null ? [] : [unjudged])].map((line) => (
+        <p class="warning">{line}</p>
+      ))}
+      <p class="quiet">
+        This is the verdict on the whole run: {report.events} events, fingerprint <code>{report.fingerprint}</code>.
+      </p>
+    </details>
+  );
+}
+
+function Seed({ session, seed }: Props & { readonly seed: number }): JSX.Element {
+  const onChange = ({ currentTarget: field }: { readonly currentTarget: HTMLInputElement }): void => {
+    if (field.reportValidity()) session.setSeed(field.valueAsNumber);
+  };
+  return (
+    <>
+      <label>
+        Seed <input type="number" required min="0" max={Number.MAX_SAFE_INTEGER} value={seed} onChange={onChange} />
+      </label>
+      <button onClick={() => session.nextSeed()}>Another seed</button>
+    </>
+  );
+}
+
+function Actions({ session, history, atUs, bolt: chosen, setBolt }: Props & Selection): JSX.Element {
+  const [isStaged, setStaged] = useState(false);
+  const bolt = history.bolts[chosen] ?? "";
+  const isDown = fieldAt(history, chosen, "process", atUs) === "down";
+  const isCurrent = (session.outcome.value?.type ?? "played") === "played";
+  // A button that is really disabled would lose the keyboard's focus.
+  const action = (label: string, title: string, click: Click, isPossible = true): JSX.Element => (
+    <button title={title} aria-disabled={!isPossible || !isCurrent} onClick={() => isPossible && session.click(click)}>
+      {label}
+    </button>
+  );
+  const publish = (isBad: boolean): Click => ({ type: "publish", bolt, isBad, isStaged });
+  return (
+    <>
+      <div class="controls" role="group" aria-label="Actions">
+        <select aria-label="The bolt to act on" value={chosen} onChange={(e) => setBolt(Number(e.currentTarget.value))}>
+          {history.bolts.map((name, at) => (
+            <option value={at}>{name}</option>
+          ))}
+        </select>
+        {action("Isolate", `Cut all links of ${bolt}`, { type: "isolate", bolt })}
+        {isDown
+          ? action("Start", `Start ${bolt} again`, { type: "start", bolt })
+          : action("Crash", `Kill the process of ${bolt}`, { type: "crash", bolt })}
+        {action("Race two joiners", `Two new servers present one invite of ${bolt}`, { type: "race", bolt }, !isDown)}
+        {action("Publish good", `Publish a new version on ${bolt}`, publish(false), !isDown)}
+        {action("Publish bad", `Publish a version that fails on machines, on ${bolt}`, publish(true), !isDown)}
+        <label>
+          <input type="checkbox" checked={isStaged} onChange={() => setStaged(!isStaged)} /> in waves
+        </label>
+        {action(
+          "Heal all links",
+          "End the faults of all links",
+          { type: "heal" },
+          linkFaultsAt(history, atUs).length > 0,
+        )}
+      </div>
+      <p class="quiet hint">
+        Click a link to cut or heal it. To make bolts disagree, isolate one and then publish. Each click goes into the
+        YAML.
+      </p>
+    </>
+  );
+}

@@ -1,0 +1,37 @@
+/** What the parts of the playground pass to each other: the command to the page, and the worker to the page. */
+import type { Problem } from "../../src/adapters/yaml/problem.ts";
+import type { Refusal } from "../../src/core/kernel/refusal.ts";
+import type { History } from "../report/history.ts";
+import type { RunReport } from "../report/verdict-text.ts";
+
+/** A scenario that the page offers. */
+export interface Exhibit {
+  readonly file: string;
+  readonly name: string;
+  readonly about: string;
+  readonly text: string;
+}
+
+export interface Played {
+  readonly type: "played";
+  readonly about: string;
+  readonly report: RunReport;
+  readonly history: History;
+  readonly warnings: readonly Problem[];
+}
+
+export type Outcome =
+  | Played
+  | { readonly type: "invalid"; readonly problems: readonly Problem[] }
+  | { readonly type: "refused"; readonly refusal: Refusal };
+
+/** The worker gets the text of a scenario. It answers with its progress in percent, and at last with the outcome. */
+export type WorkerMessage = number | Outcome;
+
+/** The name under which the page saves its scenario. */
+export const savedFile = "scenario.yaml";
+
+export const playElsewhere = `save the scenario, and play it with vigosim run ${savedFile} --report report.html`;
+
+/** The longest scenario, in characters. */
+export const textMax = 100_000;

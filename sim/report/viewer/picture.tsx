@@ -1,0 +1,161 @@
+/**
+ * The picture of the spanner at a moment: bolts lettered by their rosters, the links and messages between them, and
+ * their machines. Whatever a color says is also said by a letter, a number or a shape.
+ */
+import type { JSX } from "preact";
+import { useMemo } from "preact/hooks";
+import { countUntil, pictureLimits, type LinkFault } from "../history.ts";
+import { faultsBetween, fieldAt, linkFaultsAt, machinesAt, rosterGroups, stalePeers, strikes } from "../snapshot.ts";
+import { Machines } from "./machines.tsx";
+import { Messages } from "./messages.tsx";
+import { Ring, card } from "./ring.tsx";
+import { Rosters, Story, rosterClass } from "./rosters.tsx";
+import type { Selection } from "./selection.tsx";
+
+export interface PictureProps extends Selection {
+  /** Makes the links buttons. */
+  readonly onLink?: ((a: number, b: number) => void) | undefined;
+}
+
+type PartProps = PictureProps & { readonly ring: Ring };
+
+export function Picture(props: PictureProps): JSX.Element {
+  const { history, clock, moments, bolt } = props;
+  const ring = useMemo(() => new Ring(history.bolts.length), [history]);
+  // Only messages move from frame to frame. All else is drawn anew at the moments at which it changes.
+  const atUs = moments[countUntil(moments, clock.atUs.value, (us) => us) - 1] ?? history.fromUs;
+  return useMemo(
+    () => (
+      <>
+        {history.bolts.length > pictureLimits.servers ? (
+          <p class="quiet">The picture is left out, since it has room for {pictureLimits.servers} servers.</p>
+        ) : (
+          <div class="picture">
+            <Messages history={history} clock={clock} ring={ring} />
+            <Spanner {...props} atUs={atUs} ring={ring} />
+          </div>
+        )}
+        <div class="captions">
+          <Rosters {...props} atUs={atUs} />
+          <Story {...props} atUs={atUs} />
+        </div>
+      </>
+    ),
+    [history, atUs, bolt],
+  );
+}
+
+function Spanner(props: PartProps): JSX.Element {
+  const { history, atUs, ring } = props;
+  const groups = rosterGroups(history, atUs);
+  const letters = history.bolts.map((_, bolt) => groups.find(({ bolts }) => bolts.includes(bolt))?.letter);
+  const present = [...history.bolts.keys()].filter((bolt) => fieldAt(history, bolt, "process", atUs) !== "");
+  const members = present.filter((bolt) => letters[bolt] !== undefined);
+  const faults = linkFaultsAt(history, atUs);
+  const machines = machinesAt(history, atUs);
+  return (
+    <svg viewBox={ring.viewBox} role="group" aria-label="The spanner">
+      {members.flatMap((a, at) =>
+        members
+          .slice(at + 1)
+          .map((b) => <Link key={`${a} ${b}`} {...props} ends={[a, b]} faults={faultsBetween(faults, a, b)} />),
+      )}
+      {present.map((bolt) => (
+        <g key={bolt}>
+          <BoltCard {...props} own={bolt} letter={letters[bolt]} />
+          <Machines
+            ring={ring}
+            bolt={bolt}
+            name={history.bolts[bolt] ?? ""}
+            machines={machines.filter((machine) => machine.bolt === bolt)}
+          />
+        </g>
+      ))}
+    </svg>
+  );
+}
+
+/** SVG has no buttons of its own. */
+function asButton(press: () => void, tabindex = 0) {
+  const onKeyDown = (e: KeyboardEvent): void => {
+    if (e.key !== "Enter" && e.key !== " ") return;
+    e.preventDefault();
+    press();
+  };
+  return { role: "button", tabindex, onClick: press, onKeyDown } as const;
+}
+
+function Link(props: PartProps & { readonly ends: [number, number]; readonly faults: LinkFault[] }): JSX.Element {
+  const { history, ring, bolt, onLink, ends, faults } = props;
+  const [a, b] = ends;
+  const isCut = (from: number, to: number): boolean => faults.some((one) => one.isCut && strikes(one, from, to));
+  const state = isCut(a, b) && isCut(b, a) ? "cut" : faults.length > 0 ? "impaired" : "up";
+  const causes = [...new Set(faults.map(({ lane }) => history.faults[lane]?.text))].join("; ");
+  const name = `link between ${history.bolts[a]} and ${history.bolts[b]}`;
+  const label = onLink === undefined ? `The ${name} is ${state}` : `${state === "up" ? "Cut" : "Heal"} the ${name}`;
+  const from = ring.place(a);
+  const to = ring.place(b);
+  const line = `M${from.x} ${from.y}L${to.x} ${to.y}`;
+  // Diagonals cross at their middles.
+  const sign = ring.between(a, b, 2 * (b - a) === history.bolts.length && b - a > 1 ? 0.38 : 0.5);
+  // The Tab key visits only the links of the chosen bolt.
+  const button = onLink && asButton(() => onLink(a, b), ends.includes(bolt) ? 0 : -1);
+  return (
+    <g class={`wire ${state}`} role="img" aria-label={label} {...button}>
+      <title>{causes === "" ? label : `${label}: ${causes}`}</title>
+      <path class="reach" d={line} />
+      <path d={line} />
+      {state !== "up" && (
+        <g transform={`translate(${sign.x} ${sign.y})`}>
+          <circle r="9" />
+          <text y="4.5">{state === "cut" ? "×" : "~"}</text>
+        </g>
+      )}
+    </g>
+  );
+}
+
+function BoltCard(props: PartProps & { readonly own: number; readonly letter: string | undefined }): JSX.Element {
+  const { history, atUs, ring, bolt, setBolt, own, letter } = props;
+  const field = (name: string): string => fieldAt(history, own, name, atUs);
+  const name = history.bolts[own] ?? "";
+  const isRunning = field("process") === "running";
+  const stale = stalePeers(history, own, atUs).map((peer) => history.bolts[peer]);
+  const version = /^version (\d+)/u.exec(field("policy"))?.[1];
+  const notes = [
+    isRunning ? "" : field("process"),
+    letter === undefined ? (field("phase").split(":")[0] ?? "") : field("marks"),
+    /halted|wave \d+ of \d+/u.exec(field("rollout"))?.[0] ?? "",
+    stale.length === 0 ? "" : `misses ${stale.join(" ").length > 7 ? `${stale.length} peers` : stale.join(" ")}`,
+  ].filter((note) => note !== "");
+  const facts = [letter === undefined ? "no member" : `roster ${letter}`, ...(version ? [`version ${version}`] : [])];
+  const label = `${name}: ${[...facts, ...notes].join(", ")}`;
+  const { x, y } = ring.place(own);
+  return (
+    <g
+      class={`bolt ${letter === undefined ? "outside" : rosterClass(letter)}${isRunning ? "" : " down"}`}
+      transform={`translate(${x - card.width / 2} ${y - card.height / 2})`}
+      aria-label={label}
+      aria-pressed={own === bolt}
+      {...asButton(() => setBolt(own))}
+    >
+      <title>{label}</title>
+      <rect class="halo" x="-4" y="-4" width={card.width + 8} height={card.height + 8} rx="9" />
+      <rect class="box" {...card} rx="6" />
+      <circle cx="21" cy="24" r="14" />
+      <text class="letter" x="21" y="29.5">
+        {letter ?? "–"}
+      </text>
+      <text class="name" x="42" y={notes.length === 0 ? 29 : 21}>
+        {shortened(name, 7)} <tspan>{version === undefined ? "" : `v${version}`}</tspan>
+      </text>
+      <text class="note" x="42" y="38">
+        {shortened(notes[0] ?? "", 15)}
+      </text>
+    </g>
+  );
+}
+
+function shortened(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax - 1)}…` : text;
+}
