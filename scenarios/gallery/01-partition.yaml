@@ -12,11 +12,11 @@ steps:
   - {at: 4s, do: enrol, on: [b1, b2, b3, b4], envoys: 2,
      hostname: "web{n}.{name}.example.com"}
   # No half needs a majority: both go on taking orders.
-  - {at: 10s, fault: partition, groups: [[b1, b2], [b3, b4]], until: 40s}
+  - {at: 10s, fault: partition, groups: [[b1, b2], [b3, b4]], until: 35s}
   - {at: 15s, do: publish, on: b1, says: second}
   - {at: 25s, do: invite, on: b3, as: ticket}
 expect:
   - {sometimes: {on: b1, sees: b3, marked: [stale]}}
   - {within: 30s after heal, expect: {that: all rosters equal}}
   - {finally: {that: one policy everywhere}}
-settle: 40s
+settle: 35s

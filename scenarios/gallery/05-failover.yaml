@@ -23,4 +23,4 @@ expect:
   - {at: 64s, expect: {on: b2, serves: 6}}
   - {finally: {on: b1, serves: 6}}
   - {finally: {on: b2, copy_of: b1, is: current}}
-settle: 40s
+settle: 45s

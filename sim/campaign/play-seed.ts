@@ -25,7 +25,7 @@ import { contentText } from "../scenario/content-text.ts";
 import { beginPlay } from "../play/play.ts";
 import { aim } from "./aim.ts";
 import { findCause, kindsOf, type Cause } from "./causes.ts";
-import { watchCounts } from "./counts.ts";
+import { countsOfRun } from "./counts.ts";
 import { addCoverage, cellsMet, type Coverage } from "./coverage.ts";
 import { phaseOf, phaseOfCopy, type Moment } from "./phases.ts";
 import { reachedIn } from "./reach.ts";
@@ -149,10 +149,9 @@ function playOnce(scenario: Scenario, { seed, inBytes, realCrypto = false }: See
         if (phase !== undefined) for (const bolt of pair) moments.push({ phase, bolt, atUs });
       },
     });
-    const counted = watchCounts(playing.run);
     const verdict = playing.finish();
     const report = reportOf("", verdict, host.nowMs() - startedMs);
-    return { moments, reached: reachedIn(verdict.run, marks), counts: counted(), report };
+    return { moments, reached: reachedIn(verdict.run, marks), counts: countsOfRun(playing.run), report };
   } catch (caught) {
     // An exception is a finding like any other: a shard that ended here could never be resumed.
     // Its stack comes second, because the first text decides which failures count as the same.

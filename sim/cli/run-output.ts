@@ -4,7 +4,7 @@ import { reportPage, viewerScript, type ReportedRun } from "../report/page.ts";
 import { junitOfRuns } from "./junit.ts";
 import type { OutputFormat } from "./option-values.ts";
 import { unwrittenText, whyUnwritable, writePieces } from "../host/out-file.ts";
-import { linesOf, repeatCommand, summaryOf, type RunMode } from "../report/verdict-text.ts";
+import { convergenceSummaries, linesOf, repeatCommand, summaryOf, type RunMode } from "../report/verdict-text.ts";
 
 export interface OutputOptions extends RunMode {
   readonly junit?: string;
@@ -47,7 +47,12 @@ export class RunOutput {
     const { output, junit, report } = this.#options;
     const runs = this.#runs.map((run) => run.report);
     if (output === "json") process.stdout.write(jsonText({ runs, ...more }));
-    if (output === "text") process.stdout.write(summaryOf(runs, this.#hasUnprinted));
+    if (output === "text") {
+      // A random scenario has no file, and is another one with each seed.
+      for (const line of convergenceSummaries(runs.filter(({ file }) => file !== "")))
+        process.stdout.write(`${line}\n`);
+      process.stdout.write(summaryOf(runs, this.#hasUnprinted));
+    }
     if (junit !== undefined) reportUnwritten(writePieces(junit, [junitOfRuns(runs)]));
     if (report !== undefined)
       reportUnwritten(writePieces(report, [reportPage(this.#runs, this.#options, viewerScript())]));

@@ -10,7 +10,7 @@ import type { LimitationId } from "./gen/limitations.ts";
 import type { Finding } from "./roster-checks.ts";
 
 /** A pin is announced by an extra heartbeat, of which there is one a second, and is then fetched. */
-const withinUs = 3_000_000;
+export const spreadsWithinUs = 3_000_000;
 const roundTrips = 6;
 /** By then failed exchanges are over, and bolts know who hears their multicast. */
 const calmBeforeUs = 15_000_000;
@@ -67,14 +67,14 @@ export class Spreading {
     if (this.#written.length === 0) return [];
     const { nowUs } = loop;
     const calmUs = calm.clearForUs("links");
-    const due = this.#written.filter(({ atUs }) => atUs + withinUs <= nowUs);
+    const due = this.#written.filter(({ atUs }) => atUs + spreadsWithinUs <= nowUs);
     this.#written = this.#written.slice(due.length);
     return due.flatMap(({ row: { message }, by, atUs, peers }) => {
       if (!this.#judges("I19 a new row spreads at once", calmUs >= nowUs - atUs + calmBeforeUs && isAtWork(by)))
         return [];
       return peers.flatMap((peer) => {
         const { minUs, spanUs } = conditions.link(by.index, peer.index);
-        const isNear = 2 * roundTrips * (minUs + spanUs) < withinUs / 3;
+        const isNear = 2 * roundTrips * (minUs + spanUs) < spreadsWithinUs / 3;
         if (!isNear || peer.bolt()?.roster.get(message.id) !== undefined || !isAtWork(peer)) return [];
         if (mayBeDrownedOut([by, peer], processes, calmUs - (nowUs - atUs))) {
           this.#onExcuse("key-used-twice");

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import type { Violation } from "../invariants/violation.ts";
 import { writePieces } from "../host/out-file.ts";
-import { findingLines, reportOf, spanText, type RunReport } from "../report/verdict-text.ts";
+import { findingLines, reportOf, spanText, verdictLine, type RunReport } from "../report/verdict-text.ts";
 import { reportPage, viewerScript } from "../report/page.ts";
 import { replayedTimeline } from "../report/record-history.ts";
 import { contentText } from "../scenario/content-text.ts";
@@ -23,9 +23,9 @@ export function resultOf(script: Script, options: PlayOptions, verdict: Verdict,
   const violations = [...own.violations, ...verdict.violations].sort((a, b) => a.atUs - b.atUs);
   const warnings = [...problemLines(script.warnings), ...own.warnings, ...(verdict.warnings ?? [])];
   const report = reportOf(unsavedFile, { ...verdict, violations, warnings, ok: violations.length === 0 }, 0);
-  const { ok, fingerprint, simulated_ms: simulatedMs } = report;
+  const { ok, fingerprint, convergence, simulated_ms: simulatedMs } = report;
   const lines = [
-    `${ok ? "pass" : "FAIL"}  ${report.scenario}  (seed ${report.seed}, ${spanText(simulatedMs)} simulated)`,
+    verdictLine(report, `${spanText(simulatedMs)} simulated`),
     ...findingLines(report),
     ...warnings.map((line) => `Warning: ${line}`),
   ];
@@ -36,6 +36,15 @@ export function resultOf(script: Script, options: PlayOptions, verdict: Verdict,
     }),
     unjudged: report.unjudged ?? null,
     warnings,
+    convergence:
+      convergence === undefined
+        ? null
+        : {
+            healedAtMs: convergence.healed_at_ms,
+            afterMs: convergence.after_ms,
+            stepsMeanwhile: convergence.steps_meanwhile,
+            heals: convergence.heals,
+          },
     scenario: script.content,
     simulatedMs,
     fingerprint,

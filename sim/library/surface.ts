@@ -156,6 +156,16 @@ export interface Result {
   readonly unjudged: string | null;
   /** Signs that the run may have tested less than was meant, such as a condition of `when` that never came about. */
   readonly warnings: readonly string[];
+  /** How long the rosters differed after the slowest heal; null if no fault kept them apart, or they still differ. */
+  readonly convergence: {
+    readonly healedAtMs: number;
+    /** Null if they were equal again before the heal. */
+    readonly afterMs: number | null;
+    /** The steps in that time, which may have prolonged the difference or ended it. */
+    readonly stepsMeanwhile: number;
+    /** The number of heals at which the rosters differed. */
+    readonly heals: number;
+  } | null;
   /** What was played, with its seed and all that was injected. */
   readonly scenario: Scenario;
   readonly simulatedMs: number;

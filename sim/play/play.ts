@@ -41,6 +41,7 @@ import { playExercise } from "./exercise/play-exercise.ts";
 import type { FaultCount, Strike } from "./strikes.ts";
 import { isEverydayFault } from "../scenario/fault-forms.ts";
 import { applyEverydayFault } from "./everyday-faults.ts";
+import type { Convergence } from "./convergence.ts";
 
 /** Options of a run. */
 export interface PlayOptions {
@@ -85,6 +86,8 @@ export interface Verdict {
   readonly warnings?: readonly string[];
   /** Why the oracles that judge the final state were skipped, for all servers or for some; absent when they ran. */
   readonly unjudged?: string;
+  /** Absent unless a fault kept the rosters apart, and they agree at the end. */
+  readonly convergence?: Convergence;
   /** Absent if work takes no time. */
   readonly load?: LoadFigures;
   readonly events: number;
@@ -227,6 +230,7 @@ function verdictOf(run: ScenarioRun, options: PlayOptions, refusals: readonly Ru
   const { scenario, world, checker } = run;
   const { trace } = world.loop;
   const violations = checker.violations();
+  const convergence = run.convergence.result();
   // Keeps a few finished runs alive, for speed: see kept-runs.ts.
   if (options.keepRecords === 0) keepSome(run);
   return {
@@ -236,6 +240,7 @@ function verdictOf(run: ScenarioRun, options: PlayOptions, refusals: readonly Ru
     violations,
     refusals,
     faults: run.strikes.counts(),
+    ...(convergence !== undefined && { convergence }),
     ...(run.load !== undefined && { load: run.load.figures() }),
     events: trace.count(),
     simulatedMs: endUs / 1_000,

@@ -24,6 +24,7 @@ import { LoadWatch, needsLoadWatch } from "../scenario/load-watch.ts";
 import type { HeldInvite } from "../scenario/steps/operator.ts";
 import { CheckInCounter } from "./check-in-counter.ts";
 import { Strikes } from "./strikes.ts";
+import { ConvergenceWatch } from "./convergence.ts";
 
 /** The answer to an operator; `no process` when the bolt was down. */
 export type OperatorAnswer = AdminAnswer | { readonly type: "no process" };
@@ -49,6 +50,7 @@ export class ScenarioRun {
   readonly world: SimWorld;
   readonly checker: Checker;
   readonly model: Model;
+  readonly convergence: ConvergenceWatch;
   /** Undefined in a scenario in which work takes no time. */
   readonly load: LoadWatch | undefined;
   readonly dryRuns = new DryRuns();
@@ -96,6 +98,7 @@ export class ScenarioRun {
       excuse: (limitation) => checker.excuse(limitation),
       judges: (assertion, isDue) => checker.judges(assertion, isDue),
     });
+    this.convergence = new ConvergenceWatch(world, this.model.history.events);
   }
 
   add(name: string, process: SimProcess): void {

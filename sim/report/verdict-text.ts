@@ -3,6 +3,8 @@ import { sanitizeForTerminal, quoted } from "../../src/core/kernel/text.ts";
 import type { LoadFigures } from "../scenario/load-watch.ts";
 import type { Verdict } from "../play/play.ts";
 import { oracleNames, violationText } from "../invariants/violation.ts";
+import type { Convergence } from "../play/convergence.ts";
+import { countText } from "../../src/adapters/wording/amount-text.ts";
 
 /** Options that all runs of a command share. */
 export interface RunMode {
@@ -51,6 +53,8 @@ export interface RunReport {
   readonly warnings?: readonly string[];
   /** Why the oracles of the final state were off; left out when they were on. */
   readonly unjudged?: string;
+  /** Left out unless a fault kept the rosters of a simulated run apart, and they agree at the end. */
+  readonly convergence?: Convergence;
   /** Left out if work takes no time. */
   readonly load?: LoadFigures;
   readonly events: number;
@@ -85,6 +89,7 @@ export function reportOf(
     // A random scenario has no file, and no author who meant each of its faults to strike.
     ...(verdict.warnings !== undefined && file !== "" && { warnings: verdict.warnings }),
     ...(verdict.unjudged !== undefined && { unjudged: verdict.unjudged }),
+    ...(verdict.convergence !== undefined && { convergence: verdict.convergence }),
     ...(verdict.load !== undefined && { load: verdict.load }),
     events: verdict.events,
     simulated_ms: verdict.simulatedMs,
@@ -104,13 +109,65 @@ export function repeatCommand(
 
 /** The verdict line; below it a line for each violation, refusal and warning, and the command that repeats the run. */
 export function linesOf(run: RunReport, repeat: string, showsFaults = false): string {
-  const head = `${run.ok ? "pass" : "FAIL"}  ${run.scenario}  (seed ${run.seed}, ${figuresOf(run)})`;
+  const head = verdictLine(run, figuresOf(run));
   const next = run.ok ? [] : [`      again: ${repeat}`, "      --report FILE.html tells the whole story"];
   if (run.folder !== undefined) next.push(`      data and logs: ${run.folder}`);
   const struck = showsFaults ? (run.faults ?? []).filter((fault) => fault.struck > 0) : [];
   const notes = [...struck.map(({ text }) => text), ...warningLines(run)].map((line) => `      ${line}`);
   // Names come from a file that may be hostile.
   return [head, ...findingLines(run), ...notes, ...next].map((line) => sanitizeForTerminal(line)).join("\n");
+}
+
+/** The first line of a result, not yet sanitized. */
+export function verdictLine(run: RunReport, figures: string): string {
+  const parts = [run.ok ? "pass" : "FAIL", run.scenario, `(seed ${run.seed}, ${figures})`, convergenceText(run)];
+  return parts.filter((part) => part !== null).join("  ");
+}
+
+/** `converged 0.9 s after the heal`; null for a run that failed, or in which no fault kept the rosters apart. */
+export function convergenceText({ ok, convergence }: RunReport): string | null {
+  if (!ok || convergence === undefined) return null;
+  const { after_ms: afterMs, steps_meanwhile: steps, heals } = convergence;
+  if (afterMs === null) return "converged before the heal";
+  const heal = heals === 1 ? "the heal" : `the slowest of ${heals} heals`;
+  return `converged ${delayText(afterMs)} after ${heal}${steps === 0 ? "" : `, with ${countText(steps, "step")} meanwhile`}`;
+}
+
+/** A line with the median and the worst time for each scenario of which several seeds passed with a time. */
+export function convergenceSummaries(reports: readonly RunReport[]): string[] {
+  const byScenario = new Map<string, RunReport[]>();
+  for (const report of reports) {
+    const key = `${report.file}\n${report.scenario}`;
+    const runs = byScenario.get(key) ?? [];
+    runs.push(report);
+    byScenario.set(key, runs);
+  }
+  return [...byScenario.values()].flatMap((runs) => convergenceSummary(runs) ?? []);
+}
+
+function convergenceSummary(runs: readonly RunReport[]): string | null {
+  const times = runs
+    .flatMap((run) => {
+      const ms = run.convergence?.after_ms ?? null;
+      return run.ok && ms !== null ? { run, ms } : [];
+    })
+    .sort((a, b) => a.ms - b.ms);
+  const median = times[Math.ceil(times.length / 2) - 1];
+  const worst = times.at(-1);
+  if (times.length < 2 || median === undefined || worst === undefined) return null;
+  const seeds = times.length === runs.length ? `${times.length} seeds` : `${times.length} out of ${runs.length} seeds`;
+  const stepped = times.filter(({ run }) => run.convergence?.steps_meanwhile !== 0).length;
+  const parts = [
+    `${sanitizeForTerminal(worst.run.scenario)}: converged ${delayText(median.ms)} after the heal (median of ${seeds})`,
+    `at worst ${delayText(worst.ms)} (seed ${worst.run.seed})`,
+    ...(stepped === 0 ? [] : [`with steps meanwhile in ${countText(stepped, "seed")}`]),
+  ];
+  return parts.join(", ");
+}
+
+/** Bolts that restart catch up within milliseconds, which tenths of a second would show as nothing. */
+function delayText(ms: number): string {
+  return ms < 100 ? `${Math.ceil(ms)} ms` : spanText(ms);
 }
 
 /** A line for each violation and refusal, not yet sanitized. */

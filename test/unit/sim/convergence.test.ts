@@ -1,6 +1,6 @@
 /** The topic `convergence`, and the figures that fuzzing reports. */
 import { expect, test } from "vitest";
-import { figuresOf, watchCounts } from "../../../sim/campaign/counts.ts";
+import { figuresOf, countsOfRun } from "../../../sim/campaign/counts.ts";
 import { newShard, shardSchema, type Plan } from "../../../sim/campaign/shard.ts";
 import { summaryOf } from "../../../sim/campaign/summary.ts";
 import { assertionsText, figuresText } from "../../../sim/cli/campaign-text.ts";
@@ -45,10 +45,9 @@ test.each([
   ];
   const scenario = scenarioSchema.parse({ name: "split", bolts: { count: 2, tier1: "5s" }, steps });
   const playing = beginPlay(scenario, { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 });
-  const counted = watchCounts(playing.run);
   for (const isDue of [true, false, false]) playing.run.checker.judges("P2 planted", isDue);
   playing.advance(70_000_000);
-  const { convergence, assertions } = figuresOf(counted());
+  const { convergence, assertions } = figuresOf(countsOfRun(playing.run));
   expect(convergence.outlasted_faults).toBe(outlasted);
   expect(convergence.diverged).toBeGreaterThan(outlasted);
   // From the write it would be 25 s or more.
