@@ -36,6 +36,8 @@ export class ConvergenceWatch {
   readonly #world: SimWorld;
   readonly #events: readonly ScenarioEvent[];
   readonly #digests: (string | undefined)[] = [];
+  /** Since when a process runs without its bolt: a primary first asks its standby. That time counts. */
+  readonly #startingUs = new Map<SimProcess, number>();
   /** The present divergence, and two bolts that show it. */
   #open: { readonly sinceUs: number; readonly pair: readonly SimProcess[] } | null = null;
   /** The last heal before which a long divergence had ended already. */
@@ -49,6 +51,10 @@ export class ConvergenceWatch {
     world.onStep = (touched) => {
       onStep?.(touched);
       this.#afterEvent(touched);
+      for (const process of touched) {
+        if (!process.isUp() || !isDown(process)) this.#startingUs.delete(process);
+        else if (!this.#startingUs.has(process)) this.#startingUs.set(process, world.loop.nowUs);
+      }
     };
   }
 
@@ -74,8 +80,9 @@ export class ConvergenceWatch {
     const { processes, loop } = this.#world;
     // A bolt that comes back with the roster that it had may differ from the others by then.
     for (const process of processes) if (isDown(process)) this.#digests[process.index] = undefined;
+    const shownUs = (process: SimProcess): number => this.#startingUs.get(process) ?? loop.nowUs;
     const pair = differingPair(processes);
-    this.#open = pair === null ? null : { sinceUs: open?.sinceUs ?? loop.nowUs, pair };
+    this.#open = pair === null ? null : { sinceUs: open?.sinceUs ?? Math.min(...pair.map(shownUs)), pair };
     if (open === null && pair !== null) this.divergences++;
     // Nothing has converged if the bolt that differed has died.
     if (open !== null && pair === null && !hasLostOne) this.#onAgreed({ fromUs: open.sinceUs, toUs: loop.nowUs });

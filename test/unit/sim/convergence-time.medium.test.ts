@@ -68,6 +68,12 @@ test.each([
   expect(reportAfter(steps)).not.toHaveProperty("convergence");
 });
 
+test("a primary that asks its standby before it starts is measured from the heal", () => {
+  const bolts = { ...world.bolts, each: { b2: { peers: { standby: "b1" } } } };
+  const scenario = scenarioSchema.parse({ ...world, bolts, steps: [...setUp, { ...crash, until: "20s" }, write] });
+  expect(play(scenario, options).convergence).toMatchObject({ healed_at_ms: 20_000, heals: 1 });
+});
+
 test("the library has the same time", () => {
   const { convergence, summary } = playInLibrary({ ...world, steps: [...setUp, split, write] });
   const afterMs = reportAfter([split, write]).convergence?.after_ms;
