@@ -17,6 +17,7 @@ import { codeOf, type ScenarioRun } from "../play/scenario-run.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import { wordOf } from "../world/order-words.ts";
 import { secondsText } from "./history.ts";
+import { namerOf } from "../world/names.ts";
 
 export interface MachineEntry {
   readonly atUs: number;
@@ -116,12 +117,15 @@ export class MachineLog {
 
   /** Call it after the run, which ended at `endUs`. */
   histories(endUs: number): MachineHistory[] {
+    const named = namerOf(this.#run.world);
     return [...this.#followed].map(([key, { hostname, names, violations, entries, dropped }]) => {
       const answers = this.#run.model.history.requests.flatMap((sent) => answerEntry(sent, key, names) ?? []);
       const found = violations.map(({ atUs, bolt, oracle, text }): MachineEntry => {
         return { atUs, type: "violation", bolt, text: `${oracleText(oracle)}: ${text}` };
       });
-      const played = [...entries, ...answers].filter(({ atUs }) => atUs <= endUs);
+      const played = [...entries, ...answers]
+        .filter(({ atUs }) => atUs <= endUs)
+        .map((entry) => ({ ...entry, text: named(entry.text) }));
       const all = withoutRepeats([...played, ...found].sort((a, b) => a.atUs - b.atUs));
       const violated = all.findIndex(({ type }) => type === "violation");
       const kept = all.filter(

@@ -4,7 +4,7 @@
  * and the topics. A topic is something that a reader can follow: a roster row, a bolt's beacons, a type of message.
  */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
-import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
+import type { BoltId, EnvoyId, RowId } from "../../src/core/kernel/id.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import type { SignedBeacon } from "../../src/core/protocol/fleet.ts";
@@ -40,12 +40,13 @@ export class Wording {
     this.#world = world;
   }
 
-  /** The index of a text in `texts`, to which a new one is added. */
+  /** The index of a text in `texts`, to which a new one is added with names in place of its keys. */
   intern(text: string): number {
     const known = this.#texts.get(text);
     if (known !== undefined) return known;
     this.#texts.set(text, this.texts.length);
-    return this.texts.push(sanitizeForTerminal(text, 1_000)) - 1;
+    const named = text.replaceAll(/\b[0-9a-f]{64}\b/gu, (key) => this.#keyText(key));
+    return this.texts.push(sanitizeForTerminal(named, 1_000)) - 1;
   }
 
   /** The index of a row's topic; null for a new row beyond `rowTopicsMax`. */
@@ -149,6 +150,15 @@ export class Wording {
 
   #name(bolt: BoltId): string {
     return this.#world.byId(bolt)?.name ?? bolt.slice(0, 10);
+  }
+
+  /** The bolt, row or machine of a key, or its first digits. The world still grows, so `namerOf` would be out of date. */
+  #keyText(key: string): string {
+    const { processes } = this.#world;
+    const bolt = processes.find(({ id }) => id === key);
+    if (bolt !== undefined) return bolt.name;
+    const [row] = processes.flatMap((process) => process.bolt()?.roster.get(key as RowId) ?? []);
+    return row === undefined ? this.hostname(key as EnvoyId) : this.#rowText(row);
   }
 
   #sender(bolt: BoltId | null): string {

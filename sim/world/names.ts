@@ -10,10 +10,15 @@ const keys = /\b[0-9a-f]{10,64}\b/gu;
 
 /** Returns a function that replaces the keys in a text, whole or shortened, by names. It shortens other hashes. */
 export function namerOf(world: SimWorld): (text: string) => string {
+  return namerBy(() => namesIn(world));
+}
+
+/** The same for any names by their keys. It asks for them once, when a text first has a key. */
+export function namerBy(namesOf: () => Iterable<readonly [key: string, name: string]>): (text: string) => string {
   let names: ReadonlyMap<string, string> | undefined;
   const named = (text: string): string =>
     text.replaceAll(keys, (key) => {
-      names ??= namesIn(world);
+      names ??= new Map(Array.from(namesOf(), ([whole, name]) => [whole.slice(0, digits), name]));
       return names.get(key.slice(0, digits)) ?? (key.length === 64 ? key.slice(0, digits) : key);
     });
   // The name of a row has keys of bolts in it.
@@ -22,17 +27,16 @@ export function namerOf(world: SimWorld): (text: string) => string {
 
 function namesIn({ processes, envoys }: SimWorld): Map<string, string> {
   const names = new Map<string, string>();
-  const add = (key: string, name: string): unknown => names.set(key.slice(0, digits), name);
   const holders = new Map<string, number>();
   for (const { hostname } of envoys) holders.set(hostname, (holders.get(hostname) ?? 0) + 1);
   // Only their keys tell machines with one hostname apart.
   for (const { id, hostname } of envoys)
-    add(id, holders.get(hostname) === 1 ? hostname : `${hostname} (key ${id.slice(0, 8)})`);
+    names.set(id, holders.get(hostname) === 1 ? hostname : `${hostname} (key ${id.slice(0, 8)})`);
   // A key has the name of the original, and not that of a clone.
   for (const process of processes.toReversed()) {
-    add(process.id, process.name);
+    names.set(process.id, process.name);
     for (const { message } of process.bolt()?.roster.index.all() ?? [])
-      add(message.id, `the ${bodyText(message.body)} by ${message.origin}`);
+      names.set(message.id, `the ${bodyText(message.body)} by ${message.origin}`);
   }
   return names;
 }

@@ -8,6 +8,8 @@ import { TimeAxis } from "../../../sim/report/time-axis.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
 import { play } from "../../../sim/play/play.ts";
 import { playLines } from "../../support/play-lines.ts";
+import { recordHistory } from "../../../sim/report/record-history.ts";
+import { Wording } from "../../../sim/report/wording.ts";
 
 const mode = { bytes: false, realCrypto: false };
 
@@ -164,4 +166,26 @@ test("failed runs that do not fit into the table are not counted as passed", () 
   const passed = reportOf("one.yaml", playLines([...split.slice(0, 4), "settle: 1s"]), 1);
   const runs = Array.from({ length: 2_005 }, (_, at) => ({ report: { ...passed, ok: at < 2 }, timeline: null }));
   expect(reportPage(runs, mode).includes("3 more failed, and 2 more passed.")).toBe(true);
+});
+
+test("the story, the events and the history of a machine have names in place of keys", () => {
+  const first = playLines([
+    ...split.slice(0, 5),
+    "  - {at: 5s, do: enrol, on: b1, hostname: web.b1.example.com}",
+    "  - {at: 15s, do: take-out, on: b1, envoy: web.b1.example.com}",
+    "  - {at: 16s, do: remove, on: b1, bolt: b2}",
+    "expect: [{finally: {envoy: web.b1.example.com, served_by: b1}}]",
+    "settle: 20s",
+  ]);
+  const { scenario, world } = first.run;
+  const options = { seed: 1, inBytes: false, realCrypto: false, keepRecords: 100_000 };
+  const { verdict, history, machines } = recordHistory(scenario, options, first);
+  const key = /.{0,60}[0-9a-f]{64}/gu;
+  expect(JSON.stringify(verdict.run.eventLog.entries()).match(key)).not.toBeNull();
+  const shown = [timelineOf(scenario, verdict), history.texts, machines.map(({ entries }) => entries)];
+  expect(JSON.stringify(shown).match(key)).toBeNull();
+  const wording = new Wording(world);
+  const b1 = first.run.bolt("b1");
+  wording.intern([b1.id, world.envoys[0]?.id, b1.genesis(), "f".repeat(64)].join(", "));
+  expect(wording.texts[0]).toMatch(/^b1, web\.b1\.example\.com, genesis \(row \w{6} by b1\), f{10}$/u);
 });
