@@ -9,7 +9,7 @@ import { findCause, type Cause } from "../campaign/causes.ts";
 import { lostSeed, type SeedOrder, type SeedResult } from "../campaign/play-seed.ts";
 import { unwrittenText, writePieces } from "../host/out-file.ts";
 import { spanText } from "../report/verdict-text.ts";
-import { withProgress } from "./progress.ts";
+import { progressEveryMs, withProgress } from "./progress.ts";
 import { hangMs, inThreads, LostOrder } from "./threads.ts";
 
 export type Seed = Pick<SeedOrder, "topic" | "seed" | "aimBy">;
@@ -37,7 +37,6 @@ export interface PlayedSeed extends SeedResult {
 }
 
 const tickMs = 250;
-const progressEveryMs = 15_000;
 /** A run takes seconds. One that goes on for so long after the end counts as hung, or no short search would see a hang. */
 const overtimeMs = 60_000;
 

@@ -1,6 +1,9 @@
 /** Shows a progress bar on stderr, if that is a terminal on which no line appears for each run. */
 import { Presets, SingleBar } from "cli-progress";
 
+/** The time between two lines of progress, where there is no bar. */
+export const progressEveryMs = 15_000;
+
 /** Passes the items on and counts them. A caller that prints no line for each item sets `isSilent`. */
 export async function* withProgress<Item>(
   items: AsyncIterable<Item>,

@@ -73,9 +73,21 @@ expect:
 `;
 
 test("RW-8 a scenario that passes is reported for both worlds in every form, and leaves nothing", async () => {
-  const { folder, tmp, ended } = start(removal, ["--grace", "5m", "--junit", "runs.xml", "--report", "runs.html"]);
+  const { child, folder, tmp, ended } = start(removal, [
+    "--grace",
+    "5m",
+    "--junit",
+    "runs.xml",
+    "--report",
+    "runs.html",
+  ]);
+  // The simulated result comes while the real run still has its folder.
+  await once(child.stdout, "data");
+  await expect.poll(() => readdirSync(tmp)).not.toEqual([]);
   const { code, out, err } = await ended;
-  expect([code, err, readdirSync(tmp)]).toEqual([0, "", []]);
+  expect([code, readdirSync(tmp)]).toEqual([0, []]);
+  expect(err).toMatch(/^(?:a pair: .* of at most .* played on loopback\n)+$/u);
+  expect(readFileSync(join(folder, "runs.html"), "utf8")).not.toMatch(/ [0-9a-f]{64}\b/u);
   expect(out).toMatch(/^pass {2}a pair .* simulated.*\npass {2}a pair .*real on loopback.*\n2 passed, 0 failed\n$/u);
   expect(readFileSync(join(folder, "runs.xml"), "utf8")).toContain('name="seed 1 on loopback"');
   expect(readFileSync(join(folder, "runs.html"), "utf8")).toMatch(/real on loopback[^]*remove: removed/u);

@@ -10,7 +10,7 @@ import { sanitizeForTerminal } from "../../../src/core/kernel/text.ts";
 import { openScenarios, warningsOf, type ScenarioFile } from "../../host/files.ts";
 import { playOrder } from "../../cli/play-order.ts";
 import type { RealOptions } from "../../cli/real-command.ts";
-import { reportOf, type RealNetwork } from "../../report/verdict-text.ts";
+import { reportOf, spanText, type RealNetwork } from "../../report/verdict-text.ts";
 import { RunOutput, canWriteAll } from "../../cli/run-output.ts";
 import type { ReportedRun } from "../../report/page.ts";
 import { networkRefusal } from "../network/preflight.ts";
@@ -20,13 +20,17 @@ import { needsSmallDisk } from "./real-run.ts";
 import { rehearse } from "./rehearsal.ts";
 import { serverNames } from "./site.ts";
 import { smallDiskRefusal } from "./small-disk.ts";
+import { endOf } from "../../scenario/bounds.ts";
 
 interface PlayableFile extends ScenarioFile {
   readonly on: RealNetwork;
 }
 
-/** Plays a file on real processes, and returns both its simulated and its real run. */
-type Play = (signal: AbortSignal) => Promise<ReportedRun[]>;
+/** A file that has been simulated. */
+interface Play {
+  readonly inSimulator: ReportedRun;
+  readonly onProcesses: (signal: AbortSignal) => Promise<ReportedRun>;
+}
 
 const simulated = { bytes: false, realCrypto: false } as const;
 
@@ -94,13 +98,17 @@ function missingFor({ scenario, on }: PlayableFile): Refusal | null {
 async function playAll(plays: readonly Play[], options: RealOptions, stop: AbortController): Promise<void> {
   const output = new RunOutput({ ...options, ...simulated });
   const waiting = plays.map((play, at) => ({ at, play }));
-  const results: (readonly ReportedRun[] | undefined)[] = [];
+  // Each simulated run is followed by its real one. Those end in any order, and a run is printed once all before it are.
+  const runs = plays.flatMap(({ inSimulator }) => [inSimulator, undefined]);
   let printed = 0;
+  const print = (): void => {
+    for (let run = runs[printed]; run !== undefined; run = runs[++printed]) output.add(run);
+  };
+  print();
   const work = async (): Promise<void> => {
     for (let next = waiting.shift(); next !== undefined && !stop.signal.aborted; next = waiting.shift()) {
-      results[next.at] = await next.play(stop.signal);
-      // Files finish in any order, and are printed in the order in which they were given.
-      for (; results[printed] !== undefined; printed++) results[printed]?.forEach((run) => output.add(run));
+      runs[2 * next.at + 1] = await next.play.onProcesses(stop.signal);
+      print();
     }
   };
   const workers = Array.from({ length: Math.min(options.jobs, plays.length) }, work);
@@ -113,7 +121,7 @@ async function playAll(plays: readonly Play[], options: RealOptions, stop: Abort
   output.finish();
 }
 
-/** Simulates a file now, and returns the function that plays it on real processes. */
+/** Simulates a file now, and prepares its run on real processes. */
 function prepare(playable: PlayableFile, options: RealOptions): Play {
   const { file, scenario, on } = playable;
   const seed = options.seed ?? scenario.seed;
@@ -132,18 +140,24 @@ function prepare(playable: PlayableFile, options: RealOptions): Play {
     isStrict: options.strict,
     graceMs: options.grace / 1_000,
   };
-  return async (signal) => {
+  const onProgress = (atUs: number): void => {
+    if (options.output !== "text") return;
+    const played = `${spanText(atUs / 1_000)} of at most ${spanText(endOf(scenario) / 1_000)}`;
+    process.stderr.write(`${sanitizeForTerminal(scenario.name)}: ${played} played on ${on}\n`);
+  };
+  const onProcesses = async (signal: AbortSignal): Promise<ReportedRun> => {
     const folder = realpathSync(mkdtempSync(join(tmpdir(), "vigosim-real-")));
     let isKept = options.keep;
     try {
       const startedMs = performance.now();
-      const verdict = await playReal({ ...play, folder, signal });
+      const verdict = await playReal({ ...play, folder, signal, onProgress });
       isKept ||= !verdict.ok;
       const report = { ...reportOf(file, verdict, performance.now() - startedMs), on, ...(isKept ? { folder } : {}) };
       const story = { logEntries: verdict.logEntries, bolts: serverNames(scenario) };
-      return [inSimulator, { report, timeline: null, story }];
+      return { report, timeline: null, story };
     } finally {
       if (!isKept) rmSync(folder, { recursive: true, force: true });
     }
   };
+  return { inSimulator, onProcesses };
 }

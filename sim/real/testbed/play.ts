@@ -21,6 +21,8 @@ import { stepIds, type Rehearsal } from "./rehearsal.ts";
 import { Schedule } from "./schedule.ts";
 import { Site } from "./site.ts";
 import { realOperator } from "./real-operator.ts";
+import { namerBy } from "../../world/names.ts";
+import { progressEveryMs } from "../../cli/progress.ts";
 
 export interface RealPlay {
   readonly scenario: Scenario;
@@ -32,6 +34,8 @@ export interface RealPlay {
   /** An empty folder for the data and logs of all machines. */
   readonly folder: string;
   readonly signal: AbortSignal;
+  /** Called with the scenario's time, at the beginning and then at intervals. */
+  readonly onProgress?: (atUs: number) => void;
 }
 
 export interface RealVerdict extends Omit<Verdict, "checkpoints" | "records" | "run"> {
@@ -50,12 +54,20 @@ export async function playReal(play: RealPlay): Promise<RealVerdict> {
   const ended = new AbortController();
   const site = await Site.open(scenario, on, seed);
   const run = new RealRun(scenario, folder, site, new Schedule(AbortSignal.any([play.signal, ended.signal])));
+  play.onProgress?.(0);
+  const progress = setInterval(() => play.onProgress?.(run.schedule.nowUs), progressEveryMs);
   try {
     await run.open();
     await run.schedule.finishWork(workMs);
-    await new Referee(run, play).watch();
-    return verdictOf(run, play);
+    const referee = new Referee(run, play);
+    await referee.watch();
+    return verdictOf(
+      run,
+      play,
+      namerBy(() => referee.names),
+    );
   } finally {
+    clearInterval(progress);
     ended.abort();
     await run.close();
     await site.close();
@@ -64,6 +76,8 @@ export async function playReal(play: RealPlay): Promise<RealVerdict> {
 
 /** Drives the schedule of a run, and judges it. */
 class Referee {
+  /** The names of all bolts that a server has listed, by their keys. */
+  readonly names = new Map<string, string>();
   readonly #run: RealRun;
   readonly #play: RealPlay;
   readonly #observer: RealObserver;
@@ -132,6 +146,8 @@ class Referee {
 
   async #look(atUs = this.#run.schedule.nowUs): Promise<void> {
     await this.#observer.look();
+    for (const { id, name } of this.#observer.bolts().flatMap((bolt) => bolt.status()?.bolts ?? []))
+      this.names.set(id, name);
     this.#expectations.check(atUs);
   }
 
@@ -152,12 +168,12 @@ class Referee {
   }
 }
 
-function verdictOf(run: RealRun, { seed, isStrict }: RealPlay): RealVerdict {
+function verdictOf(run: RealRun, { seed, isStrict }: RealPlay, named: (text: string) => string): RealVerdict {
   const { scenario, schedule } = run;
   const refusals = refusalsOf(run, schedule.nowUs);
   if (isStrict) for (const text of strictViolations(scenario, refusals)) run.fail("strict", "", text);
-  const violations = run.violations.list();
-  const logEntries = run.eventLog.entries();
+  const violations = run.violations.list().map((one) => ({ ...one, text: named(one.text) }));
+  const logEntries = run.eventLog.entries().map((one) => ({ ...one, text: named(one.text) }));
   return {
     scenario: scenario.name,
     seed,
