@@ -1,27 +1,29 @@
 /** `vigosim list`, `faults`, `new`, `validate`: the commands for authors of scenarios. */
-import { writeFileSync } from "node:fs";
+import { readdirSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import type { Command } from "commander";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { openScenarios, shippedFolder, warningsOf } from "../host/files.ts";
 import { firstScenario } from "./first-scenario.ts";
-import { formsText } from "./forms-text.ts";
+import { formKinds, formsOverview, formsText, wrappedList } from "./forms-text.ts";
 import { notWrittenText } from "../host/out-file.ts";
+import { galleryFolder } from "../host/gallery.ts";
+import { refuse } from "../host/failures.ts";
+import { closestWord } from "../../src/core/kernel/text.ts";
 
 export function addAuthoring(root: Command): void {
   root
     .command("list")
-    .description("Name the scenarios that ship, with their files.")
-    .action(() => {
-      for (const { file, scenario } of openScenarios([shippedFolder()]).files) {
-        process.stdout.write(`${file}\n    ${scenario.name}\n`);
-      }
-    });
+    .description("Name the scenarios of the gallery, or others that ship, with their files.")
+    .argument("[subject...]", "name the scenarios of these subjects")
+    .option("--all", "name every scenario", false)
+    .action(list);
   root
     .command("faults")
-    .description("Name every step and fault with its parameters.")
-    .action(() => {
-      process.stdout.write(formsText());
-    });
+    .description("Name the steps and faults, or explain some with their parameters.")
+    .argument("[name...]", "explain these steps and faults")
+    .option("--all", "explain every step and fault", false)
+    .action(explain);
   root
     .command("new")
     .description("Write a commented scenario to start from.")
@@ -46,4 +48,37 @@ export function addAuthoring(root: Command): void {
       process.stdout.write(`${files.length} good, ${new Set(problems.map(({ file }) => file)).size} wrong\n`);
       if (problems.length > 0) process.exitCode = 2;
     });
+}
+
+function list(chosen: readonly string[], { all }: { readonly all: boolean }): void {
+  const gallery = basename(galleryFolder());
+  const others = readdirSync(shippedFolder(), { withFileTypes: true })
+    .flatMap((entry) => (entry.isDirectory() && entry.name !== gallery ? entry.name : []))
+    .sort();
+  if (!areKnown(chosen, [gallery, ...others], "subject", "vigosim list")) return;
+  const subjects = chosen.length > 0 ? chosen : [gallery, ...(all ? others : [])];
+  for (const { file, scenario } of openScenarios(subjects.map((one) => join(shippedFolder(), one))).files)
+    process.stdout.write(`${file}\n    ${scenario.name}\n`);
+  if (all || chosen.length > 0) return;
+  process.stdout.write(`
+Watch these in a browser: vigosim playground
+Play one here: vigosim run FILE
+More ship, by subject: vigosim list SUBJECT, or vigosim list --all
+${wrappedList(others)}
+`);
+}
+
+function explain(chosen: readonly string[], { all }: { readonly all: boolean }): void {
+  if (!areKnown(chosen, [...formKinds.steps, ...formKinds.faults], "step or fault", "vigosim faults")) return;
+  process.stdout.write(all || chosen.length > 0 ? formsText(chosen) : formsOverview());
+}
+
+/** Refuses the first name that is not known. */
+function areKnown(names: readonly string[], known: readonly string[], what: string, command: string): boolean {
+  const value = names.find((name) => !known.includes(name));
+  if (value === undefined) return true;
+  const guess = closestWord(value, known);
+  const next = guess === undefined ? command : `${command} ${guess}`;
+  refuse({ code: "BAD_USAGE", message: `There is no ${what} of this name.`, value, next });
+  return false;
 }

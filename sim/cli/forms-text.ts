@@ -29,17 +29,46 @@ export function formTexts(): { readonly steps: readonly FormText[]; readonly fau
   };
 }
 
-export function formsText(): string {
-  const { steps: verbs, faults: kinds } = formTexts();
-  const lines = [
-    "Steps {at: 5s, do: ..., id: a name, for expectations to ask for its answer}",
-    `  Every step takes dry_run. ${dryRun.description ?? ""}`,
-    ...verbs.flatMap(linesOf),
-    "",
-    "Faults {at: 5s, fault: ...}",
-  ];
-  const more = "Times are 200ms, 5s, 10m; a share is 20%; a range 1ms..20ms. More: docs/testbed/scenarios.md";
-  return [...lines, ...kinds.flatMap(linesOf), "", more, ""].join("\n");
+export const formKinds = {
+  steps: stepForms.map(({ shape }): string => shape.do.value),
+  faults: faultForms.map(({ shape }): string => shape.fault.value),
+};
+
+const stepsHeading = "Steps {at: 5s, do: ..., id: a name, for expectations to ask for its answer}";
+const faultsHeading = "Faults {at: 5s, fault: ...}";
+
+/** The names alone. */
+export function formsOverview(): string {
+  return `${stepsHeading}
+${wrappedList(formKinds.steps)}
+
+${faultsHeading}
+${wrappedList(formKinds.faults)}
+
+What they do, and their parameters: vigosim faults partition publish, or vigosim faults --all
+`;
+}
+
+/** Words with commas between them, in indented lines of about 100 columns. */
+export function wrappedList(words: readonly string[]): string {
+  return words
+    .join(", ")
+    .replaceAll(/(.{1,98})(?: |$)/gu, "  $1\n")
+    .trimEnd();
+}
+
+/** Explains the chosen steps and faults, or all if none is chosen. */
+export function formsText(chosen: readonly string[] = []): string {
+  const { steps, faults } = formTexts();
+  const section = (forms: readonly FormText[], ...heading: string[]): string[] => {
+    const lines = forms.filter(({ kind }) => chosen.length === 0 || chosen.includes(kind)).flatMap(linesOf);
+    return lines.length === 0 ? [] : [...heading, ...lines, ""];
+  };
+  return [
+    ...section(steps, stepsHeading, `  Every step takes dry_run. ${dryRun.description ?? ""}`),
+    ...section(faults, faultsHeading),
+    "Times are 200ms, 5s, 10m; a share is 20%; a range 1ms..20ms. More: docs/testbed/scenarios.md\n",
+  ].join("\n");
 }
 
 function linesOf({ kind, about, fields }: FormText): string[] {

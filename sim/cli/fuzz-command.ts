@@ -43,7 +43,7 @@ interface FuzzSummary extends Figures {
   readonly limitations: Coverage;
 }
 
-const topicTexts = {
+const topicTexts: Readonly<Record<Topic, string>> = {
   convergence: "the roster, a CRDT: its merge laws, and bolts under splits, stale peers and races for invites",
   membership: "servers join, leave, are removed, change their key, lose their disk or get an old one",
   fleet: "envoys are handed over, drained, adopted and taken out; agents die, lose answers, are put back",

@@ -36,6 +36,17 @@ test("TI-25 every link leads to a file, and to a heading in it", () => {
   expect(broken).toEqual([]);
 });
 
+test("TI-25 the pages of the npm package link only to files of that package", () => {
+  const { files } = JSON.parse(readFileSync(new URL("package.json", top), "utf8")) as { files: string[] };
+  // npm always adds these two.
+  const isPacked = (path: string): boolean =>
+    [readme.path, "package.json", ...files].some((entry) => `${path}/`.startsWith(`${entry}/`));
+  const dead = pages
+    .filter(({ path }) => isPacked(path))
+    .flatMap((page) => linksOf(page).flatMap(({ file }) => (isPacked(file) ? [] : `${page.path}: ${file}`)));
+  expect(dead).toEqual([]);
+});
+
 test("TI-25 the index links every page of the manual", () => {
   const index = "docs/README.md";
   const linked = new Set([index, ...linksOf({ path: index, text: textOf(index) }).map(({ file }) => file)]);

@@ -1,0 +1,48 @@
+/** The gallery, and the commands with which a newcomer finds scenarios, faults and topics. */
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { topFolder } from "../../sim/host/files.ts";
+import { galleryFiles } from "../../sim/host/gallery.ts";
+
+function vigosim(args: string): { status: number | null; stdout: string; stderr: string } {
+  const cwd = topFolder();
+  return spawnSync(process.execPath, [join(cwd, ".build/run/sim/main.js"), ...args.split(" ")], {
+    cwd,
+    encoding: "utf8",
+  });
+}
+
+test("each scenario of the gallery says in two sentences what to watch, and fits into an editor", () => {
+  expect(galleryFiles()[0]).toMatchObject({ file: "01-partition.yaml", name: "a partition" });
+  for (const { file, about, text } of galleryFiles()) {
+    expect(about.split(". "), file).toHaveLength(2);
+    expect(text, file).not.toMatch(/.{81}/u);
+  }
+});
+
+test("the gallery passes strictly, without a warning and with its ends judged", () => {
+  const { stdout, stderr } = vigosim("run scenarios/gallery --strict");
+  expect(stderr + stdout.replaceAll(/^pass .*\n/gmu, "")).toBe(`${galleryFiles().length} passed, 0 failed\n`);
+});
+
+test("several seeds end with the median and the worst time to converge", () => {
+  const { stdout } = vigosim("run scenarios/gallery/07-lagging-peer.yaml --seeds 1..2");
+  expect(stdout).toMatch(/\(median of 2 seeds\), at worst .*\n2 passed, 0 failed\n$/u);
+});
+
+test("list shows the gallery on one screen, and leads to the playground and to the rest", () => {
+  const { stdout } = vigosim("list");
+  expect(stdout).toMatch(/^.*01-partition\.yaml\n {4}a partition\n[^]*vigosim playground[^]* standby\n$/u);
+  expect(stdout.split("\n").length).toBeLessThan(40);
+  expect(vigosim("list load").stdout).toMatch(/^(?:.*\/load\/.*\n {4}.*\n)+$/u);
+});
+
+test("faults names all on one screen, and explains those that are asked for", () => {
+  const { stdout } = vigosim("faults");
+  expect(stdout).toMatch(/ found,[^]* partition,/u);
+  expect(stdout.split("\n").length).toBeLessThan(40);
+  expect(vigosim("faults partition found").stdout.match(/(?<=^ {2})\S+(?=:)/gmu)).toEqual(["found", "partition"]);
+  const { status, stderr } = vigosim("faults partiton");
+  expect([status, stderr]).toEqual([2, expect.stringMatching(/BAD_USAGE[^]*vigosim faults partition/u)]);
+});
