@@ -8,6 +8,7 @@ import { HistoryProbe } from "./history-probe.ts";
 import type { History } from "./history.ts";
 import { MachineLog, type MachineHistory } from "./machine-log.ts";
 import { timelineOf, type RunTimeline } from "./timeline.ts";
+import { hasSecrets } from "../../src/core/policy/codec.ts";
 
 /** The largest number of trace records that a run keeps. */
 export const tracedMax = 4_000_000;
@@ -26,8 +27,9 @@ function recordsMaxOf({ run }: Verdict): number {
 /** All that a report shows of a run. Few runs fail, so only those are traced: a second run of a seed is identical. */
 export function replayedTimeline(scenario: Scenario, options: PlayOptions, first: Verdict, text: string): RunTimeline {
   const { verdict, history, machines } = recordHistory(scenario, { ...options, keepRecords: tracedMax }, first);
+  const mayQuote = [...(scenario.folders?.values() ?? [])].some(({ policy }) => hasSecrets(policy));
   const source =
-    scenario.folders !== undefined ? "# Left out, since it may quote a secret of the folders that it publishes." : text;
+    mayQuote ? "# Left out, since it may quote a secret of the folders that it publishes." : text;
   return {
     ...timelineOf(scenario, verdict),
     machines,

@@ -11,7 +11,7 @@ export function Player({ history, clock, moments, atUs }: Selection): JSX.Elemen
   const back = (): void => clock.seek(moments.findLast((us) => us < clock.atUs.value) ?? history.fromUs);
   const step = (): void => clock.seek(moments.find((us) => us > clock.atUs.value) ?? history.untilUs);
   const isPlaying = clock.isPlaying.value;
-  const value = isPlaying ? (atUs / 1e6).toFixed(1) : atUs / 1e6;
+  const value = isPlaying ? Math.round(atUs / 1e5) / 10 : atUs / 1e6;
   const range = { min: history.fromUs / 1e6, max: history.untilUs / 1e6, step: "any", value };
   return (
     <div class="controls">
@@ -26,7 +26,7 @@ export function Player({ history, clock, moments, atUs }: Selection): JSX.Elemen
       </button>
       <input type="range" aria-label="Moment" {...range} onInput={go} />
       <label>
-        Second <input type="number" {...range} onFocus={() => clock.pause()} onChange={go} />
+        Second <input type="number" {...range} onFocus={() => isPlaying && clock.seek(value * 1e6)} onChange={go} />
       </label>
       <select
         aria-label="Speed"

@@ -4,8 +4,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { openScenarios } from "../../../sim/host/files.ts";
 import { checkPlayable } from "../../../sim/real/testbed/playable.ts";
-import { recordHistory } from "../../../sim/report/record-history.ts";
-import { timelineOf } from "../../../sim/report/timeline.ts";
+import { replayedTimeline, recordHistory } from "../../../sim/report/record-history.ts";
 import type { Scenario } from "../../../sim/scenario/grammar.ts";
 import { loadScenario, type LoadedScenario, type ScenarioCheck } from "../../../sim/scenario/load.ts";
 import { play, type Verdict } from "../../../sim/play/play.ts";
@@ -112,7 +111,7 @@ test("a state that does not hold says what a machine has, and no report has a se
     expect.stringContaining("not shown because it has secrets"),
   ]);
   const traced = recordHistory(scenario, { ...options, keepRecords: 100_000 }, verdict);
-  const report = JSON.stringify([verdict.violations, traced.history, timelineOf(scenario, traced.verdict)]);
+  const report = JSON.stringify([verdict.violations, traced.history, replayedTimeline(scenario, options, verdict, wrong.join())]);
   expect([secret, btoa(secret)].filter((one) => report.includes(one))).toEqual([]);
 });
 
