@@ -1,8 +1,9 @@
 name: a token race
 about: >-
-  Two servers present one invite at the same moment, and the bolt that made it
-  crashes just as it has stored the winner. Watch it come back, let that one
-  in and refuse the other; another seed may have another winner.
+  Two servers present one invite at the same moment, and the
+  bolt that made it crashes just as it has stored the
+  winner. Watch it come back, let that one in and refuse the
+  other; another seed may have another winner.
 bolts: {count: 3, also: [left, right], tier1: 5s}
 network: {latency: 5ms..80ms}
 steps:

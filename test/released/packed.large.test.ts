@@ -5,6 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { libraryTests } from "./library.ts";
+import { sharedBrowser } from "../support/browser.ts";
+import { openPlayground } from "../support/playground.ts";
 
 const top = join(import.meta.dirname, "..", "..");
 
@@ -49,6 +51,19 @@ test("an installation outside of a checkout runs all programs, scenarios and the
   for (const name of Object.keys(bin)) expect(run(name, "--version")).toBe(version);
   expect(run("vigosim", "run", "scenarios/admission/found-and-join.yaml")).toMatch(/^pass /u);
   expect(run("vigosrv", "trial", "--once")).toMatch(/web1\.east\.example\.com +east +converged/u);
+});
+
+const browser = sharedBrowser();
+
+test("the playground of an installation plays the gallery, and what clicks have made, as Node does", async () => {
+  const playground = await openPlayground(await browser.open({ offline: true, reducedMotion: "reduce" }), installed);
+  await playground.expectGalleryAsInNode();
+  await playground.seek(20);
+  for (const name of ["Cut the link between b1 and b2", "Race two joiners", "Publish bad", "Crash"])
+    await playground.button(name).click();
+  await playground.expectSavedAsInNode();
+  expect(await playground.page.getByRole("textbox").innerText()).toMatch(/partition.*do: join.*harm.*crash/su);
+  expect(playground.troubles).toEqual([]);
 });
 
 libraryTests(installed);

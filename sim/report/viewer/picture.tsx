@@ -128,8 +128,11 @@ function BoltCard(props: PartProps & { readonly own: number; readonly letter: st
     /halted|wave \d+ of \d+/u.exec(field("rollout"))?.[0] ?? "",
     stale.length === 0 ? "" : `misses ${stale.join(" ").length > 7 ? `${stale.length} peers` : stale.join(" ")}`,
   ].filter((note) => note !== "");
-  const facts = [letter === undefined ? "no member" : `roster ${letter}`, ...(version ? [`version ${version}`] : [])];
-  const label = `${name}: ${[...facts, ...notes].join(", ")}`;
+  const title = shortened(name, 7);
+  const note = shortened(notes[0] ?? "", 15);
+  const policy = version === undefined ? "" : ` v${version}`;
+  // The label has the words of the card in their order, so that they can be spoken to choose it.
+  const label = `${letter === undefined ? "No roster" : `Roster ${letter}`}: ${title}${policy} ${note}`.trim();
   const { x, y } = ring.place(own);
   return (
     <g
@@ -139,7 +142,7 @@ function BoltCard(props: PartProps & { readonly own: number; readonly letter: st
       aria-pressed={own === bolt}
       {...asButton(() => setBolt(own))}
     >
-      <title>{label}</title>
+      <title>{[name, `policy ${field("policy")}`, ...notes].join(", ")}</title>
       <rect class="halo" x="-4" y="-4" width={card.width + 8} height={card.height + 8} rx="9" />
       <rect class="box" {...card} rx="6" />
       <circle cx="21" cy="24" r="14" />
@@ -147,10 +150,11 @@ function BoltCard(props: PartProps & { readonly own: number; readonly letter: st
         {letter ?? "–"}
       </text>
       <text class="name" x="42" y={notes.length === 0 ? 29 : 21}>
-        {shortened(name, 7)} <tspan>{version === undefined ? "" : `v${version}`}</tspan>
+        {title}
+        <tspan>{policy}</tspan>
       </text>
       <text class="note" x="42" y="38">
-        {shortened(notes[0] ?? "", 15)}
+        {note}
       </text>
     </g>
   );

@@ -1,0 +1,89 @@
+/** The playground, opened as a file without a network. */
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { expect, test } from "vitest";
+import { faultsOf, sharedBrowser } from "../support/browser.ts";
+import { openPlayground } from "../support/playground.ts";
+
+const browser = sharedBrowser();
+const top = join(import.meta.dirname, "../..");
+const open = async (address = "") =>
+  openPlayground(await browser.open({ offline: true, reducedMotion: "reduce" }), top, address);
+const linkTo = (text: string) => `#scenario=${gzipSync(text).toString("base64url")}`;
+
+test("every scenario of the gallery has Node's fingerprint", async () => {
+  const { expectGalleryAsInNode, troubles } = await open();
+  await expectGalleryAsInNode();
+  expect(troubles).toEqual([]);
+});
+
+test("by keyboard, two bolts disagree and heal; the saved file and the link give the same run", async () => {
+  const { page, button, seek, verdict, fingerprint, expectSavedAsInNode, troubles } = await open();
+  const rosters = page.getByRole("group", { name: "Rosters" });
+  const press = (name: string | RegExp) => button(name).press("Enter");
+  await fingerprint();
+  await press("a partition");
+  await seek(60);
+  await press(/^Roster A: b2/u);
+  // These do not wait for each other's runs.
+  for (const name of ["Isolate", "Publish good", "Another seed"]) await press(name);
+  await seek(70);
+  expect(await rosters.innerText()).toMatch(/2 different rosters.*A b1, b3, b4 lack policy version 3.*B b2/su);
+  await press("Why?");
+  expect(await page.getByRole("group", { name: "Why" }).innerText()).toContain('dropped by the fault "isolate');
+  for (const colorScheme of ["dark", "light"] as const) {
+    await page.emulateMedia({ colorScheme });
+    expect(await faultsOf(page)).toEqual([]);
+  }
+  await press("Heal the link between b1 and b2");
+  await seek(75);
+  expect(await button(/^Heal the link/u).count()).toBe(2);
+  await press("Heal all links");
+  await seek(100);
+  expect(await rosters.innerText()).toContain("All bolts hold the same roster");
+  expect(await verdict.innerText()).toMatch(/^pass/u);
+  await expectSavedAsInNode();
+
+  const before = await fingerprint();
+  await seek(65);
+  await expect.poll(() => page.url()).toContain("#at=65&seed=2&scenario=");
+  await page.reload();
+  expect(await fingerprint()).toBe(before);
+  const second = async () => Number(await page.getByLabel("Second", { exact: true }).inputValue());
+  expect(await second()).toBe(65);
+  await press("Step");
+  const stepped = await second();
+  expect(stepped).toBeGreaterThan(65);
+  await press("Play");
+  await expect.poll(second).toBeGreaterThan(stepped + 1);
+  expect(troubles).toEqual([]);
+});
+
+test("text of a link stays text, mistakes show in place, and what cannot be played is refused or stopped", async () => {
+  const hostile = "</script><img src=x>";
+  const scenario = (step: string, settle = "5s") =>
+    `name: "${hostile}"\r\nbolts: {count: 1}\r\nsettle: ${settle}\r\nsteps: [{at: 0s, do: found, on: b1}, {at: 1s, ${step}}]`;
+  const publish = `do: publish, on: b1, says: "${hostile}"`;
+  const { page, url, button, verdict, fingerprint, troubles } = await open(`${linkTo(scenario(publish))}&at=2&seed=9`);
+  expect(await page.getByRole("group", { name: "Latest" }).innerText()).toContain(hostile);
+  expect(await page.getByLabel("Seed").inputValue()).toBe("9");
+  expect(await page.locator("img[src=x]").count()).toBe(0);
+
+  const problems = page.getByRole("list", { name: "Problems" });
+  await page.getByRole("textbox").fill(scenario("fault: crash, bolt: b7"));
+  expect(await page.locator(".cm-lintRange-error").innerText()).toBe("b7");
+  expect(await problems.innerText()).toMatch(/^Line 4 SCENARIO_INVALID/u);
+  expect(await faultsOf(page)).toEqual([]);
+  await page.goto(url + linkTo(scenario("do: publish, on: b1, stacks: mine")));
+  await problems.getByText("vigosim run scenario.yaml").waitFor();
+  await page.goto(url + linkTo(scenario(publish)).slice(0, -9));
+  await verdict.getByText("cut short").waitFor();
+
+  await page.goto(url + linkTo(scenario(publish, "30d").replace("count: 1", "count: 1, tier1: 200ms")));
+  await button("Stop").click();
+  expect(await verdict.innerText()).toContain("The run was stopped.");
+  await expect.poll(() => page.workers()).toEqual([]);
+  await button("a token race").click();
+  expect(await fingerprint()).toMatch(/^[0-9a-f]{16}$/u);
+  expect(troubles).toEqual([]);
+});

@@ -1,0 +1,117 @@
+/** What clicks write into a scenario, what the picture then shows, and what the playground refuses. */
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { applyClick, type Click } from "../../../sim/playground/clicks.ts";
+import { playText } from "../../../sim/playground/play-text.ts";
+import { withItem, withKey } from "../../../sim/playground/yaml-edits.ts";
+import { fieldAt, linkFaultsAt, machinesAt, rosterGroups, strikes } from "../../../sim/report/snapshot.ts";
+
+const base = `name: four
+bolts: {count: 4, tier1: 5s, checkin: 5s}
+settle: 30s
+steps:
+  - {at: 0s, do: found, on: b1}
+  - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
+  - {at: 2s, do: publish, on: b1, says: first}
+  - {at: 3s, do: enrol, on: [b1, b2], hostname: "web.{name}.example.com"}
+`;
+
+function played(text: string) {
+  const outcome = playText(text);
+  if (outcome.type !== "played") throw new Error(JSON.stringify(outcome));
+  return outcome;
+}
+
+/** Clicks at 10 s, 20 s and so on. */
+function clicked(text: string, ...clicks: Click[]) {
+  return played(
+    clicks.reduce((soFar, click, at) => applyClick(soFar, played(soFar).history, (at + 1) * 10e6, click).text, text),
+  );
+}
+
+const publish = { type: "publish", bolt: "b1", isBad: false, isStaged: false } as const;
+
+test("a publish on an isolated bolt splits the rosters, and the heal merges them", () => {
+  const { history, report } = clicked(base, { type: "isolate", bolt: "b1" }, publish, { type: "heal" });
+  const groups = (s: number) => rosterGroups(history, s * 1e6).map(({ letter, bolts }) => letter + bolts.join(""));
+  expect({ cut: groups(15), written: groups(25), healed: groups(59) }).toEqual({
+    cut: ["A0123"],
+    written: ["A123", "B0"],
+    healed: ["A0123"],
+  });
+  expect(machinesAt(history, 29e6)).toMatchObject([
+    { bolt: 0, version: 2 },
+    { bolt: 1, version: 1 },
+  ]);
+  expect(report.violations).toEqual([]);
+  expect(report.unjudged).toBeUndefined();
+});
+
+test.each([
+  ["partition, groups: [[b1, b2], [b3, b4]]", "14 23 24 32 41 42"],
+  ["isolate, bolts: b3", "23 32 34 43"],
+  ["one-way, from: [b3, b4], to: b1", "41"],
+  ["loss, share: 10%", ""],
+  ["partition, groups: [[b2], [b4]]", "13 24 31 42"],
+])("a click on the link of b1 and b3 under %s leaves faults on: %s", (fault, left) => {
+  const text = `${base}  - {at: 5s, fault: ${fault}, until: 20s}`;
+  const { history } = clicked(text, { type: "link", bolt: "b1", peer: "b3" });
+  const bolts = [0, 1, 2, 3];
+  const struck = (s: number) =>
+    bolts.flatMap((a) =>
+      bolts
+        .filter((b) => a !== b && linkFaultsAt(history, s * 1e6).some((one) => strikes(one, a, b)))
+        .map((b) => `${a + 1}${b + 1}`),
+    );
+  expect(struck(11).join(" ")).toBe(left);
+  expect(struck(21)).toEqual(left.includes("13") ? ["13", "31"] : []);
+});
+
+test("each race admits one of its two joiners", () => {
+  const { history } = clicked(base, { type: "race", bolt: "b1" }, { type: "race", bolt: "b2" });
+  expect(history.bolts.slice(4)).toEqual(["x1", "y1", "x2", "y2"]);
+  expect(rosterGroups(history, 40e6).map(({ bolts }) => bolts.length)).toEqual([6]);
+  expect(history.story.filter(({ text }) => text.includes("TOKEN_SPENT"))).toHaveLength(2);
+});
+
+test("a bad version fails on all machines, and in waves only on its canary", () => {
+  const healths = (isStaged: boolean) =>
+    machinesAt(clicked(base, { ...publish, isBad: true, isStaged }).history, 40e6).map(({ health }) => health);
+  expect(healths(false)).toEqual(["failing", "failing"]);
+  expect(healths(true).sort()).toEqual(["failing", "ok"]);
+});
+
+test("the machine of a crashed bolt is unserved until the bolt is started", () => {
+  const { history } = clicked(base, { type: "crash", bolt: "b1" }, { type: "start", bolt: "b1" });
+  const at = (us: number) => `${fieldAt(history, 0, "process", us)} ${machinesAt(history, us)[0]?.health}`;
+  expect(at(19e6)).toBe("down unserved");
+  expect(at(50e6)).toBe("running ok");
+});
+
+test.each([
+  "steps:\n  - {at: 1s,   until: 9s} # kept\n\n# kept too\nname: a\n",
+  "name: a\nsteps:\n- at: 1s\n  groups:\n  - [b1]\n  - - b2 # kept",
+  "---\nsteps:\n    -   at: 1s\n        says: |\n          two\n          lines\nname: a # kept\n...\n",
+  "steps: [{at: 1s,},  # kept\n  ]\nseed:\n  4\n",
+  '{"steps": [{"at": "1s", "until": "9s"}]} # kept',
+])("edits keep the rest of a text as it was written: %j", (text) => {
+  const edited = withKey(
+    withItem(withKey(text, ["steps", 0], "until", "2s"), ["steps"], { on: "a: b" }),
+    [],
+    "seed",
+    7,
+  );
+  const before = parse(text) as { steps: object[] };
+  expect(parse(edited)).toEqual({ ...before, seed: 7, steps: [{ ...before.steps[0], until: "2s" }, { on: "a: b" }] });
+  expect(edited).toContain("# kept");
+});
+
+test.each([
+  ["16 servers", base.replace("count: 4", "count: 17")],
+  ["1000 machines", base.replace("hostname", "envoys: 501, hostname")],
+  ["100000 characters", `${base}#${"x".repeat(100_000)}`],
+  ["repetitions", `${base}  - {at: 5s, fault: flapping, groups: [[b1], [b2]], every: 1s, until: 5h}`],
+  ["earlier release", `${base}  - {at: 5s, do: downgrade, bolts: b1}`],
+])("the refusal for %s names the command that plays the scenario", (cause, text) => {
+  expect(JSON.stringify(playText(text))).toMatch(new RegExp(`"refused".*${cause}.*vigosim run scenario.yaml`, "u"));
+});
