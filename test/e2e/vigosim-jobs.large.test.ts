@@ -24,8 +24,8 @@ test("SM-2 one line a run, in the order of files and seeds, equal to those of on
   const one = lines(...args, "--trace", traces[0]);
   const three = lines(...args, "--trace", traces[1], "--jobs", "3");
   expect(three).toEqual(one);
-  expect(one.filter((line) => /seed 4, .* [0-9a-f]{16}\)$/u.test(line))).toHaveLength(files.length);
-  expect(one).toHaveLength(3 * files.length + 2);
+  expect(one.filter((line) => /seed 4, .* [0-9a-f]{16}\)/u.test(line))).toHaveLength(files.length);
+  expect(one.filter((line) => !line.includes("(median of "))).toHaveLength(3 * files.length + 2);
   expect(readFileSync(traces[1], "utf8")).toBe(readFileSync(traces[0], "utf8"));
 });
 
