@@ -40,11 +40,22 @@ test("SM-15 T43 a report of 100,000 events leads from the violation to its cause
   expect(Number(/(\d+) found/u.exec(await panel("Events").innerText())?.[1])).toBeGreaterThan(100_000);
   expect(await panel("State").innerText()).toMatch(/policy\s+none.*sees b1\s+stale/su);
 
+  expect(await panel("Rosters").innerText()).toMatch(/2 different rosters.*B b7 lacks policy version 1/su);
+  expect(await page.getByRole("img", { name: /b7.* is cut/u }).count()).toBe(9);
+  expect(await page.locator("pre").textContent()).toBe(scenario);
+  // The diagram leaves out the time to settle, which lasts until 1,050 s.
+  expect(await page.locator("canvas").getAttribute("aria-label")).toMatch(/ to [67]\d\d\./u);
+  await page.getByRole("button", { name: "Show more of the 11 entries" }).click();
+  expect(await panel("Why").innerText()).toContain("b10: beacons of b7");
+
   await panel("Why").locator("li", { hasText: "dropped" }).first().getByRole("button").click();
   expect(await panel("Causes").innerText()).toMatch(/step: publish, on b2.*to b7, multicast policy .*dropped/su);
   await page.getByLabel("Second").fill("700");
   await page.keyboard.press("Enter");
   expect(await panel("State").innerText()).toContain(`version 1: ${hostile}`);
+  await expect.poll(() => page.url()).toContain("#at=700&run=1");
+  await page.reload();
+  expect(await page.getByLabel("Second").inputValue()).toBe("700");
   await page.locator("canvas").click({ position: { x: 20, y: 30 } });
   expect(await panel("Causes").innerText()).toContain("500.000 s fault: isolate");
   // The label of the first step lies below the lane of the fault.
