@@ -1,10 +1,10 @@
 /** Prints runs as they end. After the last it prints a summary, writes the report files and sets the exit code. */
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
-import { reportPage, viewerScript, type ReportedRun } from "../report/page.ts";
+import { reportPage, viewerAssets, type ReportedRun } from "../report/page.ts";
 import { junitOfRuns } from "./junit.ts";
 import type { OutputFormat } from "./option-values.ts";
 import { unwrittenText, whyUnwritable, writePieces } from "../host/out-file.ts";
-import { linesOf, repeatCommand, summaryOf, type RunMode } from "../report/verdict-text.ts";
+import { convergenceSummaries, linesOf, repeatCommand, summaryOf, type RunMode } from "../report/verdict-text.ts";
 
 export interface OutputOptions extends RunMode {
   readonly junit?: string;
@@ -47,10 +47,15 @@ export class RunOutput {
     const { output, junit, report } = this.#options;
     const runs = this.#runs.map((run) => run.report);
     if (output === "json") process.stdout.write(jsonText({ runs, ...more }));
-    if (output === "text") process.stdout.write(summaryOf(runs, this.#hasUnprinted));
+    if (output === "text") {
+      // A random scenario has no file, and is another one with each seed.
+      for (const line of convergenceSummaries(runs.filter(({ file }) => file !== "")))
+        process.stdout.write(`${line}\n`);
+      process.stdout.write(summaryOf(runs, this.#hasUnprinted));
+    }
     if (junit !== undefined) reportUnwritten(writePieces(junit, [junitOfRuns(runs)]));
     if (report !== undefined)
-      reportUnwritten(writePieces(report, [reportPage(this.#runs, this.#options, viewerScript())]));
+      reportUnwritten(writePieces(report, [reportPage(this.#runs, this.#options, viewerAssets())]));
     if (runs.some(({ ok }) => !ok)) process.exitCode = 1;
   }
 }

@@ -3,8 +3,8 @@ import { z } from "zod";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import type { Violation } from "../invariants/violation.ts";
 import { writePieces } from "../host/out-file.ts";
-import { findingLines, reportOf, spanText, type RunReport } from "../report/verdict-text.ts";
-import { reportPage, viewerScript } from "../report/page.ts";
+import { findingLines, reportOf, spanText, verdictLine, type RunReport } from "../report/verdict-text.ts";
+import { reportPage, viewerAssets } from "../report/page.ts";
 import { replayedTimeline } from "../report/record-history.ts";
 import { contentText } from "../scenario/content-text.ts";
 import { play, type PlayOptions, type Verdict } from "../play/play.ts";
@@ -23,9 +23,9 @@ export function resultOf(script: Script, options: PlayOptions, verdict: Verdict,
   const violations = [...own.violations, ...verdict.violations].sort((a, b) => a.atUs - b.atUs);
   const warnings = [...problemLines(script.warnings), ...own.warnings, ...(verdict.warnings ?? [])];
   const report = reportOf(unsavedFile, { ...verdict, violations, warnings, ok: violations.length === 0 }, 0);
-  const { ok, fingerprint, simulated_ms: simulatedMs } = report;
+  const { ok, fingerprint, convergence, simulated_ms: simulatedMs } = report;
   const lines = [
-    `${ok ? "pass" : "FAIL"}  ${report.scenario}  (seed ${report.seed}, ${spanText(simulatedMs)} simulated)`,
+    verdictLine(report, `${spanText(simulatedMs)} simulated`),
     ...findingLines(report),
     ...warnings.map((line) => `Warning: ${line}`),
   ];
@@ -36,6 +36,15 @@ export function resultOf(script: Script, options: PlayOptions, verdict: Verdict,
     }),
     unjudged: report.unjudged ?? null,
     warnings,
+    convergence:
+      convergence === undefined
+        ? null
+        : {
+            healedAtMs: convergence.healed_at_ms,
+            afterMs: convergence.after_ms,
+            stepsMeanwhile: convergence.steps_meanwhile,
+            heals: convergence.heals,
+          },
     scenario: script.content,
     simulatedMs,
     fingerprint,
@@ -51,9 +60,14 @@ function writeReport(
   report: RunReport,
   violations: readonly Violation[],
 ): void {
-  const timeline = replayedTimeline(scenario, options, { ...play(scenario, options), violations });
+  const timeline = replayedTimeline(
+    scenario,
+    options,
+    { ...play(scenario, options), violations },
+    contentText(content),
+  );
   const mode = { bytes: false, realCrypto: options.realCrypto, strict: options.isStrict === true };
-  const page = reportPage([{ report, timeline, unsaved: contentText(content) }], mode, viewerScript());
+  const page = reportPage([{ report, timeline, isUnsaved: true }], mode, viewerAssets());
   const why = writePieces(file, [page]);
   if (why === null) return;
   const message = `The report was not written: ${sanitizeForTerminal(why, 300)}.`;
