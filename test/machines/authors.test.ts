@@ -49,7 +49,8 @@ function write(folder: string, says: string): void {
   writeFileSync(join(folder, "files", "motd"), says);
 }
 
-const waitingIn = (text: string): string => /waits for .*vigocli (config publish \d+)/u.exec(text)?.[1] ?? text;
+const waitingIn = (text: string): string =>
+  /waits for .*vigocli (config publish \d+)/u.exec(text)?.[1] ?? expect.fail(text);
 const spread = () => soon(() => cli("config status")).toMatch(/east .* live\nwest .* live\n/u);
 
 const story = [publishAsAdmins, turnAuthorsOn, addAuthors, mergeLists, loseAllKeys, loseDatabase];
