@@ -148,11 +148,11 @@ function BoltCard(props: PartProps & { readonly own: number; readonly letter: st
       <circle cx="21" cy="24" r="14" />
       <text class="letter" x="21" y="29.5">
         {letter ?? "–"}
-      </text>
+      </text>{" "}
       <text class="name" x="42" y={notes.length === 0 ? 29 : 21}>
         {title}
         <tspan>{policy}</tspan>
-      </text>
+      </text>{" "}
       <text class="note" x="42" y="38">
         {note}
       </text>
