@@ -1,9 +1,10 @@
 name: a partition
 about: >-
-  The network splits and each half writes to its roster, so
-  that there are two rosters and only one half has the new
-  version. After the heal, watch them merge into one, and
-  the version reach the other machines.
+  The network splits and each half writes to its
+  roster, so that there are two rosters and only one
+  half has the new version. After the heal, watch them
+  merge into one, and the version reach the other
+  machines.
 bolts: {count: 4, tier1: 5s, checkin: 10s}
 steps:
   # Four bolts form a spanner, with two machines each.

@@ -1,9 +1,10 @@
 name: a stale peer
 about: >-
-  The process of b3 stands still, and after three missed
-  heartbeats the others mark it as stale without removing
-  it. When it wakes, watch it fetch the version that it
-  missed and pass it on to its machines.
+  The process of b3 stands still, and after three
+  missed heartbeats the others mark it as stale
+  without removing it. When it wakes, watch it fetch
+  the version that it missed and pass it on to its
+  machines.
 bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -1,8 +1,8 @@
 name: a drain
 about: >-
-  Before its maintenance, b1 hands its eight machines to the
-  other bolts. Watch them move as they check in, and get a
-  new version while b1 is off.
+  Before its maintenance, b1 hands its eight machines
+  to the other bolts. Watch them move as they check
+  in, and get a new version while b1 is off.
 bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -1,8 +1,8 @@
 name: a failover
 about: >-
-  b1 loses power, and an operator promotes its standby b2,
-  which has a copy of its database. Watch the six machines
-  find b2, and go home once b1 is back.
+  b1 loses power, and an operator promotes its standby
+  b2, which has a copy of its database. Watch the six
+  machines find b2, and go home once b1 is back.
 bolts:
   count: 3
   tier1: 5s

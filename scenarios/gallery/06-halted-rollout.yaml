@@ -2,8 +2,8 @@ name: a halted rollout
 about: >-
   A bad version goes out in waves, fails on its two
   canaries, and every bolt halts it. Watch the other
-  thirteen machines keep the good version, and the abort
-  bring the canaries back.
+  thirteen machines keep the good version, and the
+  abort bring the canaries back.
 bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}

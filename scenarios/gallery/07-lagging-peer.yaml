@@ -1,9 +1,9 @@
 name: a peer sleeps through a goodbye
 about: >-
-  b4 leaves while b3 stands still, so b3 wakes with a roster
-  in which b4 is a member (after akkadotnet/akka.net#8467).
-  Watch b3 learn of the departure, instead of bringing b4
-  back.
+  b4 leaves while b3 stands still, so b3 wakes with a
+  roster in which b4 is a member (after
+  akkadotnet/akka.net#8467). Watch b3 learn of the
+  departure, instead of bringing b4 back.
 bolts: {count: 4, tier1: 5s}
 steps:
   - {at: 0s, do: found, on: b1}

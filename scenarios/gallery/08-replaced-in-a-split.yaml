@@ -1,10 +1,10 @@
 name: a bolt is replaced during a split
 about: >-
-  While two sites are apart, one of them replaces the dead
-  b4 with a new server at the same address (after
-  akka/akka-core#23585). After the heal, watch b1 and b2
-  drop b4 and accept the newcomer, of which they had never
-  heard.
+  While two sites are apart, one of them replaces the
+  dead b4 with a new server at the same address (after
+  akka/akka-core#23585). After the heal, watch b1 and
+  b2 drop b4 and accept the newcomer, of which they
+  had never heard.
 bolts:
   count: 4
   also: [fresh]

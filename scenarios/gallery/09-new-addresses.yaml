@@ -1,9 +1,10 @@
 name: every address changes at once
 about: >-
-  All bolts restart with new addresses in a network without
-  multicast, and dial each other in vain (after
-  bitnami/bitnami-docker-redis-cluster#38). Watch them stay
-  apart until an operator tells them where a peer is.
+  All bolts restart with new addresses in a network
+  without multicast, and dial each other in vain
+  (after bitnami/bitnami-docker-redis-cluster#38).
+  Watch them stay apart until an operator tells them
+  where a peer is.
 bolts: {count: 4, tier1: 5s, multicast: false}
 steps:
   - {at: 0s, do: found, on: b1}

@@ -1,9 +1,9 @@
 name: two founders
 about: >-
-  During a split, each half founds a spanner of the same
-  name (after pathosDev/actor-ts#1176). Watch the two
-  rosters stay apart after the heal: the bolts report the
-  other spanner, and never merge with it.
+  During a split, each half founds a spanner of the
+  same name (after pathosDev/actor-ts#1176). Watch the
+  two rosters stay apart after the heal: the bolts
+  hear the strangers, and never merge with them.
 bolts: {count: 4, tier1: 5s}
 steps:
   - {at: 0s, fault: partition, groups: [[b1, b2], [b3, b4]], until: 30s}

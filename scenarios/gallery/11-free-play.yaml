@@ -1,8 +1,9 @@
 name: free play
 about: >-
-  Five bolts serve fifteen machines, and nothing goes wrong
-  until you make it. Cut one link and watch gossip find a
-  way around it, then isolate a bolt and publish.
+  Five bolts serve fifteen machines, and nothing goes
+  wrong until you make it. Cut one link and watch
+  gossip find a way around it, then isolate a bolt and
+  publish.
 bolts: {count: 5, tier1: 5s, checkin: 10s}
 settle: 3m
 expect:

@@ -9,16 +9,41 @@ export interface RosterGroup {
   readonly bolts: readonly number[];
 }
 
-/** A member that is down counts with the roster that it had last. */
+/** A member that is down counts with the roster that it had last, until the others have removed it. */
 export function rosterGroups(history: History, atUs: number): RosterGroup[] {
   const byDigest = new Map<string, number[]>();
   history.states.forEach(({ digests }, bolt) => {
     const digest = textAt(history, digests, atUs);
-    if (digest !== "") append(byDigest, digest, bolt);
+    if (digest !== "" && !isRemovedWhileDown(history, bolt, atUs)) append(byDigest, digest, bolt);
   });
   return [...byDigest.values()]
     .sort((a, b) => b.length - a.length)
     .map((bolts, at) => ({ letter: at < 26 ? String.fromCodePoint(65 + at) : "…", bolts }));
+}
+
+/** Such a bolt cannot learn of its removal, so only the running members that once knew it can tell. */
+export function isRemovedWhileDown(history: History, bolt: number, atUs: number): boolean {
+  if (fieldAt(history, bolt, "process", atUs) !== "down") return false;
+  const witnesses = history.states.filter(
+    ({ digests, peers }, other) =>
+      fieldAt(history, other, "process", atUs) === "running" &&
+      textAt(history, digests, atUs) !== "" &&
+      changeAt(peers[bolt], atUs) !== undefined,
+  );
+  return witnesses.length > 0 && witnesses.every(({ peers }) => textAt(history, peers[bolt], atUs) === "");
+}
+
+/** Whether both bolts run, and each has the other as a peer that is not stale. */
+export function areInTouch(history: History, a: number, b: number, atUs: number): boolean {
+  const hears = (own: number, peer: number): boolean => {
+    const seen = textAt(history, history.states[own]?.peers[peer], atUs);
+    return fieldAt(history, own, "process", atUs) === "running" && seen !== "" && !isSilent(seen);
+  };
+  return hears(a, b) && hears(b, a);
+}
+
+function isSilent(peerText: string): boolean {
+  return /stale|never heard/u.test(peerText);
 }
 
 /** The topics of the rows that a group lacks and another one holds, newest first. */
@@ -33,10 +58,10 @@ export function fieldAt(history: History, bolt: number, field: string, atUs: num
   return textAt(history, history.states[bolt]?.fields[field], atUs);
 }
 
-/** The peers that a bolt takes for stale. */
+/** The peers that a bolt takes for stale, or has not heard since it started. */
 export function stalePeers(history: History, bolt: number, atUs: number): number[] {
   const peers = Object.entries(history.states[bolt]?.peers ?? {});
-  return peers.flatMap(([peer, changes]) => (textAt(history, changes, atUs).includes("stale") ? Number(peer) : []));
+  return peers.flatMap(([peer, changes]) => (isSilent(textAt(history, changes, atUs)) ? Number(peer) : []));
 }
 
 export function linkFaultsAt({ links }: History, atUs: number): LinkFault[] {
@@ -62,9 +87,9 @@ export function changeMoments(history: History): number[] {
   const { states, links, machines, story, violations, texts } = history;
   const ofBolts = states.flatMap(({ digests, fields, peers }) => [
     ...digests,
-    ...["process", "phase", "marks", "policy", "rollout"].flatMap((field) => fields[field] ?? []),
+    ...["process", "phase", "marks", "policy", "rollout", "other spanners"].flatMap((field) => fields[field] ?? []),
     ...Object.values(peers).flatMap((changes) => {
-      const isStale = (at: number): boolean => texts[changes[at]?.[2] ?? -1]?.includes("stale") ?? false;
+      const isStale = (at: number): boolean => isSilent(texts[changes[at]?.[2] ?? -1] ?? "");
       return changes.filter((_, at) => isStale(at) !== isStale(at - 1));
     }),
   ]);

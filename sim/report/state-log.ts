@@ -132,6 +132,7 @@ function fieldsOf(status: StatusReport, bolt: Bolt, { config, name }: SimProcess
     envoys: [envoys, ...counts].join(", "),
     license: `${licence.stage}, ${licence.counted} of ${licence.nodes} envoys`,
     multicast: multicastWorks === null ? "" : multicastWorks ? "works" : "does not work",
+    "other spanners": String(new Set(status.foreign.map(({ tag }) => tag)).size || ""),
     "open invites": String(status.openInvites || ""),
     "contested claims": String(status.contested.length || ""),
     alarms: status.alarms.map(({ kind }) => kind).join(", "),

@@ -119,6 +119,9 @@ function Actions({ session, history, atUs, bolt: chosen, setBolt }: Props & Sele
   const bolt = history.bolts[chosen] ?? "";
   const isDown = fieldAt(history, chosen, "process", atUs) === "down";
   const isCurrent = (session.outcome.value?.type ?? "played") === "played";
+  const failsUnhealed =
+    history.violations.some((one) => one.atUs > atUs) &&
+    linkFaultsAt(history, atUs).some(({ isCut, untilUs }) => isCut && untilUs === null);
   // A button that is really disabled would lose the keyboard's focus.
   const action = (label: string, title: string, click: Click, isPossible = true): JSX.Element => (
     <button title={title} aria-disabled={!isPossible || !isCurrent} onClick={() => isPossible && session.click(click)}>
@@ -152,8 +155,9 @@ function Actions({ session, history, atUs, bolt: chosen, setBolt }: Props & Sele
         )}
       </div>
       <p class="quiet hint">
-        Click a link to cut or heal it. To make bolts disagree, isolate one and then publish. Each click goes into the
-        YAML.
+        {failsUnhealed
+          ? "The verdict looks ahead to the end of the run, where links are still cut. Publish to split the rosters, then heal."
+          : "Click a link to cut or heal it. To make bolts disagree, isolate one and then publish. Each click goes into the YAML."}
       </p>
     </>
   );

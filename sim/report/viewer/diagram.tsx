@@ -13,10 +13,11 @@ export function Diagram(selection: Selection): JSX.Element {
   const { history, clock, moments, atUs, chain } = selection;
   const wholeUs = Math.max(spanMinUs, history.untilUs - history.fromUs);
   // At first the view leaves out the end of the run, in which nothing changes any more.
-  const [view, setView] = useRunState<View>(history, () => {
+  const firstView = useMemo((): View => {
     const activeUs = Math.max(moments.at(-1) ?? 0, atUs) - history.fromUs;
     return { fromUs: history.fromUs, spanUs: Math.min(wholeUs, 1.1 * activeUs + 1e6) };
-  });
+  }, [history]);
+  const [view, setView] = useRunState(history, () => firstView);
   const [width, setWidth] = useState(1_000);
   const canvas = useRef<HTMLCanvasElement>(null);
   const dragged = useRef(0);
@@ -41,8 +42,8 @@ export function Diagram(selection: Selection): JSX.Element {
     return () => scheme.removeEventListener("change", repaint);
   }, [layout, chain]);
   const isInSight = atUs >= view.fromUs && atUs <= view.fromUs + view.spanUs;
-  // When the chosen moment is out of sight, `zoom(1)` centers the view on it without zooming.
-  useLayoutEffect(() => (isInSight ? undefined : zoom(1)), [atUs]);
+  // When the chosen moment is out of sight, the first view widens to the whole run, and any other centers on it.
+  useLayoutEffect(() => (isInSight ? undefined : zoom(view === firstView ? Infinity : 1)), [atUs]);
   const onWheel = (e: WheelEvent): void => {
     if (!e.ctrlKey && !e.metaKey) return;
     e.preventDefault();

@@ -61,8 +61,10 @@ export function Explorer({ history, clock, tools, onLink }: ExplorerProps): JSX.
       {history.limits.map((text) => (
         <p class="fail">{text}</p>
       ))}
-      <Player {...selection} />
-      {tools?.(selection)}
+      <div class="deck">
+        <Player {...selection} />
+        {tools?.(selection)}
+      </div>
       <Picture {...selection} onLink={onLink} />
       <Diagram {...selection} />
       <Legend />
@@ -80,9 +82,9 @@ function Legend(): JSX.Element {
   return (
     <div class="legend quiet">
       <p>
-        <b>Picture.</b> Bolts with the same letter hold the same roster. A tile is a machine with its version: ! its
-        last run failed, ? no bolt serves it, struck out: it is off. ● is a message, ◆ one with roster rows, and × a
-        lost one. A link with × is cut, and one with ~ is impaired.
+        <b>Picture.</b> Bolts with the same letter hold the same roster. A bolt misses the peers that it does not hear.
+        A link with × is cut, one with an arrow works only that way, and one with ~ is impaired. A faint link works, but
+        its bolts are not in touch. What is struck out does not run.
       </p>
       <p>
         <b>Diagram.</b> Bands show faults, the roster of each bolt, and when it was down. ◆ is a step, a tick below a

@@ -2,7 +2,7 @@
 import type { JSX } from "preact";
 import { append } from "../../../src/core/kernel/collections.ts";
 import type { MachineHealth, MachineState } from "../history.ts";
-import { grid, type Ring } from "./ring.tsx";
+import { columnsFor, grid, type Ring } from "./ring.tsx";
 
 interface MachinesProps {
   readonly ring: Ring;
@@ -21,11 +21,11 @@ export function Machines({ ring, bolt, name, machines }: MachinesProps): JSX.Ele
   for (const machine of sorted) append(alike, stateText(machine), machine);
   const label = `Machines of ${name}: ${Array.from(alike, ([text, all]) => `${all.length} ${text}`).join(", ")}`;
   const isCounted = machines.length > grid.columns * grid.rows;
-  // A count takes the room of two and a half tiles.
+  // A count takes the room of two and a half more tiles.
   const width = isCounted ? 3.5 * grid.width : grid.width;
   const cells = isCounted ? [...alike.values()].slice(0, 2 * grid.rows) : machines.map((machine) => [machine]);
-  const columns = Math.ceil(isCounted ? cells.length / grid.rows : Math.sqrt(1.7 * cells.length));
-  const blockWidth = Math.min(columns, cells.length) * width;
+  const columns = isCounted ? Math.ceil(cells.length / grid.rows) : columnsFor(cells.length);
+  const blockWidth = columns * width;
   const { x, y } = ring.machinesCorner(bolt, blockWidth, Math.ceil(cells.length / columns) * grid.height);
   return (
     <g role="img" aria-label={label}>

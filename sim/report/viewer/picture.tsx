@@ -5,7 +5,17 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { countUntil, pictureLimits, type LinkFault } from "../history.ts";
-import { faultsBetween, fieldAt, linkFaultsAt, machinesAt, rosterGroups, stalePeers, strikes } from "../snapshot.ts";
+import {
+  areInTouch,
+  faultsBetween,
+  fieldAt,
+  isRemovedWhileDown,
+  linkFaultsAt,
+  machinesAt,
+  rosterGroups,
+  stalePeers,
+  strikes,
+} from "../snapshot.ts";
 import { Machines } from "./machines.tsx";
 import { Messages } from "./messages.tsx";
 import { Ring, card } from "./ring.tsx";
@@ -17,11 +27,15 @@ export interface PictureProps extends Selection {
   readonly onLink?: ((a: number, b: number) => void) | undefined;
 }
 
+/** Among more bolts, signs would hide the links, so only those of the chosen bolt have one. */
+const signedBoltsMax = 6;
+
 type PartProps = PictureProps & { readonly ring: Ring };
+type LinkProps = PartProps & { readonly ends: [number, number]; readonly faults: LinkFault[] };
 
 export function Picture(props: PictureProps): JSX.Element {
   const { history, clock, moments, bolt } = props;
-  const ring = useMemo(() => new Ring(history.bolts.length), [history]);
+  const ring = useMemo(() => new Ring(history), [history]);
   // Only messages move from frame to frame. All else is drawn anew at the moments at which it changes.
   const atUs = moments[countUntil(moments, clock.atUs.value, (us) => us) - 1] ?? history.fromUs;
   return useMemo(
@@ -30,9 +44,15 @@ export function Picture(props: PictureProps): JSX.Element {
         {history.bolts.length > pictureLimits.servers ? (
           <p class="quiet">The picture is left out, since it has room for {pictureLimits.servers} servers.</p>
         ) : (
-          <div class="picture">
-            <Messages history={history} clock={clock} ring={ring} />
-            <Spanner {...props} atUs={atUs} ring={ring} />
+          <div class="frame">
+            <div
+              class="picture"
+              style={{ aspectRatio: `${ring.width} / ${ring.height}`, "--height": `${ring.height}px` }}
+            >
+              <Messages history={history} clock={clock} ring={ring} />
+              <Spanner {...props} atUs={atUs} ring={ring} />
+            </div>
+            <Key />
           </div>
         )}
         <div class="captions">
@@ -42,6 +62,28 @@ export function Picture(props: PictureProps): JSX.Element {
       </>
     ),
     [history, atUs, bolt],
+  );
+}
+
+function Key(): JSX.Element {
+  return (
+    <ul class="key quiet">
+      <li>
+        <b class="badge roster-0">A</b> roster
+      </li>
+      <li>
+        <span class="sample">2</span> machine on version 2
+      </li>
+      <li>
+        <span class="sample failing">2!</span> failing
+      </li>
+      <li>
+        <span class="sample unserved">2?</span> not served
+      </li>
+      <li>● message</li>
+      <li>◆ with roster rows</li>
+      <li>× lost</li>
+    </ul>
   );
 }
 
@@ -85,8 +127,8 @@ function asButton(press: () => void, tabindex = 0) {
   return { role: "button", tabindex, onClick: press, onKeyDown } as const;
 }
 
-function Link(props: PartProps & { readonly ends: [number, number]; readonly faults: LinkFault[] }): JSX.Element {
-  const { history, ring, bolt, onLink, ends, faults } = props;
+function Link(props: LinkProps): JSX.Element {
+  const { history, atUs, ring, bolt, onLink, ends, faults } = props;
   const [a, b] = ends;
   const isCut = (from: number, to: number): boolean => faults.some((one) => one.isCut && strikes(one, from, to));
   const state = isCut(a, b) && isCut(b, a) ? "cut" : faults.length > 0 ? "impaired" : "up";
@@ -96,20 +138,39 @@ function Link(props: PartProps & { readonly ends: [number, number]; readonly fau
   const from = ring.place(a);
   const to = ring.place(b);
   const line = `M${from.x} ${from.y}L${to.x} ${to.y}`;
-  // Diagonals cross at their middles.
-  const sign = ring.between(a, b, 2 * (b - a) === history.bolts.length && b - a > 1 ? 0.38 : 0.5);
   // The Tab key visits only the links of the chosen bolt.
   const button = onLink && asButton(() => onLink(a, b), ends.includes(bolt) ? 0 : -1);
   return (
-    <g class={`wire ${state}`} role="img" aria-label={label} {...button}>
+    <g
+      class={`wire ${state}${areInTouch(history, a, b, atUs) ? "" : " silent"}`}
+      role="img"
+      aria-label={label}
+      {...button}
+    >
       <title>{causes === "" ? label : `${label}: ${causes}`}</title>
       <path class="reach" d={line} />
       <path d={line} />
-      {state !== "up" && (
-        <g transform={`translate(${sign.x} ${sign.y})`}>
-          <circle r="9" />
-          <text y="4.5">{state === "cut" ? "×" : "~"}</text>
-        </g>
+      {state !== "up" && <LinkSign {...props} isCut={isCut} />}
+    </g>
+  );
+}
+
+/** A cross if the link is cut, an arrow in the direction that still works if it is one-way, and otherwise a wave. */
+function LinkSign(props: LinkProps & { readonly isCut: (from: number, to: number) => boolean }): JSX.Element | null {
+  const { history, ring, bolt, ends, isCut } = props;
+  if (history.bolts.length > signedBoltsMax && !ends.includes(bolt)) return null;
+  const [a, b] = ends;
+  // Diagonals cross at their middles.
+  const { x, y } = ring.between(a, b, 2 * (b - a) === history.bolts.length && b - a > 1 ? 0.38 : 0.5);
+  const target = ring.place(isCut(a, b) ? a : b);
+  const degrees = (Math.atan2(target.y - y, target.x - x) * 180) / Math.PI;
+  return (
+    <g transform={`translate(${x} ${y})`}>
+      <circle r="9" />
+      {isCut(a, b) === isCut(b, a) ? (
+        <text y="4.5">{isCut(a, b) ? "×" : "~"}</text>
+      ) : (
+        <path class="arrow" d="M-5 0H5M1 -4L5 0L1 4" transform={`rotate(${degrees})`} />
       )}
     </g>
   );
@@ -123,8 +184,10 @@ function BoltCard(props: PartProps & { readonly own: number; readonly letter: st
   const stale = stalePeers(history, own, atUs).map((peer) => history.bolts[peer]);
   const version = /^version (\d+)/u.exec(field("policy"))?.[1];
   const notes = [
+    isRemovedWhileDown(history, own, atUs) ? "no member" : "",
     isRunning ? "" : field("process"),
     letter === undefined ? (field("phase").split(":")[0] ?? "") : field("marks"),
+    field("other spanners") === "" ? "" : "hears strangers",
     /halted|wave \d+ of \d+/u.exec(field("rollout"))?.[0] ?? "",
     stale.length === 0 ? "" : `misses ${stale.join(" ").length > 7 ? `${stale.length} peers` : stale.join(" ")}`,
   ].filter((note) => note !== "");

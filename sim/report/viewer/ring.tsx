@@ -1,4 +1,5 @@
 /** Where the picture of the spanner puts things: bolts on a ring around the origin, and their machines outside it. */
+import type { History } from "../history.ts";
 
 export interface Point {
   readonly x: number;
@@ -11,14 +12,21 @@ export const card = { width: 136, height: 48 };
 export const grid = { columns: 7, rows: 4, width: 27, height: 21 };
 const gap = 8;
 
+/** How many columns a block of so many tiles has. */
+export function columnsFor(tiles: number): number {
+  return Math.min(tiles, Math.ceil(Math.sqrt(1.7 * tiles)));
+}
+
 export class Ring {
   readonly viewBox: string;
+  readonly width: number;
+  readonly height: number;
   readonly #places: readonly Point[];
   readonly #radius: Point;
 
-  constructor(count: number) {
+  constructor({ bolts: { length: count }, machines }: History) {
     const scale = Math.max(1, count / 8);
-    const radius = { x: (count > 4 ? 235 : 200) * scale, y: (count > 6 ? 165 : 150) * scale };
+    const radius = { x: (count > 4 ? 235 : 180) * scale, y: (count > 6 ? 165 : 125) * scale };
     // An even number of bolts stands in two columns, so that the first half faces the second.
     const turn = count % 2 === 0 ? 0.5 : 0;
     this.#radius = radius;
@@ -26,12 +34,23 @@ export class Ring {
       const angle = (2 * Math.PI * (bolt + turn)) / count;
       return { x: -radius.x * Math.sin(angle), y: -radius.y * Math.cos(angle) };
     });
-    const height = grid.rows * grid.height;
-    const corners = this.#places.map((_, bolt) => this.machinesCorner(bolt, grid.columns * grid.width, height));
-    const left = Math.min(-400, ...corners.map(({ x }) => x)) - gap;
-    const top = Math.min(-150, ...corners.map(({ y }) => y)) - gap;
-    const bottom = Math.max(150, ...corners.map(({ y }) => y + height)) + gap;
-    this.viewBox = `${left} ${top} ${-2 * left} ${bottom - top}`;
+    // Each bolt gets room for all machines that it ever has, so that the picture keeps its size through the run.
+    const extents = this.#places.flatMap((place, bolt) => {
+      const ever = machines.filter((track) => track.some((state) => state.bolt === bolt)).length;
+      const tiles = Math.min(ever, grid.columns * grid.rows);
+      const width = columnsFor(tiles) * grid.width;
+      // Fewer tiles have fewer columns, and so may need a row more.
+      const rows = Array.from({ length: tiles }, (_, at) => Math.ceil((at + 1) / columnsFor(at + 1)));
+      const height = Math.max(0, ...rows) * grid.height;
+      return [
+        { x: place.x - card.width / 2, y: place.y - card.height / 2, ...card },
+        { ...this.machinesCorner(bolt, width, height), width, height },
+      ];
+    });
+    const top = Math.min(0, ...extents.map(({ y }) => y)) - 2 * gap;
+    this.width = 2 * (Math.max(0, ...extents.flatMap(({ x, width }) => [-x, x + width])) + gap);
+    this.height = Math.max(0, ...extents.map(({ y, height }) => y + height)) + 2 * gap - top;
+    this.viewBox = `${-this.width / 2} ${top} ${this.width} ${this.height}`;
   }
 
   place(bolt: number): Point {

@@ -16,11 +16,14 @@ export function rosterClass(letter: string): string {
 export function Rosters({ history, atUs, explain }: Selection): JSX.Element {
   const groups = rosterGroups(history, atUs);
   const headings = ["There is no spanner yet", "All bolts hold the same roster"];
+  const haveSameRows =
+    groups.length > 1 && groups.every((group) => lackedRows(history, group, groups, atUs).length === 0);
   const unplaced = machinesAt(history, atUs).filter(({ bolt, health }) => bolt < 0 && health !== "off").length;
   return (
     <div role="group" aria-label="Rosters" tabIndex={0}>
       <h3>{headings[groups.length] ?? `The bolts hold ${groups.length} different rosters`}</h3>
-      <ul>
+      {haveSameRows && <p class="quiet">They differ in a bolt's addresses or its last start.</p>}
+      <ul class={haveSameRows ? "brief" : ""}>
         {groups.map((group) => {
           const names = group.bolts.map((bolt) => history.bolts[bolt] ?? "");
           const [topic, ...more] = lackedRows(history, group, groups, atUs);
@@ -41,9 +44,6 @@ export function Rosters({ history, atUs, explain }: Selection): JSX.Element {
           );
         })}
       </ul>
-      {groups.length > 1 && groups.every((group) => lackedRows(history, group, groups, atUs).length === 0) && (
-        <p class="quiet">They differ in a bolt's profile, which has its addresses and its last start.</p>
-      )}
       {unplaced > 0 && <p class="quiet">Machines that no bolt has enrolled yet: {unplaced}</p>}
     </div>
   );
@@ -57,7 +57,7 @@ export function Story({ history: { story }, atUs }: Selection): JSX.Element {
       <h3>Latest steps and faults</h3>
       <ul class="latest">
         {latest.map(({ atUs: us, text }) => (
-          <li>
+          <li title={text}>
             <span class="moment">{(us / 1e6).toFixed(1)} s</span> {text}
           </li>
         ))}
