@@ -28,15 +28,22 @@ interface Edit {
   readonly atUs: number;
 }
 
-/** `history` is the run of `text`. Returns the new text, and a moment at which the first effects can be seen. */
-export function applyClick(
-  text: string,
-  history: History,
-  nowUs: number,
-  click: Click,
-): { text: string; atUs: number } {
-  const atUs = (Math.floor(nowUs / gridUs) + 1) * gridUs;
-  return { text: edited({ text, history, atUs }, linkFaultsAt(history, nowUs), click), atUs: atUs + gridUs };
+/** `history` is the run of `text`. Returns the new text, or the same for a bolt that does not exist at that moment. */
+export function applyClick(text: string, history: History, nowUs: number, click: Click): string {
+  const atUs = momentAfterClick(nowUs) - gridUs;
+  const present = boltsAt(history, atUs).map(([, name]) => name);
+  if ("bolt" in click && !present.includes(click.bolt)) return text;
+  if ("peer" in click && !present.includes(click.peer)) return text;
+  return edited({ text, history, atUs }, linkFaultsAt(history, nowUs), click);
+}
+
+/** A moment at which the first effects of a click can be seen. */
+export function momentAfterClick(nowUs: number): number {
+  return (Math.floor(nowUs / gridUs) + 2) * gridUs;
+}
+
+function boltsAt(history: History, atUs: number): [index: number, name: string][] {
+  return [...history.bolts.entries()].filter(([bolt]) => fieldAt(history, bolt, "process", atUs) !== "");
 }
 
 function edited(edit: Edit, faults: readonly LinkFault[], click: Click): string {
@@ -81,10 +88,11 @@ function healLink(edit: Edit, faults: readonly LinkFault[], a: number, b: number
       (isOneWay ? from !== to : from < to) &&
       ![from, to].every((bolt) => bolt === a || bolt === b) &&
       faults.some((fault) => fault.lane === lane && strikes(fault, from, to));
-    const present = history.bolts.filter((_, bolt) => fieldAt(history, bolt, "process", atUs) !== "");
-    // Bolts that stay cut off from the same peers share a step.
+    const ends = [...boltsAt(history, atUs), ...history.sites];
+    // Those that stay cut off from the same peers share a step.
     const byPeers = new Map<string, string[]>();
-    present.forEach((name, from) => append(byPeers, present.filter((_, to) => staysCut(from, to)).join(), name));
+    for (const [from, name] of ends)
+      append(byPeers, ends.flatMap(([to, peer]) => (staysCut(from, to) ? peer : [])).join(), name);
     byPeers.delete("");
     return Array.from(byPeers, ([peers, from]) => {
       const to = peers.split(",");
@@ -97,8 +105,10 @@ function healLink(edit: Edit, faults: readonly LinkFault[], a: number, b: number
 
 function endFaults(edit: Edit, faults: readonly LinkFault[]): string {
   const steps = new Set(faults.map(({ lane }) => edit.history.faults[lane]?.step ?? -1));
-  // A fault that another one has caused has no step of its own to end.
-  if (steps.has(-1)) return withSteps(edit, [{ fault: "heal" }]);
+  // A fault that another one has caused has no step of its own to end. A swizzle spreads its cuts over its whole
+  // time, so another `until` would change the past.
+  if ([...steps].some((step) => step === -1 || valueAt(edit.text, ["steps", step, "fault"]) === "swizzle"))
+    return withSteps(edit, [{ fault: "heal" }]);
   return [...steps].reduce((text, step) => withKey(text, ["steps", step], "until", momentText(edit.atUs)), edit.text);
 }
 
@@ -110,12 +120,18 @@ function race(edit: Edit, minter: string): string {
   const members = rosterGroups(history, atUs).flatMap(({ bolts }) => bolts);
   const running = members.filter((bolt) => fieldAt(history, bolt, "process", atUs) === "running");
   const others = running.map((bolt) => history.bolts[bolt]).filter((name) => name !== minter);
-  const also = [valueAt(text, ["bolts", "also"]) ?? [], joiners].flat();
   const at = momentText(atUs + gridUs / 2);
-  return withSteps({ ...edit, text: withKey(text, ["bolts"], "also", also) }, [
+  return withSteps({ ...edit, text: withServers(text, joiners) }, [
     { do: "invite", on: minter, as: invite },
     ...joiners.map((bolt, index) => ({ at, do: "join", bolt, with: invite, via: others[index] ?? minter })),
   ]);
+}
+
+function withServers(text: string, names: readonly string[]): string {
+  const path = ["bolts", "also"];
+  const also = valueAt(text, path);
+  if (Array.isArray(also)) return names.reduce((soFar, name) => withItem(soFar, path, name), text);
+  return withKey(text, ["bolts"], "also", [also ?? [], names].flat());
 }
 
 function withSteps({ text, atUs }: Edit, steps: readonly object[]): string {

@@ -4,16 +4,32 @@
  */
 import { isCollection, isMap, isNode, isPair, isScalar, isSeq, parseDocument, stringify } from "yaml";
 import type { Path } from "../../src/adapters/yaml/problem.ts";
+import { textMax } from "./protocol.ts";
+
+/**
+ * Undefined also for a text that is no YAML, which an edit would damage further, or too long. This runs in the page,
+ * where nothing can stop it, so it does without the parser's checks that take quadratic time.
+ */
+function nodeAt(text: string, path: Path): unknown {
+  if (text.length > textMax) return undefined;
+  try {
+    const document = parseDocument(text, { uniqueKeys: false, prettyErrors: false });
+    return document.errors.length === 0 ? document.getIn(path, true) : undefined;
+  } catch {
+    // The parser runs out of stack in a deeply nested text.
+    return undefined;
+  }
+}
 
 /** The value at a path, as plain data; undefined if there is none. */
 export function valueAt(text: string, path: Path): unknown {
-  const value = parseDocument(text).getIn(path);
+  const value = nodeAt(text, path);
   return isNode(value) ? value.toJSON() : value;
 }
 
 /** Sets a key of the map at `path`. Without such a map, the text stays as it is. */
 export function withKey(text: string, path: Path, key: string, value: unknown): string {
-  const map = parseDocument(text).getIn(path, true);
+  const map = nodeAt(text, path);
   if (!isMap(map)) return text;
   const entry = `${key}: ${inline(value)}`;
   const pair = map.items.find((item) => isScalar(item.key) && item.key.value === key);
@@ -23,7 +39,7 @@ export function withKey(text: string, path: Path, key: string, value: unknown): 
 
 /** Adds an item to the end of the list at `path`. Without such a list, the text stays as it is. */
 export function withItem(text: string, path: Path, item: unknown): string {
-  const list = parseDocument(text).getIn(path, true);
+  const list = nodeAt(text, path);
   return isSeq(list) ? withEntry(text, list, `${list.flow === true ? "" : "- "}${inline(item)}`) : text;
 }
 

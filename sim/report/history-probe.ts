@@ -31,6 +31,7 @@ import { violationText } from "../invariants/violation.ts";
 import { FleetLog } from "./fleet-log.ts";
 import { endOf } from "../scenario/bounds.ts";
 import { namerOf } from "../world/names.ts";
+import { sitesOf } from "../scenario/sites.ts";
 
 /** The part of a run that is recorded, counted in records of its trace. */
 export interface Stretch {
@@ -178,6 +179,7 @@ export class HistoryProbe implements Probe {
       messages,
       faults: this.#faults.lanes,
       links: this.#faults.links.filter((link) => link.fromUs <= untilUs && (link.untilUs ?? Infinity) >= fromUs),
+      sites: Array.from(sitesOf(this.#run.scenario), ([name, { index }]) => [index, name] as const),
       machines: this.#fleet.tracks(),
       story: this.#story().filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs),
       steps: this.#steps.filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs),

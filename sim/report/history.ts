@@ -16,6 +16,8 @@ export interface History {
   readonly messages: readonly HistoryMessage[];
   readonly faults: readonly FaultLane[];
   readonly links: readonly LinkFault[];
+  /** The places with machines and no bolt, each with its number in `links`. */
+  readonly sites: readonly (readonly [index: number, name: string])[];
   readonly machines: readonly MachineTrack[];
   /** Steps, refusals, and the beginnings and ends of faults, in the order of time. */
   readonly story: readonly { readonly atUs: number; readonly text: string }[];

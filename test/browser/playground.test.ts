@@ -1,6 +1,6 @@
 /** The playground, opened as a file without a network. */
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
+import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { faultsOf, sharedBrowser } from "../support/browser.ts";
 import { openPlayground } from "../support/playground.ts";
@@ -85,5 +85,43 @@ test("text of a link stays text, mistakes show in place, and what cannot be play
   await expect.poll(() => page.workers()).toEqual([]);
   await button("a token race").click();
   expect(await fingerprint()).toMatch(/^[0-9a-f]{16}$/u);
+  expect(troubles).toEqual([]);
+});
+
+test("what is done while a run is under way keeps its moment and its scenario, and no edit is lost", async () => {
+  const { page, url, button, seek, verdict, fingerprint, troubles } = await open();
+  /** Presses buttons, goes to seconds and types in one task of the page, so that no run can end in between. */
+  const atOnce = (...deeds: (string | number | { typed: string })[]) =>
+    page.evaluate(`(async () => {
+      for (const deed of ${JSON.stringify(deeds)}) {
+        if (typeof deed === "number")
+          Object.assign(document.querySelector("[type=range]"), { value: deed }).dispatchEvent(new Event("input"));
+        else if (deed.typed) document.execCommand("insertText", false, deed.typed);
+        else [...document.querySelectorAll("button")].find((one) => one.textContent === deed).click();
+        for (let turn = 0; turn < 10; turn++) await null;
+      }
+    })()`);
+  const editor = page.getByRole("textbox");
+  const linked = () => gunzipSync(Buffer.from(page.url().split("scenario=")[1] ?? "", "base64url")).toString();
+  await seek(5);
+  await atOnce("a drain", "Crash");
+  await seek(20);
+  await atOnce("Isolate", 30, "Publish good", 40);
+  await fingerprint();
+  expect(await page.getByLabel("Second", { exact: true }).inputValue()).toBe("40");
+  await expect.poll(linked).toMatch(/at: 20.1s, fault: isolate.*at: 30.1s, do: publish/su);
+  expect(linked()).not.toContain("fault: crash");
+
+  await editor.press("Control+End");
+  await atOnce({ typed: "# mine" }, "Stop");
+  await expect.poll(linked).toContain("# mine");
+  await atOnce("a failover", "Undo");
+  await fingerprint();
+  await page.goto(url + linkTo("name: large\nbolts: {count: 17}\nsteps: []"));
+  await verdict.getByText("SCENARIO_LARGE").waitFor();
+  expect(await page.getByRole("group", { name: "The spanner" }).count()).toBe(0);
+  await page.goBack();
+  await fingerprint();
+  expect(await editor.innerText()).toContain("# mine");
   expect(troubles).toEqual([]);
 });

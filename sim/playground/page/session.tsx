@@ -7,7 +7,7 @@ import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import { momentIn, readAddress, writeAddress } from "../../report/viewer/address.tsx";
 import { Clock } from "../../report/viewer/clock.tsx";
 import { pack, unpack } from "../../report/viewer/packed.tsx";
-import { applyClick, type Click } from "../clicks.ts";
+import { applyClick, momentAfterClick, type Click } from "../clicks.ts";
 import { textMax, type Exhibit, type Outcome, type Played } from "../protocol.ts";
 import { valueAt, withKey } from "../yaml-edits.ts";
 import type { Runner } from "./runner.tsx";
@@ -21,45 +21,51 @@ const damagedLink: Refusal = {
   next: "ask for the whole link or the saved file, or choose a scenario of the gallery",
 };
 
+type Ending = Outcome | { readonly type: "stopped" };
+
 /** Where the clock goes once the text has been played. */
 interface Cue {
   readonly atUs: number;
   readonly plays: boolean;
+  /** Where the clock was left. If the user has moved it meanwhile, it stays there. */
+  readonly pausedUs: number;
 }
 
 export class Session {
   readonly clock = new Clock();
   readonly text = signal("");
   /** What became of the present text; null while that is not known yet. */
-  readonly outcome = signal<Outcome | { readonly type: "stopped" } | null>(null);
+  readonly outcome = signal<Ending | null>(null);
   /** The run in the picture. It stays while the text has a mistake. */
   readonly shown = signal<Played | null>(null);
   readonly exhibits: readonly Exhibit[];
   readonly runner: Runner;
   #cue: Cue | null = null;
   /** A click needs the run of the present text, so those that come sooner wait for it. */
-  #clicks: Click[] = [];
+  #clicks: { readonly click: Click; readonly nowUs: number }[] = [];
+  /** Whether the picture still shows the scenario that was open before. */
+  #isOpening = false;
   #typingTimer: number | undefined;
-  /** The present text, as fields of the address. */
-  #fields: Promise<Record<string, string>> | null = null;
+  /** A text as fields of the address. Null while the address is the user's: it is being read, or it is damaged. */
+  #address: { readonly text: string; readonly fields: Promise<Record<string, string>> } | null = null;
 
   constructor(exhibits: readonly Exhibit[], runner: Runner) {
     this.exhibits = exhibits.map((exhibit) => ({ ...exhibit, text: asInEditor(exhibit.text) }));
     this.runner = runner;
-    this.clock.textUs.subscribe(() => void this.link());
+    this.clock.textUs.subscribe(() => void this.#writeAddress());
   }
 
   /** Opens what the address names, or else the first scenario of the gallery. */
   async openAddress(): Promise<void> {
     const address = readAddress();
     const packed = address.get("scenario");
-    this.#fields = null;
+    this.#address = null;
     const text = packed === null ? this.exhibits[0]?.text : await unpack(packed, 10 * textMax).catch(() => undefined);
+    // Back and Forward can be quicker than unpacking.
+    if (readAddress().get("scenario") !== packed) return;
     if (text === undefined) {
-      this.stop();
-      this.shown.value = null;
-      this.outcome.value = { type: "refused", refusal: damagedLink };
-      return;
+      this.#isOpening = true;
+      return this.#abandon({ type: "refused", refusal: damagedLink });
     }
     const seed = address.get("seed") ?? "";
     const isOther = /^\d+$/u.test(seed) && Number(seed) !== seedIn(text);
@@ -70,7 +76,9 @@ export class Session {
   open(text: string, atUs: number | null = null): void {
     this.#clicks = [];
     const plays = atUs === null && !matchMedia("(prefers-reduced-motion: reduce)").matches;
-    this.#replace(asInEditor(text), { atUs: atUs ?? 0, plays });
+    this.#isOpening = true;
+    this.#setCue(atUs ?? 0, plays);
+    this.#replace(asInEditor(text));
   }
 
   onTyped(text: string): void {
@@ -82,7 +90,7 @@ export class Session {
   }
 
   setSeed(seed: number): void {
-    this.#replace(withKey(this.text.value, [], "seed", seed), this.#cue);
+    this.#replace(withKey(this.text.value, [], "seed", seed));
   }
 
   nextSeed(): void {
@@ -91,10 +99,11 @@ export class Session {
 
   click(click: Click): void {
     const outcome = this.outcome.value;
-    if (outcome === null) this.#clicks.push(click);
-    if (outcome?.type !== "played") return;
-    const { text, atUs } = applyClick(this.text.value, outcome.history, this.clock.atUs.value, click);
-    this.#replace(text, { atUs, plays: this.clock.isPlaying.value });
+    if (this.#isOpening || (outcome !== null && outcome.type !== "played")) return;
+    const { atUs: nowUs, plays } = this.#destination();
+    this.#clicks.push({ click, nowUs });
+    this.#setCue(momentAfterClick(nowUs), plays);
+    if (outcome !== null) this.#onOutcome(outcome);
   }
 
   run(): void {
@@ -102,50 +111,71 @@ export class Session {
     const text = this.text.value;
     this.outcome.value = null;
     this.runner.play(text, (outcome) => text === this.text.value && batch(() => this.#onOutcome(outcome)));
-    this.#fields = pack(text).then((scenario) => ({ seed: String(seedIn(text)), scenario }));
     void this.link();
   }
 
   stop(): void {
-    clearTimeout(this.#typingTimer);
-    this.#clicks = [];
-    this.runner.stop();
-    this.outcome.value = { type: "stopped" };
+    this.#abandon({ type: "stopped" });
+    void this.link();
   }
 
   /** Brings the address up to date, and returns it. */
-  async link(): Promise<string> {
-    const packing = this.#fields;
-    const fields = await packing;
-    if (fields === null || packing !== this.#fields) return location.href;
-    return writeAddress(this.#cue?.atUs ?? this.clock.atUs.peek(), fields);
+  link(): Promise<string> {
+    const text = this.text.value;
+    if (this.#address?.text !== text)
+      this.#address = { text, fields: pack(text).then((scenario) => ({ seed: String(seedIn(text)), scenario })) };
+    return this.#writeAddress();
   }
 
-  #replace(text: string, cue: Cue | null): void {
-    this.#cue = cue;
-    if (cue !== null) this.clock.pause();
+  async #writeAddress(): Promise<string> {
+    const address = this.#address;
+    const fields = await address?.fields;
+    if (fields === undefined) return location.href;
+    return address === this.#address ? writeAddress(this.#destination().atUs, fields) : this.#writeAddress();
+  }
+
+  #abandon(ending: Ending): void {
+    clearTimeout(this.#typingTimer);
+    this.runner.stop();
+    this.#onOutcome(ending);
+  }
+
+  #setCue(atUs: number, plays: boolean): void {
+    this.clock.pause();
+    this.#cue = { atUs, plays, pausedUs: this.clock.atUs.value };
+  }
+
+  #destination(): Omit<Cue, "pausedUs"> {
+    const atUs = this.clock.atUs.value;
+    return this.#cue?.pausedUs === atUs ? this.#cue : { atUs, plays: this.clock.isPlaying.value };
+  }
+
+  #replace(text: string): void {
     this.text.value = text;
     this.run();
   }
 
-  #onOutcome(outcome: Outcome): void {
+  #onOutcome(outcome: Ending): void {
     this.outcome.value = outcome;
     if (outcome.type !== "played") {
       this.#clicks = [];
+      if (this.#isOpening) this.shown.value = null;
       return;
     }
-    this.shown.value = outcome;
-    this.clock.limitTo(outcome.history, this.#cue?.atUs);
-    if (this.#cue?.plays === true) this.clock.play();
+    const next = this.#clicks.shift();
+    if (next !== undefined) return this.#replace(applyClick(this.text.value, outcome.history, next.nowUs, next.click));
+    const { atUs, plays } = this.#destination();
     this.#cue = null;
-    const click = this.#clicks.shift();
-    if (click !== undefined) this.click(click);
+    this.#isOpening = false;
+    this.shown.value = outcome;
+    this.clock.limitTo(outcome.history, atUs);
+    if (plays) this.clock.play();
   }
 }
 
 /** A scenario without a seed is played with 1. */
 function seedIn(text: string): number {
-  const seed = text.length <= textMax && text.includes("seed") ? valueAt(text, ["seed"]) : undefined;
+  const seed = text.includes("seed") ? valueAt(text, ["seed"]) : undefined;
   return typeof seed === "number" ? seed : 1;
 }
 

@@ -25,7 +25,7 @@ function played(text: string) {
 /** Clicks at 10 s, 20 s and so on. */
 function clicked(text: string, ...clicks: Click[]) {
   return played(
-    clicks.reduce((soFar, click, at) => applyClick(soFar, played(soFar).history, (at + 1) * 10e6, click).text, text),
+    clicks.reduce((soFar, click, at) => applyClick(soFar, played(soFar).history, (at + 1) * 10e6, click), text),
   );
 }
 
@@ -65,6 +65,33 @@ test.each([
     );
   expect(struck(11).join(" ")).toBe(left);
   expect(struck(21)).toEqual(left.includes("13") ? ["13", "31"] : []);
+});
+
+test("a site stays cut off when a link between bolts is healed", () => {
+  const text = `${base.replace("hostname", "site: shop, hostname")}  - {at: 5s, fault: isolate, bolts: b1}`;
+  const edited = applyClick(text, played(text).history, 10e6, { type: "link", bolt: "b1", peer: "b2" });
+  expect(edited).toContain("groups: [[b1], [b3, b4, shop]]");
+});
+
+test("the heal of a swizzle keeps the past", () => {
+  const { history } = clicked(`${base}  - {at: 4s, fault: swizzle, bolts: [b1, b2], until: 20s}`, { type: "heal" });
+  expect(new Set(history.links.map(({ fromUs }) => fromUs))).toEqual(new Set([4e6, 8e6]));
+  expect(linkFaultsAt(history, 11e6)).toEqual([]);
+});
+
+test("a click keeps the comments among further servers, and writes nothing for an unknown bolt", () => {
+  const text = base.replace("count: 4", "count: 4, also: [one, # kept\n  two]");
+  const { history } = played(text);
+  expect(applyClick(text, history, 10e6, { type: "race", bolt: "b1" })).toContain("# kept\n  two, x1, y1]");
+  expect(applyClick(text, history, 10e6, { type: "crash", bolt: "b9" })).toBe(text);
+});
+
+test.each([
+  ["half typed", 'seed: "4\nname: mine\n'],
+  ["too long", `seed: 4\n#${"x".repeat(100_000)}`],
+  ["too deep", `a:\n${"- ".repeat(10_000)}x\nseed: 4`],
+])("a text that is %s is not edited", (_, text) => {
+  expect(withKey(text, [], "seed", 7) === text).toBe(true);
 });
 
 test("each race admits one of its two joiners", () => {
