@@ -16,13 +16,13 @@ export function addAuthoring(root: Command): void {
     .command("list")
     .description("Name the scenarios of the gallery, or others that ship, with their files.")
     .argument("[subject...]", "name the scenarios of these subjects")
-    .option("--all", "name every scenario", false)
+    .option("--all", "name every scenario, as into a pipe", false)
     .action(list);
   root
     .command("faults")
     .description("Name the steps and faults, or explain some with their parameters.")
     .argument("[name...]", "explain these steps and faults")
-    .option("--all", "explain every step and fault", false)
+    .option("--all", "explain every step and fault, as into a pipe", false)
     .action(explain);
   root
     .command("new")
@@ -50,16 +50,22 @@ export function addAuthoring(root: Command): void {
     });
 }
 
+/** Only a terminal gets the overview: scripts search the whole output. */
+function isOverview(chosen: readonly string[], all: boolean): boolean {
+  return !all && chosen.length === 0 && process.stdout.isTTY;
+}
+
 function list(chosen: readonly string[], { all }: { readonly all: boolean }): void {
   const gallery = basename(galleryFolder());
   const others = readdirSync(shippedFolder(), { withFileTypes: true })
     .flatMap((entry) => (entry.isDirectory() && entry.name !== gallery ? entry.name : []))
     .sort();
   if (!areKnown(chosen, [gallery, ...others], "subject", "vigosim list")) return;
-  const subjects = chosen.length > 0 ? chosen : [gallery, ...(all ? others : [])];
+  const isShort = isOverview(chosen, all);
+  const subjects = chosen.length > 0 ? chosen : [gallery, ...(isShort ? [] : others)];
   for (const { file, scenario } of openScenarios(subjects.map((one) => join(shippedFolder(), one))).files)
     process.stdout.write(`${file}\n    ${scenario.name}\n`);
-  if (all || chosen.length > 0) return;
+  if (!isShort) return;
   process.stdout.write(`
 Watch these in a browser: vigosim playground
 Play one here: vigosim run FILE
@@ -70,7 +76,7 @@ ${wrappedList(others)}
 
 function explain(chosen: readonly string[], { all }: { readonly all: boolean }): void {
   if (!areKnown(chosen, [...formKinds.steps, ...formKinds.faults], "step or fault", "vigosim faults")) return;
-  process.stdout.write(all || chosen.length > 0 ? formsText(chosen) : formsOverview());
+  process.stdout.write(isOverview(chosen, all) ? formsOverview() : formsText(chosen));
 }
 
 /** Refuses the first name that is not known. */

@@ -13,6 +13,18 @@ function vigosim(args: string): { status: number | null; stdout: string; stderr:
   });
 }
 
+function inTerminal(command: string): string {
+  const words = ["-qec", `"${process.execPath}" .build/run/sim/main.js ${command}`, "/dev/null"];
+  return spawnSync("script", words, { cwd: topFolder(), encoding: "utf8" }).stdout.replaceAll("\r", "");
+}
+
+test("a script that reads list or faults gets all, and nothing else", () => {
+  const { stdout } = vigosim("list");
+  expect(stdout).toContain("/standby/");
+  expect(stdout.replaceAll(/^.*\.yaml\n {4}.*\n/gmu, "")).toBe("");
+  expect(vigosim("faults").stdout).toMatch(/^ {2}partition:/mu);
+});
+
 test("each scenario of the gallery says in two sentences what to watch, and fits into an editor", () => {
   expect(galleryFiles()[0]).toMatchObject({ file: "01-partition.yaml", name: "a partition" });
   for (const { file, about, text } of galleryFiles()) {
@@ -32,14 +44,14 @@ test("several seeds end with the median and the worst time to converge", () => {
 });
 
 test("list shows the gallery on one screen, and leads to the playground and to the rest", () => {
-  const { stdout } = vigosim("list");
+  const stdout = inTerminal("list");
   expect(stdout).toMatch(/^.*01-partition\.yaml\n {4}a partition\n[^]*vigosim playground[^]* standby\n$/u);
   expect(stdout.split("\n").length).toBeLessThan(40);
   expect(vigosim("list load").stdout).toMatch(/^(?:.*\/load\/.*\n {4}.*\n)+$/u);
 });
 
 test("faults names all on one screen, and explains those that are asked for", () => {
-  const { stdout } = vigosim("faults");
+  const stdout = inTerminal("faults");
   expect(stdout).toMatch(/ found,[^]* partition,/u);
   expect(stdout.split("\n").length).toBeLessThan(40);
   expect(vigosim("faults partition found").stdout.match(/(?<=^ {2})\S+(?=:)/gmu)).toEqual(["found", "partition"]);
