@@ -5,11 +5,15 @@
 import { hasDeparted } from "../../src/core/roster/view.ts";
 import { spreadsWithinUs } from "../invariants/spreading.ts";
 import { endOfFault } from "../scenario/bounds.ts";
-import { isEverydayFault, traitsOf, type Fault } from "../scenario/fault-forms.ts";
+import { isEverydayFault, lastingKinds, traitsOf, type Fault } from "../scenario/fault-forms.ts";
 import type { ScenarioEvent } from "../scenario/grammar.ts";
+import { isLinkFault } from "../scenario/link-faults.ts";
 import { overlaps, type Span } from "../world/calm.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
+
+/** Without `until`, these are over at once. */
+const restartsAtOnce: ReadonlySet<Fault["fault"]> = new Set(["lose-disk", "disk-lose-tail", "copy-lose-tail"]);
 
 /** The end of a divergence that lasted until no fault was left. */
 interface Recovery {
@@ -110,18 +114,31 @@ function isDown(process: SimProcess): boolean {
   return process.bolt() === null;
 }
 
-/** When faults of servers and links were in effect. One without `until` is a moment, and so is what ends it. */
+/** When faults of servers and links were in effect. Of one that lasts without `until`, only what ends it counts. */
 function faultSpans(events: readonly ScenarioEvent[]): Span[] {
   const off = new Set<string>();
-  return events.flatMap((event) => {
+  return events.flatMap((event, index) => {
     if ("do" in event) {
       const revived = event.do === "start" ? event.bolts.filter((name) => off.delete(name)) : [];
       return revived.length === 0 ? [] : { fromUs: event.at, toUs: event.at };
     }
     if (!concernsServers(event)) return [];
     if ("bolt" in event && endOfFault(event) === event.at) off.add(event.bolt);
-    return { fromUs: event.at, toUs: endOfFault(event) };
+    const untilUs = endOfFault(event);
+    if (untilUs === event.at && lastingKinds.has(event.fault) && !restartsAtOnce.has(event.fault)) return [];
+    const end = events.find((later, at) => at > index && later.at < untilUs && endsEarly(later, event));
+    return { fromUs: event.at, toUs: end?.at ?? untilUs };
   });
+}
+
+/** Whether this `start` or `heal` ends the fault before its `until`. */
+function endsEarly(event: ScenarioEvent, fault: Fault): boolean {
+  if ("do" in event) {
+    const isOff = fault.fault === "crash" || fault.fault === "power-cut" || fault.fault === "stop";
+    return isOff && event.do === "start" && event.bolts.includes(fault.bolt);
+  }
+  const { repeats, lasts } = traitsOf(fault.fault);
+  return event.fault === "heal" && repeats !== true && (isLinkFault(fault) || lasts !== "for good");
 }
 
 function concernsServers(fault: Fault): boolean {

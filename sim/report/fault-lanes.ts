@@ -5,11 +5,10 @@
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import type { LoopEvent } from "../loop/probe.ts";
 import { eventText } from "../scenario/event-text.ts";
-import type { Fault } from "../scenario/fault-forms.ts";
+import { lastingKinds, type Fault } from "../scenario/fault-forms.ts";
 import type { ScenarioRun } from "../play/scenario-run.ts";
 import { holdsOn, type LinkRule } from "../world/link-conditions.ts";
 import type { FaultLane, LinkFault } from "./history.ts";
-import { lasting } from "./timeline.ts";
 
 interface Tracked {
   readonly fault: Fault;
@@ -121,7 +120,7 @@ export class FaultLanes {
 
   /** Whether a fault without rules is still in force. `heal` and `start` end some faults before their time. */
   #lasts({ fault, epoch }: Tracked, nowUs: number): boolean {
-    if (!lasting.has(fault.fault) || ("until" in fault && (fault.until ?? Infinity) <= nowUs)) return false;
+    if (!lastingKinds.has(fault.fault) || ("until" in fault && (fault.until ?? Infinity) <= nowUs)) return false;
     switch (fault.fault) {
       case "crash":
       case "power-cut":

@@ -7,7 +7,7 @@ import type { Violation } from "../invariants/violation.ts";
 import type { TraceRecord } from "../loop/trace.ts";
 import type { LogEntry } from "../play/event-log.ts";
 import { eventText } from "../scenario/event-text.ts";
-import { faultForms } from "../scenario/fault-forms.ts";
+import { lastingKinds } from "../scenario/fault-forms.ts";
 import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
 import type { Verdict } from "../play/play.ts";
 import type { ScenarioRun } from "../play/scenario-run.ts";
@@ -184,16 +184,11 @@ function messageOf(record: TraceRecord, trace: TraceIndex): Message {
   return { event: sequence, from: peer, to: bolt, fromUs: sentUs, untilUs: timeUs, text: trace.textOf(record) };
 }
 
-/** The kinds of faults that last for some time. All others are over at once. */
-export const lasting: ReadonlySet<string> = new Set(
-  faultForms.filter(({ shape }) => "until" in shape).map(({ shape }) => shape.fault.value),
-);
-
 function faultSpans(events: readonly ScenarioEvent[], endUs: number): FaultSpan[] {
   return events.flatMap((event) => {
     if (!("fault" in event)) return [];
     const given = "until" in event ? event.until : undefined;
-    const untilUs = given ?? (lasting.has(event.fault) ? endUs : event.at);
+    const untilUs = given ?? (lastingKinds.has(event.fault) ? endUs : event.at);
     return [{ fromUs: event.at, untilUs, text: eventText(event) }];
   });
 }

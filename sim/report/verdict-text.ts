@@ -152,13 +152,14 @@ function convergenceSummary(runs: readonly RunReport[]): string | null {
       return run.ok && ms !== null ? { run, ms } : [];
     })
     .sort((a, b) => a.ms - b.ms);
-  const median = times[Math.ceil(times.length / 2) - 1];
   const worst = times.at(-1);
-  if (times.length < 2 || median === undefined || worst === undefined) return null;
+  if (times.length < 2 || worst === undefined) return null;
+  const middle = times.slice(Math.ceil(times.length / 2) - 1, Math.floor(times.length / 2) + 1);
+  const medianMs = middle.reduce((sum, { ms }) => sum + ms, 0) / middle.length;
   const seeds = times.length === runs.length ? `${times.length} seeds` : `${times.length} out of ${runs.length} seeds`;
   const stepped = times.filter(({ run }) => run.convergence?.steps_meanwhile !== 0).length;
   const parts = [
-    `${sanitizeForTerminal(worst.run.scenario)}: converged ${delayText(median.ms)} after the heal (median of ${seeds})`,
+    `${sanitizeForTerminal(worst.run.scenario)}: converged ${delayText(medianMs)} after the heal (median of ${seeds})`,
     `at worst ${delayText(worst.ms)} (seed ${worst.run.seed})`,
     ...(stepped === 0 ? [] : [`with steps meanwhile in ${countText(stepped, "seed")}`]),
   ];

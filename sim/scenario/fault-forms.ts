@@ -435,3 +435,8 @@ export function isEverydayFault(fault: Fault): fault is EverydayFault {
 export function isDamageFault(fault: Fault): fault is DamageFault {
   return damageForms.some(({ shape }) => shape.fault.value === fault.fault);
 }
+
+/** The kinds of faults that last for some time. All others are over at once. */
+export const lastingKinds: ReadonlySet<string> = new Set(
+  faultForms.filter(({ shape }) => "until" in shape).map(({ shape }) => shape.fault.value),
+);

@@ -46,6 +46,16 @@ test("the time ends with the event that makes the rosters equal, whatever is wri
 test.each([
   ["a crash", [{ ...crash, until: "20s" }, write], /s after the heal$/u],
   ["a crash and a start", [crash, write, { at: "20s", do: "start", bolts: "b2" }], /s after the heal$/u],
+  [
+    "a start before the crash's until",
+    [{ ...crash, until: "40s" }, write, { at: "20s", do: "start", bolts: "b2" }],
+    /s after the heal$/u,
+  ],
+  [
+    "a heal before the split's until",
+    [{ ...split, until: "40s" }, write, { at: "20s", fault: "heal" }],
+    /s after the heal$/u,
+  ],
   ["the fault heal", [endlessSplit, write, { at: "20s", fault: "heal" }], /s after the heal$/u],
   ["a write just after the heal", [split, write, writeAt("20001ms")], /, with 1 step meanwhile$/u],
   ["two splits", [split, write, { ...split, at: "35s", until: "45s" }, writeAt("36s")], /slowest of 2 heals$/u],
@@ -60,6 +70,10 @@ test.each([
 
 test.each([
   ["no fault", [write]],
+  [
+    "a fault that begins while a row spreads, and never ends",
+    [{ at: "5s", fault: "delay", by: "200ms" }, write, { at: "8100ms", fault: "duplicate", share: "50%" }],
+  ],
   ["a split without a write", [split, writeAt("35s")]],
   ["a fault that holds up no row", [{ at: "5s", fault: "duplicate", share: "50%", until: "20s" }, write]],
   ["a split that stays, after one that healed", [split, write, { ...endlessSplit, at: "35s" }, writeAt("36s")]],
@@ -90,4 +104,5 @@ test("median and worst are those of one scenario's passes that have a time", () 
   expect(convergenceSummaries([run(1, 40), run(2, 3_200), run(3, 7), ...others])).toEqual([
     "split: converged 40 ms after the heal (median of 3 out of 5 seeds), at worst 3.2 s (seed 2)",
   ]);
+  expect(convergenceSummaries([run(1, 10), run(2, 90)]).join()).toContain("converged 50 ms");
 });
