@@ -1,13 +1,14 @@
 /** The side of the playground on which the scenario is played: its verdict, the actions, and the explorer of a report. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { fieldAt, linkFaultsAt } from "../../report/snapshot.ts";
+import { rosterGroups, fieldAt, linkFaultsAt } from "../../report/snapshot.ts";
 import { convergenceText, warningLines } from "../../report/verdict-text.ts";
 import { Explorer } from "../../report/viewer/explorer.tsx";
 import type { Selection } from "../../report/viewer/selection.tsx";
 import type { Click } from "../clicks.ts";
 import type { Played } from "../protocol.ts";
 import type { Session } from "./session.tsx";
+import type { History } from "../../report/history.ts";
 
 interface Props {
   readonly session: Session;
@@ -119,9 +120,7 @@ function Actions({ session, history, atUs, bolt: chosen, setBolt }: Props & Sele
   const bolt = history.bolts[chosen] ?? "";
   const isDown = fieldAt(history, chosen, "process", atUs) === "down";
   const isCurrent = (session.outcome.value?.type ?? "played") === "played";
-  const failsUnhealed =
-    history.violations.some((one) => one.atUs > atUs) &&
-    linkFaultsAt(history, atUs).some(({ isCut, untilUs }) => isCut && untilUs === null);
+  const takesOrders = !isDown && rosterGroups(history, atUs).some(({ bolts }) => bolts.includes(chosen));
   // A button that is really disabled would lose the keyboard's focus.
   const action = (label: string, title: string, click: Click, isPossible = true): JSX.Element => (
     <button title={title} aria-disabled={!isPossible || !isCurrent} onClick={() => isPossible && session.click(click)}>
@@ -141,9 +140,14 @@ function Actions({ session, history, atUs, bolt: chosen, setBolt }: Props & Sele
         {isDown
           ? action("Start", `Start ${bolt} again`, { type: "start", bolt })
           : action("Crash", `Kill the process of ${bolt}`, { type: "crash", bolt })}
-        {action("Race two joiners", `Two new servers present one invite of ${bolt}`, { type: "race", bolt }, !isDown)}
-        {action("Publish good", `Publish a new version on ${bolt}`, publish(false), !isDown)}
-        {action("Publish bad", `Publish a version that fails on machines, on ${bolt}`, publish(true), !isDown)}
+        {action(
+          "Race two joiners",
+          `Two new servers present one invite of ${bolt}`,
+          { type: "race", bolt },
+          takesOrders,
+        )}
+        {action("Publish good", `Publish a new version on ${bolt}`, publish(false), takesOrders)}
+        {action("Publish bad", `Publish a version that fails on machines, on ${bolt}`, publish(true), takesOrders)}
         <label>
           <input type="checkbox" checked={isStaged} onChange={() => setStaged(!isStaged)} /> in waves
         </label>
@@ -154,11 +158,20 @@ function Actions({ session, history, atUs, bolt: chosen, setBolt }: Props & Sele
           linkFaultsAt(history, atUs).length > 0,
         )}
       </div>
-      <p class="quiet hint">
-        {failsUnhealed
-          ? "The verdict looks ahead to the end of the run, where links are still cut. Publish to split the rosters, then heal."
-          : "Click a link to cut or heal it. To make bolts disagree, isolate one and then publish. Each click goes into the YAML."}
-      </p>
+      <p class="quiet hint">{hintAt(history, atUs)}</p>
     </>
   );
+}
+
+/** Says what to try, or why a fault that was just clicked has turned the verdict red. */
+function hintAt(history: History, atUs: number): string {
+  const ahead = "The verdict looks ahead to the end of the run, where";
+  const failsLater = history.violations.some((violation) => violation.atUs > atUs);
+  const down = history.bolts.find((_, bolt) =>
+    [atUs, history.untilUs].every((us) => fieldAt(history, bolt, "process", us) === "down"),
+  );
+  if (failsLater && linkFaultsAt(history, atUs).some(({ isCut, untilUs }) => isCut && untilUs === null))
+    return `${ahead} links are still cut. Publish to split the rosters, then heal.`;
+  if (failsLater && down !== undefined) return `${ahead} ${down} is still down. Let some time pass, then start it.`;
+  return "Click a link to cut or heal it. To make bolts disagree, isolate one and then publish. Each click goes into the YAML.";
 }
