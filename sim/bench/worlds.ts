@@ -34,14 +34,14 @@ export function benchFleet(report: Report, { spans }: { spans: number }): void {
   const on = boltNames(7).join(", ");
   const enrollment = `{at: 60s, do: enrol, on: [${on}], envoys: 5000, hostname: "web{n}.{name}.example.com"}`;
   const served = "{finally: {that: every envoy served}}";
-  const marks: { readonly atUs: number; readonly ms: number }[] = [];
+  const laps: { readonly atUs: number; readonly ms: number }[] = [];
   playThrough(spanner(7, `${firstSpanMin + spans * spanMin}m`, [enrollment], [served]), {
     onCheck: (atUs) => {
-      if (atUs >= (firstSpanMin + marks.length * spanMin) * 60 * secondUs) marks.push({ atUs, ms: performance.now() });
+      if (atUs >= (firstSpanMin + laps.length * spanMin) * 60 * secondUs) laps.push({ atUs, ms: performance.now() });
     },
   });
-  const speeds = marks.slice(1).map(({ atUs, ms }, at) => {
-    const before = required(marks[at], "a span has no beginning");
+  const speeds = laps.slice(1).map(({ atUs, ms }, at) => {
+    const before = required(laps[at], "a span has no beginning");
     return (atUs - before.atUs) / 1_000 / (ms - before.ms);
   });
   report("seven_bolts_35k_speedup", medianOf(speeds), "x");

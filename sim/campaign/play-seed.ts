@@ -6,7 +6,7 @@
  */
 import { inspect } from "node:util";
 import { required } from "../../src/core/kernel/assert.ts";
-import { listenToMarks } from "../../src/core/kernel/mark.ts";
+import { listenToCoverage } from "../../src/core/kernel/coverage.ts";
 import { reportOf, type RunReport } from "../report/verdict-text.ts";
 import {
   generateScenario,
@@ -48,7 +48,7 @@ export interface SeedResult {
   readonly counts: Coverage;
   /** The cells of the coverage table that the runs have met. */
   readonly cells: readonly string[];
-  /** The marks, steps, faults and known limitations that the runs have reached. */
+  /** The coverage points, steps, faults and known limitations that the runs have reached. */
   readonly reached: readonly string[];
   readonly wasAimed: boolean;
   readonly failure: Cause | null;
@@ -129,8 +129,8 @@ export function lostSeed({ topic, seed }: SeedOrder, why: string): SeedResult {
 /** Plays a scenario, and collects the moments at which a bolt was in some phase of a protocol. */
 function playOnce(scenario: Scenario, { seed, inBytes, realCrypto = false }: SeedOrder, host: SeedHost): Played {
   const moments: Moment[] = [];
-  const marks = new Set<string>();
-  listenToMarks((mark) => marks.add(mark));
+  const covered = new Set<string>();
+  listenToCoverage((point) => covered.add(point));
   const startedMs = host.nowMs();
   try {
     const playing = beginPlay(scenario, {
@@ -151,7 +151,7 @@ function playOnce(scenario: Scenario, { seed, inBytes, realCrypto = false }: See
     });
     const verdict = playing.finish();
     const report = reportOf("", verdict, host.nowMs() - startedMs);
-    return { moments, reached: reachedIn(verdict.run, marks), counts: countsOfRun(playing.run), report };
+    return { moments, reached: reachedIn(verdict.run, covered), counts: countsOfRun(playing.run), report };
   } catch (caught) {
     // An exception is a finding like any other: a shard that ended here could never be resumed.
     // Its stack comes second, because the first text decides which failures count as the same.

@@ -1,5 +1,5 @@
 /**
- * What the runs of a campaign have reached: the kinds of steps, of successful answers and of faults, the marks in rare
+ * What the runs of a campaign have reached: the kinds of steps, of successful answers and of faults, the coverage points in rare
  * branches of the core, and the known limitations. A campaign proves nothing about the rest, so it names that.
  */
 import type { Reach } from "../promises/judge.ts";
@@ -8,7 +8,7 @@ import { wordOf } from "../world/order-words.ts";
 import type { ScenarioRun } from "../play/scenario-run.ts";
 import { stepForms } from "../scenario/steps.ts";
 import { countsOf, type Coverage } from "./coverage.ts";
-import { marks } from "./gen/marks.ts";
+import { coveragePoints } from "./gen/coverage-points.ts";
 import { limitations } from "../invariants/gen/limitations.ts";
 
 export interface NeverReached {
@@ -20,7 +20,7 @@ export interface NeverReached {
 }
 
 /** Each entry is a kind, a space and a name. */
-export function reachedIn({ model, checker }: ScenarioRun, reachedMarks: ReadonlySet<string>): string[] {
+export function reachedIn({ model, checker }: ScenarioRun, covered: ReadonlySet<string>): string[] {
   const { events, requests } = model.history;
   const succeeded = requests.filter(({ answer }) => answer !== null && answer.type !== "refused");
   return [
@@ -28,7 +28,7 @@ export function reachedIn({ model, checker }: ScenarioRun, reachedMarks: Readonl
       ...events.map((event) => ("do" in event ? `step ${event.do}` : `fault ${event.fault}`)),
       ...requests.map(({ request }) => `request ${wordOf(request.type)}`),
       ...succeeded.map(({ request }) => `success ${wordOf(request.type)}`),
-      ...Array.from(reachedMarks, (name) => `mark ${name}`),
+      ...Array.from(covered, (name) => `mark ${name}`),
       ...Array.from(checker.excused, (id) => `excuse ${limitations[id]}`),
       ...model.reaches().map(({ harms, harmed, of }) => `reach ${harms} ${harmed} ${of}`),
     ]),
@@ -48,7 +48,7 @@ export function neverReached(reached: Coverage): NeverReached {
       "fault",
       faultForms.map(({ shape }) => shape.fault.value),
     ),
-    marks: missing("mark", marks),
+    marks: missing("mark", coveragePoints),
   };
 }
 

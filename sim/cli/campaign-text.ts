@@ -139,7 +139,7 @@ export function coverageText({ coverage, never_reached: never }: Summary): strin
     ...listed("steps never taken", never.steps),
     ...listed("requests always refused", never.successes),
     ...listed("faults never injected", never.faults),
-    ...listed("marks never reached", never.marks),
+    ...listed("coverage points never reached", never.marks),
   ]);
 }
 

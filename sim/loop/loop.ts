@@ -37,7 +37,7 @@ export class Loop {
   }
 
   /** Adds an effect inside the current event to the trace. */
-  mark(kind: number, bolt: number, peer: number, operand: number): void {
+  traceEffect(kind: number, bolt: number, peer: number, operand: number): void {
     this.trace.add(this.nowUs, this.#current, this.#current, kind, bolt, peer, operand, 0);
   }
 

@@ -870,7 +870,7 @@ blind:
     with: return authors.filter(({ key }) => used.has(key)).map(({ name }) => name);
   known-row-is-never-ahead:
     bug: "P3: a machine goes back to an older policy when its bolt, after a failover or restore, has the row of the machine's version but not yet its content."
-    in: src/core/rooms/marks.ts
+    in: src/core/rooms/stamps.ts
     replace: .slice(served + 1)
     with: .slice(served + 2)
   restored-bolt-keeps-old-status:
@@ -965,7 +965,7 @@ rollouts:
   lost-version-not-replaced:
     bug: A publish does not name the versions that machines show and no bolt has.
     about: rollouts
-    in: src/core/rooms/marks.ts
+    in: src/core/rooms/stamps.ts
     replace: preface.shown.includes(row) ||
     with: ""
   reports-of-any-version:

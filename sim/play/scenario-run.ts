@@ -65,7 +65,7 @@ export class ScenarioRun {
   /** Copies of agents' disks, by name. */
   readonly agentImages = new Map<string, ReadonlyMap<SimEnvoy, AgentDisk>>();
   /** The rows that the step `mark` has remembered, by name, for the cut of a later removal. */
-  readonly marks = new Map<string, RowId>();
+  readonly bookmarks = new Map<string, RowId>();
   /** Answers by step id. */
   readonly answers = new Map<string, string>();
   readonly refusedOrders: RefusedOrder[] = [];

@@ -55,7 +55,7 @@ export function simOperator(run: ScenarioRun): Simulator {
       applyFault(run, fault);
     },
     invites: run.invites,
-    marks: run.marks,
+    bookmarks: run.bookmarks,
     recovery: { key: run.recovery, file: "" },
     keyOf: (server) => run.bolt(server).id,
     machines: (pattern) => agentsOf(run, pattern),
@@ -94,10 +94,10 @@ export function simOperator(run: ScenarioRun): Simulator {
     compareAnswers: (on, id, source) => compareAnswers(run, run.bolt(on), source, (word) => run.recordAnswer(id, word)),
     start: (server) => run.bolt(server).start(),
     grow: (server) => run.bolt(server).enterSpannerMode(),
-    mark(bolt, name) {
+    bookmark(bolt, name) {
       const process = run.bolt(bolt);
       const last = process.bolt()?.roster.ofAuthor(process.id).at(-1);
-      if (last !== undefined) run.marks.set(name, last.message.id);
+      if (last !== undefined) run.bookmarks.set(name, last.message.id);
     },
     edit: (envoy, resource) => envoy.machine.edit(resource ?? null),
   };

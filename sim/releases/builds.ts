@@ -1,5 +1,5 @@
 /** The two builds of a run that mixes releases. Each reads what the other has stored as bytes. */
-import type { PolicyMark } from "../../src/core/fleet-model/agent.ts";
+import type { VersionStamp } from "../../src/core/fleet-model/agent.ts";
 import type { Write } from "../../src/core/protocol/durable.ts";
 import type { Checker } from "../invariants/checker.ts";
 import { thisBuild, type AgentFiles, type Build } from "../world/build.ts";
@@ -32,7 +32,7 @@ export function buildsOf(name: EarlierName, { signatures }: SimWorld, checker: C
     for (const part of writes.flatMap(partsOf)) writtenEarlier.add(part);
   };
   // An agent of ab8d57b0 leaves these files alone.
-  const marks = new WeakMap<AgentFiles, MarkFile>();
+  const stamps = new WeakMap<AgentFiles, StampFile>();
   return {
     earlier: {
       ...earlier.build,
@@ -41,30 +41,31 @@ export function buildsOf(name: EarlierName, { signatures }: SimWorld, checker: C
       readDatabase: (saved) => then.database(saved),
       createDriver: (parts) => earlier.build.createDriver({ ...parts, ports: then.ports(parts.ports, noteWriter) }),
       readAgentFiles(machine) {
-        marks.set(machine, markIn(machine));
-        return withMark(then.agentFiles(machine), isOldest ? undefined : markIn(machine));
+        stamps.set(machine, stampIn(machine));
+        return withStamp(then.agentFiles(machine), isOldest ? undefined : stampIn(machine));
       },
     },
     current: {
       ...thisBuild,
       readDatabase: (saved) => today.database(saved),
       createDriver: (parts) => thisBuild.createDriver({ ...parts, ports: today.ports(parts.ports, () => undefined) }),
-      readAgentFiles: (machine) => withMark(today.agentFiles(machine), isOldest ? marks.get(machine) : markIn(machine)),
+      readAgentFiles: (machine) =>
+        withStamp(today.agentFiles(machine), isOldest ? stamps.get(machine) : stampIn(machine)),
     },
   };
 }
 
-/** The mark of a policy has a file of its own. It counts for its catalog. */
-interface MarkFile {
-  readonly mark: PolicyMark | undefined;
+/** The stamp of a policy has a file of its own. It counts for its catalog. */
+interface StampFile {
+  readonly mark: VersionStamp | undefined;
   readonly catalog: string;
 }
 
-function markIn({ work }: AgentFiles): MarkFile {
+function stampIn({ work }: AgentFiles): StampFile {
   return { mark: work?.mark, catalog: work?.policy?.catalog?.fingerprint ?? "" };
 }
 
-function withMark(files: AgentFiles, file: MarkFile | undefined): AgentFiles {
-  if (files.work === null || file?.mark === undefined || file.catalog !== markIn(files).catalog) return files;
+function withStamp(files: AgentFiles, file: StampFile | undefined): AgentFiles {
+  if (files.work === null || file?.mark === undefined || file.catalog !== stampIn(files).catalog) return files;
   return { ...files, work: { ...files.work, mark: file.mark } };
 }

@@ -24,7 +24,7 @@ import {
 import type { MachineLog } from "./machine-log.ts";
 import { MessageLog, messagesMax } from "./message-log.ts";
 import { StateLog } from "./state-log.ts";
-import { stepMarkOf } from "./timeline.ts";
+import { stepLabelOf } from "./timeline.ts";
 import { recordText } from "./trace-index.ts";
 import { Wording, rowTopicsMax } from "./wording.ts";
 import { violationText } from "../invariants/violation.ts";
@@ -91,7 +91,7 @@ export class HistoryProbe implements Probe {
   onScenarioStep(at: number): void {
     const step = required(this.#run.model.history.events[at], "a step has not been played");
     if ("fault" in step) this.#faults.begin(step);
-    else this.#steps.push({ ...stepMarkOf(step, this.#run), event: this.#run.world.loop.event() });
+    else this.#steps.push({ ...stepLabelOf(step, this.#run), event: this.#run.world.loop.event() });
     this.machines?.onScenarioStep(step);
     this.#phrases.push(`${"fault" in step ? "fault" : "step"}: ${eventText(step)}`);
   }

@@ -22,7 +22,7 @@ export interface History {
   /** Steps, refusals, and the beginnings and ends of faults, in the order of time. */
   readonly story: readonly { readonly atUs: number; readonly text: string }[];
   /** In the order of time, each with the event in which it began. */
-  readonly steps: readonly (StepMark & { readonly event: number })[];
+  readonly steps: readonly (StepLabel & { readonly event: number })[];
   readonly topics: readonly Topic[];
   readonly states: readonly BoltHistory[];
   /** The outcomes of each agent's requests, by hostname. */
@@ -95,7 +95,7 @@ export type MachineTrack = MachineState[];
 export const pictureLimits = { servers: 16, machines: 1_000 };
 
 /** An operator's step in a diagram. */
-export interface StepMark {
+export interface StepLabel {
   readonly atUs: number;
   /** Its kind, such as `publish`. */
   readonly label: string;
@@ -108,7 +108,7 @@ export interface StepMark {
 export const stepRows = { count: 3, height: 15 };
 
 /** About the width of a step's mark and label, in pixels. */
-export function labelWidth({ label }: StepMark): number {
+export function labelWidth({ label }: StepLabel): number {
   return 7 * (label.length + 2);
 }
 

@@ -12,7 +12,7 @@ import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
 import type { Verdict } from "../play/play.ts";
 import type { ScenarioRun } from "../play/scenario-run.ts";
 import type { Step } from "../scenario/steps.ts";
-import { secondsText, type StepMark } from "./history.ts";
+import { secondsText, type StepLabel } from "./history.ts";
 import type { MachineHistory } from "./machine-log.ts";
 import { TraceIndex, isMessage } from "./trace-index.ts";
 import { namerOf } from "../world/names.ts";
@@ -70,7 +70,7 @@ export interface RunTimeline {
   readonly processEvents: readonly ProcessEvent[];
   readonly faults: readonly FaultSpan[];
   /** In the order of time. */
-  readonly steps: readonly StepMark[];
+  readonly steps: readonly StepLabel[];
   readonly logEntries: readonly LogEntry[];
   readonly chains: readonly CauseChain[];
   /** The machines that the violations name. */
@@ -118,7 +118,7 @@ export function timelineOf(scenario: Scenario, verdict: Verdict): RunTimeline {
       .filter((fault) => fault.fromUs <= untilUs && fault.untilUs >= fromUs)
       .slice(0, faultsMax),
     steps: events
-      .flatMap((event) => ("do" in event && isInside({ atUs: event.at }) ? stepMarkOf(event, verdict.run) : []))
+      .flatMap((event) => ("do" in event && isInside({ atUs: event.at }) ? stepLabelOf(event, verdict.run) : []))
       .sort((a, b) => a.atUs - b.atUs)
       .slice(0, stepsMax),
     logEntries: storyOf(entries, processEvents, bolts, untilUs),
@@ -126,7 +126,7 @@ export function timelineOf(scenario: Scenario, verdict: Verdict): RunTimeline {
   };
 }
 
-export function stepMarkOf(step: Step, run: ScenarioRun): StepMark {
+export function stepLabelOf(step: Step, run: ScenarioRun): StepLabel {
   const fields: Readonly<Record<string, unknown>> = step;
   const names = [fields["on"] ?? fields["by"] ?? fields["bolt"] ?? fields["bolts"]].flat();
   const bolts = names.flatMap((name) => (typeof name === "string" ? (run.find(name)?.index ?? []) : []));

@@ -1,8 +1,8 @@
 /**
- * An index of a run's trace: events by number, chains of causes, and the marks that record the effects of each event.
+ * An index of a run's trace: events by number, chains of causes, and the effects of each event.
  */
 import type { TraceRecord } from "../loop/trace.ts";
-import { events, kindNames, marks, nobody } from "../world/kinds.ts";
+import { events, kindNames, effectKinds, nobody } from "../world/kinds.ts";
 
 /** Whether the event is the arrival of a message from another bolt. */
 export function isMessage({ kind, peer }: TraceRecord): boolean {
@@ -10,20 +10,20 @@ export function isMessage({ kind, peer }: TraceRecord): boolean {
 }
 
 export class TraceIndex {
-  /** Events in the order in which they happened, without the marks inside them. */
+  /** Events in the order in which they happened, without the effects inside them. */
   readonly events: readonly TraceRecord[];
   readonly #bySequence = new Map<number, TraceRecord>();
-  readonly #marks = new Map<number, TraceRecord[]>();
+  readonly #effects = new Map<number, TraceRecord[]>();
   readonly #nameOf: (bolt: number) => string;
 
   constructor(records: readonly TraceRecord[], nameOf: (bolt: number) => string) {
     this.#nameOf = nameOf;
-    this.events = records.filter((record) => !isMark(record));
+    this.events = records.filter((record) => !isEffect(record));
     for (const record of this.events) this.#bySequence.set(record.sequence, record);
     for (const record of records) {
-      if (!isMark(record)) continue;
-      const own = this.#marks.get(record.sequence);
-      if (own === undefined) this.#marks.set(record.sequence, [record]);
+      if (!isEffect(record)) continue;
+      const own = this.#effects.get(record.sequence);
+      if (own === undefined) this.#effects.set(record.sequence, [record]);
       else own.push(record);
     }
   }
@@ -48,10 +48,10 @@ export class TraceIndex {
     return recordText(record, this.#nameOf);
   }
 
-  /** The marks inside the event, in order, with equal ones counted. */
+  /** The effects inside the event, in order, with equal ones counted. */
   effectsOf(sequence: number): string[] {
     const counts = new Map<string, number>();
-    for (const { kind, peer } of this.#marks.get(sequence) ?? []) {
+    for (const { kind, peer } of this.#effects.get(sequence) ?? []) {
       const name = kindNames.get(kind) ?? String(kind);
       const text = peer === nobody ? name : `${name} ${this.#nameOf(peer)}`;
       counts.set(text, (counts.get(text) ?? 0) + 1);
@@ -61,11 +61,13 @@ export class TraceIndex {
 
   /** Starts and crashes of processes. */
   processEvents(): readonly { readonly atUs: number; readonly bolt: number; readonly type: "start" | "crash" }[] {
-    const found = [...this.#marks.values()].flat().filter(({ kind }) => kind === marks.start || kind === marks.crash);
+    const found = [...this.#effects.values()]
+      .flat()
+      .filter(({ kind }) => kind === effectKinds.start || kind === effectKinds.crash);
     return found.map(({ timeUs, bolt, kind }) => ({
       atUs: timeUs,
       bolt,
-      type: kind === marks.start ? "start" : "crash",
+      type: kind === effectKinds.start ? "start" : "crash",
     }));
   }
 }
@@ -105,7 +107,7 @@ export function recordText(
   }
 }
 
-/** A mark has the number of its event both as its own number and as its parent. */
-function isMark({ sequence, parent }: TraceRecord): boolean {
+/** An effect has the number of its event both as its own number and as its parent. */
+function isEffect({ sequence, parent }: TraceRecord): boolean {
   return sequence === parent;
 }

@@ -124,7 +124,7 @@ interface DefinedNames {
   readonly copies: ReadonlyMap<string, DefinedAt>;
   readonly tokens: ReadonlyMap<string, DefinedAt>;
   readonly backups: ReadonlyMap<string, DefinedAt>;
-  readonly marks: ReadonlyMap<string, DefinedAt>;
+  readonly bookmarks: ReadonlyMap<string, DefinedAt>;
   readonly ids: ReadonlyMap<string, DefinedAt>;
 }
 
@@ -237,21 +237,21 @@ function knownNames(scenario: Scenario): DefinedNames {
   const copies = new Map<string, DefinedAt>();
   const tokens = new Map<string, DefinedAt>();
   const backups = new Map<string, DefinedAt>();
-  const marks = new Map<string, DefinedAt>();
+  const bookmarks = new Map<string, DefinedAt>();
   const ids = new Map<string, DefinedAt>();
   for (const [step, event] of scenario.steps.entries()) {
     const definedAt = { at: event.at, step };
     if ("do" in event) {
       if (event.id !== undefined) ids.set(event.id, definedAt);
       if (event.do === "invite") invites.set(event.as, definedAt);
-      if (event.do === "mark") marks.set(event.as, definedAt);
+      if (event.do === "mark") bookmarks.set(event.as, definedAt);
       if (event.do === "make-token") keepEarliest(tokens, event.as, definedAt);
       if (event.do === "backup") keepEarliest(backups, event.as, definedAt);
     } else if (event.fault === "clone" || event.fault === "thief") bolts.set(event.as, definedAt);
     else if (event.fault === "keep-image") images.set(event.as, definedAt);
     else if (event.fault === "agent-keep-image") copies.set(event.as, definedAt);
   }
-  return { bolts, invites, images, copies, tokens, backups, marks, ids };
+  return { bolts, invites, images, copies, tokens, backups, bookmarks, ids };
 }
 
 /** Defines a name that later steps may give again. */
@@ -313,7 +313,7 @@ const fieldKinds: Readonly<Partial<Record<FieldsOf<ScenarioEvent | State>, keyof
   copy: "copies",
   enrollment_token: "tokens",
   backup: "backups",
-  cut: "marks",
+  cut: "bookmarks",
   answer: "ids",
 };
 const words: Readonly<Record<keyof DefinedNames, string>> = {
@@ -323,7 +323,7 @@ const words: Readonly<Record<keyof DefinedNames, string>> = {
   copies: "copy",
   tokens: "enrollment token",
   backups: "backup",
-  marks: "mark",
+  bookmarks: "mark",
   ids: "step",
 };
 

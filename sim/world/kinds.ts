@@ -1,5 +1,5 @@
 /**
- * The kinds of trace records, as numbers. Events are handled by the loop; marks are effects of bolts inside an event.
+ * The kinds of trace records, as numbers. Events are handled by the loop; effects are what bolts do inside an event.
  */
 
 /** Stands for a bolt or peer where none is involved. */
@@ -30,7 +30,7 @@ export const events = {
   worked: 11,
 } as const;
 
-export const marks = {
+export const effectKinds = {
   multicast: 33,
   send: 34,
   call: 35,
@@ -60,18 +60,18 @@ export const kindNames: ReadonlyMap<number, string> = new Map([
   [events.envoy, "envoy"],
   [events.agentDue, "agentDue"],
   [events.worked, "worked"],
-  [marks.multicast, "multicast"],
-  [marks.send, "tell"],
-  [marks.call, "call"],
-  [marks.join, "join"],
-  [marks.commit, "commit"],
-  [marks.load, "load"],
-  [marks.draw, "draw"],
-  [marks.answer, "answer"],
-  [marks.crash, "crash"],
-  [marks.start, "start"],
-  [marks.note, "note"],
-  [marks.answered, "answered"],
-  [marks.push, "push"],
-  [marks.file, "file"],
+  [effectKinds.multicast, "multicast"],
+  [effectKinds.send, "tell"],
+  [effectKinds.call, "call"],
+  [effectKinds.join, "join"],
+  [effectKinds.commit, "commit"],
+  [effectKinds.load, "load"],
+  [effectKinds.draw, "draw"],
+  [effectKinds.answer, "answer"],
+  [effectKinds.crash, "crash"],
+  [effectKinds.start, "start"],
+  [effectKinds.note, "note"],
+  [effectKinds.answered, "answered"],
+  [effectKinds.push, "push"],
+  [effectKinds.file, "file"],
 ]);

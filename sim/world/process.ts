@@ -37,7 +37,7 @@ import { DiskStore, type DiskHost } from "./disk-store.ts";
 import { CopiesDisk } from "./copies-disk.ts";
 import { SimDisk } from "./disk.ts";
 import type { Endpoint } from "./endpoint.ts";
-import { events, marks, nobody } from "./kinds.ts";
+import { events, effectKinds, nobody } from "./kinds.ts";
 import { CrashSignal, CrashTrigger } from "./crash-trigger.ts";
 import type { ProcessContext } from "./context.ts";
 import type { Policy } from "../../src/core/policy/policy.ts";
@@ -254,7 +254,7 @@ export class SimProcess implements Endpoint {
     if (!this.diskWatch.allowsStart()) return;
     this.certificate?.open(this.wallMs());
     this.#epoch++;
-    loop.mark(marks.start, this.index, nobody, this.#epoch);
+    loop.traceEffect(effectKinds.start, this.index, nobody, this.#epoch);
     if (this.config.peers !== undefined) this.copies.openDatabase(this.id);
     this.disk.release = this.config.softwareVersion;
     this.build = this.installed;
@@ -367,7 +367,7 @@ export class SimProcess implements Endpoint {
   crash(withPower: boolean): void {
     if (this.#state.phase === "down") return;
     const { loop, random } = this.#context;
-    loop.mark(marks.crash, this.index, nobody, withPower ? 1 : 0);
+    loop.traceEffect(effectKinds.crash, this.index, nobody, withPower ? 1 : 0);
     this.disk.crash(random.below(randomStreams.crash, this.index, this.disk.unsynced() + 1));
     this.#end(withPower);
   }
@@ -441,8 +441,8 @@ export class SimProcess implements Endpoint {
   }
 
   /** Called before every effect: marks it in the trace, and may crash the process. */
-  #effect(mark: number, peer: number, operand: number): void {
-    this.#context.loop.mark(mark, this.index, peer, operand);
+  #effect(traceEffect: number, peer: number, operand: number): void {
+    this.#context.loop.traceEffect(traceEffect, this.index, peer, operand);
     if (this.crashTrigger.firesAtEffect()) throw new CrashSignal();
   }
 
@@ -491,30 +491,30 @@ export class SimProcess implements Endpoint {
       ...(this.config.peers === undefined ? {} : { copies: this.copies.port(host, () => this.restart()) }),
       net: {
         multicast: (datagram) => {
-          this.#effect(marks.multicast, nobody, 0);
+          this.#effect(effectKinds.multicast, nobody, 0);
           context.multicast(this, datagram);
         },
         send: (to, frame) => {
-          this.#effect(marks.send, context.indexOf(to), 0);
+          this.#effect(effectKinds.send, context.indexOf(to), 0);
           context.streams.send(this, to, frame);
         },
         call: (to, frame, timeout, done) => {
-          this.#effect(marks.call, context.indexOf(to), 0);
+          this.#effect(effectKinds.call, context.indexOf(to), 0);
           context.streams.call(this, to, frame, timeout, done);
         },
         join: ({ url, pin }, frame, timeout, done) => {
-          this.#effect(marks.join, nobody, 0);
+          this.#effect(effectKinds.join, nobody, 0);
           context.join(this, { url, pin, frame, timeout, done: this.#whileAlive(epoch, done) });
         },
         push: (to, timeout, done, job) => {
-          this.#effect(marks.push, nobody, 0);
+          this.#effect(effectKinds.push, nobody, 0);
           context.push(this, to, timeout, this.#whileAlive(epoch, done), job);
         },
         hangUp: (to, why) => context.streams.hangUp(this, to, why),
         followKeyring: (keyring) => context.streams.followKeyring(this, keyring),
       },
       randomBytes: (lengthBytes) => {
-        this.#effect(marks.draw, nobody, lengthBytes);
+        this.#effect(effectKinds.draw, nobody, lengthBytes);
         return context.random.bytes(randomStreams.keys, this.index, lengthBytes);
       },
       wake: (at) => {
@@ -535,7 +535,7 @@ export class SimProcess implements Endpoint {
   }
 
   #note(note: Note): void {
-    this.#context.loop.mark(marks.note, this.index, nobody, noteTexts[note.what].length);
+    this.#context.loop.traceEffect(effectKinds.note, this.index, nobody, noteTexts[note.what].length);
     this.#context.onNote(this, note);
   }
 
@@ -565,7 +565,7 @@ export class SimProcess implements Endpoint {
     const store = new DiskStore(this.disk, schedule, drawSyncUs, onMoment);
     return {
       commit: (writes, done) => {
-        this.#effect(marks.commit, nobody, writes.length);
+        this.#effect(effectKinds.commit, nobody, writes.length);
         if (this.#state.phase === "down") return;
         store.commit(writes, (failure) => {
           if (failure !== null && failure !== "stopped" && this.#failedEpoch !== this.#epoch) this.#recoverLater();
@@ -573,11 +573,11 @@ export class SimProcess implements Endpoint {
         });
       },
       perform: (operation, done) => {
-        this.#effect(marks.file, nobody, 0);
+        this.#effect(effectKinds.file, nobody, 0);
         if (this.#state.phase !== "down") store.perform(operation, done);
       },
       load: (query, done) => {
-        this.#effect(marks.load, nobody, 0);
+        this.#effect(effectKinds.load, nobody, 0);
         if (this.#state.phase !== "down") store.load(query, done);
       },
     };

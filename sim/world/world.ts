@@ -26,7 +26,7 @@ import { SimEnvoy } from "./envoy.ts";
 import { Harms } from "./harms.ts";
 import { Catalogs } from "./machine.ts";
 import { answerJoin } from "./join-port.ts";
-import { events, marks, nobody } from "./kinds.ts";
+import { events, effectKinds, nobody } from "./kinds.ts";
 import { Multicast } from "./multicast.ts";
 import { simulatedOrder, wordOf } from "./order-words.ts";
 import { SimProcess } from "./process.ts";
@@ -242,7 +242,7 @@ export class SimWorld {
   ask(process: SimProcess, request: AdminRequest, answer: (answer: AdminAnswer) => void): void {
     process.run((driver) => {
       const answered = (given: AdminAnswer): void => {
-        this.loop.mark(marks.answered, process.index, nobody, wordOf(given.type).length);
+        this.loop.traceEffect(effectKinds.answered, process.index, nobody, wordOf(given.type).length);
         const next = given.type === "refused" ? given.refusal.next : undefined;
         if (next !== undefined) this.advice.push({ server: process, next });
         answer(given);

@@ -31,7 +31,7 @@ import {
   evidenceWrite,
   genesisOf,
   idOf,
-  markWrite,
+  highWaterWrite,
   profileOf,
   rowWrite,
   settingWrite,
@@ -107,7 +107,11 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     const disk = createDisk();
     const opened = await openOn(disk);
     const [first, second, third] = rows.slice(0, 3).map(rowWrite) as [Write, Write, Write];
-    commitAll(opened.store, [first, second], [{ type: "profile", profile: profileOf("x") }, markWrite("x", 5, 10)]);
+    commitAll(
+      opened.store,
+      [first, second],
+      [{ type: "profile", profile: profileOf("x") }, highWaterWrite("x", 5, 10)],
+    );
     commitAll(opened.store, [settingWrite("a", "1"), { type: "reset" }, third]);
     const saved = await reopened(disk, opened);
     expect(saved.rows).toEqual(rows.slice(2, 3));
@@ -117,9 +121,9 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
   test(`ST-2 ${name}: a high-water mark only rises (T16)`, async () => {
     const disk = createDisk();
     const opened = await openOn(disk);
-    commitAll(opened.store, [markWrite("x", 5, 10), markWrite("y", 1, Number.MAX_SAFE_INTEGER)]);
-    commitAll(opened.store, [markWrite("x", 5, 9)], [markWrite("x", 4, 99)], [markWrite("z", 1, 1)]);
-    commitAll(opened.store, [markWrite("z", 2, 0)]);
+    commitAll(opened.store, [highWaterWrite("x", 5, 10), highWaterWrite("y", 1, Number.MAX_SAFE_INTEGER)]);
+    commitAll(opened.store, [highWaterWrite("x", 5, 9)], [highWaterWrite("x", 4, 99)], [highWaterWrite("z", 1, 1)]);
+    commitAll(opened.store, [highWaterWrite("z", 2, 0)]);
     const { highWater } = await reopened(disk, opened);
     expect(sortedByText(highWater)).toEqual(
       sortedByText([
@@ -477,7 +481,7 @@ const names = fc.constantFrom("a", "b", "c");
 const small = fc.nat({ max: 3 });
 const anyWrite: fc.Arbitrary<Write> = fc.oneof(
   fc.constantFrom(...rows).map(rowWrite),
-  fc.tuple(names, small, small).map(([name, incarnation, number]) => markWrite(name, incarnation, number)),
+  fc.tuple(names, small, small).map(([name, incarnation, number]) => highWaterWrite(name, incarnation, number)),
   fc.tuple(names, fc.string({ unit: "grapheme" })).map(([name, value]) => settingWrite(name, value)),
   fc.tuple(names, small).map(([name, number]) => evidenceWrite(name, number)),
   fc.tuple(names, small).map(([name, seenMs]) => presenceWrite(name, seenMs)),

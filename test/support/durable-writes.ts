@@ -110,7 +110,7 @@ export function evidenceWrite(about: string, number: number): Write {
   return { type: "evidence", about: idOf(about), wallMs: number, text: `seen ${number}` };
 }
 
-export function markWrite(author: string, incarnation: number, number: number): Write {
+export function highWaterWrite(author: string, incarnation: number, number: number): Write {
   return { type: "high-water", author: idOf(author), incarnation, number };
 }
 
@@ -190,7 +190,7 @@ export function policyWrite(number: number, lengthBytes: number): Extract<Write,
 /** Writes of every kind that reaches a standby, some records of each table. */
 export function writesOfAllKinds(): readonly Write[] {
   const ofEach = ["a", "b", "c", "d", "e"].flatMap((name, at): Write[] => [
-    markWrite(name, 1, at),
+    highWaterWrite(name, 1, at),
     settingWrite(name, `ä\0${at}`),
     evidenceWrite(name, at),
     presenceWrite(name, at),

@@ -161,7 +161,7 @@ restores:
     with: if (details.owesReport === true || details.reported < health.lastNumber) return true;
   new-authors-send-machines-back:
     bug: A bolt whose own version is barred sends machines back to it.
-    in: src/core/rooms/marks.ts
+    in: src/core/rooms/stamps.ts
     replace: "|| (world.policy !== null && world.isBarred(world.policy.digest))"
     with: ""
   clone-with-another-clock-is-missed:

@@ -37,7 +37,7 @@ export class BenchMachine {
   bolt: BenchBolt;
   held: Placement;
   isOn = true;
-  /** An agent of an earlier release keeps no mark. */
+  /** An agent of an earlier release keeps no stamp. */
   isOld = false;
   level = ownSoftware.level;
   /** Its check-ins arrive, and its reports do not. */
@@ -90,10 +90,10 @@ export class BenchMachine {
   }
 
   #checkIn(): AgentReply {
-    const { held, fingerprint, mark } = this;
+    const { held, fingerprint, mark: stamp } = this;
     const shown = { held, fingerprint, reported: this.#noted, software: { ...ownSoftware, level: this.level } };
     const owed = (this.#last?.number ?? 0) > this.#noted && this.losesReports ? ({ owesReport: true } as const) : {};
-    return checkIn(this.bolt, this.name, this.isOld ? shown : { ...shown, mark, ...owed });
+    return checkIn(this.bolt, this.name, this.isOld ? shown : { ...shown, mark: stamp, ...owed });
   }
 
   #run(): void {

@@ -44,7 +44,7 @@ export class FrozenNewcomers {
       return;
     }
     const isHeld = request.holds !== undefined || reply.pauses?.pauses.some(({ kind }) => kind !== "freeze") === true;
-    // A mark may be of a later version, and so may a pin of authors.
+    // A stamp may be of a later version, and so may a pin of authors.
     const mayBeAhead = request.mark !== "" || this.#publications.hasAuthors();
     const isOwed =
       !isHeld && !mayBeAhead && !catalogs.includes("") && [by, envoy].every(({ build }) => build.release === "current");

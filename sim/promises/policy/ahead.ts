@@ -15,15 +15,15 @@ import { isPublishing, type Publication, type Publications } from "./publication
 /** What a server warned of when it got an order to publish. */
 interface Warning {
   readonly version: number;
-  /** The marks of the machines that it named. */
-  readonly marks: readonly string[];
+  /** The stamps of the machines that it named. */
+  readonly stamps: readonly string[];
 }
 
 export class Ahead implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
-  /** The version that a bolt served when it gave a machine this mark. */
-  readonly #marked = new Map<string, ServedPolicy>();
+  /** The version that a bolt served when it gave a machine this stamp. */
+  readonly #stamped = new Map<string, ServedPolicy>();
   readonly #warnings = new Map<SentRequest, Warning>();
   readonly #disputed = new Set<SentRequest>();
 
@@ -33,10 +33,10 @@ export class Ahead implements Judge {
   }
 
   onBoltReply(_envoy: SimEnvoy, by: SimProcess, _request: AgentRequest, reply: AgentReply): void {
-    if ((reply.type !== "same" && reply.type !== "policy") || reply.mark === undefined || this.#marked.has(reply.mark))
+    if ((reply.type !== "same" && reply.type !== "policy") || reply.mark === undefined || this.#stamped.has(reply.mark))
       return;
     const given = this.#publications.givenBy(by, reply);
-    if (given !== null) this.#marked.set(reply.mark, given);
+    if (given !== null) this.#stamped.set(reply.mark, given);
   }
 
   onRequest(sent: SentRequest): void {
@@ -46,8 +46,8 @@ export class Ahead implements Judge {
     if (rivals !== undefined) this.#disputed.add(sent);
     if (ahead === undefined) return;
     const named = this.#scene.world.envoys.filter(({ hostname }) => ahead.hostnames.some((one) => one === hostname));
-    const marks = named.flatMap(({ work }) => work?.mark ?? []);
-    this.#warnings.set(sent, { version: ahead.version, marks });
+    const stamps = named.flatMap(({ work }) => work?.mark ?? []);
+    this.#warnings.set(sent, { version: ahead.version, stamps });
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -66,23 +66,23 @@ export class Ahead implements Judge {
   mayKeep(envoy: SimEnvoy, server: SimProcess, audit: Audit): boolean {
     const { ahead, policy } = server.status() ?? {};
     if (ahead === undefined || !policy) return false;
-    const mark = envoy.work?.mark ?? "";
-    const held = this.#marked.get(mark);
+    const stamp = envoy.work?.mark ?? "";
+    const held = this.#stamped.get(stamp);
     if (held === undefined) return true;
     const had = this.#publications.behind(held);
     const replaces = (live: Publication): boolean =>
       (had.length > 0 && had.every((one) => live.follows.has(one))) ||
-      [live, ...live.follows].some((one) => this.#wasShown(mark, one));
+      [live, ...live.follows].some((one) => this.#wasShown(stamp, one));
     if (this.#publications.behind(policy).every(replaces)) return false;
     const answer = audit.ask(server, { type: "config-history" });
     const versions = answer?.type === "policy-history" ? answer.versions : [];
     return !versions.some(({ row, isHeld }) => isHeld && row !== null && row === held.row);
   }
 
-  /** Whether a version was published at a bolt that warned of a machine with this mark, and cannot have been lost. */
-  #wasShown(mark: string, publication: Publication): boolean {
+  /** Whether a version was published at a bolt that warned of a machine with this stamp, and cannot have been lost. */
+  #wasShown(stamp: string, publication: Publication): boolean {
     const { sent } = publication;
-    if (this.#warnings.get(sent)?.marks.includes(mark) !== true || this.#publications.mayBeCut(publication))
+    if (this.#warnings.get(sent)?.stamps.includes(stamp) !== true || this.#publications.mayBeCut(publication))
       return false;
     return !this.#scene.history.hasRewoundSince(sent.sentUs);
   }

@@ -47,7 +47,7 @@ export function realOperator(run: RealRun, success: string): Operator<RealAgent>
   return {
     folders: run.scenario.folders,
     invites: run.invites,
-    marks: new Map(),
+    bookmarks: new Map(),
     recovery: { key: null, file: recoveryFile },
     keyOf: (server) => run.server(server).id,
     machines: (pattern) => agentsOf(run, pattern),
@@ -93,7 +93,7 @@ export function realOperator(run: RealRun, success: string): Operator<RealAgent>
       server.settings = { ...server.settings, isStandalone: false };
       if (server.isUp) schedule.begin(server.restart());
     },
-    mark() {
+    bookmark() {
       throw new Bug("the step mark cannot be played");
     },
     edit: (agent, resource) => agent.edit(resource),

@@ -137,13 +137,13 @@ export const memberSteps = [
     answers: ["removed"],
     play: (step, operator) => {
       const bolt = operator.keyOf(step.bolt);
-      const mark = step.cut === undefined ? undefined : operator.marks.get(step.cut);
+      const bookmark = step.cut === undefined ? undefined : operator.bookmarks.get(step.cut);
       const recovery = step.recovery ? operator.recovery : null;
       operator.give(step.on, step.id, {
         request: {
           type: "remove",
           bolt,
-          cut: mark === undefined ? null : [mark],
+          cut: bookmark === undefined ? null : [bookmark],
           recovery: step.recovery ? recoveryKeyOf(operator) : null,
           dryRun: false,
         },
@@ -157,7 +157,7 @@ export const memberSteps = [
       bolt: name("The author of the row."),
       as: name("The name of the mark."),
     },
-    play: (step, operator) => operator.mark(step.bolt, step.as),
+    play: (step, operator) => operator.bookmark(step.bolt, step.as),
     notReal: "No command tells the last row of a bolt.",
   }),
   stepKind("claim", {

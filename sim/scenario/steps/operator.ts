@@ -60,7 +60,7 @@ export interface Operator<Machine = unknown> {
   readonly folders: Folders;
   readonly invites: Map<string, HeldInvite>;
   /** The rows that the step `mark` has remembered. */
-  readonly marks: ReadonlyMap<string, RowId>;
+  readonly bookmarks: ReadonlyMap<string, RowId>;
   /** The recovery key from the step `found`. The simulator uses the key itself, and real processes use its file. */
   readonly recovery: { readonly key: { publicKey: BoltId; seed: Secret } | null; readonly file: string };
 
@@ -85,7 +85,7 @@ export interface Operator<Machine = unknown> {
   start(server: string): void;
   /** Restarts a standalone server in spanner mode. */
   grow(server: string): void;
-  mark(bolt: string, name: string): void;
+  bookmark(bolt: string, name: string): void;
   /** Changes one resource, or all, of those that the policy manages on a machine. */
   edit(machine: Machine, resource: string | undefined): void;
   /** Absent on real processes. */

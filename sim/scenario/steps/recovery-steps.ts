@@ -68,8 +68,8 @@ export const recoverySteps = [
     play: (step, simulator) => {
       const key = recoveryKeyOf(simulator, step.former);
       if (key === null) return simulator.recordAnswer(step.id, "no process");
-      const mark = step.cut === undefined ? undefined : simulator.marks.get(step.cut);
-      const cut = mark === undefined ? null : [mark];
+      const bookmark = step.cut === undefined ? undefined : simulator.bookmarks.get(step.cut);
+      const cut = bookmark === undefined ? null : [bookmark];
       const recovery = { publicKey: key.publicKey, seed: null };
       const request = { type: "remove", bolt: simulator.keyOf(step.bolt), cut, recovery, dryRun: false } as const;
       simulator.ask(step.on, step.id, request, (draft) => {

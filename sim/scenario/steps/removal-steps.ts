@@ -15,10 +15,15 @@ export const removalSteps = [
     answers: ["removals-undone"],
     notReal: "No command tells the last row of a bolt.",
     play: (step, simulator) => {
-      const mark = simulator.marks.get(step.cut);
+      const bookmark = simulator.bookmarks.get(step.cut);
       const nowMs = simulator.server(step.on).clock.wallMs(simulator.world.loop.nowUs);
       const sinceMs = step.within === undefined ? null : Math.max(0, Math.floor(nowMs - toMs(step.within)));
-      const order = { bolt: simulator.keyOf(step.bolt), cut: mark === undefined ? [] : [mark], sinceMs, dryRun: false };
+      const order = {
+        bolt: simulator.keyOf(step.bolt),
+        cut: bookmark === undefined ? [] : [bookmark],
+        sinceMs,
+        dryRun: false,
+      };
       simulator.ask(step.on, step.id, { type: "removals-undo", ...order });
     },
   }),

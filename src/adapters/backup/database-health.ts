@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { quoted } from "../../core/kernel/text.ts";
 import type { SavedState } from "../../core/protocol/durable.ts";
-import { loadMemberMark } from "../config/member-mark.ts";
+import { loadMemberMarker } from "../config/member-marker.ts";
 import type { ServerConfig } from "../config/server-config.ts";
 import { createEd25519 } from "../crypto/ed25519.ts";
 import { secretFolderMode } from "../os/files.ts";
@@ -52,6 +52,6 @@ export function withWaysBack(refusal: Refusal, config: ServerConfig): Refusal {
   }
   const again = `vigocli ${mode === "spanner" ? "spanner bolt" : "peer"} join --again`;
   const otherwise =
-    loadMemberMark(dataDir)?.was === "member" ? `. If you have no backup, ${aside}. Then run ${again}` : "";
+    loadMemberMarker(dataDir)?.was === "member" ? `. If you have no backup, ${aside}. Then run ${again}` : "";
   return { ...refusal, value, next: `stop vigosrv, then run ${restore}${otherwise}` };
 }

@@ -1,11 +1,11 @@
 /**
  * The last step of `vigocli backup restore`: replaces the folders of a data directory (its `parts`, such as db/ and
  * tls/) with those of an unpacked backup. The data directory may be a mount point, so it cannot be renamed as a whole,
- * and its parts are moved one by one. Meanwhile a mark, the empty file `restoring`, keeps a server from starting on a
+ * and its parts are moved one by one. Meanwhile a marker, the empty file `restoring`, keeps a server from starting on a
  * mixture of old and new parts (BK-7).
  *
- * The steps are: write the mark, move the old parts to replaced/N, move the new parts in, write server.yaml, and remove
- * the mark. After an error everything is moved back.
+ * The steps are: write the marker, move the old parts to replaced/N, move the new parts in, write server.yaml, and remove
+ * the marker. After an error everything is moved back.
  */
 import { existsSync, lstatSync, readdirSync, renameSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -79,7 +79,7 @@ export interface Swap {
   readonly finish: () => void;
 }
 
-/** Throws `Refused` or the system's error. Then either everything is as before, or the mark stays. */
+/** Throws `Refused` or the system's error. Then either everything is as before, or the marker stays. */
 export function swapIn({ dataDir, unpacked, aside, finish }: Swap): void {
   const wasMarked = isRestoring(dataDir);
   const moved: (readonly [from: string, to: string])[] = [];

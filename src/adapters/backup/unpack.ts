@@ -8,7 +8,7 @@ import { toHex } from "../../core/kernel/hex.ts";
 import { decodePolicy } from "../../core/policy/codec.ts";
 import { filesOf } from "../../core/policy/file-source.ts";
 import type { SavedState } from "../../core/protocol/durable.ts";
-import { loadMemberMark } from "../config/member-mark.ts";
+import { loadMemberMarker } from "../config/member-marker.ts";
 import { createEd25519 } from "../crypto/ed25519.ts";
 import { hasIdentity, openIdentity } from "../crypto/identity.ts";
 import { digestOfOpen, openFileMode, secretFileMode, secretFolderMode, syncFolder } from "../os/files.ts";
@@ -62,8 +62,8 @@ export async function checkUnpacked(folder: string): Promise<Checked> {
   try {
     const { key } = openIdentity(folder, openMasterKey(folder).bytes, createEd25519());
     const saved = await loadCopyOf(join(folder, "db"), join(folder, "check"));
-    // The member mark says that this key has been in a spanner, so a database without rows is not the one it had.
-    if (saved.rows.length === 0 && loadMemberMark(folder)?.key === toHex(key.publicKey))
+    // The member marker says that this key has been in a spanner, so a database without rows is not the one it had.
+    if (saved.rows.length === 0 && loadMemberMarker(folder)?.key === toHex(key.publicKey))
       throw new Refused({ code: "DATABASE_LOST", message: "This server has lost its database." });
     const files = join(folder, "db", "files");
     const absent = new Set(filesNamedBy(saved).filter((digest) => !existsSync(join(files, digest))));

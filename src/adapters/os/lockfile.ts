@@ -27,7 +27,7 @@ export interface DataDirLock {
 }
 
 const free = "free\n";
-const commandMark = "command";
+const commandMarker = "command";
 const beatMs = 2_000;
 const deadAfterMs = 10_000;
 const askMs = 500;
@@ -79,7 +79,7 @@ export async function lockDataDirSoon(dataDir: string): Promise<DataDirLock> {
 /** Locks for a command that works on the files of a stopped server. `again` is the command line, for the advice. */
 export function lockStopped(dataDir: string, again: string): DataDirLock {
   try {
-    return lockAs(dataDir, holderText([commandMark]), null);
+    return lockAs(dataDir, holderText([commandMarker]), null);
   } catch (caught) {
     if (!(caught instanceof Refused) || caught.refusal.code !== "DATA_DIR_BUSY") throw caught;
     const first = caught.refusal.next === awaitCommand ? awaitCommand : "stop vigosrv";
@@ -218,7 +218,7 @@ function holderText(marks: readonly string[]): string {
 }
 
 function isOfCommand(text: string): boolean {
-  return text.trim().split(" ")[4] === commandMark;
+  return text.trim().split(" ")[4] === commandMarker;
 }
 
 /** This process's PID namespace, outside of which its id means nothing; undefined where /proc does not say. */

@@ -63,7 +63,7 @@ export function markFresh(dataDir: string): void {
 }
 
 /** Whether `markFresh` has left its mark; removes the mark. */
-export function consumeFreshMark(dataDir: string): boolean {
+export function consumeFreshMarker(dataDir: string): boolean {
   const isFresh = existsSync(freshPath(dataDir));
   if (isFresh) removeFile(freshPath(dataDir));
   return isFresh;

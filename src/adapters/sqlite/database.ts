@@ -35,14 +35,14 @@ import {
   envoyColumns,
   evidenceColumns,
   healthColumns,
-  markColumns,
+  highWaterColumns,
   policyColumns,
   presenceColumns,
   profileColumns,
   readEnvoy,
   readEvidence,
   readHealth,
-  readMark,
+  readHighWater,
   readPolicy,
   readPolicyPart,
   readPresence,
@@ -91,7 +91,7 @@ export class Database {
       ...readLogHead(this.#connection),
       rows: all(queries.rows, readRow),
       profiles: all(queries.profiles, readProfile),
-      marks: all(queries.marks, readMark),
+      marks: all(queries.marks, readHighWater),
       fleetCopies: readFleetCopies(this.#connection),
       ...withSmallCache(this.#connection, () => readSettings(this.#connection)),
       envoys: all(queries.envoys, readEnvoy),
@@ -225,7 +225,7 @@ export class Database {
       case "fleet-copy":
         return putFleetCopy(this.#prepared, write);
       case "high-water":
-        return void mark.run(...markColumns(write));
+        return void mark.run(...highWaterColumns(write));
       case "journal": {
         const { seq, wallMs, text, hash } = write.record;
         this.#prepared.journal.run(seq, wallMs, text, fromHex(hash));

@@ -25,7 +25,7 @@ export type PlainWrite =
   | Extract<Write, { type: "journal" | "log" }>
   | { readonly type: "past-run"; readonly run: PlainRun }
   | ({ readonly type: "health" } & PlainHealth)
-  | ({ readonly type: "high-water" } & PlainMark)
+  | ({ readonly type: "high-water" } & PlainHighWater)
   | ({ readonly type: "setting" } & PlainSetting)
   | ({ readonly type: "envoy" } & PlainEnvoy)
   | { readonly type: "forget"; readonly key: Uint8Array; readonly settings: readonly string[] }
@@ -67,7 +67,7 @@ export interface PlainFleetCopyWrite {
 export interface PlainFleetCopy extends PlainFleetHead {
   readonly chunks: readonly Uint8Array[];
 }
-export interface PlainMark {
+export interface PlainHighWater {
   readonly author: Uint8Array;
   readonly incarnation: number;
   readonly number: number;
@@ -114,7 +114,7 @@ export interface PlainEvidence {
 export interface StoredRecords extends Pick<SavedState, "log" | "removalPages"> {
   readonly rows: readonly PlainRow[];
   readonly profiles: readonly PlainProfile[];
-  readonly marks: readonly PlainMark[];
+  readonly marks: readonly PlainHighWater[];
   readonly fleetCopies: readonly PlainFleetCopy[];
   readonly settings: readonly PlainSetting[];
   readonly envoys: readonly PlainEnvoy[];

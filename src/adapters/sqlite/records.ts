@@ -29,7 +29,7 @@ import type {
   PlainEnvoy,
   PlainEvidence,
   PlainHealth,
-  PlainMark,
+  PlainHighWater,
   PlainPolicy,
   PlainPresence,
   PlainProfile,
@@ -53,7 +53,7 @@ export function profileColumns(profile: PlainProfile): readonly Value[] {
   return withChecksum("profile", [origin, genesis, term, incarnation, seq, hash, payload, signature]);
 }
 
-export function markColumns({ author, incarnation, number }: PlainMark): readonly Value[] {
+export function highWaterColumns({ author, incarnation, number }: PlainHighWater): readonly Value[] {
   return withChecksum("high_water", [author, incarnation, number]);
 }
 
@@ -110,11 +110,11 @@ export function readProfile(found: unknown): PlainProfile {
   return profile;
 }
 
-export function readMark(found: unknown): PlainMark {
+export function readHighWater(found: unknown): PlainHighWater {
   const columns = new Columns("high_water", found);
   const { bytes, whole } = columns;
   const mark = { author: bytes("author"), incarnation: whole("incarnation"), number: whole("number") };
-  columns.check(markColumns(mark));
+  columns.check(highWaterColumns(mark));
   return mark;
 }
 
@@ -229,7 +229,7 @@ export function plainOf(write: Write): PlainWrite {
       return { type: "health", key: idBytes(write.envoy), payload: encodeHealth(write.health) };
     case "presence": {
       const { seenMs, cadenceMs, isOffline, isPushed } = write.presence;
-      const marks = (isOffline ? offlineMark : 0) + (isPushed ? pushedMark : 0);
+      const marks = (isOffline ? offlineFlag : 0) + (isPushed ? pushedFlag : 0);
       return { type: "presence", key: idBytes(write.envoy), seenMs: whole(seenMs), cadenceMs: whole(cadenceMs), marks };
     }
     case "policy": {
@@ -245,8 +245,8 @@ export function plainOf(write: Write): PlainWrite {
   }
 }
 
-const offlineMark = 1;
-const pushedMark = 2;
+const offlineFlag = 1;
+const pushedFlag = 2;
 
 function plainRun({ envoy, run, heldMs }: StoredRun): PlainRun {
   const { number, startedMs } = run;
@@ -272,8 +272,8 @@ export function savedOf(contents: StoredRecords, verifier: Verifier): SavedState
     fleetCopies: contents.fleetCopies.map(savedFleetCopy),
     health: contents.health.map(healthOf),
     presence: contents.presence.map(({ key, seenMs, cadenceMs, marks }) => {
-      const isOffline = (marks & offlineMark) !== 0;
-      const presence = { seenMs, cadenceMs, isOffline, isPushed: (marks & pushedMark) !== 0 };
+      const isOffline = (marks & offlineFlag) !== 0;
+      const presence = { seenMs, cadenceMs, isOffline, isPushed: (marks & pushedFlag) !== 0 };
       return { envoy: envoyIdOf(key), presence };
     }),
     policies: contents.policies.map(({ digest, payload }) => ({ digest: toHex(digest), bytes: payload })),

@@ -22,7 +22,7 @@ type Keyed = Exclude<CopiedTable, "evidence" | "journal" | "runs">;
 const keyed = {
   rows: ["rows", "id", records.readRow],
   profiles: ["profiles", "origin", records.readProfile],
-  "high-water": ["marks", "author", records.readMark],
+  "high-water": ["marks", "author", records.readHighWater],
   settings: ["settings", "name", records.readSetting],
   envoys: ["envoys", "key", records.readEnvoy],
   health: ["health", "key", records.readHealth],

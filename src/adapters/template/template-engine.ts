@@ -231,13 +231,13 @@ function adaptTests(part: Template): void {
 }
 
 /** Stands in the output of a field for a list or map, which may be the value of the whole field. */
-export const collectionMark = "\ufdd8";
+export const collectionMarker = "\ufdd8";
 
 function printed(given: unknown, ctx: Context): unknown {
   if (standInsOf(ctx) === undefined) return printable(given);
   const value: unknown = toValue(given);
   ctx.setRegister("printed", { value });
-  return typeof value === "object" && value !== null ? collectionMark : value;
+  return typeof value === "object" && value !== null ? collectionMarker : value;
 }
 
 function withSize(value: unknown): unknown {

@@ -7,7 +7,7 @@ import { utf8Length } from "../../core/kernel/utf8.ts";
 import { factOfVariable, factValue } from "../../core/policy/facts.ts";
 import { typedValue, unpackValue } from "../../core/policy/variable-value.ts";
 import {
-  collectionMark,
+  collectionMarker,
   engines,
   parseParts,
   stepsOf,
@@ -113,9 +113,9 @@ export class Template {
       context.setRegister("standIns", standIns);
       const output = this.#output(context);
       const { value } = context.getRegister<{ readonly value?: unknown }>("printed", {});
-      if (isScalar(value) && String(value) === output && !output.includes(collectionMark)) return value;
-      if (output.trim() === collectionMark && typeof value === "object") return value;
-      return output.includes(collectionMark) ? printable([]) : typedValue(output);
+      if (isScalar(value) && String(value) === output && !output.includes(collectionMarker)) return value;
+      if (output.trim() === collectionMarker && typeof value === "object") return value;
+      return output.includes(collectionMarker) ? printable([]) : typedValue(output);
     });
   }
 

@@ -3,7 +3,7 @@
  * saves the list of authors that it trusts, and the number of the newest release that it took. While authors are on, a
  * catalog passes only if they have signed it for this hostname, for a run or a dry run. It is saved before it passes.
  */
-import { mark } from "../kernel/mark.ts";
+import { cover } from "../kernel/coverage.ts";
 import type { GuardOrder, HeldPolicy, SavedWork } from "./machine.ts";
 import { followLists, isOn, judgeCatalog, passesOff, type Trust } from "../authors/judge.ts";
 import { parseHead, pinText } from "../authors/release.ts";
@@ -159,7 +159,7 @@ export class Gate {
       // A bolt that has not heard of the newest list cannot know that it is behind.
       const list = release === null ? undefined : parseHead(release.bytes)?.list;
       if (policy?.hostname === hostname && trust.terms?.after.some((hash) => hash === list) === true) {
-        mark("a machine knew a later list of authors than its bolt");
+        cover("a machine knew a later list of authors than its bolt");
         return "behind";
       }
       return notSigned(`The bolt offered ${approval}, so this machine keeps its current policy.`);

@@ -26,7 +26,7 @@ export function makeCheckIn(saved: SavedEnrollment, work: Work, push: number, wi
     assignment: withReceipt ? assignment : null,
     adoptionRequest: null,
     fingerprint: work.fingerprint(),
-    mark: work.mark(),
+    mark: work.stamp(),
     reported: work.lastReported(),
     fallback: fallback?.message.rank ?? 0,
     push,
@@ -40,7 +40,7 @@ export function makeCheckIn(saved: SavedEnrollment, work: Work, push: number, wi
 
 /** Whether a new check-in would be the same, given that the disk holds the same. */
 export function isUnchanged(request: CheckIn, work: Work, push: number): boolean {
-  const hasSamePolicy = request.fingerprint === work.fingerprint() && request.mark === work.mark();
+  const hasSamePolicy = request.fingerprint === work.fingerprint() && request.mark === work.stamp();
   if ((request.isTakenBack === true) !== work.isTakenBack()) return false;
   if ((request.owesReport === true) !== work.owesReport()) return false;
   return hasSamePolicy && request.push === push && request.reported === work.lastReported();

@@ -14,7 +14,7 @@
  */
 import type { GuardTerms } from "../fleet-model/agent.ts";
 import { dependsOnText, runLimits, type AppliedRun, type ResourceOutcome } from "../fleet-model/run.ts";
-import { mark } from "../kernel/mark.ts";
+import { cover } from "../kernel/coverage.ts";
 import { codedLine } from "../kernel/refusal.ts";
 import { toMs, type Micros } from "../kernel/time.ts";
 import { encodeCatalog } from "../policy/codec.ts";
@@ -121,7 +121,7 @@ export class Guard {
   onHeard(held: HeldPolicy, isUndoing: boolean): void {
     const { phase, unheardMs, trials } = this.saved;
     if (phase === "trying" || (phase === "undoing" && isUndoing)) {
-      mark("a machine took back the version that had cut it off");
+      cover("a machine took back the version that had cut it off");
       this.#refuse(held, "it reached no bolt until it had done so");
     } else if (phase === "undoing") this.#enter("new");
     else if (phase === "applied" && this.#isConnectionNew) this.#enter("proven", { trials: 0 });
@@ -147,7 +147,7 @@ export class Guard {
   onNoneAnswered(): void {
     if (this.#msLeft() > 0) return;
     if (this.saved.phase !== "trying") return this.#enter("undoing");
-    mark("a machine took a version again that had not cut it off");
+    cover("a machine took a version again that had not cut it off");
     this.#enter("new", { trials: this.saved.trials + 1 });
   }
 
@@ -187,7 +187,7 @@ export class Guard {
       sick !== undefined &&
       (phase === "new" || (previous !== null && newlySickIn(previous, sickBefore) !== undefined))
     ) {
-      mark("a machine took back the version that had made it unhealthy");
+      cover("a machine took back the version that had made it unhealthy");
       this.#refuse(held, `its resource "${sick.id}" failed (${sick.detail.split("\n")[0]})`);
     } else if (phase === "new" || run.counts.changed > 0) {
       // The time without contact goes on, or a resource that changes in every run would keep the guard from acting.

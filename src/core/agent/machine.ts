@@ -4,7 +4,7 @@
  */
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Micros } from "../kernel/time.ts";
-import type { AgentReply, AgentRequest, PolicyMark } from "../fleet-model/agent.ts";
+import type { AgentReply, AgentRequest, VersionStamp } from "../fleet-model/agent.ts";
 import type { AppliedRun, Run, RunTrigger } from "../fleet-model/run.ts";
 import type { Catalog } from "../policy/live.ts";
 import type {
@@ -77,7 +77,7 @@ export type GuardOrder =
 export interface SavedWork {
   readonly policy: HeldPolicy | null;
   /** Names the version that a bolt last gave it, also if that changed no catalog. Left out if none has said. */
-  readonly mark?: PolicyMark;
+  readonly mark?: VersionStamp;
   readonly guard?: SavedGuard;
   /** Runs that are still to be reported, the oldest first. */
   readonly queue: readonly Run[];

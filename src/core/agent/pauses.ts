@@ -7,7 +7,7 @@
  * have heard of it, or be of an earlier release.
  */
 import type { ToldPauses } from "../fleet-model/pauses.ts";
-import { mark } from "../kernel/mark.ts";
+import { cover } from "../kernel/coverage.ts";
 import { ofMs, toMs, type Micros } from "../kernel/time.ts";
 import { byClock, fromMessage, isInForce, longest, type Pause } from "../roster/pause-rows.ts";
 import { Agent } from "./agent.ts";
@@ -71,7 +71,7 @@ export class PausingAgent extends Agent {
     const effects = super.step(input, now);
     const pauses = leftAt(this.#pauses, nowMs);
     const isRunning = this.isApplying() && pauses.some(isHold);
-    if (isRunning) mark("a hold met a run");
+    if (isRunning) cover("a hold met a run");
     const holds = isRunning ? [] : pauses.filter(isHold);
     const checkIn = idsOf(holds) === this.#shown && !isReleased ? [] : super.step({ type: "pushed" }, now);
     const saved = `${idsOf(pauses)}${isRunning ? " running" : ""}`;

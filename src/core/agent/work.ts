@@ -22,7 +22,7 @@ import type { AgentBoot, AgentEffect, HeldPolicy, RefusedPolicy, SavedWork } fro
 import { whyOlder } from "./going-back.ts";
 import { Guard, guardAfter } from "./guard.ts";
 import { untilAnswered } from "./start.ts";
-import type { PolicyMark, Served } from "../fleet-model/agent.ts";
+import type { VersionStamp, Served } from "../fleet-model/agent.ts";
 
 type PolicyReply = Extract<Served, { type: "policy" }>;
 
@@ -40,7 +40,7 @@ export class Work {
   /** The machine signs off, so no run begins, and the guard learns nothing from a network that is going down. */
   readonly isLeaving: boolean;
   #policy: HeldPolicy | null;
-  #mark: PolicyMark;
+  #stamp: VersionStamp;
   /** The policy of its bolt, when this agent cannot read it. */
   #refused: RefusedPolicy | null = null;
   #guard: Guard | null = null;
@@ -81,7 +81,7 @@ export class Work {
     this.#unfinished = unfinished;
     this.#heldUntilMs = heldUntilMs;
     this.#policy = saved?.policy ?? null;
-    this.#mark = saved?.mark ?? "";
+    this.#stamp = saved?.mark ?? "";
     this.#queue = saved?.queue ?? noRuns;
     this.#last = saved?.last ?? null;
     // A crash, or an agent of an earlier release, may have saved another policy without its guard.
@@ -92,8 +92,8 @@ export class Work {
 
   saved(): SavedWork {
     const work = { policy: this.#policy, queue: this.#queue, last: this.#last };
-    const marked = this.#mark === "" ? work : extended(work, { mark: this.#mark });
-    return this.#guard === null ? marked : extended(marked, { guard: this.#guard.saved });
+    const stamped = this.#stamp === "" ? work : extended(work, { mark: this.#stamp });
+    return this.#guard === null ? stamped : extended(stamped, { guard: this.#guard.saved });
   }
 
   isApplying(): boolean {
@@ -105,9 +105,9 @@ export class Work {
     return this.#policy?.catalog?.fingerprint ?? "";
   }
 
-  /** The mark of the version that it was last given; empty without one. */
-  mark(): PolicyMark {
-    return this.#mark;
+  /** The stamp of the version that it was last given; empty without one. */
+  stamp(): VersionStamp {
+    return this.#stamp;
   }
 
   /** Whether the guard refuses the catalog. */
@@ -167,7 +167,7 @@ export class Work {
     this.#dropUnsignedGuard();
     if (checked !== undefined && checked.refused !== null) return this.#refuse(checked.refused);
     if (reply.type === "same") return this.#onSameCatalog(reply);
-    const older = whyOlder(reply, this.#mark, genesis);
+    const older = whyOlder(reply, this.#stamp, genesis);
     if (older !== null && !this.#isOrderedBack(reply)) return this.#refuse(older);
     const effects = this.onPolicy({ version: reply.version, catalog: reply.catalog }, reply.mark, reply);
     return this.#isRunning(reply.withdrawn ?? []) ? [...effects, { type: "end-run" }] : effects;
@@ -178,12 +178,12 @@ export class Work {
     return push > 0 && (this.#last?.refusedPolicy === version || this.fingerprint() === "");
   }
 
-  /** A later version may give a machine the same catalog, and only another mark. */
+  /** A later version may give a machine the same catalog, and only another stamp. */
   #onSameCatalog(reply: Served): readonly AgentEffect[] {
-    const { mark = this.#mark } = reply;
+    const { mark: stamp = this.#stamp } = reply;
     const hasGuardChanged = this.#guard !== null && this.#guardSameCatalog(this.#guard, reply);
-    if (mark === this.#mark && !hasGuardChanged) return this.onSame();
-    this.#mark = mark;
+    if (stamp === this.#stamp && !hasGuardChanged) return this.onSame();
+    this.#stamp = stamp;
     return [...this.onSame(), this.#keep()];
   }
 
@@ -269,13 +269,13 @@ export class Work {
   }
 
   /** Saves a new policy, and applies it at once. One that cannot be read never replaces one that can. */
-  onPolicy(policy: HeldPolicy, mark: PolicyMark = "", reply?: PolicyReply): readonly AgentEffect[] {
+  onPolicy(policy: HeldPolicy, stamp: VersionStamp = "", reply?: PolicyReply): readonly AgentEffect[] {
     const held = this.#policy;
     if (held !== null && held.catalog !== null && policy.catalog !== null) {
       const read = decodeCatalog(policy.catalog.bytes);
       if (read instanceof Malformed) return this.#refuse(refusalOf(policy.version, held.version, read.message));
     }
-    this.#mark = mark;
+    this.#stamp = stamp;
     const isNew = policy.catalog?.fingerprint !== held?.catalog?.fingerprint;
     if (isNew && (this.#guard !== null || reply?.guard !== undefined))
       this.#guard = guardAfter(this.#guard, {

@@ -10,7 +10,7 @@ import { encodeEnrollmentToken } from "../fleet-model/statement.ts";
 import { clonePlain, extended } from "../kernel/collections.ts";
 import { sha256Hex } from "../kernel/digest.ts";
 import { errorOf } from "../kernel/errors/catalog.ts";
-import { mark } from "../kernel/mark.ts";
+import { cover } from "../kernel/coverage.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Deadline } from "../kernel/time.ts";
 import { roleRefusal } from "../protocol/access.ts";
@@ -218,7 +218,7 @@ export class JournalWriter {
    */
   #logInstead(record: JournalRecord, response: Response | null): void {
     if (response === null) return;
-    mark("an order was answered without its entry");
+    cover("an order was answered without its entry");
     this.#outbox.effect({ type: "note", note: notJournaled(record) });
     this.#outbox.effect(response);
   }
@@ -232,7 +232,7 @@ function notJournaled({ text }: JournalRecord): Note {
 function asUncertain(response: Response): Response {
   const { answer } = response;
   if (answer.type !== "refused" || errorOf(answer.refusal.code).retry === "check first") return response;
-  mark("a relayed order got no answer");
+  cover("a relayed order got no answer");
   const message = "The order was passed on to another bolt, which gave no answer. It may have been carried out.";
   const next = "vigocli spanner status; check whether it was, before you give it again";
   return { ...response, answer: { ...answer, refusal: { code: "NO_ANSWER", message, next } } };

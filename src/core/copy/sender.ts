@@ -14,7 +14,7 @@
  */
 import { assertNever, required } from "../kernel/assert.ts";
 import { concat, equalBytes, Malformed } from "../kernel/bytes.ts";
-import { mark } from "../kernel/mark.ts";
+import { cover } from "../kernel/coverage.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import { after, micros, ofMs, type Micros } from "../kernel/time.ts";
 import type { LogEntry, Position, ScanQuery } from "../protocol/copy.ts";
@@ -148,7 +148,7 @@ function compare(sender: Sender, copy: CopyHead, logged: Position | undefined, v
   // SB-10: the seed was finished, and only the reply was lost. After `peer reseed` the standby keeps its old copy as
   // `.previous`, which a second seed would overwrite.
   if (copy.position.digest === sender.finishing) {
-    mark("a seed was finished and its reply lost");
+    cover("a seed was finished and its reply lost");
     sender.reseed = null;
   }
   if (sender.reseed === "ordered" || (isBehind && sender.reseed !== null)) return beginSeed(sender);
@@ -158,13 +158,13 @@ function compare(sender: Sender, copy: CopyHead, logged: Position | undefined, v
   }
   // SB-7: a server that starts takes back what its own disk lacks.
   if (mayTakeBack(copy, view)) {
-    mark("a primary took its database back from the copy");
+    cover("a primary took its database back from the copy");
     sender.isCopyAhead = true;
     sender.phase = { type: "restoring", at: copy.position, cursor: firstCursor };
     return void sender.queue.push({ type: "restore", operation: { type: "begin-seed" } });
   }
   // SB-10: only an operator may discard writes that exist only in the copy.
-  mark("a copy had writes that its primary lacks");
+  cover("a copy had writes that its primary lacks");
   onFailure(sender, copyDiverged(copy.position), view.now);
 }
 
@@ -203,7 +203,7 @@ function onEntries(sender: Sender, from: number, entries: readonly LogEntry[], v
   const hasGap = entries.some(({ position, bytes }, at) => position.number !== from + at || bytes.length === 0);
   // SB-8: only a seed can bring commits that the log has dropped.
   if (last === undefined || hasGap) {
-    mark("the replication log had dropped what a copy needs");
+    cover("the replication log had dropped what a copy needs");
     if (phase.type === "replaying") sender.overruns++;
     return beginSeed(sender);
   }

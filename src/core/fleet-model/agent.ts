@@ -47,9 +47,9 @@ export const envoyTakenOut = "ENVOY_REMOVED";
 /** Only a bolt that is out of the spanner has placed the agent, and an operator has to admit it. */
 export const envoyUnconfirmed = "ENVOY_UNCONFIRMED";
 
-/** Names the version that a bolt last gave a machine, in hex. See src/core/rooms/marks.ts. */
-export type PolicyMark = string;
-export const markBytesMax = 128;
+/** Names the version that a bolt last gave a machine, in hex. See src/core/rooms/stamps.ts. */
+export type VersionStamp = string;
+export const stampBytesMax = 128;
 
 export type AgentRequest =
   | {
@@ -73,8 +73,8 @@ export type AgentRequest =
       readonly adoptionRequest: SignedAdoptionRequest | null;
       /** Fingerprint of the catalog it holds, 32 hex digits; empty before any. */
       readonly fingerprint: string;
-      /** The mark that came with that catalog; empty without one. Older agents leave it out. */
-      readonly mark?: PolicyMark;
+      /** The stamp that came with that catalog; empty without one. Older agents leave it out. */
+      readonly mark?: VersionStamp;
       /** Its guard has taken that catalog back, and refuses it. */
       readonly isTakenBack?: true;
       /** It is guarded, and has a run that it could not report yet. */
@@ -179,8 +179,8 @@ export interface ServedReply {
   readonly wantsFacts?: true;
   /** Above 0: an operator wants a run now. The next check-in returns the number. */
   readonly push: number;
-  /** The mark to keep and show, for an agent that has the catalog of the served version after this reply. */
-  readonly mark?: PolicyMark;
+  /** The stamp to keep and show, for an agent that has the catalog of the served version after this reply. */
+  readonly mark?: VersionStamp;
   /** Lists and the release, for an agent that does not hold them. */
   readonly signing?: Signing;
   /** Present while the catalog that the agent has after this reply is of an unfinished rollout. */

@@ -7,7 +7,7 @@ import type { Hostname } from "../pattern/hostname.ts";
 import type { LivePolicy } from "../policy/live.ts";
 import type { Act, Stage } from "../roster/rollout-rows.ts";
 import type { Rollback } from "../roster/row.ts";
-import type { CheckIn, GuardTerms, PolicyMark, Software } from "./agent.ts";
+import type { CheckIn, GuardTerms, VersionStamp, Software } from "./agent.ts";
 import type { Health } from "./run.ts";
 
 /** A published version. `row` and `author` are null on a standalone server, and `stage` is absent if it is immediate. */
@@ -63,7 +63,7 @@ export type Condition = (typeof conditions)[number];
 
 /** The parts of a check-in that its answer depends on. */
 export interface CheckInDetails extends Pick<CheckIn, "fingerprint" | "reported" | "fallback" | "push"> {
-  readonly mark?: PolicyMark | undefined;
+  readonly mark?: VersionStamp | undefined;
   readonly isTakenBack?: true | undefined;
   readonly owesReport?: true | undefined;
   readonly hasForeignList?: true | undefined;
@@ -102,7 +102,7 @@ export interface Offer {
   readonly step: "apart" | "wait" | "defer" | "record" | "give";
   /** Null: it keeps what it has. */
   readonly policy: LivePolicy | null;
-  readonly mark: PolicyMark | undefined;
+  readonly mark: VersionStamp | undefined;
   readonly before: Condition;
   /** Set if the catalog that it has after the answer is not that of the base. */
   readonly guard?: GuardTerms;

@@ -47,7 +47,7 @@ export interface GrowingCodec<T> extends Codec<T> {
 
 type Encodable = Readonly<Record<string, unknown>> & { readonly kind: string };
 
-const laterMark = 128;
+const laterFlag = 128;
 const laterFieldsMax = 64;
 
 /** The codec of resources with these layouts. `fieldBytesMax` is the size of the longest later field. */
@@ -60,11 +60,11 @@ export function growingCodec<T extends Encodable>(layouts: readonly Layout[], fi
     write: (to, value) => write(to, value, layoutOf(value)),
     read: (from) => {
       const code = from.byte();
-      const layout = byNumber.get(code % laterMark);
+      const layout = byNumber.get(code % laterFlag);
       if (layout === undefined) throw new Malformed("a resource of an unknown kind");
       const value: Record<string, unknown> = { kind: layout.kind };
       for (const { name, codec } of layout.positional) value[name] = codec.read(from);
-      if (code >= laterMark) readLater(from, value, layout, fieldBytesMax);
+      if (code >= laterFlag) readLater(from, value, layout, fieldBytesMax);
       const isIncomplete = layout.later.some(({ name, isRequired }) => isRequired === true && !(name in value));
       if (isIncomplete) throw new Malformed("a resource without a field that its kind needs");
       // The layouts list the fields of `T`, each with the codec of its type.
@@ -81,7 +81,7 @@ function laterIn(value: Encodable, { later }: Layout): readonly LaterField[] {
 
 function write(to: Writer, value: Encodable, layout: Layout): void {
   const later = laterIn(value, layout);
-  to.byte(layout.number + (later.length > 0 ? laterMark : 0));
+  to.byte(layout.number + (later.length > 0 ? laterFlag : 0));
   for (const { name, codec } of layout.positional) codec.write(to, value[name] as never);
   if (later.length === 0) return;
   to.list(later, (writer, { name, number, codec }) => {

@@ -15,7 +15,7 @@ export type VariableValue = string | readonly VariableValue[] | { readonly [key:
  */
 export type Notation = number | readonly Notation[];
 
-const mark = "\u0000json\u0000";
+const marker = "\u0000json\u0000";
 
 /** No variable of an operator begins with `envoy.`. */
 const notationPrefix = "envoy.notation.";
@@ -30,11 +30,11 @@ export function isNotationName(name: string): boolean {
 }
 
 export function packValue(value: VariableValue): string {
-  return typeof value === "string" ? value : `${mark}${JSON.stringify(value)}`;
+  return typeof value === "string" ? value : `${marker}${JSON.stringify(value)}`;
 }
 
 export function isCollection(text: string): boolean {
-  return text.startsWith(mark);
+  return text.startsWith(marker);
 }
 
 /** Undoes `packValue`: every single value is the text that was written. A marked text that is no JSON stays a text. */
@@ -42,7 +42,7 @@ export function plainValue(text: string): VariableValue {
   try {
     const asText = (_key: string, value: unknown): unknown =>
       typeof value === "object" ? (value ?? "") : `${value as string | number | boolean}`;
-    return isCollection(text) ? (JSON.parse(text.slice(mark.length), asText) as VariableValue) : text;
+    return isCollection(text) ? (JSON.parse(text.slice(marker.length), asText) as VariableValue) : text;
   } catch {
     return text;
   }
@@ -50,7 +50,7 @@ export function plainValue(text: string): VariableValue {
 
 /** Whether a text ends in a packed list or map, so that what is filled into it has to be spelled `withinJson`. */
 export function holdsCollection(text: string): boolean {
-  return text.includes(mark);
+  return text.includes(marker);
 }
 
 /** A text as it stands between the quotes in a packed list or map. */
@@ -76,7 +76,7 @@ export function typedValue(text: string): string | number | boolean {
 
 /** The value as a template gets it. Throws for a marked text that `packValue` did not make, or a broken notation. */
 export function unpackValue(text: string, notation: string = "0"): unknown {
-  return restored(isCollection(text) ? JSON.parse(text.slice(mark.length)) : text, JSON.parse(notation) as Notation);
+  return restored(isCollection(text) ? JSON.parse(text.slice(marker.length)) : text, JSON.parse(notation) as Notation);
 }
 
 function restored(value: unknown, notation: Notation = 0): unknown {
@@ -101,6 +101,6 @@ export function shownValue(text: string, notation: string = "0"): string {
     return JSON.stringify(unpackValue(text, notation));
   } catch {
     // A policy of another bolt may hold any text.
-    return text.slice(mark.length);
+    return text.slice(marker.length);
   }
 }

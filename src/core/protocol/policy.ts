@@ -6,7 +6,7 @@
  * that folder. A "line" is an entry of envoys.vgo, which says what the hostnames that it matches get. A "level" is a
  * number that says which features of policies a bolt or agent can read.
  */
-import { markPrefixBytes } from "../fleet-model/mark-head.ts";
+import { stampPrefixBytes } from "../fleet-model/stamp-head.ts";
 import type { DryRunReport } from "../fleet-model/dry-run.ts";
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
@@ -176,10 +176,10 @@ export interface OldAgentsPage {
  */
 export const oldAgentsLimits = { page: 200, asked: 5_000, named: 200 } as const;
 
-/** The version that a machine holds, by its mark (rooms/marks.ts). */
+/** The version that a machine holds, by its stamp (rooms/stamps.ts). */
 export interface HeldVersion {
   readonly version: number;
-  /** Null on a standalone server, and for a machine without a mark. */
+  /** Null on a standalone server, and for a machine without a stamp. */
   readonly published: Publication | null;
 }
 
@@ -192,10 +192,10 @@ export interface Publication {
 }
 
 /**
- * `prefixBytes`: keys and ids are cut to this length in a mark, which travels with every check-in. `told`: the most
+ * `prefixBytes`: keys and ids are cut to this length in a stamp, which travels with every check-in. `told`: the most
  * versions that a bolt tells others of.
  */
-export const heldLimits = { prefixBytes: markPrefixBytes, told: 64 } as const;
+export const heldLimits = { prefixBytes: stampPrefixBytes, told: 64 } as const;
 
 /** The machine of a dry run, and the bolt that serves it. */
 export interface DryRunTarget {

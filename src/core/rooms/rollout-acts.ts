@@ -2,7 +2,7 @@
 import type { RecordedAct, Version } from "../fleet-model/rollout.ts";
 import { sha256 } from "../kernel/digest.ts";
 import { rowIdOf, type BoltId, type EnvoyId, type RowId } from "../kernel/id.ts";
-import { mark } from "../kernel/mark.ts";
+import { cover } from "../kernel/coverage.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { shortKey, type Act, type Halt } from "../roster/rollout-rows.ts";
@@ -65,7 +65,7 @@ export function ordersIn(acts: readonly RecordedAct[], world: World): Orders {
       if (halt !== undefined) resumed.add(halt.act);
     }
   }
-  if (hasFinish && standing.size > 0) mark("a finish of a rollout met a halt");
+  if (hasFinish && standing.size > 0) cover("a finish of a rollout met a halt");
   const machines = [...resumed].flatMap((halt) => halt.machines);
   const excused = new Map<EnvoyId, number>();
   for (const { envoy } of machines) excused.set(envoy, (excused.get(envoy) ?? 0) + 1);

@@ -7,7 +7,7 @@
  * docs/contributing/decisions/0030-the-last-word.md has the reasons.
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
-import { mark } from "../kernel/mark.ts";
+import { cover } from "../kernel/coverage.ts";
 import type { Stage } from "./rollout-rows.ts";
 import type { RowIndex } from "./row-index.ts";
 import { parentsOf } from "./row-validation.ts";
@@ -116,7 +116,7 @@ export function orderPolicies(index: RowIndex, versions: readonly PublishedPolic
       const waiting = [...above, row.id];
       const outranked = outrankedBy(index, row, preface).filter(({ id }) => unplaced.has(id));
       const below = withHistory(index, outranked, waiting, rankMin);
-      if (below.length > 0) mark("a version was put above a longer branch");
+      if (below.length > 0) cover("a version was put above a longer branch");
       for (const one of below) place(one, waiting, rankMin);
     }
     ordered.push(version);
@@ -156,7 +156,7 @@ function withHistory(index: RowIndex, rows: readonly Row[], unknown: readonly Ro
     probe.add(id);
     if (!unknown.some((one) => probe.has(one))) history.add(id);
     else {
-      mark("a fenced bolt published over the fix");
+      cover("a fenced bolt published over the fix");
       aware = id;
       probe = new Knowledge(index, rankMin, true);
     }

@@ -6,7 +6,7 @@
  *   the message | tag of field 2047 | 12 | 8 bytes that mark a seal | FNV-1a of all before, 4 bytes
  *
  * The seal is an ordinary field that decoders skip, so earlier releases read sealed messages, and theirs are read
- * unchecked. A flip in the mark only takes the seal off a message that is whole. It is no defense against forgery.
+ * unchecked. A flip in the marker only takes the seal off a message that is whole. It is no defense against forgery.
  */
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { concat, Malformed } from "../kernel/bytes.ts";
@@ -19,9 +19,9 @@ export class Damaged extends Malformed {
 }
 
 /** No text in UTF-8 has these bytes. */
-const mark = [0xff, 0x73, 0xc0, 0x65, 0xfe, 0x61, 0xc1, 0x6c];
+const marker = [0xff, 0x73, 0xc0, 0x65, 0xfe, 0x61, 0xc1, 0x6c];
 const checksumBytes = 4;
-const emptySeal = Uint8Array.of(0xfa, 0x7f, mark.length + checksumBytes, ...mark, 0, 0, 0, 0);
+const emptySeal = Uint8Array.of(0xfa, 0x7f, marker.length + checksumBytes, ...marker, 0, 0, 0, 0);
 
 /** The message with a seal as its last field; unchanged if it would then have more than `bytesMax` bytes. */
 export function sealed(message: Uint8Array, bytesMax: number): Uint8Array {
@@ -42,7 +42,7 @@ export function sealedInside(message: Uint8Array, bytesMax: number): Uint8Array 
 /** Whether the bytes end with a seal that does not fit them. */
 export function isDamaged(bytes: Uint8Array): boolean {
   const end = bytes.length - checksumBytes;
-  if (!mark.every((byte, at) => bytes[end - mark.length + at] === byte)) return false;
+  if (!marker.every((byte, at) => bytes[end - marker.length + at] === byte)) return false;
   const checksum = checksumOf(bytes, end);
   for (let at = 0; at < checksumBytes; at++) if (bytes[end + at] !== ((checksum >>> (8 * at)) & 0xff)) return true;
   return false;

@@ -5,7 +5,7 @@
  */
 import type { DryRunResult } from "../../core/fleet-model/dry-run.ts";
 import { runLimits, type ResourceOutcome, type ResourceResult, type RunCounts } from "../../core/fleet-model/run.ts";
-import { cutMark, withFewerLines } from "./resources/commands/program-output.ts";
+import { cutMarker, withFewerLines } from "./resources/commands/program-output.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 
 /** Bytes that a report reserves for its numbers, its error, and the lengths of texts. */
@@ -116,7 +116,7 @@ export function fairShare(lengths: readonly number[], total: number, most: numbe
 export function cutBytes(text: string, limit: number): string {
   const bytes = Buffer.from(text, "utf8");
   if (bytes.length <= limit) return bytes.toString("utf8");
-  let end = Math.max(0, limit - cutMark.length);
+  let end = Math.max(0, limit - cutMarker.length);
   while (end > 0 && ((bytes[end] ?? 0) & 0xc0) === 0x80) end--;
-  return `${bytes.toString("utf8", 0, end)}${cutMark}`;
+  return `${bytes.toString("utf8", 0, end)}${cutMarker}`;
 }

@@ -114,13 +114,13 @@ export class KeptState {
   /** Returns the number of earlier tries. */
   markUndoing(): number {
     const tries = readdirSync(this.#folder).filter((name) => name.startsWith("undoing")).length;
-    saveMark(join(this.#folder, tries === 0 ? "undoing" : `undoing-${tries + 1}`));
+    saveMarker(join(this.#folder, tries === 0 ? "undoing" : `undoing-${tries + 1}`));
     return tries;
   }
 
   /** Notes of an undo that is not on record may be used again, so they get no mark. */
   markDone(note: KeptNote): void {
-    if (this.isUndoing()) saveMark(this.#pathOf(subjectOf(note), "done"));
+    if (this.isUndoing()) saveMarker(this.#pathOf(subjectOf(note), "done"));
   }
 
   isDone(note: KeptNote): boolean {
@@ -219,7 +219,7 @@ export class KeptState {
 }
 
 /** Empty files fit on a full disk, and one that takes no writes stops no undo. */
-function saveMark(path: string): void {
+function saveMarker(path: string): void {
   try {
     saveFile(path, new Uint8Array(), secretFileMode);
   } catch (caught) {

@@ -8,7 +8,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { RefusalCode } from "../../core/kernel/refusal.ts";
 import type { KeyPair, SignatureScheme } from "../../core/driver/keys.ts";
-import { markBytesMax } from "../../core/fleet-model/agent.ts";
+import { stampBytesMax } from "../../core/fleet-model/agent.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { RefusedPolicy, SavedEnrollment, SavedGuard, SavedWork } from "../../core/agent/machine.ts";
@@ -54,7 +54,7 @@ export const leavingFileName = "leaving";
 const seedBytes = 32;
 const contactBytesMax = 8_192;
 const askedNamesMax = 16;
-const markLine = new RegExp(`^(\\S+) ((?:[0-9a-f]{2}){1,${markBytesMax}})\\n$`, "u");
+const stampLine = new RegExp(`^(\\S+) ((?:[0-9a-f]{2}){1,${stampBytesMax}})\\n$`, "u");
 /** The longest interval that a bolt may set. */
 const intervalMaxMs = 7 * 24 * 3_600_000;
 
@@ -221,7 +221,7 @@ export class StateDir {
   loadWork(): SavedWork | null {
     try {
       const bytes = this.#load("work", workBytesMax);
-      return bytes === null ? null : this.#withGuard(this.#withMark(this.#read("work", decodeWork(bytes))));
+      return bytes === null ? null : this.#withGuard(this.#withStamp(this.#read("work", decodeWork(bytes))));
     } catch (caught) {
       if (!(caught instanceof Refused) || caught.refusal.code !== "STATE_CORRUPT") throw caught;
       const why = "the policy is fetched again, and runs that were not reported yet are lost";
@@ -242,12 +242,12 @@ export class StateDir {
   }
 
   /**
-   * The mark has a file of its own, because older agents refuse more bytes in "work". It names its catalog, since a
+   * The stamp has a file of its own, because older agents refuse more bytes in "work". It names its catalog, since a
    * crash or such an agent may have changed one file without the other.
    */
-  #withMark(work: SavedWork): SavedWork {
-    const [, fingerprint, mark] = markLine.exec(this.#loadOptional("mark", contactBytesMax) ?? "") ?? [];
-    return mark === undefined || fingerprint !== fingerprintIn(work) ? work : { ...work, mark };
+  #withStamp(work: SavedWork): SavedWork {
+    const [, fingerprint, stamp] = stampLine.exec(this.#loadOptional("mark", contactBytesMax) ?? "") ?? [];
+    return stamp === undefined || fingerprint !== fingerprintIn(work) ? work : { ...work, mark: stamp };
   }
 
   #saveGuard(guard: SavedGuard | null): void {

@@ -17,9 +17,9 @@ export interface Ports {
 }
 
 export function boltConfigOf(ctx: ServerContext, ports: Ports): BoltConfig {
-  const { config, tls, mark, database } = ctx;
-  // The member mark says that this key has been in a spanner, but the database has no rows: it was lost.
-  const isLost = mark !== null && database.saved.rows.length === 0;
+  const { config, tls, marker, database } = ctx;
+  // The member marker says that this key has been in a spanner, but the database has no rows: it was lost.
+  const isLost = marker !== null && database.saved.rows.length === 0;
   return {
     mode: config.mode,
     spannerId: config.spannerId,
@@ -40,7 +40,7 @@ export function boltConfigOf(ctx: ServerContext, ports: Ports): BoltConfig {
     license: ctx.licenseFile,
     licenseMode: config.licenseMode,
     peers: config.peers,
-    ...(isLost ? { former: { genesis: mark.genesis, was: mark.was, revoked: mark.revoked } } : {}),
+    ...(isLost ? { former: { genesis: marker.genesis, was: marker.was, revoked: marker.revoked } } : {}),
   };
 }
 

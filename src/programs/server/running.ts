@@ -41,7 +41,7 @@ import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import { apiUrlOf, boltConfigOf, liveSettingsOf, webUrlOf } from "./bolt-config.ts";
 import { bindRefused, hostOf } from "./listening.ts";
 import { LiveFolder } from "./live-folder.ts";
-import { MarkKeeper } from "./mark-keeper.ts";
+import { MarkerKeeper } from "./marker-keeper.ts";
 import type { DropLabel, Metrics } from "./metrics.ts";
 import type { AgentsStats } from "../../../transports/grpc/agents.ts";
 import { openNet, type Net } from "./net.ts";
@@ -106,7 +106,7 @@ export class RunningServer {
   readonly #notes: NoteLog;
   readonly #live: LiveFolder;
   readonly #stacks: OwnStacks;
-  readonly #mark: MarkKeeper;
+  readonly #marker: MarkerKeeper;
   readonly monitor: Monitor;
   readonly signIns: SignIns;
   /** server.yaml as the last reload has accepted it; null before the first one. */
@@ -120,7 +120,7 @@ export class RunningServer {
     const { ctx, signatures } = options;
     this.#options = options;
     this.#notes = new NoteLog(options);
-    this.#mark = new MarkKeeper(ctx, options.log);
+    this.#marker = new MarkerKeeper(ctx, options.log);
     this.#net = net;
     this.#tlsPin = ctx.tls.pin;
     this.#stacks = new OwnStacks(ctx.config.dataDir);
@@ -196,10 +196,10 @@ export class RunningServer {
     return this.#admin?.port ?? 0;
   }
 
-  /** The bolt's status with the findings of all checks. It also updates the member mark on disk. */
+  /** The bolt's status with the findings of all checks. It also updates the member marker on disk. */
   status(): StatusReport & Checked {
     const status = this.#bolt.view(monotonicUs());
-    this.#mark.follow(this.#bolt);
+    this.#marker.follow(this.#bolt);
     return { ...status, ...this.monitor.check(status) };
   }
 
@@ -259,8 +259,8 @@ export class RunningServer {
     if (request.type === "peer-check" && request.from?.table === copiedTables[0] && this.replication !== null)
       void this.#disk.readNow(this.#options.ctx.database);
     const answer = await new Promise<AdminAnswer>((resolve) => this.#driver.onAdmin(user, request, resolve, order));
-    // The mark is saved before the caller learns that this server has founded, joined or left a spanner.
-    this.#mark.follow(this.#bolt);
+    // The marker is saved before the caller learns that this server has founded, joined or left a spanner.
+    this.#marker.follow(this.#bolt);
     return answer;
   }
 
@@ -282,7 +282,7 @@ export class RunningServer {
     recordEvent(this, "stopping", "");
     this.#driver.stop(ofMs(graceMs));
     await this.#stopped;
-    this.#mark.follow(this.#bolt);
+    this.#marker.follow(this.#bolt);
     this.#timer.set(undefined);
     if (this.#wallTimer !== null) clearInterval(this.#wallTimer);
     await Promise.all([this.#admin?.close(), this.#net.close(), this.#live.settled()]);

@@ -4,7 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { loadMemberMark, type MemberMark } from "../../adapters/config/member-mark.ts";
+import { loadMemberMarker, type MemberMarker } from "../../adapters/config/member-marker.ts";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
 import type { LicenseInForce } from "../../core/rooms/license/license-checks.ts";
@@ -28,7 +28,7 @@ import { openLicenses, type InstalledLicenses } from "../../adapters/license/lic
 import { lockDataDirSoon, type DataDirLock } from "../../adapters/os/lockfile.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
-import { finishRetiring, consumeFreshMark } from "../../adapters/os/retire.ts";
+import { finishRetiring, consumeFreshMarker } from "../../adapters/os/retire.ts";
 import { Reserve } from "../../adapters/os/reserve.ts";
 import { requireSecretModes, openMasterKey } from "../../adapters/os/secrets.ts";
 import { openTls, type TlsMaterial } from "../../adapters/crypto/tls.ts";
@@ -51,7 +51,7 @@ export interface ServerContext {
   readonly machine: Pick<KnownMachine, "fingerprints">;
   readonly identity: Identity;
   /** The spanner that this key belonged to before this start, by `bolt/member.json`; null without such a record. */
-  readonly mark: MemberMark | null;
+  readonly marker: MemberMarker | null;
   readonly database: SqliteStore;
   /** What the disk was known to have lost at this start. */
   readonly losses: Losses;
@@ -74,7 +74,7 @@ export interface OpenServerOptions {
   readonly onCommitted: (tookMs: number, failure: StoreFailure | null) => void;
 }
 
-/** Earlier releases wrote no member mark, and without one a lost database looks like a first start. */
+/** Earlier releases wrote no member marker, and without one a lost database looks like a first start. */
 const noDatabase =
   "this key has no database: if the server was in a spanner or had envoys, stop it, then vigocli backup restore";
 
@@ -120,11 +120,11 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
   if (existsSync(`${databaseFile}.restored`)) forgetLosses(dataDir);
   if (adoptRestored(databaseFile)) noteTakenBack(dataDir, log);
   const self = boltIdOf(identity.key.publicKey);
-  const found = loadMemberMark(dataDir);
-  const mark = found?.key === self ? found : null;
+  const found = loadMemberMarker(dataDir);
+  const marker = found?.key === self ? found : null;
   // A new key has no database yet. For any other key, a missing database has been lost.
-  const isFresh = identity.wasMade || consumeFreshMark(dataDir);
-  if (!isFresh && mark === null && !existsSync(databaseFile)) log.warn(noDatabase, { key: self });
+  const isFresh = identity.wasMade || consumeFreshMarker(dataDir);
+  if (!isFresh && marker === null && !existsSync(databaseFile)) log.warn(noDatabase, { key: self });
   const onCommitted = (tookMs: number, failure: StoreFailure | null): void => {
     if (failure === "full") giveUp(reserve, log);
     reportCommit(tookMs, failure);
@@ -151,7 +151,20 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
     return (await database.checkRecovery()) === null;
   };
   const licensed = { license, licenseFile, isLicenseAwaited, machine };
-  return { config, tls, ...licensed, identity, mark, database, losses, files, copies, adminToken, hasRecovered, close };
+  return {
+    config,
+    tls,
+    ...licensed,
+    identity,
+    marker,
+    database,
+    losses,
+    files,
+    copies,
+    adminToken,
+    hasRecovered,
+    close,
+  };
 }
 
 /** The copy may have filled the disk, which must not keep the server from starting. */

@@ -1,11 +1,11 @@
-/** What a campaign says that it has reached: steps, faults, marks, and lines of the core. */
+/** What a campaign says that it has reached: steps, faults, coverage points, and lines of the core. */
 import { expect, test } from "vitest";
-import { marks } from "../../../sim/campaign/gen/marks.ts";
+import { coveragePoints } from "../../../sim/campaign/gen/coverage-points.ts";
 import { excusesIn, neverReached } from "../../../sim/campaign/reach.ts";
 import { countedLines } from "../../../sim/cli/line-coverage/lines.ts";
 
 test("what no seed has reached is named, and so is a request that was always refused", () => {
-  const [first, ...others] = marks;
+  const [first, ...others] = coveragePoints;
   const reached = { "step pin": 2, "fault crash": 1, [`mark ${first}`]: 1, "excuse a limit": 3 };
   const never = neverReached({ ...reached, "request pin": 2, "success pin": 1, "request leave": 1 });
   expect([never.steps.includes("pin"), never.steps.includes("drain")]).toEqual([false, true]);

@@ -12,7 +12,7 @@
  */
 import { assertNever } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { after, micros } from "../../kernel/time.ts";
 import type { PeerReply, PeerRequest } from "../../protocol/peer.ts";
 import { limitOf } from "../../protocol/tiny-limits.ts";
@@ -261,7 +261,7 @@ function onRefused(run: ExchangeRun, { refusal, row }: Extract<PeerReply, { type
   if (refusal.code !== "NOT_A_MEMBER" || step.phase === "presenting" || own === null || own === undefined) {
     return endExchange(run, "broke-off");
   }
-  mark("a member showed its admission to a bolt that did not know it");
+  cover("a member showed its admission to a bolt that did not know it");
   presentNext(run, ancestryOf(ctx.world.roster, own.admittedBy));
 }
 

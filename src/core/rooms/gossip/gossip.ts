@@ -2,7 +2,7 @@
  * The gossip room sends and receives beacons, tracks how fresh each peer is, makes rosters equal by exchanges, and
  * pushes new rows at once. This file routes each input to its feature. Rules: docs/contributing/rules/GOSSIP.md.
  *
- * A bolt has a seat while the roster lists it as a member, or as orphaned. Its (high-water) mark is the incarnation and
+ * A bolt has a seat while the roster lists it as a member, or as orphaned. Its high-water mark is the incarnation and
  * number of its newest beacon that was accepted here; marks are kept on disk so that old beacons cannot be replayed.
  *
  * The room is created, then running, then stopping. While stopping it still answers, but begins nothing.
@@ -17,7 +17,7 @@ import type { PeerNotification } from "../../protocol/peer.ts";
 import type { Room, Handlers, EventHandlers } from "../room.ts";
 import type { Silence, StatusReport } from "../../protocol/status.ts";
 import type { CallOutcome, Fact, World } from "../context.ts";
-import { ageOf, markOf, sendsBeacons, staleAfter, writeMarks } from "./peer.ts";
+import { ageOf, highWaterOf, sendsBeacons, staleAfter, writeHighWater } from "./peer.ts";
 import { heldUs, onBeacon, onOwnBeacon } from "./received-beacons.ts";
 import { onExchangeNotStored, onExchangeReply, onExchangeStored, onExchangesDue } from "./exchange.ts";
 import {
@@ -86,12 +86,12 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
   constructor(image: GossipState) {
     const state = clonePlain(image);
     const authors = new Map<BoltId, HighWaterMark>();
-    for (const [id, peer] of state.peers) authors.set(id, peer.mark);
-    if (state.sender.self !== null) authors.set(state.sender.self, state.sender.mark);
+    for (const [id, peer] of state.peers) authors.set(id, peer.highWater);
+    if (state.sender.self !== null) authors.set(state.sender.self, state.sender.highWater);
     this.#room = { state, authors };
   }
 
-  /** The state before a start, from the marks and settings on disk. */
+  /** The state before a start, from the high-water marks and settings on disk. */
   static initial(highWater: SavedState["highWater"], settings: ReadonlyMap<string, string>): GossipState {
     return emptyGossip(highWater, settings);
   }
@@ -104,13 +104,13 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     this.#followRoster(ctx);
   }
 
-  /** Sends the last beacon and writes the marks. */
+  /** Sends the last beacon and writes the high-water marks. */
   #stop(ctx: GossipContext): void {
     const { state } = this.#room;
     if (state.phase !== "running") return;
     state.phase = "stopping";
     sendLastBeacon(this.#room, ctx);
-    writeMarks(this.#room, ctx);
+    writeHighWater(this.#room, ctx);
     state.pushes.queue = [];
     state.exchanges.pending.clear();
   }
@@ -183,7 +183,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     return foreign.flatMap(({ tag, from, at }) => (after(at, foreignFor) < now ? [] : [{ tag, from }]));
   }
 
-  /** The marks of this bolt and of all bolts with a seat. It is always the same map, and is updated in place. */
+  /** The high-water marks of this bolt and of all bolts with a seat. It is always the same map, and is updated in place. */
   highWater(): ReadonlyMap<BoltId, { readonly incarnation: number; readonly number: number }> {
     return this.#room.authors;
   }
@@ -224,12 +224,12 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
 
   /** Whether any beacon of the bolt ever came, also before a restart. */
   hasHeard(bolt: BoltId): boolean {
-    return markOf(this.#room, bolt) !== undefined;
+    return highWaterOf(this.#room, bolt) !== undefined;
   }
 
   /** The highest incarnation in a beacon of the bolt; null when none came. */
   incarnationOf(bolt: BoltId): number | null {
-    return markOf(this.#room, bolt)?.incarnation ?? null;
+    return highWaterOf(this.#room, bolt)?.incarnation ?? null;
   }
 
   /** How long the bolt has been silent; null for a key without a seat. */
@@ -359,8 +359,8 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     onCheckDue(room, ctx);
     onAuditDue(room, ctx);
     onExchangesDue(room, ctx);
-    const { writeMarksAt } = room.state;
-    if (writeMarksAt !== null && writeMarksAt <= ctx.world.now) writeMarks(room, ctx);
+    const { writeHighWaterAt } = room.state;
+    if (writeHighWaterAt !== null && writeHighWaterAt <= ctx.world.now) writeHighWater(room, ctx);
   }
 
   /** The earliest timer. The same object is returned until it changes. */
@@ -375,7 +375,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
       .consider(state.checkAt, "look for stale peers")
       .consider(exchanges.auditAt, "audit")
       .consider(exchanges.nextAt, "exchange")
-      .consider(state.writeMarksAt, "write marks")
+      .consider(state.writeHighWaterAt, "write marks")
       .take();
   }
 

@@ -134,30 +134,30 @@ export function updatePeers(room: GossipRoom, ctx: GossipContext): void {
   }
   if (world.self === null) return;
   room.state.sender.self = world.self;
-  room.authors.set(world.self, room.state.sender.mark);
+  room.authors.set(world.self, room.state.sender.highWater);
 }
 
 function addPeer(room: GossipRoom, id: BoltId, ctx: GossipContext): void {
   const { state, authors } = room;
-  const peer = newPeer(state.marks.get(id) ?? { incarnation: 0, number: 0 }, ctx.world.now);
-  state.marks.delete(id);
+  const peer = newPeer(state.unseatedHighWater.get(id) ?? { incarnation: 0, number: 0 }, ctx.world.now);
+  state.unseatedHighWater.delete(id);
   state.peers.set(id, peer);
-  authors.set(id, peer.mark);
+  authors.set(id, peer.highWater);
   state.checkAt = ctx.world.now;
   if (ctx.world.links.has(id)) onPeerLinked(room, id, peer, ctx);
 }
 
 function removePeer({ state, authors }: GossipRoom, id: BoltId): void {
   const peer = state.peers.get(id);
-  if (peer !== undefined && peer.mark.incarnation > 0) state.marks.set(id, peer.mark);
+  if (peer !== undefined && peer.highWater.incarnation > 0) state.unseatedHighWater.set(id, peer.highWater);
   state.peers.delete(id);
   state.exchanges.pending.delete(id);
   authors.delete(id);
 }
 
-function newPeer(mark: HighWaterMark, now: Micros): Peer {
+function newPeer(highWater: HighWaterMark, now: Micros): Peer {
   return {
-    mark,
+    highWater,
     newest: null,
     at: now,
     path: "none",

@@ -121,8 +121,8 @@ export function nextBeacon({ state }: GossipRoom, world: World): Beacon | null {
   if (reservation.phase !== "held" || reservation.incarnation !== world.incarnation) return null;
   if (genesis === null || world.self === null || !sendsBeacons(world)) return null;
   const number = sender.nextNumber++;
-  sender.mark.incarnation = reservation.incarnation;
-  sender.mark.number = number;
+  sender.highWater.incarnation = reservation.incarnation;
+  sender.highWater.number = number;
   return {
     genesis,
     author: world.self,

@@ -15,44 +15,46 @@ import { gossipSpans, type GossipRoom, type GossipContext, type HighWaterMark, t
 import { hasPeers } from "../../roster/pairs.ts";
 
 /** Negative, zero or positive as `a` is older than, the same as or newer than `b`. */
-export function compareMarks(
+export function compareHighWater(
   a: { readonly incarnation: number; readonly number: number },
   b: { readonly incarnation: number; readonly number: number },
 ): number {
   return a.incarnation - b.incarnation || a.number - b.number;
 }
 
-/** The mark of a key, with or without a seat; undefined when none of its beacons ever came. */
-export function markOf({ state }: GossipRoom, author: BoltId): HighWaterMark | undefined {
-  const mark = state.peers.get(author)?.mark ?? state.marks.get(author);
-  return mark === undefined || mark.incarnation === 0 ? undefined : mark;
+/** The high-water mark of a key, with or without a seat; undefined when none of its beacons ever came. */
+export function highWaterOf({ state }: GossipRoom, author: BoltId): HighWaterMark | undefined {
+  const highWater = state.peers.get(author)?.highWater ?? state.unseatedHighWater.get(author);
+  return highWater === undefined || highWater.incarnation === 0 ? undefined : highWater;
 }
 
-/** The author's mark has risen: it is written with the next batch, at the latest after a tier-2 interval. */
-export function writeMarkLater({ state }: GossipRoom, author: BoltId, ctx: GossipContext): void {
+/** The author's high-water mark has risen: it is written with the next batch, at the latest after a tier-2 interval. */
+export function writeHighWaterLater({ state }: GossipRoom, author: BoltId, ctx: GossipContext): void {
   state.unwritten.add(author);
-  state.writeMarksAt ??= after(ctx.world.now, ctx.world.config.tier2Us);
+  state.writeHighWaterAt ??= after(ctx.world.now, ctx.world.config.tier2Us);
 }
 
-/** Writes the marks that have risen since the last write. */
-export function writeMarks(room: GossipRoom, ctx: GossipContext): void {
+/** Writes the high-water marks that have risen since the last write. */
+export function writeHighWater(room: GossipRoom, ctx: GossipContext): void {
   const { state } = room;
-  state.writeMarksAt = null;
+  state.writeHighWaterAt = null;
   const writes = [...state.unwritten].flatMap((author) => writeOf(room, author));
   state.unwritten.clear();
   if (writes.length > 0 && ctx.world.storeFailed === null) ctx.store(writes, [], null);
 }
 
-/** Writes one mark now. */
-export function writeMarkNow(room: GossipRoom, author: BoltId, ctx: GossipContext): void {
+/** Writes one high-water mark now. */
+export function writeHighWaterNow(room: GossipRoom, author: BoltId, ctx: GossipContext): void {
   room.state.unwritten.delete(author);
   const writes = writeOf(room, author);
   if (writes.length > 0 && ctx.world.storeFailed === null) ctx.store(writes, [], null);
 }
 
 function writeOf(room: GossipRoom, author: BoltId): Write[] {
-  const mark = markOf(room, author);
-  return mark === undefined ? [] : [{ type: "high-water", author, incarnation: mark.incarnation, number: mark.number }];
+  const highWater = highWaterOf(room, author);
+  return highWater === undefined
+    ? []
+    : [{ type: "high-water", author, incarnation: highWater.incarnation, number: highWater.number }];
 }
 
 /** The beacon interval that the peer states. It is clamped, or a hostile peer could avoid ever being stale. */

@@ -14,14 +14,21 @@
  * process has been silent for three intervals: an operator decides which one to stop.
  */
 import type { BoltId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { after, micros, millisecondUs, secondUs, type Micros } from "../../kernel/time.ts";
 import type { Beacon, SignedBeacon } from "../../protocol/fleet.ts";
 import type { World } from "../context.ts";
 import { followableMax } from "../incarnation.ts";
 import { checkBy, pauseQuery } from "./freshness.ts";
 import { onDigest, reportHearing, repeatHearing } from "./links.ts";
-import { clampInterval, compareMarks, intervalOf, staleAfter, writeMarkLater, writeMarkNow } from "./peer.ts";
+import {
+  clampInterval,
+  compareHighWater,
+  intervalOf,
+  staleAfter,
+  writeHighWaterLater,
+  writeHighWaterNow,
+} from "./peer.ts";
 import {
   gossipLimits,
   gossipSpans,
@@ -54,8 +61,8 @@ export function onBeacon(
   const { author } = message;
   const peer = room.state.peers.get(author);
   if (peer === undefined || message.genesis !== ctx.world.roster.view().genesis) return false;
-  const order = compareMarks(message, peer.mark);
-  if (order < 0 && !isBelievedBelowMark(peer, path)) {
+  const order = compareHighWater(message, peer.highWater);
+  if (order < 0 && !isBelievedBelowHighWater(peer, path)) {
     onOlderBeacon(author, peer, message, path, ctx);
     return false;
   }
@@ -71,11 +78,11 @@ export function onBeacon(
 }
 
 /**
- * Whether to accept a beacon that is older than the peer's mark. A peer that was restored from a backup sends such
- * beacons, and is normally shown its newer one so that it catches up. After our own restart we have only the mark, and
+ * Whether to accept a beacon that is older than the peer's high-water mark. A peer that was restored from a backup sends such
+ * beacons, and is normally shown its newer one so that it catches up. After our own restart we have only the high-water mark, and
  * no beacon to show. The peer is then believed if the beacon came on its own stream, which cannot carry replays.
  */
-function isBelievedBelowMark({ newest }: Peer, path: BeaconPath): boolean {
+function isBelievedBelowHighWater({ newest }: Peer, path: BeaconPath): boolean {
   return newest === null && path === "stream";
 }
 
@@ -89,15 +96,15 @@ function acceptBeacon(
 ): void {
   const { message } = beacon;
   const { world } = ctx;
-  const isNewIncarnation = message.incarnation > peer.mark.incarnation;
+  const isNewIncarnation = message.incarnation > peer.highWater.incarnation;
   if (isNewIncarnation) {
     onNewIncarnation(peer, message);
     peer.lastLife = peer.newest;
     peer.multicastNumber = -1;
   }
   const intervalMs = peer.newest?.message.intervalMs;
-  peer.mark.incarnation = message.incarnation;
-  peer.mark.number = message.number;
+  peer.highWater.incarnation = message.incarnation;
+  peer.highWater.number = message.number;
   peer.newest = beacon;
   peer.at = micros(world.now - held);
   peer.path = path;
@@ -109,8 +116,8 @@ function acceptBeacon(
     peer.query = idle;
     peer.queryRounds = 0;
   }
-  if (isNewIncarnation) writeMarkNow(room, message.author, ctx);
-  else writeMarkLater(room, message.author, ctx);
+  if (isNewIncarnation) writeHighWaterNow(room, message.author, ctx);
+  else writeHighWaterLater(room, message.author, ctx);
 }
 
 const idle = { phase: "idle" } as const;
@@ -149,8 +156,8 @@ function noteMulticast({ state }: GossipRoom, id: BoltId, peer: Peer, message: B
 /** Handles an outdated beacon. A datagram is never answered (T22); a sender on a stream is sent the newer beacon. */
 function onOlderBeacon(id: BoltId, peer: Peer, message: Beacon, path: BeaconPath, ctx: GossipContext): void {
   if (path === "relay") return;
-  if (message.incarnation < peer.mark.incarnation) onOlderIncarnation(id, peer, message, ctx);
-  if (path !== "stream" || peer.newest === null || message.incarnation === peer.mark.incarnation) return;
+  if (message.incarnation < peer.highWater.incarnation) onOlderIncarnation(id, peer, message, ctx);
+  if (path !== "stream" || peer.newest === null || message.incarnation === peer.highWater.incarnation) return;
   const { now } = ctx.world;
   if (peer.shownAt !== null && now - peer.shownAt < gossipSpans.soonGap) return;
   peer.shownAt = now;
@@ -175,9 +182,9 @@ function rememberedFor(interval: Micros): number {
  * incarnation send later beacons, two processes may be using the key.
  */
 export function onNewIncarnation(peer: Peer, message: Beacon): void {
-  if (peer.mark.incarnation > 0) {
+  if (peer.highWater.incarnation > 0) {
     peer.evidence ??= noEvidence();
-    peer.evidence.rival = { incarnation: peer.mark.incarnation, number: peer.mark.number };
+    peer.evidence.rival = { incarnation: peer.highWater.incarnation, number: peer.highWater.number };
   }
   peer.beganWallMs = message.wallMs;
 }
@@ -186,7 +193,7 @@ export function onNewIncarnation(peer: Peer, message: Beacon): void {
 export function onOlderIncarnation(id: BoltId, peer: Peer, message: Beacon, ctx: GossipContext): void {
   peer.evidence ??= noEvidence();
   const { rival } = peer.evidence;
-  if (rival !== null && compareMarks(message, rival) <= 0) return;
+  if (rival !== null && compareHighWater(message, rival) <= 0) return;
   peer.evidence.rival = { incarnation: message.incarnation, number: message.number };
   // It is no evidence if it was written before the newer incarnation began, or if the last direct beacon was of this
   // same incarnation: only a fresh drop counts.
@@ -228,7 +235,7 @@ export function onOwnBeacon({ state }: GossipRoom, beacon: SignedBeacon, ctx: Go
   }
   reportPastBeacon(sender, beacon, ctx);
   const rival = sender.evidence?.rival ?? null;
-  const isNews = rival === null || compareMarks(message, rival) > 0;
+  const isNews = rival === null || compareHighWater(message, rival) > 0;
   const interval = clampInterval(world.config.tier1Us);
   const isOvertaken = message.incarnation > world.incarnation && world.now > (sender.jumpedAt ?? Infinity) + interval;
   if (isNews && (message.wallMs > sender.startedWallMs || isOvertaken)) {
@@ -237,7 +244,7 @@ export function onOwnBeacon({ state }: GossipRoom, beacon: SignedBeacon, ctx: Go
     addEvidence(world.self, sender.evidence, interval, ctx);
   }
   if (message.incarnation > world.incarnation && mayJump(state.sender, message, world)) {
-    mark("a bolt jumped above an incarnation that it had forgotten");
+    cover("a bolt jumped above an incarnation that it had forgotten");
     sender.jumpedAt = world.now;
     ctx.note({ what: "jump", detail: "restored from a backup; caught up with the other bolts" });
     ctx.offer({ type: "jump", above: message.incarnation });
@@ -255,7 +262,7 @@ export function onOwnBeacon({ state }: GossipRoom, beacon: SignedBeacon, ctx: Go
 function reportPastBeacon(sender: GossipRoom["state"]["sender"], beacon: SignedBeacon, ctx: GossipContext): void {
   const { message } = beacon;
   const { now, config } = ctx.world;
-  const isNews = sender.past === null || compareMarks(message, sender.past) > 0;
+  const isNews = sender.past === null || compareHighWater(message, sender.past) > 0;
   if (!isNews) return;
   const isPast =
     message.wallMs <= sender.startedWallMs || now <= after(sender.startedAt, clampInterval(config.tier1Us));
@@ -297,7 +304,7 @@ function markDuplicate(id: BoltId, evidence: DuplicateEvidence, text: string, ct
   evidence.isMarked = true;
   evidence.lastAt = world.now;
   if (wasMarked) return;
-  mark("two servers with one key were noticed");
+  cover("two servers with one key were noticed");
   ctx.note({ what: "duplicate", about: id, detail: text });
   if (world.storeFailed !== null) return;
   ctx.store([{ type: "evidence", about: id, wallMs: world.wallMs, text: `duplicate: ${text}` }], [], null);

@@ -119,7 +119,7 @@ function peerReport(member: Member, peer: Peer, disputed: Disputed, world: World
   const age = ageOf(peer, world.now);
   const newest = peer.newest?.message ?? null;
   const marks: Mark[] = [];
-  const everHeard = peer.mark.incarnation > 0;
+  const everHeard = peer.highWater.incarnation > 0;
   if (everHeard && !isFresh(peer, world)) marks.push("stale");
   if (!linkUp) marks.push("link down");
   if (peer.link?.isDiskFailed === true) marks.push("disk failed");

@@ -106,9 +106,9 @@ export type BeaconQuery =
 
 /** Another bolt with a seat on the roster. */
 export interface Peer {
-  /** The mark of the newest accepted beacon, or {0, 0} if none ever came. The keyring shares it: change it in place. */
-  readonly mark: HighWaterMark;
-  /** That beacon; null when the mark comes from disk or none ever came. */
+  /** The high-water mark of the newest accepted beacon, or {0, 0} if none ever came. The keyring shares it: change it in place. */
+  readonly highWater: HighWaterMark;
+  /** That beacon; null when the high-water mark comes from disk or none ever came. */
   newest: SignedBeacon | null;
   /** The last beacon of the incarnation before, which the peer itself may have forgotten. */
   lastLife: SignedBeacon | null;
@@ -145,8 +145,8 @@ export type Reservation =
 /** The sender of this bolt's own beacons. */
 export interface BeaconSender {
   self: BoltId | null;
-  /** The mark of the last beacon sent; shared with the keyring, so it is changed in place. */
-  readonly mark: HighWaterMark;
+  /** The high-water mark of the last beacon sent; shared with the keyring, so it is changed in place. */
+  readonly highWater: HighWaterMark;
   reservation: Reservation;
   nextNumber: number;
   /** When the next regular beacon is due; null: never. */
@@ -236,10 +236,10 @@ export interface GossipState {
   disk?: DiskReport;
   readonly peers: Map<BoltId, Peer>;
   /** High-water marks of keys without a seat. */
-  readonly marks: Map<BoltId, HighWaterMark>;
-  /** Authors whose mark rose since the last write. */
+  readonly unseatedHighWater: Map<BoltId, HighWaterMark>;
+  /** Authors whose high-water mark rose since the last write. */
   readonly unwritten: Set<BoltId>;
-  writeMarksAt: Micros | null;
+  writeHighWaterAt: Micros | null;
   /** When the peers are next checked for staleness (freshness.ts). */
   checkAt: Micros | null;
   readonly exchanges: Exchanges;
@@ -280,7 +280,7 @@ export type GossipContinuation = GossipContinuations[keyof GossipContinuations];
 
 export type GossipContext = RoomContext<GossipContinuations>;
 
-/** The state, and for the keyring the marks of this bolt and of all bolts with a seat. */
+/** The state, and for the keyring the high-water marks of this bolt and of all bolts with a seat. */
 export interface GossipRoom {
   readonly state: GossipState;
   readonly authors: Map<BoltId, HighWaterMark>;
@@ -288,12 +288,14 @@ export interface GossipRoom {
 
 /** The state before a start, from the disk. */
 export function emptyGossip(highWater: SavedState["highWater"], settings: ReadonlyMap<string, string>): GossipState {
-  const marks = highWater.map(({ author, incarnation, number }) => [author, { incarnation, number }] as const);
+  const unseatedHighWater = highWater.map(
+    ({ author, incarnation, number }) => [author, { incarnation, number }] as const,
+  );
   return {
     phase: "created",
     sender: {
       self: null,
-      mark: { incarnation: 0, number: 0 },
+      highWater: { incarnation: 0, number: 0 },
       reservation: { phase: "none" },
       nextNumber: 0,
       dueAt: null,
@@ -306,9 +308,9 @@ export function emptyGossip(highWater: SavedState["highWater"], settings: Readon
       evidence: null,
     },
     peers: new Map(),
-    marks: new Map(marks),
+    unseatedHighWater: new Map(unseatedHighWater),
     unwritten: new Set(),
-    writeMarksAt: null,
+    writeHighWaterAt: null,
     checkAt: null,
     exchanges: {
       pending: new Map(),

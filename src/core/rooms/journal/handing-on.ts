@@ -6,7 +6,7 @@
  *   leaving --the order's entry is on disk--> each witness is asked to keep them --all have replied--> handed on
  */
 import type { BoltId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { after, ofMs } from "../../kernel/time.ts";
 import type { JournalHead, KeepJournal, Shelf } from "../../protocol/journal.ts";
 import type { Leave } from "../../roster/row.ts";
@@ -109,7 +109,7 @@ export function handOnNext(
   if (round === 1 && reply?.type === "accepted") keepers.push(boltName(ctx.world, bolt));
   const next = others[round - 1];
   if (next === undefined || reply === null || keepsNoJournal(reply)) return false;
-  mark("a bolt that leaves hands on the journal of another");
+  cover("a bolt that leaves hands on the journal of another");
   ctx.askAgain(call, bolt, next);
   return true;
 }

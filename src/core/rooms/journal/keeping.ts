@@ -11,7 +11,7 @@
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { ofMs } from "../../kernel/time.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
@@ -155,7 +155,7 @@ function uncomparedOf({ shelves }: JournalState, bolt: BoltId): OwnShelf | undef
 }
 
 function supersede(state: JournalState, shelf: OwnShelf, ctx: JournalContext): void {
-  mark("a keeper holds entries that a journal has lost");
+  cover("a keeper holds entries that a journal has lost");
   const older = uncomparedOf(state, shelf.bolt);
   const changed = [{ ...shelf, sharedUpTo: 0 }, ...(older === undefined ? [] : [{ ...older, isCompared: true }])];
   ctx.store(changed.map(shelfSetting), [], { type: "shelved", bolt: shelf.bolt, shelves: changed, more: true });
@@ -192,8 +192,8 @@ function storePage(
   // A new shelf takes its place at once, so that no other does while its first entries are being stored.
   putShelf(state.shelves, before);
   const { origin } = fillingOf(state, bolt);
-  if (origin.type === "copy") mark("entries were kept from the copy at a standby");
-  if (origin.type === "keeper") mark("entries of a former bolt were passed on");
+  if (origin.type === "copy") cover("entries were kept from the copy at a standby");
+  if (origin.type === "keeper") cover("entries of a former bolt were passed on");
   const shelf: OwnShelf = {
     ...before,
     from: Math.max(before.head.seq === 0 ? first.seq : before.from, last.seq - journalLimits.kept + 1),

@@ -3,7 +3,7 @@
  * is stored, and which one gives way when all places are taken.
  */
 import type { BoltId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import type { Write } from "../../protocol/durable.ts";
 import { emptyHead, type Shelf, type ShelfRange } from "../../protocol/journal.ts";
 import { shelvesMax } from "../../protocol/kept-journals.ts";
@@ -93,7 +93,7 @@ function shelfToGiveWay(shelves: Shelves, bolt: BoltId, world: World): OwnShelf 
   const ofBolt = superseded.filter((one) => one.bolt === bolt);
   if (spent !== undefined || ofBolt.length >= supersededMax) return spent ?? ofBolt[0];
   if (shelves.size < shelvesMax) return undefined;
-  mark("all places for kept journals are taken");
+  cover("all places for kept journals are taken");
   const [least] = done.sort((a, b) => worthOf(a, world) - worthOf(b, world));
   // A member's journal is only sent here for a reason, such as its leaving, so it always gets a place.
   const wanted = isMemberKey(bolt, world) ? Infinity : worthOf({ bolt, sharedUpTo: null }, world);

@@ -8,7 +8,7 @@
  *                                                                      --they do not--> the break is kept, and noted
  */
 import type { BoltId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { after, ofMs } from "../../kernel/time.ts";
 import { entriesAfter, faultAfter } from "../../protocol/journal-chain.ts";
 import {
@@ -154,13 +154,13 @@ export function onFollowed(state: JournalState, bolt: BoltId, outcome: CallOutco
     // The bolt takes its head for delivered, and tells it again only on a new stream.
     const isOwed = wasToldMore || (!outcome.ok && outcome.why === "late");
     if (!isOwed || !ctx.world.links.has(bolt)) return;
-    mark("a witness asks again for entries");
+    cover("a witness asks again for entries");
     return follow(state, bolt, held.head, ctx);
   }
   const { head, fault } = walk(held.head, outcome.reply);
   if (fault !== null) ctx.note({ what: "journal-broken", about: bolt, detail: `${fault.fault} at entry ${fault.seq}` });
   if (fault !== null) {
-    mark("a witness finds a break");
+    cover("a witness finds a break");
     setAlarm(state, bolt, true, ctx);
   }
   const broken = fault === null ? held.broken : { ...fault, wallMs: ctx.world.wallMs };

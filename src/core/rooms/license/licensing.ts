@@ -10,7 +10,7 @@ import { memoized } from "../../kernel/collections.ts";
 import { NextDeadline, after, ofMs, type Deadline, type Micros } from "../../kernel/time.ts";
 import { fromHex } from "../../kernel/hex.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { ownName } from "../../roster/names.ts";
 import type { SignedProfile } from "../../roster/profile.ts";
@@ -234,7 +234,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
   #takenOverFrom(bolt: BoltId, world: World): number {
     let sum = 0;
     for (const [by, count] of this.#takenOver.get(bolt) ?? []) {
-      mark("a license counted envoys that were taken over from a silent bolt");
+      cover("a license counted envoys that were taken over from a silent bolt");
       sum += by === world.self ? count : Math.min(count, this.#limits.get(by)?.nodes ?? freeNodes);
     }
     return sum;

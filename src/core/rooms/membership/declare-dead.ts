@@ -16,7 +16,7 @@
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { ofMs, toMs } from "../../kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../protocol/admin.ts";
@@ -129,7 +129,7 @@ export function onProbed(
   );
   const lately = heard.findLast(({ ms }) => ms < staleMs);
   if (lately !== undefined) {
-    mark("another bolt still heard the target of a takeover");
+    cover("another bolt still heard the target of a takeover");
     const { by, ms } = lately;
     const name = nameOf(ctx.world, probe.target);
     const what =

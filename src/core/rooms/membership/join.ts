@@ -14,7 +14,7 @@
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { ofMs } from "../../kernel/time.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
@@ -203,7 +203,7 @@ function onRefused(
   // GENESIS in place of the invite (AD-29).
   const isSeated = reply.refusal.code === "ALREADY_MEMBER" && reply.row !== null;
   if (isSeated && whyLost(ctx.world) !== null && !isReturn(bundle)) {
-    mark("a member without its database came back by another invite");
+    cover("a member without its database came back by another invite");
     return requestPage(asReturn(join), room, ctx);
   }
   const isForgotten = reply.refusal.code === "TOKEN_UNVERIFIABLE" && join.bundle.addresses.includes(url);

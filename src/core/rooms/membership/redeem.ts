@@ -22,7 +22,7 @@ import { makeNewInvite } from "../../kernel/errors/spanner-errors.ts";
 import { hasTrait } from "../../kernel/errors/catalog.ts";
 import { assertNever } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { micros, ofMs, type Micros } from "../../kernel/time.ts";
 import type { StoreFailure } from "../../protocol/durable.ts";
@@ -93,7 +93,7 @@ function startAdmission(redemption: Redemption, room: MembershipRoom, ctx: Membe
   const current = state.admissions.get(mint);
   if (state.waitingRedemptions >= membershipLimits.redemptions) return answerRefused(redemption, refusals.busy, ctx);
   if (current?.phase === "writing") {
-    mark("a join met an admission by the same invite that was being written");
+    cover("a join met an admission by the same invite that was being written");
     if (current.redemptions.length >= membershipLimits.redemptionsPerInvite)
       return answerRefused(redemption, refusals.busy, ctx);
     state.waitingRedemptions++;
@@ -134,7 +134,7 @@ export function onAdmitSettled(
 ): void {
   const pending = endAdmission(order, room);
   if (pending === null) return;
-  if (row === null) mark("an invite was closed while its admission waited for its turn");
+  if (row === null) cover("an invite was closed while its admission waited for its turn");
   else ctx.note({ what: "admitted", about: pending.key, detail: row.message.id });
   for (const redemption of pending.redemptions) redeem(redemption, room, ctx);
 }
@@ -148,7 +148,7 @@ export function onAdmitFailed(
 ): void {
   const pending = endAdmission(order, room);
   if (pending === null) return;
-  mark("the disk failed while an admission was being written");
+  cover("the disk failed while an admission was being written");
   const isClean = isCleanFailure(why);
   if (!isClean) room.state.admissions.set(order.mint, { phase: "uncertain", key: pending.key });
   for (const redemption of pending.redemptions) {

@@ -3,7 +3,7 @@
  * writes all of them as rows. A server that joins does so with its holds only: its freezes would stop the machines of
  * other bolts, so they go on counting here alone.
  */
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { isFreeze, isInForce, type PauseRow } from "../../roster/pause-rows.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallId } from "../context.ts";
@@ -48,7 +48,7 @@ export function carryOver(state: PausesState, ctx: PausesContext): void {
   const isUntold = (id: string): boolean => shown.has(id) && !rows.some(({ ends }) => ends.includes(id));
   const body = left.find((one) => isCarried(one) || (one.begins === null && one.ends.some(isUntold)));
   if (body === undefined) return left.length < state.written.length ? write(state, left, null, ctx) : undefined;
-  mark("a freeze or hold of a standalone server was carried into its spanner");
+  cover("a freeze or hold of a standalone server was carried into its spanner");
   state.isCarrying = true;
   ctx.offer({ type: "pause", call: null, body });
 }

@@ -6,7 +6,7 @@
  * back. While authors are on, it serves only the version with that release, whatever the order of the rows (AU-4,
  * AU-15). A version that still lacks signatures is a proposal: it is stored, and served to nobody.
  */
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import type { Pin } from "../../authors/release.ts";
 import {
   comesAfter,
@@ -76,7 +76,7 @@ export function advanceHeld(authors: AuthorsState, stored: readonly PolicyVersio
     const { held } = authors;
     const relation = held === null ? "newer" : relationOf(one, held);
     const isAfterOff = held?.isOn === false && at > signed.findLastIndex(({ list }) => list === held.list);
-    if (relation === "beside") mark("two lists of authors stood side by side");
+    if (relation === "beside") cover("two lists of authors stood side by side");
     if (relation === "newer" || (isAfterOff && relation !== "older")) authors.held = one;
   }
   return authors.held !== before;

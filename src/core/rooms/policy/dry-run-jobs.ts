@@ -6,7 +6,7 @@
  * The report goes back the same way. If the agent does not acknowledge the push or report in time, the operator gets a
  * refusal. The catalog is held in memory, and only while somebody waits for the answer.
  */
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import {
   dryRunLevel,
   dryRunLimits,
@@ -175,7 +175,7 @@ export function onJobsDue(runs: DryRuns, ctx: PolicyContext): void {
   for (const [call, order] of runs.orders) {
     if (order.retryAt === null || order.retryAt > ctx.world.now) continue;
     order.retryAt = null;
-    mark("a dry run was sent to its bolt again");
+    cover("a dry run was sent to its bolt again");
     order.retries++;
     order.job++;
     order.sent = 0;

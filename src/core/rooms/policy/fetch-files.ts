@@ -6,7 +6,7 @@
  *                            | no answer, not held, wrong bytes: the next bolt, from the first part
  *                            v none left, or the disk fails: unavailable; another round after a pause
  */
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { required } from "../../kernel/assert.ts";
 import { ofMs } from "../../kernel/time.ts";
 import { partLength } from "../../policy/file-source.ts";
@@ -51,7 +51,7 @@ export function onFilePart(files: FilesState, outcome: CallOutcome, ctx: PolicyC
     return ctx.file({ type: "write", file, from, bytes }, { type: "file", step: "written" });
   }
   if (from > 0) {
-    mark("the fetch of a file broke off after a part");
+    cover("the fetch of a file broke off after a part");
     ctx.file({ type: "discard" }, { type: "file", step: "removed" });
   }
   if (!outcome.ok && bolts[0] !== undefined) files.silent.add(bolts[0]);

@@ -24,7 +24,7 @@ import type { LoadPage, SavedState, Write } from "../../protocol/durable.ts";
 import { authorNeeded, type PolicyRequest, type Published } from "../../protocol/policy.ts";
 import { draftPreface, saysNothing } from "../../roster/preface.ts";
 import type { CallId, World } from "../context.ts";
-import { isLastWordHere, isNumberAhead } from "../marks.ts";
+import { isLastWordHere, isNumberAhead } from "../stamps.ts";
 import { whyNoWrites } from "../storage.ts";
 import { startCensus } from "./census.ts";
 import { hasLargeFleet, isLargeWithServed } from "./large.ts";

@@ -4,7 +4,7 @@
  *
  *   agreed --row order ends on other bytes--> waiting --still so--> writing --on disk--> agreed
  */
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { after, micros, ofMs } from "../../kernel/time.ts";
 import { dueRestatement } from "../../roster/restatement.ts";
 import type { PolicyContext, PolicyRoom } from "./state.ts";
@@ -28,7 +28,7 @@ export function restateIfDue(room: PolicyRoom, ctx: PolicyContext): void {
   if (now < room.restateAt) return;
   room.restateAt = null;
   room.isWritingUnasked = true;
-  if (!due.isOwn) mark("a bolt restated the version of another");
+  if (!due.isOwn) cover("a bolt restated the version of another");
   const { row, version, tree, comment } = due.live;
   const announced = [{ kind: "restatement", row, version, tree } as const];
   ctx.note({ what: "policy-restated", detail: `version ${version}, so that bolts of earlier releases serve it too` });

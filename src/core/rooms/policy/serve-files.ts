@@ -1,5 +1,5 @@
 /** Gives out parts of files: to members any that is held, to an agent only those that its own catalog names (FI-6). */
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
 import type { CallId } from "../context.ts";
@@ -44,7 +44,7 @@ export function onPartRead(files: FilesState, outcome: FileOutcome, read: FileRe
     return ctx.respond(read.call, { type: "file-part", bytes: outcome.bytes ?? new Uint8Array(0) });
   }
   if (files.held.delete(read.digest)) {
-    mark("a stored file was gone when it was read");
+    cover("a stored file was gone when it was read");
     files.queue.push(read.digest);
     ctx.note({ what: "file-damaged", detail: files.wanted.get(read.digest)?.file.path ?? read.digest });
   }

@@ -6,7 +6,7 @@
  * To test that, the standby is asked for the first part of each file in turn, and asked again after a pause if it
  * cannot give it. When the time is up, the operator gets STANDBY_AWAITED.
  */
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { required } from "../../kernel/assert.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { after, ofMs, sooner, type Deadline } from "../../kernel/time.ts";
@@ -33,7 +33,7 @@ function askStandby(files: FilesState, call: CallId, awaited: AwaitedFiles, ctx:
   files.awaited.delete(call);
   if (file === undefined || sending?.isSynchronous !== true) return ctx.respond(call, awaited.answer);
   if (sending.standby === null || ctx.world.now >= awaited.until) {
-    mark("a standby did not get the files of a publish in time");
+    cover("a standby did not get the files of a publish in time");
     return ctx.refuse(call, fileNotAtStandby(awaited.answer.version, file.path));
   }
   files.awaited.set(call, { ...awaited, retryAt: null });

@@ -8,7 +8,7 @@ import type { NamedVersion, StatusReport } from "../../protocol/status.ts";
 import { nameOf } from "../../roster/names.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { World } from "../context.ts";
-import { isUnsettledTakeover } from "../marks.ts";
+import { isUnsettledTakeover } from "../stamps.ts";
 import { isDone, keyOf, ordersOf } from "../rollout-acts.ts";
 import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
 import * as refusals from "./refusals.ts";

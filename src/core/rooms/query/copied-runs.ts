@@ -4,7 +4,7 @@
  */
 import { isKeyBeginning } from "../../fleet-model/record.ts";
 import { parseEnvoyId, type BoltId, type EnvoyId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { ofMs } from "../../kernel/time.ts";
 import { isHostname } from "../../pattern/hostname.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
@@ -62,7 +62,7 @@ export function answerFromCopy(
 ): void {
   const copyUpToMs = wholeUpTo(bolt, ctx.world);
   const reply: PeerReply = page === null || copyUpToMs === undefined ? noCopy : { type: "runs", ...page, copyUpToMs };
-  if (reply.type === "runs") mark("runs were read from the copy at a standby");
+  if (reply.type === "runs") cover("runs were read from the copy at a standby");
   if (isForPeer) ctx.respond(call, reply);
   else ctx.addReply(call, reply, bolt);
 }

@@ -6,7 +6,7 @@ import { isMoved, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import { comparePlacements } from "../../fleet-model/placement.ts";
 import { countLeading } from "../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import type { EnvoyPage, EnvoyPosition, EnvoySort } from "../../protocol/envoys.ts";
 import { comparePositions, positionOf } from "./envoy-scan.ts";
 
@@ -61,7 +61,7 @@ export function mergePages(
     if (last !== undefined && comparePositions(last.position, head.position, descending) === 0) continue;
     const best = highest.get(head.row.envoy);
     if (best !== undefined && compareByPlacement(best, head) > 0) {
-      mark("a list met an envoy at two bolts");
+      cover("a list met an envoy at two bolts");
       continue;
     }
     if (isTakenOut(head.row, takenOut) || !isWanted(head.row)) continue;

@@ -10,7 +10,7 @@
  */
 import { compareFleetVersions } from "../../fleet-model/fleet-history.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { after, ofMs } from "../../kernel/time.ts";
 import type { SignedBeacon } from "../../protocol/fleet.ts";
 import type { PeerReply, PeerRequest } from "../../protocol/peer.ts";
@@ -136,7 +136,7 @@ function takeChanges(
   const rows = part.rows.concat(patchedRows(room, request, part.patches));
   const changes = { version: request.requested, rows, removed: part.removed };
   if (!applyChanges(room, request.author, changes, proof, ctx.world)) return false;
-  mark("a copy of a fleet was refreshed after an order");
+  cover("a copy of a fleet was refreshed after an order");
   reportServedElsewhere(room, request.author, rows, ctx);
   return true;
 }

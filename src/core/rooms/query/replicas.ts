@@ -15,7 +15,7 @@ import { FleetTree, type RowChange } from "../../fleet-model/fleet-tree.ts";
 import { isKeyBeginning } from "../../fleet-model/record.ts";
 import { required } from "../../kernel/assert.ts";
 import { parseEnvoyId, type BoltId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { micros, ofMs, toMs, type Micros } from "../../kernel/time.ts";
 import { isHostname } from "../../pattern/hostname.ts";
 import { noFleet, type SignedBeacon } from "../../protocol/fleet.ts";
@@ -404,7 +404,7 @@ export function finishRecovery(room: QueryRoom, ctx: QueryContext): void {
   const { self } = ctx.world;
   const replica = self === null || room.beforeRestore === null ? undefined : room.replicas.get(self);
   if (replica === undefined || replica.history.version.incarnation === versionZero.incarnation) return;
-  mark("a restored bolt got its fleet back");
+  cover("a restored bolt got its fleet back");
   room.beforeRestore = null;
   room.replicas.delete(required(self, "a bolt with a past fleet has no key"));
   ctx.offer({ type: "past-fleet", rows: [...replica.history.tree.rows()] });

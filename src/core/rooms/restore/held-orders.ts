@@ -2,7 +2,7 @@
  * A row that a restored bolt writes before it has its own later rows back forks its log for good. So orders that write
  * rows wait (BK-102). Catching up usually takes a moment, and a script that goes on after a restore notices nothing.
  */
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { after, micros, ofMs, type Micros } from "../../kernel/time.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
@@ -52,7 +52,7 @@ function canWait({ request }: Asked): boolean {
 /** Keeps or refuses a request that has to wait. Returns false for any other. */
 export function hold(state: RestoreState, asked: Asked, ctx: RestoreContext): boolean {
   if (!state.holdsOrders || !canWait(asked)) return false;
-  mark("a restored bolt held an order");
+  cover("a restored bolt held an order");
   const until = after(ctx.world.now, micros(Math.min(heldFor, Math.floor(asked.timeout / 2))));
   if (state.held.length < heldMax) state.held = [...state.held, { asked, until }];
   else ctx.refuse(asked.call, catchingUp);

@@ -10,7 +10,7 @@
  */
 import type { Version } from "../../fleet-model/rollout.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { after, ofMs, type Deadline } from "../../kernel/time.ts";
 import type { SignedBeacon } from "../../protocol/fleet.ts";
@@ -220,7 +220,7 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
     const { saved } = this.#state;
     if (saved === null || world.policy === null || !isStandalone(world.roster.view())) return null;
     if (this.#report(world) === null || !this.#mayBeAhead(saved, world)) return null;
-    mark("a restored server refused to change its spanner");
+    cover("a restored server refused to change its spanner");
     const [ahead] = world.ahead().machines;
     const who =
       ahead === undefined

@@ -4,7 +4,7 @@
  */
 import type { RecordedAct } from "../../fleet-model/rollout.ts";
 import type { EnvoyId, RowId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { secondUs } from "../../kernel/time.ts";
 import { rolloutRowLimits, type Act, type HaltedMachine } from "../../roster/rollout-rows.ts";
 import type { CallId, World } from "../context.ts";
@@ -91,7 +91,7 @@ function haltForRestore(scene: Scene, ctx: RolloutsContext): Act | null {
   if (!world.restore.owesHalt(rollout.key)) return null;
   if (!orders.halts.some(({ author, act }) => isRestoreHalt(act) && (author ?? world.self) === world.self))
     return { type: "halt", why: "order", wave: presentWave(scene), machines: [], detail: restoreHaltReason };
-  mark("a restored bolt halted a rollout");
+  cover("a restored bolt halted a rollout");
   ctx.offer({ type: "restore-halted", rollout: rollout.key });
   return null;
 }
@@ -135,7 +135,7 @@ function lapseOf(scene: Scene, relieved: readonly Watch[]): Act | null {
     const over = isUpheld ? scene.room.state.recovered : ended;
     const envoys = act.machines.map(({ envoy }) => envoy).filter((envoy) => over.has(envoy));
     if (act.why !== "silent" || envoys.length === 0) continue;
-    mark("a machine of a halt for silence was heard healthy");
+    cover("a machine of a halt for silence was heard healthy");
     if (envoys.length === act.machines.length || hasRested(scene)) return { type: "lapse", halt: id, envoys };
   }
   const isIgnored = awaitedBolts(scene).some((bolt) => progressOf(scene, bolt)?.ignoresOrder === true);

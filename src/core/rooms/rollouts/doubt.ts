@@ -11,7 +11,7 @@
  * machines have the version for a budget to tell a bad one from noise.
  */
 import { invariant } from "../../kernel/assert.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import type { Micros } from "../../kernel/time.ts";
 import { budgets } from "../../policy/plan.ts";
 import type { Trouble } from "../../roster/rollout-rows.ts";
@@ -83,7 +83,7 @@ function beginSpell({ room, world }: Scene, watch: Watch, detail: string): void 
 /** The machine's last run of the candidate has no new failure. After one that had, its bake begins anew. */
 export function onRunningWell({ room, world }: Scene, watch: Watch): void {
   if (watch.past.isFailing === true) {
-    mark("a failure of a machine passed during a rollout");
+    cover("a failure of a machine passed during a rollout");
     watch.appliedAt = world.now;
   }
   watch.failingSince = null;

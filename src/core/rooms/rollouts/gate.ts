@@ -3,7 +3,7 @@
  * for itself, and only by good news: a report that is missing keeps the next wave closed. Nothing here changes state.
  */
 import type { BoltId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import { budgets, toleratedIn, wholeShare } from "../../policy/plan.ts";
 import type { Progress } from "../../protocol/rollout-reports.ts";
@@ -24,7 +24,7 @@ export function openWaves(scene: Scene): number {
 function countOpen(scene: Scene): number {
   if (scene.orders.halts.length > 0 || wavesOverTolerance(scene).length > 0) return 0;
   if (overBudget(scene) === undefined) return passedWaves(scene) + 1;
-  mark("a rollout paused for machines in doubt");
+  cover("a rollout paused for machines in doubt");
   return 0;
 }
 
@@ -98,7 +98,7 @@ export function passedByBolt(scene: Scene): ReadonlyMap<BoltId, number> {
       // A bolt reports no more after its finish, so that has to stand for a last report that was lost.
       const hasFinished = bolt !== self && scene.orders.finishers.includes(bolt);
       const passed = hasFinished ? scene.rollout.lastWave + 1 : (progressOf(scene, bolt)?.passed ?? 0);
-      if (!isAlive(bolt) && settledWithout(bolt) > passed) mark("a wave passed without a fenced bolt");
+      if (!isAlive(bolt) && settledWithout(bolt) > passed) cover("a wave passed without a fenced bolt");
       const upTo = isAlive(bolt) ? passed : Math.max(passed, settledWithout(bolt));
       return [bolt, Math.min(upTo, doubted.get(bolt) ?? upTo)];
     }),
@@ -222,6 +222,6 @@ export function turnOf({ room, rollout, orders, world }: Scene, hostname: Hostna
   const isLate = (room.state.progress?.passed ?? 0) > wave;
   const isOut =
     world.self !== null && (rollout.isWithout(world.self, orders) || isLost(world.roster.view(), world.self));
-  if (isLate && wave < rollout.lastWave) mark("a machine came late to a wave that had passed");
+  if (isLate && wave < rollout.lastWave) cover("a machine came late to a wave that had passed");
   return isLate || isOut ? rollout.lastWave : wave;
 }

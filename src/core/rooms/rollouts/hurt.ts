@@ -11,7 +11,7 @@ import type { Scene } from "./rollout.ts";
 import type { Watch } from "./state.ts";
 import { isExempt, failsAnew, isBaking, wasHurtEarlier } from "./watch.ts";
 import type { RowId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { hasSilenceBudget } from "./doubt.ts";
 
 /** Notes the machines that halt this candidate, and those of the first wave whose failure is in doubt. */
@@ -42,7 +42,7 @@ export function inheritSilence(scene: Scene, watch: Watch): void {
   const { envoy, hostname, unheardOn } = watch;
   if (unheardOn === null || room.machines.get(envoy)?.isOffline !== true || isExempt(watch)) return;
   if (!rollout.isSuccessor || !rollout.changes(hostname) || world.pauses().isPaused(watch)) return;
-  mark("a machine fell silent on a version that was replaced");
+  cover("a machine fell silent on a version that was replaced");
   beginAnew(watch, rollout.wanted(hostname));
   watch.wave = rollout.waveOf(hostname);
   room.state.waiters.delete(envoy);

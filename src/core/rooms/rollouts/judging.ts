@@ -10,7 +10,7 @@ import { servedRelease } from "../../authors/served-release.ts";
 import type { CheckInDetails, Machine, Offer } from "../../fleet-model/rollout.ts";
 import { refusalId, healthAfter, isFailing, statusOfRun, type Health, type Run } from "../../fleet-model/run.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { signedPause } from "../../policy/signing.ts";
 import { secondUs, toMs } from "../../kernel/time.ts";
 import { failedIn } from "../../fleet-model/run-series.ts";
@@ -111,7 +111,7 @@ function endRefusal({ room, world }: Scene, watch: Watch): void {
 }
 
 /**
- * An agent of ab8d57b0 shows no mark, and does not say that it owes reports. It may if it has missed the answer to its last
+ * An agent of ab8d57b0 shows no stamp, and does not say that it owes reports. It may if it has missed the answer to its last
  * one. A restored or cloned agent looks the same for good, so the doubt ends once the reports would have come.
  */
 function mayOweReport({ world }: Scene, { bakedAt }: Watch, { health }: Machine, details: CheckInDetails): boolean {
@@ -217,7 +217,7 @@ export function onRun(scene: Scene, envoy: EnvoyId, run: Run, before: Health): v
   }
   const hasRun = watch.appliedAt !== null || watch.past.hasReached === true;
   if (hasRun || run.refusedPolicy !== undefined || !rollout.isOfBase(watch.hostname, run)) return;
-  mark("a run of the base was reported after the candidate was given");
+  cover("a run of the base was reported after the candidate was given");
   const health = healthAfter(before, run);
   watch.before = conditionBy(health);
   watch.baseline = baselineFrom([...failedIn(run).keys()], health);

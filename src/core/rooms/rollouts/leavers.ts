@@ -4,7 +4,7 @@
  * unless the turnover of its group explains it (turnover.ts).
  */
 import type { EnvoyId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import type { World } from "../context.ts";
 import { dropWatch, remember } from "./disk.ts";
 import { sceneOf } from "./rollout.ts";
@@ -34,7 +34,7 @@ export function onSignedOff(room: RolloutsRoom, envoy: EnvoyId, world: World): v
     if (watch.wave !== null) countLeaver(state, watch.hostname, "baked");
     dropWatch(state, watch);
   } else if (isWell) {
-    mark("a machine signed off during its bake");
+    cover("a machine signed off during its bake");
     remember(state, watch, { hasLeftWell: true });
   }
   roundSoon(state, world);

@@ -11,7 +11,7 @@ import { guardLimits } from "../../policy/plan.ts";
 import type { HeldVersion } from "../../protocol/policy.ts";
 import { accepts } from "../accepted-bolts.ts";
 import type { World } from "../context.ts";
-import { conditionIn, markOf, readMark, withCondition } from "../marks.ts";
+import { conditionIn, stampOf, readStamp, withCondition } from "../stamps.ts";
 import { whyNoWrites } from "../storage.ts";
 import { openWaves, turnOf } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
@@ -58,11 +58,11 @@ function versionFor(
     return { step: paused?.keeps === true && step !== "apart" ? "wait" : step, policy, mark: undefined, before };
   }
   const { candidate } = rollout;
-  const mark = markOf(candidate, world);
+  const stamp = stampOf(candidate, world);
   return {
     step,
     policy: candidate,
-    mark: rollout.changes(machine.hostname) ? withCondition(mark, before) : mark,
+    mark: rollout.changes(machine.hostname) ? withCondition(stamp, before) : stamp,
     before,
   };
 }
@@ -87,7 +87,7 @@ const cases: readonly (readonly [Offer["step"], (asking: Asking) => boolean])[] 
   // A halt takes nothing away.
   ["give", hasCandidate],
   ["wait", (asking) => !isItsTurn(asking)],
-  // Only its mark changes, which can harm nothing.
+  // Only its stamp changes, which can harm nothing.
   ["give", ({ holds, isChanged }) => holds || !isChanged],
   // WV-114: what a bolt gives is on its disk first.
   ["give", ({ isRecorded, watch }) => isRecorded && watch?.isSaved === true],
@@ -128,9 +128,9 @@ export function cannotRead({ scene, machine, details }: Pick<Asking, "scene" | "
   return scene.rollout.candidate.levelFor(machine.hostname) > levelOfAgent(details.software);
 }
 
-/** An agent of 0.1.0 shows no mark, so only a changed catalog tells that it has the candidate. */
+/** An agent of 0.1.0 shows no stamp, so only a changed catalog tells that it has the candidate. */
 function hasCandidate({ scene: { rollout, world }, details, holds, isChanged }: Asking): boolean {
-  return holds && (details.mark?.startsWith(markOf(rollout.candidate, world)) ?? isChanged);
+  return holds && (details.mark?.startsWith(stampOf(rollout.candidate, world)) ?? isChanged);
 }
 
 function isItsTurn({ scene, machine, details, isFirst }: Asking): boolean {
@@ -172,7 +172,7 @@ export function hasLastRun({ health }: Machine, { fingerprint, reported }: Check
 
 /**
  * How a machine was under the base. Its runs tell that only until it gets an unfinished version. From then on the watch
- * does, or the mark that the machine shows, since the bolt that gave it the version may be another (WV-108).
+ * does, or the stamp that the machine shows, since the bolt that gave it the version may be another (WV-108).
  */
 function conditionOf(scene: Scene, machine: Machine, details: CheckInDetails): Condition {
   const { room, rollout } = scene;
@@ -191,13 +191,13 @@ function conditionOf(scene: Scene, machine: Machine, details: CheckInDetails): C
 
 /**
  * Whether a machine's last run was of the base, or of something older. A run names the version that first brought its
- * catalog, so only the mark tells that a candidate above the base has brought the same one again.
+ * catalog, so only the stamp tells that a candidate above the base has brought the same one again.
  */
 export function hasRunBase({ rollout, world }: Scene, { hostname, health }: Machine, details: CheckInDetails): boolean {
   const { fingerprint, policyVersion } = health;
   const isInDoubt = policyVersion < rollout.baseVersion && fingerprint === details.fingerprint;
-  const marked = isInDoubt ? readMark(details.mark ?? "", world)?.version : undefined;
-  return rollout.isOfBase(hostname, { fingerprint, policyVersion: marked ?? policyVersion });
+  const stamped = isInDoubt ? readStamp(details.mark ?? "", world)?.version : undefined;
+  return rollout.isOfBase(hostname, { fingerprint, policyVersion: stamped ?? policyVersion });
 }
 
 export function conditionBy({ status, changedInRow }: Health): Condition {
@@ -215,14 +215,14 @@ function baseFor(scene: Scene, machine: Machine, details: CheckInDetails): LiveP
 }
 
 function holdsMoreThan(base: LivePolicy, scene: Scene, machine: Machine, details: CheckInDetails): boolean {
-  const { fingerprint, mark = "" } = details;
-  if (mark === markOf(base, scene.world)) return false;
-  const held = mark === "" ? null : readMark(mark, scene.world);
+  const { fingerprint, mark: stamp = "" } = details;
+  if (stamp === stampOf(base, scene.world)) return false;
+  const held = stamp === "" ? null : readStamp(stamp, scene.world);
   if (held !== null) return isAbove(held, base, scene);
   if (fingerprint === "" || fingerprint === base.fingerprintFor(machine.hostname)) return false;
   // A machine never runs a catalog again that it has taken back, so the base takes nothing from it.
   if (details.isTakenBack && fingerprint !== scene.rollout.wanted(machine.hostname)) return false;
-  // Without a mark, only the last run tells which version the catalog is of.
+  // Without a stamp, only the last run tells which version the catalog is of.
   return !hasLastRun(machine, details) || machine.health.policyVersion > base.version;
 }
 

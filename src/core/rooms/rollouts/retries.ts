@@ -5,7 +5,7 @@
  */
 import type { Machine } from "../../fleet-model/rollout.ts";
 import { refusalId } from "../../fleet-model/run.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { remember, touch } from "./disk.ts";
 import { hasFailureLasted, onRefusing } from "./doubt.ts";
 import { canGive } from "./offer.ts";
@@ -20,7 +20,7 @@ const retriedAtOnce = 0.1;
 export function judgeRefusing(scene: Scene, watch: Watch, machine: Machine): void {
   const { room, orders, world } = scene;
   if (isExcused(watch, scene) && !machine.isOffline && !world.pauses().isHeld(watch.envoy)) {
-    mark("a resume had a machine try a version again");
+    cover("a resume had a machine try a version again");
     const resumesUsed = orders.excused.get(watch.envoy);
     Object.assign(watch, { resumesUsed, trouble: null, detail: "", isRetryPushed: false, restarts: 0 });
     watch.past = { isRefusing: true, retry: "ordered" };
@@ -54,7 +54,7 @@ export function pushRetries(scene: Scene, awaited: readonly Watch[], ctx: Rollou
     .filter((watch) => !watch.isRetryPushed && !pauses.isPaused(watch) && isReady(scene, watch))
     .slice(0, Math.max(0, free));
   if (due.length === 0) return;
-  mark("a bolt had a machine try a version again");
+  cover("a bolt had a machine try a version again");
   for (const watch of due) watch.isRetryPushed = true;
   ctx.offer({ type: "retry", envoys: due.map(({ envoy }) => envoy) });
 }

@@ -2,7 +2,7 @@
  * Applies the budget for silence to this bolt's machines (WV-121). While the fleet has more silent machines than that, the
  * rollout pauses (gate.ts). Once this has lasted they count against the tolerance, until few enough are left.
  */
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { silencedIn } from "./acts.ts";
 import { hasLasted, hasSilenceBudget, setTrouble } from "./doubt.ts";
 import { budgetFor, countedAt, heededBolts, inDoubt, inDoubtAt, otherBolts, progressOf } from "./gate.ts";
@@ -29,7 +29,7 @@ export function applySilenceBudget(scene: Scene, tally: Tally): boolean {
   const most = rollout.plan.tolerate.amount > 0 ? excess - inDoubtAt(scene, lower, "silent") : Infinity;
   const counted = lasting.slice(0, Math.max(0, most));
   for (const watch of counted) setTrouble(scene, watch, "silent");
-  if (counted.length > 0) mark("more machines stayed silent than the budget takes");
+  if (counted.length > 0) cover("more machines stayed silent than the budget takes");
   return counted.length > 0;
 }
 

@@ -2,7 +2,7 @@
 import type { Machine } from "../../fleet-model/rollout.ts";
 import { isFailing } from "../../fleet-model/run.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import { reportLimits, type Progress, type ReportedWave } from "../../protocol/rollout-reports.ts";
 import type { CanaryState } from "../../protocol/rollouts.ts";
@@ -81,7 +81,7 @@ export function tallyOf(scene: Scene): Tally {
     // A hold hides no failure and no silence, since the version may be why somebody works on the machine.
     const isClean = watch.trouble === null && watch.silentSince === null && watch.past.isFailing !== true;
     if (isClean && pauses.isHeld(envoy)) {
-      mark("a machine was held after it had got the candidate");
+      cover("a machine was held after it had got the candidate");
       // It is judged anew at its first check-in after the hold.
       dropWatch(room.state, watch);
       room.state.waiters.set(envoy, { hostname, wave, pushedAt: null, deferredAt: null });
@@ -204,7 +204,7 @@ function followDeparted(scene: Scene, watch: Watch, answers: Answers, { asked, r
     return true;
   }
   if (asked.length === reportLimits.asked) return true;
-  mark("a machine left its bolt before it was judged");
+  cover("a machine left its bolt before it was judged");
   asked.push(envoy);
   if (answers.baking.has(shortKey(envoy))) {
     watch.missedSince = null;

@@ -6,7 +6,7 @@
  *   calling --last reply--> comparing: rows from each differing bolt --last reply--> answered           (verify)
  */
 import type { BoltId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { softwareLevel } from "../../kernel/software-version.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { PeerView, PeerViewResult, ServedPolicy, StatusReport } from "../../protocol/status.ts";
@@ -132,7 +132,7 @@ export function firstDifference(
   found.sort((a, b) => compareRows(a.row.message, b.row.message));
   const first = found[0];
   if (first === undefined) return null;
-  mark("a comparison of member lists found a row that a bolt lacks");
+  cover("a comparison of member lists found a row that a bolt lacks");
   const same = found.filter((one) => one.row.message.id === first.row.message.id);
   const others = same.map((one) => nameOf(one.bolt));
   const own = [ownName(world)];

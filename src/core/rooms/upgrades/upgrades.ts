@@ -16,7 +16,7 @@ import {
 } from "../../fleet-model/upgrade.ts";
 import { clonePlain } from "../../kernel/collections.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
-import { mark } from "../../kernel/mark.ts";
+import { cover } from "../../kernel/coverage.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { after, ofMs, type Micros } from "../../kernel/time.ts";
 import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
@@ -101,7 +101,7 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
   onProgress(call: CallId, envoy: EnvoyId, { kind, state, why }: UpgradeProgress, ctx: Context): void {
     const upgrade = this.#underWay(envoy, ctx.world);
     if (upgrade === undefined) {
-      mark("an agent went on with an upgrade that its bolt had ended or forgotten");
+      cover("an agent went on with an upgrade that its bolt had ended or forgotten");
       return ctx.respond(call, { type: "refused", refusal: notOrdered });
     }
     upgrade.heardAt = ctx.world.now;
@@ -192,11 +192,11 @@ function settle(upgrade: Upgrade, world: World): void {
   if (upgrade.state !== "started") return;
   const standing = world.standingOf(upgrade);
   if (standing.type !== "here") {
-    mark("a machine left its bolt during its upgrade");
+    cover("a machine left its bolt during its upgrade");
     end(upgrade, "skipped", "it has left this bolt meanwhile");
   } else if (standing.software?.version === world.config.softwareVersion) end(upgrade, "upgraded", "");
   else if (world.now > after(upgrade.heardAt, ofMs(upgradeLimits.silenceMs))) {
-    mark("an agent fell silent during its upgrade");
+    cover("an agent fell silent during its upgrade");
     end(upgrade, "failed", "its agent fell silent; see vigo status and the log there");
   } else if (world.now > after(upgrade.begunAt, ofMs(upgradeLimits.wholeMs)))
     end(upgrade, "failed", `it has not ended in ${upgradeLimits.wholeMs / 60_000} minutes`);

@@ -1,6 +1,6 @@
 /** The requests of agents and the replies of their bolts, as tables by type. */
 import {
-  markBytesMax,
+  stampBytesMax,
   parseSoftware,
   versionBytesMax,
   type AgentReply,
@@ -59,7 +59,9 @@ const fingerprintOrNone: Codec<string, Uint8Array> = {
 };
 
 const anyHex: Codec<string, Uint8Array> = { pack: fromHex, unpack: toHex };
-const mark = field.optional(field.checked(anyHex, (hex) => hex.length <= 2 * markBytesMax, "a mark that is too long"));
+const stamp = field.optional(
+  field.checked(anyHex, (hex) => hex.length <= 2 * stampBytesMax, "a mark that is too long"),
+);
 
 /** A version that cannot be read is dropped, and the check-in is accepted without it. */
 const software: Codec<Software | undefined, Pick<wire.CheckIn, "level" | "version" | "authors" | "hindrance">> = {
@@ -80,7 +82,7 @@ const checkIn: Codec<Request<"check-in">, wire.CheckIn> = codec(wire.CheckInSche
   assignment: field.nullable(part.assignment),
   adoptionRequest: named("plea", field.nullable(part.statement(checkAdoptionRequest))),
   fingerprint: fingerprintOrNone,
-  mark,
+  mark: stamp,
   isTakenBack: field.trueOrAbsent,
   owesReport: field.trueOrAbsent,
   isLeaving: field.trueOrAbsent,
@@ -172,7 +174,7 @@ const served = {
   wantsRun: field.flag,
   wantsFacts: field.trueOrAbsent,
   push: field.count,
-  mark,
+  mark: stamp,
   guard: field.optional(guard),
   pauses: toldPauses,
   signing: part.signing,

@@ -98,8 +98,8 @@ function destinationOf({ hostname, facts }: InventoryHost, { connect }: Inventor
 
 function variablesOf(host: InventoryHost): readonly (readonly [string, FactValue])[] {
   const { hostname, envoy: key, boltName: bolt, status, reachability, crates, facts } = host;
-  const marks = { ephemeral: host.isEphemeral, unserved: host.isUnserved };
-  return Object.entries<FactValue>({ hostname, key, bolt, status, reachability, ...marks, crates, ...facts });
+  const flags = { ephemeral: host.isEphemeral, unserved: host.isUnserved };
+  return Object.entries<FactValue>({ hostname, key, bolt, status, reachability, ...flags, crates, ...facts });
 }
 
 function prometheusEntry(host: InventoryHost, style: InventoryStyle): string {

@@ -68,6 +68,6 @@ export function withSources<Answer extends { readonly bolts: readonly EnvoySourc
   return { ...answer, bolts: answer.bolts.map(sourceJson) };
 }
 
-export function sourceJson({ bolt, name, source, ageMs, version, why, ...marks }: EnvoySource): SourceJson {
-  return { bolt, name, source, ageMs, stand: version, why, ...marks };
+export function sourceJson({ bolt, name, source, ageMs, version, why, ...flags }: EnvoySource): SourceJson {
+  return { bolt, name, source, ageMs, stand: version, why, ...flags };
 }

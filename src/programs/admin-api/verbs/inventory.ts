@@ -56,8 +56,8 @@ export const inventoryVerbs = {
         const { envoy, hostname, boltName, status, reachability, facts } = one;
         const crates = given.crates[at] ?? [];
         if (input.crate !== null && !crates.includes(input.crate)) return [];
-        const marks = { isEphemeral: isEphemeral(one), isUnserved: one.unserved !== undefined };
-        return { envoy, hostname, boltName, status, reachability, ...(facts && { facts }), crates, ...marks };
+        const flags = { isEphemeral: isEphemeral(one), isUnserved: one.unserved !== undefined };
+        return { envoy, hostname, boltName, status, reachability, ...(facts && { facts }), crates, ...flags };
       });
       const away = new Set(envoys.flatMap(({ unserved, boltName }) => (unserved === undefined ? [] : boltName)));
       return { answer: "inventory" as const, hosts, missing, away: [...away], next };

@@ -8,7 +8,7 @@ import { damaged } from "../../../adapters/backup/frames.ts";
 import { leaveRestoreNotice } from "../../../adapters/backup/restore-notice.ts";
 import { isRestoring, namesInUse, nextAside, requireMovable, swapIn } from "../../../adapters/backup/swap.ts";
 import { checkUnpacked, unpack, type Checked } from "../../../adapters/backup/unpack.ts";
-import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
+import { loadMemberMarker } from "../../../adapters/config/member-marker.ts";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { pinOf } from "../../../adapters/crypto/pin.ts";
 import { KnownMachine } from "../../../adapters/license/fingerprint.ts";
@@ -112,7 +112,7 @@ export async function restoreBackup(session: Session, file: string, options: Res
 
 /** The question is the same on the empty server of a new installation, so it does not show a wrong host. */
 function warnOfOtherServer(session: Session, dataDir: string, { key, name }: VerifiedJson): void {
-  const present = loadMemberMark(dataDir);
+  const present = loadMemberMarker(dataDir);
   if (present?.was !== "member" || present.key === key) return;
   session.complain(
     `Warning: the server on this host is a member of a spanner or pair, and has a different key than this backup of ${name}. Check that this is the right host.`,

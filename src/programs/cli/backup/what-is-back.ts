@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { broughtBack, type BroughtBack } from "../../../adapters/backup/brought-back.ts";
 import { loadCopyOf } from "../../../adapters/backup/database-health.ts";
 import { loadLosses } from "../../../adapters/backup/losses.ts";
-import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
+import { loadMemberMarker } from "../../../adapters/config/member-marker.ts";
 import { identityPath } from "../../../adapters/crypto/identity.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { Session } from "../session.ts";
@@ -17,10 +17,10 @@ export type WhatIsBack = { readonly isAlone: false } | { readonly isAlone: true;
 
 /** `unpacked` is the folder with the backup's data, and `createdMs` is when the backup was made. */
 export async function findWhatIsBack(unpacked: string, dataDir: string, createdMs: number): Promise<WhatIsBack> {
-  const mark = loadMemberMark(unpacked);
-  if (mark?.was === "member") return { isAlone: false };
+  const marker = loadMemberMarker(unpacked);
+  if (marker?.was === "member") return { isAlone: false };
   try {
-    const isSameServer = loadMemberMark(dataDir)?.key === mark?.key && existsSync(join(dataDir, "db", "vigo.db"));
+    const isSameServer = loadMemberMarker(dataDir)?.key === marker?.key && existsSync(join(dataDir, "db", "vigo.db"));
     const scratch = join(unpacked, "check");
     const present =
       isSameServer && !hasForgotten(dataDir, createdMs) ? await loadCopyOf(join(dataDir, "db"), scratch) : null;

@@ -5,7 +5,7 @@
 import { constants, copyFileSync, existsSync, mkdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { unpack } from "../../../adapters/backup/unpack.ts";
-import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
+import { loadMemberMarker } from "../../../adapters/config/member-marker.ts";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { secretFolderMode } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -206,9 +206,9 @@ async function readDatabase(path: string, scratch: string): Promise<JournalFile>
     const roster = Roster.create();
     roster.merge(saved.rows);
     const view = roster.view();
-    // A standby's copy is named by its key. A database has the mark of its server beside its folder.
+    // A standby's copy is named by its key. A database has the marker of its server beside its folder.
     const only = view.admitted.length === 1 ? view.admitted[0]?.id : undefined;
-    const bolt = parseBoltId(basename(path).slice(0, 64)) ?? loadMemberMark(dirname(dirname(path)))?.key ?? only;
+    const bolt = parseBoltId(basename(path).slice(0, 64)) ?? loadMemberMarker(dirname(dirname(path)))?.key ?? only;
     if (bolt === undefined)
       throw badUsage(
         "Cannot tell which bolt this database belongs to.",

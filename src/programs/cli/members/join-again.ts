@@ -3,7 +3,7 @@
  * needs no invite (AD-29). That matters because a full pair, or a primary that waits for its standby, cannot mint one.
  */
 import type { RefusalCode } from "../../../core/kernel/refusal.ts";
-import { loadMemberMark, type MemberMark } from "../../../adapters/config/member-mark.ts";
+import { loadMemberMarker, type MemberMarker } from "../../../adapters/config/member-marker.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { fromHex } from "../../../core/kernel/hex.ts";
 import { pairId } from "../../../core/roster/pairs.ts";
@@ -14,7 +14,7 @@ import { makeRecoveryKey } from "./recovery-key.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
 import { askStatus } from "./status.ts";
 
-type Member = MemberMark["others"][number];
+type Member = MemberMarker["others"][number];
 
 /** Refusals after which the next member may still accept. A member of an earlier release answers ALREADY_MEMBER. */
 const ofOneMember = new Set<RefusalCode>([
@@ -31,21 +31,21 @@ const ofOneMember = new Set<RefusalCode>([
 
 /** Asks the members that this server remembers in turn, or those of `from`. Throws `Refused`. */
 export async function joinAgain(session: Session, input: Omit<VerbInput<"join">, "code">): Promise<Answer<"join">> {
-  const mark = loadMemberMark(localConfig(session.options, session.host).dataDir);
+  const marker = loadMemberMarker(localConfig(session.options, session.host).dataDir);
   const { lostDatabase, phase, mode, spannerId } = await askStatus(session);
-  if (mark === null || lostDatabase === undefined) {
+  if (marker === null || lostDatabase === undefined) {
     const message = `--again is for a member that has lost its database, and this server is ${phase}.`;
     throw new Refused({ code: "BAD_USAGE", message, value: "--again", next: "join with an invite: --code-file FILE" });
   }
-  if (mark.was === "alone") throw new Refused(lostDatabase);
+  if (marker.was === "alone") throw new Refused(lostDatabase);
   const hasFrom = (input.from ?? []).length > 0;
   // A placeholder for whichever member --from names. An invite without addresses has no TLS pin to check, so its `key`
   // and `pin` only have to be well-formed.
-  const anybody: Member = { key: mark.key, api: [], pin: mark.genesis };
+  const anybody: Member = { key: marker.key, api: [], pin: marker.genesis };
   let first = null;
-  for (const member of hasFrom || mark.others.length === 0 ? [anybody] : mark.others) {
+  for (const member of hasFrom || marker.others.length === 0 ? [anybody] : marker.others) {
     try {
-      const code = inviteTo(member, mark, mode === "spanner" ? spannerId : pairId);
+      const code = inviteTo(member, marker, mode === "spanner" ? spannerId : pairId);
       const joined = await session.ask("join", { ...input, code });
       session.note("Warning: removed machines may come back if no other upgraded member knows of their removal.");
       return joined;
@@ -65,7 +65,7 @@ export async function joinAgain(session: Session, input: Omit<VerbInput<"join">,
  * A join request needs the text of an invite, so this makes one up for asking this member. It names the GENESIS row in
  * place of a MINT row, and has a random key; makeRecoveryKey only serves to generate that key pair.
  */
-function inviteTo({ key: minter, api: addresses, pin }: Member, { genesis }: MemberMark, spannerId: string): string {
+function inviteTo({ key: minter, api: addresses, pin }: Member, { genesis }: MemberMarker, spannerId: string): string {
   const { id: tokenKey, seed } = makeRecoveryKey();
   const bundle = { genesis, spannerId, mint: genesis, minter, tokenKey, expiresMs: 0, pin, addresses };
   return encodeBundle({ bundle, tokenSeed: fromHex(seed) });

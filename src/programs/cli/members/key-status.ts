@@ -10,7 +10,7 @@ import { boltIdOf, type BoltId } from "../../../core/kernel/id.ts";
 import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { Roster } from "../../../core/roster/roster.ts";
 import type { RosterView } from "../../../core/roster/view.ts";
-import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
+import { loadMemberMarker } from "../../../adapters/config/member-marker.ts";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { openSqliteStore } from "../../../adapters/sqlite/store.ts";
 import { hasIdentity, openIdentity } from "../../../adapters/crypto/identity.ts";
@@ -38,15 +38,15 @@ export async function readKeyStatus(dataDir: string): Promise<KeyStatus> {
     const { bytes } = openMasterKey(dataDir);
     key = boltIdOf(openIdentity(dataDir, bytes, createEd25519()).key.publicKey);
     const view = await readView(dataDir);
-    // The mark is a file outside the database which records that this key was a member.
-    const mark = loadMemberMark(dataDir);
-    if (mark?.key === key && view.genesis === null)
+    // The marker is a file outside the database which records that this key was a member.
+    const marker = loadMemberMarker(dataDir);
+    if (marker?.key === key && view.genesis === null)
       return { key, phase: "unadmitted", why: "It has lost its database.", hasLostDatabase: true };
     const standing = standingIn(view, key);
-    // A server that has missed earlier rows cannot store the row by which it is out, so only the mark tells.
-    if (standing.phase === "member" && mark?.key === key && mark.was === "out")
+    // A server that has missed earlier rows cannot store the row by which it is out, so only the marker tells.
+    if (standing.phase === "member" && marker?.key === key && marker.was === "out")
       return { key, phase: "removed", why: "Another bolt has told it that it is out of the spanner." };
-    return { key, ...standing, hasLostDatabase: mark?.key === key && mark.hasLostDatabase };
+    return { key, ...standing, hasLostDatabase: marker?.key === key && marker.hasLostDatabase };
   } catch (caught) {
     if (!(caught instanceof Refused)) throw caught;
     const { refusal } = caught;

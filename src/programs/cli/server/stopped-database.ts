@@ -8,7 +8,7 @@ import type { SavedState } from "../../../core/protocol/durable.ts";
 import { pairId } from "../../../core/roster/pairs.ts";
 import { isStandaloneGenesis } from "../../../core/roster/view.ts";
 import { hasStandby, loadCopyOf, withWaysBack } from "../../../adapters/backup/database-health.ts";
-import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
+import { loadMemberMarker } from "../../../adapters/config/member-marker.ts";
 import type { ServerConfig } from "../../../adapters/config/server-config.ts";
 import { requireDisk } from "../../../adapters/os/data-disk.ts";
 import { lockHolder, runningServer } from "../../../adapters/os/lockfile.ts";
@@ -36,12 +36,12 @@ async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
     requireDisk(dataDir);
     // A running server or a restore writes the database, so a copy of it would prove nothing.
     if (lockHolder(dataDir) !== null) return null;
-    // The mark is a file beside the database which records that this server has had a roster. If there is one while the
+    // The marker is a file beside the database which records that this server has had a roster. If there is one while the
     // database has no roster rows, and no restored database is waiting, then the database was lost.
-    const mark = loadMemberMark(dataDir);
-    if (mark === null && !existsSync(folder)) return null;
+    const marker = loadMemberMarker(dataDir);
+    if (marker === null && !existsSync(folder)) return null;
     const rows = await storedRows(folder);
-    if (mark === null || rows.length > 0 || existsSync(join(folder, "vigo.db.restored"))) return null;
+    if (marker === null || rows.length > 0 || existsSync(join(folder, "vigo.db.restored"))) return null;
     const message = "This server has lost its database.";
     const next = hasStandby(config)
       ? `start vigosrv, which takes its database back from its standby ${config.peers.standby ?? ""}`
@@ -60,7 +60,7 @@ async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
 /** The id of the spanner that a stopped server belongs to; null if it is in none, or its database cannot be read. */
 export async function storedSpannerId({ dataDir }: ServerConfig): Promise<string | null> {
   try {
-    if (runningServer(dataDir) !== null || loadMemberMark(dataDir) === null) return null;
+    if (runningServer(dataDir) !== null || loadMemberMarker(dataDir) === null) return null;
     const rows = await storedRows(join(dataDir, "db"));
     const founding = rows.find(({ message }) => message.body.kind === "genesis")?.message;
     if (founding?.body.kind !== "genesis") return null;

@@ -19,7 +19,7 @@ import { copiedTables, type CopiedTable } from "../../../../src/core/protocol/co
 import type { LoadPage } from "../../../../src/core/protocol/durable.ts";
 import {
   evidenceWrite,
-  markWrite,
+  highWaterWrite,
   presenceWrite,
   profileOf,
   rowWrite,
@@ -380,7 +380,7 @@ test("a walk through the tables reads the file, and finds what has changed there
 async function madeDatabase(): Promise<string> {
   const path = join(tempFolder(), "vigo.db");
   const opened = await openDatabaseAt(path);
-  const others = [settingWrite("a", "1"), settingWrite("b", "1"), markWrite("x", 1, 1), evidenceWrite("x", 1)];
+  const others = [settingWrite("a", "1"), settingWrite("b", "1"), highWaterWrite("x", 1, 1), evidenceWrite("x", 1)];
   const profile = { type: "profile", profile: profileOf("x") } as const;
   const vital = [runWrite("x", runOf(1)), runWrite("x", runOf(2)), presenceWrite("x", 1)];
   opened.store.commit([...rows.map(rowWrite), ...others, ...vital, profile], (failure) => expect(failure).toBeNull());

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { Work } from "../../../../src/core/agent/work.ts";
 import type { Served } from "../../../../src/core/fleet-model/agent.ts";
-import { writeMarkHead } from "../../../../src/core/fleet-model/mark-head.ts";
+import { writeStampHead } from "../../../../src/core/fleet-model/stamp-head.ts";
 import { Writer } from "../../../../src/core/kernel/bytes.ts";
 import { toHex } from "../../../../src/core/kernel/hex.ts";
 import { micros } from "../../../../src/core/kernel/time.ts";
@@ -14,10 +14,10 @@ const ours = madeUpId("ours");
 const older = { ...same, type: "policy", version: 3, catalog: catalog("3") } as const;
 
 /** An agent that has started with version 5 on its disk. */
-function holding(needsMarkLevel = true): Work {
-  const head = { genesis: ours.slice(0, 12), version: 5, hasRow: false, needsMarkLevel };
-  const mark = toHex(writeMarkHead(new Writer(), head).finish());
-  const work = { policy: { version: 2, catalog: catalog("5") }, mark, queue: [], last: null };
+function holding(needsStampLevel = true): Work {
+  const head = { genesis: ours.slice(0, 12), version: 5, hasRow: false, needsStampLevel };
+  const stamp = toHex(writeStampHead(new Writer(), head).finish());
+  const work = { policy: { version: 2, catalog: catalog("5") }, mark: stamp, queue: [], last: null };
   return new Work({ work, unfinished: 0, isOnce: false }, 0);
 }
 

@@ -6,24 +6,24 @@
  */
 import type { CheckInDetails } from "../../../fleet-model/rollout.ts";
 import type { BoltId } from "../../../kernel/id.ts";
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import { ofMs } from "../../../kernel/time.ts";
 import { heldLimits, type HeldVersion } from "../../../protocol/policy.ts";
 import { hasDeparted } from "../../../roster/view.ts";
 import type { Ahead, CallId, World } from "../../context.ts";
-import { isAhead, isLastWordHere, isUnsettledTakeover, readMark } from "../../marks.ts";
+import { isAhead, isLastWordHere, isUnsettledTakeover, readStamp } from "../../stamps.ts";
 import type { CheckedInEnvoy } from "../records/presence.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 
 const timeout = ofMs(5_000);
-/** The version of an agent without a mark, until it has reported the run that tells the number. */
+/** The version of an agent without a stamp, until it has reported the run that tells the number. */
 const untold: HeldVersion = { version: 0, published: null };
 
-/** Notes what an agent shows, if that is not the mark of the served version. Returns whether it keeps its policy. */
+/** Notes what an agent shows, if that is not the stamp of the served version. Returns whether it keeps its policy. */
 export function noteShown(room: EnvoysRoom, seen: CheckedInEnvoy, shown: CheckInDetails, ctx: EnvoysContext): boolean {
   const { world } = ctx;
   const text = shown.mark ?? "";
-  const held = text === "" ? heldByLastRun(room, seen, shown, world) : readMark(text, world);
+  const held = text === "" ? heldByLastRun(room, seen, shown, world) : readStamp(text, world);
   if (held === null || (held !== untold && !isAhead(held, world))) {
     room.ahead.delete(seen.envoy);
     return false;
@@ -42,7 +42,7 @@ function addHeldVersion(room: EnvoysRoom, held: HeldVersion, ctx: EnvoysContext)
   if (before.some((one) => keyOf(one) === keyOf(held))) return;
   // A full list has a publish replace the versions that it leaves out, too.
   if (before.length === heldLimits.told && before.every((one) => isAhead(one, world))) return;
-  mark("a machine was ahead of its bolt");
+  cover("a machine was ahead of its bolt");
   room.heldVersions.set(world.self, ownVersions(room, world).slice(0, heldLimits.told));
   tellHeldVersions(room, [...world.links].sort(), ctx);
 }
@@ -88,7 +88,7 @@ export function takeHeldVersions(
 }
 
 /**
- * Older agents show no mark, but their runs have the number of a version. Numbers of two spanners cannot be compared,
+ * Older agents show no stamp, but their runs have the number of a version. Numbers of two spanners cannot be compared,
  * and asking for the run costs the machine an interval. So this is done only where versions may be missing here.
  */
 function heldByLastRun(

@@ -9,7 +9,7 @@ import { assertNever, required } from "../../../kernel/assert.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
 import { toMs } from "../../../kernel/time.ts";
 import type { CallId, WaitingCheckIn } from "../../context.ts";
-import { markOf } from "../../marks.ts";
+import { stampOf } from "../../stamps.ts";
 import { hasPush } from "../push/push.ts";
 import type { CheckedInEnvoy } from "../records/presence.ts";
 import * as refusals from "../refusals.ts";
@@ -77,9 +77,9 @@ function carryOut(
 }
 
 function detailsOf(checkIn: CheckIn): CheckInDetails {
-  const { fingerprint, mark, isTakenBack, owesReport, reported, fallback, hasForeignList, push } = checkIn;
+  const { fingerprint, mark: stamp, isTakenBack, owesReport, reported, fallback, hasForeignList, push } = checkIn;
   const ofAgent = { software: checkIn.software, holds: checkIn.holds, facts: checkIn.facts };
-  return { fingerprint, mark, isTakenBack, owesReport, reported, fallback, hasForeignList, push, ...ofAgent };
+  return { fingerprint, mark: stamp, isTakenBack, owesReport, reported, fallback, hasForeignList, push, ...ofAgent };
 }
 
 /**
@@ -159,7 +159,7 @@ function withDelivery(plain: PlainReply, delivery: Delivery, { seen, details }: 
   switch (delivery.type) {
     case "nothing":
       return plain;
-    case "mark":
+    case "stamp":
       return { ...plain, ...delivery.given };
     case "catalog":
       return policyReply(delivery.policy, seen.hostname, { ...plain, ...delivery.given }, ctx);
@@ -182,10 +182,10 @@ function withDelivery(plain: PlainReply, delivery: Delivery, { seen, details }: 
 function isAheadOfBolt(room: EnvoysRoom, seen: CheckedInEnvoy, details: CheckInDetails, ctx: EnvoysContext): boolean {
   const { policy, rollout } = ctx.world;
   const base = rollout?.base ?? null;
-  const hasMark =
-    (policy !== null && details.mark?.startsWith(markOf(policy, ctx.world)) === true) ||
-    (base !== null && details.mark === markOf(base, ctx.world));
-  const mayBeAhead = !hasMark && servedRelease(policy)?.mayBeBehind(details.software?.authors) !== false;
+  const hasStamp =
+    (policy !== null && details.mark?.startsWith(stampOf(policy, ctx.world)) === true) ||
+    (base !== null && details.mark === stampOf(base, ctx.world));
+  const mayBeAhead = !hasStamp && servedRelease(policy)?.mayBeBehind(details.software?.authors) !== false;
   if (!mayBeAhead && room.ahead.size > 0) room.ahead.delete(seen.envoy);
   return mayBeAhead && noteShown(room, seen, details, ctx);
 }

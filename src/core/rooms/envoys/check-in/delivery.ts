@@ -6,12 +6,12 @@
  * cases that applies decides:
  *
  *   1. no version is due, or the agent is ahead of this bolt (PO-103)    nothing
- *   2. it has the catalog, the mark and the release of that version      nothing
+ *   2. it has the catalog, the stamp and the release of that version      nothing
  *   3. the version has authors                                           what their signatures allow (signed-reply.ts)
- *   4. it has the catalog                                                the mark
- *   5. otherwise                                                         the catalog and the mark
+ *   4. it has the catalog                                                the stamp
+ *   5. otherwise                                                         the catalog and the stamp
  *
- * An agent that could not read the catalog keeps the one it has, and its mark too (SK-4).
+ * An agent that could not read the catalog keeps the one it has, and its stamp too (SK-4).
  */
 import { servedRelease, type ServedRelease } from "../../../authors/served-release.ts";
 import { levelOfAgent, type GuardTerms, type ServedReply } from "../../../fleet-model/agent.ts";
@@ -21,7 +21,7 @@ import { invariant } from "../../../kernel/assert.ts";
 import type { LivePolicy } from "../../../policy/live.ts";
 import { guardGoesOn } from "../../../policy/plan.ts";
 import type { World } from "../../context.ts";
-import { conditionIn, markOf, readMark } from "../../marks.ts";
+import { conditionIn, stampOf, readStamp } from "../../stamps.ts";
 import type { CheckedInEnvoy } from "../records/presence.ts";
 import { lacksRelease } from "./signed-reply.ts";
 
@@ -45,7 +45,7 @@ interface OfVersion {
 
 export type Delivery =
   | { readonly type: "nothing" }
-  | ({ readonly type: "mark" | "catalog" } & OfVersion)
+  | ({ readonly type: "stamp" | "catalog" } & OfVersion)
   | ({ readonly type: "signed"; readonly release: ServedRelease } & OfVersion);
 
 /** One object for all check-ins, so that deciding the usual one allocates nothing. */
@@ -59,14 +59,16 @@ export function decideDelivery(visit: Visit, world: World): Delivery {
   const wanted = policy === world.policy ? seen.fingerprint : policy.fingerprintFor(seen.hostname);
   const fingerprint = isReadable ? wanted : details.fingerprint;
   const isSame = fingerprint === details.fingerprint;
-  // An older agent shows no mark, and is sent none.
-  const mark = isReadable && details.mark !== undefined ? (offer?.mark ?? markOf(policy, world)) : undefined;
-  const lacksMark = mark !== undefined && mark !== details.mark;
+  // An older agent shows no stamp, and is sent none.
+  const stamp = isReadable && details.mark !== undefined ? (offer?.mark ?? stampOf(policy, world)) : undefined;
+  const lacksStamp = stamp !== undefined && stamp !== details.mark;
   const release = servedRelease(policy);
-  if (isSame && !lacksMark && (release === null || !lacksRelease(release, details.software))) return nothing;
+  if (isSame && !lacksStamp && (release === null || !lacksRelease(release, details.software))) return nothing;
   invariant(wanted === policy.fingerprintFor(seen.hostname), "the fingerprint on record is not of the live version");
-  const version = { policy, fingerprint, given: mark === undefined ? {} : { mark } };
-  return release === null ? { type: isSame ? "mark" : "catalog", ...version } : { type: "signed", release, ...version };
+  const version = { policy, fingerprint, given: stamp === undefined ? {} : { mark: stamp } };
+  return release === null
+    ? { type: isSame ? "stamp" : "catalog", ...version }
+    : { type: "signed", release, ...version };
 }
 
 /** Null if the machine keeps what it has. */
@@ -85,7 +87,7 @@ function frozenDue({ paused, details, isAhead }: Visit, world: World): LivePolic
   const frozen = paused?.but ?? null;
   if (frozen === null || isAhead || frozen === world.policy || frozen === world.rollout?.base) return null;
   // It may be without a catalog because a later version, which it got ahead of the freeze, has no line for it.
-  return (readMark(details.mark ?? "", world)?.version ?? 0) > frozen.version ? null : frozen;
+  return (readStamp(details.mark ?? "", world)?.version ?? 0) > frozen.version ? null : frozen;
 }
 
 /** Undefined ends the guard of the machine, if it has one. */

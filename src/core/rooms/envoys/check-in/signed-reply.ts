@@ -23,7 +23,7 @@ interface Asking {
   readonly software: Software | undefined;
   /** The agent keeps its catalog: it has the current one, or could not read that. */
   readonly isSame: boolean;
-  /** The mark for an agent that has the catalog of this version after the reply. */
+  /** The stamp for an agent that has the catalog of this version after the reply. */
   readonly given: Pick<ServedReply, "mark">;
 }
 

@@ -6,7 +6,7 @@
 import { levelOfAgent } from "../../../fleet-model/agent.ts";
 import { isSameFacts } from "../../../fleet-model/packed-facts.ts";
 import type { CheckInDetails } from "../../../fleet-model/rollout.ts";
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import { rateLimitWait, takeFromLimit } from "../../../kernel/rate-limit.ts";
 import { facts as declared } from "../../../policy/facts.ts";
 import type { World } from "../../context.ts";
@@ -27,7 +27,7 @@ export function takeFacts(room: EnvoysRoom, seen: CheckedInEnvoy, details: Check
   if (told !== null && seen.facts !== undefined) {
     const pace = { ...factsPace, every: factsPace.intervals * world.config.checkinUs };
     if (rateLimitWait(room.factsPace, seen.envoy, pace, world.now) > 0) {
-      mark("facts changed too often");
+      cover("facts changed too often");
       return true;
     }
     takeFromLimit(room.factsPace, seen.envoy, pace, world.now);

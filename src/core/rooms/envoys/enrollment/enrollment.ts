@@ -21,7 +21,7 @@ import {
 } from "../../../fleet-model/statement.ts";
 import { required } from "../../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
 import { ofMs, type Micros } from "../../../kernel/time.ts";
 import { matches, parsePattern } from "../../../pattern/glob.ts";
@@ -76,7 +76,7 @@ export function enrollByRoute(room: EnvoysRoom, call: CallId, newcomer: Enrollme
 
 function enrollingBolt(newcomer: EnrollmentRequest, world: World): BoltId | undefined {
   const standIn = standInFor(newcomer, world);
-  if (standIn !== undefined) mark("a stand-in was chosen for an enrollment");
+  if (standIn !== undefined) cover("a stand-in was chosen for an enrollment");
   return standIn ?? world.roster.routing().route(newcomer.hostname)?.owner.bolt;
 }
 
@@ -91,7 +91,7 @@ export function enrollForPeer(room: EnvoysRoom, call: CallId, newcomer: Enrollme
   if (isKnown(room, envoy)) return answerKnown(room, call, envoy, "peer-enrolled", ctx);
   const owner = enrollingBolt(newcomer, ctx.world);
   if (owner !== ctx.world.self) {
-    mark("a relayed enrollment reached a bolt that does not own the hostname");
+    cover("a relayed enrollment reached a bolt that does not own the hostname");
     const refusal = refusals.ownerUnavailable(owner === undefined ? null : nameOf(ctx.world, owner));
     return ctx.respond(call, refusedReply("peer-enrolled", refusal));
   }
@@ -111,7 +111,7 @@ export function onRelayedEnrollment(
   const refused = outcome.ok && outcome.reply.type === "refused" ? outcome.reply.refusal : null;
   const name = nameOf(ctx.world, owner);
   const isUncertain = !outcome.ok && outcome.perhapsDone;
-  if (isUncertain) mark("a relayed enrollment got no answer");
+  if (isUncertain) cover("a relayed enrollment got no answer");
   const refusal = refused ?? (isUncertain ? refusals.ownerSilent(name) : refusals.ownerUnavailable(name));
   ctx.respond(call, refusedReply("enrolled", refusal));
 }
@@ -164,7 +164,7 @@ export function answerKnown(
   ctx: EnvoysContext,
 ): void {
   if (room.writing.has(envoy)) {
-    mark("a key enrolled again while its record was being stored");
+    cover("a key enrolled again while its record was being stored");
     return ctx.respond(call, refusedReply(type, refusals.busy));
   }
   const entry = required(room.ledger.get(envoy), "a known envoy has no record");
@@ -262,7 +262,7 @@ function judgeEnrollmentToken(
   if (isCountingUses(room, world)) return refusals.busy;
   const { walks } = room.pair;
   if (walks.size > 0 && usesAtPartners(room, id, world, (bolt) => walks.has(bolt)) > 0)
-    mark("a standby counted the uses of a token at its primary");
+    cover("a standby counted the uses of a token at its primary");
   const spent = inherited + spentUses(room, { id, count }, world);
   if (spent < count || hasForgottenUse(room, token, envoy, world)) return null;
   return refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);
@@ -339,7 +339,7 @@ export function onEnvoyLookedUp(
   const isDead = (bolt: BoltId): boolean => hasDeparted(view, bolt) || (missing.has(bolt) && view.fenced.has(bolt));
   if (known !== undefined && known.state !== "removed") {
     if (!isDead(known.holder)) return enrollAt(known.holder, call, newcomer, ctx);
-    mark("a key enrolled again while its bolt was dead");
+    cover("a key enrolled again while its bolt was dead");
   }
   // A removed bolt is not asked. It may have given the key any placement, also one that its last known fleet lacks.
   const removed = view.admitted.filter(({ standing }) => standing.status === "removed");

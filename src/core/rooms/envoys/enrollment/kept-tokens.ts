@@ -8,7 +8,7 @@
  * heir is a member (EN-102).
  */
 import type { BoltId } from "../../../kernel/id.ts";
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import { ofMs } from "../../../kernel/time.ts";
 import type { LoadPage } from "../../../protocol/durable.ts";
 import { enrollmentTokenLimits, tokensSettingName, type TokenNote } from "../../../protocol/enrollment-tokens.ts";
@@ -151,7 +151,7 @@ function recall(room: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContex
   const left = Math.max(0, enrollmentTokenLimits.open - openTokens(room, world).length);
   const lost = notes.filter(({ id, expiresMs }) => !known.has(id) && expiresMs > world.wallMs).slice(0, left);
   if (lost.length === 0) return;
-  mark("a bolt got back tokens that it had forgotten");
+  cover("a bolt got back tokens that it had forgotten");
   const recalled = lost.map(({ id, pattern, count, madeMs, expiresMs }) => {
     return { id, genesis, pattern, count, madeMs, expiresMs, isRevoked: false };
   });
@@ -201,7 +201,7 @@ export function followPrimaries(room: EnvoysRoom, ctx: EnvoysContext): void {
     return { ...note, heir: world.self, spent: Math.max(spent, note.spent) };
   });
   const news = keep(room, inherited, ctx);
-  if (news.length > 0) mark("a standby inherited the tokens of its primary");
+  if (news.length > 0) cover("a standby inherited the tokens of its primary");
   tell(news, world.links, ctx);
 }
 

@@ -11,7 +11,7 @@ import { comparePlacements } from "../../../fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { required } from "../../../kernel/assert.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
 import { isEphemeral, tokenPatternOf } from "../../../pattern/ephemeral.ts";
 import { usualForgetAfter } from "../../../protocol/ephemeral.ts";
@@ -135,7 +135,7 @@ function dueEnvoys(room: EnvoysRoom, world: World): EnvoyId[] {
  */
 function isNeeded(record: EnvoyRecord, world: World): boolean {
   if (world.isInDoubt(record.envoy)) {
-    mark("an ephemeral machine was kept for a rollout");
+    cover("an ephemeral machine was kept for a rollout");
     return true;
   }
   return (

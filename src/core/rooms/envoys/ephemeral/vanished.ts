@@ -5,7 +5,7 @@
  * The alarm ends when enough of them are back, after an hour if others have replaced them, and else after a day.
  */
 import type { EnvoyId } from "../../../kernel/id.ts";
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import { ofMs } from "../../../kernel/time.ts";
 import { usualForgetAfter, type EphemeralReport } from "../../../protocol/ephemeral.ts";
 import type { World } from "../../context.ts";
@@ -79,7 +79,7 @@ function findAbsent(room: EnvoysRoom, { now, config }: World): Attendance {
 function raiseIfMany(lost: Losses, survivors: number, { now }: World): void {
   const of = lost.recent.size + survivors;
   if (!isMany(lost.recent.size, of)) return;
-  mark("half of a token's machines vanished");
+  cover("half of a token's machines vanished");
   lost.alarm = { envoys: new Set(lost.recent.keys()), of, since: now };
 }
 

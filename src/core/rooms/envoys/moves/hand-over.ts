@@ -11,7 +11,7 @@ import { canRise, comparePlacements, isSamePlacement } from "../../../fleet-mode
 import { placementOf, type EnvoyRecord, type PlacedBy } from "../../../fleet-model/record.ts";
 import type { SignedReceipt } from "../../../fleet-model/statement.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import { done, refused, type Outcome, type Refusal } from "../../../kernel/refusal.ts";
 import { after, ofMs } from "../../../kernel/time.ts";
 import type { AdminRequest } from "../../../protocol/admin.ts";
@@ -122,7 +122,7 @@ export function offer(
   ctx: EnvoysContext,
 ): void {
   room.offers.set(record.envoy, to);
-  const terms = extended(offerOf(record, by), { policy: policyMark(ctx.world) });
+  const terms = extended(offerOf(record, by), { policy: policyReference(ctx.world) });
   const request: PeerRequest =
     "receipt" in terms ? { type: "offer-envoy", ...terms } : { type: "offer-expected", ...terms };
   ctx.call({ bolt: to }, request, offerTimeout, { type: "offer", offered: offeredIn(terms), by, target: to, caller });
@@ -181,7 +181,7 @@ export function takeOffer(
 }
 
 /** The policy that this bolt serves, as named in an offer. */
-function policyMark({ policy }: World): PolicyReference | null {
+function policyReference({ policy }: World): PolicyReference | null {
   return policy === null || policy.row === null ? null : { version: policy.version, row: policy.row };
 }
 
@@ -244,7 +244,7 @@ export function onOffered(
     isSamePlacement(placementOf(record), offered.placement) &&
     !room.writing.has(envoy);
   if (!isSame) {
-    mark("a record changed while its envoy was being offered");
+    cover("a record changed while its envoy was being offered");
     return refuseHandOver(room, caller, envoy, refusals.placementChanged(hostname, ownName(ctx.world)), ctx);
   }
   if (reply.type === "accepted") {
@@ -258,7 +258,7 @@ export function onOffered(
   }
   // The target has proved that the agent left this bolt earlier, so the record here is corrected.
   if (reply.type === "superseded" && isBetter(reply, offered)) {
-    mark("an offer met an envoy that had left its source already");
+    cover("an offer met an envoy that had left its source already");
     const { message } = reply.receipt;
     const moved = { ...record, hostname: message.hostname, state: arrivedState(message.placement) };
     return writeRecord(room, moved, true, { type: "superseded", caller }, ctx);

@@ -10,7 +10,7 @@
  * A request for one bolt is carried out there. One for envoys by name or pattern goes to all members, because only the
  * bolt that serves an envoy knows that; the operator is answered when all have replied.
  */
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import { boltGone } from "../../../fleet-model/agent.ts";
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";
 import { assertNever, required } from "../../../kernel/assert.ts";
@@ -173,7 +173,7 @@ export function carriesPush(record: EnvoyRecord | undefined): boolean {
 export function withLatePush(room: EnvoysRoom, record: EnvoyRecord): EnvoyRecord {
   const { envoy, state } = record;
   const isLate = state.type === "moved" && state.agent === "underway" && hasPush(room, envoy);
-  if (isLate) mark("a push met a hand-over");
+  if (isLate) cover("a push met a hand-over");
   return isLate ? { ...record, state: { ...state, agent: "pushed" } } : record;
 }
 

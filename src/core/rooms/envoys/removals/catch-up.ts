@@ -17,7 +17,7 @@
  * Members that count as dead are not waited for.
  */
 import type { BoltId } from "../../../kernel/id.ts";
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import { after, earliest, micros, ofMs, type Micros } from "../../../kernel/time.ts";
 import type { WaitsView, World } from "../../context.ts";
 import type { EnvoysRoom } from "../state.ts";
@@ -139,7 +139,7 @@ export function catchUpDueAt({ removals: { catchUp, exchange } }: EnvoysRoom): M
 export function continueCatchUp({ removals: { catchUp, exchange } }: EnvoysRoom, { now }: World): ParkedRequest[] {
   const isEnough = catchUp.enoughAt !== null && catchUp.enoughAt <= now && exchange.running === null;
   if (catchUp.holdUntil !== null && (isEnough || catchUp.holdUntil <= now)) {
-    if (catchUp.enoughAt === null) mark("a bolt served without having compared its removals");
+    if (catchUp.enoughAt === null) cover("a bolt served without having compared its removals");
     catchUp.holdUntil = null;
     endIfChecked(catchUp);
   }

@@ -10,7 +10,7 @@ import { isServedRow } from "../../../fleet-model/fleet-row.ts";
 import { compareHeights, comparePlacements, type Placement } from "../../../fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { EnvoyId, RowId } from "../../../kernel/id.ts";
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import type { EnvoyLocation } from "../../../protocol/peer.ts";
 import { isLost } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
@@ -97,7 +97,7 @@ export function enforce(room: EnvoysRoom, ctx: EnvoysContext): void {
     const next = overrulingRecord(ledger, record, ctx.world);
     if (next === null) removals.overruled.delete(envoy);
     else records.push(next);
-    if (next !== null && record.state.type === "held") mark("a bolt served a machine that the log has as removed");
+    if (next !== null && record.state.type === "held") cover("a bolt served a machine that the log has as removed");
   }
   writeRecords(room, records, ctx);
 }

@@ -12,7 +12,7 @@
 import { isBanAt, entryEnd, headerOf, subjectAt, type RemovalPage } from "../../../fleet-model/removal-page.ts";
 import { required } from "../../../kernel/assert.ts";
 import { parseEnvoyId, type BoltId } from "../../../kernel/id.ts";
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
 import type { Write } from "../../../protocol/durable.ts";
 import type { PeerReply } from "../../../protocol/peer.ts";
@@ -268,7 +268,7 @@ function takePages(room: EnvoysRoom, pages: readonly RemovalPage[], ctx: EnvoysC
     const { writer } = headerOf(page.payload);
     if (!room.ledger.log.hasRoom(slot, writer)) return [];
     if (slot === removals.nextSlot) removals.nextSlot++;
-    if (writer === self) mark("a bolt got its own removals back from a peer");
+    if (writer === self) cover("a bolt got its own removals back from a peer");
     takeEntries(room, slot, page, ctx);
     noteNews(room, ctx.world);
     return storeFailed === null ? [pageSetting(slot, page)] : [];

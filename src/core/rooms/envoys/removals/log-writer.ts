@@ -23,7 +23,7 @@ import {
 import { required } from "../../../kernel/assert.ts";
 import { concat } from "../../../kernel/bytes.ts";
 import type { BoltId } from "../../../kernel/id.ts";
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import { after, ofMs, type Micros } from "../../../kernel/time.ts";
 import type { Draft, Signed } from "../../../protocol/durable.ts";
 import type { TakeOut } from "../../../protocol/moves.ts";
@@ -167,7 +167,7 @@ function formerDrafts(
   self: BoltId,
   header: () => PageHeader,
 ): PageDraft[] {
-  mark("a bolt brought its removals into another spanner");
+  cover("a bolt brought its removals into another spanner");
   return writer.former.map((slot) => {
     const parts = [encodePageHeader(header())];
     let length = pageHeaderBytes;

@@ -10,7 +10,7 @@ import { compareKeys } from "../../../fleet-model/fleet-row.ts";
 import { comparePlacements } from "../../../fleet-model/placement.ts";
 import { entriesOf, writerOf, type Removal, type Undoing } from "../../../fleet-model/removal-page.ts";
 import type { BoltId, EnvoyId, RowId } from "../../../kernel/id.ts";
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import { done, refused, type Outcome } from "../../../kernel/refusal.ts";
 import { removalLimits, type UndoRemovals, type UndoneRemoval } from "../../../protocol/removals.ts";
 import { findBolt } from "../../../roster/names.ts";
@@ -61,7 +61,7 @@ export function undoRemovals(room: EnvoysRoom, call: CallId, request: UndoRemova
       taken.has(envoy) ? [] : [{ type: "undoing", envoy, fence, generation }],
     );
   if (dryRun || entries.length === 0) return ctx.respond(call, answer);
-  mark("a cut undid removals of machines");
+  cover("a cut undid removals of machines");
   announce(room, entries, { call, answer, isOnlyLogged: true }, ctx);
 }
 

@@ -13,7 +13,7 @@ import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { failuresOf } from "../../../fleet-model/run-series.ts";
 import { required } from "../../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import { ofMs, toMs } from "../../../kernel/time.ts";
 import { runPageMax, runsOfEnvoyMax, type LoadPage, type StoredRun, type Write } from "../../../protocol/durable.ts";
 import { leftBoltsMax, type RunsPage } from "../../../protocol/runs.ts";
@@ -162,7 +162,7 @@ function askForPage(envoy: EnvoyId, fetch: Fetch, ctx: EnvoysContext): void {
   if (world.links.has(bolt) && fetch.tries < (keeper === null ? triesMax : triesMax - 1))
     return ctx.call({ bolt }, { type: "runs", query }, timeout, continuation);
   if (keeper === null || fetch.tries >= triesMax) {
-    mark("the runs of an envoy were left at its former bolt");
+    cover("the runs of an envoy were left at its former bolt");
     fetch.failed.push(bolt);
     return askNextBolt(envoy, fetch, ctx);
   }
@@ -246,7 +246,7 @@ export function onOwnRuns(room: EnvoysRoom, envoy: EnvoyId, page: LoadPage, ctx:
     // An agent reports its last run again, so nothing is missing of one that has made no other.
     ...settleLeft(room.runs, envoy, fetch.bolts, reported.includes(1) ? [] : fetch.failed, ctx.world),
   ];
-  if (lacking.length > 0) mark("the runs of an envoy came along to its new bolt");
+  if (lacking.length > 0) cover("the runs of an envoy came along to its new bolt");
   if (writes.length === 0) onFetchEnded(room, envoy, true, ctx);
   else ctx.store(writes, [], { type: "fetched-runs", envoy });
 }

@@ -13,7 +13,7 @@ import { canRise } from "../../../fleet-model/placement.ts";
 import { isEnrolling, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { noHealth } from "../../../fleet-model/run.ts";
 import type { BoltId } from "../../../kernel/id.ts";
-import { mark } from "../../../kernel/mark.ts";
+import { cover } from "../../../kernel/coverage.ts";
 import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
 import { scanRecordsMax } from "../../../protocol/copy.ts";
 import type { LoadPage } from "../../../protocol/durable.ts";
@@ -137,7 +137,7 @@ export function onCopiedFleet(room: QueryRoom, bolt: BoltId, page: LoadPage, ctx
     reading.table = table;
     return loadCopy(bolt, reading, "", ctx);
   }
-  mark("a standby read the fleet in its copy");
+  cover("a standby read the fleet in its copy");
   search.reading = null;
   ctx.offer({ type: "dead-bolts" });
 }

@@ -2,7 +2,7 @@
  * Finishes the work of useradd and related tools after a crash (AG-22). They replace one table after the other and make
  * the home last, so a new user has a marker in place of its password until the home is complete:
  *
- *   passwd -> shadow, with the mark -> group -> gshadow -> home, as root's -> its owner -> /etc/skel -> no mark
+ *   passwd -> shadow, with the marker -> group -> gshadow -> home, as root's -> its owner -> /etc/skel -> no marker
  */
 import { readdirSync } from "node:fs";
 import type { UserResource } from "../../../../core/policy/resource.ts";

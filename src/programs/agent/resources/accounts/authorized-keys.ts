@@ -1,5 +1,5 @@
 /**
- * The keys of a user in ~/.ssh/authorized_keys (RS-46). A comment line (a "mark") names each key of the policy by its
+ * The keys of a user in ~/.ssh/authorized_keys (RS-46). A comment line (a "marker") names each key of the policy by its
  * fingerprint, so a key that leaves the policy is recognized and removed, and no edit by hand makes another key look
  * like it. Sshd also reads authorized_keys2, so a key that is removed or restricted is taken out of that file too.
  */
@@ -28,7 +28,7 @@ import { homeFault, passedOverFor } from "./sshd-refusals.ts";
 import { bytesWith, inBytes, readLines, type TextFile, type TextLine } from "../lines/text-lines.ts";
 import { homeStatus, noHome } from "./user-home.ts";
 
-const mark = "# Kept by vigo: ";
+const marker = "# Kept by vigo: ";
 /** Sshd ignores keys that others could have written. */
 const othersWrite = 0o022;
 
@@ -68,7 +68,7 @@ export function checkKeys(resource: UserResource, user: User, ctx: ResourceConte
     return texts === undefined ? marked.has(fingerprint) : !texts.has(line.text.trim());
   };
   const unread = isExclusive && folder !== null ? checkUnreadGone(user, ctx) : ok;
-  // The second file comes first, because the marks in the first one say what to remove from it.
+  // The second file comes first, because the markers in the first one say what to remove from it.
   return inTurn([
     second === null ? unread : checkLinesGone(second, goes, ctx),
     checkFirstFile({ wanted, isExclusive }, { user, home, folder }, ctx),
@@ -201,14 +201,14 @@ function wantedKeys(
 /** The fingerprints of the keys that the policy has put there. */
 function markedIn(lines: readonly TextLine[]): ReadonlySet<string> {
   return new Set(
-    lines.flatMap(({ text }) => (text.startsWith(mark) && text !== mark ? [text.slice(mark.length)] : [])),
+    lines.flatMap(({ text }) => (text.startsWith(marker) && text !== marker ? [text.slice(marker.length)] : [])),
   );
 }
 
 /** A test for the lines that the policy has put into this file: its keys and their marks. */
 export function policyLinesOf(first: KeyFile | null): (line: TextLine) => boolean {
   const marked = markedIn(first?.lines ?? []);
-  return ({ text }) => text.startsWith(mark) || marked.has(keyFingerprint(text) ?? "");
+  return ({ text }) => text.startsWith(marker) || marked.has(keyFingerprint(text) ?? "");
 }
 
 /** Every line but a comment counts, because sshd may find a key where vigo finds none. */
@@ -217,7 +217,7 @@ export function holdsKey({ text }: TextLine): boolean {
 }
 
 /**
- * The new lines of authorized_keys. A wanted key and its mark replace all lines with that key, or an old line without
+ * The new lines of authorized_keys. A wanted key and its marker replace all lines with that key, or an old line without
  * the policy's options would still let the holder in. Wanted keys that the file lacks are appended.
  */
 function withKeys(lines: readonly TextLine[], wanted: Wanted, isExclusive: boolean): readonly TextLine[] {
@@ -226,10 +226,10 @@ function withKeys(lines: readonly TextLine[], wanted: Wanted, isExclusive: boole
   const take = (fingerprint: string): TextLine[] => {
     const texts = left.get(fingerprint);
     left.delete(fingerprint);
-    return texts === undefined ? [] : [`${mark}${fingerprint}`, ...texts].map((text) => ({ text, end: "\n" }));
+    return texts === undefined ? [] : [`${marker}${fingerprint}`, ...texts].map((text) => ({ text, end: "\n" }));
   };
   const kept = lines.flatMap((line) => {
-    if (!holdsKey(line)) return line.text.startsWith(mark) ? [] : [line];
+    if (!holdsKey(line)) return line.text.startsWith(marker) ? [] : [line];
     const fingerprint = keyFingerprint(line.text) ?? "";
     if (wanted.has(fingerprint)) return take(fingerprint);
     return isExclusive || marked.has(fingerprint) ? [] : [line];

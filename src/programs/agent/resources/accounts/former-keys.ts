@@ -30,7 +30,7 @@ export function checkPolicyKeysGone(user: Holder, ctx: ResourceContext): CheckRe
   if (!isOnlyHolder(user, ctx) || isLink(keyPaths(user.home)[0], ctx)) return ok;
   const files = keyFilesOf(user, ctx);
   const goes = policyLinesOf(files[0]);
-  // The first file has the marks, so it is changed last.
+  // The first file has the markers, so it is changed last.
   return inTurn(files.toReversed().map((file) => (file === null ? ok : checkLinesGone(file, goes, ctx))));
 }
 

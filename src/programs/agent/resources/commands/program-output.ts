@@ -10,7 +10,7 @@ const linesMax = 20;
 // The sequences by which programs steer a terminal (ECMA-48): colors and cursor, titles and links, character sets.
 // eslint-disable-next-line no-control-regex -- control characters are what this looks for
 const sequences = /\u001b(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001b\n]*(?:\u0007|\u001b\\)|[ -/]+[0-~]|[78=>])/gu;
-const leftOutMark = /^\[(\d+) earlier lines? left out\]$/u;
+const leftOutMarker = /^\[(\d+) earlier lines? left out\]$/u;
 
 /** The text without color codes, and with spaces for tabs. */
 export function plainText(text: string): string {
@@ -40,18 +40,18 @@ function withMark(lines: readonly string[], leftOut: number): readonly string[] 
  */
 export function withFewerLines(detail: string, limit: number): string {
   const [sentence = "", ...lines] = detail.split("\n");
-  const mark = leftOutMark.exec(lines[0] ?? "");
+  const mark = leftOutMarker.exec(lines[0] ?? "");
   if (mark !== null) lines.shift();
   let leftOut = Number(mark?.[1] ?? 0);
   const text = (): string => [sentence, ...withMark(lines, leftOut)].join("\n");
   for (; lines.length > 1 && Buffer.byteLength(text()) > limit; leftOut++) lines.shift();
   const excess = Buffer.byteLength(text()) - limit;
   const last = Buffer.from(lines[0] ?? "");
-  let from = excess + cutMark.length;
+  let from = excess + cutMarker.length;
   if (excess <= 0 || from >= last.length) return text();
   while (((last[from] ?? 0) & 0xc0) === 0x80) from++;
-  lines[0] = cutMark + last.toString("utf8", from);
+  lines[0] = cutMarker + last.toString("utf8", from);
   return text();
 }
 
-export const cutMark = "...";
+export const cutMarker = "...";

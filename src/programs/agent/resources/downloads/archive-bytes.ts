@@ -6,7 +6,7 @@ export type Span = Readonly<Record<"start" | "end", number>>;
 
 const pieceBytes = 262_144;
 /** The records at the end of a zip, in their order. Only Zip64 has the middle two. */
-const marks = {
+const magicNumbers = {
   entry: "PK\u0001\u0002",
   end64: "PK\u0006\u0006",
   locator: "PK\u0006\u0007",
@@ -32,20 +32,24 @@ export function* piecesOf(descriptor: number, start: number, end: number): Gener
  * starts where the zip counts its positions from, which is before that script or after it, as the packer chose.
  */
 export function zipSpan(descriptor: number, fileBytes: number): Span | null {
-  const has = (mark: string, at: number): boolean =>
-    at >= 0 && at + mark.length <= fileBytes && readAt(descriptor, at, mark.length).includes(mark);
+  const has = (magic: string, at: number): boolean =>
+    at >= 0 && at + magic.length <= fileBytes && readAt(descriptor, at, magic.length).includes(magic);
   const tailAt = Math.max(0, fileBytes - sizes.commentMax - sizes.end);
   const tail = readAt(descriptor, tailAt, fileBytes - tailAt);
-  const found = tail.length < sizes.end ? -1 : tail.lastIndexOf(marks.end, -sizes.end);
+  const found = tail.length < sizes.end ? -1 : tail.lastIndexOf(magicNumbers.end, -sizes.end);
   if (found < 0) return null;
   const endAt = tailAt + found;
   const end = endAt + sizes.end + tail.readUInt16LE(found + 20);
-  const spanBy = (mark: string, stated: number, actual: number): Span | null => {
-    if (has(mark, stated)) return { start: 0, end };
-    return actual > stated && has(mark, actual) ? { start: actual - stated, end } : null;
+  const spanBy = (magic: string, stated: number, actual: number): Span | null => {
+    if (has(magic, stated)) return { start: 0, end };
+    return actual > stated && has(magic, actual) ? { start: actual - stated, end } : null;
   };
   const locatorAt = endAt - sizes.locator;
-  return has(marks.locator, locatorAt)
-    ? spanBy(marks.end64, Number(readAt(descriptor, locatorAt + 8, 8).readBigUInt64LE()), locatorAt - sizes.end64)
-    : spanBy(marks.entry, tail.readUInt32LE(found + 16), endAt - tail.readUInt32LE(found + 12));
+  return has(magicNumbers.locator, locatorAt)
+    ? spanBy(
+        magicNumbers.end64,
+        Number(readAt(descriptor, locatorAt + 8, 8).readBigUInt64LE()),
+        locatorAt - sizes.end64,
+      )
+    : spanBy(magicNumbers.entry, tail.readUInt32LE(found + 16), endAt - tail.readUInt32LE(found + 12));
 }

@@ -6,7 +6,7 @@ import { receiveOnStream, restoreDisk, reload, start, runningBolts } from "../..
 /** Two bolts without multicast: until they are linked, west only hears what a test makes east say. */
 const pair = () => runningBolts(["east", "west"], { multicast: false });
 
-const markOf = (bolt: BenchBolt, of: BenchBolt): unknown => bolt.machine.keyring().authors.get(of.id);
+const highWaterOf = (bolt: BenchBolt, of: BenchBolt): unknown => bolt.machine.keyring().authors.get(of.id);
 
 test("GS-4 T16 a beacon that is older than the newest changes nothing", () => {
   const { bench, east, west } = pair();
@@ -18,7 +18,7 @@ test("GS-4 T16 a beacon that is older than the newest changes nothing", () => {
     receiveOnStream(west, east, older);
   }
   expect(west.sees(east)).toMatchObject({ ageMs: 900, incarnation });
-  expect(markOf(west, east)).toEqual({ incarnation, number: 7 });
+  expect(highWaterOf(west, east)).toEqual({ incarnation, number: 7 });
 });
 
 test("GS-4 T16 the newest once more does not make a bolt younger", () => {
@@ -36,7 +36,7 @@ test("GS-4 T19 a new incarnation starts afresh, however high the numbers were", 
   const incarnation = east.incarnation + 1;
   west.receiveBeacon(east.beacon({ number: Number.MAX_SAFE_INTEGER }));
   west.receiveBeacon(east.beacon({ incarnation, number: 0 }));
-  expect(markOf(west, east)).toEqual({ incarnation, number: 0 });
+  expect(highWaterOf(west, east)).toEqual({ incarnation, number: 0 });
 });
 
 test("multicast from a restarted peer is heard, also if its stream is always faster", () => {
@@ -102,11 +102,11 @@ test("GS-5 a removed bolt has no mark, and gets it back when its removal is undo
   const elderHead = bench.script.lastOf("elder");
   founder.receiveBeacon(young.beacon({ number: 9 }));
   founder.receiveRows([bench.script.remove("elder", "young")]);
-  expect(markOf(founder, young)).toBeUndefined();
+  expect(highWaterOf(founder, young)).toBeUndefined();
   expect(founder.status().bolts.map(({ name }) => name)).toEqual(["founder", "elder"]);
   // The elder's REMOVE falls beyond the cut of the founder's.
   founder.receiveRows([bench.script.remove("founder", "elder", [elderHead])]);
-  expect(markOf(founder, young)).toEqual({ incarnation: young.incarnation, number: 9 });
+  expect(highWaterOf(founder, young)).toEqual({ incarnation: young.incarnation, number: 9 });
 });
 
 test("GS-5 a stranger's beacon changes nothing", () => {
@@ -114,7 +114,7 @@ test("GS-5 a stranger's beacon changes nothing", () => {
   const stranger = start(bench, "stranger");
   west.receiveBeacon(stranger.beacon());
   receiveOnStream(west, stranger);
-  expect(markOf(west, stranger)).toBeUndefined();
+  expect(highWaterOf(west, stranger)).toBeUndefined();
   expect(west.status().bolts).toHaveLength(2);
 });
 

@@ -70,18 +70,18 @@ test("PO-103 a machine keeps a version that its bolt lacks, until a publish ther
   expect(west.roster.view().policies.at(-1)).toMatchObject({ version: 4, author: west.id });
 });
 
-/** A mark with the spanner and author of a real one, and a row that nobody wrote. */
-function madeUp({ mark }: Required<Shown>, row: number, version: number): Required<Shown> {
-  const writer = new Writer().hex(mark.slice(0, 12)).varint(version).byte(1);
-  writer.hex(row.toString(16).padStart(64, "0")).hex(mark.slice(-14, -2)).varint(0);
+/** A stamp with the spanner and author of a real one, and a row that nobody wrote. */
+function madeUp({ mark: stamp }: Required<Shown>, row: number, version: number): Required<Shown> {
+  const writer = new Writer().hex(stamp.slice(0, 12)).varint(version).byte(1);
+  writer.hex(row.toString(16).padStart(64, "0")).hex(stamp.slice(-14, -2)).varint(0);
   return { fingerprint: "ee".repeat(32), mark: toHex(writer.finish()) };
 }
 
 test("PO-103 one publish replaces more made-up versions than it can name, but none that may have followed it", () => {
   const { east, west } = apart();
   const real = givenBy(east);
-  const marks = Array.from({ length: 100 }, (_, at) => madeUp(real, at, at % 2 === 0 ? 50 + at : 1e9));
-  const replies = (): Set<string> => new Set(marks.map((shown, at) => checkIn(west, `web${at}`, shown).type));
+  const stamps = Array.from({ length: 100 }, (_, at) => madeUp(real, at, at % 2 === 0 ? 50 + at : 1e9));
+  const replies = (): Set<string> => new Set(stamps.map((shown, at) => checkIn(west, `web${at}`, shown).type));
   expect(replies()).toEqual(new Set(["same"]));
   expect(publish(west, "fix")).toMatchObject({ version: 149 });
   expect(replies()).toEqual(new Set(["policy"]));
@@ -118,7 +118,7 @@ test("a rollback to the live version is taken while machines are ahead of it", (
   expect(checkIn(west, "web", givenBy(east))).toMatchObject({ type: "policy", version: 4 });
 });
 
-test("a machine whose catalog stays gets the mark of the new version, and an older agent gets none", () => {
+test("a machine whose catalog stays gets the stamp of the new version, and an older agent gets none", () => {
   const { west } = apart();
   const shown = givenBy(west);
   expect(checkIn(west, "web", shown)).not.toHaveProperty("mark");
@@ -146,10 +146,13 @@ test("a version beyond a cut is replaced on machines, and is no rival", () => {
   expect(warningsAt(west)).toEqual([]);
 });
 
-test.each(["00", "ff".repeat(50)])("a mark that is damaged or of another spanner holds no machine back: %s", (mark) => {
-  const { east, west } = apart();
-  expect(checkIn(west, "web", { ...givenBy(east), mark }).type).toBe("policy");
-});
+test.each(["00", "ff".repeat(50)])(
+  "a mark that is damaged or of another spanner holds no machine back: %s",
+  (stamp) => {
+    const { east, west } = apart();
+    expect(checkIn(west, "web", { ...givenBy(east), mark: stamp }).type).toBe("policy");
+  },
+);
 
 test("PO-103 a fix does not replace what the fenced bolt may have published after it", () => {
   const { east, west } = apart();

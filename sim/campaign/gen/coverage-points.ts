@@ -1,5 +1,5 @@
-/** The marks of the core. `npm run generate` writes this file. */
-export const marks: readonly string[] = [
+/** The coverage points of the core. `npm run generate` writes this file. */
+export const coveragePoints: readonly string[] = [
   "a bolt brought its removals into another spanner",
   "a bolt got back tokens that it had forgotten",
   "a bolt got its own removals back from a peer",

@@ -1,11 +1,11 @@
 /**
- * A machine keeps a "mark" of the version that it was last given, and shows it at each check-in. This file makes marks,
+ * A machine keeps a "stamp" of the version that it was last given, and shows it at each check-in, in the field `mark`. This file makes stamps,
  * and tells from one whether the machine is ahead of its bolt: then the bolt's version would take it back (PO-103).
- * Agents read only its head. A mark is no proof: a machine that makes one up keeps its own policy, and has the next publish
+ * Agents read only its head. A stamp is no proof: a machine that makes one up keeps its own policy, and has the next publish
  * make a version with a higher number, but holds no other machine back.
  */
-import type { PolicyMark } from "../fleet-model/agent.ts";
-import { markLevel, markPrefixBytes, readMarkHead, writeMarkHead } from "../fleet-model/mark-head.ts";
+import type { VersionStamp } from "../fleet-model/agent.ts";
+import { stampLevel, stampPrefixBytes, readStampHead, writeStampHead } from "../fleet-model/stamp-head.ts";
 import { conditions, type Condition } from "../fleet-model/rollout.ts";
 import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
@@ -23,38 +23,38 @@ import type { World } from "./context.ts";
 /** A publish is numbered above the versions of machines, so a number further ahead than this is not believed. */
 const leadMax = 10_000;
 
-const made = new WeakMap<LivePolicy, { readonly genesis: RowId | null; readonly mark: PolicyMark }>();
+const made = new WeakMap<LivePolicy, { readonly genesis: RowId | null; readonly stamp: VersionStamp }>();
 
-/** The mark of a version that this bolt serves. */
-export function markOf(live: LivePolicy, { roster }: World): PolicyMark {
+/** The stamp of a version that this bolt serves. */
+export function stampOf(live: LivePolicy, { roster }: World): VersionStamp {
   const { genesis } = roster.view();
   const known = made.get(live);
-  if (known?.genesis === genesis) return known.mark;
+  if (known?.genesis === genesis) return known.stamp;
   const row = live.row === null ? undefined : roster.get(live.row)?.message;
-  const writer = writeMarkHead(new Writer(), {
+  const writer = writeStampHead(new Writer(), {
     genesis: prefixOf(genesis),
     version: live.version,
     hasRow: row !== undefined,
-    needsMarkLevel: policyLevel(live.policy) >= markLevel,
+    needsStampLevel: policyLevel(live.policy) >= stampLevel,
   });
   if (row !== undefined) writer.hex(row.id).hex(prefixOf(row.origin)).varint(awareBelow(roster.index, row));
-  const mark = toHex(writer.finish());
-  made.set(live, { genesis, mark });
-  return mark;
+  const stamp = toHex(writer.finish());
+  made.set(live, { genesis, stamp });
+  return stamp;
 }
 
-/** The mark of a candidate, with which a machine tells any bolt how it was before (WV-108). */
-export function withCondition(mark: PolicyMark, before: Condition): PolicyMark {
-  return `${mark}0${conditions.indexOf(before)}`;
+/** The stamp of a candidate, with which a machine tells any bolt how it was before (WV-108). */
+export function withCondition(stamp: VersionStamp, before: Condition): VersionStamp {
+  return `${stamp}0${conditions.indexOf(before)}`;
 }
 
-/** What `withCondition` has added to a mark, also to one from before this server founded its spanner. */
-export function conditionIn(mark: PolicyMark): Condition | undefined {
-  return partsOf(mark)?.before;
+/** What `withCondition` has added to a stamp, also to one from before this server founded its spanner. */
+export function conditionIn(stamp: VersionStamp): Condition | undefined {
+  return partsOf(stamp)?.before;
 }
 
 function prefixOf(id: string | null): string {
-  return (id ?? "").slice(0, 2 * markPrefixBytes).padEnd(2 * markPrefixBytes, "0");
+  return (id ?? "").slice(0, 2 * stampPrefixBytes).padEnd(2 * stampPrefixBytes, "0");
 }
 
 function awareBelow(index: RowIndex, row: Row): number {
@@ -62,29 +62,29 @@ function awareBelow(index: RowIndex, row: Row): number {
   return isFenced ? row.rank : (returnsBefore(index, row).at(-1)?.rank ?? 0);
 }
 
-/** Null for a mark that is damaged or of another spanner. */
-export function readMark(mark: PolicyMark, { roster }: World): HeldVersion | null {
-  const parts = partsOf(mark);
+/** Null for a stamp that is damaged or of another spanner. */
+export function readStamp(stamp: VersionStamp, { roster }: World): HeldVersion | null {
+  const parts = partsOf(stamp);
   if (parts?.genesis !== prefixOf(roster.view().genesis)) return null;
   const { version, published } = parts;
   // In a spanner, a version without a row is one that a bolt brought along, and any of the spanner replaces it.
   return published !== null || isStandalone(roster.view()) ? { version, published } : null;
 }
 
-interface MarkParts extends HeldVersion {
+interface StampParts extends HeldVersion {
   readonly genesis: string;
   readonly before: Condition | undefined;
 }
 
 /** Bytes after the known fields are for later releases. */
-function partsOf(mark: PolicyMark): MarkParts | undefined {
-  // Many check-ins have no mark, and an exception costs more than all the rest of one.
-  if (mark === "") return undefined;
+function partsOf(stamp: VersionStamp): StampParts | undefined {
+  // Many check-ins have no stamp, and an exception costs more than all the rest of one.
+  if (stamp === "") return undefined;
   const parts = decoding(() => {
-    const reader = new Reader(fromHex(mark));
-    const { genesis, version, hasRow } = readMarkHead(reader);
+    const reader = new Reader(fromHex(stamp));
+    const { genesis, version, hasRow } = readStampHead(reader);
     const published = hasRow
-      ? { row: rowIdOf(reader.fixed(32)), author: toHex(reader.fixed(markPrefixBytes)), awareBelow: reader.varint() }
+      ? { row: rowIdOf(reader.fixed(32)), author: toHex(reader.fixed(stampPrefixBytes)), awareBelow: reader.varint() }
       : null;
     return { genesis, version, published, before: reader.left() === 0 ? undefined : conditions[reader.byte()] };
   });

@@ -1,4 +1,4 @@
-/** The mark of a version on the disk of an agent. */
+/** The stamp of a version on the disk of an agent. */
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -12,18 +12,18 @@ function stateDir(): StateDir {
   return new StateDir(tempFolder(), () => undefined);
 }
 
-test("a mark is kept beside the work, whose file stays as older agents read it", () => {
-  const marked = stateDir();
+test("a stamp is kept beside the work, whose file stays as older agents read it", () => {
+  const stamped = stateDir();
   const plain = stateDir();
-  marked.saveWork({ ...work, mark: "0a0b" });
+  stamped.saveWork({ ...work, mark: "0a0b" });
   plain.saveWork(work);
-  expect(marked.loadWork()?.mark).toBe("0a0b");
-  expect(readFileSync(join(marked.folder, "work"))).toEqual(readFileSync(join(plain.folder, "work")));
-  marked.saveWork(work);
-  expect(marked.loadWork()).toEqual(work);
+  expect(stamped.loadWork()?.mark).toBe("0a0b");
+  expect(readFileSync(join(stamped.folder, "work"))).toEqual(readFileSync(join(plain.folder, "work")));
+  stamped.saveWork(work);
+  expect(stamped.loadWork()).toEqual(work);
 });
 
-test("a mark is dropped when it is damaged, or an older agent has taken another catalog since", () => {
+test("a stamp is dropped when it is damaged, or an older agent has taken another catalog since", () => {
   const state = stateDir();
   const older = stateDir();
   state.saveWork({ ...work, mark: "0a0b" });

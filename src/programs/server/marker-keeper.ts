@@ -1,8 +1,8 @@
 /**
- * Keeps `bolt/member.json` in step with the roster of a running server. That file, the member mark, lets a server that
+ * Keeps `bolt/member.json` in step with the roster of a running server. That file, the member marker, lets a server that
  * has lost its database know which spanner it belonged to (AD-28).
  */
-import { saveMemberMark, type MemberMark } from "../../adapters/config/member-mark.ts";
+import { saveMemberMarker, type MemberMarker } from "../../adapters/config/member-marker.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { Bolt } from "../../core/bolt/bolt.ts";
@@ -12,7 +12,7 @@ import type { ServerContext } from "./server-context.ts";
 
 const othersMax = 16;
 
-export class MarkKeeper {
+export class MarkerKeeper {
   readonly #ctx: ServerContext;
   readonly #log: Log;
   #written: string;
@@ -21,16 +21,16 @@ export class MarkKeeper {
   constructor(ctx: ServerContext, log: Log) {
     this.#ctx = ctx;
     this.#log = log;
-    this.#written = JSON.stringify(ctx.mark);
+    this.#written = JSON.stringify(ctx.marker);
   }
 
   /** Writes the file when it has to change. A write that fails is tried again at the next call. */
   follow(bolt: Bolt): void {
-    const mark = this.#markOf(bolt);
-    const text = JSON.stringify(mark);
-    if (mark === null || text === this.#written) return;
+    const marker = this.#markOf(bolt);
+    const text = JSON.stringify(marker);
+    if (marker === null || text === this.#written) return;
     try {
-      saveMemberMark(this.#ctx.config.dataDir, mark);
+      saveMemberMarker(this.#ctx.config.dataDir, marker);
       this.#written = text;
     } catch (caught) {
       if (!(caught instanceof Refused)) throw caught;
@@ -44,8 +44,8 @@ export class MarkKeeper {
     }
   }
 
-  #markOf({ roster, phase }: Bolt): MemberMark | null {
-    const { identity, mark, database } = this.#ctx;
+  #markOf({ roster, phase }: Bolt): MemberMarker | null {
+    const { identity, marker, database } = this.#ctx;
     const key = boltIdOf(identity.key.publicKey);
     const view = roster.view();
     const belonging = belongingIn(roster, key, phase);
@@ -57,7 +57,7 @@ export class MarkKeeper {
       const profile = roster.profile(id)?.message;
       return profile === undefined ? [] : [{ key: id, api: profile.addresses.api, pin: profile.tlsPin }];
     });
-    const hasLostDatabase = mark !== null && (mark.hasLostDatabase || database.saved.rows.length === 0);
+    const hasLostDatabase = marker !== null && (marker.hasLostDatabase || database.saved.rows.length === 0);
     return { key, ...belonging, others, hasLostDatabase };
   }
 }
