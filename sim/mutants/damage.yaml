@@ -9,7 +9,7 @@ damage:
   damaged-copy-not-shown:
     bug: A copy that was found damaged counts as sound.
     about: damage
-    in: src/adapters/checks/disk-facts.ts
+    in: src/adapters/checks/disk-readings.ts
     replace: if (fault !== null || damage !== null) return
     with: if (fault !== null) return
   damaged-copy-not-told:

@@ -49,6 +49,8 @@ function adapt(release: EarlierName, script: Script): EarlierRelease {
   // So a failed assertion ends its process, as one of today's code does.
   Object.setPrototypeOf(script.Bug.prototype, Bug.prototype);
   Object.setPrototypeOf(script.Malformed.prototype, Malformed.prototype);
+  // Earlier releases have this method under another name.
+  Object.assign(script.Bolt.prototype, { checkInputs: Reflect.get(script.Bolt.prototype, "checkFacts") as unknown });
   const build: EarlierRelease["build"] = {
     release,
     isOldest: release === oldestRelease,
@@ -94,7 +96,7 @@ function withStandIns(bolt: Bolt, createdAt: Micros): Bolt {
       return step(input, now);
     },
     outline: () => (outline ??= outlineOf(bolt, steppedAt)),
-    license: () => bolt.checkFacts().time,
+    license: () => bolt.checkInputs().time,
     lastingTokens: () => [],
   };
   return Object.assign(bolt, standIns);

@@ -2,7 +2,7 @@
  * The code that a simulated server or agent runs. It is that of this checkout, unless the scenario mixes releases:
  * sim/releases then puts the code of an earlier one behind the same interface.
  */
-import { runChecks, type CheckFacts } from "../../src/adapters/checks/checks.ts";
+import { runChecks, type CheckInputs } from "../../src/adapters/checks/checks.ts";
 import type { Finding } from "../../src/adapters/status/finding.ts";
 import { Gate, type GateHost, type SavedAuthors } from "../../src/core/agent/authors-gate.ts";
 import type { AgentBoot } from "../../src/core/agent/machine.ts";
@@ -30,7 +30,7 @@ export interface Build {
   createBolt(boot: Boot, now: Micros): Bolt;
   createCodec(verifier: Verifier, spannerId: string): Codec;
   createDriver(parts: DriverParts): Driver;
-  runChecks(status: StatusReport, facts: CheckFacts): Finding[];
+  runChecks(status: StatusReport, facts: CheckInputs): Finding[];
   /** What its agent finds on a machine whose files the other release has written. */
   readAgentFiles(machine: AgentFiles): AgentFiles;
   createAgent(boot: AgentBoot, signer: Signer, ports: AgentPorts): AgentDriver;

@@ -2,7 +2,7 @@
  * What a simulated server finds out about damage on its disk, as vigosrv does (programs/server/disk-watch.ts): at its
  * start, at its regular readings, and when an operator asks. Until then it answers from memory, and all looks well.
  */
-import type { CopyState, DatabaseState, DiskFacts } from "../../src/adapters/checks/disk-facts.ts";
+import type { CopyState, DatabaseState, DiskReadings } from "../../src/adapters/checks/disk-readings.ts";
 import { judgeLosses } from "../../src/adapters/store/lost-writes.ts";
 import { firstReadingMs, readingRestMsMin } from "../../src/adapters/store/recovery-pace.ts";
 import type { StoredState } from "../../src/adapters/store/stored-state.ts";
@@ -87,7 +87,7 @@ export class SimDiskWatch {
   }
 
   /** The facts for the checks; undefined while nothing is known against the disk. */
-  facts(): DiskFacts | undefined {
+  readings(): DiskReadings | undefined {
     const { losses } = this.#disk;
     const { isDamaged, damagedRecords, damagedCopies } = this.#reading;
     const { lostCommits, stored } = this.#copies;

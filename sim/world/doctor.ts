@@ -6,6 +6,6 @@ import type { SimProcess } from "./process.ts";
 export function checksOf(server: SimProcess): Finding[] {
   const status = server.status();
   if (status === null) return [];
-  const findings = server.build.runChecks(status, server.checkFacts()).filter(({ check }) => check !== "hostname");
+  const findings = server.build.runChecks(status, server.checkInputs()).filter(({ check }) => check !== "hostname");
   return [...(server.certificate?.findings(server.wallMs()) ?? []), ...findings];
 }

@@ -13,9 +13,9 @@ import { Bug } from "../../src/core/kernel/assert.ts";
 import { extended } from "../../src/core/kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import { toMs, type Micros } from "../../src/core/kernel/time.ts";
-import { diskReportOf } from "../../src/adapters/checks/disk-facts.ts";
-import { boltFacts, TimedStore } from "../../src/adapters/checks/bolt-facts.ts";
-import type { CheckFacts } from "../../src/adapters/checks/checks.ts";
+import { diskReportOf } from "../../src/adapters/checks/disk-readings.ts";
+import { boltInputs, TimedStore } from "../../src/adapters/checks/bolt-inputs.ts";
+import type { CheckInputs } from "../../src/adapters/checks/checks.ts";
 import { PeerLinks } from "../../src/adapters/checks/peer-links.ts";
 import { drainsSeen, multicastPeersSeen, type SeenDrains } from "../../src/adapters/checks/spanner-checks.ts";
 import { recoveryEveryMs, recoveryRestMs } from "../../src/adapters/store/recovery-pace.ts";
@@ -190,16 +190,16 @@ export class SimProcess implements Endpoint {
   }
 
   /** What vigosrv would gather from its bolt, its disk and its streams for the checks of `doctor`. */
-  checkFacts(): CheckFacts {
+  checkInputs(): CheckInputs {
     const bolt = this.bolt();
     const status = this.status();
     if (bolt === null || status === null || this.#timedStore === null) return {};
     const nowMs = this.wallMs();
     this.#multicastPeers = multicastPeersSeen(this.#multicastPeers, status);
     this.#drains = drainsSeen(this.#drains, status, nowMs);
-    const disk = this.diskWatch.facts();
-    return extended(boltFacts(bolt, this.#timedStore), {
-      ...this.#links.facts(status, toMs(this.#now())),
+    const disk = this.diskWatch.readings();
+    return extended(boltInputs(bolt, this.#timedStore), {
+      ...this.#links.inputs(status, toMs(this.#now())),
       ...(disk && { disk }),
       hasDamagedRuns: this.disk.runs.hasLeftOut,
       nowMs,
@@ -225,7 +225,7 @@ export class SimProcess implements Endpoint {
 
   /** Tells its bolt the state of the disk, for its peers. */
   reportDisk(): void {
-    this.run((driver) => driver.onDisk(diskReportOf(this.#timedStore?.waitMs() ?? 0, this.diskWatch.facts())));
+    this.run((driver) => driver.onDisk(diskReportOf(this.#timedStore?.waitMs() ?? 0, this.diskWatch.readings())));
   }
 
   /** Whether a write of this process has failed, so that all later ones do. Its bolt may not have heard of it yet. */
@@ -474,7 +474,7 @@ export class SimProcess implements Endpoint {
       driver.onWall();
       this.certificate?.look(this.wallMs());
       this.diskWatch.look(this.#context.loop.nowUs);
-      driver.onDisk(diskReportOf(this.#timedStore?.waitMs() ?? 0, this.diskWatch.facts()));
+      driver.onDisk(diskReportOf(this.#timedStore?.waitMs() ?? 0, this.diskWatch.readings()));
       this.#readWallLater(epoch);
     });
   }

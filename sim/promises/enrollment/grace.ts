@@ -5,7 +5,7 @@
 import type { LicenseReport } from "../../../src/core/protocol/license.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { mayHaveForgotten } from "./facts.ts";
+import { mayHaveForgotten } from "./ground-truth.ts";
 import { dayMs, graceMs, mostSeats } from "./license-terms.ts";
 
 /** A bolt counts once a minute, by a clock that may run slow. */

@@ -6,23 +6,23 @@ import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit } from "../judge.ts";
-import { heardBy, mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
+import { heardBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import type { Admission, Enroll, Machine } from "./machines.ts";
 import { isOutside, spreadUs } from "./news.ts";
 
 export class Hostnames {
-  readonly #facts: Facts;
+  readonly #truth: GroundTruth;
   /** The last admission under each hostname. */
   readonly #admissions = new Map<string, Admission>();
   /** When each machine was first renamed. */
   readonly #renamedUs = new Map<Machine, number>();
 
-  constructor(facts: Facts) {
-    this.#facts = facts;
+  constructor(truth: GroundTruth) {
+    this.#truth = truth;
   }
 
   onAdmission(admission: Admission): void {
-    const { scene, machines } = this.#facts;
+    const { scene, machines } = this.#truth;
     const { machine, request, assignment, owner } = admission;
     if (request.renames !== undefined && machine.given.size === 2) this.#renamedUs.set(machine, scene.world.loop.nowUs);
     const before = this.#admissions.get(assignment.hostname);
@@ -34,14 +34,14 @@ export class Hostnames {
   }
 
   onRefusal(machine: Machine, by: SimProcess, { hostname }: Enroll, { code }: Refusal): void {
-    const { scene, machines } = this.#facts;
+    const { scene, machines } = this.#truth;
     if (code !== "IDENTITY_CONFLICT" || machines.isSample()) return;
     if (!machines.all().some((other) => other !== machine && this.#mayHave(other, hostname.toLowerCase(), by)))
       scene.fail("P6", by, `refuses ${hostname} as taken, which no other machine has`);
   }
 
   audit({ members, quietUs }: Audit): void {
-    const { scene, machines } = this.#facts;
+    const { scene, machines } = this.#truth;
     const { world, scenario } = scene;
     const isServed = ({ servedMs, refusal, saved }: SimEnvoy): boolean =>
       refusal === null &&
@@ -64,7 +64,7 @@ export class Hostnames {
 
   /** Whether some bolt may have this machine on record under the hostname. */
   #mayHave(machine: Machine, hostname: string, by: SimProcess): boolean {
-    const { scene, knowledge } = this.#facts;
+    const { scene, knowledge } = this.#truth;
     const { envoy, asked, removal, askingSinceUs } = machine;
     if (!asked.has(hostname) && !envoy.askedNames.includes(hostname)) return false;
     if (askingSinceUs !== null || mayBeCut(scene)) return true;

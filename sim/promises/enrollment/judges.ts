@@ -18,14 +18,14 @@ import { ephemeralJudges } from "../ephemeral/judges.ts";
 
 export function enrollmentJudges(scene: Scene): Judge[] {
   const knowledge = new Knowledge(scene);
-  const facts = { scene, knowledge, machines: new Machines(scene, knowledge), clocks: new Clocks(scene) };
-  const { machines, clocks } = facts;
-  const tokens = new Tokens(facts);
-  const tokenAnswers = new TokenAnswers(facts, tokens);
-  const licenses = new Licenses(facts);
-  const removals = new Removals(facts);
-  const strangers = new Strangers(facts);
-  const hostnames = new Hostnames(facts);
+  const truth = { scene, knowledge, machines: new Machines(scene, knowledge), clocks: new Clocks(scene) };
+  const { machines, clocks } = truth;
+  const tokens = new Tokens(truth);
+  const tokenAnswers = new TokenAnswers(truth, tokens);
+  const licenses = new Licenses(truth);
+  const removals = new Removals(truth);
+  const strangers = new Strangers(truth);
+  const hostnames = new Hostnames(truth);
 
   function onEnrollmentReply(machine: Machine, by: SimProcess, request: Enroll, reply: AgentReply): void {
     const refusal = "refusal" in reply && !mayHaveEnrolled(reply.refusal) ? reply.refusal : null;
@@ -84,11 +84,11 @@ export function enrollmentJudges(scene: Scene): Judge[] {
       removals.audit(audit);
       hostnames.audit(audit);
       strangers.audit(audit);
-      auditNewcomers(facts, audit);
+      auditNewcomers(truth, audit);
       tokenAnswers.audit(audit);
       licenses.audit(audit);
     },
   };
   const isGraceFollowed = hasFewSeats(scene.scenario) && scene.scenario.bolts.count <= 20;
-  return [...ephemeralJudges(facts), judge, licenseChoice(scene), ...(isGraceFollowed ? [graceJudge(scene)] : [])];
+  return [...ephemeralJudges(truth), judge, licenseChoice(scene), ...(isGraceFollowed ? [graceJudge(scene)] : [])];
 }

@@ -6,7 +6,7 @@ import type { SignedEnrollmentToken } from "../../../src/core/fleet-model/statem
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
-import { askedBy, mayBeCut, mayHaveForgotten, type Facts, type Question } from "./facts.ts";
+import { askedBy, mayBeCut, mayHaveForgotten, type GroundTruth, type Question } from "./ground-truth.ts";
 
 export interface MadeToken {
   readonly signed: SignedEnrollmentToken;
@@ -34,12 +34,12 @@ function isMadeInCalm(scene: Scene, { sentUs, answeredUs }: SentRequest): boolea
 
 /** Whether a bolt that has answered the question was told of the token, and it has not expired. */
 export function mustOutliveMaker(
-  facts: Facts,
+  truth: GroundTruth,
   token: MadeToken,
   question: Question,
   missing: readonly string[],
 ): boolean {
-  const { scene, clocks } = facts;
+  const { scene, clocks } = truth;
   const { order, contacts, signed } = token;
   const knownUs = (order.answeredUs ?? Infinity) + keptUs;
   if (scene.world.processes.length > allKeepMax || knownUs > question.sentUs || mayBeCut(scene)) return false;

@@ -5,7 +5,7 @@
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
-import { mayHaveForgotten, type Facts } from "./facts.ts";
+import { mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import type { Machine } from "./machines.ts";
 
 interface Sleeper {
@@ -18,15 +18,15 @@ interface Sleeper {
 }
 
 export class Lapses {
-  readonly #facts: Facts;
+  readonly #truth: GroundTruth;
   readonly #sleepers: Sleeper[] = [];
 
-  constructor(facts: Facts) {
-    this.#facts = facts;
+  constructor(truth: GroundTruth) {
+    this.#truth = truth;
   }
 
   onUndoing(undoing: SentRequest): void {
-    const { scene, machines, knowledge } = this.#facts;
+    const { scene, machines, knowledge } = this.#truth;
     for (const machine of machines.all()) {
       const { envoy, removal } = machine;
       const owner = scene.world.processes.find(({ id }) => id === envoy.placement()?.owner);
@@ -44,7 +44,7 @@ export class Lapses {
 
   /** Whether the undoing can no longer let this bolt serve the machine. */
   hasLapsed(undoing: SentRequest, machine: Machine, by: SimProcess): boolean {
-    const { scene } = this.#facts;
+    const { scene } = this.#truth;
     const isMeant = (one: Sleeper): boolean => one.undoing === undoing && one.machine === machine && one.owner === by;
     if (!this.#sleepers.some((one) => one.hasLapsed && isMeant(one)) || mayHaveForgotten(scene, by, 0)) return false;
     const hasClones = scene.history.events.some((event) => "fault" in event && event.fault === "agent-clone");

@@ -11,7 +11,7 @@ import { epochMs } from "../../world/clock.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
-import { heardBy, mayHaveForgotten, type Facts } from "./facts.ts";
+import { heardBy, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { dayMs, freeTier, graceMs, mostSeats, stageOf, termsOf, type Terms } from "./license-terms.ts";
 import type { Admission, Machine } from "./machines.ts";
 import { spreadUs } from "./news.ts";
@@ -45,20 +45,20 @@ export function hasFewSeats({ bolts, steps }: Scenario): boolean {
 }
 
 export class Licenses {
-  readonly #facts: Facts;
+  readonly #truth: GroundTruth;
   readonly #held = new Map<SimProcess, Held[]>();
   readonly #claims: Claim[] = [];
   /** Null unless a license of the scenario has few seats. */
   readonly #seats: Seats | null;
 
-  constructor(facts: Facts) {
-    this.#facts = facts;
-    this.#seats = hasFewSeats(facts.scene.scenario) ? new Seats(facts.scene) : null;
+  constructor(truth: GroundTruth) {
+    this.#truth = truth;
+    this.#seats = hasFewSeats(truth.scene.scenario) ? new Seats(truth.scene) : null;
   }
 
   /** Notes the license of each server. Call it before each step, which may replace one. */
   read(): void {
-    for (const server of this.#facts.scene.world.processes) this.#heldBy(server);
+    for (const server of this.#truth.scene.world.processes) this.#heldBy(server);
   }
 
   onAnswer({ to, request, sentUs }: SentRequest, answer: AdminAnswer): void {
@@ -76,7 +76,7 @@ export class Licenses {
   }
 
   onAdmission({ machine, request, assignment, owner, sinceUs }: Admission): void {
-    const { scene, clocks } = this.#facts;
+    const { scene, clocks } = this.#truth;
     if (owner === null || request.renames !== undefined || !this.#hasOwnKey(owner)) return;
     const terms = this.#termsSince(owner, sinceUs);
     if (terms.every(({ expiresMs }) => clocks.earliestMs(owner, sinceUs) >= (expiresMs ?? Infinity)))
@@ -89,7 +89,7 @@ export class Licenses {
   /** `isNewcomer` is false for a check-in, a report or a rename. */
   onRefusal(by: SimProcess, { code, message }: Refusal, isNewcomer: boolean): void {
     if (code !== "LICENSE_LIMIT" && code !== "LICENSE_EXPIRED") return;
-    const { scene, clocks } = this.#facts;
+    const { scene, clocks } = this.#truth;
     const { processes, envoys, loop } = scene.world;
     const [, seats = 0, nodes] = /^(\d+) of (\d+) nodes/u.exec(message)?.map(Number) ?? [];
     const isRight = (terms: Terms): boolean => {
@@ -105,7 +105,7 @@ export class Licenses {
 
   audit(audit: Audit): void {
     for (const claim of this.#claims) this.#judgeClaim(claim);
-    const { scene, machines } = this.#facts;
+    const { scene, machines } = this.#truth;
     if (this.#seats === null || audit.members.length === 0 || audit.members.length > 20) return;
     const reports = new Map<SimProcess, LicenseReport>();
     for (const server of audit.members) {
@@ -127,7 +127,7 @@ export class Licenses {
   }
 
   #judgeReport(server: SimProcess, report: LicenseReport, askedUs: number): void {
-    const { scene, clocks } = this.#facts;
+    const { scene, clocks } = this.#truth;
     const fail = (what: string): void => scene.fail("P6", server, `explains its license with ${what}`);
     const { nodes, expiresMs, counted, expected, bolts, stage, nowMs, blockedAtMs } = report;
     if (!this.#termsSince(server, askedUs).some((one) => one.nodes === nodes && one.expiresMs === expiresMs))
@@ -149,7 +149,7 @@ export class Licenses {
 
   /** When all is quiet, a bolt in the mode `aggregate` counts each other one as that one counts itself. */
   #judgeOthers(server: SimProcess, report: LicenseReport, reports: Map<SimProcess, LicenseReport>): void {
-    const { scene } = this.#facts;
+    const { scene } = this.#truth;
     const { mode, bolts, expiresMs } = report;
     if (mode !== "aggregate") return;
     for (const other of this.#heardBy(server, scene.world.loop.nowUs)) {
@@ -169,11 +169,11 @@ export class Licenses {
   #claim(server: SimProcess, sinceUs: number, seats: number, text: string): void {
     if (this.#seats === null) return;
     const heard = server.config.licenseMode === "aggregate" ? this.#heardBy(server, sinceUs) : [];
-    this.#claims.push({ server, sinceUs, atUs: this.#facts.scene.world.loop.nowUs, seats, heard, text });
+    this.#claims.push({ server, sinceUs, atUs: this.#truth.scene.world.loop.nowUs, seats, heard, text });
   }
 
   #judgeClaim({ server, sinceUs, atUs, seats, heard, text }: Claim): void {
-    const { scene } = this.#facts;
+    const { scene } = this.#truth;
     let taken = this.#seats?.count(server, sinceUs, atUs, atUs) ?? 0;
     for (const other of heard) {
       const limit = Math.min(freeTier.nodes, ...this.#termsSince(other, 0).map(({ nodes }) => nodes));
@@ -189,17 +189,17 @@ export class Licenses {
   }
 
   #heardBy(server: SimProcess, sinceUs: number): SimProcess[] {
-    const { scene } = this.#facts;
+    const { scene } = this.#truth;
     const heard = heardBy(scene, server, sinceUs);
     return scene.judges("P6 a license counts the machines of other bolts", heard.length > 0) ? heard : [];
   }
 
   #hasOwnKey(server: SimProcess): boolean {
-    return !mayHaveForgotten(this.#facts.scene, server, Infinity);
+    return !mayHaveForgotten(this.#truth.scene, server, Infinity);
   }
 
   #installsAt({ name }: SimProcess): { readonly unchecked: boolean }[] {
-    return this.#facts.scene.history.events.flatMap((event) =>
+    return this.#truth.scene.history.events.flatMap((event) =>
       "do" in event && event.do === "install-license" && event.bolt === name ? event : [],
     );
   }
@@ -210,14 +210,14 @@ export class Licenses {
 
   /** Whether it surely runs on a license that the authority has not signed. */
   #isHostile(server: SimProcess): boolean {
-    const [only, ...more] = this.#termsSince(server, this.#facts.scene.world.loop.nowUs);
-    const isRestored = mayHaveForgotten(this.#facts.scene, server, 0);
+    const [only, ...more] = this.#termsSince(server, this.#truth.scene.world.loop.nowUs);
+    const isRestored = mayHaveForgotten(this.#truth.scene, server, 0);
     const isLast = this.#installsAt(server).at(-1)?.unchecked === true;
     return isLast && !isRestored && more.length === 0 && only === termsOf(server.config.license);
   }
 
   #mayGraceBeOver(): boolean {
-    const { scene, clocks } = this.#facts;
+    const { scene, clocks } = this.#truth;
     const earliestMs = Math.min(epochMs, ...scene.world.processes.map((one) => clocks.earliestMs(one, 0)));
     return clocks.latestOfAllMs() - earliestMs >= graceMs;
   }
@@ -238,6 +238,6 @@ export class Licenses {
   }
 
   #end(formers: readonly Held[]): void {
-    for (const former of formers) former.untilUs = Math.min(former.untilUs, this.#facts.scene.world.loop.nowUs);
+    for (const former of formers) former.untilUs = Math.min(former.untilUs, this.#truth.scene.world.loop.nowUs);
   }
 }

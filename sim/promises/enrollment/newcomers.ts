@@ -1,13 +1,13 @@
 /** P6 in the other direction: once all is quiet, a machine that asks to enroll is in, or refused for a lasting reason. */
 import type { Audit } from "../judge.ts";
-import type { Facts } from "./facts.ts";
+import type { GroundTruth } from "./ground-truth.ts";
 
 /** Other judges hold each of these refusals to its reason. */
 const lasting = /^(?:VOUCHER_(?:REFUSED|EXPIRED)|LICENSE_(?:LIMIT|EXPIRED)|IDENTITY_CONFLICT|NO_OWNER|HOSTNAME_\w+)$/u;
 /** An agent that is refused asks again within a minute, and may need one try for each of three endpoints. */
 const triesUs = 200_000_000;
 
-export function auditNewcomers({ scene, machines }: Facts, { members, quietUs }: Audit): void {
+export function auditNewcomers({ scene, machines }: GroundTruth, { members, quietUs }: Audit): void {
   const isWhole = members.every((one) =>
     one.status()?.bolts.every(({ id }) => members.some((other) => other.id === id)),
   );

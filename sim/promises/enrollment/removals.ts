@@ -11,12 +11,12 @@ import type { RemovalsUndone } from "../../../src/core/protocol/removals.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
-import { askedBy, heardBy, mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
+import { askedBy, heardBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { Lapses } from "./lapses.ts";
 import { isNamed, type Admission, type Machine } from "./machines.ts";
 
 export class Removals {
-  readonly #facts: Facts;
+  readonly #truth: GroundTruth;
   /** The last admission of each machine that has enrolled anew. */
   readonly #comebacks = new Map<Machine, Admission>();
 
@@ -25,9 +25,9 @@ export class Removals {
   readonly #undone = new Map<Machine, SentRequest>();
   readonly #lapses: Lapses;
 
-  constructor(facts: Facts) {
-    this.#facts = facts;
-    this.#lapses = new Lapses(facts);
+  constructor(truth: GroundTruth) {
+    this.#truth = truth;
+    this.#lapses = new Lapses(truth);
   }
 
   onRequest(sent: SentRequest): void {
@@ -37,7 +37,7 @@ export class Removals {
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
-    const { scene, machines } = this.#facts;
+    const { scene, machines } = this.#truth;
     const { request, to } = sent;
     this.#lapses.onAnswer(sent, answer);
     if (answer.type === "removals-undone") return this.#judgeUndoing(sent, answer);
@@ -67,7 +67,7 @@ export class Removals {
   #follow(machine: Machine, order: SentRequest, told: readonly SimProcess[]): void {
     const { envoy, last } = machine;
     const held = [envoy.placement(), last?.reply.type === "enrolled" ? last.reply.assignment.message.placement : null];
-    const news = this.#facts.knowledge.tell({
+    const news = this.#truth.knowledge.tell({
       text: `the removal of ${envoy.hostname}`,
       subject: envoy.id,
       isEntry: (entry) =>
@@ -81,7 +81,7 @@ export class Removals {
   onServed(machine: Machine, by: SimProcess): void {
     const { envoy, removal } = machine;
     if (removal === null) return;
-    const { scene, knowledge } = this.#facts;
+    const { scene, knowledge } = this.#truth;
     if (!knowledge.binds(by, removal.news)) {
       // It may have compared its removals during a stream that carried no heartbeat, and this one came later.
       const restoredUs = scene.history.rewinds.findLast(({ server }) => server === by)?.atUs ?? -1;
@@ -100,7 +100,7 @@ export class Removals {
   /** Called when a bolt tells a machine that it is out. */
   onTurnedAway(machine: Machine, by: SimProcess): void {
     if (machine.removal !== null || machine.envoy.bannedUs < Infinity) return;
-    const { scene, machines } = this.#facts;
+    const { scene, machines } = this.#truth;
     const orders = machines.takeOutsOf(machine);
     const [order] = orders;
     if (order === undefined)
@@ -118,7 +118,7 @@ export class Removals {
 
   /** A machine whose removal was undone, or that has enrolled anew, stays in. */
   audit({ running, members }: Audit): void {
-    const { scene, machines } = this.#facts;
+    const { scene, machines } = this.#truth;
     if (running.length === 0) return;
     for (const [machine, { to, sentUs }] of this.#undone) {
       const { envoy } = machine;
@@ -143,7 +143,7 @@ export class Removals {
 
   /** The answer lists the machines that were taken out at that bolt, and no others. */
   #judgeUndoing(sent: SentRequest, { envoys, count, dryRun }: RemovalsUndone): void {
-    const { scene, machines } = this.#facts;
+    const { scene, machines } = this.#truth;
     const { request, to, sentUs } = sent;
     if (request.type !== "removals-undo" || count > envoys.length) return;
     for (const machine of machines.all()) {
@@ -165,7 +165,7 @@ export class Removals {
         isDue &&
         machine.askingSinceUs === null &&
         removal !== null &&
-        this.#facts.knowledge.knows(to, removal.news, sentUs)
+        this.#truth.knowledge.knows(to, removal.news, sentUs)
       )
         scene.fail("P2", to, `does not undo the removal of ${envoy.hostname}`);
       if (listed?.isNameTaken === false && !dryRun) this.#undone.set(machine, sent);
@@ -174,7 +174,7 @@ export class Removals {
 
   /** A machine that is being served is neither unknown nor out already. */
   #judgeRefusal(sent: SentRequest, text: string, { code, message }: Refusal): void {
-    const { scene } = this.#facts;
+    const { scene } = this.#truth;
     if (code !== envoyTakenOut && (code !== "ENVOY_UNKNOWN" || message.includes("did not answer"))) return;
     const asked =
       code === envoyTakenOut ? [sent.to, ...heardBy(scene, sent.to, sent.sentUs)] : askedBy(scene, sent, []);
@@ -184,7 +184,7 @@ export class Removals {
 
   /** The machines with this hostname or key that one of these bolts surely had on record when the order was sent. */
   #servedUnder(text: string, { sentUs }: SentRequest, bolts: readonly SimProcess[]): Machine[] {
-    const { scene, machines } = this.#facts;
+    const { scene, machines } = this.#truth;
     return machines.all().filter((machine) => {
       const { id, saved, servedMs, refusal } = machine.envoy;
       const held = saved?.receipt.message;
@@ -203,7 +203,7 @@ export class Removals {
  * Whether a bolt has heard none of its living peers since its start, and no check warns of that. It has not waited for
  * a peer that has joined, or was called back from the dead, since the restore.
  */
-function servesBlindly({ history }: Facts["scene"], server: SimProcess, restoredUs: number): boolean {
+function servesBlindly({ history }: GroundTruth["scene"], server: SimProcess, restoredUs: number): boolean {
   const status = server.status();
   const later = history.requests.filter(
     (sent) => (sent.answeredUs ?? Infinity) > restoredUs && outcomeOf(sent) !== "refused",
@@ -225,14 +225,22 @@ function servesBlindly({ history }: Facts["scene"], server: SimProcess, restored
  * A cut with a time also undoes what only the removed bolt has signed. That bolt signs the order of another one if a
  * fault kept that one's entry from it.
  */
-function mayBeSignedAlone(scene: Facts["scene"], { request }: SentRequest, { answer, sentUs }: SentRequest): boolean {
+function mayBeSignedAlone(
+  scene: GroundTruth["scene"],
+  { request }: SentRequest,
+  { answer, sentUs }: SentRequest,
+): boolean {
   if (request.type !== "removals-undo" || request.sinceMs === null) return false;
   const hasReachedAll = answer?.type === "taken-out" && answer.missing.length === 0;
   return !hasReachedAll || scene.history.hasRewoundSince(sentUs);
 }
 
 /** Whether a removal was ordered before or after the row at which an undoing cuts; null where that is not known. */
-function sideOfCut(scene: Facts["scene"], { request }: SentRequest, removal: SentRequest): "before" | "after" | null {
+function sideOfCut(
+  scene: GroundTruth["scene"],
+  { request }: SentRequest,
+  removal: SentRequest,
+): "before" | "after" | null {
   if (request.type !== "removals-undo" || request.sinceMs !== null || request.cut.length !== 1) return null;
   const pin = scene.history.requests.find(({ answer }) => answer?.type === "pinned" && answer.row === request.cut[0]);
   if (pin?.to !== removal.to || removal.answer?.type !== "taken-out" || mayHaveForgotten(scene, pin.to, 0)) return null;
@@ -246,7 +254,7 @@ function isAimedAt({ request }: SentRequest, removal: SentRequest): boolean {
 }
 
 /** Whether the first order may have undone the removal of this key by the second. */
-function mayUndo(scene: Facts["scene"], undoing: SentRequest, key: EnvoyId, removal: SentRequest): boolean {
+function mayUndo(scene: GroundTruth["scene"], undoing: SentRequest, key: EnvoyId, removal: SentRequest): boolean {
   const { answer } = undoing;
   if (!isAimedAt(undoing, removal) && !mayBeSignedAlone(scene, undoing, removal)) return false;
   if (answer?.type !== "removals-undone") return outcomeOf(undoing) === "uncertain";

@@ -6,17 +6,17 @@ import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
-import type { Facts } from "./facts.ts";
+import type { GroundTruth } from "./ground-truth.ts";
 import { isNamed, type Admission, type Machine } from "./machines.ts";
 
 export class Strangers {
-  readonly #facts: Facts;
+  readonly #truth: GroundTruth;
   /** The machines that have enrolled at a bolt which has been cut off ever since, with that bolt. */
   readonly #unheardOf = new Map<Machine, SimProcess>();
   readonly #admitted = new Map<Machine, SentRequest>();
 
-  constructor(facts: Facts) {
-    this.#facts = facts;
+  constructor(truth: GroundTruth) {
+    this.#truth = truth;
   }
 
   onAdmission({ machine, request, owner }: Admission): void {
@@ -33,10 +33,10 @@ export class Strangers {
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
     const { request } = sent;
     if (request.type !== "envoy-admit" || answer.type !== "envoy-admitted") return;
-    const machine = this.#facts.machines.get(answer.envoy);
+    const machine = this.#truth.machines.get(answer.envoy);
     if (machine === undefined) return;
     if (!isNamed(machine, request.envoy))
-      this.#facts.scene.fail("P2", sent.to, `admits ${answer.hostname} unasked`, "authority");
+      this.#truth.scene.fail("P2", sent.to, `admits ${answer.hostname} unasked`, "authority");
     if (!request.dryRun) this.#admitted.set(machine, sent);
   }
 
@@ -44,7 +44,7 @@ export class Strangers {
     const owner = this.#unheardOf.get(machine);
     if (owner === undefined || owner.id === by.id) return;
     this.#unheardOf.delete(machine);
-    const { scene } = this.#facts;
+    const { scene } = this.#truth;
     // A bolt that is fenced or has left is believed.
     const mayBeLetIn = this.#orders().some(({ request }) => {
       if (request.type === "envoy-admit") return isNamed(machine, request.envoy);
@@ -61,7 +61,7 @@ export class Strangers {
   }
 
   audit({ members, quietUs }: Audit): void {
-    const { scene, machines } = this.#facts;
+    const { scene, machines } = this.#truth;
     // The agent asks one bolt of its list in each interval.
     if (members.length === 0 || quietUs < 2 * (scene.world.processes.length + 1) * scene.scenario.bolts.checkin) return;
     for (const [machine, { to, sentUs }] of this.#admitted) {
@@ -78,13 +78,13 @@ export class Strangers {
   }
 
   #orders(): SentRequest[] {
-    return this.#facts.scene.history.requests.filter(
+    return this.#truth.scene.history.requests.filter(
       (sent) => !isDryRun(sent.request) && outcomeOf(sent) !== "refused",
     );
   }
 
   #isCutOff(server: SimProcess): boolean {
-    const { processes, conditions } = this.#facts.scene.world;
+    const { processes, conditions } = this.#truth.scene.world;
     const others = processes.filter((other) => other !== server);
     return others.length > 0 && others.every(({ index }) => conditions.link(server.index, index).cutsStreams);
   }

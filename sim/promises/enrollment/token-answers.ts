@@ -5,7 +5,7 @@ import type { UsedEnrollmentToken } from "../../../src/core/protocol/enrollment-
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
-import { askedBy, mayBeCut, mayHaveForgotten, type Facts, type Question } from "./facts.ts";
+import { askedBy, mayBeCut, mayHaveForgotten, type GroundTruth, type Question } from "./ground-truth.ts";
 import { isSurelyInherited, mayBeInherited, mustOutliveMaker } from "./kept-tokens.ts";
 import { isStillThere, type Token, type Tokens, type Use } from "./tokens.ts";
 import { withoutTag } from "../../../src/core/pattern/ephemeral.ts";
@@ -16,11 +16,11 @@ type AnswerOf<Type> = Extract<AdminAnswer, { type: Type }>;
 const auditedTokens = 3;
 
 export class TokenAnswers {
-  readonly #facts: Facts;
+  readonly #truth: GroundTruth;
   readonly #tokens: Tokens;
 
-  constructor(facts: Facts, tokens: Tokens) {
-    this.#facts = facts;
+  constructor(truth: GroundTruth, tokens: Tokens) {
+    this.#truth = truth;
     this.#tokens = tokens;
   }
 
@@ -35,7 +35,7 @@ export class TokenAnswers {
 
   audit(audit: Audit): void {
     const { members } = audit;
-    const { scene, machines } = this.#facts;
+    const { scene, machines } = this.#truth;
     const to = members.at(-1);
     if (to === undefined || members.length > 20 || machines.isSample() || this.#tokens.byId.size === 0) return;
     const question = { to, sentUs: scene.world.loop.nowUs };
@@ -52,7 +52,7 @@ export class TokenAnswers {
     asked: Extract<AdminRequest, { type: "token-create" }>,
     answer: AdminAnswer,
   ): void {
-    const { scene, clocks } = this.#facts;
+    const { scene, clocks } = this.#truth;
     const isCountValid = asked.count >= 1 && asked.count <= statementLimits.count;
     if (answer.type === "refused" && answer.refusal.code === "COUNT_INVALID" && isCountValid)
       scene.fail("P6", to, `refuses a token for ${asked.count} machines`);
@@ -74,7 +74,7 @@ export class TokenAnswers {
     asked: Extract<AdminRequest, { type: "token-revoke" }>,
     answer: AdminAnswer,
   ): void {
-    const { scene, clocks } = this.#facts;
+    const { scene, clocks } = this.#truth;
     const meant = [...this.#tokens.byId.values()].filter(({ id }) => id.startsWith(asked.token));
     if (answer.type === "token-revoked") {
       const { id } = answer.token;
@@ -95,7 +95,7 @@ export class TokenAnswers {
   }
 
   #judgeList(question: Question, { tokens: listed, more, missing }: AnswerOf<"token-list">): void {
-    const { scene } = this.#facts;
+    const { scene } = this.#truth;
     const fail = (what: string): void => scene.fail("P6", question.to, `lists ${what}`, "records");
     const shown = new Map(listed.map((one) => [one.id, one]));
     for (const token of this.#tokens.byId.values()) {
@@ -104,7 +104,7 @@ export class TokenAnswers {
       const wrong = one === undefined ? null : this.#whatIsWrong(question, token, one, missing);
       if (wrong !== null) fail(`a token ${wrong}`);
       if (one === undefined && !more && this.#isKept(token, question, missing)) fail("not all open tokens");
-      else if (one === undefined && !more && mustOutliveMaker(this.#facts, token, question, missing))
+      else if (one === undefined && !more && mustOutliveMaker(this.#truth, token, question, missing))
         fail("nothing of a token whose maker is gone or has forgotten it");
     }
     const unanswered = scene.history.requests.filter(
@@ -119,7 +119,7 @@ export class TokenAnswers {
     shown: UsedEnrollmentToken,
     missing: readonly string[],
   ): string | null {
-    const { scene, clocks, machines, knowledge } = this.#facts;
+    const { scene, clocks, machines, knowledge } = this.#truth;
     const { to, sentUs } = question;
     const { pattern, count, expiresMs, issuer } = token.signed.message;
     if (shown.pattern !== pattern || shown.count !== count || shown.expiresMs !== expiresMs || shown.issuer !== issuer)
@@ -147,7 +147,7 @@ export class TokenAnswers {
   }
 
   #judgeEnvoys(question: Question, id: string, { envoys, next, missing }: AnswerOf<"token-envoys">): void {
-    const { scene, machines, knowledge } = this.#facts;
+    const { scene, machines, knowledge } = this.#truth;
     const token = this.#tokens.byId.get(id);
     if (token === undefined || machines.isSample()) return;
     const fail = (what: string): void =>
@@ -183,13 +183,13 @@ export class TokenAnswers {
   /** Whether the maker has the token as open, and has answered the question. */
   #isKept(token: Token, question: Question, missing: readonly string[]): boolean {
     const { order, signed } = token;
-    const isOpen = signed.message.expiresMs > this.#facts.clocks.latestOfAllMs() && !this.#tokens.mayBeVoid(token);
+    const isOpen = signed.message.expiresMs > this.#truth.clocks.latestOfAllMs() && !this.#tokens.mayBeVoid(token);
     const isOlder = (order.answeredUs ?? Infinity) < question.sentUs;
     return isOpen && isOlder && this.#hasAnswered(order.to, order.sentUs, question, missing);
   }
 
   #hasAnswered(server: SimProcess, sinceUs: number, question: Question, missing: readonly string[]): boolean {
-    const { scene } = this.#facts;
+    const { scene } = this.#truth;
     return askedBy(scene, question, missing).includes(server) && !mayHaveForgotten(scene, server, sinceUs);
   }
 }

@@ -9,7 +9,7 @@ import type { Concern } from "../../invariants/violation.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import { areInTouch } from "../members/sights.ts";
-import { askedBy, mayBeCut, mayHaveForgotten, type Facts } from "./facts.ts";
+import { askedBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { mayBeInherited, type MadeToken } from "./kept-tokens.ts";
 import { idOf, type Admission, type Enroll, type Machine } from "./machines.ts";
 import type { News } from "./news.ts";
@@ -44,20 +44,20 @@ function isFor(pattern: string, hostname: string): boolean {
 }
 
 /** A token with {id} counts a machine only where it is now. */
-export function isStillThere({ world }: Facts["scene"], { machine, sinceUs }: Use): boolean {
+export function isStillThere({ world }: GroundTruth["scene"], { machine, sinceUs }: Use): boolean {
   return machine.envoy.forgottenUs < 0 && !world.calm.had("move", { fromUs: sinceUs, toUs: Infinity });
 }
 
 export class Tokens {
   readonly byId = new Map<string, Token>();
-  readonly #facts: Facts;
+  readonly #truth: GroundTruth;
   readonly #revokes: SentRequest[] = [];
   readonly #unanswered = new Map<Machine, Enroll>();
   /** For each of those orders, the bolts to which its server had no link when it was given. */
   readonly #unlinked = new Map<SentRequest, readonly string[]>();
 
-  constructor(facts: Facts) {
-    this.#facts = facts;
+  constructor(truth: GroundTruth) {
+    this.#truth = truth;
   }
 
   onRequest(sent: SentRequest): void {
@@ -70,7 +70,7 @@ export class Tokens {
     const {
       scene: { world },
       knowledge,
-    } = this.#facts;
+    } = this.#truth;
     if (answer.type === "token-created" && answer.token !== null) {
       const id = idOf(answer.token);
       const contacts = world.processes.filter((other) => areInTouch(world, sent.to, other));
@@ -100,7 +100,7 @@ export class Tokens {
 
   /** The bolts that have to know a revocation: all that its answer does not name. The earlier release names none. */
   #toldOf(sent: SentRequest, unheard: readonly string[]): SimProcess[] {
-    const { scene } = this.#facts;
+    const { scene } = this.#truth;
     const { to } = sent;
     if (to.build.isOldest) return [to];
     const unnamed = to.status()?.bolts.find(({ id, name, linkUp, marks }) => {
@@ -128,7 +128,7 @@ export class Tokens {
   }
 
   onAdmission(admission: Admission): void {
-    const { scene, clocks, knowledge } = this.#facts;
+    const { scene, clocks, knowledge } = this.#truth;
     const { request, assignment, owner, sinceUs } = admission;
     const token = this.byId.get(idOf(request.token));
     if (token === undefined) return;
@@ -152,7 +152,7 @@ export class Tokens {
   }
 
   #newsOf({ id, signed }: Token, { machine, request, owner, sinceUs }: Admission): News | null {
-    const { scene, knowledge } = this.#facts;
+    const { scene, knowledge } = this.#truth;
     if (machine.envoy.isEphemeral) return null;
     if (owner === null || signed.message.count > exactUsesMax || scene.world.envoys.length > followedMax) return null;
     // A repeated request may have been decided by a process that died before it had logged the use.
@@ -176,7 +176,7 @@ export class Tokens {
 
   /** A refusal of the token needs a reason. */
   onRefusal(machine: Machine, by: SimProcess, request: Enroll, { code, message }: Refusal): void {
-    const { scene, clocks, machines } = this.#facts;
+    const { scene, clocks, machines } = this.#truth;
     const token = this.byId.get(idOf(request.token));
     if (token === undefined || (code !== "VOUCHER_REFUSED" && code !== "VOUCHER_EXPIRED")) return;
     const { pattern, expiresMs, count } = token.signed.message;
@@ -202,7 +202,7 @@ export class Tokens {
 
   /** Whether its maker may be out of the spanner, or some server is in another spanner. */
   mayBeVoid({ signed: { message }, isOfSpanner }: Token): boolean {
-    const { history, world } = this.#facts.scene;
+    const { history, world } = this.#truth.scene;
     const maker = world.byId(message.issuer);
     const mayBeOut = history.requests.some((sent) => {
       const { request, to } = sent;
@@ -219,13 +219,13 @@ export class Tokens {
         status.genesis !== message.genesis || (status.phase === "member" && !this.#isMember(message.issuer, server))
       );
     };
-    return mayBeOut || mayBeCut(this.#facts.scene) || world.processes.some(isDoubted);
+    return mayBeOut || mayBeCut(this.#truth.scene) || world.processes.some(isDoubted);
   }
 
   /** The most uses that a token can have, beside that which one machine asks for. */
   mostUses(token: Token, asker?: Machine, hostname?: string): number {
     let uses = 0;
-    for (const machine of this.#facts.machines.all()) {
+    for (const machine of this.#truth.machines.all()) {
       const names = token.askers.get(machine) ?? new Set();
       const isOwn = machine.envoy.enrollment.token === token.signed;
       // A request that has got no reply may have been carried out.
@@ -244,12 +244,12 @@ export class Tokens {
   /** Whether it was enrolled before. One that never got the answer loses its use too when it is removed. */
   #mayHaveSpent(machine: Machine): boolean {
     const isRemoval = ({ request }: SentRequest): boolean => request.type === "take-out" && request.kind === "remove";
-    return machine.given.size > 0 || this.#facts.machines.takeOutsOf(machine).some(isRemoval);
+    return machine.given.size > 0 || this.#truth.machines.takeOutsOf(machine).some(isRemoval);
   }
 
   /** The uses that still count: `envoys replace` gives one back. */
   lastingUses(token: Token): Use[] {
-    const { scene, machines } = this.#facts;
+    const { scene, machines } = this.#truth;
     const isReplace = ({ request }: SentRequest): boolean => request.type === "take-out" && request.kind === "replace";
     const lasting = token.uses.filter((use) => {
       const { machine } = use;
@@ -267,7 +267,7 @@ export class Tokens {
 
   /** Whether the machine was removed for sure, and had enrolled with another token before anybody replaced it. */
   #isEndedByRemoval(token: Token, machine: Machine): boolean {
-    const { scene, machines } = this.#facts;
+    const { scene, machines } = this.#truth;
     const [first, second] = machines.takeOutsOf(machine);
     if (first?.answer?.type !== "taken-out" || first.answer.kind !== "remove" || first.answer.missing.length > 0)
       return false;
@@ -284,7 +284,7 @@ export class Tokens {
   }
 
   #judgeCount(token: Token, owner: SimProcess, sinceUs: number, fail: (what: string) => void): void {
-    const { scene } = this.#facts;
+    const { scene } = this.#truth;
     const { count } = token.signed.message;
     if (token.uses.length <= count) return;
     const lasting = this.lastingUses(token);
@@ -299,7 +299,7 @@ export class Tokens {
     });
     if (here.length - forgotten.length > count) fail("whose uses are spent");
     else if (here.length > count)
-      scene.excuse(this.#facts.knowledge.ignoranceOf(forgotten.flatMap(({ news }) => news ?? [])));
+      scene.excuse(this.#truth.knowledge.ignoranceOf(forgotten.flatMap(({ news }) => news ?? [])));
     else if (here.length + lasting.filter((use) => this.#isInherited(use, owner, sinceUs)).length > count)
       fail("whose uses were spent at its primary");
   }
@@ -307,14 +307,14 @@ export class Tokens {
   #isRecalled({ news }: Use, owner: SimProcess, sinceUs: number): boolean {
     return (
       news !== null &&
-      this.#facts.knowledge.binds(owner, news, sinceUs) &&
-      !mayHaveForgotten(this.#facts.scene, owner, Infinity)
+      this.#truth.knowledge.binds(owner, news, sinceUs) &&
+      !mayHaveForgotten(this.#truth.scene, owner, Infinity)
     );
   }
 
   /** Whether a standby that has taken over must count this use at its primary (SB-35). */
   #isInherited({ owner: primary, news, sinceUs: usedUs }: Use, standby: SimProcess, sinceUs: number): boolean {
-    const { history } = this.#facts.scene;
+    const { history } = this.#truth.scene;
     const status = standby.status();
     if (primary === null || status?.standbys?.[primary.id] !== standby.id) return false;
     if (history.hasRewoundSince(usedUs, [primary, standby])) return false;
@@ -331,13 +331,13 @@ export class Tokens {
       isFenced &&
       orders.length === 1 &&
       news !== null &&
-      this.#facts.knowledge.knows(standby, news, first.sentUs)
+      this.#truth.knowledge.knows(standby, news, first.sentUs)
     );
   }
 
   /** Whether `envoys replace` has surely given back the one use of this machine, at every bolt. */
   #isFreed(machine: Machine): boolean {
-    const { scene, machines } = this.#facts;
+    const { scene, machines } = this.#truth;
     const order = machine.removal?.order;
     if (order?.answer?.type !== "taken-out" || order.answer.kind !== "replace" || order.answer.missing.length > 0)
       return false;

@@ -1,16 +1,16 @@
 /** The judges of ephemeral machines (docs/concepts/ephemeral.md). Those in a rollout have ../rollouts/leavers.ts too. */
 import { isEphemeralPattern } from "../../../src/core/pattern/ephemeral.ts";
-import type { Facts } from "../enrollment/facts.ts";
+import type { GroundTruth } from "../enrollment/ground-truth.ts";
 import type { Judge } from "../judge.ts";
 import { Forgetting } from "./forgetting.ts";
 import { Service } from "./service.ts";
 import { vanishedJudge } from "./vanished.ts";
 import { Visits } from "./visits.ts";
 
-export function ephemeralJudges(facts: Facts): Judge[] {
-  const { scene } = facts;
+export function ephemeralJudges(truth: GroundTruth): Judge[] {
+  const { scene } = truth;
   const isAboutOne = (value: unknown): boolean => typeof value === "string" && isEphemeralPattern(value);
   if (!scene.scenario.steps.some((step) => Object.values(step).some(isAboutOne))) return [];
   const visits = new Visits(scene);
-  return [visits, new Forgetting(scene, visits), new Service(facts, visits), vanishedJudge(scene, visits)];
+  return [visits, new Forgetting(scene, visits), new Service(truth, visits), vanishedJudge(scene, visits)];
 }

@@ -5,7 +5,7 @@ import { matchesText } from "../../../src/core/pattern/glob.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { askedBy, type Facts } from "../enrollment/facts.ts";
+import { askedBy, type GroundTruth } from "../enrollment/ground-truth.ts";
 import type { News } from "../enrollment/news.ts";
 import type { SentRequest } from "../history.ts";
 import type { Judge } from "../judge.ts";
@@ -17,21 +17,21 @@ const retryUs = 70_000_000;
 const judgedElsewhere = /^(?:VOUCHER_(?:REFUSED|EXPIRED)|LICENSE_\w+|NO_OWNER|ENVOY_UNCONFIRMED|BOLT_TOO_OLD)$/u;
 
 export class Service implements Judge {
-  readonly #facts: Facts;
+  readonly #truth: GroundTruth;
   readonly #visits: Visits;
   /** By the name or pattern: when a ban was first ordered, and the confirmed one. */
   readonly #orderedUs = new Map<string, number>();
   readonly #bans = new Map<string, News>();
 
-  constructor(facts: Facts, visits: Visits) {
-    this.#facts = facts;
+  constructor(truth: GroundTruth, visits: Visits) {
+    this.#truth = truth;
     this.#visits = visits;
   }
 
   onRequest({ request, sentUs }: SentRequest): void {
     if (request.type !== "envoy-ban" || request.dryRun || this.#orderedUs.has(request.name)) return;
     this.#orderedUs.set(request.name, sentUs);
-    for (const envoy of this.#facts.scene.world.envoys) this.onAgent(envoy);
+    for (const envoy of this.#truth.scene.world.envoys) this.onAgent(envoy);
   }
 
   onAgent(envoy: SimEnvoy): void {
@@ -41,7 +41,7 @@ export class Service implements Judge {
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
     if (answer.type !== "banned" || answer.dryRun) return;
-    const { scene, knowledge } = this.#facts;
+    const { scene, knowledge } = this.#truth;
     const { name, missing } = answer;
     const told = [sent.to, ...askedBy(scene, sent, missing)];
     const isEntry: News["isEntry"] = ({ type }) => type === "ban";
@@ -50,7 +50,7 @@ export class Service implements Judge {
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, _request: AgentRequest, reply: AgentReply): void {
     if (!envoy.isEphemeral) return;
-    const { scene, knowledge } = this.#facts;
+    const { scene, knowledge } = this.#truth;
     const { hostname } = envoy;
     if (scene.world.installer?.isMixed() === true) return;
     const bans = namesOf(envoy).flatMap((name) => this.#bans.get(name) ?? []);
@@ -62,7 +62,7 @@ export class Service implements Judge {
   }
 
   check(): void {
-    const { scene } = this.#facts;
+    const { scene } = this.#truth;
     const { world, scenario } = scene;
     const patienceUs = retryUs + 3 * scenario.bolts.checkin;
     const fromUs = world.loop.nowUs - patienceUs;

@@ -52,7 +52,7 @@ export function vanishedJudge(scene: Scene, visits: Visits): Judge {
         const byToken = new Map<string, Visit[]>();
         for (const visit of visits.at(server).values())
           append(byToken, visit.envoy.enrollment.token.message.pattern, visit);
-        const [{ says } = { says: "" }] = ephemeralFindings(server.checkFacts().ephemeral);
+        const [{ says } = { says: "" }] = ephemeralFindings(server.checkInputs().ephemeral);
         if (says.includes("other tokens")) continue;
         for (const [pattern, all] of byToken) judge(server, pattern, all, says.includes(pattern));
       }

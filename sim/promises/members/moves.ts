@@ -12,7 +12,7 @@ import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { mayHaveForgotten } from "../enrollment/facts.ts";
+import { mayHaveForgotten } from "../enrollment/ground-truth.ts";
 import type { SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { mayHaveHappened } from "./effects.ts";

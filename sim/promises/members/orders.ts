@@ -9,7 +9,7 @@ import type { RowId } from "../../../src/core/kernel/id.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { Row } from "../../../src/core/roster/row.ts";
 import { shareKey, type SimProcess } from "../../world/process.ts";
-import { mayHaveForgotten } from "../enrollment/facts.ts";
+import { mayHaveForgotten } from "../enrollment/ground-truth.ts";
 import { isDryRun, type SentRequest } from "../history.ts";
 import type { Audit, Judge, PromiseId, Scene } from "../judge.ts";
 import { barsOf, joinBars, type Bars } from "./bars.ts";

@@ -7,7 +7,7 @@ import type { AgentReply } from "../../../src/core/fleet-model/agent.ts";
 import { statementLimits, type BoltEndpoint } from "../../../src/core/fleet-model/statement.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { mayHaveForgotten } from "../enrollment/facts.ts";
+import { mayHaveForgotten } from "../enrollment/ground-truth.ts";
 import { isOutside } from "../enrollment/news.ts";
 import type { Judge, Scene } from "../judge.ts";
 import type { Placements } from "./placements.ts";

@@ -7,7 +7,7 @@ import type { Input } from "../../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { mayHaveForgotten } from "../enrollment/facts.ts";
+import { mayHaveForgotten } from "../enrollment/ground-truth.ts";
 import { livingPeers, waitAfterStartUs } from "../enrollment/news.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { areInTouch, type Sights } from "./sights.ts";

@@ -18,7 +18,7 @@ import {
   startUsOf,
   wasTakenOut,
   type Evidence,
-  type Facts,
+  type FilterInputs,
   type Standing,
 } from "./fleet-truth.ts";
 import type { Machine } from "./machine-log.ts";
@@ -63,7 +63,7 @@ export function standingIn(evidence: Evidence, machine: Machine, { known, toUs }
   return standingOf(evidence, machine, { fromUs, toUs });
 }
 
-function factsIn({ policy }: View, standing: Standing): Facts {
+function factsIn({ policy }: View, standing: Standing): FilterInputs {
   const { stay, run } = standing;
   return {
     ...factsOf(standing),
@@ -175,7 +175,7 @@ interface Place {
   readonly envoy: EnvoyId;
 }
 
-function valueOf(sort: EnvoySort, facts: Facts, lastRunMs: number | undefined): number | undefined {
+function valueOf(sort: EnvoySort, facts: FilterInputs, lastRunMs: number | undefined): number | undefined {
   const { status, drift, reachability } = facts;
   switch (sort) {
     case "hostname":

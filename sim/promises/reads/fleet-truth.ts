@@ -147,7 +147,7 @@ export function fitsPattern(pattern: string, hostname: string): boolean | undefi
 }
 
 /** The facts that a filter asks about. */
-export type Facts = {
+export type FilterInputs = {
   readonly [Field in Exclude<keyof EnvoyFilter, "hostname" | "facts">]: EnvoyReport[Field] | undefined;
 } & {
   readonly hostname: string;
@@ -155,7 +155,7 @@ export type Facts = {
   readonly machineFacts?: MachineFacts | null | undefined;
 };
 
-export function factsOf({ stay, run, status, drift, reachability, machineFacts }: Standing): Facts {
+export function factsOf({ stay, run, status, drift, reachability, machineFacts }: Standing): FilterInputs {
   const policyVersion = run === null ? 0 : run?.policyVersion;
   return {
     hostname: stay.hostname,
@@ -169,7 +169,7 @@ export function factsOf({ stay, run, status, drift, reachability, machineFacts }
   };
 }
 
-export function fitsFilter(filter: EnvoyFilter, facts: Facts): boolean | undefined {
+export function fitsFilter(filter: EnvoyFilter, facts: FilterInputs): boolean | undefined {
   const verdicts = (["status", "drift", "reachability", "policyState", "policyVersion", "misplaced"] as const).map(
     (field) =>
       filter[field] === null

@@ -106,10 +106,10 @@ export function askLastQuestions(scene: Scene, server: SimProcess, turn: number,
  * False if one is broken.
  */
 function verify(scene: Scene, server: SimProcess, sinceMs: number | null, ask: Ask): boolean {
-  const before = server.checkFacts().brokenJournals ?? [];
+  const before = server.checkInputs().brokenJournals ?? [];
   const answer = ask({ type: "journal-verify", bolt: null, sinceMs });
   if (answer?.type !== "journal-verified") return true;
-  const warned = server.checkFacts().brokenJournals ?? [];
+  const warned = server.checkInputs().brokenJournals ?? [];
   const former = answer.copies.filter(({ standing }) => standing !== "member");
   for (const { name, state } of answer.journals.filter(({ bolt }) => former.every((one) => one.bolt !== bolt))) {
     const isAlone = answer.journals.filter((one) => one.name === name).length === 1;

@@ -19,7 +19,7 @@ export function keptWarnings(scene: Scene): Judge {
 
   function read(server: SimProcess): Shown {
     const { nowUs } = scene.world.loop;
-    const warnings = server.checkFacts().brokenJournals?.length ?? 0;
+    const warnings = server.checkInputs().brokenJournals?.length ?? 0;
     return { warnings, digest: server.status()?.digest, atUs: nowUs, lastStepUs: nowUs };
   }
 

@@ -6,9 +6,9 @@ import type { ObservedBolt, ObservedRun } from "../../scenario/observed.ts";
 import { servedBy } from "../../scenario/state-check.ts";
 
 /** Values by what they are about, such as `the members on b2`. */
-export type Facts = ReadonlyMap<string, string>;
+export type FinalState = ReadonlyMap<string, string>;
 
-export function factsOf(run: ObservedRun, answered: readonly string[]): Facts {
+export function factsOf(run: ObservedRun, answered: readonly string[]): FinalState {
   // Phases come first, because only the first differences are reported and the others mostly follow from these.
   const facts = new Map(
     run.bolts().map((bolt) => [`the phase of ${bolt.name}`, bolt.status()?.phase ?? "down"] as [string, string]),
@@ -44,11 +44,11 @@ function listed(words: readonly string[]): string {
 }
 
 /** The facts on which all runs agree. The others are left to chance, such as the winner of a race. */
-export function commonFacts([first = new Map(), ...others]: readonly Facts[]): Facts {
+export function commonFacts([first = new Map(), ...others]: readonly FinalState[]): FinalState {
   return new Map([...first].filter(([about, value]) => others.every((facts) => facts.get(about) === value)));
 }
 
-export function differences(simulated: Facts, real: Facts): string[] {
+export function differences(simulated: FinalState, real: FinalState): string[] {
   return [...simulated]
     .filter(([about, value]) => real.get(about) !== value)
     .map(([about, value]) => `${about}: ${real.get(about) ?? "unknown"}; in the simulator: ${value}`);

@@ -6,7 +6,7 @@ import type { Scenario, ScenarioEvent } from "../../scenario/grammar.ts";
 import { observe } from "../../play/observe.ts";
 import { play } from "../../play/play.ts";
 import type { ScenarioRun } from "../../play/scenario-run.ts";
-import { commonFacts, factsOf, type Facts } from "./final-state.ts";
+import { commonFacts, factsOf, type FinalState } from "./final-state.ts";
 
 export interface Rehearsal {
   /**
@@ -16,7 +16,7 @@ export interface Rehearsal {
   readonly checks: readonly { readonly atUs: number; readonly isIdle: boolean }[];
   /** The steps and faults before which the run was idle in that sense. */
   readonly idleBefore: ReadonlySet<ScenarioEvent>;
-  readonly finalState: Facts;
+  readonly finalState: FinalState;
 }
 
 /**

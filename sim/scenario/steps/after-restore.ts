@@ -17,7 +17,7 @@ export function repairRestores(simulator: Simulator): void {
     }
     if (status.rollout?.halts.some(isRestoreHalt) === true)
       simulator.ask(name, undefined, { type: "rollout-resume", dryRun: false });
-    if ((server.checkFacts().brokenJournals?.length ?? 0) > 0)
+    if ((server.checkInputs().brokenJournals?.length ?? 0) > 0)
       simulator.ask(name, undefined, { type: "journal-verify", bolt: null, sinceMs: Math.ceil(server.wallMs()) });
   }
 }

@@ -1,5 +1,5 @@
 /** What an operator does about damage: the steps that look for it and accept it, and the repairs of the manual. */
-import { copyFault } from "../../../src/adapters/checks/disk-facts.ts";
+import { copyFault } from "../../../src/adapters/checks/disk-readings.ts";
 import { problemsOf } from "../../../src/adapters/status/finding.ts";
 import { parseHostname } from "../../../src/core/pattern/hostname.ts";
 import { micros } from "../../../src/core/kernel/time.ts";
@@ -52,7 +52,7 @@ export const damageSteps = [
 function checkDatabase(server: SimProcess): "sound" | "DATABASE_DAMAGED" {
   server.diskWatch.read();
   server.reportDisk();
-  const { damage = null, damagedRecords = 0, copies = [] } = server.diskWatch.facts() ?? {};
+  const { damage = null, damagedRecords = 0, copies = [] } = server.diskWatch.readings() ?? {};
   const isSound = damage === null && damagedRecords === 0 && copies.every((copy) => copyFault(copy) === null);
   return isSound ? "sound" : "DATABASE_DAMAGED";
 }
@@ -84,7 +84,7 @@ function repairServer(server: SimProcess, simulator: Simulator): void {
   if (server.certificate !== null && problemsOf(checksOf(server)).some(({ check }) => check.endsWith("certificate")))
     installCertificate(server, new SimCertificate(world.loop.nowUs));
   if (server.disk.hasRottenRecords || server.copies.hasRot()) checkDatabase(server);
-  const facts = server.diskWatch.facts();
+  const facts = server.diskWatch.readings();
   if (facts === undefined) return;
   if (facts.lostWrites !== null || facts.damagedRecords > 0) acceptLoss(server, undefined, simulator);
   for (const { primary } of facts.copies.filter(({ damage }) => damage !== null)) {

@@ -1,12 +1,12 @@
 /**
- * The health checks of a server, as one list of findings. A server makes the list from its status and from facts
+ * The health checks of a server, as one list of findings. A server makes the list from its status and from inputs
  * that only its process knows, and sends it with the status. Servers of earlier releases send none, so the client makes
  * it from the status alone. A new check is a line in `runChecks`.
  */
 import { wallText } from "../../core/kernel/time.ts";
 import { countText } from "../wording/amount-text.ts";
 import { databaseFindings } from "./database-checks.ts";
-import { diskFinding, diskTroubleFindings, type DiskCheckFacts } from "./disk-checks.ts";
+import { diskFinding, diskTroubleFindings, type DiskCheckInputs } from "./disk-checks.ts";
 import { duplicateAdvice, duplicateText } from "../wording/duplicate-text.ts";
 import { ok, type Finding } from "../status/finding.ts";
 import { timeAdvice, timeWarning } from "../wording/license-time.ts";
@@ -22,22 +22,22 @@ import {
   shortNameWarning,
   type VersionState,
 } from "../status/trouble-text.ts";
-import { slipFindings, type SlipFacts } from "./slip-checks.ts";
-import { pairFindings, type PairFacts } from "./pair-checks.ts";
+import { slipFindings, type SlipInputs } from "./slip-checks.ts";
+import { pairFindings, type PairInputs } from "./pair-checks.ts";
 import { versionFindings } from "./version-checks.ts";
 import { unservedFindings } from "./unserved-checks.ts";
 import { removalFindings } from "./removal-checks.ts";
 import { pauseFindings } from "./pause-checks.ts";
 import { rolloutFindings } from "./rollout-checks.ts";
 import { backupFindings, type BackupState } from "./backup-checks.ts";
-import { coverageFindings, fleetFindings, type FleetFacts } from "./fleet-checks.ts";
-import { tokenFindings, type TokenFacts } from "./token-checks.ts";
+import { coverageFindings, fleetFindings, type FleetInputs } from "./fleet-checks.ts";
+import { tokenFindings, type TokenInputs } from "./token-checks.ts";
 import { ephemeralFindings } from "./ephemeral-checks.ts";
 import type { EphemeralReport } from "../../core/protocol/ephemeral.ts";
 import { enrollmentFindings } from "./enrollment-checks.ts";
 
-/** Facts that a status does not contain. A check whose facts are missing reports less, or nothing. */
-export interface CheckFacts extends PairFacts, SlipFacts, DiskCheckFacts, FleetFacts, TokenFacts {
+/** Inputs that a status does not contain. A check whose inputs are missing reports less, or nothing. */
+export interface CheckInputs extends PairInputs, SlipInputs, DiskCheckInputs, FleetInputs, TokenInputs {
   readonly versions?: readonly VersionState[] | undefined;
   readonly time?: Parameters<typeof timeWarning>[0] | undefined;
   /** The names of the bolts whose journals were found broken. */
@@ -50,25 +50,25 @@ export function findingsOf(status: StatusJson): readonly Finding[] {
   return status.findings ?? runChecks(status, {});
 }
 
-export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
-  const disk = diskFinding(status, facts);
+export function runChecks(status: StatusJson, inputs: CheckInputs): Finding[] {
+  const disk = diskFinding(status, inputs);
   return [
     licenseFinding(status.licence),
     disk,
-    ...databaseFindings(status, facts),
-    ...diskTroubleFindings(status, facts),
-    ...(facts.versions === undefined
+    ...databaseFindings(status, inputs),
+    ...diskTroubleFindings(status, inputs),
+    ...(inputs.versions === undefined
       ? []
       : [
-          lostReleaseFinding(status, facts.versions) ??
-            missingFinding(status, facts.versions) ??
-            servingFinding(status, facts.versions, disk),
+          lostReleaseFinding(status, inputs.versions) ??
+            missingFinding(status, inputs.versions) ??
+            servingFinding(status, inputs.versions, disk),
         ]),
     ...versionFindings(status),
     ...rolloutFindings(status),
     ...pauseFindings(status),
-    ...slipFindings(status, facts),
-    ...timeFindings(facts),
+    ...slipFindings(status, inputs),
+    ...timeFindings(inputs),
     ...duplicateFindings(status),
     ...unconfirmedFindings(status),
     ...enrollmentFindings(status),
@@ -76,14 +76,14 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     ...removalFindings(status),
     ...(status.lostDatabase === undefined ? [phaseFinding(status)] : []),
     ...nameFindings(status),
-    ...(status.mode === "spanner" ? spannerFindings(status, facts) : standaloneFindings(status)),
-    ...pairFindings(status, facts),
-    ...fleetFindings(status, facts),
-    ...ephemeralFindings(facts.ephemeral),
-    ...journalFindings(facts),
-    ...coverageFindings(status, facts.versions),
-    ...backupFindings(facts.backups),
-    ...tokenFindings(facts, facts.time?.nowMs),
+    ...(status.mode === "spanner" ? spannerFindings(status, inputs) : standaloneFindings(status)),
+    ...pairFindings(status, inputs),
+    ...fleetFindings(status, inputs),
+    ...ephemeralFindings(inputs.ephemeral),
+    ...journalFindings(inputs),
+    ...coverageFindings(status, inputs.versions),
+    ...backupFindings(inputs.backups),
+    ...tokenFindings(inputs, inputs.time?.nowMs),
   ];
 }
 
@@ -178,7 +178,7 @@ function baseFinding(lack: NonNullable<VersionState["baseLack"]>): Finding {
 }
 
 /** When the server has seen a later time than its clock shows, licenses and tokens end early. */
-function timeFindings({ time = {} }: CheckFacts): Finding[] {
+function timeFindings({ time = {} }: CheckInputs): Finding[] {
   const says = timeWarning(time);
   const title = "The clock is behind the time this server has seen";
   return says === null ? [] : [{ check: "time", result: "warning", title, says, next: timeAdvice }];
@@ -203,7 +203,7 @@ function unconfirmedFindings({ unconfirmed }: StatusJson): Finding[] {
   return [{ check: "unconfirmed", result: "warning", title: "Machines wait to be admitted", says, next }];
 }
 
-function journalFindings({ brokenJournals = [] }: CheckFacts): Finding[] {
+function journalFindings({ brokenJournals = [] }: CheckInputs): Finding[] {
   const says =
     "the journal has changed since it was written, because a backup was restored or somebody changed the database";
   const next =

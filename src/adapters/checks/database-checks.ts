@@ -1,10 +1,10 @@
 /** The health checks of a server's database. Only problems get a finding. */
 import { failedBy, type Finding } from "../status/finding.ts";
 import type { StatusJson } from "../status/status-json.ts";
-import { lossText, recordsText, type DiskFacts } from "./disk-facts.ts";
+import { lossText, recordsText, type DiskReadings } from "./disk-readings.ts";
 
-export interface DatabaseFacts {
-  readonly disk?: DiskFacts;
+export interface DatabaseInputs {
+  readonly disk?: DiskReadings;
   /** Whether an answer had to leave out a damaged run since the server started. */
   readonly hasDamagedRuns?: boolean;
 }
@@ -21,8 +21,8 @@ const restoreOrAccept =
   "stop vigosrv, then run vigocli backup restore FILE --replace. " +
   "To continue without the lost data instead, run vigocli database accept-loss";
 
-export function databaseFindings({ lostDatabase }: StatusJson, facts: DatabaseFacts): Finding[] {
-  const { disk, hasDamagedRuns = false } = facts;
+export function databaseFindings({ lostDatabase }: StatusJson, inputs: DatabaseInputs): Finding[] {
+  const { disk, hasDamagedRuns = false } = inputs;
   const findings: Finding[] = [];
   if (lostDatabase !== undefined) findings.push(failedBy("database", lostDatabase, "The database is lost"));
   else if (disk !== undefined) findings.push(...damageFindings(disk));
@@ -31,7 +31,7 @@ export function databaseFindings({ lostDatabase }: StatusJson, facts: DatabaseFa
   return findings;
 }
 
-function damageFindings({ own, damage, healsItself, damagedRecords }: DiskFacts): Finding[] {
+function damageFindings({ own, damage, healsItself, damagedRecords }: DiskReadings): Finding[] {
   const check = "database";
   if (healsItself) return [];
   if (damage !== null) return [failedBy(check, damage, "The database is damaged")];
@@ -45,7 +45,7 @@ function damageFindings({ own, damage, healsItself, damagedRecords }: DiskFacts)
   return [{ check, result: "warning", title: "The database is not checked", says, next }];
 }
 
-function lossFinding(loss: NonNullable<DiskFacts["lostWrites"]>): Finding {
+function lossFinding(loss: NonNullable<DiskReadings["lostWrites"]>): Finding {
   const says = `${lossText(loss)}: publishes, removals, revocations and runs may be missing`;
   const title = "Acknowledged writes are lost";
   return { check: "acknowledged writes", result: "failed", title, says, next: restoreOrAccept };

@@ -4,10 +4,10 @@ import { diskTroubles, type DiskTrouble } from "../../core/protocol/disk.ts";
 import { ok, type Finding } from "../status/finding.ts";
 import type { BoltJson, StatusJson } from "../status/status-json.ts";
 import { diskText } from "../status/trouble-text.ts";
-import type { DatabaseFacts } from "./database-checks.ts";
-import { commitWaitMaxMs, isHung, spaceResult } from "./disk-facts.ts";
+import type { DatabaseInputs } from "./database-checks.ts";
+import { commitWaitMaxMs, isHung, spaceResult } from "./disk-readings.ts";
 
-export interface DiskCheckFacts extends DatabaseFacts {
+export interface DiskCheckInputs extends DatabaseInputs {
   readonly dataDir?: string | undefined;
   /** How long the oldest commit has waited for the disk. */
   readonly commitWaitMs?: number;
@@ -23,13 +23,13 @@ const hungDisk: Finding = {
     "If it does not recover, kill vigosrv with SIGKILL and let another server take over",
 };
 
-function placeOf({ dataDir }: DiskCheckFacts): string {
+function placeOf({ dataDir }: DiskCheckInputs): string {
   return dataDir === undefined ? "DATA_DIR" : quoted(dataDir);
 }
 
 /** A failed disk refuses every change until it recovers; reads go on. */
-export function diskFinding({ storeFailed }: StatusJson, facts: DiskCheckFacts): Finding {
-  const { commitWaitMs = 0, disk } = facts;
+export function diskFinding({ storeFailed }: StatusJson, inputs: DiskCheckInputs): Finding {
+  const { commitWaitMs = 0, disk } = inputs;
   if (disk !== undefined && disk.own.fault !== null) {
     const says = `takes no writes for the database: ${disk.own.fault}`;
     const next = disk.healsItself
@@ -39,8 +39,8 @@ export function diskFinding({ storeFailed }: StatusJson, facts: DiskCheckFacts):
   }
   if (storeFailed === null) return isHung(commitWaitMs, disk) ? hungDisk : ok("disk", "the disk is writable");
   const look = {
-    full: `free a tenth of the disk or 128 MiB (check with df -h ${placeOf(facts)})`,
-    "read-only": `remount the disk read-write (find it with findmnt -T ${placeOf(facts)})`,
+    full: `free a tenth of the disk or 128 MiB (check with df -h ${placeOf(inputs)})`,
+    "read-only": `remount the disk read-write (find it with findmnt -T ${placeOf(inputs)})`,
     fsync: "check dmesg for errors, and repair or replace the disk",
     stopped: "find the cause in the log of vigosrv, and fix it",
   }[storeFailed];
@@ -50,18 +50,18 @@ export function diskFinding({ storeFailed }: StatusJson, facts: DiskCheckFacts):
 }
 
 /** Free space here, and the disks of other bolts. Only problems get a finding. */
-export function diskTroubleFindings({ bolts, self }: StatusJson, facts: DiskCheckFacts): Finding[] {
-  return [...spaceFindings(facts), ...bolts.flatMap((bolt) => (bolt.id === self ? [] : peerDiskFindings(bolt)))];
+export function diskTroubleFindings({ bolts, self }: StatusJson, inputs: DiskCheckInputs): Finding[] {
+  return [...spaceFindings(inputs), ...bolts.flatMap((bolt) => (bolt.id === self ? [] : peerDiskFindings(bolt)))];
 }
 
-function spaceFindings(facts: DiskCheckFacts): Finding[] {
-  const space = facts.disk?.space ?? null;
+function spaceFindings(inputs: DiskCheckInputs): Finding[] {
+  const space = inputs.disk?.space ?? null;
   const result = spaceResult(space);
   if (space === null || result === "ok") return [];
   const title = result === "failed" ? "The disk is nearly full" : "The disk is filling up";
   const usedPercent = Math.ceil(100 * (1 - space.freeBytes / space.sizeBytes));
   const says = `${usedPercent}% of the disk is used; once it is full, changes and run reports are refused`;
-  return [{ check: "disk space", result, title, says, next: `free some space (check with df -h ${placeOf(facts)})` }];
+  return [{ check: "disk space", result, title, says, next: `free some space (check with df -h ${placeOf(inputs)})` }];
 }
 
 /** For each trouble: the title, and what it means. */

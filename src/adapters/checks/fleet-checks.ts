@@ -5,7 +5,7 @@ import type { VersionState } from "../status/trouble-text.ts";
 import { fleetParts, type FleetPart } from "../status/unserved-json.ts";
 import { countText, namesText } from "../wording/amount-text.ts";
 
-export interface FleetFacts {
+export interface FleetInputs {
   /** Hostnames of this bolt's envoys that went offline most recently. */
   readonly offline?: readonly string[];
   /** `checks.offline_share`, from 0 to 1. */
@@ -19,12 +19,12 @@ const darkSite = { share: 0.5, offlineMin: 5 };
 const boltsNamed = 5;
 
 /** Checks the envoys of all bolts, by the bolts' last heartbeats, and those of no bolt by their last state. */
-export function fleetFindings(status: StatusJson, facts: FleetFacts): Finding[] {
+export function fleetFindings(status: StatusJson, inputs: FleetInputs): Finding[] {
   const parts = fleetParts(status);
   const moving = (status.moving ?? 0) - (status.overdue?.envoys ?? 0);
   if (sumOf(parts, "envoys") + moving === 0) return [];
   const caveats = caveatsText(status, parts, moving);
-  return [offlineFinding(parts, status, facts), convergenceFinding(parts, status.machines?.pending ?? 0)].map(
+  return [offlineFinding(parts, status, inputs), convergenceFinding(parts, status.machines?.pending ?? 0)].map(
     (one) => ({
       ...one,
       says: one.says + caveats,
@@ -56,8 +56,8 @@ function remarkText(label: string, items: readonly (string | false)[]): string {
   return given.length === 0 ? "" : `; ${label}: ${given.join(", and ")}`;
 }
 
-function offlineFinding(bolts: readonly FleetPart[], { signedOff = {} }: StatusJson, facts: FleetFacts): Finding {
-  const { offline = [], offlineShare = usualOfflinePercent / 100 } = facts;
+function offlineFinding(bolts: readonly FleetPart[], { signedOff = {} }: StatusJson, inputs: FleetInputs): Finding {
+  const { offline = [], offlineShare = usualOfflinePercent / 100 } = inputs;
   const all = countText(sumOf(bolts, "envoys"), "envoy");
   const count = sumOf(bolts, "offline");
   if (count === 0) return ok("fleet", `${all}, none known to be offline`);

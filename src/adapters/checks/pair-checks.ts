@@ -8,33 +8,33 @@ import { shortId } from "../wording/amount-text.ts";
 import { failedBy, ok, reloadCommand, type Finding } from "../status/finding.ts";
 import type { PairJson, PartnerJson, PrimaryJson, SendingJson } from "../status/pair-json.ts";
 import { awaitsFirstCopy, boltIn, keptText, seatsFor, unpairedTexts } from "../status/pair-text.ts";
-import type { SpannerFacts } from "./spanner-checks.ts";
+import type { SpannerInputs } from "./spanner-checks.ts";
 import type { StatusJson } from "../status/status-json.ts";
-import type { DatabaseFacts } from "./database-checks.ts";
-import { copyFault, type CopyState } from "./disk-facts.ts";
+import type { DatabaseInputs } from "./database-checks.ts";
+import { copyFault, type CopyState } from "./disk-readings.ts";
 
-export interface PairFacts extends SpannerFacts {
+export interface PairInputs extends SpannerInputs {
   /** Whether a copy is still being read from disk, so that the status may show none although there is one. */
   readonly isCopyOpening?: boolean;
 }
 
 const lagMaxMs = 60_000;
 
-export function pairFindings(status: StatusJson, facts: PairFacts & DatabaseFacts): Finding[] {
+export function pairFindings(status: StatusJson, inputs: PairInputs & DatabaseInputs): Finding[] {
   const { pair, self } = status;
   // A server without its database knows no partner, and the advice for a new pair would mislead.
   if (pair === undefined || status.lostDatabase !== undefined) return [];
   const { standby, primaries, sending } = pair;
-  const own = standby === null ? [] : [linkFinding("standby", standby, status, facts), ...roleFindings(self, status)];
+  const own = standby === null ? [] : [linkFinding("standby", standby, status, inputs), ...roleFindings(self, status)];
   return [
     ...own,
     ...(sending !== null && (standby?.state === "paired" || sending.isSynchronous)
       ? about(sending.standby, [sentFinding(sending)])
       : []),
     ...primaries.flatMap((primary) => [
-      linkFinding("primary", primary, status, facts),
+      linkFinding("primary", primary, status, inputs),
       ...(primary.state === "paired" || awaitsFirstCopy(status, primary)
-        ? about(primary.bolt, primaryFindings(primary, status, facts))
+        ? about(primary.bolt, primaryFindings(primary, status, inputs))
         : []),
     ]),
     ...pair.conflicts.map(conflictFinding),
@@ -57,16 +57,16 @@ function linkFinding(
   role: "standby" | "primary",
   other: PartnerJson | PrimaryJson,
   status: StatusJson,
-  facts: PairFacts,
+  inputs: PairInputs,
 ): Finding {
   const { name, bolt, state } = other;
   const check = `${role} ${name}`;
   const seen = boltIn(status, bolt);
   const isLinked = seen?.linkUp === true;
-  const isAwaited = facts.awaited?.has(bolt ?? "") === true && facts.troubles?.has(bolt ?? "") !== true;
+  const isAwaited = inputs.awaited?.has(bolt ?? "") === true && inputs.troubles?.has(bolt ?? "") !== true;
   // "one-sided" means that only this server has declared the pair. That is not reported as a mistake while the
   // partner's row may still be on its way, or cannot arrive for lack of a link.
-  const isOnItsWay = isAwaited || facts.justLinked?.has(bolt ?? "") === true || awaitsFirstCopy(status, other);
+  const isOnItsWay = isAwaited || inputs.justLinked?.has(bolt ?? "") === true || awaitsFirstCopy(status, other);
   const isUndecided = state === "one-sided" && (isOnItsWay || !isLinked);
   if (state !== "paired" && !isUndecided) {
     const line = role === "standby" ? `standby_of: [${status.name}]` : `standby: ${status.name}`;
@@ -80,11 +80,11 @@ function linkFinding(
   }
   if (isLinked) return ok(check, "linked");
   if (isAwaited) return ok(check, "connecting");
-  const why = facts.troubles?.get(bolt ?? "")?.why;
+  const why = inputs.troubles?.get(bolt ?? "")?.why;
   const canTakeOver = role === "primary" && state === "paired" && seen?.marks.includes("fenced") !== true;
   const hasElder = status.bolts.some(({ order, linkUp }) => linkUp !== false && order < (seen?.order ?? Infinity));
   const otherwise = canTakeOver
-    ? takeOverAdvice(other, facts)
+    ? takeOverAdvice(other, inputs)
     : `If that server is lost, run vigocli peer remove ${name}${hasElder ? "" : " --recovery-key-file FILE"}`;
   const says = `its link is down${why === undefined ? "" : ` (${why})`}`;
   const found = warning(check, `The ${check} cannot be reached`, says, `start vigosrv on ${name}. ${otherwise}`);
@@ -92,7 +92,7 @@ function linkFinding(
 }
 
 /** Without a whole copy, `server promote` is refused with COPY_NONE unless the operator accepts the loss. */
-function takeOverAdvice(primary: PartnerJson | PrimaryJson, { isCopyOpening }: PairFacts): string {
+function takeOverAdvice(primary: PartnerJson | PrimaryJson, { isCopyOpening }: PairInputs): string {
   const promote = `run vigocli server promote ${primary.name}`;
   const lacksCopy = isCopyOpening === false && "copy" in primary && (primary.copy?.whole ?? null) === null;
   if (!lacksCopy) return `To take over its machines instead, ${promote}`;
@@ -150,7 +150,7 @@ function sentFinding({ problem, stalledSinceMs, state, lagMs, behindSinceMs }: S
  * On a standby: the state of its copy of this primary, and whether its license has `room` for the envoys that would be
  * `coming` in a takeover.
  */
-function primaryFindings(primary: PrimaryJson, status: StatusJson, { disk }: DatabaseFacts): Finding[] {
+function primaryFindings(primary: PrimaryJson, status: StatusJson, { disk }: DatabaseInputs): Finding[] {
   const { room, coming } = seatsFor(status, primary);
   const roles = roleFindings(primary.bolt, status);
   const onDisk = disk?.copies.find((copy) => copy.primary === primary.bolt);

@@ -4,7 +4,7 @@
  */
 import { hangs } from "../../core/driver/redial.ts";
 import type { StatusJson } from "../status/status-json.ts";
-import type { LinkTrouble, SpannerFacts } from "./spanner-checks.ts";
+import type { LinkTrouble, SpannerInputs } from "./spanner-checks.ts";
 
 interface Link {
   /** When the peer became known. */
@@ -52,7 +52,7 @@ export class PeerLinks {
    * peer is awaited only once, or a stream that keeps breaking would hide its silence for ever. Multicast counts as
    * awaited until some peer has been connected for two of its heartbeat intervals.
    */
-  facts({ bolts, self }: StatusJson, nowMs: number): SpannerFacts {
+  inputs({ bolts, self }: StatusJson, nowMs: number): SpannerInputs {
     const awaited = new Set<string>();
     const justLinked = new Set<string>();
     const troubles = new Map<string, LinkTrouble>();

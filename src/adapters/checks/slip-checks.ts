@@ -8,7 +8,7 @@ import type { StatusJson } from "../status/status-json.ts";
 
 type Lines = readonly { readonly match: string }[];
 
-export interface SlipFacts {
+export interface SlipInputs {
   /** The entries of `policy.accept`; null: all. */
   readonly accept?: readonly string[] | null;
   /** For each old key in `accept`, the key that its bolt has now. */
@@ -22,7 +22,7 @@ const rangesByPolicy = new WeakMap<Lines, readonly string[]>();
 
 export function slipFindings(
   status: StatusJson,
-  { accept, newKeys = new Map<string, string>(), policyLines = [] }: SlipFacts,
+  { accept, newKeys = new Map<string, string>(), policyLines = [] }: SlipInputs,
 ): Finding[] {
   const inPolicy = rangesByPolicy.get(policyLines) ?? rangesIn(policyLines.map(({ match }) => match));
   rangesByPolicy.set(policyLines, inPolicy);

@@ -27,8 +27,8 @@ export interface SeenDrain {
 /** By the key of the draining bolt. */
 export type SeenDrains = Readonly<Record<string, SeenDrain>>;
 
-/** Facts about other bolts, which are identified by their keys. */
-export interface SpannerFacts {
+/** Inputs about other bolts, which are identified by their keys. */
+export interface SpannerInputs {
   readonly nowMs?: number;
   /** The bolts that have not had time to be heard since a start or an admission. */
   readonly awaited?: ReadonlySet<string>;
@@ -50,14 +50,14 @@ const drainMaxMs = 3_600_000;
 export const multicastUnknown = "not known yet";
 
 /** A healthy peer or clock gets no finding, because there may be a thousand peers. */
-export function spannerFindings(status: StatusJson, facts: SpannerFacts): Finding[] {
+export function spannerFindings(status: StatusJson, inputs: SpannerInputs): Finding[] {
   const peers = status.bolts.filter(({ marks }) => !marks.includes("this bolt"));
   const isOut = status.phase === "left" || status.phase === "removed";
   return [
-    reachFinding(status, peers, facts),
+    reachFinding(status, peers, inputs),
     rosterFinding(status),
-    ...(isOut ? [] : [...clockFindings(peers), ...peers.flatMap((peer) => peerFindings(peer, facts))]),
-    ...status.bolts.flatMap((bolt) => [...standingFindings(bolt, status), ...drainFindings(bolt, facts)]),
+    ...(isOut ? [] : [...clockFindings(peers), ...peers.flatMap((peer) => peerFindings(peer, inputs))]),
+    ...status.bolts.flatMap((bolt) => [...standingFindings(bolt, status), ...drainFindings(bolt, inputs)]),
   ];
 }
 
@@ -79,9 +79,9 @@ export function multicastPeersSeen(before: readonly string[], { bolts, multicast
 }
 
 /** Whether this bolt hears any other bolt at all, and if so, whether it hears them by multicast. */
-function reachFinding(status: StatusJson, peers: readonly BoltJson[], facts: SpannerFacts): Finding {
+function reachFinding(status: StatusJson, peers: readonly BoltJson[], inputs: SpannerInputs): Finding {
   const { name, isolated, multicastWorks } = status;
-  if (isolated && peers.every(({ id }) => facts.awaited?.has(id) !== true)) {
+  if (isolated && peers.every(({ id }) => inputs.awaited?.has(id) !== true)) {
     const says =
       "no heartbeats arrive from other bolts; this server still serves its own envoys, " +
       "but its data about other bolts is out of date";
@@ -96,9 +96,9 @@ function reachFinding(status: StatusJson, peers: readonly BoltJson[], facts: Spa
   if (multicastWorks === null)
     return ok(check, peers.length === 0 || status.phase !== "member" ? "no other bolt yet" : "off in server.yaml");
   if (multicastWorks) return ok(check, "heartbeats arrive by multicast");
-  if (isolated || facts.isMulticastAwaited === true) return ok(check, multicastUnknown);
-  const heard = new Set(facts.multicastPeers);
-  if (facts.isMulticastDemanded !== true && !peers.some(({ id }) => heard.has(id)))
+  if (isolated || inputs.isMulticastAwaited === true) return ok(check, multicastUnknown);
+  const heard = new Set(inputs.multicastPeers);
+  if (inputs.isMulticastDemanded !== true && !peers.some(({ id }) => heard.has(id)))
     return ok(check, "not in use on this network; heartbeats arrive over direct connections");
   const says = "no heartbeats arrive by multicast, so direct connections are used instead";
   const next =
@@ -144,7 +144,7 @@ export function clockFindings(peers: readonly BoltJson[]): Finding[] {
   return [{ check: "clock", result: "warning", title: "The clock of this server is wrong", says, next }, ...others];
 }
 
-function peerFindings({ id, name, marks }: BoltJson, { troubles, awaited }: SpannerFacts): Finding[] {
+function peerFindings({ id, name, marks }: BoltJson, { troubles, awaited }: SpannerInputs): Finding[] {
   const about = { check: `peer ${name}`, bolt: id };
   if (marks.includes("disk failed")) {
     const says = "its disk takes no writes, so its envoys get no new policy";
@@ -229,7 +229,7 @@ export function drainsSeen(before: SeenDrains, { bolts }: StatusJson, nowMs: num
  * A drain becomes a warning when it seems forgotten: after an hour, or when the drained bolt has been restarted, which
  * suggests that its maintenance is over.
  */
-function drainFindings(bolt: BoltJson, { drains, nowMs = 0 }: SpannerFacts): Finding[] {
+function drainFindings(bolt: BoltJson, { drains, nowMs = 0 }: SpannerInputs): Finding[] {
   const { id, name, marks, counters, incarnation } = bolt;
   if (!marks.includes("draining") || isDead(bolt)) return [];
   const seen = drains?.[id];

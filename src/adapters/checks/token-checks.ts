@@ -15,7 +15,7 @@ export interface DatedToken {
   readonly lastUsedMs: number | null;
 }
 
-export interface TokenFacts {
+export interface TokenInputs {
   readonly accessTokens?: readonly DatedToken[];
   /** The enrollment tokens that machines may depend on; `lastingTokens` of the core says which those are. */
   readonly enrollmentTokens?: readonly IssuedEnrollmentToken[];
@@ -35,7 +35,7 @@ export function noticeMs({ madeMs, expiresMs }: Life): number {
 }
 
 /** `nowMs` is the time by which tokens end, which does not go back with the clock. */
-export function tokenFindings({ accessTokens = [], enrollmentTokens = [] }: TokenFacts, nowMs = 0): Finding[] {
+export function tokenFindings({ accessTokens = [], enrollmentTokens = [] }: TokenInputs, nowMs = 0): Finding[] {
   return [...accessFindings(accessTokens, nowMs), ...enrollmentFindings(enrollmentTokens, nowMs)];
 }
 

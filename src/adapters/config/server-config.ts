@@ -78,7 +78,7 @@ export interface ServerConfig {
 }
 
 /** Facts of the machine that defaults depend on. */
-export interface MachineFacts {
+export interface HostDetails {
   /** As the operating system gives it. */
   readonly hostname: string;
   /** Asks the system's resolver for the full name; it is called only with `hostname: auto`. */
@@ -100,7 +100,7 @@ export type ConfigResult =
 const limits = { characters: 262_144, depth: 12, nodes: 10_000 };
 
 /** Reads server.yaml: a config, or every problem in it. `file` is the name shown; null stands for no file at all. */
-export function readServerConfig(text: string, file: string | null, machine: MachineFacts): ConfigResult {
+export function readServerConfig(text: string, file: string | null, machine: HostDetails): ConfigResult {
   const before = retiredComplaints;
   const read = readYaml(text, {
     file: file ?? "(no server.yaml)",
@@ -168,7 +168,7 @@ function webProblems({ value: { server }, problemAt }: YamlFile<ServerFile>): Pr
 }
 
 /** The hostname, or undefined when `auto` finds no valid one. */
-function resolveHostname(file: ServerFile, machine: MachineFacts): string | undefined {
+function resolveHostname(file: ServerFile, machine: HostDetails): string | undefined {
   if (file.server.hostname !== "auto") return file.server.hostname;
   return validHostname(machine.fullHostname?.() ?? machine.hostname) ?? validHostname(machine.hostname);
 }
@@ -194,14 +194,14 @@ function defaultName(hostname: string): string {
 }
 
 /** A standalone server at an IP address gets the name of its machine; in a spanner it needs a name. */
-function nameOf({ spanner }: ServerFile, hostname: string, machine: MachineFacts): string {
+function nameOf({ spanner }: ServerFile, hostname: string, machine: HostDetails): string {
   if (spanner.name !== undefined) return spanner.name;
   if (!isIpv4(hostname) && !isIpv6(hostname)) return defaultName(hostname);
   const name = defaultName(machine.hostname.toLowerCase());
   return boltNameForm.test(name) ? name : "server";
 }
 
-function resolve(file: ServerFile, path: string | null, hostname: string, machine: MachineFacts): ServerConfig {
+function resolve(file: ServerFile, path: string | null, hostname: string, machine: HostDetails): ServerConfig {
   const { server, spanner } = file;
   const dataDir = posix.resolve(machine.folder, server.data_dir);
   const inData = (name: string): string => posix.resolve(dataDir, name);

@@ -15,13 +15,13 @@ export type Paint = (tone: Tone, text: string) => string;
 export const withoutColor: Paint = (_tone, text) => text;
 
 /** The facts that `auto` depends on. */
-export interface ColorFacts {
+export interface ColorInputs {
   readonly isTerminal: boolean;
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
 /** `always` and `never` win; `auto` colors terminals, unless NO_COLOR is set or the terminal is dumb. */
-export function paintFor(mode: ColorMode, { isTerminal, environment }: ColorFacts): Paint {
+export function paintFor(mode: ColorMode, { isTerminal, environment }: ColorInputs): Paint {
   const isUnwanted = (environment["NO_COLOR"] ?? "") !== "" || environment["TERM"] === "dumb";
   const colors = picocolors.createColors(mode === "always" || (mode === "auto" && isTerminal && !isUnwanted));
   const by: Readonly<Record<Tone, (text: string) => string>> = {

@@ -1,9 +1,9 @@
 /**
  * The state machine of one server (a bolt). Its features live in rooms, which never call each other. They share the
- * world (roster, clock, configuration), which only this file changes, and they announce events as facts. A step routes
- * one input to a room, then offers each new fact to all rooms in a fixed order until none has anything left to do.
+ * world (roster, clock, configuration), which only this file changes, and they emit events to each other. A step routes
+ * one input to a room, then offers each new event to all rooms in a fixed order until none has anything left to do.
  *
- *   input -> the room's handler -> effects, facts, new rows -> facts to all rooms -> ... -> quiet -> effects out
+ *   input -> the room's handler -> effects, events, new rows -> events to all rooms -> ... -> quiet -> effects out
  *
  * Carries BO-2 to BO-9 (docs/contributing/rules/BOLT.md).
  */
@@ -26,7 +26,7 @@ import type { InviteReport } from "../protocol/membership.ts";
 import type { StatusReport } from "../protocol/status.ts";
 import { drawIncarnation } from "../rooms/incarnation.ts";
 import { followCopy, showsPrimaryAway, whyNoRows } from "./copy-status.ts";
-import type { Fact } from "../rooms/context.ts";
+import type { RoomEvent } from "../rooms/context.ts";
 import { JournalWriter, type JournalWriterImage } from "./journal-writer.ts";
 import { refusedAnswer } from "./room-context.ts";
 import { SharedWorld, bootWorld, type WorldImage } from "./world.ts";
@@ -120,7 +120,7 @@ export class Bolt implements Machine<BoltImage> {
     if (this.#stopped) return [];
     this.#world.isInStep = true;
     this.#route(input);
-    if (showsPrimaryAway(input, this.#world)) this.#outbox.fact({ type: "primary-away" });
+    if (showsPrimaryAway(input, this.#world)) this.#outbox.event({ type: "primary-away" });
     this.#settle();
     this.#world.counters = this.#rooms.envoys.counters();
     this.#world.isInStep = false;
@@ -238,11 +238,11 @@ export class Bolt implements Machine<BoltImage> {
   }
 
   /** The data that a server's health checks need in addition to its status. */
-  checkFacts(): ReturnType<Rooms["checkFacts"]> {
-    return this.#rooms.checkFacts(this.#world);
+  checkInputs(): ReturnType<Rooms["checkInputs"]> {
+    return this.#rooms.checkInputs(this.#world);
   }
 
-  /** For checkers that look too often to gather all `checkFacts`. */
+  /** For checkers that look too often to gather all `checkInputs`. */
   license(): LicenseReport {
     return this.#world.license.report();
   }
@@ -346,7 +346,7 @@ export class Bolt implements Machine<BoltImage> {
     if (up) this.#world.links.add(peer);
     else this.#world.links.delete(peer);
     this.#rooms.gossip.onLink(peer, up, why, this.#rooms.contexts.gossip);
-    if (!up && this.#world.roster.waitingCount() > 0) this.#outbox.fact({ type: "unlinked" });
+    if (!up && this.#world.roster.waitingCount() > 0) this.#outbox.event({ type: "unlinked" });
   }
 
   /**
@@ -431,11 +431,11 @@ export class Bolt implements Machine<BoltImage> {
     if (!this.#intake.add(incoming)) this.#resumeStored(incoming.operation, []);
   }
 
-  /** Handles facts and new rows until no room offers any more. */
+  /** Handles events and new rows until no room offers any more. */
   #settle(): void {
     for (let task = this.#outbox.nextTask(); task !== undefined; task = this.#outbox.nextTask()) {
       if (task.type === "rows") this.#addRows(task.incoming);
-      else this.#offerFact(task.fact);
+      else this.#dispatchEvent(task.event);
       this.#followPhase();
     }
     this.#followPhase();
@@ -445,21 +445,21 @@ export class Bolt implements Machine<BoltImage> {
     }
   }
 
-  #offerFact(fact: Fact): void {
+  #dispatchEvent(event: RoomEvent): void {
     const { ownIncarnations, incarnation } = this.#world;
-    // A jump asks for a new incarnation above `fact.above`. Two rooms may ask for the same jump; the maximum makes the
+    // A jump asks for a new incarnation above `event.above`. Two rooms may ask for the same jump; the maximum makes the
     // second incarnation higher than the first.
-    if (fact.type === "jump")
-      ownIncarnations.add(drawIncarnation(Math.max(fact.above, incarnation), this.#rooms.contexts.status.random));
-    if (fact.type === "service") this.#world.service = fact.state;
-    if (fact.type === "revoked") this.#world.revoked = fact.tokens;
-    if (fact.type === "policy") {
-      this.#world.policy = fact.live;
-      this.#world.rollout = fact.rollout ?? null;
+    if (event.type === "jump")
+      ownIncarnations.add(drawIncarnation(Math.max(event.above, incarnation), this.#rooms.contexts.status.random));
+    if (event.type === "service") this.#world.service = event.state;
+    if (event.type === "revoked") this.#world.revoked = event.tokens;
+    if (event.type === "policy") {
+      this.#world.policy = event.live;
+      this.#world.rollout = event.rollout ?? null;
     }
-    if (fact.type === "settings") this.#world.applySettings(fact.settings);
-    if (changesKeyring(fact)) this.#keyring.invalidate();
-    this.#rooms.offer(fact);
+    if (event.type === "settings") this.#world.applySettings(event.settings);
+    if (changesKeyring(event)) this.#keyring.invalidate();
+    this.#rooms.offer(event);
   }
 
   /** Copies the membership room's phase into the world, and tells all rooms if it has changed. */
@@ -467,6 +467,6 @@ export class Bolt implements Machine<BoltImage> {
     const { phase, why } = this.#rooms.membership.phase();
     if (phase === this.#world.phase) return;
     this.#world.phase = phase;
-    this.#outbox.fact({ type: "phase", phase, why });
+    this.#outbox.event({ type: "phase", phase, why });
   }
 }

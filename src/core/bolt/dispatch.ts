@@ -1,11 +1,11 @@
 /**
- * Finds and calls a room's handler for a request, an outcome or a fact. A room (one feature of a bolt) declares its
+ * Finds and calls a room's handler for a request, an outcome or an event. A room (one feature of a bolt) declares its
  * handlers in tables keyed by `type`. A continuation is the plain value that a room attaches to an operation, and gets
  * back with the outcome.
  */
 import { required } from "../kernel/assert.ts";
 import type { Refusal } from "../kernel/refusal.ts";
-import type { Continuations, Fact, RoomContext, Tagged } from "../rooms/context.ts";
+import type { Continuations, RoomEvent, RoomContext, Tagged } from "../rooms/context.ts";
 import type { Handlers } from "../rooms/room.ts";
 import type { Input } from "./machine.ts";
 
@@ -27,7 +27,7 @@ export function inOneShape(own: Partial<AllHandlers>): AnyHandlers {
     start: own.start,
     stop: own.stop,
     due: own.due,
-    facts: own.facts,
+    events: own.events,
     afterEach: own.afterEach,
     stored: own.stored,
     notStored: own.notStored,
@@ -65,10 +65,10 @@ export function resume<Rest extends unknown[]>(
   required(handlerOf(table, continuation), "a continuation has no handler")(continuation, ...outcome);
 }
 
-export function offerFact({ facts, afterEach }: AnyHandlers, fact: Fact): void {
-  const handler = handlerOf<Fact, [], void>(facts, fact);
+export function dispatchEvent({ events, afterEach }: AnyHandlers, event: RoomEvent): void {
+  const handler = handlerOf<RoomEvent, [], void>(events, event);
   if (handler === undefined) return;
-  handler(fact);
+  handler(event);
   afterEach?.();
 }
 

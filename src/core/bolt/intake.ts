@@ -3,7 +3,7 @@
  * here; this bolt's own come back from the driver signed and stored. An early row, which names rows that have not
  * arrived yet, waits in memory and is stored together with the last of them.
  *
- *   add -> complete rows to disk, with early ones they complete -> stored -> merged -> the fact `merged`
+ *   add -> complete rows to disk, with early ones they complete -> stored -> merged -> the event `merged`
  *       -> early rows wait in memory
  */
 import { invariant } from "../kernel/assert.ts";
@@ -89,7 +89,7 @@ export class Intake {
     const profiles = signed.filter((item) => item.type === "profile").map(({ profile }) => profile);
     if (rows.length + profiles.length > 0) this.stored(rows, profiles);
     for (const row of rows) {
-      if (row.message.origin === this.#world.self) this.#outbox.fact({ type: "own-row", row });
+      if (row.message.origin === this.#world.self) this.#outbox.event({ type: "own-row", row });
     }
   }
 
@@ -103,7 +103,7 @@ export class Intake {
     const news = profiles.filter((profile) => roster.mergeProfile(profile));
     this.#noteRefused(refused);
     invariant(merged.length <= rows.length, "a row was merged that is not on disk");
-    if (merged.length + news.length > 0) this.#outbox.fact({ type: "merged", rows: merged, profiles: news });
+    if (merged.length + news.length > 0) this.#outbox.event({ type: "merged", rows: merged, profiles: news });
     const followers = waiting.filter(({ message }) => roster.get(message.id) === undefined);
     if (followers.length > 0) this.#outbox.addRows({ rows: followers, profiles: [], operation: null, from: null });
   }
@@ -112,7 +112,7 @@ export class Intake {
     const { refused } = this.#world.roster.merge(early);
     this.#noteRefused(refused);
     const wanted = this.#world.roster.missingIds();
-    if (wanted.length > 0) this.#outbox.fact({ type: "missing-rows", rows: wanted });
+    if (wanted.length > 0) this.#outbox.event({ type: "missing-rows", rows: wanted });
   }
 
   #noteRefused(refused: MergeResult["refused"]): void {

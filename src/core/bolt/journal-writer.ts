@@ -178,7 +178,7 @@ export class JournalWriter {
     const { record, response, isAlone } = entry;
     if (!isStored) return isAlone ? this.#logInstead(record, response) : undefined;
     this.#state.stored = { seq: record.seq, hash: record.hash };
-    this.#outbox.fact({ type: "journaled" });
+    this.#outbox.event({ type: "journaled" });
     if (response !== null) this.#outbox.effect(response);
   }
 

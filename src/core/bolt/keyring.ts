@@ -9,7 +9,7 @@ import type { SignedRow } from "../roster/row.ts";
 import { isLost, type Member } from "../roster/view.ts";
 import { provesLeave } from "../rooms/gone-bolts.ts";
 import { exitRow } from "../rooms/gossip/serving.ts";
-import type { Fact } from "../rooms/context.ts";
+import type { RoomEvent } from "../rooms/context.ts";
 import { noPeers } from "../protocol/pair.ts";
 import type { CopyPlan, Keyring, PeerAddress } from "./machine.ts";
 import type { SharedWorld } from "./world.ts";
@@ -55,9 +55,9 @@ export class KeyringCache {
   }
 }
 
-/** Whether the fact may change the keyring, or the copy plan, which the driver rereads whenever the keyring changes. */
-export function changesKeyring(fact: Fact): boolean {
-  return fact.type === "phase" || fact.type === "settings" || (fact.type === "merged" && fact.profiles.length > 0);
+/** Whether the event may change the keyring, or the copy plan, which the driver rereads whenever the keyring changes. */
+export function changesKeyring(event: RoomEvent): boolean {
+  return event.type === "phase" || event.type === "settings" || (event.type === "merged" && event.profiles.length > 0);
 }
 
 export function copyPlanOf(world: SharedWorld, source: KeyringSource): CopyPlan {

@@ -3,12 +3,12 @@
  * outcome back to the room that asked and to its continuation (plain data that says what to do next). Tickets complete
  * in the order in which they were issued.
  *
- * The outbox, which collects the effects, facts and new rows of one step, is here too. All state is plain and bounded.
+ * The outbox, which collects the effects, events and new rows of one step, is here too. All state is plain and bounded.
  */
 import { Bug, invariant } from "../kernel/assert.ts";
 import { InFlightMap, clonePlain } from "../kernel/collections.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
-import type { CallId, Fact, Tagged } from "../rooms/context.ts";
+import type { CallId, RoomEvent, Tagged } from "../rooms/context.ts";
 import type { SignedProfile } from "../roster/profile.ts";
 import type { SignedRow } from "../roster/row.ts";
 import type { Effect, Ticket } from "./machine.ts";
@@ -197,7 +197,7 @@ export interface NewRows {
 }
 
 export type Task =
-  { readonly type: "fact"; readonly fact: Fact } | { readonly type: "rows"; readonly incoming: NewRows };
+  { readonly type: "event"; readonly event: RoomEvent } | { readonly type: "rows"; readonly incoming: NewRows };
 
 /** The limit of tasks in one step. Reaching it means that two rooms trigger each other without end. */
 const tasksMax = 20_000;
@@ -211,8 +211,8 @@ export class Outbox {
     this.#effects.push(effect);
   }
 
-  fact(fact: Fact): void {
-    this.#tasks.push({ type: "fact", fact });
+  event(event: RoomEvent): void {
+    this.#tasks.push({ type: "event", event });
   }
 
   addRows(incoming: NewRows): void {

@@ -17,7 +17,7 @@ import type { PeerNotification, PeerReply, PeerRequest } from "../protocol/peer.
 import type {
   CallId,
   CallTarget,
-  Fact,
+  RoomEvent,
   JoinOrder,
   KeyKind,
   Note,
@@ -198,8 +198,8 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
     this.#journal.commit(waiting, [{ type: "reset" }, ...writes], []);
   }
 
-  offer(fact: Fact): void {
-    this.#outbox.fact(fact);
+  offer(event: RoomEvent): void {
+    this.#outbox.event(event);
   }
 
   note(note: Note): void {
@@ -208,7 +208,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
 
   #noteOrder(request: PeerRequest, called: BoltId): void {
     const bolts = affectedBolts(request, called);
-    if (bolts.length > 0) this.#outbox.fact({ type: "ordered", bolts });
+    if (bolts.length > 0) this.#outbox.event({ type: "ordered", bolts });
   }
 
   #operation(continuation: Tagged | null): Operation | null {

@@ -8,7 +8,7 @@ import {
   noAnswerText,
   type AgentStanding,
   type CallId,
-  type Fact,
+  type RoomEvent,
   type CallOutcome,
   type Ahead,
   type Tagged,
@@ -39,7 +39,7 @@ import type { OldAgentsPage, VersionReport } from "../protocol/policy.ts";
 import type { EnvoyLocation } from "../protocol/peer.ts";
 import type { Table } from "../rooms/room.ts";
 import type { StatusReport } from "../protocol/status.ts";
-import { offerFact, offerRequest, resume, type AnyHandlers } from "./dispatch.ts";
+import { dispatchEvent, offerRequest, resume, type AnyHandlers } from "./dispatch.ts";
 import type { Boot, Input } from "./machine.ts";
 import type { Operation, RoomName, PendingCall } from "./pending.ts";
 import { Status } from "../rooms/status/status.ts";
@@ -276,8 +276,8 @@ export class Rooms {
     this.policy.onAgentFile(call, hostname, request, ctx);
   }
 
-  offer(fact: Fact): void {
-    for (const ctx of this.#inOrder) offerFact(ctx.handlers, fact);
+  offer(event: RoomEvent): void {
+    for (const ctx of this.#inOrder) dispatchEvent(ctx.handlers, event);
   }
 
   onDue(): void {
@@ -311,7 +311,7 @@ export class Rooms {
     return sooner(soonest, this.journal.deadline());
   }
 
-  checkFacts(world: World): {
+  checkInputs(world: World): {
     versions: readonly VersionReport[];
     time: LicenseReport;
     brokenJournals: string[];

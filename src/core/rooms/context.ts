@@ -276,7 +276,7 @@ export interface WaitingCheckIn {
 }
 
 /** The messages between rooms. The bolt offers each to all rooms, in a fixed order, until there are no more. */
-export type Fact =
+export type RoomEvent =
   | { readonly type: "merged"; readonly rows: readonly SignedRow[]; readonly profiles: readonly SignedProfile[] }
   | { readonly type: "phase"; readonly phase: Phase; readonly why: string }
   | { readonly type: "own-row"; readonly row: SignedRow }
@@ -531,7 +531,7 @@ export interface RoomContext<Own extends Continuations> {
   /** Has the host sign the beacon once, and send it to each peer in `to` and, if `multicast`, to the group. */
   beacon(beacon: Beacon, multicast: boolean, to: readonly BoltId[]): void;
   /**
-   * Stores and merges rows and profiles of other bolts. All rooms get the new ones as the fact `merged`, and then
+   * Stores and merges rows and profiles of other bolts. All rooms get the new ones as the event `merged`, and then
    * `stored` follows. Drafts passed to `store` are merged without this call.
    *
    * `from` is the bolt that sent the rows, whose budget is charged when their author has written too many (BO-12). It
@@ -545,7 +545,7 @@ export interface RoomContext<Own extends Continuations> {
   ): void;
   /** Moves this bolt to the spanner of these rows; those of the old one are gone (GR-3). */
   switchSpanner(rows: readonly SignedRow[], continuation: ContinuationOf<Own, "store">): void;
-  offer(fact: Fact): void;
+  offer(event: RoomEvent): void;
   note(note: Note): void;
 }
 

@@ -1,5 +1,5 @@
 /**
- * The interface of a room, which is one feature of a bolt: tables of handlers for requests, outcomes and facts. A room
+ * The interface of a room, which is one feature of a bolt: tables of handlers for requests, outcomes and events. A room
  * that can begin an operation must handle each of its continuations; all other handlers are optional.
  */
 import type { BoltId } from "../kernel/id.ts";
@@ -10,7 +10,7 @@ import type { AdminRequest } from "../protocol/admin.ts";
 import type { LoadPage, Signed, StoreFailure } from "../protocol/durable.ts";
 import type { FileOutcome } from "../protocol/files.ts";
 import type { PeerRequest } from "../protocol/peer.ts";
-import type { CallId, CallOutcome, ContinuationOf, Continuations, Fact, RoomContext, Tagged } from "./context.ts";
+import type { CallId, CallOutcome, ContinuationOf, Continuations, RoomEvent, RoomContext, Tagged } from "./context.ts";
 import type { MemberReply } from "./gather.ts";
 
 /** The caller: a bolt, named by its stream, or an anonymous client. */
@@ -39,8 +39,8 @@ export interface EventHandlers {
   readonly stop?: () => void;
   /** The room's deadline has come. */
   readonly due?: () => void;
-  readonly facts?: Partial<Table<Fact, []>>;
-  /** Runs after each request, outcome and fact that the room handled. */
+  readonly events?: Partial<Table<RoomEvent, []>>;
+  /** Runs after each request, outcome and event that the room handled. */
   readonly afterEach?: () => void;
 }
 

@@ -3,7 +3,7 @@ import { scenarioJsonSchema } from "../../../sim/scenario/grammar.ts";
 import { keysReadAtStart } from "../../adapters/config/reload.ts";
 import { serverJsonSchema } from "../../adapters/config/schema.ts";
 import { required } from "../../core/kernel/assert.ts";
-import { errorOf, type ErrorFacts } from "../../core/kernel/errors/catalog.ts";
+import { errorOf, type ErrorTraits } from "../../core/kernel/errors/catalog.ts";
 import { commandErrors, policyErrors } from "../../core/kernel/errors/command-errors.ts";
 import { hostErrors } from "../../core/kernel/errors/host-errors.ts";
 import { reportedErrors } from "../../core/kernel/errors/reported-errors.ts";
@@ -122,7 +122,7 @@ function codesPage(): string {
 }
 
 function codesTable(entries: object, columns: readonly ("exit" | "http" | "retry")[]): string {
-  const row = (name: string, error: ErrorFacts): string[] => [
+  const row = (name: string, error: ErrorTraits): string[] => [
     code(name),
     ...columns.map((column) => String(error[column])),
     plain(error.meaning),

@@ -1,5 +1,5 @@
 /** The parts of a running server that verbs use. src/programs/server provides them. */
-import type { DiskFacts } from "../../adapters/checks/disk-facts.ts";
+import type { DiskReadings } from "../../adapters/checks/disk-readings.ts";
 import type { BackupReport } from "../../adapters/backup/last-backups.ts";
 import type { FileReader, FolderChanges } from "../../adapters/config/stacks-pull.ts";
 import type { FolderWarnings } from "../../adapters/config/stacks-rollout.ts";
@@ -54,11 +54,11 @@ export interface WebParts {
 }
 
 export interface DiskParts {
-  facts(): DiskFacts;
+  readings(): DiskReadings;
   /** Resolves when the database and all copies have been read from the disk. */
   readAll(): Promise<void>;
   /** Returns what is accepted. Throws `Refused` of storage. */
-  acceptLoss(dryRun: boolean): Pick<DiskFacts, "lostWrites" | "damagedRecords">;
+  acceptLoss(dryRun: boolean): Pick<DiskReadings, "lostWrites" | "damagedRecords">;
 }
 
 /** What a verb may use when the server answers it without the bolt. */

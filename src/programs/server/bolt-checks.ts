@@ -3,7 +3,7 @@
  * those of another bolt.
  */
 import { setTimeout } from "node:timers/promises";
-import { boltFacts, type TimedStore } from "../../adapters/checks/bolt-facts.ts";
+import { boltInputs, type TimedStore } from "../../adapters/checks/bolt-inputs.ts";
 import { monotonicUs, wallMs } from "../../adapters/os/clock.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { Bolt } from "../../core/bolt/bolt.ts";
@@ -39,10 +39,10 @@ export function monitorOf(
     config,
     tls,
     clockMs: wallMs,
-    facts: (status) => ({
-      ...links.facts(status, performance.now()),
-      ...boltFacts(bolt, store),
-      disk: disk.facts(),
+    inputs: (status) => ({
+      ...links.inputs(status, performance.now()),
+      ...boltInputs(bolt, store),
+      disk: disk.readings(),
       accessTokens: datedTokens(tokens()?.list() ?? []),
       hasDamagedRuns: database.stats().hasDamagedRuns,
     }),

@@ -1,12 +1,12 @@
 /** The Prometheus gauges of a server's disk and databases. An unknown value has no series, so it never reads as 0. */
 import { Gauge, type Registry } from "prom-client";
-import { diskReportOf, type DiskFacts } from "../../adapters/checks/disk-facts.ts";
+import { diskReportOf, type DiskReadings } from "../../adapters/checks/disk-readings.ts";
 import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { nameOf } from "../../adapters/status/trouble-text.ts";
 import { diskTroubles, statesFor } from "../../core/protocol/disk.ts";
 
 export interface DiskFigures {
-  readonly disk: DiskFacts;
+  readonly disk: DiskReadings;
   readonly commitWaitMs: number;
 }
 

@@ -10,7 +10,7 @@
  */
 import { withWaysBack } from "../../adapters/backup/database-health.ts";
 import { saveLosses } from "../../adapters/backup/losses.ts";
-import type { DatabaseState, DiskFacts } from "../../adapters/checks/disk-facts.ts";
+import type { DatabaseState, DiskReadings } from "../../adapters/checks/disk-readings.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
@@ -108,8 +108,8 @@ export class DiskWatch {
   }
 
   /** Ends the checks about what is lost for good, and returns that. Throws `Refused` of storage. */
-  acceptLoss(dryRun: boolean): Pick<DiskFacts, "lostWrites" | "damagedRecords"> {
-    const { lostWrites, damagedRecords } = this.facts();
+  acceptLoss(dryRun: boolean): Pick<DiskReadings, "lostWrites" | "damagedRecords"> {
+    const { lostWrites, damagedRecords } = this.readings();
     if (dryRun || (lostWrites === null && damagedRecords === 0)) return { lostWrites, damagedRecords };
     const losses = { writes: null, acceptedRecords: this.#losses.acceptedRecords + damagedRecords };
     saveLosses(this.#ctx.config.dataDir, losses);
@@ -118,7 +118,7 @@ export class DiskWatch {
     return { lostWrites, damagedRecords };
   }
 
-  facts(): DiskFacts {
+  readings(): DiskReadings {
     const { config, database, copies } = this.#ctx;
     const own = this.#stateOf(database);
     const why = own.fault ?? own.damage;

@@ -49,7 +49,7 @@ export interface MetricsSource {
   /** Where browsers find the pages; null if they are off. */
   pagesUrl(): string | null;
   diskFigures(): DiskFigures | undefined;
-  readonly monitor: Pick<Monitor, "certificateEnds" | "lastFacts">;
+  readonly monitor: Pick<Monitor, "certificateEnds" | "lastInputs">;
 }
 
 export class Metrics {
@@ -84,7 +84,7 @@ export class Metrics {
     this.#addFleet(registers);
     this.#addLicense(registers);
     this.#addChecks(registers);
-    addUpkeepGauges(registers, () => this.#source?.monitor.lastFacts() ?? {});
+    addUpkeepGauges(registers, () => this.#source?.monitor.lastInputs() ?? {});
     this.#addAgentGauges(registers);
     addDiskGauges(
       registers,

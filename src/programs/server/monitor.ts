@@ -20,7 +20,7 @@ import { BackgroundFile } from "../../adapters/os/background-save.ts";
 import { secretFileMode } from "../../adapters/os/files.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { systemCode } from "../../adapters/os/refused.ts";
-import { runChecks, type CheckFacts } from "../../adapters/checks/checks.ts";
+import { runChecks, type CheckInputs } from "../../adapters/checks/checks.ts";
 import { drainsSeen, multicastPeersSeen } from "../../adapters/checks/spanner-checks.ts";
 import { failedBy, reloadCommand, type Finding } from "../../adapters/status/finding.ts";
 import type { StatusJson } from "../../adapters/status/status-json.ts";
@@ -36,7 +36,7 @@ export interface MonitorOptions {
   readonly onEvent?: OnEvent;
   readonly clockMs: () => number;
   /** Returns what the bolt and the network know beyond the status. */
-  readonly facts: (status: StatusJson) => CheckFacts;
+  readonly inputs: (status: StatusJson) => CheckInputs;
   /** Whether this bolt succeeded another one. It then keeps that bolt's patterns, whatever server.yaml says. */
   readonly hasInherited: (self: string | null) => boolean;
 }
@@ -65,7 +65,7 @@ export class Monitor {
   #thresholds: ServerConfig["checks"];
   #backups: LastBackups;
   readonly #backupsFile: BackgroundFile;
-  #facts: CheckFacts = {};
+  #inputs: CheckInputs = {};
 
   constructor(options: MonitorOptions) {
     this.#options = options;
@@ -81,11 +81,11 @@ export class Monitor {
 
   /** Runs all checks, logs what has changed since the last call, and returns the findings. */
   check(status: StatusJson): Checked {
-    const { config, clockMs, facts } = this.#options;
+    const { config, clockMs, inputs } = this.#options;
     const nowMs = clockMs();
-    const known = facts(status);
+    const known = inputs(status);
     const patterns = this.#patternFindings(status);
-    this.#facts = {
+    this.#inputs = {
       ...known,
       nowMs,
       dataDir: config.dataDir,
@@ -97,7 +97,7 @@ export class Monitor {
     };
     const findings = [
       ...this.#tlsFindings(nowMs),
-      ...runChecks(status, this.#facts),
+      ...runChecks(status, this.#inputs),
       ...patterns,
       ...this.#reloadFindings(patterns.length > 0),
     ];
@@ -110,9 +110,9 @@ export class Monitor {
     return { findings, reloads: this.#reloads };
   }
 
-  /** The facts behind the last findings, so that metrics agree with them. */
-  lastFacts(): CheckFacts {
-    return this.#facts;
+  /** The inputs behind the last findings, so that metrics agree with them. */
+  lastInputs(): CheckInputs {
+    return this.#inputs;
   }
 
   /** A report that the disk does not take counts until the server stops. */

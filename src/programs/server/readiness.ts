@@ -3,8 +3,8 @@ import type { StoreFailure } from "../../core/protocol/durable.ts";
 import type { StatusReport } from "../../core/protocol/status.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import type { Driver } from "../../core/driver/driver.ts";
-import type { DiskCheckFacts } from "../../adapters/checks/disk-checks.ts";
-import { isHung } from "../../adapters/checks/disk-facts.ts";
+import type { DiskCheckInputs } from "../../adapters/checks/disk-checks.ts";
+import { isHung } from "../../adapters/checks/disk-readings.ts";
 import { ageText } from "../../adapters/wording/amount-text.ts";
 
 export interface Readiness {
@@ -19,7 +19,7 @@ export interface Readiness {
 export function readinessOf(
   failure: StoreFailure | null,
   { mode, rows, lostDatabase }: Pick<StatusReport, "mode" | "rows" | "lostDatabase">,
-  { commitWaitMs = 0, disk }: DiskCheckFacts = {},
+  { commitWaitMs = 0, disk }: DiskCheckInputs = {},
 ): Readiness {
   const fault = disk?.own.fault ?? null;
   if (fault !== null) return { ready: false, why: `the database takes no writes: ${fault}` };

@@ -30,7 +30,7 @@ import { WakeTimer } from "./wake-timer.ts";
 import type { ConnectionShares } from "../../adapters/os/descriptors.ts";
 import { consumeClockTrust } from "../../adapters/os/clock-trust.ts";
 import { Refused } from "../../adapters/os/refused.ts";
-import { TimedStore } from "../../adapters/checks/bolt-facts.ts";
+import { TimedStore } from "../../adapters/checks/bolt-inputs.ts";
 import { monotonicUs, wallMs } from "../../adapters/os/clock.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import type { StatusReport } from "../../core/protocol/status.ts";
@@ -54,7 +54,7 @@ import { OwnStacks } from "./stacks.ts";
 import { awaitFreePatterns, isUseless, monitorOf, withFindings } from "./bolt-checks.ts";
 import type { Checked, Monitor } from "./monitor.ts";
 import { policyFilesOf } from "./policy-files.ts";
-import { diskReportOf } from "../../adapters/checks/disk-facts.ts";
+import { diskReportOf } from "../../adapters/checks/disk-readings.ts";
 import { copiedTables } from "../../core/protocol/copy.ts";
 import type { DiskFigures } from "./disk-metrics.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
@@ -204,7 +204,7 @@ export class RunningServer {
   }
 
   diskFigures(): DiskFigures {
-    return { disk: this.#disk.facts(), commitWaitMs: this.#store.waitMs() };
+    return { disk: this.#disk.readings(), commitWaitMs: this.#store.waitMs() };
   }
 
   /** The bolt's wall time, which never goes back with the clock (BO-3). */
@@ -296,7 +296,7 @@ export class RunningServer {
   }
 
   #reportDisk(): void {
-    if (!this.#isStopping) this.#driver.onDisk(diskReportOf(this.#store.waitMs(), this.#disk.facts()));
+    if (!this.#isStopping) this.#driver.onDisk(diskReportOf(this.#store.waitMs(), this.#disk.readings()));
   }
 
   #begin(boot: Boot): void {
@@ -346,7 +346,7 @@ export class RunningServer {
         place: webPlaceOf(config, log),
         url: () => webUrlOf(config, { api: this.apiPort, web: this.#webPort }),
         sessions: new WebSessions(server),
-        server: () => this.#serverFacts(),
+        server: () => this.#serverDetails(),
         fingerprint: () => fingerprintOf(tls.caPem),
       },
       onBroken: (error) => log.error("a request failed", { err: error }),
@@ -388,7 +388,7 @@ export class RunningServer {
     return backupOf({ ...this.#options.ctx, onChecked: (damage) => this.#disk.onBackup(damage) }, whyEmpty);
   }
 
-  #serverFacts(): ReturnType<WebOptions["server"]> {
+  #serverDetails(): ReturnType<WebOptions["server"]> {
     return { name: this.#options.ctx.config.name, tlsPin: this.#tlsPin };
   }
 

@@ -1,9 +1,9 @@
 /** The Prometheus gauges of what has to be done from time to time: backups, and new tokens for those that end. */
 import { Gauge, type Registry } from "prom-client";
-import type { CheckFacts } from "../../adapters/checks/checks.ts";
+import type { CheckInputs } from "../../adapters/checks/checks.ts";
 import { shortId } from "../../adapters/wording/amount-text.ts";
 
-export function addUpkeepGauges(registers: Registry[], read: () => CheckFacts): void {
+export function addUpkeepGauges(registers: Registry[], read: () => CheckInputs): void {
   new Gauge({
     name: "vigo_backup_last_success_seconds",
     help: "When the last good backup of this server was made, in Unix time; 0 if none is known.",

@@ -9,7 +9,7 @@ import { live } from "./live.ts";
 import { Action } from "./orders/action.tsx";
 import { ShownOnce, ttlField } from "./orders/shown-once.tsx";
 import type { Field, Order, Values } from "./orders/use-order.ts";
-import { Age, Facts, Head, momentText, State } from "./parts.tsx";
+import { Age, DetailList, Head, momentText, State } from "./parts.tsx";
 import { session } from "./session.ts";
 import { status } from "./shell.tsx";
 import { Section, Table, type Column } from "./table.tsx";
@@ -49,7 +49,7 @@ export function Access(): JSX.Element {
         {({ sessions }) => <Table rows={sessions} columns={browserColumns} />}
       </Section>
       <h2>Roles</h2>
-      <Facts kind="stack" of={Object.entries(rights)} />
+      <DetailList kind="stack" of={Object.entries(rights)} />
     </>
   );
 }

@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import { boltState } from "../../adapters/status/bolt-state.ts";
 import { skewText } from "../../adapters/wording/amount-text.ts";
 import { commandFor } from "./command.ts";
-import { Age, Blank, Facts, Head, Loading, State } from "./parts.tsx";
+import { Age, Blank, DetailList, Head, Loading, State } from "./parts.tsx";
 import { Roster } from "./roster.tsx";
 import { status } from "./shell.tsx";
 import { BoltOrders, DrainedBy } from "./subject-orders.tsx";
@@ -52,7 +52,7 @@ export function Bolt({ id, isDrain }: { id: string; isDrain: boolean }): JSX.Ele
         about={status}
         acts={<BoltActions of={bolt} />}
       />
-      <Facts
+      <DetailList
         of={[
           ...(isFenced || bolt.marks.includes("draining") ? [drainer] : []),
           ["Hostname patterns", bolt.patterns.length === 0 ? "none" : bolt.patterns.join(", ")],

@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
 import { factLines, noFactsText } from "../../adapters/wording/fact-text.ts";
 import { factNames } from "../../core/policy/facts.ts";
-import { Facts, Part } from "./parts.tsx";
+import { DetailList, Part } from "./parts.tsx";
 
 export function EnvoyFacts({ of: { facts } }: { of: EnvoyJson }): JSX.Element {
   return (
@@ -11,7 +11,7 @@ export function EnvoyFacts({ of: { facts } }: { of: EnvoyJson }): JSX.Element {
       {facts === undefined ? (
         <p class="muted">They are {noFactsText}.</p>
       ) : (
-        <Facts
+        <DetailList
           kind="stack"
           of={factLines(facts, factNames).map(([name, text]) => [
             name,

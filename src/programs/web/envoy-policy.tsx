@@ -13,7 +13,7 @@ import {
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor } from "./command.ts";
-import { Cli, Facts, Name, Part, State, Trouble, Waiting } from "./parts.tsx";
+import { Cli, DetailList, Name, Part, State, Trouble, Waiting } from "./parts.tsx";
 import { useLive } from "./live.ts";
 import { status } from "./shell.tsx";
 
@@ -71,7 +71,7 @@ function Explanation({ of }: { of: Explained }): JSX.Element {
           {isMatched ? "Later lines that match too, and give it nothing" : "Lines that come close"}: {others}
         </p>
       )}
-      {crates.length > 0 && <Facts kind="stack" of={crates.map((crate) => [crate.name, <Crate of={crate} />])} />}
+      {crates.length > 0 && <DetailList kind="stack" of={crates.map((crate) => [crate.name, <Crate of={crate} />])} />}
       {more > 0 && <p class="muted">{countText(more, "variable")} more.</p>}
       {hidden !== undefined && <p class="muted">{hidden}</p>}
       {hidden === undefined && version !== null && location.pathname !== "/policy" && (

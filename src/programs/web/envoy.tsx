@@ -6,7 +6,7 @@ import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor } from "./command.ts";
 import { useLive, type Live } from "./live.ts";
-import { Age, Cli, Facts, Head, Headings, Loading, Mix, Name, Part, State, Trouble, Waiting } from "./parts.tsx";
+import { Age, Cli, DetailList, Head, Headings, Loading, Mix, Name, Part, State, Trouble, Waiting } from "./parts.tsx";
 import { duplicateText, newKeyCommand } from "../../adapters/wording/duplicate-text.ts";
 import { fateText } from "../../adapters/wording/unserved-text.ts";
 import { Lacking } from "./run-parts.tsx";
@@ -303,7 +303,7 @@ function Details({ of }: { of: Envoy }): JSX.Element {
   const why = { route: "by its hostname", operator: "by an operator", drain: "by a drain" }[placedBy];
   return (
     <Part title="Details">
-      <Facts
+      <DetailList
         kind="stack"
         of={[
           ["Placed", `${why}${misplaced ? ", not where its hostname belongs" : ""}`],

@@ -6,7 +6,7 @@ import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { boltPath } from "./attention.ts";
 import { useLive, type Live } from "./live.ts";
-import { Age, Cli, Facts, Head, Headings, Part, State, Trouble, Waiting, countOf, momentText } from "./parts.tsx";
+import { Age, Cli, DetailList, Head, Headings, Part, State, Trouble, Waiting, countOf, momentText } from "./parts.tsx";
 import { When } from "./when.tsx";
 
 type License = VerbAnswer<"licence">["licence"];
@@ -48,7 +48,7 @@ function Terms({ of }: { of: License }): JSX.Element {
   const nextStage = [["No new envoys from", `${momentText(blockedAtMs ?? 0)} UTC`]] as const;
   return (
     <>
-      <Facts
+      <DetailList
         of={[
           ["Seats taken", `${countOf(counted + expected)} of ${countOf(nodes)}`],
           ["Just enrolled, moving or unserved", countOf(expected)],

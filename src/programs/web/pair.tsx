@@ -9,7 +9,7 @@ import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { commandFor } from "./command.ts";
 import { Action } from "./orders/action.tsx";
 import type { Order } from "./orders/use-order.ts";
-import { Cli, Facts, Part } from "./parts.tsx";
+import { Cli, DetailList, Part } from "./parts.tsx";
 
 export function Pair({ status }: { status: StatusJson }): JSX.Element | null {
   const { pair } = status;
@@ -17,7 +17,7 @@ export function Pair({ status }: { status: StatusJson }): JSX.Element | null {
   const paired = pair.primaries.filter(({ state }) => state === "paired");
   return (
     <Part title="Standby">
-      <Facts kind="stack" of={capitalized(pairLines(status, pair))} />
+      <DetailList kind="stack" of={capitalized(pairLines(status, pair))} />
       <p class="acts">
         {paired.map((primary) => (
           <Action key={primary.name} order={promote(status, primary)} />
@@ -44,7 +44,7 @@ function promote(status: StatusJson, primary: PrimaryJson): Order<"promote"> {
     command: () => commandFor("vigocli server promote", name),
     preview: () => (
       <>
-        <Facts kind="stack" of={capitalized(primaryLines(status, primary))} />
+        <DetailList kind="stack" of={capitalized(primaryLines(status, primary))} />
         <p>Its machines will be served here as they ask. Should it be alive, those that reach it stay with it.</p>
       </>
     ),

@@ -208,7 +208,13 @@ export function Loading(props: {
 }
 
 /** Pairs of a name and what it means, or what it is. */
-export function Facts({ of, kind = "" }: { of: readonly (readonly [string, ComponentChildren])[]; kind?: string }) {
+export function DetailList({
+  of,
+  kind = "",
+}: {
+  of: readonly (readonly [string, ComponentChildren])[];
+  kind?: string;
+}) {
   return (
     <dl class={`facts ${kind}`}>
       {of.map(([name, value], at) => (
@@ -242,7 +248,7 @@ export function Definitions({ more = [] }: { more?: readonly (readonly [string, 
   return (
     <details class="terms">
       <summary>Definitions</summary>
-      <Facts kind="stack" of={[...envoyTerms, ...more]} />
+      <DetailList kind="stack" of={[...envoyTerms, ...more]} />
     </details>
   );
 }

@@ -20,7 +20,7 @@ import { linkOf } from "./counters.tsx";
 import { EnvoyPolicy } from "./envoy-policy.tsx";
 import { useLive, type Live } from "./live.ts";
 import { chosenMachine, MachineField } from "./machine-field.tsx";
-import { Blank, Cli, Facts, Head, Headings, Part, State, Trouble, Waiting } from "./parts.tsx";
+import { Blank, Cli, DetailList, Head, Headings, Part, State, Trouble, Waiting } from "./parts.tsx";
 import { printable } from "./printable.ts";
 import { Action } from "./orders/action.tsx";
 import type { Order } from "./orders/use-order.ts";
@@ -103,7 +103,7 @@ function Troubles({ serving, versions }: { serving: Serving; versions: readonly 
   if (lines.length === 0) return null;
   return (
     <Part title="Needs attention">
-      <Facts kind="stack" of={lines} />
+      <DetailList kind="stack" of={lines} />
     </Part>
   );
 }
@@ -259,7 +259,7 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
         </b>
       </p>
       {warning !== null && <p class="state warn">{warning}</p>}
-      {of.rollout !== undefined && <Facts kind="stack" of={previewLines(of.rollout)} />}
+      {of.rollout !== undefined && <DetailList kind="stack" of={previewLines(of.rollout)} />}
       <Withdrawn by={of} />
       <KeptBack by={of.pauses} />
       {of.unseen !== null && <State shape="warn">Version {of.unseen} has not arrived here, and is not compared.</State>}
@@ -270,7 +270,7 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
         .map(({ name, before, after }) => (
           <details key={name} class="texts">
             <summary>Contents of {name}</summary>
-            <Facts
+            <DetailList
               kind="stack"
               of={[
                 ["Now", <code>{before}</code>],

@@ -1,7 +1,7 @@
 /** The page `/sign-in`, which identifies the server and takes a token. A link of `vigocli web` has a code after #. */
 import type { JSX, TargetedSubmitEvent } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import type { SignInFacts } from "../admin-api/web/page-orders.ts";
+import type { SignInDetails } from "../admin-api/web/page-orders.ts";
 import { RefusedByServer, signIn } from "./ask.ts";
 import { now } from "./live.ts";
 import { Cli, State } from "./parts.tsx";
@@ -21,7 +21,7 @@ const endTexts: Readonly<Record<SessionEnd, string>> = {
 };
 
 export function SignIn(): JSX.Element {
-  const [server, setServer] = useState<SignInFacts | null>(null);
+  const [server, setServer] = useState<SignInDetails | null>(null);
   const [wrong, setWrong] = useState<string | null>(null);
   /** Set when the provider has sent the browser here for the sake of another window. */
   const aim = new URLSearchParams(location.search).get("for");
@@ -48,7 +48,7 @@ export function SignIn(): JSX.Element {
   useEffect(() => {
     document.title = "Sign in · Vigo Spanner";
     void fetch("/api/v1/web/server").then(async (response) =>
-      setServer(printable((await response.json()) as SignInFacts)),
+      setServer(printable((await response.json()) as SignInDetails)),
     );
     if (code === "") return;
     // The code works once, and must not stay in the browser's history.
@@ -118,7 +118,7 @@ function refusalOf({ message, next }: RefusedByServer): string {
   return next === undefined ? message : `${message} Next: ${next}.`;
 }
 
-function Identity({ server: { tlsPin } }: { server: SignInFacts }): JSX.Element {
+function Identity({ server: { tlsPin } }: { server: SignInDetails }): JSX.Element {
   return (
     <details>
       <summary class="muted">Where is the token, and is this the right server?</summary>

@@ -42,8 +42,8 @@ const ignoring =
 
 const warning: Falsify = (run) => {
   const server = run.bolt("b2");
-  const real = server.checkFacts.bind(server);
-  server.checkFacts = () => ({ ...real(), hasDamagedRuns: true });
+  const real = server.checkInputs.bind(server);
+  server.checkInputs = () => ({ ...real(), hasDamagedRuns: true });
 };
 
 test("a spanner gets through the exercise with a bolt and a machine off, and a push is judged after moves", () => {

@@ -41,7 +41,7 @@ export const errorCatalog: Readonly<Record<ErrorCode, Entry>> = {
   ...toolErrors,
 };
 
-export interface ErrorFacts {
+export interface ErrorTraits {
   readonly exit: ExitCode;
   /** The status with which the REST API sends the code. */
   readonly http: number;
@@ -53,7 +53,7 @@ export interface ErrorFacts {
   readonly traits: readonly Trait[];
 }
 
-export function errorOf(code: ErrorCode | ForeignCode): ErrorFacts {
+export function errorOf(code: ErrorCode | ForeignCode): ErrorTraits {
   const [kind, meaning, next, ...traits] = isCataloged(code) ? errorCatalog[code] : fallback(code);
   const { exit, http, retry } = kinds[kind];
   return { exit: exitCodes[exit], http, retry, meaning, next, traits };

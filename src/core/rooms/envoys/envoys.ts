@@ -234,10 +234,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           ctx.respond(call, waitReply(refusals.remembering, 2_000));
       },
       due: () => this.#onDue(ctx),
-      facts: {
+      events: {
         "past-beacon": () => beginRemembering(room, ctx),
         "past-fleet": ({ rows }) => rememberFleet(room, rows, ctx),
-        renamed: (fact) => followRenames(room, fact, ctx),
+        renamed: (event) => followRenames(room, event, ctx),
         "dead-bolts": () => {
           tellRemoved(room);
           checkUnservedRecords(room, ctx);
@@ -248,7 +248,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           // The copy of a former primary opens after the start, when no partner keeps the pair's timer running.
           room.pair.dueAt ??= ctx.world.now;
         },
-        "served-elsewhere": (fact) => onServedElsewhere(room, fact, ctx),
+        "served-elsewhere": (event) => onServedElsewhere(room, event, ctx),
         recorded: ({ checkIns }) => serveRecorded(room, checkIns, ctx),
         retry: ({ envoys }) => pushes.pushForRetry(room, envoys, ctx),
         "rolled-back": ({ before }) => this.#rollbackPush.begin(room, before, ctx.world.now),

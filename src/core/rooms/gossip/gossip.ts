@@ -16,7 +16,7 @@ import type { Beacon, SignedBeacon } from "../../protocol/fleet.ts";
 import type { PeerNotification } from "../../protocol/peer.ts";
 import type { Room, Handlers, EventHandlers } from "../room.ts";
 import type { Silence, StatusReport } from "../../protocol/status.ts";
-import type { CallOutcome, Fact, World } from "../context.ts";
+import type { CallOutcome, RoomEvent, World } from "../context.ts";
 import { ageOf, highWaterOf, sendsBeacons, staleAfter, writeHighWater } from "./peer.ts";
 import { heldUs, onBeacon, onOwnBeacon } from "./received-beacons.ts";
 import { onExchangeNotStored, onExchangeReply, onExchangeStored, onExchangesDue } from "./exchange.ts";
@@ -302,8 +302,8 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
       start: () => this.#start(ctx),
       stop: () => this.#stop(ctx),
       due: () => this.#onDue(ctx),
-      facts: {
-        merged: (fact) => this.#onMerged(fact, ctx),
+      events: {
+        merged: (event) => this.#onMerged(event, ctx),
         "own-row": ({ row }) => {
           if (!hasPeers(ctx.world)) return;
           pushOwn(room, row, ctx);
@@ -340,14 +340,14 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     }
   }
 
-  #onMerged(fact: Extract<Fact, { type: "merged" }>, ctx: GossipContext): void {
+  #onMerged(event: Extract<RoomEvent, { type: "merged" }>, ctx: GossipContext): void {
     const room = this.#room;
     ownDigest(room.state.exchanges, ctx.world);
-    if (fact.rows.length > 0) {
+    if (event.rows.length > 0) {
       this.#followRoster(ctx);
-      relayRows(room, fact.rows, ctx);
+      relayRows(room, event.rows, ctx);
     }
-    if (fact.profiles.some(({ message }) => message.origin === ctx.world.self)) sendBeaconSoon(room, ctx);
+    if (event.profiles.some(({ message }) => message.origin === ctx.world.self)) sendBeaconSoon(room, ctx);
   }
 
   #onDue(ctx: GossipContext): void {

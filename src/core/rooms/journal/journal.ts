@@ -82,7 +82,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
         "kept-entries": (request, call) => readShelf(state, call, request, ctx),
         "keep-journal": (request, call, from) => takeOffer(state, call, from, request, ctx),
       },
-      facts: {
+      events: {
         journaled: () => tellSoon(state, ctx.world),
         // A witness that leaves the spanner takes its testimony along, so the next member steps in.
         merged: ({ rows }) => {

@@ -109,7 +109,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
           if (isValid && this.#limits.get(bolt)?.hash === hash) this.#limits.set(bolt, { hash, nodes });
         },
       },
-      facts: {
+      events: {
         merged: ({ profiles }) => this.#readLimits(profiles, ctx),
         settings: () => {
           this.#limits.clear();

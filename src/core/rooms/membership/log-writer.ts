@@ -9,7 +9,7 @@ import type { Signed, StoreFailure, Write } from "../../protocol/durable.ts";
 import { genesisHeader } from "../../roster/roster.ts";
 import { encodeRow, rowIdOfPayload } from "../../roster/row-codec.ts";
 import type { Genesis, PublishPolicy, RowDraft, SignedRow } from "../../roster/row.ts";
-import type { CallId, Fact, World } from "../context.ts";
+import type { CallId, RoomEvent, World } from "../context.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
 import { countStatement, checkPace } from "./answers.ts";
 import { draftClaim, draftPin, onClaimFailed, onClaimed, onPinned } from "./claim.ts";
@@ -209,7 +209,7 @@ type PolicyOrder = Extract<LogOrder, { type: "policy" }>;
 
 /** Queues the rows for a policy that the policy room wants published: those that announce it, and its own. */
 export function onPublish(
-  { call, tree, bytes, comment, above, announced = [], beside }: Extract<Fact, { type: "publish" }>,
+  { call, tree, bytes, comment, above, announced = [], beside }: Extract<RoomEvent, { type: "publish" }>,
   room: MembershipRoom,
   ctx: MembershipContext,
 ): void {
@@ -219,7 +219,7 @@ export function onPublish(
 
 /** Queues the row for an act about a rollout, or for a freeze or hold. */
 export function onAct(
-  order: Extract<Fact, { type: "act" | "pause" }>,
+  order: Extract<RoomEvent, { type: "act" | "pause" }>,
   room: MembershipRoom,
   ctx: MembershipContext,
 ): void {

@@ -125,7 +125,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
         promote: (probe, call, replies) => onPrimaryProbed(call, probe, replies, room, ctx),
         probe: (probe, call, replies) => onProbed(call, probe, replies, room, ctx),
       },
-      facts: {
+      events: {
         merged: ({ rows }) => {
           noteRecoveryRows(rows, ctx);
           readCopies(room, ctx, true);
@@ -137,10 +137,10 @@ export class Membership implements Room<MembershipContinuations, MembershipState
         revoked: register,
         jump: register,
         linked: () => (ctx.world.config.mode === "standalone" ? register() : undefined),
-        act: (fact) => onAct(fact, room, ctx),
-        pause: (fact) => onAct(fact, room, ctx),
-        publish: (fact) => onPublish(fact, room, ctx),
-        "journal-handed-on": (fact) => queueLeave(fact, room, ctx),
+        act: (event) => onAct(event, room, ctx),
+        pause: (event) => onAct(event, room, ctx),
+        publish: (event) => onPublish(event, room, ctx),
+        "journal-handed-on": (event) => queueLeave(event, room, ctx),
         "missing-rows": () => this.#conclude(ctx),
         unlinked: () => this.#conclude(ctx),
         "orders-released": () => this.#conclude(ctx),

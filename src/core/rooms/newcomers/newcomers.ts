@@ -78,7 +78,7 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
           ctx.respond(call, { type: "accepted" });
         },
       },
-      facts: {
+      events: {
         seats: followSeats,
         forgotten: followSeats,
         // The peer may have restarted, and have nothing to report.

@@ -5,7 +5,7 @@
  *   an order --orders.ts--> a PAUSE row --standing.ts--> a check-in is answered with no version, and told why
  *   an agent shows its holds --shown.ts--> all bolts --in-force.ts--> lists, checks and rollouts
  *
- * This file routes requests, facts and outcomes, and decides about check-ins.
+ * This file routes requests, events and outcomes, and decides about check-ins.
  */
 import { parsePin } from "../../authors/release.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
@@ -85,7 +85,7 @@ export class Pauses implements Room<PausesContinuations, PausesState> {
       notStored: {
         local: ({ call }, why) => (call === null ? undefined : onWritten(room, call, failedWrite(why), ctx)),
       },
-      facts: {
+      events: {
         merged: ({ rows }) => {
           const bodies = rows.flatMap(({ message: { body } }) => (body.kind === "pause" ? body : []));
           if (bodies.length > 0) this.#pushHeld(bodies, ctx);

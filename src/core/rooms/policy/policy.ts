@@ -22,7 +22,7 @@ import { policyLimits } from "../../policy/policy.ts";
 import type { LoadPage, SavedState, Write } from "../../protocol/durable.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
 import type { SignedRow } from "../../roster/row.ts";
-import type { CallId, Fact, World } from "../context.ts";
+import type { CallId, RoomEvent, World } from "../context.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { followRollout, onBaseLoaded, serve } from "./base.ts";
@@ -187,7 +187,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         "file-part": ({ digest, from }, call) => givePart(room.files, { call, digest, isAgent: false }, from, ctx),
         "dry-run": (page, call, from) => jobs.takePage(room.dryRuns, call, from, page, ctx),
       },
-      facts: {
+      events: {
         merged: ({ rows }) => {
           if (rows.length === 0) return;
           noteForgotten(room, rows, ctx);
@@ -203,7 +203,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         phase: update,
         policy: update,
         acted: ({ refusal }) => (refusal === null ? update() : undefined),
-        published: (fact) => this.#onPublished(fact, ctx),
+        published: (event) => this.#onPublished(event, ctx),
       },
     };
   }
@@ -372,7 +372,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
    * The membership room has written a POLICY row, or failed to. `call` is null for the rows that a bolt
    * writes by itself (`publishFirst`, `restateIfDue`).
    */
-  #onPublished({ call, outcome }: Extract<Fact, { type: "published" }>, ctx: PolicyContext): void {
+  #onPublished({ call, outcome }: Extract<RoomEvent, { type: "published" }>, ctx: PolicyContext): void {
     if (call === null) {
       this.#room.isWritingUnasked = false;
       // It is retried at the next event; at once it would only fail again.
@@ -455,7 +455,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         accepted.filter(({ tree }) => room.held.has(tree)),
         ctx,
       );
-    // The base has to be known before anything is deleted. The fact that tells it causes the next update.
+    // The base has to be known before anything is deleted. The event that tells it causes the next update.
     if (followRollout(room, ctx)) return;
     const isServable = (tree: string): boolean =>
       room.held.has(tree) && !room.unservable.has(tree) && mayServe(room.authors, tree);

@@ -12,7 +12,7 @@ import { isServedRow, type FleetKey } from "../../fleet-model/fleet-row.ts";
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import type { EnvoyLocation } from "../../protocol/peer.ts";
 import type { Room, Handlers, RequestHandlers } from "../room.ts";
-import type { Fact, World, UnservedView } from "../context.ts";
+import type { RoomEvent, World, UnservedView } from "../context.ts";
 import { isFormerRow } from "../former-names.ts";
 import { findRows, reportFencedBolts, showMissedProof, startRecovery, heldFleets, rowsAge } from "./replicas.ts";
 import { continueAll, hasScans, onParts } from "./pending-queries.ts";
@@ -277,7 +277,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
         failures: (pending, call, replies) => answerFailures(room, call, pending, replies, ctx),
         trend: (pending, call, replies) => answerTrend(call, pending, replies, ctx),
       },
-      facts: {
+      events: {
         ordered: ({ bolts }) => {
           watch(room, bolts, world);
           room.refreshing.hasOpenOrder = true;
@@ -300,8 +300,8 @@ export class Query implements Room<QueryContinuations, QueryState> {
         },
         "dead-bolts": seekGone,
         "primary-away": followGone,
-        arrived: (fact) => {
-          if (hasHigherPlacement(room, fact)) ctx.offer({ type: "served-elsewhere" });
+        arrived: (event) => {
+          if (hasHigherPlacement(room, event)) ctx.offer({ type: "served-elsewhere" });
         },
         "past-beacon": ({ beacon }) => startRecovery(room, beacon, ctx),
       },
@@ -380,7 +380,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
  */
 function hasHigherPlacement(
   { replicas }: QueryRoom,
-  { envoy, placement }: Extract<Fact, { type: "arrived" }>,
+  { envoy, placement }: Extract<RoomEvent, { type: "arrived" }>,
 ): boolean {
   return [...replicas].some(([owner, { history }]) => {
     const row = history.tree.get(envoy);

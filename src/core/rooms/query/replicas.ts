@@ -153,7 +153,7 @@ export function momentOf(atMs: number, { now, wallMs }: World): Micros {
 }
 
 /**
- * Tells the other rooms, by the fact `dead-bolts`, when the set of fenced and departed bolts has changed, or when the
+ * Tells the other rooms, by the event `dead-bolts`, when the set of fenced and departed bolts has changed, or when the
  * replica of such a bolt has appeared or gone.
  */
 export function reportFencedBolts({ replicas, fencedBolts }: QueryRoom, ctx: QueryContext): void {

@@ -77,7 +77,7 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
           ctx.refuse(call, failedWrite(why));
         },
       },
-      facts: {
+      events: {
         reconciled: ({ bolt }) => {
           if (state.saved?.state === "behind" && !state.reconciled.includes(bolt))
             state.reconciled = [...state.reconciled, bolt];

@@ -4,7 +4,7 @@
  * switched off, and pass its wave.
  */
 import { after, ofMs } from "../../kernel/time.ts";
-import type { Fact, World } from "../context.ts";
+import type { RoomEvent, World } from "../context.ts";
 import { beginAnew, dropAllWatches, dropWatch, touch } from "./disk.ts";
 import type { RolloutsRoom, RolloutsState } from "./state.ts";
 
@@ -25,7 +25,7 @@ export function keepLeftovers({ state, machines }: RolloutsRoom, { policy }: Wor
 
 export function onLeftoverHeard(
   state: RolloutsState,
-  { envoy, shown, given }: Extract<Fact, { type: "heard" }>,
+  { envoy, shown, given }: Extract<RoomEvent, { type: "heard" }>,
   { now, policy }: World,
 ): void {
   const watch = state.watches.get(envoy);

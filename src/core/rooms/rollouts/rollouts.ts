@@ -7,7 +7,7 @@
  *   a round (round.ts) --> the wave is closed --reports.ts--> all bolts --gate.ts--> the next wave is open
  *                      --> a halt, a lapse or the finish (acts.ts)
  *
- * This file routes requests, facts and outcomes, and follows the served version from one rollout to the next.
+ * This file routes requests, events and outcomes, and follows the served version from one rollout to the next.
  */
 import type {
   CheckInDetails,
@@ -25,7 +25,7 @@ import type { Deadline } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import { isStuck, type RolloutBrief, type RolloutStatus } from "../../protocol/rollouts.ts";
 import { accepts } from "../accepted-bolts.ts";
-import type { CallId, Fact, World } from "../context.ts";
+import type { CallId, RoomEvent, World } from "../context.ts";
 import { keyOf, ordersOf } from "../rollout-acts.ts";
 import type { Handlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
@@ -135,17 +135,17 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
         saved: ({ checkIns }) => onSaved(state, checkIns, [], ctx),
         act: ({ call }, why) => ctx.offer({ type: "acted", call, refusal: failedWrite(why) }),
       },
-      facts: {
+      events: {
         policy: () => this.#follow(ctx),
         merged: ({ rows }) => (rows.length > 0 ? this.#forget(world) : undefined),
         linked: ({ bolt }) => (world.rollout === null ? undefined : tellOwn(state, bolt, ctx)),
         "orders-released": () => this.#reconsider(world),
-        "checked-in": (fact) => this.#onCheckIn(fact, ctx),
-        heard: (fact) => onLeftoverHeard(state, fact, world),
+        "checked-in": (event) => this.#onCheckIn(event, ctx),
+        heard: (event) => onLeftoverHeard(state, event, world),
         "signed-off": ({ envoy }) => onSignedOff(room, envoy, world),
         forgotten: ({ envoys }) => onForgotten(room, envoys, world),
-        reported: (fact) => this.#onRun(fact, world),
-        acted: (fact) => this.#onActed(fact, ctx),
+        reported: (event) => this.#onRun(event, world),
+        acted: (event) => this.#onActed(event, ctx),
       },
     };
   }
@@ -306,7 +306,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     save(state, ctx);
   }
 
-  #onCheckIn({ call, envoy, details, offer }: Extract<Fact, { type: "checked-in" }>, ctx: RolloutsContext): void {
+  #onCheckIn({ call, envoy, details, offer }: Extract<RoomEvent, { type: "checked-in" }>, ctx: RolloutsContext): void {
     const { state, machines } = this.#room;
     const scene = sceneOf(this.#room, ctx.world);
     const machine = machines.get(envoy);
@@ -317,7 +317,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     save(state, ctx);
   }
 
-  #onRun({ envoy, run, before }: Extract<Fact, { type: "reported" }>, world: World): void {
+  #onRun({ envoy, run, before }: Extract<RoomEvent, { type: "reported" }>, world: World): void {
     const { state } = this.#room;
     const scene = sceneOf(this.#room, world);
     if (scene === null) return;
@@ -333,7 +333,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     roundSoon(state, world);
   }
 
-  #onActed({ call, refusal }: Extract<Fact, { type: "acted" }>, ctx: RolloutsContext): void {
+  #onActed({ call, refusal }: Extract<RoomEvent, { type: "acted" }>, ctx: RolloutsContext): void {
     const { state } = this.#room;
     if (call === null) {
       state.isActing = false;

@@ -8,7 +8,7 @@ import { installFunctions } from "./bootstrap-install.ts";
 import { proxyFunction } from "./bootstrap-proxy.ts";
 import { proxyFile } from "../../../adapters/os/proxy-settings.ts";
 
-export interface BootstrapFacts extends AgentManifest {
+export interface BootstrapInputs extends AgentManifest {
   /** https://HOST:PORT of this server. */
   readonly url: string;
   /** SHA-256 of its TLS key, hex. */
@@ -16,7 +16,7 @@ export interface BootstrapFacts extends AgentManifest {
 }
 
 /** Throws when a value has characters that could end its quotes. */
-export function bootstrapScript({ url, tlsPin, version, files }: BootstrapFacts): string {
+export function bootstrapScript({ url, tlsPin, version, files }: BootstrapInputs): string {
   for (const fact of [url, tlsPin, version, ...files.map(({ sha256 }) => sha256)]) {
     if (!/^[A-Za-z0-9:/._+[\]-]+$/u.test(fact))
       throw new Error("a value of the bootstrap script has unsafe characters");

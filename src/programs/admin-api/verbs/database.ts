@@ -1,6 +1,6 @@
 /** The verbs for a disk that cannot be trusted: read the databases from it, and accept what it has lost. */
 import { z } from "zod";
-import { copyFault, recordsText, type DatabaseState } from "../../../adapters/checks/disk-facts.ts";
+import { copyFault, recordsText, type DatabaseState } from "../../../adapters/checks/disk-readings.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Json } from "../../../adapters/status/json.ts";
 import type { DiskParts, ServerParts } from "../server-parts.ts";
@@ -24,7 +24,7 @@ export const databaseVerbs = {
     answer: async (_input, parts) => {
       const disk = diskOf(parts);
       await disk.readAll();
-      const { own, copies, damagedRecords } = disk.facts();
+      const { own, copies, damagedRecords } = disk.readings();
       const damage = own.fault ?? own.damage ?? (damagedRecords > 0 ? recordsText(damagedRecords) : null);
       const kept = copies.map((copy) => checkedOf(copy.primary, copy, copyFault(copy)));
       return { answer: "database-checked", databases: [checkedOf(null, own, damage), ...kept] };

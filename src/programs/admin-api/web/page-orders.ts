@@ -72,7 +72,7 @@ export interface PageSession {
 }
 
 /** What the sign-in page learns. `signedOut` is null unless the browser has the cookie of a session that ended. */
-export interface SignInFacts {
+export interface SignInDetails {
   readonly name: string;
   readonly tlsPin: string;
   /** The identity provider for people, if there is one. */

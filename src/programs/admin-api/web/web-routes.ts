@@ -20,11 +20,11 @@ import { nothingHere } from "../http/http-errors.ts";
 import { sendRefusal } from "../http/refusal-page.ts";
 import type { WebFile, WebFiles } from "../web-files.ts";
 import { webSessionLimits, type WebSessions } from "./web-sessions.ts";
-import { isPageOrder, type PageSession, type SignInFacts } from "./page-orders.ts";
+import { isPageOrder, type PageSession, type SignInDetails } from "./page-orders.ts";
 
 export interface WebOptions extends WebParts {
   /** What the sign-in page says of this server. Strangers read it too. */
-  readonly server: () => Omit<SignInFacts, "signedOut">;
+  readonly server: () => Omit<SignInDetails, "signedOut">;
 }
 
 interface Routes extends WebOptions {
@@ -128,7 +128,7 @@ export function addWebRoutes(app: FastifyInstance, routes: Routes): void {
   app.get("/api/v1/web/server", { schema: hidden }, (request, reply) => {
     if (!hosts.isOwn(request.host)) return sendRefusal(reply, 403, hostRefusal(request.host));
     const secret = secretIn(request, sessions);
-    const facts: SignInFacts = { ...routes.server(), signedOut: secret === null ? null : sessions.whyEnded(secret) };
+    const facts: SignInDetails = { ...routes.server(), signedOut: secret === null ? null : sessions.whyEnded(secret) };
     return reply.send({ ...facts, issuer: routes.issuer() });
   });
   addSessionRoutes(app, routes);

@@ -1,6 +1,6 @@
 /** `database check` and `database accept-loss`: read a server's databases from the disk, and go on after a loss. */
 import type { Command } from "commander";
-import { lossText } from "../../../adapters/checks/disk-facts.ts";
+import { lossText } from "../../../adapters/checks/disk-readings.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";

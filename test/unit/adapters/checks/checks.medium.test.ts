@@ -98,7 +98,7 @@ test("a silent peer gets no more time because its link comes up again", () => {
   const checksAt = (nowMs: number): string[] => {
     links.onLink(west, false, "connection reset", nowMs);
     links.onLink(west, true, "", nowMs);
-    return problemsOf(spannerFindings(status, links.facts(status, nowMs))).map(({ check }) => check);
+    return problemsOf(spannerFindings(status, links.inputs(status, nowMs))).map(({ check }) => check);
   };
   expect([0, 6_000, 12_000, 18_000].map(checksAt)).toEqual([[], [], ["peer west-1"], ["peer west-1"]]);
 });
@@ -123,8 +123,8 @@ test("a standby without a whole copy is not advised a promotion that would be re
   expect(found(verdict, "b2", "primary b1")?.next).toMatch(/could come back.*server promote b1 --without-copy$/u);
   const standby = verdict.run.bolt("b2");
   const status = standby.status() ?? expect.unreachable();
-  for (const facts of [{ ...standby.checkFacts(), isCopyOpening: true }, {}])
-    expect(pairFindings(status, facts)[0]?.next).toMatch(/server promote b1$/u);
+  for (const inputs of [{ ...standby.checkInputs(), isCopyOpening: true }, {}])
+    expect(pairFindings(status, inputs)[0]?.next).toMatch(/server promote b1$/u);
 });
 
 test("twin rows, which stay for ever, are not given as two processes that run now, and hide no other state", () => {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { keysNeedingRestart, withoutRestart } from "../../../../src/adapters/config/reload.ts";
 import {
   readServerConfig,
-  type MachineFacts,
+  type HostDetails,
   type ServerConfig,
 } from "../../../../src/adapters/config/server-config.ts";
 import { problemText } from "../../../../src/adapters/yaml/problem.ts";
@@ -11,7 +11,7 @@ import { noPeers } from "../../../../src/core/protocol/pair.ts";
 
 const machine = { hostname: "East-1.example.com", folder: "/etc/vigo" };
 
-function configOf(text: string, facts: MachineFacts = machine): ServerConfig {
+function configOf(text: string, facts: HostDetails = machine): ServerConfig {
   const answer = readServerConfig(text, "server.yaml", facts);
   if (!answer.ok) throw new Error(answer.problems.map(problemText).join("\n"));
   return answer.config;

@@ -13,7 +13,7 @@ import type { StoreFailure, Write } from "../../../../src/core/protocol/durable.
 import { rowWrite, runOf, runWrite, settingWrite, someRows } from "../../../support/durable-writes.ts";
 import { openDatabaseAt } from "../../../support/store-disks.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
-import { spaceResult } from "../../../../src/adapters/checks/disk-facts.ts";
+import { spaceResult } from "../../../../src/adapters/checks/disk-readings.ts";
 
 const rows = someRows(1).map(rowWrite);
 

@@ -59,7 +59,7 @@ async function server(pattern = "*.east.example.com", multicast = "auto") {
       clockMs: () => clock.ms,
       hasInherited: () => false,
       onEvent: (verb) => events.push(verb),
-      facts: (status) => links.facts(status, clock.ms),
+      inputs: (status) => links.inputs(status, clock.ms),
     });
     return last;
   };

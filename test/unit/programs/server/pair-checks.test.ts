@@ -48,8 +48,8 @@ test("each problem of a pair is found, with its next step", () => {
 
 test("server.yaml is not blamed while the agreement is on its way, or cannot come", () => {
   const pair = primary({}, "one-sided");
-  for (const facts of [{ awaited: new Set([west]) }, { justLinked: new Set([west]) }])
-    expect(problemsOf(pairFindings({ ...statusReport(), pair }, facts))).toEqual([]);
+  for (const inputs of [{ awaited: new Set([west]) }, { justLinked: new Set([west]) }])
+    expect(problemsOf(pairFindings({ ...statusReport(), pair }, inputs))).toEqual([]);
   expect(problems(primary({ state: "seeding" }, "one-sided"))).toMatch(/^copy warning/u);
   expect(problems(pair, { bolts: [boltReport({ linkUp: false })] })).toMatch(/^standby west-1 failed: start/u);
 });

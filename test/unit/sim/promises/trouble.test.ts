@@ -1,7 +1,7 @@
 /** The judges of P1, P10 and upgrades report a server that does not tell the truth. */
 import { expect, test } from "vitest";
 import type { ScenarioRun } from "../../../../sim/play/scenario-run.ts";
-import type { CheckFacts } from "../../../../src/adapters/checks/checks.ts";
+import type { CheckInputs } from "../../../../src/adapters/checks/checks.ts";
 import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
 import type { BoltReport, StatusReport } from "../../../../src/core/protocol/status.ts";
 import { playLines } from "../../../support/play-lines.ts";
@@ -46,11 +46,11 @@ const showingBolts = (change: (bolt: BoltReport) => Partial<BoltReport>): ((run:
   showing((status) => ({ ...status, bolts: status.bolts.map((bolt) => ({ ...bolt, ...change(bolt) })) }));
 
 const checking =
-  (facts: CheckFacts) =>
+  (facts: CheckInputs) =>
   (run: ScenarioRun): void => {
     const server = run.bolt("b1");
-    const real = server.checkFacts.bind(server);
-    server.checkFacts = () => ({ ...real(), ...facts });
+    const real = server.checkInputs.bind(server);
+    server.checkInputs = () => ({ ...real(), ...facts });
   };
 
 const move = "at: 20s, do: reassign, on: b2, envoy: web1.b1.example.com, from: b1, to: b2";
@@ -187,8 +187,8 @@ test("SM-9 an upgrade that failed and is reported as done is reported", () => {
 test("P10 damage that a server does not show is reported", () => {
   const hidden = ({ world }: ScenarioRun): void => {
     for (const server of world.processes) {
-      const real = server.checkFacts.bind(server);
-      server.checkFacts = () => {
+      const real = server.checkInputs.bind(server);
+      server.checkInputs = () => {
         const { disk: _, ...others } = real();
         return others;
       };

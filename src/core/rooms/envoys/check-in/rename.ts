@@ -16,7 +16,7 @@ import type { Refusal } from "../../../kernel/refusal.ts";
 import { parseHostname } from "../../../pattern/hostname.ts";
 import { renameText } from "../../../protocol/journal-search.ts";
 import { nameOf } from "../../../roster/names.ts";
-import type { CallId, CallOutcome, Fact, World } from "../../context.ts";
+import type { CallId, CallOutcome, RoomEvent, World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { fallbackAbove } from "./fallback-list.ts";
 import {
@@ -138,7 +138,7 @@ export function onRelayedRename(
 /** Takes in renames at other bolts: frees the old hostnames of envoys that left this one, and ends moves under them. */
 export function followRenames(
   room: EnvoysRoom,
-  { envoys }: Extract<Fact, { type: "renamed" }>,
+  { envoys }: Extract<RoomEvent, { type: "renamed" }>,
   ctx: EnvoysContext,
 ): void {
   for (const renamed of envoys) endRenamedMove(room, renamed, ctx.world);

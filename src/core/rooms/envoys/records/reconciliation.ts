@@ -16,7 +16,7 @@ import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
 import { takenMax, type PeerReply } from "../../../protocol/peer.ts";
 import { limitOf } from "../../../protocol/tiny-limits.ts";
-import type { CallId, CallOutcome, Fact, World } from "../../context.ts";
+import type { CallId, CallOutcome, RoomEvent, World } from "../../context.ts";
 import type { EnvoysContext, EnvoysRoom, Reconciliation } from "../state.ts";
 import { arrivedState, removedRecord } from "./placement-transitions.ts";
 import { writeRecords } from "./record-writer.ts";
@@ -75,7 +75,7 @@ export function reconcileOnce({ reconciliation }: EnvoysRoom, { world }: EnvoysC
  */
 export function onServedElsewhere(
   room: EnvoysRoom,
-  { at }: Extract<Fact, { type: "served-elsewhere" }>,
+  { at }: Extract<RoomEvent, { type: "served-elsewhere" }>,
   ctx: EnvoysContext,
 ): void {
   const { now, config, links } = ctx.world;

@@ -232,7 +232,7 @@ test.each([
       for (const machine of alive) machine.checkIn(first);
       bench.run(1_000);
     }
-    return ephemeralFindings(first.machine.checkFacts().ephemeral)[0]?.result;
+    return ephemeralFindings(first.machine.checkInputs().ephemeral)[0]?.result;
   };
   if (leave) for (const machine of machines.slice(0, gone)) machine.checkIn(first, { isLeaving: true });
   expect([resultWith(machines.slice(gone), 25), recordsAt(first)]).toEqual([result, all - gone]);

@@ -214,11 +214,11 @@ test.each([
   east.restart();
   bench.link();
   bench.run(1_000);
-  expect(east.machine.checkFacts().brokenJournals).toEqual(["west"]);
+  expect(east.machine.checkInputs().brokenJournals).toEqual(["west"]);
   expect(verdictOnWest(east)).toMatchObject(broken);
   expect(list(west, { kind: "event", verb: "journal-broken" }).entries).toMatchObject([{ aboutName: "west" }]);
   expect(verdictOnWest(east, bench.wallMs)?.state).toBe("intact");
-  expect(east.machine.checkFacts().brokenJournals).toEqual([]);
+  expect(east.machine.checkInputs().brokenJournals).toEqual([]);
 });
 
 test.each([
@@ -462,9 +462,9 @@ test("JO-7 a verification without the witness of a break ends the warning only i
   expect(verdictOnWest(west)?.state).toBe("broken");
   east.crash();
   verdictOnWest(west);
-  expect(west.machine.checkFacts().brokenJournals).toEqual(["west"]);
+  expect(west.machine.checkInputs().brokenJournals).toEqual(["west"]);
   verdictOnWest(west, bench.wallMs);
-  expect(west.machine.checkFacts().brokenJournals).toEqual([]);
+  expect(west.machine.checkInputs().brokenJournals).toEqual([]);
 });
 
 test("a peer that reads forward gets no entries that only wait to be dropped", () => {

@@ -5,15 +5,15 @@ import { extended } from "../../core/kernel/collections.ts";
 import type { BoltId } from "../../core/kernel/id.ts";
 import { toMs, type Micros } from "../../core/kernel/time.ts";
 import { successorOf } from "../../core/roster/routing.ts";
-import type { CheckFacts } from "./checks.ts";
+import type { CheckInputs } from "./checks.ts";
 
 /** How many offline envoys a finding names. */
 const offlineNamed = 3;
 
-export function boltFacts(bolt: Bolt, store: TimedStore): CheckFacts {
-  const facts = bolt.checkFacts();
-  return extended(facts, {
-    newKeys: newKeysOf(facts.accept ?? [], bolt),
+export function boltInputs(bolt: Bolt, store: TimedStore): CheckInputs {
+  const inputs = bolt.checkInputs();
+  return extended(inputs, {
+    newKeys: newKeysOf(inputs.accept ?? [], bolt),
     policyLines: bolt.policy?.policy.lines,
     offline: bolt.served.lastOffline(offlineNamed),
     enrollmentTokens: bolt.lastingTokens(),

@@ -9,7 +9,7 @@ import { spreadUs, type Knowledge } from "./news.ts";
 
 export type Question = Pick<SentRequest, "to" | "sentUs">;
 
-export interface Facts {
+export interface GroundTruth {
   readonly scene: Scene;
   readonly machines: Machines;
   readonly knowledge: Knowledge;

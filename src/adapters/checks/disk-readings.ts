@@ -24,7 +24,7 @@ export interface CopyState extends DatabaseState {
   readonly waitMs: number;
 }
 
-export interface DiskFacts {
+export interface DiskReadings {
   readonly own: DatabaseState;
   readonly copies: readonly CopyState[];
   /** The fault or damage of the server's own database, with the ways back. */
@@ -45,7 +45,7 @@ export const commitWaitMaxMs = 10_000;
 const gibibyte = 2 ** 30;
 
 /** A share alone would warn too early on a large disk, and an amount alone always on a small one. */
-export function spaceResult(space: DiskFacts["space"]): "ok" | "warning" | "failed" {
+export function spaceResult(space: DiskReadings["space"]): "ok" | "warning" | "failed" {
   if (space === null) return "ok";
   const { freeBytes, sizeBytes } = space;
   if (freeBytes < 0.02 * sizeBytes) return freeBytes < gibibyte ? "failed" : "warning";
@@ -63,18 +63,18 @@ export function recordsText(damagedRecords: number): string {
   return `has ${countText(damagedRecords, "damaged record")} among its runs and its journal`;
 }
 
-export function lossText({ foundMs, commits }: NonNullable<DiskFacts["lostWrites"]>): string {
+export function lossText({ foundMs, commits }: NonNullable<DiskReadings["lostWrites"]>): string {
   return commits === null
     ? `at ${wallText(foundMs)} another file had been put in the place of the database`
     : `at the start of ${wallText(foundMs)} the database lacked at least ${countText(commits, "acknowledged write")}`;
 }
 
-export function isHung(commitWaitMs: number, disk?: DiskFacts): boolean {
+export function isHung(commitWaitMs: number, disk?: DiskReadings): boolean {
   return commitWaitMs > commitWaitMaxMs || disk?.copies.some(({ waitMs }) => waitMs > commitWaitMaxMs) === true;
 }
 
-/** A simulated disk has `DiskFacts` only once damage was found on it. */
-export function diskReportOf(commitWaitMs: number, disk?: DiskFacts): DiskReport {
+/** A simulated disk has `DiskReadings` only once damage was found on it. */
+export function diskReportOf(commitWaitMs: number, disk?: DiskReadings): DiskReport {
   const states: DiskReport["states"][number][] = isHung(commitWaitMs, disk) ? ["hung"] : [];
   if (disk === undefined) return { states, damagedCopies: [] };
   if (disk.own.fault !== null) states.push("deleted");
