@@ -94,7 +94,7 @@ gossip:
     bug: A bolt from a backup stays below its forgotten incarnation.
     about: membership
     in: src/core/rooms/gossip/received-beacons.ts
-    replace: 'ctx.offer({ type: "jump", above: message.incarnation });'
+    replace: 'ctx.emit({ type: "jump", above: message.incarnation });'
     with: ""
   past-beacon-ignored:
     bug: A bolt from a backup does not ask what became of its fleet.

@@ -1,7 +1,7 @@
 /**
  * The state machine of one server (a bolt). Its features live in rooms, which never call each other. They share the
  * world (roster, clock, configuration), which only this file changes, and they emit events to each other. A step routes
- * one input to a room, then offers each new event to all rooms in a fixed order until none has anything left to do.
+ * one input to a room, then passes each new event to all rooms in a fixed order until none has anything left to do.
  *
  *   input -> the room's handler -> effects, events, new rows -> events to all rooms -> ... -> quiet -> effects out
  *
@@ -431,7 +431,7 @@ export class Bolt implements Machine<BoltImage> {
     if (!this.#intake.add(incoming)) this.#resumeStored(incoming.operation, []);
   }
 
-  /** Handles events and new rows until no room offers any more. */
+  /** Handles events and new rows until no room emits any more. */
   #settle(): void {
     for (let task = this.#outbox.nextTask(); task !== undefined; task = this.#outbox.nextTask()) {
       if (task.type === "rows") this.#addRows(task.incoming);
@@ -459,7 +459,7 @@ export class Bolt implements Machine<BoltImage> {
     }
     if (event.type === "settings") this.#world.applySettings(event.settings);
     if (changesKeyring(event)) this.#keyring.invalidate();
-    this.#rooms.offer(event);
+    this.#rooms.dispatch(event);
   }
 
   /** Copies the membership room's phase into the world, and tells all rooms if it has changed. */

@@ -198,7 +198,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
     this.#journal.commit(waiting, [{ type: "reset" }, ...writes], []);
   }
 
-  offer(event: RoomEvent): void {
+  emit(event: RoomEvent): void {
     this.#outbox.event(event);
   }
 

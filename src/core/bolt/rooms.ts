@@ -276,7 +276,7 @@ export class Rooms {
     this.policy.onAgentFile(call, hostname, request, ctx);
   }
 
-  offer(event: RoomEvent): void {
+  dispatch(event: RoomEvent): void {
     for (const ctx of this.#inOrder) dispatchEvent(ctx.handlers, event);
   }
 

@@ -545,7 +545,7 @@ export interface RoomContext<Own extends Continuations> {
   ): void;
   /** Moves this bolt to the spanner of these rows; those of the old one are gone (GR-3). */
   switchSpanner(rows: readonly SignedRow[], continuation: ContinuationOf<Own, "store">): void;
-  offer(event: RoomEvent): void;
+  emit(event: RoomEvent): void;
   note(note: Note): void;
 }
 

@@ -437,7 +437,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.#room.pair.informed.delete(envoy);
     if (state.type === "held") this.#room.served.add(state.receipt.message, ctx.world.config.checkinUs);
     else this.#room.served.remove(entry.record, hadPush || pushes.hasPush(this.#room, envoy));
-    ctx.offer({ type: "seats" });
+    ctx.emit({ type: "seats" });
     this.#room.ownFleet.markDirty(entry.record.envoy);
     countEnvoys(this.#room, ctx.world);
     followArrival(this.#room, before, entry.record, ctx);

@@ -299,7 +299,7 @@ function endExchange({ room, peer: id, exchange, ctx }: ExchangeRun, how: "done"
   else if (how === "broke-off" || !isEven) peer.failures++;
   if (peer.failures > 0) peer.backoffUntil = after(world.now, backoff(peer.failures, ctx));
   if (how !== "done") retryExchange(exchanges, id, peer, ctx);
-  else if (!exchange.isHeldBack) ctx.offer({ type: "reconciled", bolt: id });
+  else if (!exchange.isHeldBack) ctx.emit({ type: "reconciled", bolt: id });
   retryMissingRows(room, ctx);
 }
 

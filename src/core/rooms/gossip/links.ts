@@ -52,7 +52,7 @@ export function onPeerLinked(room: GossipRoom, id: BoltId, peer: Peer, ctx: Goss
   }
   sendBeaconSoon(room, ctx);
   planExchangeOnLink(room, id, peer, ctx);
-  ctx.offer({ type: "linked", bolt: id });
+  ctx.emit({ type: "linked", bolt: id });
   tellAnew(room, id, peer.link, ctx);
 }
 
@@ -62,7 +62,7 @@ function tellAnew(room: GossipRoom, id: BoltId, link: Link, ctx: GossipContext):
   delete link.saidDiskFailed;
   tellDisk(room, id, link, ctx);
   reportDisk(room, ctx);
-  ctx.offer({ type: "untold", bolt: id });
+  ctx.emit({ type: "untold", bolt: id });
 }
 
 /** The peer says whether it hears us by multicast. If not, it gets our beacons on the stream from now on. */

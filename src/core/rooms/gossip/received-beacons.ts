@@ -247,7 +247,7 @@ export function onOwnBeacon({ state }: GossipRoom, beacon: SignedBeacon, ctx: Go
     cover("a bolt jumped above an incarnation that it had forgotten");
     sender.jumpedAt = world.now;
     ctx.note({ what: "jump", detail: "restored from a backup; caught up with the other bolts" });
-    ctx.offer({ type: "jump", above: message.incarnation });
+    ctx.emit({ type: "jump", above: message.incarnation });
   }
 }
 
@@ -268,7 +268,7 @@ function reportPastBeacon(sender: GossipRoom["state"]["sender"], beacon: SignedB
     message.wallMs <= sender.startedWallMs || now <= after(sender.startedAt, clampInterval(config.tier1Us));
   if (isPast) sender.past = { incarnation: message.incarnation, number: message.number };
   if (message.fleet.root === ctx.world.fleetHead().root) return;
-  ctx.offer(isPast ? { type: "past-beacon", beacon } : { type: "served-elsewhere" });
+  ctx.emit(isPast ? { type: "past-beacon", beacon } : { type: "served-elsewhere" });
 }
 
 function mayJump(sender: GossipRoom["state"]["sender"], message: Beacon, world: World): boolean {

@@ -91,7 +91,7 @@ export function handOn(
   const { world } = ctx;
   const bolt = world.self;
   if (bolt === null || !isMemberKey(bolt, world))
-    return ctx.offer({ type: "journal-handed-on", call, successor, keepers: [] });
+    return ctx.emit({ type: "journal-handed-on", call, successor, keepers: [] });
   const request: KeepJournal = { type: "keep-journal", bolt, shelf: null, seq: head.seq, asOfMs: 0 };
   const others = shelvesOfGone(state, world).map(offerOf);
   const handing: HandingOn = { type: "handing-on", successor, others, keepers: [] };

@@ -157,7 +157,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
         testimonies: (asked, call, replies) => readChains(state, call, asked, replies, ctx),
         chains: (verification, call) => answerVerdicts(state, call, verification, ctx),
         "handing-on": ({ successor, keepers }, call) =>
-          ctx.offer({ type: "journal-handed-on", call, successor, keepers: keepers.toSorted(compareText) }),
+          ctx.emit({ type: "journal-handed-on", call, successor, keepers: keepers.toSorted(compareText) }),
       },
     };
   }

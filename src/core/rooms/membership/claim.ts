@@ -58,14 +58,14 @@ export function onReconfigure(
   const { settings, dryRun } = request;
   // As at any start, the other settings hold even if the patterns are refused.
   if (request.isConfirmed === true)
-    ctx.offer({ type: "settings", settings: { ...settings, patterns: ctx.world.config.patterns } });
+    ctx.emit({ type: "settings", settings: { ...settings, patterns: ctx.world.config.patterns } });
   const isClaim = claimsPatterns(ctx.world) && (isClaimPending(room.state) || needsClaim(settings, ctx.world));
   const refusal =
     patternsRefusal(settings.patterns) ?? (isClaim ? newClaimRefusal(settings.patterns, room, ctx.world) : null);
   if (refusal !== null) return ctx.refuse(call, refusal);
   if (dryRun) return ctx.respond(call, { type: "reconfigured", claimed: isClaim, dryRun: true });
   if (!isClaim) {
-    ctx.offer({ type: "settings", settings });
+    ctx.emit({ type: "settings", settings });
     return ctx.respond(call, { type: "reconfigured", claimed: false, dryRun: false });
   }
   const isQueued = queueRow(room.state, { type: "claim", call, patterns: settings.patterns, settings });
@@ -126,7 +126,7 @@ export function draftClaim(order: ClaimOrder, room: MembershipRoom, world: World
 /** The CLAIM is on disk: its settings apply. */
 export function onClaimed(order: ClaimOrder, ctx: MembershipContext): void {
   ctx.note({ what: "claimed", detail: order.patterns.join(" ") });
-  if (order.settings !== null) ctx.offer({ type: "settings", settings: order.settings });
+  if (order.settings !== null) ctx.emit({ type: "settings", settings: order.settings });
   if (order.call !== null) ctx.respond(order.call, { type: "reconfigured", claimed: true, dryRun: false });
 }
 

@@ -122,7 +122,7 @@ export function registerProfile(room: MembershipRoom, ctx: MembershipContext): v
   if (held !== undefined) {
     if (saysTheSame(held, wanted)) return;
     if (held.incarnation > followableMax) return;
-    if (held.incarnation > world.incarnation) return ctx.offer({ type: "jump", above: held.incarnation });
+    if (held.incarnation > world.incarnation) return ctx.emit({ type: "jump", above: held.incarnation });
   }
   room.state.isWritingProfile = true;
   ctx.store([], [{ type: "profile", profile: wanted }], { type: "profile" });

@@ -30,7 +30,7 @@ export function onLeave(
   const refusal = whyNotNow(successor, room, ctx.world);
   if (refusal !== null) return ctx.refuse(call, refusal);
   if (dryRun) return ctx.respond(call, { type: "left", row: null, dryRun: true });
-  if (ctx.world.links.size > 0) ctx.offer({ type: "leaving", call, successor });
+  if (ctx.world.links.size > 0) ctx.emit({ type: "leaving", call, successor });
   else queueLeave({ call, successor, keepers: [] }, room, ctx);
 }
 

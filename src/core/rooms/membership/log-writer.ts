@@ -181,9 +181,9 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
     case "policy":
       return onPolicySettled(order, outcome, ctx);
     case "act":
-      return ctx.offer({ type: "acted", call: order.call, refusal: outcome.ok ? null : outcome.refusal });
+      return ctx.emit({ type: "acted", call: order.call, refusal: outcome.ok ? null : outcome.refusal });
     case "pause":
-      return ctx.offer({ type: "pause-written", call: order.call, refusal: outcome.ok ? null : outcome.refusal });
+      return ctx.emit({ type: "pause-written", call: order.call, refusal: outcome.ok ? null : outcome.refusal });
     case "takeover":
       return outcome.ok ? onFenced(order, outcome.value, ctx) : ctx.refuse(order.call, outcome.refusal);
     case "promote":
@@ -214,7 +214,7 @@ export function onPublish(
   ctx: MembershipContext,
 ): void {
   if (queueRow(room.state, { type: "policy", call, tree, bytes, comment, above, announced, beside })) return;
-  ctx.offer({ type: "published", call, outcome: refused(refusals.busy) });
+  ctx.emit({ type: "published", call, outcome: refused(refusals.busy) });
 }
 
 /** Queues the row for an act about a rollout, or for a freeze or hold. */
@@ -249,8 +249,8 @@ export function writesOf(order: LogOrder): readonly Write[] {
 }
 
 export function onPolicySettled({ call }: PolicyOrder, outcome: Outcome<SignedRow>, ctx: MembershipContext): void {
-  if (!outcome.ok) return ctx.offer({ type: "published", call, outcome });
+  if (!outcome.ok) return ctx.emit({ type: "published", call, outcome });
   const { id, body } = outcome.value.message;
   const version = body.kind === "policy" ? body.version : 0;
-  ctx.offer({ type: "published", call, outcome: done({ row: id, version }) });
+  ctx.emit({ type: "published", call, outcome: done({ row: id, version }) });
 }

@@ -56,7 +56,7 @@ export function redeem(redemption: Redemption, room: MembershipRoom, ctx: Member
       if (room.state.admissions.has(claim.mint)) return awaitAdmission(redemption, room, ctx);
       return answerRefused(redemption, verdict.refusal, ctx, verdict.row);
     case "unknown":
-      ctx.offer({ type: "missing-rows", rows: [claim.mint] });
+      ctx.emit({ type: "missing-rows", rows: [claim.mint] });
       return answerRefused(
         redemption,
         refusals.inviteUnverifiable(

@@ -165,7 +165,7 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
     const isRepeated = seats + report.refused.length > 0 && world.now - at >= repeatAfter;
     if (!isRepeated && JSON.stringify(report) === JSON.stringify(before)) return;
     // From now on peers go by the beacon, so they need one with the expected envoys, and without the forgotten ones.
-    if ((seats === 0 && before.seats > 0) || report.signedOff < before.signedOff) ctx.offer({ type: "moved" });
+    if ((seats === 0 && before.seats > 0) || report.signedOff < before.signedOff) ctx.emit({ type: "moved" });
     state.told = { report, at: world.now };
     for (const { id } of world.roster.view().members) if (world.links.has(id)) this.#tell(id, ctx);
   }

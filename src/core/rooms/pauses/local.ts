@@ -50,5 +50,5 @@ export function carryOver(state: PausesState, ctx: PausesContext): void {
   if (body === undefined) return left.length < state.written.length ? write(state, left, null, ctx) : undefined;
   cover("a freeze or hold of a standalone server was carried into its spanner");
   state.isCarrying = true;
-  ctx.offer({ type: "pause", call: null, body });
+  ctx.emit({ type: "pause", call: null, body });
 }

@@ -42,7 +42,7 @@ export function takeOrder(room: PausesRoom, call: CallId, order: PauseOrder, ctx
   room.state.orders.set(call, { body, pauses, left, dryRun });
   if (dryRun) askOthers(room, call, ctx);
   else if (isAlone) addLocal(room.state, body, call, ctx);
-  else ctx.offer({ type: "pause", call, body });
+  else ctx.emit({ type: "pause", call, body });
 }
 
 /** `unique` differs for any two orders. */

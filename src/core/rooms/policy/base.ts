@@ -18,7 +18,7 @@ import type { PolicyContext, PolicyRoom } from "./state.ts";
 /** Serves a version, with its base if it needs one. `loaded` is a version that has just been read for that. */
 export function serve(room: PolicyRoom, live: LivePolicy, ctx: PolicyContext, loaded: LivePolicy | null = null): void {
   const rollout = rolloutOf(room, live, loaded, ctx);
-  ctx.offer(rollout === null ? { type: "policy", live } : { type: "policy", live, rollout });
+  ctx.emit(rollout === null ? { type: "policy", live } : { type: "policy", live, rollout });
 }
 
 /** Serves the same version anew if its rollout has ended, has begun again, or has another base. Returns whether so. */
@@ -27,7 +27,7 @@ export function followRollout(room: PolicyRoom, ctx: PolicyContext): boolean {
   if (live?.policy.plan === undefined) return false;
   const next = rolloutOf(room, live, null, ctx);
   const isSame = next?.base === rollout?.base && JSON.stringify(next?.staged) === JSON.stringify(rollout?.staged);
-  if (!isSame) ctx.offer(next === null ? { type: "policy", live } : { type: "policy", live, rollout: next });
+  if (!isSame) ctx.emit(next === null ? { type: "policy", live } : { type: "policy", live, rollout: next });
   return !isSame;
 }
 

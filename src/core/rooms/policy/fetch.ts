@@ -171,7 +171,7 @@ export function publishFirst(room: PolicyRoom, ctx: PolicyContext): void {
   const { digest: tree, version } = policy;
   const comment = room.standaloneHistory.findLast((one) => one.tree === tree)?.comment ?? "";
   const announced = stageCarriedOver(world);
-  ctx.offer({ type: "publish", call: null, tree, bytes: policy.bytes(), comment, above: version - 1, announced });
+  ctx.emit({ type: "publish", call: null, tree, bytes: policy.bytes(), comment, above: version - 1, announced });
 }
 
 /** The machines of a halt for which a STAGE row has room beside its canaries. */

@@ -242,7 +242,7 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
     ...(isPlain ? [] : [preface]),
     ...(rollback === undefined ? [] : [{ kind: "rollback", tree, ...rollback } as const]),
   ];
-  ctx.offer({
+  ctx.emit({
     type: "publish",
     call,
     tree,

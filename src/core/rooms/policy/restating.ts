@@ -32,5 +32,5 @@ export function restateIfDue(room: PolicyRoom, ctx: PolicyContext): void {
   const { row, version, tree, comment } = due.live;
   const announced = [{ kind: "restatement", row, version, tree } as const];
   ctx.note({ what: "policy-restated", detail: `version ${version}, so that bolts of earlier releases serve it too` });
-  ctx.offer({ type: "publish", call: null, tree, bytes: policy.bytes(), comment, above: 0, announced });
+  ctx.emit({ type: "publish", call: null, tree, bytes: policy.bytes(), comment, above: 0, announced });
 }

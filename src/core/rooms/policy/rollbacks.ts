@@ -77,5 +77,5 @@ export function serveLive(room: PolicyRoom, live: LivePolicy, ctx: PolicyContext
   const isPassed = ({ row, version }: PolicyVersion): boolean =>
     version <= live.version && (version > before.version || (row !== null && row === live.row));
   if (servedVersions(room, ctx.world).some((one) => one.rollback?.push === true && isPassed(one)))
-    ctx.offer({ type: "rolled-back", before });
+    ctx.emit({ type: "rolled-back", before });
 }

@@ -227,11 +227,11 @@ export function reportServedElsewhere(
   const isOurs = (row: FleetRow): boolean =>
     isMoved(row) && room.ownFleet.servesBelow(row, { fence: row.fence, generation: row.generation, owner });
   const taken = rows.filter(isOurs).map(({ envoy }) => envoy);
-  if (taken.length > 0) ctx.offer({ type: "served-elsewhere", at: { bolt: owner, envoys: taken } });
+  if (taken.length > 0) ctx.emit({ type: "served-elsewhere", at: { bolt: owner, envoys: taken } });
   const envoys = rows
     .filter((row) => isMoved(row) && room.ownFleet.knowsOtherName(row))
     .map(({ envoy, hostname, fence, generation }) => ({ envoy, hostname, placement: { fence, generation, owner } }));
-  if (envoys.length > 0) ctx.offer({ type: "renamed", envoys });
+  if (envoys.length > 0) ctx.emit({ type: "renamed", envoys });
 }
 
 /** Fetches the next fleet by chunks, or ends the exchange. */

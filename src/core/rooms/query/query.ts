@@ -301,7 +301,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
         "dead-bolts": seekGone,
         "primary-away": followGone,
         arrived: (event) => {
-          if (hasHigherPlacement(room, event)) ctx.offer({ type: "served-elsewhere" });
+          if (hasHigherPlacement(room, event)) ctx.emit({ type: "served-elsewhere" });
         },
         "past-beacon": ({ beacon }) => startRecovery(room, beacon, ctx),
       },

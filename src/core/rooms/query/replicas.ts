@@ -166,7 +166,7 @@ export function reportFencedBolts({ replicas, fencedBolts }: QueryRoom, ctx: Que
     fencedBolts.set(bolt, isHeld);
     hasChanged = true;
   }
-  if (hasChanged) ctx.offer({ type: "dead-bolts" });
+  if (hasChanged) ctx.emit({ type: "dead-bolts" });
 }
 
 function isOtherMember(author: BoltId, { roster, self }: World): boolean {
@@ -407,7 +407,7 @@ export function finishRecovery(room: QueryRoom, ctx: QueryContext): void {
   cover("a restored bolt got its fleet back");
   room.beforeRestore = null;
   room.replicas.delete(required(self, "a bolt with a past fleet has no key"));
-  ctx.offer({ type: "past-fleet", rows: [...replica.history.tree.rows()] });
+  ctx.emit({ type: "past-fleet", rows: [...replica.history.tree.rows()] });
 }
 
 /** The newest beacon of a bolt; for this bolt, the one that began its recovery. */

@@ -142,7 +142,7 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
       const { held } = state;
       state.holdsOrders = false;
       state.held = [];
-      ctx.offer({ type: "orders-released" });
+      ctx.emit({ type: "orders-released" });
       for (const { asked } of held) this.#sources.carryOut(asked);
     }
     refuseHeld(state, world.now, ctx);

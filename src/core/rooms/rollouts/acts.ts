@@ -24,7 +24,7 @@ const machineBytes = 34;
 
 export function writeAct({ room, rollout, world }: Scene, act: Act, call: CallId | null, ctx: RolloutsContext): void {
   const of = rollout.key;
-  if (rollout.version.row !== null) return ctx.offer({ type: "act", call, body: { kind: "rollout", of, act } });
+  if (rollout.version.row !== null) return ctx.emit({ type: "act", call, body: { kind: "rollout", of, act } });
   const { state } = room;
   const all = state.writtenActs.length > 0 ? state.writtenActs : state.standaloneActs;
   const own = all.filter((one) => one.of === of);
@@ -92,7 +92,7 @@ function haltForRestore(scene: Scene, ctx: RolloutsContext): Act | null {
   if (!orders.halts.some(({ author, act }) => isRestoreHalt(act) && (author ?? world.self) === world.self))
     return { type: "halt", why: "order", wave: presentWave(scene), machines: [], detail: restoreHaltReason };
   cover("a restored bolt halted a rollout");
-  ctx.offer({ type: "restore-halted", rollout: rollout.key });
+  ctx.emit({ type: "restore-halted", rollout: rollout.key });
   return null;
 }
 

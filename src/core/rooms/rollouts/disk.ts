@@ -185,7 +185,7 @@ export function onSaved(
 }
 
 function release(checkIns: readonly WaitingCheckIn[], ctx: RolloutsContext): void {
-  if (checkIns.length > 0) ctx.offer({ type: "recorded", checkIns });
+  if (checkIns.length > 0) ctx.emit({ type: "recorded", checkIns });
 }
 
 function pageText({ watches }: RolloutsState, envoys: readonly EnvoyId[] | undefined): string {

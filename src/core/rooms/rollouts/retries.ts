@@ -56,5 +56,5 @@ export function pushRetries(scene: Scene, awaited: readonly Watch[], ctx: Rollou
   if (due.length === 0) return;
   cover("a bolt had a machine try a version again");
   for (const watch of due) watch.isRetryPushed = true;
-  ctx.offer({ type: "retry", envoys: due.map(({ envoy }) => envoy) });
+  ctx.emit({ type: "retry", envoys: due.map(({ envoy }) => envoy) });
 }

@@ -128,12 +128,12 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
         act: ({ call, acts }) => {
           state.standaloneActs = acts;
           this.#forget(world);
-          ctx.offer({ type: "acted", call, refusal: null });
+          ctx.emit({ type: "acted", call, refusal: null });
         },
       },
       notStored: {
         saved: ({ checkIns }) => onSaved(state, checkIns, [], ctx),
-        act: ({ call }, why) => ctx.offer({ type: "acted", call, refusal: failedWrite(why) }),
+        act: ({ call }, why) => ctx.emit({ type: "acted", call, refusal: failedWrite(why) }),
       },
       events: {
         policy: () => this.#follow(ctx),

@@ -100,7 +100,7 @@ export function serve(
   const delivery = decideDelivery(visit, world);
   if (visit.offer === null && world.isWatched(envoy)) {
     const shown = details.fingerprint;
-    ctx.offer({ type: "heard", envoy, shown, given: delivery.type === "nothing" ? shown : delivery.fingerprint });
+    ctx.emit({ type: "heard", envoy, shown, given: delivery.type === "nothing" ? shown : delivery.fingerprint });
   }
   const plain = plainReply(room, visit, decideGuard(visit, world), ctx);
   ctx.respond(call, withDelivery(plain, delivery, visit, ctx));
@@ -115,9 +115,9 @@ function noteVisit(room: EnvoysRoom, call: CallId, envoy: EnvoyId, details: Chec
   );
   const isAhead = isAheadOfBolt(room, seen, details, ctx);
   const paused = ctx.world.pausedAt(seen, details);
-  if (paused !== null) ctx.offer({ type: "paused-check-in", machine: { envoy, hostname: seen.hostname }, details });
+  if (paused !== null) ctx.emit({ type: "paused-check-in", machine: { envoy, hostname: seen.hostname }, details });
   const offer = rollout === null ? null : ctx.world.offerFor(seen, details, isAhead, paused);
-  if (offer !== null) ctx.offer({ type: "checked-in", call, envoy, details, offer });
+  if (offer !== null) ctx.emit({ type: "checked-in", call, envoy, details, offer });
   return { seen, details, isAhead, paused, offer };
 }
 

@@ -92,7 +92,7 @@ export function onRunStored(
   const failures = endStoring(room, envoy);
   const before = room.served.get(envoy)?.health;
   const isAfterGap = before?.lastNumber !== failures.number - 1;
-  if (run !== undefined && before !== undefined) ctx.offer({ type: "reported", envoy, run, before });
+  if (run !== undefined && before !== undefined) ctx.emit({ type: "reported", envoy, run, before });
   keepFailures(room.runs, envoy, failures);
   room.served.setHealth(envoy, health);
   if (isAfterGap && !isTraced(failures)) {

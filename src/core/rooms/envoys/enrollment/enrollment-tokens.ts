@@ -389,7 +389,7 @@ export function recallRevoked(room: EnvoysRoom, { config, roster, self }: World)
 /** Gives the revoked tokens to the PROFILE. */
 export function offerRevoked(room: EnvoysRoom, ctx: EnvoysContext): void {
   const revoked = rememberedTokens(room, ctx.world).flatMap(({ id, isRevoked }) => (isRevoked ? [id] : []));
-  ctx.offer({ type: "revoked", tokens: revoked });
+  ctx.emit({ type: "revoked", tokens: revoked });
 }
 
 function answerRevoked(

@@ -76,7 +76,7 @@ export function signOff(room: EnvoysRoom, call: CallId, envoy: EnvoyId, ctx: Env
   machine.absence = "left";
   onReturn(room.ephemeral, machine.pattern, envoy);
   room.served.onSignedOff(envoy, ctx.world.now);
-  ctx.offer({ type: "signed-off", envoy });
+  ctx.emit({ type: "signed-off", envoy });
   room.ephemeral.sweepAt = micros(Math.min(room.ephemeral.sweepAt ?? Infinity, ctx.world.now + restOf(room)));
 }
 
@@ -97,7 +97,7 @@ export function sweep(room: EnvoysRoom, ctx: EnvoysContext): void {
   for (const [envoy, { absence }] of ephemeral.machines)
     if (absence === "left" && room.served.get(envoy) !== undefined && !ephemeral.deleting.has(envoy))
       ephemeral.signedOff++;
-  if (ephemeral.signedOff !== before) ctx.offer({ type: "seats" });
+  if (ephemeral.signedOff !== before) ctx.emit({ type: "seats" });
 }
 
 function deleteDue(room: EnvoysRoom, ctx: EnvoysContext): void {
@@ -189,7 +189,7 @@ export function onForgotten(room: EnvoysRoom, envoys: readonly EnvoyId[], ctx: E
     for (const kept of byEnvoy) kept.delete(envoy);
   }
   countEnvoys(room, ctx.world);
-  ctx.offer({ type: "forgotten", envoys });
+  ctx.emit({ type: "forgotten", envoys });
 }
 
 /** The log is the only trace of the machine from now on, beside its runs. */

@@ -109,7 +109,7 @@ export function applyDrain(room: EnvoysRoom, drain: Drain | null, ctx: EnvoysCon
   room.moves.toDrain = [];
   const next = room.moves.drainAt ?? after(ctx.world.now, moveInterval);
   room.moves.drainAt = drain === null || drain.isPaused ? null : next;
-  ctx.offer({ type: "service", state: drain === null ? "active" : "draining" });
+  ctx.emit({ type: "service", state: drain === null ? "active" : "draining" });
 }
 
 /** Begins the hand-overs of one second. Envoys take turns, so that a refused one does not hold up the others. */

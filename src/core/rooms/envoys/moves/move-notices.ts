@@ -28,14 +28,14 @@ export function noteMove(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysConte
   const { self, wallMs } = ctx.world;
   const before = room.ledger.get(envoy)?.record.state;
   // The counts that peers have of this bolt must not keep an envoy that another bolt has taken.
-  if (before?.type === "held" && state.type === "moved") ctx.offer({ type: "moved" });
+  if (before?.type === "held" && state.type === "moved") ctx.emit({ type: "moved" });
   const isMove = state.type === "moved" ? state.agent !== "arrived" : state.type === "granted";
   if (self === null || known.mayBeRename(record) || !(isMove || room.moving.known.has(envoy))) return;
   const notice = known.noticeOf(record, self, room.served.get(envoy)?.health);
   if (notice === null) return;
   const sinceMs = notice.stage === "moving" && before?.type !== "moved" ? wallMs : 0;
   if (known.keepMove(room, withLastHeard(room, { ...notice, sinceMs }), ctx.world)) room.moving.untold.add(envoy);
-  if (state.type === "held") ctx.offer({ type: "moved" });
+  if (state.type === "held") ctx.emit({ type: "moved" });
 }
 
 /** Ends the move of a machine that is forgotten, unless that has arrived elsewhere. Lists would show it for a while. */

@@ -23,7 +23,7 @@ export function answerStored(
 ): void {
   switch (answer.type) {
     case "serve":
-      ctx.offer({ type: "arrived", envoy: record, placement: placementOf(record) });
+      ctx.emit({ type: "arrived", envoy: record, placement: placementOf(record) });
       return serve(room, answer.call, record.envoy, answer.details, ctx);
     case "elsewhere":
       return ctx.respond(answer.call, elsewhereReply(placementOf(record), ctx.world));

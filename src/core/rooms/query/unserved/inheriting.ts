@@ -100,7 +100,7 @@ function continueSearch(room: QueryRoom, bolt: BoltId, search: Search, ctx: Quer
       return row === undefined || row.generation !== placementOf(record).generation;
     });
     inherit(room, bolt, { rows: lacking.map((record) => rowOf(record)), enrolled: [] }, ctx);
-    if (lacking.length > 0) ctx.offer({ type: "dead-bolts" });
+    if (lacking.length > 0) ctx.emit({ type: "dead-bolts" });
   }
   if (search.asked !== null || (search.retryAt !== null && search.retryAt > world.now)) return;
   search.retryAt = null;
@@ -139,7 +139,7 @@ export function onCopiedFleet(room: QueryRoom, bolt: BoltId, page: LoadPage, ctx
   }
   cover("a standby read the fleet in its copy");
   search.reading = null;
-  ctx.offer({ type: "dead-bolts" });
+  ctx.emit({ type: "dead-bolts" });
 }
 
 /** The row of a record. Without a copy nothing is known of its runs, or that it was ever online. */
@@ -190,7 +190,7 @@ export function onInheritedPage(
     search.retryAt = after(now, search.pause);
     search.pause = micros(Math.min(2 * search.pause, config.tier1Us));
   }
-  if (page > 0) ctx.offer({ type: "dead-bolts" });
+  if (page > 0) ctx.emit({ type: "dead-bolts" });
   followGoneBolts(room, ctx);
 }
 
