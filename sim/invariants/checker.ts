@@ -555,9 +555,9 @@ function isShutOut(process: SimProcess, healthy: readonly SimProcess[]): boolean
   return views.some((view) => hasDeparted(view, process.id)) && process.status()?.phase === "unadmitted";
 }
 
-/** Whether the witness lists the row as undone, by a row that this roster has too. */
-function isUndoneBy(roster: Roster, witness: SimProcess, row: RowId): boolean {
-  const undone = witness.bolt()?.roster.view().undone ?? [];
+/** Whether the observer lists the row as undone, by a row that this roster has too. */
+function isUndoneBy(roster: Roster, observer: SimProcess, row: RowId): boolean {
+  const undone = observer.bolt()?.roster.view().undone ?? [];
   return undone.some((one) => one.row === row && roster.get(one.by) !== undefined);
 }
 

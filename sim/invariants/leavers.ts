@@ -4,13 +4,13 @@ import type { Finding } from "./roster-checks.ts";
 
 export function leaverFindings(process: SimProcess, members: readonly SimProcess[]): Finding[] {
   const dialled = process.keyring()?.peers ?? [];
-  const [witness, second] = members.filter(
+  const [observer, second] = members.filter(
     (member) =>
       knowsOfLeave(member, process) &&
       dialled.some(({ bolt, grpc }) => bolt === member.id && grpc.some((one) => one.startsWith(`${member.host}:`))),
   );
-  if (witness === undefined || (second === undefined && dialled.length > 1)) return [];
-  return [["I23", `has left, and still dials ${witness.name}, which knows that`]];
+  if (observer === undefined || (second === undefined && dialled.length > 1)) return [];
+  return [["I23", `has left, and still dials ${observer.name}, which knows that`]];
 }
 
 /** Whether the member has the other as out by a LEAVE that both hold, or by a removal that came after it. */

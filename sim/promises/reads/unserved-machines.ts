@@ -27,7 +27,7 @@ interface Left {
   readonly stay: Stay;
   readonly words: readonly string[];
   /** The running members that have to know of it from their own disks. */
-  readonly witnesses: readonly SimProcess[];
+  readonly observers: readonly SimProcess[];
 }
 
 export function judgeUnserved(evidence: Evidence, audit: Audit): void {
@@ -100,11 +100,11 @@ function leftBehind(
   const isDead = bolt?.marks.includes("fenced") === true && bolt.linkUp === false;
   if (bolt === undefined ? !hasDeparted : !isDead) return null;
   const words = isDead ? ["dead"] : ["removed", "left"];
-  return { machine, stay, words, witnesses: peers.filter((one) => isWitness(evidence, one, stay)) };
+  return { machine, stay, words, observers: peers.filter((one) => isObserver(evidence, one, stay)) };
 }
 
 /** Whether a server has surely stored the machine: by its bolt's heartbeats, or in a copy that had to be whole. */
-function isWitness({ scene: { history }, calm }: Evidence, server: SimProcess, stay: Stay): boolean {
+function isObserver({ scene: { history }, calm }: Evidence, server: SimProcess, stay: Stay): boolean {
   const hasLost = (one: SimProcess): boolean => history.hasRewoundSince(0, [one]);
   if (hasLost(server) || hasLost(stay.server) || calm.latencyUs > 500_000) return false;
   const joinedUs = (one: SimProcess): number =>
@@ -130,7 +130,7 @@ function isWitness({ scene: { history }, calm }: Evidence, server: SimProcess, s
 function judgeLeft(
   { scene, log }: Evidence,
   server: SimProcess,
-  { machine, stay, words, witnesses }: Left,
+  { machine, stay, words, observers }: Left,
   rows: readonly EnvoyReport[],
   expected: Expected,
 ): void {
@@ -140,7 +140,7 @@ function judgeLeft(
   if (row === undefined && !isExpected) {
     const mayHaveExpired = scene.world.loop.nowUs - stay.toUs > (server.config.forgetAfterUs ?? usualForgetAfter);
     if (machine.agent.isEphemeral && (mayHaveExpired || machine.agent.mayBeForgotten())) return;
-    if (witnesses.length === 0) scene.excuse("machine-in-no-copy");
+    if (observers.length === 0) scene.excuse("machine-in-no-copy");
     else scene.fail("P5", server, `has lost sight of ${hostname}, which nobody has removed`);
   }
   if (row?.bolt === stay.server.id && !words.includes(row.unserved ?? ""))
@@ -150,7 +150,7 @@ function judgeLeft(
   for (const other of log.machines.values()) {
     const [first] = other.stays;
     const isLater = other.knownUs > stay.toUs + spreadHeartbeats * stay.server.config.tier1Us;
-    if (other !== machine && first?.hostname === hostname && isLater && witnesses.includes(first.server))
+    if (other !== machine && first?.hostname === hostname && isLater && observers.includes(first.server))
       scene.fail("P6", first.server, `gives ${hostname} to a second key while nobody serves the first`, "hostnames");
   }
 }

@@ -160,8 +160,8 @@ export class TroubleSeen implements Judge {
   #judgeClones({ server, status, around, expect }: Look): void {
     const twins = around.withKey(server.id).filter((one) => one.status()?.phase === "member");
     if (twins.length < 2 || around.calm.clearForUs("running") < 8 * around.heartbeatUs() + 15_000_000) return;
-    const witnesses = status.bolts.flatMap(({ id }) => (id === server.id ? [] : around.withKey(id)));
-    const views = witnesses.flatMap((one) => one.status()?.bolts.filter(({ id }) => id === server.id) ?? []);
+    const observers = status.bolts.flatMap(({ id }) => (id === server.id ? [] : around.withKey(id)));
+    const views = observers.flatMap((one) => one.status()?.bolts.filter(({ id }) => id === server.id) ?? []);
     if (views.length === 0) return;
     const own = twins.flatMap((one) => one.status()?.bolts.filter(({ id }) => id === server.id) ?? []);
     expect(

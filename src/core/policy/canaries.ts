@@ -29,7 +29,7 @@ export interface Change {
 }
 
 /** A machine that could be a canary. The lowest `rank` is chosen first. */
-export interface Witness {
+export interface CanaryCandidate {
   readonly hostname: Hostname;
   readonly rank: number;
 }
@@ -38,7 +38,7 @@ export interface Witness {
 export interface ChangeGroup {
   readonly changes: readonly Change[];
   /** The best of them, by rank. */
-  readonly witnesses: Witness[];
+  readonly candidates: CanaryCandidate[];
 }
 
 /** Beyond so many groups or resources, catalogs are not made to see whether the changes of a group cancel out. */
@@ -79,7 +79,7 @@ export class ChangeGroups {
     const known = byBefore.get(before);
     if (known !== undefined) return known;
     const changes = this.#changesBetween(before, line);
-    const group = changes.length === 0 || this.#isSame(hostname, line) ? null : { changes, witnesses: [] };
+    const group = changes.length === 0 || this.#isSame(hostname, line) ? null : { changes, candidates: [] };
     this.#byLines.set(line, byBefore.set(before, group));
     if (group !== null) this.groups.push(group);
     return group;
@@ -227,14 +227,14 @@ function crateChange(name: string, variant: string): readonly Change[] {
 }
 
 /** Keeps a machine if it is among the `count` best of its group. No other could be chosen. */
-export function addWitness({ witnesses }: ChangeGroup, witness: Witness, count: number): void {
-  const at = witnesses.findLastIndex((one) => compareWitnesses(one, witness) < 0) + 1;
+export function addCandidate({ candidates }: ChangeGroup, candidate: CanaryCandidate, count: number): void {
+  const at = candidates.findLastIndex((one) => compareCandidates(one, candidate) < 0) + 1;
   if (at === count) return;
-  witnesses.splice(at, 0, witness);
-  witnesses.length = Math.min(witnesses.length, count);
+  candidates.splice(at, 0, candidate);
+  candidates.length = Math.min(candidates.length, count);
 }
 
-function compareWitnesses(a: Witness, b: Witness): number {
+function compareCandidates(a: CanaryCandidate, b: CanaryCandidate): number {
   return a.rank - b.rank || compareText(a.hostname, b.hostname);
 }
 
@@ -251,19 +251,19 @@ export function* chooseCanaries(groups: readonly ChangeGroup[], count: number, b
   const keyOf = ({ name, family = name, variant }: Change): string =>
     (ways.get(family)?.size ?? 0) > variantsMax ? family : `${family}\n${variant}`;
   const ranked = groups
-    .flatMap((group) => group.witnesses.map((witness) => ({ witness, group })))
-    .sort((a, b) => compareWitnesses(a.witness, b.witness));
+    .flatMap((group) => group.candidates.map((candidate) => ({ candidate, group })))
+    .sort((a, b) => compareCandidates(a.candidate, b.candidate));
   const covered = new Map<string, number>();
   const chosen = new Map<Hostname, readonly string[]>();
   let bytes = 0;
-  for (const { witness, group } of ranked) {
+  for (const { candidate, group } of ranked) {
     yield;
     const wanting = group.changes.filter((change) => (covered.get(keyOf(change)) ?? 0) < count);
-    if (wanting.length === 0 || chosen.has(witness.hostname)) continue;
-    bytes += witness.hostname.length + 2;
+    if (wanting.length === 0 || chosen.has(candidate.hostname)) continue;
+    bytes += candidate.hostname.length + 2;
     if (chosen.size === planLimits.canaries || bytes > bytesMax) break;
     for (const key of new Set(group.changes.map(keyOf))) covered.set(key, (covered.get(key) ?? 0) + 1);
-    chosen.set(witness.hostname, namesOf(wanting).slice(0, namedMax.ofCanary));
+    chosen.set(candidate.hostname, namesOf(wanting).slice(0, namedMax.ofCanary));
   }
   const untried: Change[] = [];
   const changes = groups.flatMap((group) => group.changes);

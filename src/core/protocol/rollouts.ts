@@ -74,7 +74,7 @@ export interface WaveCounts {
 }
 
 export interface WaveStatus extends PlannedWave, WaveCounts {
-  /** A wave that has passed with `healthy` at 0 had no witness. */
+  /** A wave that has passed with `healthy` at 0 was tried on no machine. */
   readonly state: "not begun" | "running" | "halted" | "passed";
   /** When the answering bolt saw it pass; null if it has not. */
   readonly passedMs: number | null;

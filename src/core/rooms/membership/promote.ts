@@ -104,10 +104,10 @@ function whyAlive(
   if (replies.some(({ bolt, reply }) => bolt === target && reply !== null)) return alive("it answers", null);
   // A stream to a machine that lost power ends within seconds, so the caller is told to retry.
   if (world.links.has(target)) return alive("it is still connected", 1);
-  const witness = replies.find(
+  const observer = replies.find(
     ({ reply }) => reply?.type === "peer-view" && reply.view.bolts.some(({ id, linkUp }) => id === target && linkUp),
   );
-  if (witness !== undefined) return alive(`${nameOf(world, witness.bolt)} is still connected to it`, 1);
+  if (observer !== undefined) return alive(`${nameOf(world, observer.bolt)} is still connected to it`, 1);
   const silence = neighbors.silenceOf(target, world);
   return silence?.isHeard === false && silence.silentUs < dialingUs ? alive("this server has just started", 1) : null;
 }

@@ -9,7 +9,7 @@ import type { BoltId } from "../../kernel/id.ts";
 import { done, refused, type Outcome } from "../../kernel/refusal.ts";
 import { toMs } from "../../kernel/time.ts";
 import { eachInSlices, sliceEnds, type Sliced } from "../../kernel/slices.ts";
-import { addWitness, ChangeGroups, chooseCanaries, type Canaries } from "../../policy/canaries.ts";
+import { addCandidate, ChangeGroups, chooseCanaries, type Canaries } from "../../policy/canaries.ts";
 import { allChanges } from "../../policy/difference.ts";
 import { irreversibleChanges } from "../../policy/irreversible.ts";
 import { LivePolicy } from "../../policy/live.ts";
@@ -210,7 +210,7 @@ export function* survey(
       if (earlier.halters.has(envoy)) halters.push(machine);
       const rank = canaryRank(row, wave, judgesByResource, earlier);
       if (first?.type === "canaries" && rank !== null)
-        addWitness(group, { hostname, rank: rank * wholeShare + place }, first.count);
+        addCandidate(group, { hostname, rank: rank * wholeShare + place }, first.count);
     }
   }
   const canaries =

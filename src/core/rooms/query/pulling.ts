@@ -37,7 +37,7 @@ const timeout = ofMs(5_000);
 /** Peers asked in one interval. */
 const peersMax = 4;
 /** The most peers that are asked for the last known fleets of bolts that send no beacons. */
-const witnessesMax = 8;
+const observersMax = 8;
 /** Calls in one exchange: enough for 200,000 rows and their digests. */
 const callsMax = 2_048;
 /** Fleets in one request, which has to fit a message. */
@@ -80,7 +80,7 @@ function pullFromNextPeer(room: QueryRoom, askedPeers: readonly BoltId[], ctx: Q
   const behind = updateFromBeacons(room, ctx);
   storeReplicas(room, ctx);
   const { silent, answered } = room.lastFleets;
-  const sought = answered.length < witnessesMax ? silent : [];
+  const sought = answered.length < observersMax ? silent : [];
   if (behind.length + sought.length === 0 || askedPeers.length >= peersMax)
     return pullTables(room, askedPeers.at(-1), ctx);
   const mayAsk = (bolt: BoltId): boolean =>

@@ -84,7 +84,7 @@ function countMachines(scene: Scene, progress: SavedProgress): Tally {
   const names = (watches: readonly Watch[]): Hostname[] => watches.map(({ hostname }) => hostname);
   state.ownDoubts = { failed: names(doubted.failed), silent: names(doubted.silent), hurt: names(hurt), resumed };
   state.lastBakeFrom = lastBakeOf(tally.baking, scene.world.now);
-  noteWitnesses(state, progress, tally);
+  noteHealthyCanaries(state, progress, tally);
   setOwn(scene, progress, tally);
   noteFirstTried(scene, progress);
   return tally;
@@ -120,7 +120,7 @@ export function addWaiter({ room, rollout }: Scene, envoy: EnvoyId, hostname: Ho
 }
 
 /** Good news of a canary stays true when the machine leaves this bolt. */
-function noteWitnesses(state: RolloutsState, { witnessed }: SavedProgress, { canaries }: Tally): void {
+function noteHealthyCanaries(state: RolloutsState, { witnessed }: SavedProgress, { canaries }: Tally): void {
   for (const [hostname, canary] of canaries) {
     if (canary !== "healthy" || witnessed.includes(hostname)) continue;
     witnessed.push(hostname);

@@ -9,7 +9,7 @@ import { problemText } from "../../../../src/adapters/yaml/problem.ts";
 import { Malformed, readOrThrow } from "../../../../src/core/kernel/bytes.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import { changingMachines } from "../../../../src/core/policy/change-groups.ts";
-import { addWitness, ChangeGroups, chooseCanaries } from "../../../../src/core/policy/canaries.ts";
+import { addCandidate, ChangeGroups, chooseCanaries } from "../../../../src/core/policy/canaries.ts";
 import { policyDifference } from "../../../../src/core/policy/difference.ts";
 import { changedTexts } from "../../../../src/core/policy/changed-texts.ts";
 import { decodeCatalog, decodePolicy, encodePolicy, policyLevel } from "../../../../src/core/policy/codec.ts";
@@ -560,7 +560,7 @@ test("EX-106 each new list, and what is new under a condition, gets a canary tha
     const all = new ChangeGroups(before && live(before), live(after));
     for (const [rank, hostname] of (["a", "b", "c", "d"] as Hostname[]).entries()) {
       const group = all.groupOf(hostname);
-      if (group !== null) addWitness(group, { hostname, rank }, 1);
+      if (group !== null) addCandidate(group, { hostname, rank }, 1);
     }
     return atOnce(chooseCanaries(all.groups, 1, 1_000)).chosen.map(({ hostname }) => hostname);
   };

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { readOrThrow } from "../../../../src/core/kernel/bytes.ts";
 import { atOnce } from "../../../../src/core/kernel/slices.ts";
-import { addWitness, ChangeGroups, chooseCanaries } from "../../../../src/core/policy/canaries.ts";
+import { addCandidate, ChangeGroups, chooseCanaries } from "../../../../src/core/policy/canaries.ts";
 import {
   asComposed,
   decodePolicy,
@@ -57,7 +57,7 @@ function canariesBetween(base: LivePolicy, next: LivePolicy): readonly string[] 
   for (const rank of next.policy.lines.keys()) {
     const hostname = hostOf(`web${rank}`);
     const group = groups.groupOf(hostname);
-    if (group !== null) addWitness(group, { hostname, rank }, 1);
+    if (group !== null) addCandidate(group, { hostname, rank }, 1);
   }
   return atOnce(chooseCanaries(groups.groups, 1, 8_000)).chosen.map(({ hostname }) => hostname);
 }
