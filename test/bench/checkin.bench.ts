@@ -2,12 +2,12 @@
 import { repeated, type Report } from "../../sim/bench/figure.ts";
 import type { Input } from "../../src/core/bolt/machine.ts";
 import { ofMs } from "../../src/core/kernel/time.ts";
-import { checkIn, checkInOf, withoutStatements } from "../support/bench-agents.ts";
-import { Bench } from "../support/bench.ts";
+import { checkIn, checkInOf, withoutStatements } from "../support/harness-agents.ts";
+import { Harness } from "../support/harness.ts";
 import { envoyOf } from "../support/toy-signatures.ts";
 
 export function bench(report: Report, { envoys, rounds }: { envoys: number; rounds: number }): void {
-  const world = new Bench("north");
+  const world = new Harness("north");
   const bolt = world.bolt("north");
   const names = repeated(envoys, (at) => `web${at}`);
   for (const name of names) checkIn(bolt, name);

@@ -28,7 +28,7 @@ test("every program tells its version, which begins with that of the package", a
   }
 });
 
-test("a value that is none of an option's choices, and a bench that is none", async () => {
+test("a value that is none of an option's choices, and a harness that is none", async () => {
   expectRefused(await runProgram("vigosim", ["run", "x.yaml", "--seeds", "5..1"]), "BAD_USAGE", 2);
   expectRefused(await runProgram("vigosim", ["bench", "-o", "csv"]), "BAD_USAGE", 2);
   expectRefused(await runProgram("vigosim", ["bench", "nope"]), "BENCH_UNKNOWN", 2);

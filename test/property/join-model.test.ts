@@ -14,8 +14,8 @@ import type { RowId } from "../../src/core/kernel/id.ts";
 import { Roster } from "../../src/core/roster/roster.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import type { AdminAnswer } from "../../src/core/protocol/admin.ts";
-import { BenchBolt, type BenchCall, type PendingEvent } from "../support/bench-bolt.ts";
-import { Bench } from "../support/bench.ts";
+import { HarnessBolt, type HarnessCall, type PendingEvent } from "../support/harness-bolt.ts";
+import { Harness } from "../support/harness.ts";
 import {
   codeOf,
   invite,
@@ -24,7 +24,7 @@ import {
   keysAdmittedBy,
   spanner,
   type Invite,
-} from "../support/bench-membership.ts";
+} from "../support/harness-membership.ts";
 import { sampled } from "../support/sampling.ts";
 
 declare const process: { readonly env: Readonly<Record<string, string | undefined>> };
@@ -46,29 +46,29 @@ const promises: ReadonlySet<string> = new Set(["TOKEN_SPENT", "TOKEN_VOID", "TOK
 
 /** The disks that every schedule begins with: three members, and three servers that want in. */
 const disks: ReadonlyMap<string, DiskImage> = new Map([
-  ...spanner(new Bench(), "east", "west", "north").map(({ name, disk }) => [name, disk.image()] as const),
+  ...spanner(new Harness(), "east", "west", "north").map(({ name, disk }) => [name, disk.image()] as const),
   ...["one", "two", "three"].map((name) => [name, emptyDisk] as const),
 ]);
 
 const late = { ok: false, why: "late", perhapsDone: true } as const;
 
 interface Attempt {
-  readonly joiner: BenchBolt;
+  readonly joiner: HarnessBolt;
   readonly ticket: Invite;
   readonly box: { answer: AdminAnswer | null };
   isChecked: boolean;
 }
 
 class Model {
-  readonly bench: Bench = new Bench();
-  readonly bolts: readonly BenchBolt[];
-  readonly members: readonly BenchBolt[];
-  readonly joiners: readonly BenchBolt[];
+  readonly harness: Harness = new Harness();
+  readonly bolts: readonly HarnessBolt[];
+  readonly members: readonly HarnessBolt[];
+  readonly joiners: readonly HarnessBolt[];
   readonly tickets: readonly Invite[];
   readonly attempts: Attempt[] = [];
   /** Calls that arrived somewhere, with where. */
-  readonly delivered: { readonly call: BenchCall; readonly at: BenchBolt }[] = [];
-  readonly backups: Map<BenchBolt, DiskImage[]> = new Map();
+  readonly delivered: { readonly call: HarnessCall; readonly at: HarnessBolt }[] = [];
+  readonly backups: Map<HarnessBolt, DiskImage[]> = new Map();
   readonly ever: Map<RowId, SignedRow> = new Map();
   /** All rows that any disk ever held. */
   readonly union: Roster = Roster.create();
@@ -76,11 +76,11 @@ class Model {
   wasRestored: boolean = false;
 
   constructor() {
-    const { bench } = this;
-    bench.carries = () => false;
+    const { harness } = this;
+    harness.carries = () => false;
     this.bolts = [...disks].map(([name, disk]) => {
-      const bolt = new BenchBolt(bench, name, {});
-      bench.bolts.set(bolt.id, bolt);
+      const bolt = new HarnessBolt(harness, name, {});
+      harness.bolts.set(bolt.id, bolt);
       this.backups.set(bolt, [disk]);
       bolt.disk.restore(disk);
       bolt.boot();
@@ -88,8 +88,8 @@ class Model {
     });
     this.members = this.bolts.slice(0, 3);
     this.joiners = this.bolts.slice(3);
-    bench.link(...this.members);
-    const [east, west] = this.members as [BenchBolt, BenchBolt];
+    harness.link(...this.members);
+    const [east, west] = this.members as [HarnessBolt, HarnessBolt];
     // A start voids open bearer invites, so these are of this schedule.
     this.tickets = [invite(east), invite(west), inviteFor(east, at(this.joiners, 0))];
   }
@@ -121,7 +121,7 @@ class Model {
 
   /** Any happening may come next; a disk works in order by itself. */
   #perform(pick: number): void {
-    const next = this.bench.pending[pick % Math.max(1, this.bench.pending.length)];
+    const next = this.harness.pending[pick % Math.max(1, this.harness.pending.length)];
     if (next !== undefined) this.#performEvent(next);
   }
 
@@ -132,25 +132,25 @@ class Model {
     }
     if (next.type === "request") {
       const { to } = next.call;
-      const isThere = ({ id, config }: BenchBolt): boolean =>
+      const isThere = ({ id, config }: HarnessBolt): boolean =>
         "bolt" in to ? id === to.bolt : config.addresses.api.includes(to.url);
       this.delivered.push({ call: next.call, at: required(this.members.find(isThere), "a call went to no member") });
     }
-    this.bench.perform(next);
+    this.harness.perform(next);
   }
 
   #lose(pick: number): void {
-    const messages = this.bench.pending.filter(({ type }) => type === "request" || type === "reply");
+    const messages = this.harness.pending.filter(({ type }) => type === "request" || type === "reply");
     const lost = messages[pick % Math.max(1, messages.length)];
     if (lost === undefined || !("call" in lost)) return;
-    this.bench.pending.splice(this.bench.pending.indexOf(lost), 1);
+    this.harness.pending.splice(this.harness.pending.indexOf(lost), 1);
     lost.call.end(late);
   }
 
   #repeat(pick: number): void {
-    const requests = this.bench.pending.filter(({ type }) => type === "request");
+    const requests = this.harness.pending.filter(({ type }) => type === "request");
     const chosen = requests[pick % Math.max(1, requests.length)];
-    if (chosen !== undefined) this.bench.pending.push({ ...chosen });
+    if (chosen !== undefined) this.harness.pending.push({ ...chosen });
   }
 
   #crash(a: number, b: number): void {
@@ -163,16 +163,16 @@ class Model {
     }
     for (const { call, at: where } of this.delivered) if (where === bolt) call.end(late);
     bolt.boot();
-    if (this.members.includes(bolt)) this.bench.link(...this.members);
+    if (this.members.includes(bolt)) this.harness.link(...this.members);
   }
 
   #gossip(a: number, b: number): void {
-    this.bench.gossip(at(this.bolts, a), at(this.bolts, b));
+    this.harness.gossip(at(this.bolts, a), at(this.bolts, b));
   }
 
   #cut(a: number, b: number): void {
-    if (this.bench.cuts.size > 3) this.bench.cuts.clear();
-    else this.bench.cut(at(this.bolts, a), at(this.members, b));
+    if (this.harness.cuts.size > 3) this.harness.cuts.clear();
+    else this.harness.cut(at(this.bolts, a), at(this.members, b));
   }
 
   #moveClock(a: number, b: number): void {
@@ -205,15 +205,15 @@ class Model {
 
   /** Heals everything and asks once more for every attempt. */
   end(): void {
-    const { bench } = this;
-    bench.cuts.clear();
+    const { harness } = this;
+    harness.cuts.clear();
     this.#rest();
-    bench.gossip();
+    harness.gossip();
     this.#remember();
     this.check();
     this.#tokensAdmitOne();
     for (const [number, { joiner, ticket }] of this.attempts.entries()) {
-      const minter = required(bench.bolts.get(ticket.bundle.minter), "the minter is missing");
+      const minter = required(harness.bolts.get(ticket.bundle.minter), "the minter is missing");
       joiner.source = `quiet ${number}`;
       const box = joiner.ask(joinRequest(ticket, minter));
       this.#rest();
@@ -229,7 +229,7 @@ class Model {
 
   /** Performs in order what is pending until nothing is left. */
   #rest(): void {
-    for (let steps = 0; this.bench.pending.length > 0; steps++) {
+    for (let steps = 0; this.harness.pending.length > 0; steps++) {
       invariant(steps < 2_000, "the bolts do not come to rest");
       this.#perform(0);
     }

@@ -2,7 +2,7 @@
 import { ofMs } from "../../src/core/kernel/time.ts";
 import type { BoltConfig } from "../../src/core/rooms/context.ts";
 
-export function benchConfig(name: string): BoltConfig {
+export function harnessConfig(name: string): BoltConfig {
   return {
     mode: "spanner",
     spannerId: "test",
@@ -15,7 +15,7 @@ export function benchConfig(name: string): BoltConfig {
     policyAccept: null,
     tier2Us: ofMs(300_000),
     staleAfterUs: null,
-    // Most benches never start the other members.
+    // Most harnesses never start the other members.
     catchUpUs: ofMs(0),
     fallbackAdmin: "local",
     multicast: true,

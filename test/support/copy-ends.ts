@@ -14,7 +14,7 @@ import type { Write } from "../../src/core/protocol/durable.ts";
 import { noPeers, type PeerSettings } from "../../src/core/protocol/pair.ts";
 import type { CopyPart, Frame } from "../../src/core/wire/frame.ts";
 import { decodeFrame, encodeFrame } from "../../src/core/wire/frames.ts";
-import { benchConfig } from "./bolt-config.ts";
+import { harnessConfig } from "./bolt-config.ts";
 import { genesisOf, idOf, rowWrite, signatures, someRows } from "./durable-writes.ts";
 
 export interface End {
@@ -126,7 +126,7 @@ export class CopyEnds {
       feed: ignore,
       respond: ignore,
     };
-    const boot = { seed: 1, key: end.id, config: benchConfig("one"), saved: end.disk.saved(), wallMs: this.nowMs };
+    const boot = { seed: 1, key: end.id, config: harnessConfig("one"), saved: end.disk.saved(), wallMs: this.nowMs };
     end.running = new Replication(parts, this.#plan(end), boot);
     return this.#link(this.primary.running !== null && this.standby.running !== null);
   }

@@ -1,6 +1,6 @@
 /** What a bolt that is in other hands can put together for an agent that holds `held`, under the second list. */
 import type { AgentReply } from "../../src/core/fleet-model/agent.ts";
-import { same } from "./agent-bench.ts";
+import { same } from "./agent-harness.ts";
 import { anna, bob, db1, eve, firstList, listOf, offerOf, released, spare, type Offer } from "./authors.ts";
 
 /** anna was removed, and the bolt has her key. */

@@ -9,7 +9,7 @@ import { after, micros, type Micros } from "../../src/core/kernel/time.ts";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
 import { MemoryStore } from "../../src/adapters/store/memory.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
-import { benchConfig } from "./bolt-config.ts";
+import { harnessConfig } from "./bolt-config.ts";
 
 export const loneSignatures = createStandInSignatures(7);
 
@@ -23,7 +23,7 @@ export class LoneBolt {
   constructor(observer: Observer) {
     const signer = signerOf(loneSignatures, loneSignatures.generate(new Uint8Array(32).fill(1)));
     const store = new MemoryStore();
-    const config = benchConfig("east");
+    const config = harnessConfig("east");
     const boot: Boot = { seed: 5, key: signer.id, config, saved: store.saved(), wallMs: 1_000 };
     const ports: Ports = {
       clock: { now: () => this.#now, wallMs: () => 1_000 + Math.floor(this.#now / 1_000) },

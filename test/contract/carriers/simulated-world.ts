@@ -3,7 +3,7 @@ import type { AgentInput } from "../../../src/core/agent/machine.ts";
 import { Driver } from "../../../src/core/driver/driver.ts";
 import { SimWorld, pinOf } from "../../../sim/world/world.ts";
 import type { SimProcess } from "../../../sim/world/process.ts";
-import { benchConfig } from "../../support/bolt-config.ts";
+import { harnessConfig } from "../../support/bolt-config.ts";
 import { signatures } from "../../support/peer-ends.ts";
 import type { AgentNews, Host, World } from "./world.ts";
 
@@ -15,7 +15,7 @@ export function simulatedWorld(inBytes: boolean): World {
   const world = new SimWorld({ seed: 1, signatures, inBytes, keepRecords: 0, latencyUs, watch: null });
   const addMachine = (original?: Host): SimProcess => {
     const name = `b${world.processes.length}`;
-    const config = { ...benchConfig(name), tlsPin: pinOf(name) };
+    const config = { ...harnessConfig(name), tlsPin: pinOf(name) };
     return world.addBolt(name, config, 0, original === undefined ? null : world.byId(original.signer.id));
   };
   const siteOfAgents = addMachine();

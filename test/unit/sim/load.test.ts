@@ -14,7 +14,7 @@ import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import { playLines } from "../../support/play-lines.ts";
 
 /** A processor on which each kind of work costs 100 ms, with a port before a bolt that only counts its requests. */
-function bench() {
+function harness() {
   const loop = new Loop((_kind, _bolt, _peer, action) => (action as () => void)(), 0);
   const processor = new Processor(
     loop,
@@ -46,7 +46,7 @@ function bench() {
 }
 
 test("own work goes before that for agents, and a change of speed or a pause holds for work that has begun", () => {
-  const { loop, processor } = bench();
+  const { loop, processor } = harness();
   const done: string[] = [];
   processor.doForAgent(100_000, () => done.push(`agent ${loop.nowUs}`));
   loop.run(50_000);
@@ -63,7 +63,7 @@ test("own work goes before that for agents, and a change of speed or a pause hol
 });
 
 test("TR-21 a full queue refuses with times that differ, and what waits on a stream is paid although it is late", () => {
-  const { loop, processor, overload, seen, ask } = bench();
+  const { loop, processor, overload, seen, ask } = harness();
   ask(2_052, "report");
   expect([overload.refusals, seen.waitsMs.size, Math.min(...seen.waitsMs) >= 5_000]).toEqual([4, 4, true]);
   loop.run(300_000_000);
@@ -71,14 +71,14 @@ test("TR-21 a full queue refuses with times that differ, and what waits on a str
 });
 
 test("a call that its agent has cancelled never reaches the bolt", () => {
-  const { loop, overload, seen, ask } = bench();
+  const { loop, overload, seen, ask } = harness();
   ask(200, "enroll");
   loop.run(300_000_000);
   expect([seen.requests, overload.timeouts]).toEqual([101, 100]);
 });
 
 test("agents give up on a handshake after five seconds, and the bolt pays a part of those that were in its backlog", () => {
-  const { loop, processor, port, overload } = bench();
+  const { loop, processor, port, overload } = harness();
   let open = 0;
   for (let at = 0; at < 1_000; at++) port.connect(5_000, (isOpen) => (open += Number(isOpen)));
   loop.run(300_000_000);

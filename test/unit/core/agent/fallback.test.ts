@@ -3,13 +3,13 @@ import { expect, test } from "vitest";
 import type { AgentOutcome } from "../../../../src/core/agent/machine.ts";
 import { OwnerEndpoints } from "../../../../src/core/agent/owner-endpoints.ts";
 import { firstPlacement } from "../../../../src/core/fleet-model/placement.ts";
-import { AgentBench, door, east, lost, savedAt, west } from "../../../support/agent-bench.ts";
+import { AgentHarness, door, east, lost, savedAt, west } from "../../../support/agent-harness.ts";
 
 /** The moments of the first requests of an agent whose owner is gone. */
 function momentsAfter(fromFallback: AgentOutcome): readonly number[] {
-  const bench = new AgentBench({ saved: savedAt(firstPlacement(east)) });
-  for (let request = 0; request < 9; request++) bench.end(bench.next().door.bolt === east ? lost : fromFallback);
-  return bench.sentAt;
+  const harness = new AgentHarness({ saved: savedAt(firstPlacement(east)) });
+  for (let request = 0; request < 9; request++) harness.end(harness.next().door.bolt === east ? lost : fromFallback);
+  return harness.sentAt;
 }
 
 test.each(["STATEMENT_INVALID", "NOT_A_MEMBER", "ENVOY_UNCONFIRMED"] as const)(
@@ -22,12 +22,12 @@ test.each(["STATEMENT_INVALID", "NOT_A_MEMBER", "ENVOY_UNCONFIRMED"] as const)(
 );
 
 test("an agent that was never served asks at least once a minute", () => {
-  const bench = new AgentBench({ saved: savedAt(firstPlacement(east)), interval: null, spreadMs: null });
+  const harness = new AgentHarness({ saved: savedAt(firstPlacement(east)), interval: null, spreadMs: null });
   for (let request = 0; request < 40; request++) {
-    bench.next();
-    bench.end(lost);
+    harness.next();
+    harness.end(lost);
   }
-  const gaps = bench.sentAt.slice(1).map((moment, at) => moment - (bench.sentAt[at] ?? 0));
+  const gaps = harness.sentAt.slice(1).map((moment, at) => moment - (harness.sentAt[at] ?? 0));
   expect(Math.max(...gaps)).toBeLessThanOrEqual(60_001_000);
 });
 

@@ -7,7 +7,7 @@ import { Writer } from "../../../../src/core/kernel/bytes.ts";
 import { toHex } from "../../../../src/core/kernel/hex.ts";
 import { micros } from "../../../../src/core/kernel/time.ts";
 import { madeUpId } from "../../../../src/core/rooms/rollout-acts.ts";
-import { catalog, same } from "../../../support/agent-bench.ts";
+import { catalog, same } from "../../../support/agent-harness.ts";
 import { runOf } from "../../../support/durable-writes.ts";
 
 const ours = madeUpId("ours");

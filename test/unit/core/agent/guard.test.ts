@@ -8,7 +8,7 @@ import { required } from "../../../../src/core/kernel/assert.ts";
 import { ofMs } from "../../../../src/core/kernel/time.ts";
 import { decodeGuard, encodeGuard } from "../../../../src/core/wire/agent-state.ts";
 import {
-  AgentBench,
+  AgentHarness,
   catalog,
   counts,
   east,
@@ -17,7 +17,7 @@ import {
   north,
   same,
   savedAt,
-} from "../../../support/agent-bench.ts";
+} from "../../../support/agent-harness.ts";
 
 const silenceMs = 10 * intervalMs;
 const sick = {
@@ -26,7 +26,7 @@ const sick = {
 } as const;
 
 /** A machine with a firewall that lets open connections through. Its bolt serves version 1 at first. */
-class Site extends AgentBench {
+class Site extends AgentHarness {
   harm: "closes the firewall" | "unhealthy" | null = null;
   isBoltDown = false;
   /** Whether the last bolt of its fallback list answers while its own is down. */
@@ -178,7 +178,7 @@ test("a test of health that failed before says nothing of the version", () => {
   site.served = { version: 2, digit: "b" };
   site.pass(2 * intervalMs);
   site.outcome = sick;
-  site.apply = (request) => AgentBench.prototype.apply.call(site, request);
+  site.apply = (request) => AgentHarness.prototype.apply.call(site, request);
   site.stage(3, "3", "b");
   site.pass(3 * intervalMs);
   expect([site.applied.at(-1)?.version, site.work?.guard?.phase]).toEqual([3, "proven"]);

@@ -1,7 +1,7 @@
 /** The stamp of the version that an agent was last given. */
 import { expect, test } from "vitest";
 import { Work } from "../../../../src/core/agent/work.ts";
-import { catalog, same } from "../../../support/agent-bench.ts";
+import { catalog, same } from "../../../support/agent-harness.ts";
 
 const given = { ...same, type: "policy", version: 1, catalog: catalog("a") } as const;
 

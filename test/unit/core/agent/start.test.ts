@@ -4,66 +4,66 @@ import { firstPlacement } from "../../../../src/core/fleet-model/placement.ts";
 import { required } from "../../../../src/core/kernel/assert.ts";
 import { ofMs } from "../../../../src/core/kernel/time.ts";
 import { spreadOf } from "../../../../src/core/rooms/envoys/check-in/replies.ts";
-import { AgentBench, bolt, east, intervalMs, savedAt, servedAgent } from "../../../support/agent-bench.ts";
+import { AgentHarness, bolt, east, intervalMs, savedAt, servedAgent } from "../../../support/agent-harness.ts";
 
 /** An agent that has applied policy 1, is started again, and has asked nobody yet. */
-function restarted(isOnce: boolean): AgentBench {
-  const bench = servedAgent();
-  bench.respond = bolt("1");
-  bench.pass(1_000);
-  expect(bench.applied.length).toBe(1);
-  bench.isOnce = isOnce;
-  bench.applied = [];
-  bench.begunAt.length = bench.sentAt.length = 0;
-  bench.restart();
-  return bench;
+function restarted(isOnce: boolean): AgentHarness {
+  const harness = servedAgent();
+  harness.respond = bolt("1");
+  harness.pass(1_000);
+  expect(harness.applied.length).toBe(1);
+  harness.isOnce = isOnce;
+  harness.applied = [];
+  harness.begunAt.length = harness.sentAt.length = 0;
+  harness.restart();
+  return harness;
 }
 
-const digits = (bench: AgentBench): string =>
-  bench.applied.map(({ catalog: { fingerprint } }) => fingerprint.slice(0, 1)).join("");
+const digits = (harness: AgentHarness): string =>
+  harness.applied.map(({ catalog: { fingerprint } }) => fingerprint.slice(0, 1)).join("");
 
 test("after a start the bolt is asked first, and a policy that it has replaced is not applied any more", () => {
   for (const isOnce of [false, true]) {
-    const bench = restarted(isOnce);
-    bench.respond = bolt("2");
-    bench.pass(intervalMs / 10);
-    expect(digits(bench)).toBe("2");
+    const harness = restarted(isOnce);
+    harness.respond = bolt("2");
+    harness.pass(intervalMs / 10);
+    expect(digits(harness)).toBe("2");
   }
 });
 
 test("what is held is applied five seconds after the first question, if nobody has answered it", () => {
   const refusal = { code: "BUSY", message: "" } as const;
   for (const reply of [null, { type: "wait", retryMs: 30_000, refusal } as const]) {
-    const bench = restarted(false);
-    bench.respond = () => reply;
-    bench.pass(intervalMs / 5);
-    expect(digits(bench)).toBe("1");
-    expect(required(bench.begunAt[0], "a run") - required(bench.sentAt[0], "a question")).toBe(5_000_000);
+    const harness = restarted(false);
+    harness.respond = () => reply;
+    harness.pass(intervalMs / 5);
+    expect(digits(harness)).toBe("1");
+    expect(required(harness.begunAt[0], "a run") - required(harness.sentAt[0], "a question")).toBe(5_000_000);
   }
 });
 
 test("an agent whose bolt is silent and does not even refuse goes on after five seconds", () => {
-  const bench = restarted(true);
-  bench.respond = null;
-  bench.pass(4_999);
-  expect([digits(bench), bench.sentAt.length]).toEqual(["", 1]);
-  bench.pass(2);
-  expect(digits(bench)).toBe("1");
+  const harness = restarted(true);
+  harness.respond = null;
+  harness.pass(4_999);
+  expect([digits(harness), harness.sentAt.length]).toEqual(["", 1]);
+  harness.pass(2);
+  expect(digits(harness)).toBe("1");
 });
 
 test("one in a hurry applies what it holds as soon as nobody is left to ask", () => {
-  const bench = restarted(true);
-  bench.respond = () => null;
-  bench.pass(1);
-  expect(digits(bench)).toBe("1");
-  expect(bench.agent.isSettled()).toBe(true);
+  const harness = restarted(true);
+  harness.respond = () => null;
+  harness.pass(1);
+  expect(digits(harness)).toBe("1");
+  expect(harness.agent.isSettled()).toBe(true);
 });
 
 test("EV-13 those that start together ask over the span that their bolt has named", () => {
   const seconds = new Set<number>();
   for (let seed = 0; seed < 300; seed++) {
     const saved = savedAt(firstPlacement(east));
-    const asksAt = required(new AgentBench({ saved, seed, spreadMs: 20_000 }).agent.deadline(), "rests");
+    const asksAt = required(new AgentHarness({ saved, seed, spreadMs: 20_000 }).agent.deadline(), "rests");
     expect(asksAt).toBeLessThanOrEqual(20_001_000);
     seconds.add(Math.floor(asksAt / 1_000_000));
   }
@@ -73,7 +73,7 @@ test("EV-13 those that start together ask over the span that their bolt has name
 test("EV-13 over a span as long as the interval, no more ask in its first half than in the second", () => {
   const saved = savedAt(firstPlacement(east));
   const moments = Array.from({ length: 400 }, (_, seed) =>
-    required(new AgentBench({ saved, seed, spreadMs: 300_000 }).agent.deadline(), "rests"),
+    required(new AgentHarness({ saved, seed, spreadMs: 300_000 }).agent.deadline(), "rests"),
   );
   const half = Math.max(...moments) / 2;
   expect(moments.filter((at) => at < half).length).toBeLessThan(240);
@@ -86,7 +86,7 @@ test("EV-13 30,000 agents come back evenly within two intervals, 600 within ten 
   const saved = savedAt(firstPlacement(east));
   const spreadMs = spreadOf(30_000, intervalMs);
   const moments = Array.from({ length: 400 }, (_, seed) => {
-    const { agent } = new AgentBench({ saved, seed, spreadMs, interval: ofMs(intervalMs) });
+    const { agent } = new AgentHarness({ saved, seed, spreadMs, interval: ofMs(intervalMs) });
     return required(agent.deadline(), "rests") / 1_000;
   });
   expect(Math.max(...moments)).toBeLessThan(2 * intervalMs);

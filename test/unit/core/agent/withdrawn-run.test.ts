@@ -4,7 +4,7 @@ import { Work } from "../../../../src/core/agent/work.ts";
 import { Malformed } from "../../../../src/core/kernel/bytes.ts";
 import { micros } from "../../../../src/core/kernel/time.ts";
 import { decodeAgentReply, encodeAgentReply } from "../../../../src/core/wire/agent-frames.ts";
-import { catalog, same } from "../../../support/agent-bench.ts";
+import { catalog, same } from "../../../support/agent-harness.ts";
 import { toySignatures } from "../../../support/toy-signatures.ts";
 
 test.each([

@@ -16,224 +16,224 @@ import {
   same,
   servedAgent,
   west,
-} from "../../../support/agent-bench.ts";
+} from "../../../support/agent-harness.ts";
 
 test("another policy is on disk and applied at once, then again with each check-in", () => {
-  const bench = servedAgent();
-  bench.respond = bolt("1");
-  bench.pass(1_000);
-  expect(bench.work?.policy?.catalog?.fingerprint).toBe("1".repeat(32));
-  expect(bench.applied.map(({ trigger }) => trigger)).toEqual(["policy"]);
-  bench.pass(10 * intervalMs);
-  const checkIns = bench.requests().filter(({ type }) => type === "check-in").length;
+  const harness = servedAgent();
+  harness.respond = bolt("1");
+  harness.pass(1_000);
+  expect(harness.work?.policy?.catalog?.fingerprint).toBe("1".repeat(32));
+  expect(harness.applied.map(({ trigger }) => trigger)).toEqual(["policy"]);
+  harness.pass(10 * intervalMs);
+  const checkIns = harness.requests().filter(({ type }) => type === "check-in").length;
   expect(checkIns).toBeGreaterThanOrEqual(9);
-  expect(bench.applied.slice(1).every(({ trigger }) => trigger === "interval")).toBe(true);
-  expect(Math.abs(bench.applied.length - checkIns)).toBeLessThanOrEqual(1);
-  bench.respond = bolt("2");
-  bench.pass(2 * intervalMs);
+  expect(harness.applied.slice(1).every(({ trigger }) => trigger === "interval")).toBe(true);
+  expect(Math.abs(harness.applied.length - checkIns)).toBeLessThanOrEqual(1);
+  harness.respond = bolt("2");
+  harness.pass(2 * intervalMs);
   expect(
-    bench.applied.some(({ trigger, catalog: { fingerprint } }) => trigger === "policy" && fingerprint[0] === "2"),
+    harness.applied.some(({ trigger, catalog: { fingerprint } }) => trigger === "policy" && fingerprint[0] === "2"),
   ).toBe(true);
 });
 
 test("SK-5 a catalog that cannot be read replaces none that can, and each run says so until that is over", () => {
-  const bench = servedAgent();
+  const harness = servedAgent();
   const told = bolt("1");
-  bench.respond = told;
-  bench.pass(intervalMs);
+  harness.respond = told;
+  harness.pass(intervalMs);
   const unreadable = { fingerprint: "2".repeat(32), bytes: Uint8Array.of(1, 99) };
-  bench.respond = (request) =>
+  harness.respond = (request) =>
     request.type === "report" ? told(request) : { ...same, type: "policy", version: 2, catalog: unreadable };
-  const before = bench.applied.length;
-  bench.pass(10 * intervalMs);
-  const after = bench.applied.slice(before);
+  const before = harness.applied.length;
+  harness.pass(10 * intervalMs);
+  const after = harness.applied.slice(before);
   expect(after.length).toBeGreaterThanOrEqual(9);
   expect(after.map(({ catalog: { fingerprint } }) => fingerprint[0]).every((digit) => digit === "1")).toBe(true);
   expect(after.filter(({ trigger }) => trigger === "policy")).toHaveLength(1);
-  expect(bench.work?.policy).toMatchObject({ version: 1, catalog: catalog("1") });
-  expect(bench.refused).toMatchObject({ version: 2 });
+  expect(harness.work?.policy).toMatchObject({ version: 1, catalog: catalog("1") });
+  expect(harness.refused).toMatchObject({ version: 2 });
   const why = /^POLICY_TOO_NEW: .*version 2 .*unknown kind.* goes on with version 1; upgrade it\.$/u;
-  const last = bench.work?.last;
+  const last = harness.work?.last;
   expect(last?.outcomes).toMatchObject([{ id: "policy", result: "failed" }]);
   expect(last?.outcomes[0]?.detail).toMatch(why);
   expect(last).toMatchObject({ error: null, policyVersion: 1, refusedPolicy: 2, counts: { failed: 1 } });
-  bench.respond = told;
-  bench.pass(3 * intervalMs);
-  expect([bench.refused, bench.work?.last?.counts.failed]).toEqual([null, 0]);
+  harness.respond = told;
+  harness.pass(3 * intervalMs);
+  expect([harness.refused, harness.work?.last?.counts.failed]).toEqual([null, 0]);
 });
 
 test("SK-5 without a catalog to keep an agent takes the one it cannot read, so that its runs say why", () => {
-  const bench = servedAgent();
+  const harness = servedAgent();
   const unreadable = { fingerprint: "2".repeat(32), bytes: Uint8Array.of(1, 99) };
-  bench.respond = () => ({ ...same, type: "policy", version: 2, catalog: unreadable });
-  bench.pass(1_000);
-  expect(bench.applied.map(({ catalog: { fingerprint } }) => fingerprint[0])).toEqual(["2"]);
+  harness.respond = () => ({ ...same, type: "policy", version: 2, catalog: unreadable });
+  harness.pass(1_000);
+  expect(harness.applied.map(({ catalog: { fingerprint } }) => fingerprint[0])).toEqual(["2"]);
 });
 
 test("runs that take longer than an interval leave the machine in peace between them", () => {
-  const bench = servedAgent();
-  bench.respond = bolt("1");
-  bench.runMs = 2 * intervalMs;
-  bench.outcome = counts(1);
+  const harness = servedAgent();
+  harness.respond = bolt("1");
+  harness.runMs = 2 * intervalMs;
+  harness.outcome = counts(1);
   // The bolt is told, and then there is nothing left to wait for.
-  bench.pass(1_000);
-  expect([bench.applied.length, bench.reports(), bench.agent.isSettled()]).toEqual([1, [1], true]);
-  bench.pass(30 * intervalMs);
-  expect(bench.applied.length).toBeLessThanOrEqual(1 + 30 / 2.5);
-  const rests = bench.begunAt.slice(1).map((at, before) => at - required(bench.begunAt[before], "one before"));
+  harness.pass(1_000);
+  expect([harness.applied.length, harness.reports(), harness.agent.isSettled()]).toEqual([1, [1], true]);
+  harness.pass(30 * intervalMs);
+  expect(harness.applied.length).toBeLessThanOrEqual(1 + 30 / 2.5);
+  const rests = harness.begunAt.slice(1).map((at, before) => at - required(harness.begunAt[before], "one before"));
   expect(Math.min(...rests) / ofMs(intervalMs)).toBeGreaterThanOrEqual(2.5);
-  expect(bench.applied.length).toBeGreaterThanOrEqual(30 / 4);
+  expect(harness.applied.length).toBeGreaterThanOrEqual(30 / 4);
 });
 
 test("EV-6 T38 without any bolt the machine is kept as the last policy says, also after a restart", () => {
-  const bench = servedAgent();
-  bench.respond = bolt("1");
-  bench.pass(intervalMs);
-  bench.respond = () => null;
-  bench.restart();
-  const before = bench.applied.length;
-  bench.pass(intervalMs * 10);
-  expect(bench.applied.length - before).toBeGreaterThanOrEqual(2);
-  expect(bench.applied.at(-1)?.catalog.fingerprint).toBe("1".repeat(32));
+  const harness = servedAgent();
+  harness.respond = bolt("1");
+  harness.pass(intervalMs);
+  harness.respond = () => null;
+  harness.restart();
+  const before = harness.applied.length;
+  harness.pass(intervalMs * 10);
+  expect(harness.applied.length - before).toBeGreaterThanOrEqual(2);
+  expect(harness.applied.at(-1)?.catalog.fingerprint).toBe("1".repeat(32));
 });
 
 test("what a bolt knows already is not told", () => {
-  const bench = servedAgent();
-  bench.respond = bolt("1");
-  bench.pass(5 * intervalMs);
-  expect(bench.reports()).toEqual([1]);
-  bench.outcome = counts(1);
-  bench.pass(3 * intervalMs);
-  const busy = bench.reports().length;
+  const harness = servedAgent();
+  harness.respond = bolt("1");
+  harness.pass(5 * intervalMs);
+  expect(harness.reports()).toEqual([1]);
+  harness.outcome = counts(1);
+  harness.pass(3 * intervalMs);
+  const busy = harness.reports().length;
   expect(busy).toBeGreaterThanOrEqual(3);
-  bench.outcome = {};
-  bench.pass(5 * intervalMs);
-  expect(bench.reports().length).toBe(busy + 1);
-  bench.outcome = counts(0, 1);
-  bench.pass(5 * intervalMs);
-  expect(bench.reports().length).toBe(busy + 2);
+  harness.outcome = {};
+  harness.pass(5 * intervalMs);
+  expect(harness.reports().length).toBe(busy + 1);
+  harness.outcome = counts(0, 1);
+  harness.pass(5 * intervalMs);
+  expect(harness.reports().length).toBe(busy + 2);
 });
 
 test("EV-8 runs that nobody takes wait on the disk, the newest 20, and are told in order once someone does", () => {
-  const bench = servedAgent();
-  bench.respond = bolt("1");
-  bench.pass(1_000);
-  bench.outcome = counts(1);
-  bench.respond = (request) => (request.type === "report" ? null : bolt("1")(request));
-  bench.pass(60 * intervalMs);
-  const waiting = required(bench.work, "work was kept").queue.map(({ number }) => number);
+  const harness = servedAgent();
+  harness.respond = bolt("1");
+  harness.pass(1_000);
+  harness.outcome = counts(1);
+  harness.respond = (request) => (request.type === "report" ? null : bolt("1")(request));
+  harness.pass(60 * intervalMs);
+  const waiting = required(harness.work, "work was kept").queue.map(({ number }) => number);
   expect(waiting).toHaveLength(20);
   expect([...waiting].sort((a, b) => a - b)).toEqual(waiting);
-  bench.restart();
-  bench.sent = [];
-  bench.outcome = {};
-  bench.respond = bolt("1");
-  bench.pass(3 * intervalMs);
-  expect(bench.reports().slice(0, 20)).toEqual(waiting);
-  expect(bench.work?.queue).toEqual([]);
+  harness.restart();
+  harness.sent = [];
+  harness.outcome = {};
+  harness.respond = bolt("1");
+  harness.pass(3 * intervalMs);
+  expect(harness.reports().slice(0, 20)).toEqual(waiting);
+  expect(harness.work?.queue).toEqual([]);
 });
 
 test("an agent that is told to wait with its runs still checks in, however often it applies its policy", () => {
-  const bench = servedAgent();
+  const harness = servedAgent();
   const refusal = { code: "BUSY", message: "" } as const;
-  bench.respond = (request) => {
+  harness.respond = (request) => {
     return request.type === "report" ? { type: "wait", retryMs: 3 * intervalMs, refusal } : bolt("1")(request);
   };
-  bench.pass(30 * intervalMs);
-  const asked = bench.requests().map(({ type }) => type);
+  harness.pass(30 * intervalMs);
+  const asked = harness.requests().map(({ type }) => type);
   expect(asked.filter((ask) => ask === "check-in").length).toBeGreaterThanOrEqual(9);
   expect(asked.join(" ")).not.toContain("report report");
 });
 
 test("EV-8 T30 a report without an answer is told again with its number, and dropped once it is taken", () => {
-  const bench = servedAgent();
+  const harness = servedAgent();
   let lost = 2;
-  bench.respond = (request) => (request.type === "report" && lost-- > 0 ? null : bolt("1")(request));
-  bench.pass(3 * intervalMs);
-  expect(bench.reports()).toEqual([1, 1, 1]);
-  expect(bench.work).toMatchObject({ queue: [], last: { number: 1 } });
+  harness.respond = (request) => (request.type === "report" && lost-- > 0 ? null : bolt("1")(request));
+  harness.pass(3 * intervalMs);
+  expect(harness.reports()).toEqual([1, 1, 1]);
+  expect(harness.work).toMatchObject({ queue: [], last: { number: 1 } });
 });
 
 test("EV-8 an agent with an older disk numbers its runs above those its bolt holds", () => {
-  const bench = servedAgent({ policy: { version: 1, catalog: catalog("1") }, queue: [], last: runOf(2) });
-  bench.outcome = counts(1);
+  const harness = servedAgent({ policy: { version: 1, catalog: catalog("1") }, queue: [], last: runOf(2) });
+  harness.outcome = counts(1);
   let highest = 9;
-  bench.respond = (request) => {
+  harness.respond = (request) => {
     if (request.type !== "report") return same;
     highest = Math.max(highest, request.run.number);
     return { type: "noted", last: highest };
   };
-  bench.pass(1_000);
-  expect(bench.reports()).toEqual([3, 10]);
-  expect(bench.work).toMatchObject({ queue: [], last: { number: 10 } });
+  harness.pass(1_000);
+  expect(harness.reports()).toEqual([3, 10]);
+  expect(harness.work).toMatchObject({ queue: [], last: { number: 10 } });
   // One that always claims to hold more does not make it talk for ever.
-  bench.sent = [];
-  bench.respond = (request) => (request.type === "report" ? { type: "noted", last: 1_000_000 + highest++ } : same);
-  bench.pass(2 * intervalMs);
-  expect(bench.reports().length).toBeLessThanOrEqual(6);
+  harness.sent = [];
+  harness.respond = (request) => (request.type === "report" ? { type: "noted", last: 1_000_000 + highest++ } : same);
+  harness.pass(2 * intervalMs);
+  expect(harness.reports().length).toBeLessThanOrEqual(6);
 });
 
 test("EV-8 a bolt that does not know the run told last is told it again, once", () => {
-  const bench = servedAgent({ policy: { version: 1, catalog: catalog("1") }, queue: [], last: runOf(7) });
-  bench.outcome = { fingerprint: runOf(7).fingerprint };
+  const harness = servedAgent({ policy: { version: 1, catalog: catalog("1") }, queue: [], last: runOf(7) });
+  harness.outcome = { fingerprint: runOf(7).fingerprint };
   let knows = false;
-  bench.respond = (request) => {
+  harness.respond = (request) => {
     if (request.type === "report") knows = true;
     return request.type === "report" ? { type: "noted", last: request.run.number } : { ...same, wantsRun: !knows };
   };
-  bench.pass(5 * intervalMs);
-  expect(bench.reports()).toEqual([7]);
+  harness.pass(5 * intervalMs);
+  expect(harness.reports()).toEqual([7]);
 });
 
 test("CV-13 asked over its stream it checks in, and runs once when the answer tells of a push", () => {
-  const bench = servedAgent();
-  bench.respond = bolt("1");
-  bench.pass(1_000);
-  bench.sent = [];
-  bench.applied = [];
-  bench.agent.onPush();
-  expect(bench.requests().map(({ type }) => type)).toEqual(["check-in"]);
-  expect(bench.applied).toEqual([]);
+  const harness = servedAgent();
+  harness.respond = bolt("1");
+  harness.pass(1_000);
+  harness.sent = [];
+  harness.applied = [];
+  harness.agent.onPush();
+  expect(harness.requests().map(({ type }) => type)).toEqual(["check-in"]);
+  expect(harness.applied).toEqual([]);
   let isWaiting = true;
-  bench.respond = (request) => {
+  harness.respond = (request) => {
     if (request.type === "check-in" && request.push === 7) isWaiting = false;
     return { ...same, push: isWaiting ? 7 : 0 };
   };
-  bench.agent.onPush();
-  expect(bench.applied.map(({ trigger }) => trigger)).toEqual(["push"]);
-  bench.pass(1.2 * intervalMs);
-  expect(bench.applied.map(({ trigger }) => trigger)).toEqual(["push", "interval"]);
+  harness.agent.onPush();
+  expect(harness.applied.map(({ trigger }) => trigger)).toEqual(["push"]);
+  harness.pass(1.2 * intervalMs);
+  expect(harness.applied.map(({ trigger }) => trigger)).toEqual(["push", "interval"]);
   expect(isWaiting).toBe(false);
 });
 
 test("CV-13 sent to another bolt with a push, it runs as if it had been pushed there", () => {
-  const bench = servedAgent();
-  bench.respond = bolt("1");
-  bench.pass(1_000);
-  bench.applied = [];
+  const harness = servedAgent();
+  harness.respond = bolt("1");
+  harness.pass(1_000);
+  harness.applied = [];
   const next = handedTo(firstPlacement(east), west);
   const said = assignment(east, next);
-  bench.respond = (request) =>
+  harness.respond = (request) =>
     request.type === "check-in" && request.held.owner === east
       ? { type: "placed", assignment: said, isPushed: true }
       : same;
-  bench.agent.onPush();
-  expect(bench.sent.at(-1)?.request).toMatchObject({ held: next });
-  expect(bench.applied.map(({ trigger }) => trigger)).toEqual(["push"]);
+  harness.agent.onPush();
+  expect(harness.sent.at(-1)?.request).toMatchObject({ held: next });
+  expect(harness.applied.map(({ trigger }) => trigger)).toEqual(["push"]);
 });
 
 test("EV-8 an agent that is put off has settled, with the runs that nobody took still waiting", () => {
   const refusal = { code: "NOT_A_MEMBER", message: "Not now." } as const;
   for (const says of ["wait", "refused"] as const) {
-    const bench = servedAgent();
-    bench.respond = bolt("1");
-    bench.pass(1);
-    expect(bench.agent.isSettled()).toBe(true);
-    bench.restart();
-    bench.outcome = counts(1);
-    bench.respond = () => (says === "wait" ? { type: says, retryMs: 5_000, refusal } : { type: says, refusal });
-    bench.pass(0);
-    expect([bench.agent.isSettled(), bench.work?.queue.length]).toEqual([true, 1]);
+    const harness = servedAgent();
+    harness.respond = bolt("1");
+    harness.pass(1);
+    expect(harness.agent.isSettled()).toBe(true);
+    harness.restart();
+    harness.outcome = counts(1);
+    harness.respond = () => (says === "wait" ? { type: says, retryMs: 5_000, refusal } : { type: says, refusal });
+    harness.pass(0);
+    expect([harness.agent.isSettled(), harness.work?.queue.length]).toEqual([true, 1]);
   }
   const late = servedAgent();
   late.respond = (request) =>

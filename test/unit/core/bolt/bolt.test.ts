@@ -17,13 +17,13 @@ import { loadScenario } from "../../../../sim/scenario/load.ts";
 import { play, type Verdict } from "../../../../sim/play/play.ts";
 import type { SimProcess } from "../../../../sim/world/process.ts";
 import { makeProfile, RosterScript } from "../../../support/roster-builder.ts";
-import { benchConfig } from "../../../support/bolt-config.ts";
+import { harnessConfig } from "../../../support/bolt-config.ts";
 import { keyOf, toySignatures } from "../../../support/toy-signatures.ts";
 
 const boot = (settings: ReadonlyMap<string, string> = new Map()): Boot => ({
   seed: 7,
   key: keyOf("east"),
-  config: benchConfig("east"),
+  config: harnessConfig("east"),
   saved: { rows: [], profiles: [], highWater: [], settings, envoys: [], health: [], presence: [], policies: [] },
   wallMs: 1_000_000,
 });
@@ -222,7 +222,7 @@ test("BO-4 two jumps asked for in one step lead upwards", () => {
     script.found("east");
     const founding = [...script.rows];
     script.join("east", "west");
-    const given = { ...boot(), seed, key: keyOf("west"), config: benchConfig("west") };
+    const given = { ...boot(), seed, key: keyOf("west"), config: harnessConfig("west") };
     const bolt = Bolt.create({ ...given, saved: { ...given.saved, rows: founding } }, micros(0));
     bolt.step({ type: "start", boot: given }, micros(1));
     const profile = makeProfile("west", script.genesis, { incarnation: 2 ** 40 });

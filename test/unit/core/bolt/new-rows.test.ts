@@ -7,10 +7,10 @@ import { required } from "../../../../src/core/kernel/assert.ts";
 import { micros, ofMs } from "../../../../src/core/kernel/time.ts";
 import type { SignedProfile } from "../../../../src/core/roster/profile.ts";
 import type { SignedRow } from "../../../../src/core/roster/row.ts";
-import type { BenchBolt } from "../../../support/bench-bolt.ts";
-import { writeRow } from "../../../support/bench-gossip.ts";
-import { Bench } from "../../../support/bench.ts";
-import { benchConfig } from "../../../support/bolt-config.ts";
+import type { HarnessBolt } from "../../../support/harness-bolt.ts";
+import { writeRow } from "../../../support/harness-gossip.ts";
+import { Harness } from "../../../support/harness.ts";
+import { harnessConfig } from "../../../support/bolt-config.ts";
 import { makeProfile, RosterScript } from "../../../support/roster-builder.ts";
 import { keyOf } from "../../../support/toy-signatures.ts";
 
@@ -27,7 +27,7 @@ function eastWith(rows: readonly SignedRow[]): Bolt {
     presence: [],
     policies: [],
   };
-  const boot: Boot = { seed: 7, key: keyOf("east"), config: benchConfig("east"), saved, wallMs: 1_000_000 };
+  const boot: Boot = { seed: 7, key: keyOf("east"), config: harnessConfig("east"), saved, wallMs: 1_000_000 };
   const bolt = Bolt.create(boot, micros(0));
   bolt.step({ type: "start", boot }, micros(1));
   return bolt;
@@ -163,21 +163,21 @@ test("T21 while the disk stands still, pushed rows are let go beyond a bound, an
 });
 
 test("BO-5 SB-6 a row that names an own one before that counts as stored goes to disk after it", () => {
-  const writing = (): { bench: Bench; east: BenchBolt } => {
-    const bench = new Bench("east", "west");
-    const east = bench.bolt("east");
-    bench.settle();
+  const writing = (): { harness: Harness; east: HarnessBolt } => {
+    const harness = new Harness("east", "west");
+    const east = harness.bolt("east");
+    harness.settle();
     writeRow(east);
-    return { bench, east };
+    return { harness, east };
   };
   // The same row, as a standby reads it from its copy and builds on it.
   const twin = writing();
-  twin.bench.settle();
+  twin.harness.settle();
   const follower = twin.east.forge({ kind: "claim", patterns: ["c-*"] }, west);
-  const { bench, east } = writing();
+  const { harness, east } = writing();
   east.serve({ type: "bolt", bolt: west }, { type: "offer", rows: [follower], profiles: [] }, () => undefined);
   expect(east.roster.isWaiting(follower.message.id)).toBe(true);
-  bench.settle();
+  harness.settle();
   expect(east.roster.get(follower.message.id)).toBeDefined();
   expect(east.rows().map(({ message }) => message.id)).toContain(follower.message.id);
 });

@@ -4,7 +4,7 @@ import { Bolt } from "../../../../src/core/bolt/bolt.ts";
 import type { Boot } from "../../../../src/core/bolt/machine.ts";
 import { aheadForMs, wallAtStart, WallClock, wallFloorOf } from "../../../../src/core/bolt/wall-clock.ts";
 import { micros, ofMs } from "../../../../src/core/kernel/time.ts";
-import { benchConfig } from "../../../support/bolt-config.ts";
+import { harnessConfig } from "../../../support/bolt-config.ts";
 import { keyOf } from "../../../support/toy-signatures.ts";
 
 const hourMs = 3_600_000;
@@ -145,7 +145,7 @@ test("BO-15 T28 a floor that is ahead of a right clock goes by an operator's wor
 const boot: Boot = {
   seed: 7,
   key: keyOf("east"),
-  config: benchConfig("east"),
+  config: harnessConfig("east"),
   saved: {
     rows: [],
     profiles: [],

@@ -7,10 +7,10 @@ import { encodePolicy } from "../../../../src/core/policy/codec.ts";
 import type { AdminRequest } from "../../../../src/core/protocol/admin.ts";
 import { noPeers } from "../../../../src/core/protocol/pair.ts";
 import { a } from "../../../support/apply-catalog.ts";
-import { hostOf } from "../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../support/bench-bolt.ts";
-import { codeOf } from "../../../support/bench-membership.ts";
-import { Bench } from "../../../support/bench.ts";
+import { hostOf } from "../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../support/harness-bolt.ts";
+import { codeOf } from "../../../support/harness-membership.ts";
+import { Harness } from "../../../support/harness.ts";
 import { testFile } from "../../../support/file-sources.ts";
 import { envoyOf } from "../../../support/toy-signatures.ts";
 
@@ -18,15 +18,15 @@ const promote = { type: "promote", bolt: null, withoutCopy: false, dryRun: false
 const createToken = { type: "token-create", pattern: "*", count: 1, ttlMs: 600_000, dryRun: false } as const;
 const file = testFile("page", 200_000);
 
-class BenchPair {
-  readonly bench = new Bench("a", "b");
-  readonly primary = this.bench.bolt("a", { peers: { ...noPeers, standby: "b" } });
-  readonly standby = this.bench.bolt("b", { peers: { ...noPeers, standbyOf: ["a"] } });
+class HarnessPair {
+  readonly harness = new Harness("a", "b");
+  readonly primary = this.harness.bolt("a", { peers: { ...noPeers, standby: "b" } });
+  readonly standby = this.harness.bolt("b", { peers: { ...noPeers, standbyOf: ["a"] } });
 
   constructor() {
-    this.bench.settle();
-    this.bench.link();
-    this.bench.run(40_000);
+    this.harness.settle();
+    this.harness.link();
+    this.harness.run(40_000);
     this.setSync(true);
   }
 
@@ -44,15 +44,15 @@ class BenchPair {
       stalledSinceMs: null,
     };
     const status = { sending: { ...sending, state: "following" }, kept: [] } as const;
-    this.primary.machine.step({ type: "copy", status }, this.bench.now);
+    this.primary.machine.step({ type: "copy", status }, this.harness.now);
   }
 
   /** Stops at the moment of the answer. */
   order(request: AdminRequest): string {
     const told = this.primary.ask(request);
     for (let steps = 0; told.answer === null && steps < 1_000; steps++) {
-      if (this.bench.pending.length === 0) this.bench.run(100);
-      else this.bench.pending.shift()?.perform();
+      if (this.harness.pending.length === 0) this.harness.run(100);
+      else this.harness.pending.shift()?.perform();
     }
     return told.answer === null ? "no answer" : codeOf(told.answer);
   }
@@ -65,7 +65,7 @@ class BenchPair {
     const copies = new StoredCopies();
     copies.whole.set(this.primary.id, copy);
     const later = (perform: () => void): void =>
-      void this.bench.pending.push({ type: "copy", bolt: this.standby, at: this.bench.soon(), perform });
+      void this.harness.pending.push({ type: "copy", bolt: this.standby, at: this.harness.soon(), perform });
     this.standby.morePorts = {
       copies: {
         perform: (bolt, operation, done) => later(() => done(copies.perform(bolt, operation))),
@@ -75,11 +75,11 @@ class BenchPair {
       },
     };
     this.standby.restart();
-    this.bench.run(4_000);
+    this.harness.run(4_000);
   }
 }
 
-function publishing(bolt: BenchBolt, hasFile = true): AdminRequest {
+function publishing(bolt: HarnessBolt, hasFile = true): AdminRequest {
   bolt.disk.files.stacks.set(file.source.path, file.bytes);
   const crates = [{ name: "web", variables: [], resources: [a("file", hasFile ? { source: file.source } : {})] }];
   const policy = encodePolicy({ lines: [{ match: "*", crates: ["web"], variables: [] }], crates, sources: [] });
@@ -87,7 +87,7 @@ function publishing(bolt: BenchBolt, hasFile = true): AdminRequest {
 }
 
 test("SB-38 a publish, a pin and a revocation that only the copy has count at the standby", () => {
-  const pair = new BenchPair();
+  const pair = new HarnessPair();
   const { primary, standby } = pair;
   standby.crash();
   pair.order(publishing(primary, false));
@@ -103,26 +103,26 @@ test("SB-38 a publish, a pin and a revocation that only the copy has count at th
 });
 
 test("SB-39 a publish is answered when the standby holds its files", () => {
-  const pair = new BenchPair();
+  const pair = new HarnessPair();
   expect(pair.order(publishing(pair.primary))).toBe("published");
   expect([...pair.standby.disk.files.held.keys()]).toEqual([file.source.digest]);
 });
 
 test("SB-39 a publish whose files do not arrive says so, also when repeated, until sync is none", () => {
-  const pair = new BenchPair();
-  pair.bench.cut(pair.standby, pair.primary);
+  const pair = new HarnessPair();
+  pair.harness.cut(pair.standby, pair.primary);
   const request = publishing(pair.primary);
   expect([pair.order(request), pair.order(request)]).toEqual(["STANDBY_AWAITED", "STANDBY_AWAITED"]);
   const told = pair.primary.ask(request);
-  pair.bench.run(1_000);
+  pair.harness.run(1_000);
   pair.setSync(false);
-  pair.bench.run(300);
+  pair.harness.run(300);
   expect(told.answer).toMatchObject({ type: "published", version: 1 });
 });
 
 test("SB-35 a token that is spent in the copy lets nobody in while a restarted standby opens that", () => {
-  const pair = new BenchPair();
-  const { bench, primary, standby } = pair;
+  const pair = new HarnessPair();
+  const { harness, primary, standby } = pair;
   const made = primary.execute(createToken);
   if (made.type !== "token-created" || made.token === null) throw new Error("no token");
   const { token } = made;
@@ -131,12 +131,12 @@ test("SB-35 a token that is spent in the copy lets nobody in while a restarted s
   pair.losePrimary();
   standby.execute(promote);
   standby.restart();
-  const opening = bench.until(({ type }) => type === "copy");
-  bench.run(2_000);
+  const opening = harness.until(({ type }) => type === "copy");
+  harness.run(2_000);
   const replies: AgentReply[] = [];
   standby.sendAsAgent(envoyOf("a-other"), enroll("a-other"), (reply) => replies.push(reply));
   opening.perform();
-  bench.run(1_100);
+  harness.run(1_100);
   expect(replies).toMatchObject([{ type: "wait", refusal: { code: "BUSY" } }]);
   expect(JSON.stringify(standby.askAsAgent(envoyOf("a-other"), enroll("a-other")))).toContain("uses are spent");
 });

@@ -16,7 +16,7 @@ import { defaultPlan, waveFinder } from "../../../../src/core/policy/plan.ts";
 import type { Policy } from "../../../../src/core/policy/policy.ts";
 import { secretsLevel } from "../../../../src/core/policy/secrets.ts";
 import { crateSaying, policySaying } from "../../../../sim/scenario/publish.ts";
-import { hostOf } from "../../../support/bench-agents.ts";
+import { hostOf } from "../../../support/harness-agents.ts";
 
 test("a plan needs level 5, and neither makes nor hides the trace of a secret", () => {
   const plain = withPlan(policySaying("x"));

@@ -5,8 +5,8 @@ import type { AgentReply } from "../../../../src/core/fleet-model/agent.ts";
 import { upgradeJob, upgradeLimits } from "../../../../src/core/fleet-model/upgrade.ts";
 import { isOlderVersion } from "../../../../src/core/kernel/software-version.ts";
 import { anna, db1, eve, firstList, signed, web1 } from "../../../support/authors.ts";
-import { checkIn, hostOf } from "../../../support/bench-agents.ts";
-import { Bench } from "../../../support/bench.ts";
+import { checkIn, hostOf } from "../../../support/harness-agents.ts";
+import { Harness } from "../../../support/harness.ts";
 import { envoyOf } from "../../../support/toy-signatures.ts";
 
 const older = "0.1.0+20260101000000.gffffffff";
@@ -14,18 +14,18 @@ const newer = "0.1.0+20270101000000.g00000000";
 
 /** Orders are given at east, for machines of west. */
 function spanner() {
-  const bench = new Bench("east", "west");
-  const east = bench.bolt("east");
-  const west = bench.bolt("west", { softwareVersion: newer });
-  bench.link();
+  const harness = new Harness("east", "west");
+  const east = harness.bolt("east");
+  const west = harness.bolt("west", { softwareVersion: newer });
+  harness.link();
   const ask = (name?: string, dryRun = false): unknown => {
     const order = name === undefined ? null : { envoy: envoyOf(name), hostname: hostOf(name), dryRun };
     const box = east.ask({ type: "upgrades", bolt: "west", order });
-    bench.settle();
+    harness.settle();
     return box.answer?.type === "upgrades" ? box.answer.upgrades.map(({ state }) => state).join(" ") : box.answer;
   };
   const tell = (name: string, version: string): unknown => checkIn(west, name, { software: { version, level: 4 } });
-  return { bench, west, ask, tell };
+  return { harness, west, ask, tell };
 }
 
 test("versions are ordered by their numbers, then by the time of the commit", () => {
@@ -35,7 +35,7 @@ test("versions are ordered by their numbers, then by the time of the commit", ()
 });
 
 test("an upgrade ends with a check-in, its agent's word, a lost push, or silence", () => {
-  const { bench, west, ask, tell } = spanner();
+  const { harness, west, ask, tell } = spanner();
   for (const name of ["a", "b", "c", "d"]) {
     tell(name, older);
     expect([ask(name, true), ask(name), ask(name)]).toEqual(["started", "started", "started"]);
@@ -46,19 +46,19 @@ test("an upgrade ends with a check-in, its agent's word, a lost push, or silence
   const failure = { type: "upgrade", kind: "script", state: "failed", why: "no room" } as const;
   expect(["b", "stranger"].map((name) => west.askAsAgent(envoyOf(name), failure).type)).toEqual(["noted", "refused"]);
   expect(ask()).toBe("upgraded failed skipped started");
-  bench.run(upgradeLimits.silenceMs + 1_000);
+  harness.run(upgradeLimits.silenceMs + 1_000);
   expect([ask(), ask("b")]).toEqual(["upgraded failed skipped failed", "started"]);
 });
 
 test("an upgrade that ends while the program is looked for is refused as ended", () => {
-  const { bench, west, ask, tell } = spanner();
+  const { harness, west, ask, tell } = spanner();
   tell("a", older);
   ask("a");
   const replies: AgentReply[] = [];
   const started = { type: "upgrade", kind: "script", state: "started", why: "" } as const;
   west.sendAsAgent(envoyOf("a"), started, (reply) => replies.push(reply));
   west.sendAsAgent(envoyOf("a"), { ...started, state: "failed", why: "no room" }, () => undefined);
-  bench.settle();
+  harness.settle();
   expect(replies).toMatchObject([{ refusal: { message: "The bolt has no upgrade under way for this machine." } }]);
 });
 

@@ -4,12 +4,12 @@ import { Codec } from "../../../../src/core/driver/codec.ts";
 import { handedTo } from "../../../../src/core/fleet-model/placement.ts";
 import { Malformed } from "../../../../src/core/kernel/bytes.ts";
 import { encodeAgentRequest } from "../../../../src/core/wire/agent-frames.ts";
-import { checkIn, checkInOf } from "../../../support/bench-agents.ts";
-import { Bench } from "../../../support/bench.ts";
+import { checkIn, checkInOf } from "../../../support/harness-agents.ts";
+import { Harness } from "../../../support/harness.ts";
 import { envoyOf } from "../../../support/toy-signatures.ts";
 
 test("the receipt on record needs no verifier, and any other does", () => {
-  const bolt = new Bench("east").bolt("east");
+  const bolt = new Harness("east").bolt("east");
   checkIn(bolt, "web1");
   const codec = new Codec({ acceptsKey: () => false, verify: () => false }, "test");
   const known = checkInOf(bolt, "web1", { assignment: null });

@@ -6,7 +6,7 @@ import { decodeReport, encodeReport, type Report } from "../../../../src/core/pr
 import { madeUpId } from "../../../../src/core/rooms/rollout-acts.ts";
 import { shortKey } from "../../../../src/core/roster/rollout-rows.ts";
 import { decodeFrame, encodeFrame } from "../../../../src/core/wire/frames.ts";
-import { hostOf } from "../../../support/bench-agents.ts";
+import { hostOf } from "../../../support/harness-agents.ts";
 import { envoyOf, keyOf, signerOf, toySignatures } from "../../../support/toy-signatures.ts";
 import { missingReasons } from "../../../../src/core/protocol/rollouts.ts";
 

@@ -6,9 +6,9 @@ import { packFacts } from "../../../../src/core/fleet-model/packed-facts.ts";
 import { sampleFacts, type Facts } from "../../../../src/core/policy/facts.ts";
 import { AdminClient } from "../../../../src/programs/admin-api/client.ts";
 import { crateGroup } from "../../../../src/programs/admin-api/inventory/formats.ts";
-import { checkIn } from "../../../support/bench-agents.ts";
-import { BenchApi } from "../../../support/bench-api.ts";
-import { Bench } from "../../../support/bench.ts";
+import { checkIn } from "../../../support/harness-agents.ts";
+import { HarnessApi } from "../../../support/harness-api.ts";
+import { Harness } from "../../../support/harness.ts";
 import { envoyReport } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { serveWeb, tokenFor } from "../../../support/web-server.ts";
@@ -16,15 +16,15 @@ import { readStacks } from "../../../../src/adapters/config/stacks.ts";
 import { encodePolicy } from "../../../../src/core/policy/codec.ts";
 
 /** The bolt east with the machines web0, web1 and so on. The other bolts were never heard. */
-function eastWith(machines: readonly Partial<Facts>[], ...others: string[]): BenchApi {
-  const bench = new Bench("east", ...others);
-  const east = bench.bolt("east");
+function eastWith(machines: readonly Partial<Facts>[], ...others: string[]): HarnessApi {
+  const harness = new Harness("east", ...others);
+  const east = harness.bolt("east");
   for (const [at, facts] of machines.entries())
     checkIn(east, `web${at}`, {
       software: { level: 6, version: "0.3.0" },
       facts: packFacts({ ...sampleFacts, ...facts }),
     });
-  return new BenchApi(bench, east);
+  return new HarnessApi(harness, east);
 }
 
 const targetsIn = (text: string): string[] =>
@@ -97,10 +97,10 @@ test("FA-107 a URL joins all pages with each name once, and is cut off if a late
 });
 
 test("a publish that uses the address names the machines whose agents are too old for it", async () => {
-  const bench = new Bench("east");
-  const east = bench.bolt("east");
+  const harness = new Harness("east");
+  const east = harness.bolt("east");
   for (const level of [5, 6]) checkIn(east, `level${level}`, { software: { level, version: null } });
-  const api = new BenchApi(bench, east);
+  const api = new HarnessApi(harness, east);
   const files = [
     { path: "envoys.vgo", text: '[{match: "*", crates: [c]}]' },
     { path: "configcrates/c.vgo", text: 'resources: [{file: /f, content: "{{ envoy.address }}"}]' },

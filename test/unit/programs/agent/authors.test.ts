@@ -15,7 +15,7 @@ import { DryRunJobs } from "../../../../src/programs/agent/dry-run/jobs.ts";
 import { machineOf, placeIn, run } from "../../../../src/programs/agent/run.ts";
 import type { Connections } from "../../../../src/programs/agent/running-agent.ts";
 import { statusText } from "../../../../src/programs/agent/status.ts";
-import { bolt, door, east, same, servedAgent } from "../../../support/agent-bench.ts";
+import { bolt, door, east, same, servedAgent } from "../../../support/agent-harness.ts";
 import {
   anna,
   bob,
@@ -240,17 +240,17 @@ test("AU-11 a guard runs only in a dry run that is signed as one, under the mach
 });
 
 test("AU-20 a bolt gets one run in 30 seconds and one in a day, and a new catalog runs at once", async () => {
-  const bench = servedAgent();
+  const harness = servedAgent();
   const eager =
-    (digit: string): typeof bench.respond =>
+    (digit: string): typeof harness.respond =>
     (request) =>
       ({ ...bolt(digit)(request), nextMs: 1_000, push: 1, checked: { refused: null } }) as AgentReply;
-  bench.respond = eager("1");
-  bench.pass(65_000);
-  expect(bench.applied).toHaveLength(3);
-  bench.respond = eager("2");
-  bench.pass(2_000);
-  expect(bench.applied).toHaveLength(4);
+  harness.respond = eager("1");
+  harness.pass(65_000);
+  expect(harness.applied).toHaveLength(3);
+  harness.respond = eager("2");
+  harness.pass(2_000);
+  expect(harness.applied).toHaveLength(4);
   const gate = new AuthorsGate((await Machine.holding()).state.folder);
   expect(gate.pass({ ...same, nextMs: 600_000_000 }, web1, null).nextMs * 1.25).toBeLessThan(86_400_000);
 });

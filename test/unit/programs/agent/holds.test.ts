@@ -7,7 +7,7 @@ import { encodePauses } from "../../../../src/core/wire/agent-state.ts";
 import { hold as holdHere, release } from "../../../../src/programs/agent/hold-command.ts";
 import { HoldFiles } from "../../../../src/programs/agent/holds.ts";
 import { StateDir } from "../../../../src/programs/agent/state-dir.ts";
-import { east, savedAt } from "../../../support/agent-bench.ts";
+import { east, savedAt } from "../../../support/agent-harness.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 test("a clock that is set forward ends no hold of a running agent, and a release does", () => {

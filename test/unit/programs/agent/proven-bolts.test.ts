@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { provenBoltsIn } from "../../../../src/programs/agent/proven-bolts.ts";
 import { StateDir } from "../../../../src/programs/agent/state-dir.ts";
-import { east } from "../../../support/agent-bench.ts";
+import { east } from "../../../support/agent-harness.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 test("a running agent asks for no proof once the file is removed, until it has had one again", () => {

@@ -1,17 +1,17 @@
 /** What vigocli says on the way from a halt back to a good version, with the answers of real bolts. */
 import { expect, test } from "vitest";
 import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
-import { hostOf } from "../../../support/bench-agents.ts";
+import { hostOf } from "../../../support/harness-agents.ts";
 import { json, runAt } from "../../../support/cli-world.ts";
-import { planOf, RolloutBench } from "../../../support/rollout-bench.ts";
+import { planOf, RolloutHarness } from "../../../support/rollout-harness.ts";
 
 async function shown(command: string, answer: AdminAnswer): Promise<string> {
   const { out, err } = await runAt(command, () => json(answer));
   return out + err;
 }
 
-function halted(detail = "it is down"): RolloutBench {
-  const fleet = new RolloutBench({ west: ["a", "b"], east: ["c"] });
+function halted(detail = "it is down"): RolloutHarness {
+  const fleet = new RolloutHarness({ west: ["a", "b"], east: ["c"] });
   fleet.machine("a").detail = detail;
   fleet.machine("a").does = (says) => (says === "bad" ? "fails" : "well");
   fleet.publish("west", "bad", planOf("a"), { stacks: "checked" });
@@ -19,7 +19,7 @@ function halted(detail = "it is down"): RolloutBench {
   return fleet;
 }
 
-function aborted(): RolloutBench {
+function aborted(): RolloutHarness {
   const fleet = halted();
   const answer = fleet.bolt("west").execute({ type: "rollout-abort", comment: "", dryRun: false });
   expect(answer).not.toHaveProperty("setbacks");
@@ -28,7 +28,7 @@ function aborted(): RolloutBench {
 }
 
 test("the plan of --staged is not called a file", async () => {
-  const fleet = new RolloutBench({ west: ["a"] });
+  const fleet = new RolloutHarness({ west: ["a"] });
   const added = await shown("config publish --yes", fleet.publish("west", "new", null, { staging: "staged" }));
   const removed = await shown("config publish --dry-run", fleet.publish("west", "new", null, { dryRun: true }));
   const diff = await shown("config diff 2", fleet.bolt("west").execute({ type: "config-diff", version: "2" }));
@@ -42,7 +42,7 @@ test("every bolt says that a machine has taken the version back, once it has", a
   const status = (at: string) => shown("rollout status", { type: "rollout", rollout: fleet.status(at) });
   for (const at of ["west", "east"]) expect(await status(at)).not.toMatch(/taken|reverted/u);
   fleet.machine("a").takeBack(fleet.machine("b").fingerprint, 1);
-  fleet.bench.run(120_000);
+  fleet.harness.run(120_000);
   for (const at of ["west", "east"]) expect(await status(at)).toMatch(/^a\S* has already reverted version 2/mu);
 });
 
@@ -66,7 +66,7 @@ test("the refusal of withdrawn changes says what to do with good ones", async ()
 });
 
 test("an agent that has yet to check in is not called old", async () => {
-  const answer = new RolloutBench({ west: [] }).publish("west", "new", null);
+  const answer = new RolloutHarness({ west: [] }).publish("west", "new", null);
   const behind = { bolts: [], machines: [], unheard: [hostOf("a")], more: false, unknown: [] };
   const text = await shown("config publish --yes", answer.type === "published" ? { ...answer, behind } : answer);
   expect(text).toMatch(/agent version not known yet: +a/u);

@@ -14,8 +14,8 @@ import type { RunReport } from "../../../../src/core/protocol/runs.ts";
 import type { EnvoyReport, EnvoySource } from "../../../../src/core/protocol/envoys.ts";
 import { signEnrollmentToken } from "../../../../src/core/wire/statements.ts";
 import { encodeToken } from "../../../../src/core/wire/token-text.ts";
-import { BenchApi } from "../../../support/bench-api.ts";
-import { Bench } from "../../../support/bench.ts";
+import { HarnessApi } from "../../../support/harness-api.ts";
+import { Harness } from "../../../support/harness.ts";
 import {
   east,
   envoyCounts,
@@ -242,14 +242,14 @@ test("a bolt whose copy is good enough is not called silent because another one 
 });
 
 test("the REST verb refuses the terms of a stranger's token, unless a silent bolt may have admitted its issuer", async () => {
-  const bench = new Bench("east", "west");
-  const one = bench.bolt("east");
-  const other = bench.bolt("west");
-  bench.link();
-  bench.run(1_000);
+  const harness = new Harness("east", "west");
+  const one = harness.bolt("east");
+  const other = harness.bolt("west");
+  harness.link();
+  harness.run(1_000);
   const revoke = (issuer: string, id: string) => {
     const terms = { id, issuer, pattern: "*.example.com", count: 5, expiresMs: 4e12 };
-    return new BenchApi(bench, one).ask("token-revoke", { token: id, terms });
+    return new HarnessApi(harness, one).ask("token-revoke", { token: id, terms });
   };
   const stranger = "5a".repeat(32);
   await expect(revoke(stranger, "01".repeat(32))).rejects.toMatchObject({ refusal: { code: "VOUCHER_UNKNOWN" } });
@@ -274,8 +274,8 @@ test("T5 a token is revoked by its text, which does not leave this machine, and 
   const done = await runAt(`envoys token revoke ${text} --yes`, (verb) =>
     verb === "status" ? statusAnswer({ genesis: signed.message.genesis }) : revoked,
   );
-  const bench = new Bench("east");
-  const elsewhere = await new BenchApi(bench, bench.bolt("east")).cli(`envoys token revoke ${text} --yes`);
+  const harness = new Harness("east");
+  const elsewhere = await new HarnessApi(harness, harness.bolt("east")).cli(`envoys token revoke ${text} --yes`);
   expect(elsewhere.out + elsewhere.err).toMatch(/^VOUCHER_UNKNOWN: Nothing was revoked/u);
   expect(done.err).toContain("The token may still work on west-1");
   expect([done.code, done.asked.map(({ input }) => input)]).toEqual([

@@ -1,15 +1,15 @@
 /** What vigocli tells somebody who adds the first machines and bolts. */
 import { expect, test } from "vitest";
-import { BenchApi } from "../../../support/bench-api.ts";
-import { Bench } from "../../../support/bench.ts";
+import { HarnessApi } from "../../../support/harness-api.ts";
+import { Harness } from "../../../support/harness.ts";
 import { east, json, run, runAt } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
-function spanner(): BenchApi {
-  const bench = new Bench("east", "west");
-  const api = new BenchApi(bench, bench.bolt("east"));
-  bench.bolt("west");
-  bench.link();
+function spanner(): HarnessApi {
+  const harness = new Harness("east", "west");
+  const api = new HarnessApi(harness, harness.bolt("east"));
+  harness.bolt("west");
+  harness.link();
   return api;
 }
 

@@ -8,9 +8,9 @@ import { encodePolicy } from "../../../../src/core/policy/codec.ts";
 import type { Policy } from "../../../../src/core/policy/policy.ts";
 import { notationName } from "../../../../src/core/policy/variable-value.ts";
 import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
-import { checkIn } from "../../../support/bench-agents.ts";
-import { BenchApi } from "../../../support/bench-api.ts";
-import { Bench } from "../../../support/bench.ts";
+import { checkIn } from "../../../support/harness-agents.ts";
+import { HarnessApi } from "../../../support/harness-api.ts";
+import { Harness } from "../../../support/harness.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 function folderWith(files: Readonly<Record<string, string>>): string {
@@ -31,9 +31,9 @@ const saying = (text: string): string =>
 test.each(["standalone", "spanner"])(
   "%s: the server's folder and a remote one do not undo each other",
   async (mode) => {
-    const bench = mode === "spanner" ? new Bench("east") : new Bench();
-    const east = bench.bolt("east", mode === "spanner" ? {} : { mode: "standalone" });
-    const api = new BenchApi(bench, east);
+    const harness = mode === "spanner" ? new Harness("east") : new Harness();
+    const east = harness.bolt("east", mode === "spanner" ? {} : { mode: "standalone" });
+    const api = new HarnessApi(harness, east);
     const own = (text: string, options = "") => {
       api.stacks = encodePolicy(readOwnStacks(saying(text)).policy);
       return api.cli(`config publish --yes ${options}`);
@@ -69,9 +69,9 @@ const web = (port: number, password: string, db: string, first = ""): string =>
   });
 
 test("a dry run groups the machines by equal change, and leaves out those that keep their values", async () => {
-  const bench = new Bench("east");
-  const east = bench.bolt("east");
-  const api = new BenchApi(bench, east);
+  const harness = new Harness("east");
+  const east = harness.bolt("east");
+  const api = new HarnessApi(harness, east);
   api.remotePublish = true;
   for (const name of ["web1", "web2", "web3", "db1", "cache1"]) checkIn(east, name);
   await api.cli(`config publish --yes --stacks ${web(80, "hunter2-one", "/a")}`);

@@ -5,8 +5,8 @@ import { chainEntry, entriesAfter, entryOf } from "../../../../src/core/protocol
 import { emptyHead } from "../../../../src/core/protocol/journal.ts";
 import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
-import { BenchApi } from "../../../support/bench-api.ts";
-import { Bench } from "../../../support/bench.ts";
+import { HarnessApi } from "../../../support/harness-api.ts";
+import { Harness } from "../../../support/harness.ts";
 import { east, json, runAt } from "../../../support/cli-world.ts";
 import { breaksIn } from "../../../../src/programs/cli/journal/journal-file.ts";
 
@@ -42,13 +42,13 @@ test.each([
   { written: 5, how: "stopped" },
   { written: 5, how: "restored while the watch slept" },
 ])("--watch prints each of the $written entries after a restore once, if the bolt was $how", async (story) => {
-  const bench = new Bench("east", "west");
-  const asked = bench.bolt("east");
-  const restored = bench.bolt("west");
-  bench.link();
+  const harness = new Harness("east", "west");
+  const asked = harness.bolt("east");
+  const restored = harness.bolt("west");
+  harness.link();
   const write = (...details: readonly string[]): void => {
     for (const detail of details) {
-      bench.run(10);
+      harness.run(10);
       restored.execute({ type: "journal-record", draft: { kind: "event", verb: "seen", detail } });
     }
   };
@@ -60,7 +60,7 @@ test.each([
   const restore = (): void => {
     restored.write([{ type: "setting", name: "journal-head", value: `${head.seq} ${head.hash}` }]);
     restored.boot();
-    bench.link();
+    harness.link();
     write(...fresh);
   };
   const sleep = (): void => void (restored.crash(), restore(), (nowMs += 60_000));
@@ -68,7 +68,7 @@ test.each([
   const steps = [() => write("lost0", "lost1", "lost2"), ...outage, () => write("later"), () => undefined];
   const pause = async (): Promise<boolean> => (steps.shift()?.(), steps.length > 0);
   const line = "events --watch --verb seen --limit 1";
-  const { out } = await new BenchApi(bench, asked).cli(line, "owner", { pause, nowMs: () => nowMs });
+  const { out } = await new HarnessApi(harness, asked).cli(line, "owner", { pause, nowMs: () => nowMs });
   expect(out.match(/unlisted|old|lost\d|new\d|later/gu)).toEqual(["old", "lost0", "lost1", "lost2", ...fresh, "later"]);
 });
 
@@ -76,17 +76,17 @@ test.each([
   ["came from --cursor", ["old0", "new"]],
   ["was empty, since the search had not ended", ["new"]],
 ])("--watch prints no old entry after an outage, if its first page %s", async (how, printed) => {
-  const bench = new Bench("east", "west");
-  const api = new BenchApi(bench, bench.bolt("east"));
-  const west = bench.bolt("west");
-  bench.link();
+  const harness = new Harness("east", "west");
+  const api = new HarnessApi(harness, harness.bolt("east"));
+  const west = harness.bolt("west");
+  harness.link();
   const write = (detail: string): void => {
-    bench.run(10);
+    harness.run(10);
     west.execute({ type: "journal-record", draft: { kind: "event", verb: "seen", detail } });
   };
   for (const detail of ["old0", "old1", "old2"]) write(detail);
   const { next } = await api.ask("events", { verb: "seen", limit: 2 });
-  const restart = (): void => void (west.boot(), bench.link(), write("new"));
+  const restart = (): void => void (west.boot(), harness.link(), write("new"));
   const steps = [() => west.crash(), restart, () => undefined, () => undefined];
   const pause = async (): Promise<boolean> => (steps.shift()?.(), steps.length > 0);
   let isCutShort = how !== "came from --cursor";

@@ -1,4 +1,4 @@
-/** Publishing from real git checkouts to a bolt of the bench: commits, `--queue`, and what a wait sits out. */
+/** Publishing from real git checkouts to a bolt of the harness: commits, `--queue`, and what a wait sits out. */
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -8,10 +8,10 @@ import { LivePolicy } from "../../../../src/core/policy/live.ts";
 import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
 import { Checkout, checkoutOf } from "../../../../src/programs/cli/git/checkout.ts";
 import type { CliHost } from "../../../../src/programs/cli/host.ts";
-import { hostOf } from "../../../support/bench-agents.ts";
-import { BenchApi } from "../../../support/bench-api.ts";
+import { hostOf } from "../../../support/harness-agents.ts";
+import { HarnessApi } from "../../../support/harness-api.ts";
 import { gitEnvironment, PolicyRepository } from "../../../support/policy-repository.ts";
-import { RolloutBench, type BenchMachine } from "../../../support/rollout-bench.ts";
+import { RolloutHarness, type HarnessMachine } from "../../../support/rollout-harness.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { json, runAt, type Answers } from "../../../support/cli-world.ts";
 
@@ -31,8 +31,8 @@ const gitHost = { environment: gitEnvironment, pause: async () => true };
 type Events = Readonly<Record<number, () => unknown>>;
 
 class Site {
-  readonly fleet = new RolloutBench({ east: ["a", "b", "c"] });
-  readonly api = new BenchApi(this.fleet.bench, this.fleet.bolt("east"));
+  readonly fleet = new RolloutHarness({ east: ["a", "b", "c"] });
+  readonly api = new HarnessApi(this.fleet.harness, this.fleet.bolt("east"));
   readonly main = PolicyRepository.with(first);
 
   /** The first commit is on the machines as version 2. */
@@ -51,7 +51,7 @@ class Site {
       this.fleet.pass(1);
       return ++pauses < 200;
     };
-    const nowMs = (): number => this.fleet.bench.wallMs;
+    const nowMs = (): number => this.fleet.harness.wallMs;
     const { code, out, err } = await this.api.cli(line, "owner", { ...gitHost, pause, nowMs, ...host });
     return `${code} ${out}${err}`;
   }
@@ -64,7 +64,7 @@ class Site {
     return (await this.api.ask("config-history")).versions.slice(2);
   }
 
-  canary(): BenchMachine {
+  canary(): HarnessMachine {
     const [canary] = this.fleet.status("east").canaries;
     return required(
       this.fleet.machines.find(({ name }) => hostOf(name) === canary?.hostname),

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { rolloutFindings } from "../../../../src/adapters/checks/rollout-checks.ts";
 import type { HaltReport, RolloutStatus } from "../../../../src/core/protocol/rollouts.ts";
-import { hostOf } from "../../../support/bench-agents.ts";
+import { hostOf } from "../../../support/harness-agents.ts";
 import { json, runAt, statusReport } from "../../../support/cli-world.ts";
 import { haltedRollout } from "../../../support/sample-rollout.ts";
 

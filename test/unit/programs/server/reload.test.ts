@@ -79,22 +79,22 @@ class Bench {
 }
 
 test("a server that started before the interface of its license takes it once that is there", async () => {
-  const bench = new Bench({ id: "large" });
-  bench.machines = [];
-  expect(await bench.look()).toBeUndefined();
-  bench.machines = [thisMachine];
-  expect(await bench.look()).toBe("large");
-  bench.machines = [];
-  expect(await bench.look()).toBeUndefined();
+  const harness = new Bench({ id: "large" });
+  harness.machines = [];
+  expect(await harness.look()).toBeUndefined();
+  harness.machines = [thisMachine];
+  expect(await harness.look()).toBe("large");
+  harness.machines = [];
+  expect(await harness.look()).toBeUndefined();
 });
 
 test("the license that followed one ended by a wrong clock gives way again once the clock is right", async () => {
-  const bench = new Bench({ id: "large" }, { id: "small", nodes: 200, expiresMs: noonMs + 900 * dayMs });
-  expect(await bench.look()).toBeUndefined();
-  bench.nowMs += 730 * dayMs;
-  expect(await bench.look()).toBe("small");
-  expect(await bench.look()).toBeUndefined();
-  bench.nowMs -= 730 * dayMs;
-  expect(await bench.look()).toBe("large");
-  expect(await bench.look()).toBeUndefined();
+  const harness = new Bench({ id: "large" }, { id: "small", nodes: 200, expiresMs: noonMs + 900 * dayMs });
+  expect(await harness.look()).toBeUndefined();
+  harness.nowMs += 730 * dayMs;
+  expect(await harness.look()).toBe("small");
+  expect(await harness.look()).toBeUndefined();
+  harness.nowMs -= 730 * dayMs;
+  expect(await harness.look()).toBe("large");
+  expect(await harness.look()).toBeUndefined();
 });

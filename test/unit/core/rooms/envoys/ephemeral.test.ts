@@ -13,9 +13,9 @@ import { ephemeralName, taggedPattern } from "../../../../../src/core/pattern/ep
 import { linesForToken } from "../../../../../src/core/policy/token-lines.ts";
 import type { BoltConfig } from "../../../../../src/core/rooms/context.ts";
 import { signReceipt } from "../../../../../src/core/wire/statements.ts";
-import { checkIn, checkInOf } from "../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../support/bench-bolt.ts";
-import { settled } from "../../../../support/bench-gossip.ts";
+import { checkIn, checkInOf } from "../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import { settled } from "../../../../support/harness-gossip.ts";
 import { envoyOf, keyOf, signerOf } from "../../../../support/toy-signatures.ts";
 import { fleetFindings } from "../../../../../src/adapters/checks/fleet-checks.ts";
 
@@ -23,7 +23,7 @@ function said(reply: { readonly type: string; readonly refusal?: { readonly code
   return reply.refusal?.code ?? reply.type;
 }
 
-function create(bolt: BenchBolt, pattern: string, count = 100) {
+function create(bolt: HarnessBolt, pattern: string, count = 100) {
   return bolt.execute({ type: "token-create", pattern, count, ttlMs: 86_400_000, dryRun: false });
 }
 
@@ -44,12 +44,12 @@ function machineOf(key: string, token: SignedEnrollmentToken) {
   return {
     envoy,
     name,
-    enroll(bolt: BenchBolt, hostname = name): AgentReply {
+    enroll(bolt: HarnessBolt, hostname = name): AgentReply {
       const reply = bolt.askAsAgent(envoy, { type: "enroll", hostname, token, again: false });
       if (reply.type === "enrolled") ({ assignment } = reply);
       return reply;
     },
-    checkIn(bolt: BenchBolt, over: Partial<CheckIn> = {}): string {
+    checkIn(bolt: HarnessBolt, over: Partial<CheckIn> = {}): string {
       const { genesis, hostname, placement } = required(assignment, "not enrolled").message;
       const receipt = signReceipt({ genesis, envoy, hostname, placement }, signerOf(keyOf(key)));
       return said(
@@ -59,13 +59,13 @@ function machineOf(key: string, token: SignedEnrollmentToken) {
   };
 }
 
-function served(bolt: BenchBolt, key: string, token: SignedEnrollmentToken): ReturnType<typeof machineOf> {
+function served(bolt: HarnessBolt, key: string, token: SignedEnrollmentToken): ReturnType<typeof machineOf> {
   const machine = machineOf(key, token);
   expect([said(machine.enroll(bolt)), machine.checkIn(bolt)]).toEqual(["enrolled", "same"]);
   return machine;
 }
 
-const recordsAt = (bolt: BenchBolt): number => bolt.disk.saved().envoys.length;
+const recordsAt = (bolt: HarnessBolt): number => bolt.disk.saved().envoys.length;
 
 test("EP-101 a token gives each key one name, and no other token gives a name of that form", () => {
   const { first, token } = site();
@@ -103,11 +103,11 @@ test("no such token is made beside a bolt of 0.2.0", () => {
 });
 
 test("EP-102 another bolt enrolls an ephemeral name of a dead one, while an ordinary name waits", () => {
-  const { bench, first, second, token } = site();
+  const { harness, first, second, token } = site();
   const wide = tokenFor(first, "*");
   const unclaimed = tokenFor(first, "{id}.nowhere");
   first.crash();
-  bench.run(5_000);
+  harness.run(5_000);
   served(second, "a", token);
   expect(said(second.execute({ type: "takeover", bolt: first.id, dryRun: false }))).toBe("fenced");
   served(second, "b", token);
@@ -116,28 +116,28 @@ test("EP-102 another bolt enrolls an ephemeral name of a dead one, while an ordi
 });
 
 test("EP-103 only an ephemeral machine is forgotten, its time begins anew at a start, and it may come back", () => {
-  const { bench, first, token } = site();
+  const { harness, first, token } = site();
   const machine = served(first, "a", token);
   machineOf("never-heard", token).enroll(first);
   checkIn(first, "ordinary");
   expect(said(checkIn(first, "ordinary", { isLeaving: true }))).toBe("same");
-  bench.run(8_000);
+  harness.run(8_000);
   first.restart();
-  bench.run(8_000);
+  harness.run(8_000);
   expect(recordsAt(first)).toBe(3);
-  bench.run(4_000);
+  harness.run(4_000);
   expect([recordsAt(first), first.machine.license().counted]).toEqual([1, 1]);
   expect(first.notes.filter(({ what }) => what === "envoy-forgotten")).toHaveLength(2);
   expect(machine.checkIn(first)).toBe("same");
 });
 
 test("the count is of the machines at once, and one that signs off makes room", () => {
-  const { bench, first, second } = site();
+  const { harness, first, second } = site();
   const token = tokenFor(first, "b0-{id}.db", 1);
   const machine = served(first, "a", token);
   expect(machineOf("b", token).enroll(first)).toMatchObject({ type: "wait", refusal: { code: "VOUCHER_REFUSED" } });
   expect(machine.checkIn(first, { isLeaving: true })).toBe("left");
-  bench.run(20);
+  harness.run(20);
   served(first, "b", token);
   machine.checkIn(first);
   const id = enrollmentTokenId(token);
@@ -146,12 +146,12 @@ test("the count is of the machines at once, and one that signs off makes room", 
 });
 
 test("EP-104 a ban at any bolt keeps out a forgotten machine, or all of a token, also after a restart", () => {
-  const { bench, first, second, token } = site();
+  const { harness, first, second, token } = site();
   const ban = (name: string): string => said(second.execute({ type: "envoy-ban", name, dryRun: false }));
   const a = served(first, "a", token);
   const b = served(first, "b", token);
   const other = served(first, "c", tokenFor(first, "b0-{id}.web"));
-  bench.run(12_000);
+  harness.run(12_000);
   expect([recordsAt(first), ban("b0-{id}.web"), ban("b0-db"), ban(a.name)]).toEqual([
     0,
     "PATTERN_INVALID",
@@ -164,10 +164,10 @@ test("EP-104 a ban at any bolt keeps out a forgotten machine, or all of a token,
     "same",
   ]);
   ban(token.message.pattern);
-  bench.run(20);
+  harness.run(20);
   expect(recordsAt(first)).toBe(0);
   first.restart();
-  bench.run(100);
+  harness.run(100);
   expect([b.checkIn(first), other.checkIn(first)]).toEqual(["ENVOY_REMOVED", "same"]);
 });
 
@@ -180,20 +180,20 @@ test("EP-104 a bolt that cannot delete a banned machine does not serve it", () =
 });
 
 test("a machine that has signed off and is still on record alarms no bolt", () => {
-  const { bench, first, second, token } = site();
+  const { harness, first, second, token } = site();
   const machine = served(first, "a", token);
   first.breakDisk("full");
   machine.checkIn(first, { isLeaving: true });
-  bench.run(4_000);
+  harness.run(4_000);
   for (const bolt of [first, second])
     expect(fleetFindings(bolt.status(), {})[0]).toMatchObject({ result: "ok", count: 1 });
 });
 
 test("a removed machine keeps its tombstone, and its token does not let it in again", () => {
-  const { bench, first, token } = site();
+  const { harness, first, token } = site();
   const machine = served(first, "a", token);
   first.execute({ type: "take-out", envoy: machine.name, kind: "remove", dryRun: false });
-  bench.run(12_000);
+  harness.run(12_000);
   expect([recordsAt(first), machine.checkIn(first), said(machine.enroll(first))]).toEqual([
     1,
     "ENVOY_REMOVED",
@@ -202,20 +202,20 @@ test("a removed machine keeps its tombstone, and its token does not let it in ag
 });
 
 test("the machines of a dead bolt give up their seats, and a restart does not bring them back", () => {
-  const { bench, first, second, token } = site({ licenseMode: "aggregate" });
+  const { harness, first, second, token } = site({ licenseMode: "aggregate" });
   const seen = () => [second.status().unserved?.[0]?.counters.envoys, second.machine.license().counted];
   served(first, "a", token);
   checkIn(first, "ordinary");
-  bench.run(4_000);
+  harness.run(4_000);
   first.crash();
-  bench.run(5_000);
+  harness.run(5_000);
   second.execute({ type: "takeover", bolt: first.id, dryRun: false });
-  bench.run(5_000);
+  harness.run(5_000);
   expect(seen()).toEqual([2, 2]);
-  bench.run(70_000);
+  harness.run(70_000);
   expect(seen()).toEqual([1, 1]);
   second.restart();
-  bench.run(100);
+  harness.run(100);
   expect(seen()[0]).toBe(1);
 });
 
@@ -225,12 +225,12 @@ test.each([
   { all: 5, gone: 4, leave: false, result: "ok" },
   { all: 10, gone: 9, leave: true, result: "ok" },
 ])("$gone of $all machines go (leave: $leave): $result", ({ all, gone, leave, result }) => {
-  const { bench, first, token } = site();
+  const { harness, first, token } = site();
   const machines = Array.from({ length: all }, (_, at) => served(first, `m${at}`, token));
   const resultWith = (alive: typeof machines, seconds: number): string | undefined => {
     for (let second = 0; second < seconds; second++) {
       for (const machine of alive) machine.checkIn(first);
-      bench.run(1_000);
+      harness.run(1_000);
     }
     return ephemeralFindings(first.machine.checkInputs().ephemeral)[0]?.result;
   };

@@ -1,18 +1,18 @@
 /** Received beacons: which are accepted, which are answered with a newer one, and how ages count. */
 import { expect, test } from "vitest";
-import type { BenchBolt } from "../../../../support/bench-bolt.ts";
-import { receiveOnStream, restoreDisk, reload, start, runningBolts } from "../../../../support/bench-gossip.ts";
+import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import { receiveOnStream, restoreDisk, reload, start, runningBolts } from "../../../../support/harness-gossip.ts";
 
 /** Two bolts without multicast: until they are linked, west only hears what a test makes east say. */
 const pair = () => runningBolts(["east", "west"], { multicast: false });
 
-const highWaterOf = (bolt: BenchBolt, of: BenchBolt): unknown => bolt.machine.keyring().authors.get(of.id);
+const highWaterOf = (bolt: HarnessBolt, of: HarnessBolt): unknown => bolt.machine.keyring().authors.get(of.id);
 
 test("GS-4 T16 a beacon that is older than the newest changes nothing", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   const { incarnation } = east;
   west.receiveBeacon(east.beacon({ number: 7 }));
-  bench.run(900);
+  harness.run(900);
   for (const older of [east.beacon({ number: 6 }), east.beacon({ incarnation: incarnation - 1, number: 50 })]) {
     west.receiveBeacon(older);
     receiveOnStream(west, east, older);
@@ -22,10 +22,10 @@ test("GS-4 T16 a beacon that is older than the newest changes nothing", () => {
 });
 
 test("GS-4 T16 the newest once more does not make a bolt younger", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   const newest = east.beacon({ number: 7 });
   west.receiveBeacon(newest);
-  bench.run(2_000);
+  harness.run(2_000);
   west.receiveBeacon(newest);
   receiveOnStream(west, east, newest);
   expect(west.sees(east).ageMs).toBe(2_000);
@@ -50,24 +50,24 @@ test("multicast from a restarted peer is heard, also if its stream is always fas
 });
 
 test("GS-4 the first beacon of an incarnation reaches the disk at once, later ones in batches", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   const kept = (): number | undefined => west.disk.saved().highWater.find(({ author }) => author === east.id)?.number;
-  bench.run(10);
+  harness.run(10);
   west.receiveBeacon(east.beacon({ number: 3 }));
-  bench.run(1);
+  harness.run(1);
   expect(kept()).toBe(3);
   west.receiveBeacon(east.beacon({ number: 4 }));
-  bench.run(19_000);
+  harness.run(19_000);
   expect(kept()).toBe(3);
-  bench.run(1_100);
+  harness.run(1_100);
   expect(kept()).toBe(4);
 });
 
 test("GS-4 T16 a datagram replayed after a restart is not believed, a relay of the newest is", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   const newest = east.beacon({ number: 7 });
   west.receiveBeacon(newest);
-  bench.run(2);
+  harness.run(2);
   west.restart();
   west.receiveBeacon(newest);
   expect(west.sees(east)).toMatchObject({ ageMs: null, marks: ["stale", "link down"] });
@@ -76,42 +76,42 @@ test("GS-4 T16 a datagram replayed after a restart is not believed, a relay of t
 });
 
 test("T16 who was put back while this bolt was restarted is believed on its own stream alone", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   const old = east.disk.image();
   east.restart();
   const before = east.beacon({ number: 7 });
   west.receiveBeacon(before);
-  bench.run(2);
+  harness.run(2);
   west.restart();
   restoreDisk(east, old);
   expect(east.incarnation).toBeLessThan(before.message.incarnation);
   west.receiveBeacon(east.beacon());
   west.receive({ type: "beacon", beacon: east.beacon() }, west.id);
   expect(west.sees(east).ageMs).toBeNull();
-  bench.link();
-  bench.run(200);
+  harness.link();
+  harness.run(200);
   expect(west.sees(east)).toMatchObject({ heardBy: "stream", marks: [], incarnation: east.incarnation });
   // Replayed, an old one shows for a moment; then there is something to show, and its author jumps above it.
   west.receiveBeacon(before);
-  bench.run(1_200);
+  harness.run(1_200);
   expect(east.incarnation).toBeGreaterThan(before.message.incarnation);
 });
 
 test("GS-5 a removed bolt has no mark, and gets it back when its removal is undone", () => {
-  const { bench, founder, young } = runningBolts(["founder", "elder", "young"], { multicast: false });
-  const elderHead = bench.script.lastOf("elder");
+  const { harness, founder, young } = runningBolts(["founder", "elder", "young"], { multicast: false });
+  const elderHead = harness.script.lastOf("elder");
   founder.receiveBeacon(young.beacon({ number: 9 }));
-  founder.receiveRows([bench.script.remove("elder", "young")]);
+  founder.receiveRows([harness.script.remove("elder", "young")]);
   expect(highWaterOf(founder, young)).toBeUndefined();
   expect(founder.status().bolts.map(({ name }) => name)).toEqual(["founder", "elder"]);
   // The elder's REMOVE falls beyond the cut of the founder's.
-  founder.receiveRows([bench.script.remove("founder", "elder", [elderHead])]);
+  founder.receiveRows([harness.script.remove("founder", "elder", [elderHead])]);
   expect(highWaterOf(founder, young)).toEqual({ incarnation: young.incarnation, number: 9 });
 });
 
 test("GS-5 a stranger's beacon changes nothing", () => {
-  const { bench, west } = pair();
-  const stranger = start(bench, "stranger");
+  const { harness, west } = pair();
+  const stranger = start(harness, "stranger");
   west.receiveBeacon(stranger.beacon());
   receiveOnStream(west, stranger);
   expect(highWaterOf(west, stranger)).toBeUndefined();
@@ -130,15 +130,15 @@ test("GS-6 T22 a datagram is never answered", () => {
 });
 
 test("GS-101 T55 a bolt restored from a backup is shown its newest beacon and jumps above it", () => {
-  const { bench, east, west } = runningBolts(["east", "west"]);
+  const { harness, east, west } = runningBolts(["east", "west"]);
   const old = east.disk.image();
   east.restart();
-  bench.run(5_000);
+  harness.run(5_000);
   const before = east.incarnation;
   restoreDisk(east, old);
   expect(east.incarnation).toBeLessThan(before);
-  bench.link();
-  bench.run(1_000);
+  harness.link();
+  harness.run(1_000);
   const { incarnation } = east;
   expect(incarnation).toBeGreaterThan(before);
   expect(west.sees(east)).toMatchObject({ incarnation, marks: [] });
@@ -146,12 +146,12 @@ test("GS-101 T55 a bolt restored from a backup is shown its newest beacon and ju
 });
 
 test("GS-101 a lower beacon on a stream gets the newest, at most once a second", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   const { incarnation } = east;
   west.receiveBeacon(east.beacon({ incarnation: incarnation + 9, number: 7 }));
-  bench.link();
+  harness.link();
   expect(west.count("newest")).toBe(1);
-  bench.run(1_000);
+  harness.run(1_000);
   const shown = west.count("newest");
   for (let number = 0; number < 5; number++) receiveOnStream(west, east, east.beacon({ incarnation, number }));
   expect(west.count("newest") - shown).toBeLessThanOrEqual(1);
@@ -169,10 +169,10 @@ test("on a new stream each side shows the other's newest beacon and says whether
 });
 
 test("GS-9 the age counts from when a beacon came, plus the time that relays held it", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   const beacon = east.beacon({ number: 1 });
   receiveOnStream(west, east, beacon, 700);
-  bench.run(100);
+  harness.run(100);
   expect(west.sees(east)).toMatchObject({ ageMs: 800, heardBy: "stream" });
   receiveOnStream(west, east, beacon, 1_500);
   expect(west.sees(east).ageMs).toBe(1_500);
@@ -181,23 +181,23 @@ test("GS-9 the age counts from when a beacon came, plus the time that relays hel
 });
 
 test("GS-9 T13 a relay that says it held a beacon since before there were bolts is not believed", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   // The largest age that a frame can hold; one that grew from there could not be encoded.
   receiveOnStream(west, east, east.beacon({ number: 1 }), 1_000_000_000_000);
-  bench.run(100);
+  harness.run(100);
   expect(west.sees(east).ageMs).toBe(100);
 });
 
 test("GS-9 T18 a bolt that falls silent turns stale by age alone after three of its intervals, and recovers", () => {
-  const { bench, east, west } = runningBolts(["east", "west"]);
-  bench.run(5_000);
-  bench.carries = () => false;
-  bench.run(1_900);
+  const { harness, east, west } = runningBolts(["east", "west"]);
+  harness.run(5_000);
+  harness.carries = () => false;
+  harness.run(1_900);
   expect(west.sees(east).marks).toEqual(["link down"]);
-  bench.run(1_200);
+  harness.run(1_200);
   expect(west.sees(east)).toMatchObject({ marks: ["stale", "link down"], staleAfterMs: 3_000 });
-  bench.carries = () => true;
-  bench.run(1_200);
+  harness.carries = () => true;
+  harness.run(1_200);
   expect(west.sees(east).marks).toEqual(["link down"]);
 });
 
@@ -212,20 +212,20 @@ test("GS-9 stale_after follows the interval an author states, unless configured,
 });
 
 test("a closed stream shows at once", () => {
-  const { bench, east, west } = pair();
-  bench.link();
-  bench.run(1_000);
+  const { harness, east, west } = pair();
+  harness.link();
+  harness.run(1_000);
   expect(west.sees(east)).toMatchObject({ linkUp: true, marks: [] });
-  bench.setLink(east, west, false);
+  harness.setLink(east, west, false);
   expect(west.sees(east)).toMatchObject({ linkUp: false, marks: ["link down"] });
 });
 
 test("GS-9 T28 the skew of a peer's clock is shown and orders nothing", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   east.aheadMs = 365 * 86_400_000;
   east.driver.onWall();
-  bench.link();
-  bench.run(2_000);
+  harness.link();
+  harness.run(2_000);
   expect(Math.abs((west.sees(east).skewMs ?? 0) - east.aheadMs)).toBeLessThanOrEqual(2);
   expect(west.sees(east).marks).toEqual([]);
 });

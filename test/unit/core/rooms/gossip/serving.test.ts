@@ -9,37 +9,37 @@ import { vectorOf } from "../../../../../src/core/roster/vector.ts";
 import type { PeerRequest } from "../../../../../src/core/protocol/peer.ts";
 import type { PeerCaller } from "../../../../../src/core/rooms/room.ts";
 import { genesisTagOf } from "../../../../../src/core/wire/datagram.ts";
-import type { BenchBolt } from "../../../../support/bench-bolt.ts";
-import { start, runningBolts } from "../../../../support/bench-gossip.ts";
-import { codeOf } from "../../../../support/bench-membership.ts";
-import { Bench } from "../../../../support/bench.ts";
+import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import { start, runningBolts } from "../../../../support/harness-gossip.ts";
+import { codeOf } from "../../../../support/harness-membership.ts";
+import { Harness } from "../../../../support/harness.ts";
 import { makeProfile } from "../../../../support/roster-builder.ts";
 import { keyOf } from "../../../../support/toy-signatures.ts";
 
 const pair = () => runningBolts(["east", "west"], { multicast: false });
-const as = (bolt: BenchBolt): PeerCaller => ({ type: "bolt", bolt: bolt.id });
+const as = (bolt: HarnessBolt): PeerCaller => ({ type: "bolt", bolt: bolt.id });
 
-function reconcile(bolt: BenchBolt): PeerRequest {
+function reconcile(bolt: HarnessBolt): PeerRequest {
   return { type: "reconcile", vector: vectorOf(bolt.roster), digest: bolt.roster.digest() };
 }
 
 /** A roster in which `late` was admitted by the last rows, which only some hold. */
-function admitted(bench: Bench, name: string): BenchBolt {
-  bench.script.join("east", name);
-  return start(bench, name, { multicast: false });
+function admitted(harness: Harness, name: string): HarnessBolt {
+  harness.script.join("east", name);
+  return start(harness, name, { multicast: false });
 }
 
 test("BO-16 only bolts on the roster are answered", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   const nobody: PeerCaller = { type: "bolt", bolt: keyOf("nobody") };
   const requests: PeerRequest[] = [
     reconcile(east),
-    { type: "fetch", ids: [bench.script.genesis], locator: [] },
+    { type: "fetch", ids: [harness.script.genesis], locator: [] },
     { type: "offer", rows: [], profiles: [] },
     { type: "newest-beacon", author: east.id },
-    { type: "present-ancestry", rows: bench.script.rows, more: false },
+    { type: "present-ancestry", rows: harness.script.rows, more: false },
   ];
-  bench.run(200);
+  harness.run(200);
   for (const request of requests) {
     expect(codeOf(west.askAsPeer(nobody, request))).toBe("NOT_A_MEMBER");
     expect(codeOf(west.askAsPeer({ type: "anonymous", source: "10.0.0.1" }, request))).toBe("NOT_A_MEMBER");
@@ -49,9 +49,9 @@ test("BO-16 only bolts on the roster are answered", () => {
 });
 
 test("GS-16 what is offered is on disk before it is acknowledged", () => {
-  const { bench, east, west } = pair();
-  const row = bench.script.mint("east", "one");
-  const profile = makeProfile("east", bench.script.genesis);
+  const { harness, east, west } = pair();
+  const row = harness.script.mint("east", "one");
+  const profile = makeProfile("east", harness.script.genesis);
   const replies: string[] = [];
   west.serve(as(east), { type: "offer", rows: [row], profiles: [profile] }, (reply) => {
     replies.push(codeOf(reply));
@@ -59,26 +59,26 @@ test("GS-16 what is offered is on disk before it is acknowledged", () => {
     expect(saved.rows.map(({ message }) => message.id)).toContain(row.message.id);
     expect(saved.profiles.map(({ message }) => message.origin)).toContain(east.id);
   });
-  bench.settle();
+  harness.settle();
   expect(replies).toEqual(["accepted"]);
   west.breakDisk("read-only");
-  const next = bench.script.mint("east", "two");
+  const next = harness.script.mint("east", "two");
   const refused = west.askAsPeer(as(east), { type: "offer", rows: [next], profiles: [] });
   expect(codeOf(refused)).toBe("STORAGE_READONLY");
   expect(west.roster.get(next.message.id)).toBeUndefined();
 });
 
 test("GS-16 T53 after a write that may be on disk all the same, nobody is told that nothing was changed", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   west.breakDisk("fsync");
-  const rows = [bench.script.mint("east", "one")];
+  const rows = [harness.script.mint("east", "one")];
   expect(codeOf(west.askAsPeer(as(east), { type: "offer", rows, profiles: [] }))).toBe("STORAGE_UNCERTAIN");
 });
 
 test("GS-16 GS-21 a row that waits for others is not acknowledged, so who leaves by it stays", () => {
-  const { bench, east, west } = pair();
-  const minted = bench.script.mint("west", "late");
-  const leave = bench.script.leave("west");
+  const { harness, east, west } = pair();
+  const minted = harness.script.mint("west", "late");
+  const leave = harness.script.leave("west");
   const offer = { type: "offer", rows: [leave], profiles: [] } as const;
   expect(codeOf(east.askAsPeer(as(west), offer))).toBe("ROWS_WAIT");
   expect(east.roster.isWaiting(leave.message.id)).toBe(true);
@@ -87,8 +87,8 @@ test("GS-16 GS-21 a row that waits for others is not acknowledged, so who leaves
 });
 
 test("beacon-of gives a fresh own beacon, the one held, or none", () => {
-  const { bench, east, west } = pair();
-  bench.run(200);
+  const { harness, east, west } = pair();
+  harness.run(200);
   expect(west.askAsPeer(as(east), { type: "newest-beacon", author: west.id })).toMatchObject({
     type: "beacon",
     beacon: { message: { author: west.id, incarnation: west.incarnation } },
@@ -99,7 +99,7 @@ test("beacon-of gives a fresh own beacon, the one held, or none", () => {
   });
   const held = east.beacon({ number: 5 });
   west.receiveBeacon(held);
-  bench.run(300);
+  harness.run(300);
   expect(west.askAsPeer(as(east), { type: "newest-beacon", author: east.id })).toMatchObject({
     beacon: held,
     heldMs: 300,
@@ -107,26 +107,26 @@ test("beacon-of gives a fresh own beacon, the one held, or none", () => {
 });
 
 test("T13 a removed bolt is refused with the row that says so, and takes it over", () => {
-  const { bench, east, west } = pair();
-  bench.link();
-  bench.run(2_000);
-  const removal = bench.script.remove("east", "west");
+  const { harness, east, west } = pair();
+  harness.link();
+  harness.run(2_000);
+  const removal = harness.script.remove("east", "west");
   east.receiveRows([removal]);
   expect(east.askAsPeer(as(west), reconcile(west))).toMatchObject({ refusal: { code: "REMOVED" }, row: removal });
   // No bolt tells it; it learns of it with the next audit.
-  bench.run(23_000);
+  harness.run(23_000);
   expect(west.roster.get(removal.message.id)).toBeDefined();
   const sent = west.sent.length;
-  bench.run(10_000);
+  harness.run(10_000);
   expect(west.sent).toHaveLength(sent);
 });
 
 test("GS-15 a bolt that its peer does not know yet shows its admission and is exchanged with", () => {
-  const { bench, east, west } = pair();
-  const late = admitted(bench, "late");
+  const { harness, east, west } = pair();
+  const late = admitted(harness, "late");
   expect(west.roster.view().byId.has(late.id)).toBe(false);
-  bench.link(late, west);
-  bench.run(4_000);
+  harness.link(late, west);
+  harness.run(4_000);
   expect(late.count("present-ancestry", west)).toBe(1);
   expect(west.roster.view().byId.get(late.id)?.standing.status).toBe("member");
   expect(west.roster.digest()).toBe(late.roster.digest());
@@ -134,47 +134,47 @@ test("GS-15 a bolt that its peer does not know yet shows its admission and is ex
 });
 
 test("GS-15 a long admission is shown in pages", () => {
-  const { bench, west } = pair();
-  for (let at = 0; at < 600; at++) bench.script.mint("east", `token ${at}`);
-  const late = admitted(bench, "late");
-  bench.link(late, west);
-  bench.run(6_000);
+  const { harness, west } = pair();
+  for (let at = 0; at < 600; at++) harness.script.mint("east", `token ${at}`);
+  const late = admitted(harness, "late");
+  harness.link(late, west);
+  harness.run(6_000);
   expect(late.count("present-ancestry", west)).toBeGreaterThan(1);
   expect(west.roster.view().byId.get(late.id)?.standing.status).toBe("member");
 });
 
 test("GS-15 T13 rows that give no seat are not taken, not even form-right ones", () => {
-  const { bench, east, west } = pair();
-  const removal = bench.script.remove("east", "west");
+  const { harness, east, west } = pair();
+  const removal = harness.script.remove("east", "west");
   east.receiveRows([removal]);
-  const ghost = bench.script.join("west", "ghost");
+  const ghost = harness.script.join("west", "ghost");
   const all = Roster.create();
-  all.merge(bench.script.rows);
+  all.merge(harness.script.rows);
   const rows = ancestryOf(all, ghost.message.id);
   const size = east.roster.size();
   const reply = east.askAsPeer({ type: "bolt", bolt: keyOf("ghost") }, { type: "present-ancestry", rows, more: false });
   expect(codeOf(reply)).toBe("NOT_A_MEMBER");
-  bench.run(1_000);
+  harness.run(1_000);
   expect(east.roster.size()).toBe(size);
   expect(east.roster.waitingCount()).toBe(0);
-  expect(west.roster.size()).toBeLessThan(bench.script.rows.length);
+  expect(west.roster.size()).toBeLessThan(harness.script.rows.length);
 });
 
 test("GS-15 T21 a stranger with rows of its own making keeps nobody from showing a real admission", () => {
-  const { bench, west } = pair();
-  const late = admitted(bench, "late");
-  const elsewhere = new Bench("north");
+  const { harness, west } = pair();
+  const late = admitted(harness, "late");
+  const elsewhere = new Harness("north");
   elsewhere.script.join("north", "stranger");
   const present = (name: string, rows: readonly SignedRow[]): string =>
     codeOf(west.askAsPeer({ type: "bolt", bolt: keyOf(name) }, { type: "present-ancestry", rows, more: false }));
-  bench.run(1_000);
+  harness.run(1_000);
   expect(present("stranger", elsewhere.script.rows)).toBe("NOT_A_MEMBER");
   expect(present("late", late.roster.image().rows)).toBe("accepted");
 });
 
 test("T21 presentations are bounded in bytes: a stranger may sign long rows", () => {
-  const { bench, west } = pair();
-  const long = bench.script.claim(
+  const { harness, west } = pair();
+  const long = harness.script.claim(
     "east",
     Array.from({ length: 60 }, (_, at) => `${"x".repeat(60)}.${"y".repeat(60)}.${"z".repeat(60)}.${at}`),
   );
@@ -187,15 +187,15 @@ test("T21 presentations are bounded in bytes: a stranger may sign long rows", ()
 });
 
 test("T21 presentations are bounded: many at once, too many rows", () => {
-  const { bench, west } = pair();
-  const page: PeerRequest = { type: "present-ancestry", rows: bench.script.rows, more: true };
+  const { harness, west } = pair();
+  const page: PeerRequest = { type: "present-ancestry", rows: harness.script.rows, more: true };
   const answers = Array.from({ length: 6 }, (_, at) =>
     codeOf(west.askAsPeer({ type: "bolt", bolt: keyOf(`stranger ${at}`) }, page)),
   );
   expect(answers).toEqual(["accepted", "accepted", "accepted", "accepted", "BUSY", "BUSY"]);
-  bench.run(31_000);
+  harness.run(31_000);
   const again = { type: "bolt", bolt: keyOf("stranger 9") } as const;
-  const rows = Array.from({ length: 1_000 }, () => bench.script.rows).flat();
+  const rows = Array.from({ length: 1_000 }, () => harness.script.rows).flat();
   const pages = Array.from({ length: 7 }, () =>
     codeOf(west.askAsPeer(again, { type: "present-ancestry", rows, more: true })),
   );
@@ -222,7 +222,7 @@ test("repoint keeps an address that the keyring sees at once and a restart finds
 });
 
 test("repoint refuses an unknown bolt, itself, one that is gone, a bad address, a failed disk", () => {
-  const { bench, west } = pair();
+  const { harness, west } = pair();
   const order = (bolt: string, address = "10.0.0.7:1530", dryRun = false): string =>
     codeOf(west.execute({ type: "repoint", bolt, address, dryRun }));
   expect(order("nobody")).toBe("BOLT_UNKNOWN");
@@ -250,13 +250,13 @@ test("repoint refuses an unknown bolt, itself, one that is gone, a bad address, 
   expect(west.machine.keyring().peers[0]?.grpc).not.toContain("10.0.0.7:1530");
   west.disk.fault = "none";
   west.restart();
-  west.receiveRows([bench.script.leave("east")]);
+  west.receiveRows([harness.script.leave("east")]);
   expect(order("east")).toBe("BOLT_GONE");
 });
 
 test("a report names every seat, oldest first, with what its newest beacon and its profile say", () => {
-  const { bench, east, west } = pair();
-  west.receiveRows([], [makeProfile("east", bench.script.genesis, { softwareVersion: "9.9", state: "draining" })]);
+  const { harness, east, west } = pair();
+  west.receiveRows([], [makeProfile("east", harness.script.genesis, { softwareVersion: "9.9", state: "draining" })]);
   west.receiveBeacon(east.beacon({ number: 3, digest: "ab".repeat(16), stopping: true }));
   const [first, own] = west.status().bolts;
   expect(first).toMatchObject({
@@ -278,9 +278,9 @@ test("a report names every seat, oldest first, with what its newest beacon and i
 });
 
 test("a bolt never heard says so, and contested claims show on both", () => {
-  const bench = new Bench("east", "north");
-  bench.script.join("east", "west", ["north-*"]);
-  const west = start(bench, "west", { patterns: ["north-*"] });
+  const harness = new Harness("east", "north");
+  harness.script.join("east", "west", ["north-*"]);
+  const west = start(harness, "west", { patterns: ["north-*"] });
   const marks = west.status().bolts.map(({ name, marks: some }) => [name, some]);
   expect(marks).toEqual([
     ["east", ["link down", "never heard"]],
@@ -290,12 +290,12 @@ test("a bolt never heard says so, and contested claims show on both", () => {
 });
 
 test("a bolt whose log forks is marked forked, not contested, by itself and by others", () => {
-  const { bench, east, west } = pair();
-  const first = bench.script.claim("east", ["one-*"]);
-  const rows = [first, bench.script.claim("east", ["two-*"])];
-  rows.push(bench.script.claim("east", ["three-*"], { prev: first.message.id }));
+  const { harness, east, west } = pair();
+  const first = harness.script.claim("east", ["one-*"]);
+  const rows = [first, harness.script.claim("east", ["two-*"])];
+  rows.push(harness.script.claim("east", ["three-*"], { prev: first.message.id }));
   for (const bolt of [east, west]) bolt.receiveRows(rows);
-  const marksAt = (viewer: BenchBolt): readonly string[] => viewer.sees(east).marks;
+  const marksAt = (viewer: HarnessBolt): readonly string[] => viewer.sees(east).marks;
   expect(marksAt(west)).toContain("forked");
   expect(marksAt(east)).toContain("forked");
   expect([...marksAt(west), ...marksAt(east)]).not.toContain("contested");
@@ -304,13 +304,13 @@ test("a bolt whose log forks is marked forked, not contested, by itself and by o
 const spannerOf = (number: number): RowId => `${number}`.padStart(64, "0") as RowId;
 
 test("foreign spanners of the same name are remembered, the last sixteen, noted once, and forgotten", () => {
-  const { bench, west } = pair();
+  const { harness, west } = pair();
   const hear = (at: number): void => west.driver.onForeign(genesisTagOf(spannerOf(at)), "10.0.0.1:5000");
   for (let at = 0; at < 20; at++) hear(at);
   hear(19);
   expect(west.status().foreign).toHaveLength(16);
   expect(west.status().foreign.at(-1)).toEqual({ tag: genesisTagOf(spannerOf(19)), from: "10.0.0.1:5000" });
   expect(west.notes.filter(({ what }) => what === "foreign-spanner")).toHaveLength(20);
-  bench.run(300_001);
+  harness.run(300_001);
   expect(west.status().foreign).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** Journals of real bolts on the bench: what is written when, and what witnesses and `verify` find. */
+/** Journals of real bolts on the harness: what is written when, and what witnesses and `verify` find. */
 import { expect, test } from "vitest";
 import { sourcePace } from "../../../../../src/core/bolt/journal-pace.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
@@ -16,10 +16,10 @@ import {
 import { relayedRoles } from "../../../../../src/core/protocol/relayed-orders.ts";
 import { orderOf } from "../../../../../src/programs/admin-api/journaling.ts";
 import { verbs } from "../../../../../src/programs/admin-api/verbs.ts";
-import { checkIn, hostOf } from "../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../support/bench-bolt.ts";
-import { codeOf } from "../../../../support/bench-membership.ts";
-import { Bench } from "../../../../support/bench.ts";
+import { checkIn, hostOf } from "../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import { codeOf } from "../../../../support/harness-membership.ts";
+import { Harness } from "../../../../support/harness.ts";
 import { accessTokens } from "../../../../support/web-options.ts";
 
 const alice: Actor = { name: "alice", role: "owner", address: "192.0.2.7", credential: "token:1" };
@@ -28,29 +28,29 @@ const drain = { type: "drain", bolt: "west", to: null, request: start } as const
 const pin = { type: "pin", hostname: "web9", to: "east", dryRun: false } as const;
 
 /** Two bolts; west serves web1. */
-function pair(): { bench: Bench; east: BenchBolt; west: BenchBolt } {
-  const bench = new Bench("east", "west");
-  const east = bench.bolt("east");
-  const west = bench.bolt("west");
-  bench.link();
-  bench.run(1_000);
+function pair(): { harness: Harness; east: HarnessBolt; west: HarnessBolt } {
+  const harness = new Harness("east", "west");
+  const east = harness.bolt("east");
+  const west = harness.bolt("west");
+  harness.link();
+  harness.run(1_000);
   checkIn(west, "web1");
-  return { bench, east, west };
+  return { harness, east, west };
 }
 
-function order(bolt: BenchBolt, request: AdminRequest, actor = alice): { answer: AdminAnswer | null } {
+function order(bolt: HarnessBolt, request: AdminRequest, actor = alice): { answer: AdminAnswer | null } {
   const box: { answer: AdminAnswer | null } = { answer: null };
   bolt.driver.onAdmin(actor.name, request, (answer) => (box.answer = answer), { verb: request.type, actor, input: [] });
   return box;
 }
 
-function note(bolt: BenchBolt, count: number): void {
+function note(bolt: HarnessBolt, count: number): void {
   const draft = { kind: "order", verb: "test", actor: alice, input: [], result: "done" } as const;
   for (let at = 0; at < count; at++) bolt.execute({ type: "journal-record", draft });
 }
 
 function list(
-  bolt: BenchBolt,
+  bolt: HarnessBolt,
   over: Partial<JournalListRequest> = {},
 ): Extract<AdminAnswer, { type: "journal-entries" }> {
   const any = { bolt: null, actor: null, verb: null, result: null, cursor: null, sinceMs: null, beforeMs: null };
@@ -59,18 +59,18 @@ function list(
   return answer;
 }
 
-function verdictOnWest(east: BenchBolt, sinceMs: number | null = null): JournalVerdict | undefined {
+function verdictOnWest(east: HarnessBolt, sinceMs: number | null = null): JournalVerdict | undefined {
   const answer = east.execute({ type: "journal-verify", bolt: "west", sinceMs });
   return answer.type === "journal-verified" ? answer.journals[0] : undefined;
 }
 
-function recordsOf(bolt: BenchBolt): readonly JournalRecord[] {
+function recordsOf(bolt: HarnessBolt): readonly JournalRecord[] {
   const page = bolt.disk.image().load(entriesAfter(0));
   return page.type === "journal" ? page.records : [];
 }
 
 /** Restarts the bolt with a sound chain of so many entries in place of its own. */
-function rewrite(bolt: BenchBolt, count: number): void {
+function rewrite(bolt: HarnessBolt, count: number): void {
   bolt.crash();
   let head: JournalHead = emptyHead;
   while (head.seq < count) {
@@ -98,9 +98,9 @@ test.each([
   ["repoint", { type: "repoint", bolt: "east", address: "east.example.com:1530", dryRun: false }],
 ] as const)("JO-1 the first commit of %s holds its entry, and nobody is answered before it", (_, request) => {
   for (const survivors of [0, 1]) {
-    const { bench, west } = pair();
+    const { harness, west } = pair();
     const asked = order(west, request);
-    bench.until((next) => next.type === "sync" && next.bolt === west);
+    harness.until((next) => next.type === "sync" && next.bolt === west);
     expect(asked.answer).toBeNull();
     west.crash(survivors);
     const entries = recordsOf(west)
@@ -112,26 +112,26 @@ test.each([
 });
 
 test("JO-1 a refusal waits for its entry, and a failed disk sends entries to the log", () => {
-  const { bench, east } = pair();
+  const { harness, east } = pair();
   const refused = order(east, { ...drain, bolt: "nowhere" });
   expect(refused.answer).toBeNull();
-  bench.settle();
+  harness.settle();
   expect(list(east).entries).toMatchObject([{ result: "BOLT_UNKNOWN" }]);
   east.breakDisk("full");
   const asked = [order(east, pin), order(east, drain)];
-  bench.settle();
+  harness.settle();
   expect(asked.map(({ answer }) => codeOf(answer))).toEqual(["STORAGE_READONLY", "drain"]);
   expect(east.notes.filter(({ what }) => what === "not-journaled")).toHaveLength(2);
   expect(east.execute({ type: "journal-verify", bolt: null, sinceMs: null })).toMatchObject({ intact: true });
 });
 
 test("JO-1 an order that was stored here and missed another bolt ends as partial", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   east.crash();
   order(west, { type: "push", bolt: null, choice: { type: "pattern", pattern: "*" }, dryRun: false });
-  bench.settle();
+  harness.settle();
   for (const { end } of west.pushes) end(true);
-  bench.run(30_000);
+  harness.run(30_000);
   expect(list(west, { bolt: "west" }).entries.map(({ result }) => result)).toEqual(["done", "partial"]);
 });
 
@@ -153,10 +153,10 @@ test("JO-2 secrets stay out of an entry wherever they were given, and no input m
 });
 
 test.each(forWest)("JO-4 a relayed %s is judged and written where it is carried out", (verb, request) => {
-  const { bench, east } = pair();
+  const { harness, east } = pair();
   for (const role of ["viewer", "owner"] as const) {
     order(east, request, { ...alice, role });
-    bench.settle();
+    harness.settle();
   }
   expect(list(east, { bolt: "west" }).entries).toMatchObject([
     { verb, actor: { role: "viewer" }, viaName: "east", result: "FORBIDDEN" },
@@ -172,11 +172,11 @@ test("JO-4 relayed orders need the roles of their verbs, and one of an older bol
 });
 
 test("JO-5 a flood of refusals is counted, and keeps out neither orders nor the refusals of others", () => {
-  const { bench, east } = pair();
+  const { harness, east } = pair();
   for (let at = 0; at < 100; at++) order(east, { ...drain, bolt: "nowhere" });
   order(east, { ...drain, bolt: "nowhere" }, { ...alice, name: "bob" });
   note(east, 30);
-  bench.run(60_000);
+  harness.run(60_000);
   expect(list(east, { actor: "alice" }).entries).toHaveLength(sourcePace.burst + 30);
   expect(list(east, { actor: "bob" }).entries).toHaveLength(1);
   expect(list(east, { kind: "event", verb: "entries-skipped" }).entries).toMatchObject([
@@ -185,14 +185,14 @@ test("JO-5 a flood of refusals is counted, and keeps out neither orders nor the 
 });
 
 test("JO-6 JO-7 a chain of several pages goes on after a restart, and its witness follows it", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   note(west, 1);
-  bench.run(1_000);
+  harness.run(1_000);
   note(west, 300);
   west.restart();
   note(west, 1);
-  bench.link();
-  bench.run(1_000);
+  harness.link();
+  harness.run(1_000);
   const verdict = verdictOnWest(east);
   expect(verdict).toMatchObject({ state: "intact", witnesses: [{ name: "east", seq: verdict?.entries }] });
 });
@@ -202,22 +202,22 @@ test.each([
   ["rewritten", 0],
   ["rewritten", 3],
 ])("JO-7 JO-9 a journal that was %s (%i entries more) is found, also after it has grown", (fault, more) => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   note(west, 5);
-  bench.run(1_000);
+  harness.run(1_000);
   rewrite(west, recordsOf(west).length + more);
-  bench.link();
+  harness.link();
   const broken = { state: "broken", breaks: [{ fault, witness: "east" }] };
   expect(verdictOnWest(east)).toMatchObject(broken);
-  bench.run(1_000);
+  harness.run(1_000);
   note(west, 10);
   east.restart();
-  bench.link();
-  bench.run(1_000);
+  harness.link();
+  harness.run(1_000);
   expect(east.machine.checkInputs().brokenJournals).toEqual(["west"]);
   expect(verdictOnWest(east)).toMatchObject(broken);
   expect(list(west, { kind: "event", verb: "journal-broken" }).entries).toMatchObject([{ aboutName: "west" }]);
-  expect(verdictOnWest(east, bench.wallMs)?.state).toBe("intact");
+  expect(verdictOnWest(east, harness.wallMs)?.state).toBe("intact");
   expect(east.machine.checkInputs().brokenJournals).toEqual([]);
 });
 
@@ -233,7 +233,7 @@ test.each([
 });
 
 test("a head with the hash of an earlier entry does not stand for the entries between them", () => {
-  const west = new Bench("west").bolt("west");
+  const west = new Harness("west").bolt("west");
   note(west, 5);
   const { seq, hash } = required(recordsOf(west).at(-1), "no entry");
   west.crash();
@@ -243,19 +243,19 @@ test("a head with the hash of an earlier entry does not stand for the entries be
 });
 
 test("a gap before the newest entry has the time of that entry, so a later time passes over it", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   note(west, 5);
   const newest = required(recordsOf(west).at(-1), "no entry");
   west.write([{ type: "journal", record: newest, forgetUpTo: newest.seq - 1 }]);
-  bench.setClocks(60_000);
+  harness.setClocks(60_000);
   expect(verdictOnWest(east)?.breaks).toMatchObject([{ fault: "gap", wallMs: newest.wallMs }]);
   expect(verdictOnWest(east, newest.wallMs + 1)?.state).toBe("intact");
 });
 
 test.each([true, false])("pages give each entry once although a clock went back (forward: %s)", (isForward) => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   for (const aheadMs of [5_000, -9_000, 1_000]) {
-    bench.setClocks(aheadMs);
+    harness.setClocks(aheadMs);
     note(east, 3);
     note(west, 4);
   }
@@ -272,26 +272,26 @@ test.each([true, false])("pages give each entry once although a clock went back 
 });
 
 test("a bolt of an older release has no journal, and a silent one is missing", () => {
-  const bench = new Bench("east", "west");
-  const east = bench.bolt("east");
-  const west = bench.bolt("west");
+  const harness = new Harness("east", "west");
+  const east = harness.bolt("east");
+  const west = harness.bolt("west");
   expect(list(east)).toMatchObject({ complete: false, bolts: [{ source: "live" }, { source: "missing" }] });
   expect(verdictOnWest(east)?.state).toBe("missing");
   const refusal = { code: "REQUEST_INVALID", message: "The request cannot be read." } as const;
-  bench.responders.set(west.id, ({ end }) => end({ ok: true, reply: { type: "refused", refusal, row: null } }));
+  harness.responders.set(west.id, ({ end }) => end({ ok: true, reply: { type: "refused", refusal, row: null } }));
   expect(list(east)).toMatchObject({ complete: true, withoutJournal: ["west"] });
   expect(verdictOnWest(east)?.state).toBe("none");
 });
 
-function remove(bench: Bench, at: BenchBolt, target: BenchBolt): void {
+function remove(harness: Harness, at: HarnessBolt, target: HarnessBolt): void {
   target.crash();
   expect(codeOf(at.execute({ type: "remove", bolt: target.id, cut: null, recovery: null, dryRun: false }))).toBe(
     "removed",
   );
-  bench.gossip(...[...bench.bolts.values()].filter((bolt) => bolt.isUp()));
+  harness.gossip(...[...harness.bolts.values()].filter((bolt) => bolt.isUp()));
 }
 
-function hashesAt(at: BenchBolt, of: BenchBolt): string[] {
+function hashesAt(at: HarnessBolt, of: HarnessBolt): string[] {
   const hashes: string[] = [];
   let cursor: string | null = null;
   do {
@@ -303,15 +303,15 @@ function hashesAt(at: BenchBolt, of: BenchBolt): string[] {
 }
 
 test("JO-101 the journal of a silent bolt comes from its keeper, and stays when that bolt is removed", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   note(west, 300);
-  bench.run(1_000);
+  harness.run(1_000);
   const before = hashesAt(east, west);
   expect(before).toHaveLength(300);
   west.crash();
   east.restart();
   expect(list(east)).toMatchObject({ complete: false, bolts: [{ source: "live" }, { source: "cache" }] });
-  remove(bench, east, west);
+  remove(harness, east, west);
   expect(hashesAt(east, west)).toEqual(before);
   const copies = [{ name: "west", standing: "removed", kept: { by: "east", from: 1 }, missing: [] }];
   expect(list(east)).toMatchObject({ complete: true, bolts: [{ name: "east" }], copies });
@@ -319,156 +319,156 @@ test("JO-101 the journal of a silent bolt comes from its keeper, and stays when 
 });
 
 test("JO-101 entries that a witness knows of and could not fetch are named", () => {
-  const bench = new Bench("east", "west");
-  const east = bench.bolt("east");
-  const west = bench.bolt("west");
-  bench.cut(east, west);
-  bench.link();
+  const harness = new Harness("east", "west");
+  const east = harness.bolt("east");
+  const west = harness.bolt("west");
+  harness.cut(east, west);
+  harness.link();
   note(west, 4);
-  bench.run(1_000);
+  harness.run(1_000);
   const to = recordsOf(west).length;
-  remove(bench, east, west);
+  remove(harness, east, west);
   expect(list(east).copies).toMatchObject([{ name: "west", kept: null, missing: [{ from: 1, to }] }]);
 });
 
 test.each([-2, 0, 3])("JO-102 orders stay readable in a journal that is written anew with %i entries more", (more) => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   note(west, 5);
-  bench.run(1_000);
+  harness.run(1_000);
   const before = hashesAt(east, west);
   rewrite(west, recordsOf(west).length + more);
-  bench.link();
-  bench.run(1_000);
+  harness.link();
+  harness.run(1_000);
   expect(list(east).entries.map(({ hash, superseded }) => superseded && hash)).toEqual(before);
-  remove(bench, east, west);
+  remove(harness, east, west);
   expect(hashesAt(east, west)).toEqual(before);
   expect(verdictOnWest(east)?.state).toBe("broken");
 });
 
 test("JO-102 after a restore only the lost entries are superseded, and later ones are kept too", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   note(west, 3);
   const { seq, hash } = required(recordsOf(west).at(-1), "no entry");
   note(west, 2);
-  bench.run(1_000);
+  harness.run(1_000);
   west.crash();
   west.write([{ type: "setting", name: "journal-head", value: `${seq} ${hash}` }]);
   west.boot();
-  bench.run(1);
+  harness.run(1);
   note(west, 4);
-  bench.link();
-  bench.run(1_000);
-  remove(bench, east, west);
+  harness.link();
+  harness.run(1_000);
+  remove(harness, east, west);
   const superseded = list(east).entries.filter((entry) => entry.superseded);
   expect([hashesAt(east, west).length, superseded.map((entry) => entry.seq)]).toEqual([9, [seq + 1, seq + 2]]);
 });
 
 test("JO-103 a bolt that leaves hands on its journal, with that order, and the one that it keeps of a removed bolt", () => {
-  const bench = new Bench("east", "west", "north");
-  const east = bench.bolt("east");
-  const west = bench.bolt("west");
-  const north = bench.bolt("north");
-  bench.link(east, west);
+  const harness = new Harness("east", "west", "north");
+  const east = harness.bolt("east");
+  const west = harness.bolt("west");
+  const north = harness.bolt("north");
+  harness.link(east, west);
   note(west, 5);
-  bench.run(1_000);
-  remove(bench, east, west);
-  bench.link(east, north);
+  harness.run(1_000);
+  remove(harness, east, west);
+  harness.link(east, north);
   const left = order(east, { type: "leave", successor: null, dryRun: false });
-  bench.settle();
+  harness.settle();
   expect(left.answer).toMatchObject({ journalKeptBy: ["north"] });
-  bench.gossip(east, north);
+  harness.gossip(east, north);
   east.crash();
   const verbs = list(north).entries.map(({ boltName, verb }) => `${boltName} ${verb}`);
   expect(verbs).toEqual([...Array.from({ length: 5 }, () => "west test"), "east leave"]);
 });
 
 test("JO-103 a keeper passes the journal of a former bolt on, and takes none of a member from a third", () => {
-  const bench = new Bench("east", "west", "north");
-  const east = bench.bolt("east");
-  const west = bench.bolt("west");
-  const north = bench.bolt("north");
-  bench.link(east, west);
+  const harness = new Harness("east", "west", "north");
+  const east = harness.bolt("east");
+  const west = harness.bolt("west");
+  const north = harness.bolt("north");
+  harness.link(east, west);
   note(west, 5);
-  bench.run(1_000);
+  harness.run(1_000);
   const offer = { type: "keep-journal", bolt: west.id, shelf: 0, seq: 5, asOfMs: 0 } as const;
   expect(north.askAsPeer({ type: "bolt", bolt: east.id }, offer).type).toBe("refused");
-  remove(bench, east, west);
-  bench.link(east, north);
-  bench.run(1_000);
+  remove(harness, east, west);
+  harness.link(east, north);
+  harness.run(1_000);
   east.crash();
   expect(hashesAt(north, west)).toHaveLength(5);
 });
 
 /** Restarts the bolt with its journal cut back to this entry. */
-function restore(bolt: BenchBolt, { seq, hash }: JournalHead): void {
+function restore(bolt: HarnessBolt, { seq, hash }: JournalHead): void {
   bolt.crash();
   bolt.write([{ type: "setting", name: "journal-head", value: `${seq} ${hash}` }]);
   bolt.boot();
 }
 
 test("JO-101 the longer copy of a keeper that missed a restore does not hide the orders after it", () => {
-  const bench = new Bench("east", "west", "north");
-  const east = bench.bolt("east");
-  const west = bench.bolt("west");
-  const north = bench.bolt("north");
-  bench.link();
+  const harness = new Harness("east", "west", "north");
+  const east = harness.bolt("east");
+  const west = harness.bolt("west");
+  const north = harness.bolt("north");
+  harness.link();
   note(west, 1);
   const backup = required(recordsOf(west).at(-1), "no entry");
   note(west, 20);
-  bench.run(1_000);
+  harness.run(1_000);
   north.crash();
   restore(west, backup);
   note(west, 2);
-  bench.link();
-  bench.run(1_000);
-  remove(bench, east, west);
+  harness.link();
+  harness.run(1_000);
+  remove(harness, east, west);
   const before = hashesAt(east, west);
   expect(before).toHaveLength(23);
   north.boot();
-  bench.link();
-  bench.gossip(east, north);
-  bench.run(1_000);
+  harness.link();
+  harness.gossip(east, north);
+  harness.run(1_000);
   for (const at of [east, north]) expect(hashesAt(at, west)).toEqual(before);
 });
 
 test("JO-102 the list of one bolt has its superseded entries after new members have become its keepers", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   note(west, 1);
   const backup = required(recordsOf(west).at(-1), "no entry");
   note(west, 5);
-  bench.run(1_000);
+  harness.run(1_000);
   restore(west, backup);
   note(west, 1);
-  bench.link();
-  bench.run(1_000);
+  harness.link();
+  harness.run(1_000);
   const before = hashesAt(east, west);
   expect(before).toHaveLength(7);
   const names = ["north", "south", "middle"];
-  for (const name of names) bench.script.join("east", name);
-  bench.boot(names);
-  bench.gossip();
-  bench.link();
-  bench.run(1_000);
+  for (const name of names) harness.script.join("east", name);
+  harness.boot(names);
+  harness.gossip();
+  harness.link();
+  harness.run(1_000);
   for (const at of [east, west]) expect(hashesAt(at, west)).toEqual(before);
 });
 
 test("JO-7 a verification without the witness of a break ends the warning only if it passes over breaks", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   note(west, 5);
-  bench.run(1_000);
+  harness.run(1_000);
   rewrite(west, 3);
-  bench.link();
-  bench.run(1_000);
+  harness.link();
+  harness.run(1_000);
   expect(verdictOnWest(west)?.state).toBe("broken");
   east.crash();
   verdictOnWest(west);
   expect(west.machine.checkInputs().brokenJournals).toEqual(["west"]);
-  verdictOnWest(west, bench.wallMs);
+  verdictOnWest(west, harness.wallMs);
   expect(west.machine.checkInputs().brokenJournals).toEqual([]);
 });
 
 test("a peer that reads forward gets no entries that only wait to be dropped", () => {
-  const { bench, east, west } = pair();
+  const { harness, east, west } = pair();
   west.crash();
   const last = journalLimits.kept + 1_000;
   for (const seq of [1_001, 1_002, 1_003, last]) {
@@ -480,7 +480,7 @@ test("a peer that reads forward gets no entries that only wait to be dropped", (
   }
   // The start adds an entry, after which 1,001 is one too many.
   west.boot();
-  bench.settle();
+  harness.settle();
   const numbersAfter = (after: number): number[] => {
     const reply = west.askAsPeer({ type: "bolt", bolt: east.id }, entriesAfter(after));
     return reply.type === "journal" ? reply.records.map(({ seq }) => seq) : [];

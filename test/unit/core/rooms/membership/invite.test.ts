@@ -3,8 +3,8 @@ import { inspect } from "node:util";
 import { expect, test } from "vitest";
 import type { BoltId } from "../../../../../src/core/kernel/id.ts";
 import type { SignedRow } from "../../../../../src/core/roster/row.ts";
-import type { BenchBolt } from "../../../../support/bench-bolt.ts";
-import { Bench } from "../../../../support/bench.ts";
+import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import { Harness } from "../../../../support/harness.ts";
 import {
   codeOf,
   found,
@@ -13,7 +13,7 @@ import {
   joinRequest,
   spanner,
   type Invite,
-} from "../../../../support/bench-membership.ts";
+} from "../../../../support/harness-membership.ts";
 import { keyOf } from "../../../../support/toy-signatures.ts";
 
 const hourMs = 3_600_000;
@@ -21,15 +21,15 @@ const order = { type: "invite", ttlMs: hourMs, bound: null, dryRun: false } as c
 const revoke = ({ bundle }: Invite) => ({ type: "invite-revoke", invite: bundle.mint, dryRun: false }) as const;
 
 test("AD-10 T5 an invite publishes the public half of its token key only", () => {
-  const bench = new Bench();
-  const east = found(bench, "east");
+  const harness = new Harness();
+  const east = found(harness, "east");
   const { bundle, tokenSeed } = invite(east);
   const { spannerId, tlsPin, addresses } = east.config;
   expect(bundle).toMatchObject({ minter: east.id, spannerId, pin: tlsPin, addresses: addresses.api });
   expect(east.rows().at(-1)?.message.body).toEqual({
     kind: "mint",
     tokenKey: bundle.tokenKey,
-    expiresMs: bench.wallMs + hourMs,
+    expiresMs: harness.wallMs + hourMs,
     bound: null,
   });
   expect(inspect(tokenSeed)).toContain("token-key");
@@ -37,7 +37,7 @@ test("AD-10 T5 an invite publishes the public half of its token key only", () =>
 });
 
 test("an invite lives from one minute to 30 days: TTL_INVALID", () => {
-  const east = found(new Bench(), "east");
+  const east = found(new Harness(), "east");
   for (const ttlMs of [0, 59_999, 30 * 24 * hourMs + 1, 0.5, Number.NaN]) {
     expect(codeOf(east.execute({ ...order, ttlMs }))).toBe("TTL_INVALID");
   }
@@ -45,11 +45,11 @@ test("an invite lives from one minute to 30 days: TTL_INVALID", () => {
 });
 
 test("only a member invites: NOT_A_MEMBER", () => {
-  expect(codeOf(new Bench().bolt("one").execute(order))).toBe("NOT_A_MEMBER");
+  expect(codeOf(new Harness().bolt("one").execute(order))).toBe("NOT_A_MEMBER");
 });
 
 test("AD-1 a dry run of invite and of revoke changes nothing", () => {
-  const east = found(new Bench(), "east");
+  const east = found(new Harness(), "east");
   expect(east.execute({ ...order, dryRun: true })).toMatchObject({ type: "invited", bundle: null });
   const ticket = invite(east);
   const rows = east.rows().length;
@@ -59,7 +59,7 @@ test("AD-1 a dry run of invite and of revoke changes nothing", () => {
 });
 
 test("a key-bound invite that could never be used is refused when it is asked for", () => {
-  const [east, west] = spanner(new Bench(), "east", "west");
+  const [east, west] = spanner(new Harness(), "east", "west");
   const ask = (key: BoltId, name: string, patterns: string[]): string =>
     codeOf(east.execute({ ...order, bound: { key, name, patterns } }));
   expect(ask(west.id, "west", [])).toBe("ALREADY_MEMBER");
@@ -70,17 +70,17 @@ test("a key-bound invite that could never be used is refused when it is asked fo
 });
 
 test("invites are listed with what became of them, and found by the beginning of their id", () => {
-  const bench = new Bench();
-  const [east, west] = spanner(bench, "east", "west");
-  const one = bench.bolt("one");
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
+  const one = harness.bolt("one");
   const bound = inviteFor(east, one);
-  bench.bolt("two").execute(joinRequest(invite(east), east));
+  harness.bolt("two").execute(joinRequest(invite(east), east));
   east.execute(revoke(invite(east)));
   invite(east, null, 60_000);
   invite(east);
-  bench.setClocks(60_000);
-  bench.gossip();
-  const states = (bolt: BenchBolt): string[] => {
+  harness.setClocks(60_000);
+  harness.gossip();
+  const states = (bolt: HarnessBolt): string[] => {
     const answer = bolt.execute({ type: "invite-list" });
     return answer.type === "invites" ? answer.invites.map(({ mode, state }) => `${mode} ${state}`) : [codeOf(answer)];
   };
@@ -97,7 +97,7 @@ test("invites are listed with what became of them, and found by the beginning of
 });
 
 test("1,024 open invites are too many, until a fork of the log has made them void: TOO_MANY_INVITES", () => {
-  const [east] = spanner(new Bench(), "east", "west");
+  const [east] = spanner(new Harness(), "east", "west");
   const branch = (length: number, expiresMs: number): SignedRow[] => {
     const body = { kind: "mint", tokenKey: keyOf("token"), expiresMs, bound: null } as const;
     const rows = [east.forge(body)];
@@ -118,32 +118,32 @@ test("1,024 open invites are too many, until a fork of the log has made them voi
 });
 
 test("only the minter revokes, and only what is unspent: NOT_THE_MINTER, TOKEN_SPENT", () => {
-  const bench = new Bench();
-  const [east, west] = spanner(bench, "east", "west");
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
   const ticket = invite(east);
-  bench.gossip();
+  harness.gossip();
   expect(codeOf(west.execute(revoke(ticket)))).toBe("NOT_THE_MINTER");
-  bench.bolt("one").execute(joinRequest(ticket, east));
+  harness.bolt("one").execute(joinRequest(ticket, east));
   expect(codeOf(east.execute(revoke(ticket)))).toBe("TOKEN_SPENT");
 });
 
 test("AD-4 a revoke that comes after the join that spends the token is refused when its turn comes", () => {
-  const bench = new Bench();
-  const east = found(bench, "east");
+  const harness = new Harness();
+  const east = found(harness, "east");
   const ticket = invite(east);
-  const joining = bench.bolt("one").ask(joinRequest(ticket, east));
-  bench.until(({ type }) => type === "request").perform();
+  const joining = harness.bolt("one").ask(joinRequest(ticket, east));
+  harness.until(({ type }) => type === "request").perform();
   const revoking = east.ask(revoke(ticket));
-  bench.settle();
+  harness.settle();
   expect([joining, revoking].map(({ answer }) => codeOf(answer))).toEqual(["joined", "TOKEN_SPENT"]);
 });
 
 test("the refusal to revoke does not send the operator to a minter that is gone", () => {
-  const bench = new Bench();
-  const [east, west] = spanner(bench, "east", "west");
-  const tickets = [invite(west), inviteFor(west, bench.bolt("one"))];
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
+  const tickets = [invite(west), inviteFor(west, harness.bolt("one"))];
   west.execute({ type: "leave", successor: null, dryRun: false });
-  bench.gossip(west, east);
+  harness.gossip(west, east);
   const [bearer, bound] = tickets.map((ticket) => JSON.stringify(east.execute(revoke(ticket))));
   expect(bearer).toMatch(/NOT_THE_MINTER.*nobody can revoke/u);
   expect(bound).toMatch(/NOT_THE_MINTER.*nobody can revoke.*spanner bolt remove/u);

@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import type { RowId } from "../../../../../src/core/kernel/id.ts";
 import type { SignedRow } from "../../../../../src/core/roster/row.ts";
-import type { BenchBolt } from "../../../../support/bench-bolt.ts";
-import { Bench } from "../../../../support/bench.ts";
+import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import { Harness } from "../../../../support/harness.ts";
 import {
   codeOf,
   found,
@@ -14,42 +14,42 @@ import {
   joinRequest,
   leaveTo,
   spanner,
-} from "../../../../support/bench-membership.ts";
+} from "../../../../support/harness-membership.ts";
 import { keyOf } from "../../../../support/toy-signatures.ts";
 
 const thief = "https://thief.example";
-const genesisOf = (bolt: BenchBolt): SignedRow => required(bolt.rows()[0], "no genesis");
+const genesisOf = (bolt: HarnessBolt): SignedRow => required(bolt.rows()[0], "no genesis");
 
 test("a joiner becomes a member, registers its profile and can invite", () => {
-  const bench = new Bench();
-  const east = found(bench, "east");
-  const one = bench.bolt("one", { tlsPin: "1".repeat(64) });
+  const harness = new Harness();
+  const east = found(harness, "east");
+  const one = harness.bolt("one", { tlsPin: "1".repeat(64) });
   const box = one.ask(joinRequest(invite(east), east));
   expect(one.phase).toBe("joining");
-  bench.settle();
+  harness.settle();
   expect(box.answer).toMatchObject({ type: "joined", bolt: one.id, sponsor: east.id });
   expect(one.phase).toBe("member");
   expect(one.roster.profile(one.id)?.message.tlsPin).toBe("1".repeat(64));
-  expect(bench.bolt("two").execute(joinRequest(invite(one), one))).toMatchObject({ type: "joined", sponsor: one.id });
+  expect(harness.bolt("two").execute(joinRequest(invite(one), one))).toMatchObject({ type: "joined", sponsor: one.id });
 });
 
 test("without --from the bundle's own addresses are asked", () => {
-  const bench = new Bench();
-  const east = found(bench, "east");
-  expect(codeOf(bench.bolt("one").execute(joinRequest(invite(east))))).toBe("joined");
+  const harness = new Harness();
+  const east = found(harness, "east");
+  expect(codeOf(harness.bolt("one").execute(joinRequest(invite(east))))).toBe("joined");
 });
 
 test("the same join asked again is answered with the same admission", () => {
-  const { bench, east, ticket } = founderWithInvite();
-  const one = bench.bolt("one");
+  const { harness, east, ticket } = founderWithInvite();
+  const one = harness.bolt("one");
   const first = one.execute(joinRequest(ticket, east));
   expect(one.execute(joinRequest(ticket, east))).toEqual(first);
 });
 
 test("GR-4 a member joins nothing else: ALREADY_MEMBER, unless it is alone in its spanner", () => {
-  const bench = new Bench();
-  const [east, other] = spanner(bench, "east", "other");
-  const west = found(bench, "west");
+  const harness = new Harness();
+  const [east, other] = spanner(harness, "east", "other");
+  const west = found(harness, "west");
   const own = west.roster.view().genesis;
   expect(codeOf(other.execute(joinRequest(invite(west), west)))).toBe("ALREADY_MEMBER");
   expect(codeOf(west.execute(joinRequest(invite(west), west)))).toBe("ALREADY_MEMBER");
@@ -62,29 +62,29 @@ test("GR-4 a member joins nothing else: ALREADY_MEMBER, unless it is alone in it
 });
 
 test("GR-4 a bolt that somebody joined while it asked stays where it is", () => {
-  const bench = new Bench();
-  const east = found(bench, "east");
-  const west = found(bench, "west");
-  const third = bench.bolt("third");
+  const harness = new Harness();
+  const east = found(harness, "east");
+  const west = found(harness, "west");
+  const third = harness.bolt("third");
   const ticket = invite(west);
   const boxes = [west.ask(joinRequest(invite(east), east)), third.ask(joinRequest(ticket, west))];
-  bench.settle();
+  harness.settle();
   expect(boxes.filter(({ answer }) => codeOf(answer) === "joined")).toHaveLength(1);
   expect(third.roster.view().genesis === null || west.roster.view().byId.has(third.id)).toBe(true);
 });
 
 test("AD-11 T7 a bundle for another spanner_id is refused before anyone is asked: WRONG_SPANNER", () => {
-  const bench = new Bench();
-  const east = found(bench, "east");
-  const one = bench.bolt("one", { spannerId: "other" });
+  const harness = new Harness();
+  const east = found(harness, "east");
+  const one = harness.bolt("one", { spannerId: "other" });
   expect(codeOf(one.execute(joinRequest(invite(east), east)))).toBe("WRONG_SPANNER");
   expect(one.sent).toEqual([]);
 });
 
 test("AD-1 a dry run of join asks nobody", () => {
-  const bench = new Bench();
-  const east = found(bench, "east");
-  const one = bench.bolt("one");
+  const harness = new Harness();
+  const east = found(harness, "east");
+  const one = harness.bolt("one");
   const answer = one.execute({ ...joinRequest(invite(east), east), dryRun: true });
   expect(answer).toMatchObject({ type: "joined", admit: null, dryRun: true });
   expect(one.phase).toBe("unadmitted");
@@ -92,31 +92,31 @@ test("AD-1 a dry run of join asks nobody", () => {
 });
 
 test("AD-11 T8 the minter's pin is checked where --from is the minter: PIN_MISMATCH, nothing sent", () => {
-  const { bench, east, ticket } = founderWithInvite();
+  const { harness, east, ticket } = founderWithInvite();
   // The address of east leads to another server now.
-  bench.bolts.delete(east.id);
-  bench.bolt("thief", { addresses: east.config.addresses, tlsPin: "1".repeat(64) });
-  const answer = bench.bolt("one").execute(joinRequest(ticket));
+  harness.bolts.delete(east.id);
+  harness.bolt("thief", { addresses: east.config.addresses, tlsPin: "1".repeat(64) });
+  const answer = harness.bolt("one").execute(joinRequest(ticket));
   expect(codeOf(answer)).toBe("PIN_MISMATCH");
   expect(JSON.stringify(answer)).toContain("https://east:8443");
 });
 
 test("AD-11 T8 the pin applies only where --from is the minter", () => {
-  const bench = new Bench();
-  const [east, west] = spanner(bench, "east", "west");
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
   west.config = { ...west.config, tlsPin: "1".repeat(64) };
   const ticket = invite(east);
-  bench.gossip();
-  expect(codeOf(bench.bolt("one").execute(joinRequest(ticket, west)))).toBe("joined");
+  harness.gossip();
+  expect(codeOf(harness.bolt("one").execute(joinRequest(ticket, west)))).toBe("joined");
 });
 
 test("AD-11 T8 who mixes another spanner's GENESIS into a true answer is not believed", () => {
-  const bench = new Bench();
-  const east = found(bench, "east");
-  const foreign = genesisOf(found(bench, "other"));
+  const harness = new Harness();
+  const east = found(harness, "east");
+  const foreign = genesisOf(found(harness, "other"));
   const ticket = invite(east);
-  const one = bench.bolt("one");
-  bench.responders.set(thief, ({ request, end }) => {
+  const one = harness.bolt("one");
+  harness.responders.set(thief, ({ request, end }) => {
     east.serve({ type: "anonymous", source: "thief" }, request, (reply) =>
       end({ ok: true, reply: reply.type === "admitted" ? { ...reply, rows: [...reply.rows, foreign] } : reply }),
     );
@@ -127,20 +127,20 @@ test("AD-11 T8 who mixes another spanner's GENESIS into a true answer is not bel
 });
 
 test("AD-11 T8 a member impersonated at --from is not believed, whatever rows it shows", () => {
-  const bench = new Bench();
-  const [east, west] = spanner(bench, "east", "west");
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
   const ticket = invite(east);
-  bench.gossip();
-  const one = bench.bolt("one");
+  harness.gossip();
+  const one = harness.bolt("one");
   const { mint, tokenKey } = ticket.bundle;
   const said = { name: "one", patterns: [], addresses: { grpc: [], api: [] } };
   const proofs = { keyProof: new Uint8Array(64), tokenProof: new Uint8Array(64) };
-  const admitBy = (bolt: BenchBolt, key = one.id): SignedRow =>
+  const admitBy = (bolt: HarnessBolt, key = one.id): SignedRow =>
     bolt.forge({ kind: "admit", mint, tokenKey, key, ...said, ...proofs });
-  const other = found(bench, "other");
+  const other = found(harness, "other");
   const codeFor = (admit: RowId, rows: readonly SignedRow[]): string => {
     const reply = { type: "admitted", admit, rows, page: 0, pages: 1 } as const;
-    bench.responders.set(thief, ({ end }) => end({ ok: true, reply }));
+    harness.responders.set(thief, ({ end }) => end({ ok: true, reply }));
     return codeOf(one.execute({ ...joinRequest(ticket), from: [thief] }));
   };
   expect(codeFor(keyOf("nothing") as string as RowId, [])).toBe("WRONG_SPANNER");
@@ -154,45 +154,45 @@ test("AD-11 T8 a member impersonated at --from is not believed, whatever rows it
 });
 
 test("AD-11 T8 an honest member after an impostor still brings the joiner in", () => {
-  const bench = new Bench();
-  const ticket = invite(found(bench, "east"));
-  bench.responders.set(thief, ({ end }) => end({ ok: true, reply: { type: "accepted" } }));
+  const harness = new Harness();
+  const ticket = invite(found(harness, "east"));
+  harness.responders.set(thief, ({ end }) => end({ ok: true, reply: { type: "accepted" } }));
   const from = [thief, ...ticket.bundle.addresses];
-  expect(codeOf(bench.bolt("one").execute({ ...joinRequest(ticket), from }))).toBe("joined");
+  expect(codeOf(harness.bolt("one").execute({ ...joinRequest(ticket), from }))).toBe("joined");
 });
 
 test("AD-6 T4 the minter itself, by its pin, knows the invite no more: TOKEN_VOID; others may yet hear of it", () => {
-  const bench = new Bench();
-  const [east, west] = spanner(bench, "east", "west");
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
   const backup = east.disk.image();
   const ticket = invite(east);
   east.crash();
   east.disk.restore(backup);
   east.boot();
-  const one = bench.bolt("one");
+  const one = harness.bolt("one");
   expect(codeOf(one.execute(joinRequest(ticket)))).toBe("TOKEN_VOID");
   expect(codeOf(one.execute(joinRequest(ticket, west)))).toBe("TOKEN_UNVERIFIABLE");
   expect(codeOf(one.execute(joinRequest(invite(east))))).toBe("joined");
 });
 
 test("nobody answers: TOKEN_UNVERIFIABLE; an answer lost: TOKEN_UNCERTAIN until it is settled", () => {
-  const bench = new Bench();
-  const east = found(bench, "east");
+  const harness = new Harness();
+  const east = found(harness, "east");
   const order = joinRequest(invite(east), east);
-  const one = bench.bolt("one");
-  bench.cut(one, east);
+  const one = harness.bolt("one");
+  harness.cut(one, east);
   expect(codeOf(one.execute(order))).toBe("TOKEN_UNVERIFIABLE");
-  bench.responders.set("https://east:8443", ({ end }) => end({ ok: false, why: "late", perhapsDone: true }));
+  harness.responders.set("https://east:8443", ({ end }) => end({ ok: false, why: "late", perhapsDone: true }));
   expect(codeOf(one.execute(order))).toBe("TOKEN_UNCERTAIN");
-  bench.responders.clear();
+  harness.responders.clear();
   expect(codeOf(one.execute(order))).toBe("TOKEN_UNCERTAIN");
-  bench.cuts.clear();
+  harness.cuts.clear();
   expect(codeOf(one.execute(order))).toBe("joined");
 });
 
 test("the joiner's own disk fails after it was admitted: the same key joins once it is mended", () => {
-  const { bench, east, ticket } = founderWithInvite();
-  const one = bench.bolt("one");
+  const { harness, east, ticket } = founderWithInvite();
+  const one = harness.bolt("one");
   one.breakDisk("full");
   expect(codeOf(one.execute(joinRequest(ticket, east)))).toBe("STORAGE_UNCERTAIN");
   expect(one.phase).toBe("unadmitted");
@@ -202,20 +202,20 @@ test("the joiner's own disk fails after it was admitted: the same key joins once
 });
 
 test("no address at all: NO_ADDRESS", () => {
-  const bench = new Bench();
-  const east = found(bench, "east", { addresses: { grpc: [], api: [] } });
-  expect(codeOf(bench.bolt("one").execute(joinRequest(invite(east))))).toBe("NO_ADDRESS");
+  const harness = new Harness();
+  const east = found(harness, "east", { addresses: { grpc: [], api: [] } });
+  expect(codeOf(harness.bolt("one").execute(joinRequest(invite(east))))).toBe("NO_ADDRESS");
 });
 
 test("a bolt whose admission stopped counting is orphaned and returns with a key-bound invite", () => {
-  const bench = new Bench();
-  const [east, west] = spanner(bench, "east", "west");
-  const one = bench.bolt("one");
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
+  const one = harness.bolt("one");
   one.execute(joinRequest(invite(west), west));
   expect(one.phase).toBe("member");
   const cut = [required(west.roster.view().byId.get(west.id), "no member").admittedBy];
   expect(codeOf(east.execute({ type: "remove", bolt: "west", cut, recovery: null, dryRun: false }))).toBe("removed");
-  bench.gossip();
+  harness.gossip();
   expect([west.phase, one.phase]).toEqual(["removed", "orphaned"]);
   expect(codeOf(west.execute(joinRequest(invite(east), east)))).toBe("REMOVED");
   expect(one.execute(joinRequest(inviteFor(east, one), east))).toMatchObject({ type: "joined", sponsor: east.id });
@@ -223,11 +223,11 @@ test("a bolt whose admission stopped counting is orphaned and returns with a key
 });
 
 test("AD-11 a successor shows any invite of the spanner and is given the LEAVE that names it", () => {
-  const bench = new Bench();
-  const [east, west] = spanner(bench, "east", "west");
-  const heir = bench.bolt("heir");
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
+  const heir = harness.bolt("heir");
   leaveTo(west, heir);
-  bench.gossip();
+  harness.gossip();
   const ticket = invite(east);
   expect(heir.execute(joinRequest(ticket, east))).toMatchObject({ type: "joined", sponsor: west.id });
   expect(heir.phase).toBe("member");
@@ -237,10 +237,10 @@ test("AD-11 a successor shows any invite of the spanner and is given the LEAVE t
 });
 
 test("the second answer that does not come in time names the MTU", () => {
-  const bench = new Bench();
-  const order = { ...joinRequest(invite(found(bench, "east"))), from: [thief] };
-  const one = bench.bolt("one");
-  bench.responders.set(thief, ({ end }) => end({ ok: false, why: "late", perhapsDone: true }));
+  const harness = new Harness();
+  const order = { ...joinRequest(invite(found(harness, "east"))), from: [thief] };
+  const one = harness.bolt("one");
+  harness.responders.set(thief, ({ end }) => end({ ok: false, why: "late", perhapsDone: true }));
   expect(JSON.stringify(one.execute(order))).not.toContain("MTU");
   expect(JSON.stringify(one.execute(order))).toMatch(/TOKEN_UNCERTAIN.*MTU/u);
 });

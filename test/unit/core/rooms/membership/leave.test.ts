@@ -2,17 +2,17 @@
 import { expect, test } from "vitest";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import type { BoltId } from "../../../../../src/core/kernel/id.ts";
-import { Bench } from "../../../../support/bench.ts";
-import { codeOf, found, leaveTo, reload, spanner } from "../../../../support/bench-membership.ts";
+import { Harness } from "../../../../support/harness.ts";
+import { codeOf, found, leaveTo, reload, spanner } from "../../../../support/harness-membership.ts";
 import { keyOf } from "../../../../support/toy-signatures.ts";
 
 const leave = { type: "leave", successor: null, dryRun: false } as const;
 
 test("a member leaves for good", () => {
-  const bench = new Bench();
-  const [, west] = spanner(bench, "east", "west");
+  const harness = new Harness();
+  const [, west] = spanner(harness, "east", "west");
   const box = west.ask(leave);
-  bench.settle();
+  harness.settle();
   expect(box.answer).toMatchObject({ type: "left", journalKeptBy: ["east"], dryRun: false });
   expect(west.phase).toBe("left");
   expect(codeOf(west.execute(leave))).toBe("NOT_A_MEMBER");
@@ -21,24 +21,24 @@ test("a member leaves for good", () => {
 });
 
 test("the last member may leave, too", () => {
-  expect(codeOf(found(new Bench(), "east").execute(leave))).toBe("left");
+  expect(codeOf(found(new Harness(), "east").execute(leave))).toBe("left");
 });
 
 test("AD-1 a dry run of leave changes nothing", () => {
-  const east = found(new Bench(), "east");
+  const east = found(new Harness(), "east");
   expect(east.execute({ ...leave, dryRun: true })).toMatchObject({ type: "left", row: null });
   expect(east.phase).toBe("member");
 });
 
 test("a full disk keeps the member a member: STORAGE_READONLY", () => {
-  const east = found(new Bench(), "east");
+  const east = found(new Harness(), "east");
   east.breakDisk("full");
   expect(codeOf(east.execute(leave))).toBe("STORAGE_READONLY");
   expect(east.phase).toBe("member");
 });
 
 test("a successor was never admitted: ALREADY_MEMBER, KEY_REJECTED", () => {
-  const [east, west] = spanner(new Bench(), "east", "west");
+  const [east, west] = spanner(new Harness(), "east", "west");
   const consent = new Uint8Array(64);
   const codeFor = (key: BoltId): string => codeOf(west.execute({ ...leave, successor: { key, consent } }));
   expect(codeFor(east.id)).toBe("ALREADY_MEMBER");
@@ -47,9 +47,9 @@ test("a successor was never admitted: ALREADY_MEMBER, KEY_REJECTED", () => {
 });
 
 test("the successor takes over name, place and patterns", () => {
-  const bench = new Bench();
-  const [east, west, north] = spanner(bench, "east", "west", "north");
-  const heir = bench.bolt("heir");
+  const harness = new Harness();
+  const [east, west, north] = spanner(harness, "east", "west", "north");
+  const heir = harness.bolt("heir");
   leaveTo(west, heir);
   const { members } = west.roster.view();
   expect(members.map(({ id }) => id)).toEqual([east.id, heir.id, north.id]);
@@ -57,9 +57,9 @@ test("the successor takes over name, place and patterns", () => {
 });
 
 test("a successor keeps inherited patterns through starts and reloads, until its file changes", () => {
-  const bench = new Bench();
-  const [, west] = spanner(bench, "east", "west", "north");
-  const heir = bench.bolt("heir");
+  const harness = new Harness();
+  const [, west] = spanner(harness, "east", "west", "north");
+  const heir = harness.bolt("heir");
   leaveTo(west, heir);
   heir.crash();
   heir.write(west.rows().map((row) => ({ type: "row", row })));
@@ -67,9 +67,9 @@ test("a successor keeps inherited patterns through starts and reloads, until its
     return required(heir.roster.view().byId.get(heir.id), "not taken").patterns.map(({ pattern }) => pattern);
   };
   heir.boot();
-  bench.settle();
+  harness.settle();
   heir.restart();
-  bench.settle();
+  harness.settle();
   expect(patterns()).toEqual(["*.west.example.com"]);
   expect(heir.execute(reload(heir.config.patterns))).toMatchObject({ claimed: false });
   expect(patterns()).toEqual(["*.west.example.com"]);
@@ -78,10 +78,10 @@ test("a successor keeps inherited patterns through starts and reloads, until its
 });
 
 test("only a server that was never a member consents", () => {
-  const bench = new Bench();
-  const east = found(bench, "east");
+  const harness = new Harness();
+  const east = found(harness, "east");
   const genesis = required(east.roster.view().genesis, "no genesis");
   expect(codeOf(east.execute({ type: "consent", genesis, leaver: keyOf("west") }))).toBe("ALREADY_MEMBER");
-  const one = bench.bolt("one");
+  const one = harness.bolt("one");
   expect(codeOf(one.execute({ type: "consent", genesis, leaver: one.id }))).toBe("KEY_REJECTED");
 });

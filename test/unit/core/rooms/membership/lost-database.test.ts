@@ -4,13 +4,13 @@ import { emptyDisk } from "../../../../../sim/world/disk.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import { belongingIn } from "../../../../../src/core/rooms/membership/lost-database.ts";
 import { readinessOf } from "../../../../../src/programs/server/readiness.ts";
-import type { BenchBolt } from "../../../../support/bench-bolt.ts";
-import { codeOf, found, invite, joinRequest, leaveTo, spanner } from "../../../../support/bench-membership.ts";
-import { Bench } from "../../../../support/bench.ts";
+import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import { codeOf, found, invite, joinRequest, leaveTo, spanner } from "../../../../support/harness-membership.ts";
+import { Harness } from "../../../../support/harness.ts";
 
 const init = { type: "init", dryRun: false } as const;
 
-function loseDatabase(bolt: BenchBolt): void {
+function loseDatabase(bolt: HarnessBolt): void {
   const former = required(belongingIn(bolt.roster, bolt.id) ?? undefined, "it never was a member");
   bolt.crash();
   bolt.disk.restore(emptyDisk);
@@ -19,9 +19,9 @@ function loseDatabase(bolt: BenchBolt): void {
 }
 
 test("AD-28 a member without its database founds nothing, succeeds nobody and enters no other spanner", () => {
-  const bench = new Bench();
-  const [east, west] = spanner(bench, "east", "west");
-  const other = found(bench, "other");
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
+  const other = found(harness, "other");
   loseDatabase(west);
   const genesis = required(east.roster.view().genesis ?? undefined, "there is no spanner");
   const orders = [init, { type: "consent", genesis, leaver: east.id } as const, joinRequest(invite(other), other)];
@@ -31,19 +31,19 @@ test("AD-28 a member without its database founds nothing, succeeds nobody and en
 });
 
 test("AD-28 a standalone server without its database does not found itself anew", () => {
-  const bench = new Bench();
-  const solo = bench.bolt("solo", { mode: "standalone" });
-  bench.settle();
+  const harness = new Harness();
+  const solo = harness.bolt("solo", { mode: "standalone" });
+  harness.settle();
   loseDatabase(solo);
-  bench.settle();
+  harness.settle();
   expect(solo.rows()).toEqual([]);
   expect(solo.status().lostDatabase?.next).toContain("delete bolt/member.json");
 });
 
 test("AD-28 one that had left is sent to a new key, and one that was alone may enter another spanner", () => {
-  const bench = new Bench();
-  const [east, west] = spanner(bench, "east", "west");
-  const alone = found(bench, "alone");
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
+  const alone = found(harness, "alone");
   west.execute({ type: "leave", successor: null, dryRun: false });
   for (const bolt of [west, alone]) loseDatabase(bolt);
   expect(west.status().lostDatabase?.next).toContain("identity --new --lost");
@@ -51,15 +51,15 @@ test("AD-28 one that had left is sent to a new key, and one that was alone may e
 });
 
 test.each([0, 1])("AD-29 member %i gets all rows back by any invite, which stays open, and forks nothing", (at) => {
-  const bench = new Bench();
-  const members = spanner(bench, "east", "west");
+  const harness = new Harness();
+  const members = spanner(harness, "east", "west");
   const [lost, asked] = at === 0 ? members : ([members[1], members[0]] as const);
   invite(lost);
-  bench.gossip();
+  harness.gossip();
   const ticket = invite(asked);
   loseDatabase(lost);
   expect(codeOf(lost.execute(joinRequest(ticket, asked)))).toBe("joined");
-  const idsOf = (bolt: BenchBolt): string[] =>
+  const idsOf = (bolt: HarnessBolt): string[] =>
     bolt.roster.index
       .all()
       .map(({ message }) => message.id)
@@ -67,23 +67,23 @@ test.each([0, 1])("AD-29 member %i gets all rows back by any invite, which stays
   expect(idsOf(lost)).toEqual(idsOf(asked));
   expect(lost.status()).toMatchObject({ phase: "member", alarms: [] });
   expect(lost.status().lostDatabase).toBeUndefined();
-  expect(codeOf(bench.bolt("new").execute(joinRequest(ticket, asked)))).toBe("joined");
+  expect(codeOf(harness.bolt("new").execute(joinRequest(ticket, asked)))).toBe("joined");
 });
 
 test("AD-29 without an invite only a member is answered: not a stranger, nor one that was removed", () => {
-  const bench = new Bench();
-  const [east, west, north] = spanner(bench, "east", "west", "north");
+  const harness = new Harness();
+  const [east, west, north] = spanner(harness, "east", "west", "north");
   const { bundle, tokenSeed } = invite(east);
   const request = joinRequest({ bundle: { ...bundle, mint: bundle.genesis }, tokenSeed }, east);
   for (const bolt of [west, north]) loseDatabase(bolt);
   east.execute({ type: "remove", bolt: "north", cut: null, recovery: null, dryRun: false });
-  const answers = [west, north, bench.bolt("stranger")].map((bolt) => codeOf(bolt.execute(request)));
+  const answers = [west, north, harness.bolt("stranger")].map((bolt) => codeOf(bolt.execute(request)));
   expect(answers).toEqual(["joined", "REMOVED", "KEY_REJECTED"]);
 });
 
 test("AD-29 T8 the proof of a return is worth nothing while its member is connected", () => {
-  const bench = new Bench();
-  const [east, west] = spanner(bench, "east", "west");
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
   const { bundle, tokenSeed } = invite(east);
   const request = joinRequest({ bundle: { ...bundle, mint: bundle.genesis }, tokenSeed }, east);
   loseDatabase(west);
@@ -94,13 +94,13 @@ test("AD-29 T8 the proof of a return is worth nothing while its member is connec
 });
 
 test("a token that it had revoked stays revoked when it is back, and after its next start", () => {
-  const bench = new Bench();
-  const [east, west] = spanner(bench, "east", "west");
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
   west.execute({ type: "token-create", pattern: "*", count: 1, ttlMs: 600_000, dryRun: false });
   const answer = west.execute({ type: "token-revoke", token: "", terms: null, dryRun: false });
   const id = answer.type === "token-revoked" ? answer.token.id : expect.fail(codeOf(answer));
   const revokedByWest = (): readonly string[] | undefined => {
-    bench.settle();
+    harness.settle();
     return west.roster.profile(west.id)?.message.revoked;
   };
   const { config } = west;
@@ -115,23 +115,23 @@ test("a token that it had revoked stays revoked when it is back, and after its n
 });
 
 test("AD-29 a successor gets all rows back by an invite too", () => {
-  const bench = new Bench();
-  const [east, west] = spanner(bench, "east", "west");
-  const heir = bench.bolt("heir");
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
+  const heir = harness.bolt("heir");
   leaveTo(west, heir);
-  bench.gossip(west, east);
+  harness.gossip(west, east);
   heir.execute(joinRequest(invite(east), east));
   const { mint } = invite(heir).bundle;
-  bench.gossip(heir, east);
+  harness.gossip(heir, east);
   loseDatabase(heir);
   expect(codeOf(heir.execute(joinRequest(invite(east), east)))).toBe("joined");
   expect(heir.roster.get(mint)).toBeDefined();
 });
 
 test("AD-3 the invite that admitted a member is enough where its return is refused", () => {
-  const bench = new Bench();
-  const east = found(bench, "east");
-  const west = bench.bolt("west");
+  const harness = new Harness();
+  const east = found(harness, "east");
+  const west = harness.bolt("west");
   const request = joinRequest(invite(east), east);
   west.execute(request);
   loseDatabase(west);

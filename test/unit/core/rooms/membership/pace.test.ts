@@ -1,12 +1,12 @@
 /** How fast the operators of one bolt may make statements. */
 import { expect, test } from "vitest";
 import { statementPace } from "../../../../../src/core/rooms/membership/answers.ts";
-import { Bench } from "../../../../support/bench.ts";
-import { codeOf, spanner } from "../../../../support/bench-membership.ts";
+import { Harness } from "../../../../support/harness.ts";
+import { codeOf, spanner } from "../../../../support/harness-membership.ts";
 
 test("AD-22 T25 an operator who floods his own bolt is told when to come back, and may still remove a bolt", () => {
-  const bench = new Bench();
-  const [east] = spanner(bench, "east", "west");
+  const harness = new Harness();
+  const [east] = spanner(harness, "east", "west");
   const pin = (to: string | null): unknown => east.execute({ type: "pin", hostname: "web-1", to, dryRun: false });
   // The invite of the other bolt was one, and the pin below is the last.
   for (let made = 2; made < statementPace.burst; made++) pin(made % 2 === 0 ? "west" : null);
@@ -14,7 +14,7 @@ test("AD-22 T25 an operator who floods his own bolt is told when to come back, a
   const rows = east.rows().length;
   expect(pin(null)).toMatchObject({ type: "refused", refusal: { code: "RATE_LIMITED", retryAfterS: 2 } });
   expect(east.rows()).toHaveLength(rows);
-  bench.run(2_000);
+  harness.run(2_000);
   expect(pin(null)).toMatchObject({ type: "pinned" });
   expect(codeOf(east.execute({ type: "remove", bolt: "west", cut: null, recovery: null, dryRun: false }))).toBe(
     "removed",

@@ -19,18 +19,18 @@ import {
   spare,
   web1,
 } from "../../../../support/authors.ts";
-import { Bench } from "../../../../support/bench.ts";
+import { Harness } from "../../../../support/harness.ts";
 import { keyOf } from "../../../../support/toy-signatures.ts";
-import { codeOf, found, invite, joinRequest } from "../../../../support/bench-membership.ts";
+import { codeOf, found, invite, joinRequest } from "../../../../support/harness-membership.ts";
 
 /** Bolt b; the test plays a, which checks nothing. */
 class Spanner {
-  readonly bench = new Bench("a", "b");
-  readonly bolt = this.bench.bolt("b", {}, this.bench.script.rows);
+  readonly harness = new Harness("a", "b");
+  readonly bolt = this.harness.bolt("b", {}, this.harness.script.rows);
   readonly #bytes = new Map<string, Uint8Array>();
 
   constructor() {
-    this.bench.responders.set(keyOf("a"), ({ request, end }) => {
+    this.harness.responders.set(keyOf("a"), ({ request, end }) => {
       const bytes = request.type === "policy-page" ? this.#bytes.get(request.tree) : undefined;
       if (bytes === undefined) end({ ok: false, why: "late", perhapsDone: false });
       else end({ ok: true, reply: { type: "policy-page", bytes, length: bytes.length } });
@@ -43,8 +43,8 @@ class Spanner {
     const bytes = encodePolicy(policy);
     const tree = policyDigest(bytes);
     const version = this.#bytes.set(tree, bytes).size;
-    this.bolt.receiveRows([this.bench.script.write("a", { kind: "policy", version, tree, comment: "" })]);
-    this.bench.settle();
+    this.bolt.receiveRows([this.harness.script.write("a", { kind: "policy", version, tree, comment: "" })]);
+    this.harness.settle();
     return this.says();
   }
 
@@ -144,10 +144,10 @@ test("PO-27 what was published elsewhere is undone only by force, also after a r
 });
 
 test("a server with authors joins no other spanner, and keeps them in one that it founds", () => {
-  const bench = new Bench();
-  const east = bench.bolt("east", { mode: "standalone" });
-  const west = found(bench, "west");
-  bench.settle();
+  const harness = new Harness();
+  const east = harness.bolt("east", { mode: "standalone" });
+  const west = found(harness, "west");
+  harness.settle();
   const order = { type: "config-publish", comment: "", dryRun: false } as const;
   east.execute({ ...order, policy: encodePolicy(released(1)), sent: "first" });
   east.config = { ...east.config, mode: "spanner" };

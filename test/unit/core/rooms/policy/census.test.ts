@@ -3,16 +3,16 @@ import { expect, test } from "vitest";
 import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import type { Resource } from "../../../../../src/core/policy/resource.ts";
 import { a } from "../../../../support/apply-catalog.ts";
-import { checkIn } from "../../../../support/bench-agents.ts";
-import { Bench } from "../../../../support/bench.ts";
+import { checkIn } from "../../../../support/harness-agents.ts";
+import { Harness } from "../../../../support/harness.ts";
 import { keyOf } from "../../../../support/toy-signatures.ts";
 
 test("machines of other bolts count at once, a silent bolt is named, and old agents keep their jobs", () => {
-  const bench = new Bench("b", "c", "d");
-  bench.responders.set(keyOf("d"), ({ end }) => end({ ok: false, why: "unreachable", perhapsDone: false }));
-  const b = bench.bolt("b");
-  const c = bench.bolt("c");
-  bench.link();
+  const harness = new Harness("b", "c", "d");
+  harness.responders.set(keyOf("d"), ({ end }) => end({ ok: false, why: "unreachable", perhapsDone: false }));
+  const b = harness.bolt("b");
+  const c = harness.bolt("c");
+  harness.link();
   const publish = (resources: readonly Resource[], dryRun = false): unknown => {
     const lines = [{ match: "*", crates: ["one"], variables: [] }];
     const policy = encodePolicy({ lines, crates: [{ name: "one", variables: [], resources }], sources: [] });

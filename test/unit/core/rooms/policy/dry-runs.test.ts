@@ -6,9 +6,9 @@ import { equalBytes } from "../../../../../src/core/kernel/bytes.ts";
 import { encodeCatalog, encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import type { BoltConfig } from "../../../../../src/core/rooms/context.ts";
 import { a } from "../../../../support/apply-catalog.ts";
-import { checkIn, hostOf } from "../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../support/bench-bolt.ts";
-import { Bench } from "../../../../support/bench.ts";
+import { checkIn, hostOf } from "../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import { Harness } from "../../../../support/harness.ts";
 import { envoyOf } from "../../../../support/toy-signatures.ts";
 
 const catalogWith = (content: string): Uint8Array => encodeCatalog([a("file", { content })]);
@@ -27,20 +27,20 @@ function publishing(content: string) {
 
 /** Two bolts; west serves the machine web. */
 function spanner(config: Partial<BoltConfig> = {}) {
-  const bench = new Bench("east", "west");
-  const east = bench.bolt("east");
-  const west = bench.bolt("west", config);
-  bench.link();
+  const harness = new Harness("east", "west");
+  const east = harness.bolt("east");
+  const west = harness.bolt("west", config);
+  harness.link();
   checkIn(west, "web", { software: ownSoftware });
   const on = { envoy: envoyOf("web"), hostname: hostOf("web"), bolt: west.id };
-  const order = (at: BenchBolt, content = "new"): ReturnType<BenchBolt["ask"]> => {
+  const order = (at: HarnessBolt, content = "new"): ReturnType<HarnessBolt["ask"]> => {
     const box = at.ask({ ...publishing(content), dryRun: true, on });
-    bench.settle();
+    harness.settle();
     return box;
   };
   const ask = (question: DryRunQuestion, name = "web"): AgentReply =>
     west.askAsAgent(envoyOf(name), { type: "dry-run", question });
-  return { bench, east, west, order, ask };
+  return { harness, east, west, order, ask };
 }
 
 const version = (text: string | null): DryRunQuestion => ({
@@ -50,10 +50,10 @@ const version = (text: string | null): DryRunQuestion => ({
 });
 
 test("DY-5 an envoy gets the live version or a kept one, a stranger none, and nothing is noted of it", () => {
-  const { bench, west, ask } = spanner();
+  const { harness, west, ask } = spanner();
   expect(ask(version(null))).toMatchObject({ version: 0, catalog: null });
   for (let number = 1; number <= 21; number++) west.execute(publishing(`${number}`));
-  bench.run(1_000);
+  harness.run(1_000);
   const before = [west.machine.served.image(), west.disk.saved()];
   expect(ask(version(null))).toMatchObject({ version: 21, isLive: true, catalog: catalogWith("21") });
   expect(ask(version("2"))).toMatchObject({ version: 2, isLive: false, catalog: catalogWith("2") });
@@ -64,9 +64,9 @@ test("DY-5 an envoy gets the live version or a kept one, a stranger none, and no
 });
 
 test.each(["east", "west"])("asked at %s, a catalog of several pages reaches its agent alone", (name) => {
-  const { bench, west, order, ask } = spanner();
+  const { harness, west, order, ask } = spanner();
   const content = "0123456".repeat(20_000);
-  const box = order(bench.byName(name), content);
+  const box = order(harness.byName(name), content);
   const job = west.pushes[0]?.dryRun ?? 0;
   west.pushes[0]?.end(true);
   expect(ask({ type: "job", job }, "other").type).toBe("refused");
@@ -78,39 +78,39 @@ test.each(["east", "west"])("asked at %s, a catalog of several pages reaches its
   ask({ type: "result", job, report });
   expect(box.answer).toMatchObject({ type: "published", dryRun: true, on: { ...report, more: 2, isMatched: true } });
   expect(ask({ type: "job", job }).type).toBe("refused");
-  for (const bolt of bench.bolts.values()) expect(bolt.disk.saved().policies).toEqual([]);
+  for (const bolt of harness.bolts.values()) expect(bolt.disk.saved().policies).toEqual([]);
 });
 
 test("a stream between the bolts that is soon back costs no dry run", () => {
-  const { bench, east, west, order, ask } = spanner();
-  bench.cut(east, west);
+  const { harness, east, west, order, ask } = spanner();
+  harness.cut(east, west);
   const box = order(east);
-  bench.cuts.clear();
-  bench.run(2_000);
+  harness.cuts.clear();
+  harness.run(2_000);
   ask({ type: "result", job: west.pushes[0]?.dryRun ?? 0, report });
   expect(box.answer).toMatchObject({ on: report });
 });
 
 test("a machine that is off or too old, or whose bolt is cut off, is refused", () => {
-  const { bench, east, west, order } = spanner();
+  const { harness, east, west, order } = spanner();
   const box = order(east);
   west.pushes.pop()?.end(false);
-  bench.settle();
+  harness.settle();
   expect(box.answer).toMatchObject(refusal("ENVOY_OFFLINE"));
   checkIn(west, "web", { software: { version: null, level: 2 } });
   expect(order(east).answer).toMatchObject(refusal("AGENT_TOO_OLD"));
-  bench.cut(east, west);
+  harness.cut(east, west);
   const cutOff = order(east);
-  bench.run(4_000);
+  harness.run(4_000);
   expect(cutOff.answer).toMatchObject(refusal("OWNER_UNAVAILABLE"));
   expect(west.pushes).toEqual([]);
 });
 
 test("PO-8 no guard runs of a bolt whose policies are not accepted", () => {
-  const { bench, east, west, order, ask } = spanner({ policyAccept: [] });
+  const { harness, east, west, order, ask } = spanner({ policyAccept: [] });
   expect(order(east).answer).toMatchObject(refusal("POLICY_NOT_ACCEPTED"));
   east.execute(publishing("theirs"));
-  bench.gossip();
+  harness.gossip();
   expect(ask(version("1"))).toMatchObject(refusal("POLICY_NOT_ACCEPTED"));
   expect(west.pushes).toEqual([]);
   order(west);
@@ -118,11 +118,11 @@ test("PO-8 no guard runs of a bolt whose policies are not accepted", () => {
 });
 
 test("dry runs are few, and end when their agent falls silent", () => {
-  const { bench, east, west, order } = spanner();
+  const { harness, east, west, order } = spanner();
   const boxes = Array.from({ length: dryRunLimits.jobs }, () => order(east));
   for (const bolt of [east, west]) expect(order(bolt).answer).toMatchObject(refusal("BUSY"));
   for (const push of west.pushes) push.end(true);
-  bench.run(70_000);
+  harness.run(70_000);
   for (const box of boxes) expect(box.answer).toMatchObject(refusal("NO_ANSWER"));
   const nothing = { orders: new Map(), jobs: new Map(), loads: 0 };
   for (const bolt of [east, west]) expect(bolt.machine.image().rooms.policy.dryRuns).toEqual(nothing);

@@ -13,9 +13,9 @@ import { PolicyPublishing } from "../../../../../src/core/rooms/policy/policy.ts
 import { micros } from "../../../../../src/core/kernel/time.ts";
 import { readsMax } from "../../../../../src/core/rooms/policy/serve-files.ts";
 import { a } from "../../../../support/apply-catalog.ts";
-import { checkIn, checkInOf, hostOf } from "../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../support/bench-bolt.ts";
-import { settled } from "../../../../support/bench-gossip.ts";
+import { checkIn, checkInOf, hostOf } from "../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import { settled } from "../../../../support/harness-gossip.ts";
 import { testFile, type TestFile } from "../../../../support/file-sources.ts";
 import { envoyOf, keyOf } from "../../../../support/toy-signatures.ts";
 
@@ -24,7 +24,7 @@ const short = testFile("short", 9);
 const empty = testFile("empty", "");
 
 /** Of a policy that gives these files to web*, and none to others. */
-function requestOf(bolt: BenchBolt, files: readonly TestFile[], dryRun = false): AdminRequest {
+function requestOf(bolt: HarnessBolt, files: readonly TestFile[], dryRun = false): AdminRequest {
   bolt.disk.files.stacks.clear();
   for (const { source, bytes } of files) bolt.disk.files.stacks.set(source.path, bytes);
   const resources = files.map(({ source }) => a("file", { path: `/${source.path}`, source }));
@@ -33,16 +33,16 @@ function requestOf(bolt: BenchBolt, files: readonly TestFile[], dryRun = false):
   return { type: "config-publish", policy, comment: "", dryRun };
 }
 
-const publish = (bolt: BenchBolt, ...files: TestFile[]): AdminAnswer => bolt.execute(requestOf(bolt, files));
-const rollBack = (bolt: BenchBolt, version: string): AdminAnswer =>
+const publish = (bolt: HarnessBolt, ...files: TestFile[]): AdminAnswer => bolt.execute(requestOf(bolt, files));
+const rollBack = (bolt: HarnessBolt, version: string): AdminAnswer =>
   bolt.execute({ type: "config-rollback", version, comment: "", dryRun: false });
-const heldBy = ({ disk }: BenchBolt): string[] => [...disk.files.held.keys()].sort();
+const heldBy = ({ disk }: HarnessBolt): string[] => [...disk.files.held.keys()].sort();
 const digests = (...files: TestFile[]): string[] => files.map(({ source }) => source.digest).sort();
 const refused = (code: string): object => ({ type: "refused", refusal: { code } });
 const partOf = (name: string, { source: { digest } }: TestFile): AgentRequest => {
   return { type: "file-part", hostname: hostOf(name), digest, from: 0 };
 };
-const ask = (bolt: BenchBolt, name: string, file: TestFile, as = name): AgentReply =>
+const ask = (bolt: HarnessBolt, name: string, file: TestFile, as = name): AgentReply =>
   bolt.askAsAgent(envoyOf(name), partOf(as, file));
 
 test("FI-3 a dry run, a file that has changed and a full disk store and publish nothing", () => {
@@ -58,46 +58,46 @@ test("FI-3 a dry run, a file that has changed and a full disk store and publish 
 
 test("FI-3 a crash at any step of a publish leaves the version with its files, or neither", () => {
   for (let steps = 0, isAnswered = false; !isAnswered; steps++) {
-    const { bench, first } = settled(2);
+    const { harness, first } = settled(2);
     const told = first.ask(requestOf(first, [short]));
-    for (let step = 0; step < steps; step++) bench.pending.shift()?.perform();
+    for (let step = 0; step < steps; step++) harness.pending.shift()?.perform();
     isAnswered = told.answer !== null;
     first.crash(0);
     first.boot();
-    bench.run(100);
+    harness.run(100);
     expect([first.machine.policy !== null, heldBy(first)]).toEqual([isAnswered, isAnswered ? digests(short) : []]);
   }
 });
 
 test("FI-3 a publish keeps its files when another version goes live while they are stored", () => {
   for (let steps = 0, isLive = false; !isLive; steps++) {
-    const { bench, first } = settled(2);
+    const { harness, first } = settled(2);
     const told = first.ask(requestOf(first, [short]));
-    const lastReply = bench.until((next) => next.type === "reply" && next.reply.type === "old-agents");
+    const lastReply = harness.until((next) => next.type === "reply" && next.reply.type === "old-agents");
     const crates = [{ name: "other", variables: [], resources: [a("file")] }];
     const policy = encodePolicy({ lines: [{ match: "*", crates: ["other"], variables: [] }], crates, sources: [] });
     first.ask({ type: "config-publish", policy, comment: "", dryRun: false });
-    for (let step = 0; step < steps; step++) bench.pending.shift()?.perform();
+    for (let step = 0; step < steps; step++) harness.pending.shift()?.perform();
     isLive = first.machine.policy !== null;
     lastReply.perform();
-    bench.run(100);
+    harness.run(100);
     expect([told.answer?.type, heldBy(first)]).toEqual(["published", digests(short)]);
   }
 });
 
 test("a start knows the files of large policies without their bytes, and a policy is read once", () => {
-  const { bench, first, second } = settled(2);
+  const { harness, first, second } = settled(2);
   const many = Array.from({ length: 20 }, (_, at) => testFile(`${at}${"x".repeat(2_000)}`, 8));
   publish(first, ...many, long);
   publish(first, short, ...many);
-  bench.run(2_000);
+  harness.run(2_000);
   for (const bolt of [first, second]) {
     const { policies, settings } = bolt.disk.saved();
     const { named } = initialFiles({ policies, settings: new Map() }, []);
     const blank = policies.map((one) => ({ ...one, bytes: new Uint8Array() }));
     expect([named.size, initialFiles({ policies: blank, settings }, []).named]).toEqual([2, named]);
     bolt.restart();
-    bench.settle();
+    harness.settle();
     expect(heldBy(bolt)).toEqual(digests(...many, long, short));
     const cache = new PolicyCache();
     for (const { digest, bytes } of policies) expect(cache.read(digest, bytes)).toBe(cache.read(digest, bytes));
@@ -113,45 +113,45 @@ test("a file that is asked for again later does not put off the end of a dry run
 });
 
 test("a bolt that was off gets the files of all versions with their publisher gone, and can go back", () => {
-  const { bench, first, second, last } = settled(3);
+  const { harness, first, second, last } = settled(3);
   last.crash();
   publish(first, long, empty);
   publish(first, short);
-  bench.run(2_000);
+  harness.run(2_000);
   first.crash();
   last.boot();
-  bench.link();
-  bench.run(10_000);
+  harness.link();
+  harness.run(10_000);
   expect(heldBy(last)).toEqual(digests(long, short, empty));
   expect(rollBack(last, "1")).toMatchObject({ version: 3 });
-  bench.run(2_000);
+  harness.run(2_000);
   expect(second.machine.policy?.version).toBe(3);
 });
 
 test("a version waits for files that are on their way", () => {
-  const { bench, first, second } = settled(2);
+  const { harness, first, second } = settled(2);
   first.ask(requestOf(first, [long]));
-  const part = bench.until((next) => next.type === "reply" && next.reply.type === "file-part");
-  bench.run(1_000);
+  const part = harness.until((next) => next.type === "reply" && next.reply.type === "file-part");
+  harness.run(1_000);
   expect(second.machine.policy).toBeNull();
   expect(Bolt.restore(second.machine.image()).image()).toEqual(second.machine.image());
   part.perform();
-  bench.settle();
+  harness.settle();
   expect([second.machine.policy?.version, heldBy(second)]).toEqual([1, digests(long)]);
 });
 
 test("PO-9 wrong bytes are not taken: the version is served without that file, which comes later", () => {
-  const { bench, first, second, last } = settled(3);
+  const { harness, first, second, last } = settled(3);
   first.disk.files.held.set(long.source.digest, new Uint8Array(long.source.size));
   publish(first, long, short);
-  bench.run(1_000);
+  harness.run(1_000);
   expect([second.machine.policy?.version, heldBy(second)]).toEqual([1, digests(short)]);
   const lacks = { files: 1, first: "files/long", why: "no bolt that it reaches has a sound copy" };
   expect(second.execute({ type: "config-history" })).toMatchObject({ versions: [{ isHeld: false, lacks }] });
   checkIn(second, "web1");
   expect(ask(second, "web1", long)).toMatchObject(refused("SOURCE_UNAVAILABLE"));
   expect(publish(last, long, short)).toMatchObject({ isNew: false });
-  bench.run(10_000);
+  harness.run(10_000);
   expect(heldBy(second)).toEqual(digests(long, short));
 });
 
@@ -163,19 +163,19 @@ test("after publishes, crashes and cut links at any moment, all bolts serve one 
     ms: fc.nat({ max: 30 }),
   });
   const converges = fc.property(fc.array(step, { minLength: 6, maxLength: 14 }), (steps) => {
-    const { bench, first } = settled(3);
-    const bolts = [...bench.bolts.values()];
-    bench.wayUs = 1_000;
+    const { harness, first } = settled(3);
+    const bolts = [...harness.bolts.values()];
+    harness.wayUs = 1_000;
     for (const { what, on, files, ms } of steps) {
-      const bolt = bench.byName(on);
+      const bolt = harness.byName(on);
       if (what === "publish") bolt.ask(requestOf(bolt, files));
       if (what === "crash") bolt.restart();
-      if (what === "cut" && bolt !== first) bench.setLink(first, bolt, false);
-      if (what === "link") bench.link();
-      bench.run(ms);
+      if (what === "cut" && bolt !== first) harness.setLink(first, bolt, false);
+      if (what === "link") harness.link();
+      harness.run(ms);
     }
-    bench.link();
-    bench.run(30_000);
+    harness.link();
+    harness.run(30_000);
     for (const bolt of bolts) {
       expect([bolt.machine.policy?.row, heldBy(bolt)]).toEqual([first.machine.policy?.row, heldBy(first)]);
       expect(JSON.stringify(bolt.execute({ type: "config-history" }))).not.toContain('"isHeld":false');
@@ -185,14 +185,14 @@ test("after publishes, crashes and cut links at any moment, all bolts serve one 
 });
 
 test("a file goes from every bolt with the last kept version that names it", () => {
-  const { bench, first, second } = settled(2);
+  const { harness, first, second } = settled(2);
   const files = Array.from({ length: keptPolicies + 1 }, (_, at) => testFile(`v${at}`, 8));
   for (const file of files) {
     publish(first, file, short);
-    bench.run(1_000);
+    harness.run(1_000);
   }
   second.restart();
-  bench.settle();
+  harness.settle();
   for (const bolt of [first, second]) expect(heldBy(bolt)).toEqual(digests(...files.slice(1), short));
 });
 
@@ -215,11 +215,11 @@ test("the oldest versions give way at 256 MiB, and the publish says which", () =
 });
 
 test("FI-6 any bolt gives an envoy the files of its own catalog, and nobody else any", () => {
-  const { bench, first, second } = settled(2);
+  const { harness, first, second } = settled(2);
   publish(first, long);
   publish(first, short);
   for (const name of ["web1", "db1"]) checkIn(first, name);
-  bench.run(45_000);
+  harness.run(45_000);
   for (const bolt of [first, second]) {
     expect(ask(bolt, "web1", short)).toEqual({ type: "file-part", bytes: short.bytes });
     const others = [ask(bolt, "web1", long), ask(bolt, "db1", short), ask(bolt, "db1", short, "web1")];
@@ -228,7 +228,7 @@ test("FI-6 any bolt gives an envoy the files of its own catalog, and nobody else
   const request = { type: "file-part", digest: short.source.digest, from: 0 } as const;
   expect(first.askAsPeer({ type: "bolt", bolt: keyOf("stranger") }, request).type).toBe("refused");
   first.execute({ type: "take-out", envoy: hostOf("web1"), kind: "remove", dryRun: false });
-  bench.run(45_000);
+  harness.run(45_000);
   for (const bolt of [first, second]) expect(ask(bolt, "web1", short)).toMatchObject(refused("SOURCE_REFUSED"));
 });
 
@@ -245,10 +245,10 @@ test("FI-7 while the disk is busy with parts, more are put off and a check-in is
 });
 
 test("a file that the disk has lost is fetched anew while the agent waits", () => {
-  const { bench, first } = settled(2);
+  const { harness, first } = settled(2);
   publish(first, short);
   checkIn(first, "web1");
-  bench.run(1_000);
+  harness.run(1_000);
   first.disk.files.held.clear();
   expect([ask(first, "web1", short).type, ask(first, "web1", short).type]).toEqual(["wait", "file-part"]);
 });

@@ -4,8 +4,8 @@ import { defaultPlan } from "../../../../../src/core/policy/plan.ts";
 import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../src/core/protocol/admin.ts";
 import { a } from "../../../../support/apply-catalog.ts";
-import { checkIn } from "../../../../support/bench-agents.ts";
-import { Bench } from "../../../../support/bench.ts";
+import { checkIn } from "../../../../support/harness-agents.ts";
+import { Harness } from "../../../../support/harness.ts";
 
 const tiny = { tiny: ["policy-page"] } as const;
 
@@ -18,10 +18,10 @@ function publishOf(path: string, more: object = {}): AdminRequest {
 
 test("PO-110 a large policy gets the same answers as a small one", () => {
   const answersWith = (config: object): AdminAnswer[] => {
-    const bench = new Bench("b", "c");
-    const b = bench.bolt("b", config);
-    const c = bench.bolt("c", config);
-    bench.link();
+    const harness = new Harness("b", "c");
+    const b = harness.bolt("b", config);
+    const c = harness.bolt("c", config);
+    harness.link();
     for (const name of ["web1", "web2", "db1"]) checkIn(name === "web2" ? c : b, name);
     const requests: AdminRequest[] = [
       publishOf("/one"),
@@ -32,7 +32,7 @@ test("PO-110 a large policy gets the same answers as a small one", () => {
       publishOf("/two"),
     ];
     const answers = requests.map((request) => b.execute(request));
-    bench.run(1_000);
+    harness.run(1_000);
     expect(c.machine.policy?.version).toBe(3);
     return answers;
   };
@@ -44,18 +44,18 @@ test("PO-110 a large policy gets the same answers as a small one", () => {
 });
 
 test("PO-110 a bolt goes on during a large publish, whose report is made anew if a version comes meanwhile", () => {
-  const bench = new Bench("b");
-  const b = bench.bolt("b", tiny);
+  const harness = new Harness("b");
+  const b = harness.bolt("b", tiny);
   const first = b.ask(publishOf("/one"));
   // Each wake ends one work: here the preparing, and the report.
   b.wake();
   b.wake();
   const second = b.ask(publishOf("/two", { dryRun: true }));
-  for (let next = bench.pending[0]; next !== undefined; next = bench.pending[0]) bench.perform(next);
+  for (let next = harness.pending[0]; next !== undefined; next = harness.pending[0]) harness.perform(next);
   // The second report begins while the first version is still being read.
   b.wake();
   expect([first.answer?.type, second.answer, b.machine.policy]).toEqual(["published", null, null]);
-  bench.settle();
+  harness.settle();
   const changes: unknown = expect.arrayContaining([{ what: "removed", of: "resource", name: "one: file /one" }]);
   expect(second.answer).toMatchObject({ version: 2, changes });
 });

@@ -9,35 +9,35 @@ import { policyDigest } from "../../../../../src/core/policy/live.ts";
 import type { BoltConfig } from "../../../../../src/core/rooms/context.ts";
 import type { SignedRow } from "../../../../../src/core/roster/row.ts";
 import { policyContaining } from "../../../../../sim/scenario/publish.ts";
-import { counts } from "../../../../support/agent-bench.ts";
-import { checkIn, reportOf } from "../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../support/bench-bolt.ts";
-import { Bench } from "../../../../support/bench.ts";
+import { counts } from "../../../../support/agent-harness.ts";
+import { checkIn, reportOf } from "../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import { Harness } from "../../../../support/harness.ts";
 import { envoyOf } from "../../../../support/toy-signatures.ts";
 
 type Shown = Pick<CheckIn, "fingerprint" | "mark">;
 
-function publish(bolt: BenchBolt, says: string): unknown {
+function publish(bolt: HarnessBolt, says: string): unknown {
   return bolt.execute({ type: "config-publish", policy: policyContaining(says), comment: says, dryRun: false });
 }
 
 /** What a new machine shows once this bolt has served it. */
-function givenBy(bolt: BenchBolt): Required<Shown> {
+function givenBy(bolt: HarnessBolt): Required<Shown> {
   const reply = checkIn(bolt, "new", { mark: "" });
   if (reply.type !== "policy") throw new Error(`a new machine was answered with ${reply.type}`);
   return { fingerprint: reply.catalog?.fingerprint ?? "", mark: reply.mark ?? "" };
 }
 
 /** A bolt of a spanner of two, which has given up waiting for the other. */
-function alone(name: string, config: Partial<BoltConfig> = {}): BenchBolt {
-  const bench = new Bench("west", "east");
-  const bolt = bench.bolt(name, { staleAfterUs: ofMs(1_000), ...config });
-  bench.run(5_000);
+function alone(name: string, config: Partial<BoltConfig> = {}): HarnessBolt {
+  const harness = new Harness("west", "east");
+  const bolt = harness.bolt(name, { staleAfterUs: ofMs(1_000), ...config });
+  harness.run(5_000);
   return bolt;
 }
 
 /** West has published one version, and east three. */
-function apart(config: Partial<BoltConfig> = {}): { east: BenchBolt; west: BenchBolt } {
+function apart(config: Partial<BoltConfig> = {}): { east: HarnessBolt; west: HarnessBolt } {
   const east = alone("east");
   const west = alone("west", config);
   publish(west, "own");
@@ -45,12 +45,12 @@ function apart(config: Partial<BoltConfig> = {}): { east: BenchBolt; west: Bench
   return { east, west };
 }
 
-function warningsAt(bolt: BenchBolt): string[] {
+function warningsAt(bolt: HarnessBolt): string[] {
   const findings = runChecks(bolt.status(), {}).filter(({ check }) => check.startsWith("policy "));
   return findings.map(({ check, says }) => `${check}: ${says}`);
 }
 
-function fence(bolt: BenchBolt, target: BenchBolt): void {
+function fence(bolt: HarnessBolt, target: HarnessBolt): void {
   bolt.receiveRows([bolt.forge({ kind: "takeover", target: target.id })]);
 }
 
@@ -98,8 +98,8 @@ test("PO-103 a machine that shows one made-up version after another counts with 
 });
 
 test("a publish counts the machines that have not shown their version since the start", () => {
-  const bench = new Bench("west");
-  const west = bench.bolt("west");
+  const harness = new Harness("west");
+  const west = harness.bolt("west");
   publish(west, "own");
   const shown = givenBy(west);
   west.restart();

@@ -7,9 +7,9 @@ import type { AdminAnswer } from "../../../../../src/core/protocol/admin.ts";
 import type { PeerReply, PeerRequest } from "../../../../../src/core/protocol/peer.ts";
 import { oldAgentsLimits } from "../../../../../src/core/protocol/policy.ts";
 import { a } from "../../../../support/apply-catalog.ts";
-import { checkIn } from "../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../support/bench-bolt.ts";
-import { Bench } from "../../../../support/bench.ts";
+import { checkIn } from "../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import { Harness } from "../../../../support/harness.ts";
 import { keyOf } from "../../../../support/toy-signatures.ts";
 
 /** Machines called web get a file with a check, all others one without. */
@@ -34,17 +34,17 @@ interface Other {
 }
 
 /** Bolt b, beside others that read so much and have these old agents; null: no answer. */
-function beside(others: Readonly<Record<string, Other | null>>): { bolt: BenchBolt; asked: PeerRequest["type"][] } {
-  const bench = new Bench("b", ...Object.keys(others));
+function beside(others: Readonly<Record<string, Other | null>>): { bolt: HarnessBolt; asked: PeerRequest["type"][] } {
+  const harness = new Harness("b", ...Object.keys(others));
   const asked: PeerRequest["type"][] = [];
   for (const [name, other] of Object.entries(others)) {
-    bench.responders.set(keyOf(name), ({ request, end }) => {
+    harness.responders.set(keyOf(name), ({ request, end }) => {
       if (["peer-view", "old-agents", "agents-below"].includes(request.type)) asked.push(request.type);
       const reply = other === null ? null : replyOf(request, other);
       end(reply === null ? { ok: false, why: "unreachable", perhapsDone: false } : { ok: true, reply });
     });
   }
-  return { bolt: bench.bolt("b"), asked };
+  return { bolt: harness.bolt("b"), asked };
 }
 
 function replyOf(request: PeerRequest, { level, agents }: Other): PeerReply | null {
@@ -58,7 +58,7 @@ function replyOf(request: PeerRequest, { level, agents }: Other): PeerReply | nu
   return { type: "old-agents", agents: page.map((hostname) => ({ hostname: hostname as Hostname, level: 1 })), more };
 }
 
-const publish = (bolt: BenchBolt, bytes: Uint8Array, over: object = {}): AdminAnswer =>
+const publish = (bolt: HarnessBolt, bytes: Uint8Array, over: object = {}): AdminAnswer =>
   bolt.execute({ type: "config-publish", policy: bytes, comment: "", dryRun: false, ...over });
 
 test("SK-7 bolts that cannot read it keep it from being published, also in a dry run, unless they are left", () => {

@@ -8,16 +8,16 @@ import { publishingLimits } from "../../../../../src/core/rooms/policy/state.ts"
 import type { SignedRow } from "../../../../../src/core/roster/row.ts";
 import type { PeerReply, PeerRequest } from "../../../../../src/core/protocol/peer.ts";
 import type { BoltConfig } from "../../../../../src/core/rooms/context.ts";
-import type { BenchBolt, BenchCall } from "../../../../support/bench-bolt.ts";
-import { Bench } from "../../../../support/bench.ts";
+import type { HarnessBolt, HarnessCall } from "../../../../support/harness-bolt.ts";
+import { Harness } from "../../../../support/harness.ts";
 import { keyOf } from "../../../../support/toy-signatures.ts";
 
 type PageRequest = Extract<PeerRequest, { type: "policy-page" }>;
 interface Stage {
-  readonly bench: Bench;
-  readonly bolt: BenchBolt;
+  readonly harness: Harness;
+  readonly bolt: HarnessBolt;
   /** Questions for pages that nobody has answered, the oldest first. */
-  readonly asked: BenchCall[];
+  readonly asked: HarnessCall[];
 }
 
 const first = somePolicy("first");
@@ -41,34 +41,34 @@ function page(bytes: Uint8Array | null, length = bytes?.length ?? 0): PeerReply 
 
 /** Bolt b of a spanner that a founded and that has c as well; a test answers for those. */
 function boltB(config: Partial<BoltConfig> = {}, isMember = true): Stage {
-  const bench = new Bench("a", "b", "c");
-  const asked: BenchCall[] = [];
+  const harness = new Harness("a", "b", "c");
+  const asked: HarnessCall[] = [];
   for (const other of [keyOf("a"), keyOf("c")]) {
-    bench.responders.set(other, (call) => void (call.request.type === "policy-page" && asked.push(call)));
+    harness.responders.set(other, (call) => void (call.request.type === "policy-page" && asked.push(call)));
   }
-  const bolt = bench.bolt("b", config, isMember ? bench.script.rows : []);
+  const bolt = harness.bolt("b", config, isMember ? harness.script.rows : []);
   link(bolt, "a", "c");
-  return { bench, bolt, asked };
+  return { harness, bolt, asked };
 }
 
-function link(bolt: BenchBolt, ...others: readonly string[]): void {
+function link(bolt: HarnessBolt, ...others: readonly string[]): void {
   for (const other of others) bolt.linked(keyOf(other), true);
 }
 
 /** A POLICY row of another bolt becomes known. */
-function hear({ bench, bolt }: Stage, author: string, bytes: Uint8Array, version = 1): SignedRow {
-  const row = bench.script.write(author, { kind: "policy", version, tree: policyDigest(bytes), comment: "" });
+function hear({ harness, bolt }: Stage, author: string, bytes: Uint8Array, version = 1): SignedRow {
+  const row = harness.script.write(author, { kind: "policy", version, tree: policyDigest(bytes), comment: "" });
   bolt.receiveRows([row]);
-  bench.settle();
+  harness.settle();
   return row;
 }
 
 /** The oldest question for a page is answered, or ends without an answer; once it is asked. */
-function answer({ bench, asked }: Stage, reply: PeerReply | null): PageRequest & { readonly to: unknown } {
-  for (let waitedS = 0; asked.length === 0 && waitedS < 120; waitedS++) bench.run(1_000);
+function answer({ harness, asked }: Stage, reply: PeerReply | null): PageRequest & { readonly to: unknown } {
+  for (let waitedS = 0; asked.length === 0 && waitedS < 120; waitedS++) harness.run(1_000);
   const call = required(asked.shift(), "nobody is asked for a page");
   call.end(reply === null ? { ok: false, why: "late", perhapsDone: true } : { ok: true, reply });
-  bench.settle();
+  harness.settle();
   return { ...(call.request as PageRequest), to: call.to };
 }
 
@@ -79,8 +79,8 @@ function take(stage: Stage, author: string, bytes: Uint8Array, version = 1): Sig
   return row;
 }
 
-const heldBy = ({ disk }: BenchBolt): string[] => disk.saved().policies.map(({ digest }) => digest);
-const publish = (bolt: BenchBolt, policy: Uint8Array, dryRun = false): AdminAnswer =>
+const heldBy = ({ disk }: HarnessBolt): string[] => disk.saved().policies.map(({ digest }) => digest);
+const publish = (bolt: HarnessBolt, policy: Uint8Array, dryRun = false): AdminAnswer =>
   bolt.execute({ type: "config-publish", policy, comment: "motd", dryRun });
 
 test("PO-7 the last row is served once its bytes are here, and until then the one before it", () => {
@@ -217,7 +217,7 @@ test("PO-17 a start names the live version that is beyond what it may serve, why
   for (const [at, bytes] of [first, beyond].entries()) take(stage, "a", bytes, at + 1);
   bolt.notes.length = 0;
   bolt.restart();
-  stage.bench.settle();
+  stage.harness.settle();
   const note = bolt.notes.find(({ what }) => what === "policy-refused");
   expect(note?.detail).toMatch(/^version 2: a text .* 4096; version 1 is served until it is mended in stacks/u);
 });
@@ -254,12 +254,12 @@ test("the last 20 can be published again, older ones are dropped", () => {
 });
 
 test("PO-10 an order goes to the writer of rows with its bytes, and is answered by what became of it", () => {
-  const { bench, bolt } = boltB();
+  const { harness, bolt } = boltB();
   const told = bolt.ask({ type: "config-publish", policy: first, comment: "motd", dryRun: false });
   expect(told.answer).toBeNull();
   const dry = bolt.ask({ type: "config-publish", policy: first, comment: "motd", dryRun: true });
   expect(dry.answer).toMatchObject({ type: "published", version: 1, row: null, isNew: true, dryRun: true });
-  bench.settle();
+  harness.settle();
   bolt.restart();
   const row = bolt.rows().at(-1)?.message;
   expect(row?.body).toMatchObject({ kind: "policy", version: 1, tree: policyDigest(first), comment: "motd" });
@@ -285,7 +285,7 @@ test("a server alone publishes to itself, and keeps that history", () => {
   expect(publish(bolt, first)).toMatchObject({ version: 1, isNew: false });
   expect(publish(bolt, second)).toMatchObject({ version: 2 });
   bolt.crash();
-  bolt.write([{ type: "reset" }, ...stage.bench.script.rows.map((row) => ({ type: "row", row }) as const)]);
+  bolt.write([{ type: "reset" }, ...stage.harness.script.rows.map((row) => ({ type: "row", row }) as const)]);
   bolt.config = { ...bolt.config, mode: "spanner" };
   bolt.boot();
   expect(bolt.machine.policy?.image()).toMatchObject({ version: 2, row: null, bytes: second });

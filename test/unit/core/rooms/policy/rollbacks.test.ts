@@ -9,9 +9,9 @@ import { historyWrite, savedHistory } from "../../../../../src/core/rooms/policy
 import { savedBase, withFormerBase } from "../../../../../src/core/rooms/policy/stacks-base.ts";
 import { a } from "../../../../support/apply-catalog.ts";
 import { policySaying, released } from "../../../../support/authors.ts";
-import { checkIn, checkInOf } from "../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../support/bench-bolt.ts";
-import { Bench } from "../../../../support/bench.ts";
+import { checkIn, checkInOf } from "../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import { Harness } from "../../../../support/harness.ts";
 import { testFile } from "../../../../support/file-sources.ts";
 import { envoyOf } from "../../../../support/toy-signatures.ts";
 
@@ -32,42 +32,47 @@ function publishOf(policy: Policy, options: Partial<PublishOptions> = {}): Admin
   return { type: "config-publish", policy: encodePolicy(policy), stacks: "checked", ...real, ...options };
 }
 
-function publish(bolt: BenchBolt, policy: Policy, options: Partial<PublishOptions> = {}): string {
+function publish(bolt: HarnessBolt, policy: Policy, options: Partial<PublishOptions> = {}): string {
   return outcomeOf(bolt.execute(publishOf(policy, options)));
 }
 
 /** As the person ann. */
-function rollBack(bench: Bench, bolt: BenchBolt, to: number, options: { push?: boolean; comment?: string } = {}): void {
+function rollBack(
+  harness: Harness,
+  bolt: HarnessBolt,
+  to: number,
+  options: { push?: boolean; comment?: string } = {},
+): void {
   const actor = { name: "ann", role: "publisher", address: "local", credential: "socket" } as const;
   const request = { type: "config-rollback", version: String(to), ...real, ...options } as const;
   const answers: string[] = [];
   const order = { verb: "config-rollback", actor, input: [] };
   bolt.driver.onAdmin("ann", request, (answer) => answers.push(outcomeOf(answer)), order);
-  bench.run(10);
+  harness.run(10);
   expect(answers).toEqual(["published"]);
 }
 
-function publishGoodAndBad(bolt: BenchBolt): void {
+function publishGoodAndBad(bolt: HarnessBolt): void {
   for (const says of ["good", "bad"]) expect(publish(bolt, saying(says))).toBe("published");
 }
 
-function standalone(): { readonly bench: Bench; readonly bolt: BenchBolt } {
-  const bench = new Bench();
-  const bolt = bench.bolt("east", { mode: "standalone" });
-  bench.settle();
+function standalone(): { readonly harness: Harness; readonly bolt: HarnessBolt } {
+  const harness = new Harness();
+  const bolt = harness.bolt("east", { mode: "standalone" });
+  harness.settle();
   publishGoodAndBad(bolt);
-  return { bench, bolt };
+  return { harness, bolt };
 }
 
 /** east has published a good version and a bad one. */
-function spanner(): { readonly bench: Bench; readonly east: BenchBolt; readonly west: BenchBolt } {
-  const bench = new Bench("east", "west");
-  const east = bench.bolt("east");
-  const west = bench.bolt("west");
-  bench.link(east, west);
+function spanner(): { readonly harness: Harness; readonly east: HarnessBolt; readonly west: HarnessBolt } {
+  const harness = new Harness("east", "west");
+  const east = harness.bolt("east");
+  const west = harness.bolt("west");
+  harness.link(east, west);
   publishGoodAndBad(east);
-  bench.run(1_000);
-  return { bench, east, west };
+  harness.run(1_000);
+  return { harness, east, west };
 }
 
 const refusedFor = (version: number, who: string): string =>
@@ -75,8 +80,8 @@ const refusedFor = (version: number, who: string): string =>
 const byAnn = refusedFor(2, "by user ann on this server");
 
 test("PO-30 what was withdrawn is refused after a restart, a pull and a correction too, until it is forced", () => {
-  const { bench, bolt } = standalone();
-  rollBack(bench, bolt, 1);
+  const { harness, bolt } = standalone();
+  rollBack(harness, bolt, 1);
   bolt.restart();
   expect(publish(bolt, saying("bad", "edited"))).toBe(byAnn);
   expect(bolt.execute(publishOf(saying("bad"), { dryRun: true }))).toMatchObject({
@@ -104,9 +109,9 @@ test("the dry run of a pull says that the disk takes no writes", () => {
 });
 
 test("PO-30 force lets through the changes that it publishes, and not the one that was corrected", () => {
-  const { bench, bolt } = standalone();
+  const { harness, bolt } = standalone();
   publish(bolt, saying("bad", "harmless"));
-  rollBack(bench, bolt, 1);
+  rollBack(harness, bolt, 1);
   expect(publish(bolt, saying("better", "harmless"))).toBe(refusedFor(3, "by user ann on this server"));
   expect(publish(bolt, saying("better", "harmless"), { stacks: "forced" })).toBe("published");
   expect(publish(bolt, saying("best", "harmless"))).toBe("published");
@@ -114,9 +119,9 @@ test("PO-30 force lets through the changes that it publishes, and not the one th
 });
 
 test("PO-30 an edit of a file in files/ is a correction only where it meets the withdrawn lines", () => {
-  const bench = new Bench();
-  const bolt = bench.bolt("east", { mode: "standalone" });
-  bench.settle();
+  const harness = new Harness();
+  const bolt = harness.bolt("east", { mode: "standalone" });
+  harness.settle();
   const publishFile = (text: string, options: Partial<PublishOptions> = {}): string => {
     const { source, bytes } = testFile("app.conf", text);
     bolt.disk.files.stacks.set(source.path, bytes);
@@ -124,7 +129,7 @@ test("PO-30 an edit of a file in files/ is a correction only where it meets the 
     return publish(bolt, { lines: [{ match: "*", crates: ["web"], variables: [] }], crates, sources: [] }, options);
   };
   for (const text of ["one\ngood\n", "one\nbad\n"]) publishFile(text);
-  rollBack(bench, bolt, 1);
+  rollBack(harness, bolt, 1);
   expect(publishFile("two\nbad\n")).toBe(byAnn);
   expect([publishFile("two\nbetter\n"), publishFile("\0\nbad\n")]).toEqual(["published", "published"]);
   expect([publishFile("two\nbad\n", { stacks: "forced" }), publishFile("one\nbad\n")]).toEqual([
@@ -134,19 +139,19 @@ test("PO-30 an edit of a file in files/ is a correction only where it meets the 
 });
 
 test("PO-30 a rollback withdraws all versions that it passes, and a rollback of it gives them back", () => {
-  const { bench, bolt } = standalone();
+  const { harness, bolt } = standalone();
   publish(bolt, saying("worse"));
-  rollBack(bench, bolt, 1);
+  rollBack(harness, bolt, 1);
   expect(publish(bolt, saying("bad"))).toBe(byAnn);
-  rollBack(bench, bolt, 2);
+  rollBack(harness, bolt, 2);
   expect(publish(bolt, saying("good"))).toBe(refusedFor(4, "by user ann on this server"));
   expect(publish(bolt, saying("worse"))).toBe(refusedFor(3, "by user ann on this server"));
   expect(publish(bolt, saying("bad", "edited"))).toBe("published");
 });
 
 test.each(["", "nginx is down"])("PO-30 a rollback of an earlier release counts, with the message %j", (comment) => {
-  const { bench, bolt } = standalone();
-  rollBack(bench, bolt, 1, { comment });
+  const { harness, bolt } = standalone();
+  rollBack(harness, bolt, 1, { comment });
   bolt.crash();
   bolt.write([historyWrite(savedHistory(bolt.disk.saved().settings).map(({ rollback: _mark, ...rest }) => rest))]);
   bolt.boot();
@@ -156,9 +161,9 @@ test.each(["", "nginx is down"])("PO-30 a rollback of an earlier release counts,
 });
 
 test("PO-30 a rollback at a bolt of an earlier release is known by its comment", () => {
-  const { bench, east, west } = spanner();
+  const { harness, east, west } = spanner();
   publish(west, saying("good"), { stacks: undefined, comment: "back to version 1" });
-  bench.run(1_000);
+  harness.run(1_000);
   expect([publish(east, saying("bad")), publish(east, saying("better"))]).toEqual([
     refusedFor(2, "on server west"),
     "published",
@@ -166,8 +171,8 @@ test("PO-30 a rollback at a bolt of an earlier release is known by its comment",
 });
 
 test("PO-30 a rollback holds in the spanner that its server founds", () => {
-  const { bench, bolt } = standalone();
-  rollBack(bench, bolt, 1);
+  const { harness, bolt } = standalone();
+  rollBack(harness, bolt, 1);
   bolt.config = { ...bolt.config, mode: "spanner" };
   bolt.restart();
   bolt.execute({ type: "init", dryRun: false });
@@ -175,36 +180,36 @@ test("PO-30 a rollback holds in the spanner that its server founds", () => {
 });
 
 test("PO-30 a rollback at another bolt names its person while that answers, and a corrected folder passes", () => {
-  const { bench, east, west } = spanner();
-  rollBack(bench, west, 1, { comment: "nginx is down" });
-  bench.run(1_000);
+  const { harness, east, west } = spanner();
+  rollBack(harness, west, 1, { comment: "nginx is down" });
+  harness.run(1_000);
   expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, 'by user ann on server west ("nginx is down")'));
-  bench.setLink(east, west, false);
+  harness.setLink(east, west, false);
   expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, 'on server west ("nginx is down")'));
   expect(publish(east, saying("better"))).toBe("published");
 });
 
 test("PO-27 PO-30 a rollback does not hide a version of another bolt that it goes back to", () => {
-  const { bench, east, west } = spanner();
+  const { harness, east, west } = spanner();
   for (const says of ["theirs", "worse"]) publish(west, saying("bad", says), { stacks: "forced" });
-  rollBack(bench, west, 3);
-  bench.run(1_000);
+  rollBack(harness, west, 3);
+  harness.run(1_000);
   expect(publish(east, saying("better"))).toMatch(/^STACKS_BEHIND: Version 3 was published on server west since/u);
 });
 
 test("PO-30 a publish does not slip in behind a rollback that is on its way to disk", () => {
-  const { bench, east } = spanner();
+  const { harness, east } = spanner();
   east.ask({ type: "config-rollback", version: "1", ...real });
-  const sync = bench.until(() => east.machine.image().rooms.policy.publishing.size > 0);
+  const sync = harness.until(() => east.machine.image().rooms.policy.publishing.size > 0);
   const asked = east.ask(publishOf(saying("bad", "edited")));
-  bench.perform(sync);
-  bench.settle();
+  harness.perform(sync);
+  harness.settle();
   expect(outcomeOf(asked.answer)).toMatch(/^BUSY/u);
 });
 
 test("PO-30 with authors a signed folder is held to a signed rollback", () => {
-  const bench = new Bench("east");
-  const bolt = bench.bolt("east");
+  const harness = new Harness("east");
+  const bolt = harness.bolt("east");
   const release = (number: number, says: string, options: Partial<PublishOptions> = {}): string =>
     publish(bolt, released(number, { policy: saying(says) }), { sent: "release", ...options });
   release(1, "good", { sent: "first" });
@@ -214,15 +219,15 @@ test("PO-30 with authors a signed folder is held to a signed rollback", () => {
 });
 
 test("PO-27 own versions that came after a backup are undone only by force", () => {
-  const { bench, east, west } = spanner();
+  const { harness, east, west } = spanner();
   const backup = east.disk.image();
   publish(east, saying("newer"));
-  bench.run(1_000);
+  harness.run(1_000);
   east.crash();
   east.disk.restore(backup);
   east.boot();
-  bench.link(east, west);
-  bench.run(60_000);
+  harness.link(east, west);
+  harness.run(60_000);
   east.restart();
   expect(publish(east, saying("bad", "edited"))).toMatch(
     /^STACKS_BEHIND: Version 3 .* on server east after the backup/u,
@@ -232,13 +237,13 @@ test("PO-27 own versions that came after a backup are undone only by force", () 
 });
 
 test("PO-27 a pull does not cover an own version that comes back while it is stored", () => {
-  const { bench, east, west } = spanner();
+  const { harness, east, west } = spanner();
   const backup = east.disk.image();
   publish(east, saying("newer"));
   east.crash();
   east.disk.restore(backup);
   east.boot();
-  bench.settle();
+  harness.settle();
   east.serve({ type: "bolt", bolt: west.id }, { type: "offer", rows: west.rows(), profiles: [] }, () => undefined);
   const tree = policyDigest(encodePolicy(saying("bad")));
   const report = { version: 2, tree, folder: "", written: [], removed: [], keptIn: null, dryRun: false };
@@ -254,48 +259,48 @@ test("PO-27 a database that is taken back from a standby gets the base of the on
 });
 
 test("every bolt pushes the machines that a rollback changes; none without a push, or for a publish", () => {
-  const { bench, east, west } = spanner();
+  const { harness, east, west } = spanner();
   checkIn(east, "web1");
   for (const name of ["web2", "db1"]) checkIn(west, name);
   const pushed = (): unknown => [east, west].map(({ pushes }) => pushes.splice(0).map(({ to }) => to));
-  rollBack(bench, east, 1);
-  bench.run(1_000);
+  rollBack(harness, east, 1);
+  harness.run(1_000);
   expect(pushed()).toEqual([[envoyOf("web1")], [envoyOf("web2")]]);
-  rollBack(bench, east, 2, { push: false });
+  rollBack(harness, east, 2, { push: false });
   publish(east, saying("better"));
-  bench.run(1_000);
+  harness.run(1_000);
   expect(pushed()).toEqual([[], []]);
 });
 
 test("a bolt that hears of a rollback only with a later version pushes all the same", () => {
-  const { bench, east, west } = spanner();
+  const { harness, east, west } = spanner();
   checkIn(west, "web2");
   west.crash();
   // It would serve a rollback to a version that it holds at once.
   for (const says of ["fine", "worse"]) publish(east, saying(says));
-  rollBack(bench, east, 3);
+  rollBack(harness, east, 3);
   publish(east, saying("better"));
-  bench.run(1_000);
+  harness.run(1_000);
   west.boot();
-  bench.link(east, west);
-  bench.run(60_000);
+  harness.link(east, west);
+  harness.run(60_000);
   expect([west.machine.policy?.version, west.pushes.map(({ to }) => to)]).toEqual([6, [envoyOf("web2")]]);
 });
 
 test("the push goes at 1,500 agents a second, whether they acknowledge or not", () => {
-  const { bench, east } = spanner();
+  const { harness, east } = spanner();
   for (let at = 0; at < 600; at++) east.sendAsAgent(envoyOf(`web${at}`), checkInOf(east, `web${at}`), () => undefined);
-  bench.settle();
-  rollBack(bench, east, 1);
-  bench.run(180);
+  harness.settle();
+  rollBack(harness, east, 1);
+  harness.run(180);
   expect(east.pushes).toHaveLength(300);
-  bench.run(200);
+  harness.run(200);
   expect(east.pushes).toHaveLength(600);
 });
 
 test("a reply with a catalog names the withdrawn versions", () => {
-  const { bench, east } = spanner();
+  const { harness, east } = spanner();
   expect(checkIn(east, "web1")).not.toHaveProperty("withdrawn");
-  rollBack(bench, east, 1, { push: false });
+  rollBack(harness, east, 1, { push: false });
   expect(checkIn(east, "web1")).toMatchObject({ type: "policy", version: 3, withdrawn: [2] });
 });

@@ -8,8 +8,8 @@ import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import type { AdminAnswer } from "../../../../../src/core/protocol/admin.ts";
 import type { RolloutPreview } from "../../../../../src/core/protocol/rollouts.ts";
 import { canaryRank, noEarlierRollouts } from "../../../../../src/core/rooms/policy/canary-ranks.ts";
-import { hostOf } from "../../../../support/bench-agents.ts";
-import { oneCanary, planOf, RolloutBench } from "../../../../support/rollout-bench.ts";
+import { hostOf } from "../../../../support/harness-agents.ts";
+import { oneCanary, planOf, RolloutHarness } from "../../../../support/rollout-harness.ts";
 
 const plan = planOf(oneCanary, "a", "b");
 
@@ -24,7 +24,7 @@ function textOf(answer: AdminAnswer): string {
 }
 
 test("WV-108 a machine with an old failure is the canary only if no healthy one can be", () => {
-  const fleet = new RolloutBench({ west: ["b"], east: ["a"] });
+  const fleet = new RolloutHarness({ west: ["b"], east: ["a"] });
   fleet.machine("a").does = () => "fails";
   fleet.pass(2);
   expect(textOf(fleet.publish("west", "new", plan, { dryRun: true }))).toContain(`canary: ${hostOf("b")}`);
@@ -48,8 +48,8 @@ test("a canary that fails on the candidate is taken first, and a machine that it
 });
 
 /** Version 2 has failed on b, at the other bolt. */
-function halted(): RolloutBench {
-  const fleet = new RolloutBench({ west: ["a"], east: ["b"] });
+function halted(): RolloutHarness {
+  const fleet = new RolloutHarness({ west: ["a"], east: ["b"] });
   fleet.machine("b").does = (says) => (says === "bad" ? "fails" : "well");
   fleet.publish("west", "bad", planOf("b"));
   fleet.pass(2);
@@ -57,7 +57,7 @@ function halted(): RolloutBench {
 }
 
 /** Publishes this text with an unrelated crate. */
-function merge(fleet: RolloutBench, says: string): AdminAnswer {
+function merge(fleet: RolloutHarness, says: string): AdminAnswer {
   const { crates, ...rest } = policySaying(says);
   const policy = encodePolicy({ ...rest, crates: [...crates, { name: "other", variables: [], resources: [] }], plan });
   return fleet.bolt("west").execute({ type: "config-publish", policy, comment: "", dryRun: false, stacks: "checked" });
@@ -81,7 +81,7 @@ test("WV-118 a halted change may go in waves again if its machine can try it, al
 
 const order = { by: "ann", reason: "repair", forMs: 3_600_000, dryRun: false } as const;
 
-test.each<[string, (fleet: RolloutBench) => unknown]>([
+test.each<[string, (fleet: RolloutHarness) => unknown]>([
   ["offline", (fleet) => (fleet.machine("b").isOn = false)],
   ["held", (fleet) => fleet.bolt("east").execute({ type: "hold", envoy: hostOf("b"), ...order })],
   ["frozen", (fleet) => fleet.bolt("east").execute({ type: "freeze", pattern: "b*", ...order })],

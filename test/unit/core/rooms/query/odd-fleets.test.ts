@@ -7,8 +7,8 @@ import type { EnvoyId } from "../../../../../src/core/kernel/id.ts";
 import type { Hostname } from "../../../../../src/core/pattern/hostname.ts";
 import { noFleet, type SignedBeacon } from "../../../../../src/core/protocol/fleet.ts";
 import type { PeerReply } from "../../../../../src/core/protocol/peer.ts";
-import type { BenchCall } from "../../../../support/bench-bolt.ts";
-import { receiveOnStream, runningBolts } from "../../../../support/bench-gossip.ts";
+import type { HarnessCall } from "../../../../support/harness-bolt.ts";
+import { receiveOnStream, runningBolts } from "../../../../support/harness-gossip.ts";
 
 function row(number: number, run = 1): FleetRow {
   return fleetRow({
@@ -33,13 +33,13 @@ class Ground {
   readonly #bolts = runningBolts(["east", "west"]);
   readonly east = this.#bolts.east;
   readonly west = this.#bolts.west;
-  readonly asked: BenchCall[] = [];
+  readonly asked: HarnessCall[] = [];
   #number = 0;
 
   constructor() {
-    const { bench, east, west } = this.#bolts;
-    bench.carries = () => false;
-    bench.responders.set(west.id, (call) => {
+    const { harness, east, west } = this.#bolts;
+    harness.carries = () => false;
+    harness.responders.set(west.id, (call) => {
       if (call.request.type === "fleet" || call.request.type === "chunks") this.asked.push(call);
       else call.end({ ok: false, why: "unreachable", perhapsDone: false });
     });
@@ -54,7 +54,7 @@ class Ground {
 
   /** Time passes until the next round has begun. */
   round(): void {
-    this.#bolts.bench.run(1_200);
+    this.#bolts.harness.run(1_200);
   }
 
   /** Answers the oldest call. */
@@ -62,7 +62,7 @@ class Ground {
     const call = this.asked.shift();
     if (call === undefined) throw new Error("nobody was called");
     call.end({ ok: true, reply });
-    this.#bolts.bench.settle();
+    this.#bolts.harness.settle();
   }
 
   held(): readonly string[] {

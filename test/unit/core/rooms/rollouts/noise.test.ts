@@ -1,8 +1,8 @@
 /** What tells everyday noise from a bad version. Reverts need real agents, and are in retries.test.ts. */
 import { expect, test } from "vitest";
 import type { Tolerance } from "../../../../../src/core/policy/plan.ts";
-import { hostOf } from "../../../../support/bench-agents.ts";
-import { planOf, RolloutBench } from "../../../../support/rollout-bench.ts";
+import { hostOf } from "../../../../support/harness-agents.ts";
+import { planOf, RolloutHarness } from "../../../../support/rollout-harness.ts";
 import { playLines } from "../../../../support/play-lines.ts";
 
 const west = ["m1", "m2", "m3", "m4", "m5"];
@@ -10,36 +10,36 @@ const east = ["m6", "m7", "m8", "m9", "m10"];
 const strict: Tolerance = { unit: "machines", amount: 0 };
 
 /** The machine a goes first, then ten at two bolts, and then z, whose bake never ends. */
-function published(tolerate?: Tolerance): RolloutBench {
-  const fleet = new RolloutBench({ west: ["a", ...west], east: [...east, "z"] });
+function published(tolerate?: Tolerance): RolloutHarness {
+  const fleet = new RolloutHarness({ west: ["a", ...west], east: [...east, "z"] });
   const plan = planOf("a", "m");
   const waves = plan.waves.map((wave, at) => (at === 2 ? { ...wave, bakeMs: 86_400_000 } : wave));
   fleet.publish("west", "new", { ...plan, waves, ...(tolerate && { tolerate }) });
   return fleet;
 }
 
-function passUntilGiven(fleet: RolloutBench, name: string): RolloutBench {
+function passUntilGiven(fleet: RolloutHarness, name: string): RolloutHarness {
   for (let left = 40; left > 0 && !fleet.holding("new").includes(name); left--) fleet.pass(1);
   expect(fleet.holding("new")).toContain(name);
   return fleet;
 }
 
-function baked(tolerate?: Tolerance): RolloutBench {
+function baked(tolerate?: Tolerance): RolloutHarness {
   return passUntilGiven(published(tolerate), "z");
 }
 
-function fail(fleet: RolloutBench, runs: number, ...names: string[]): void {
+function fail(fleet: RolloutHarness, runs: number, ...names: string[]): void {
   for (const name of names) fleet.machine(name).does = () => "fails";
   fleet.pass(runs);
   for (const name of names) fleet.machine(name).does = () => "well";
   fleet.pass(1);
 }
 
-function switchOff(fleet: RolloutBench, ...names: string[]): void {
+function switchOff(fleet: RolloutHarness, ...names: string[]): void {
   for (const name of names) fleet.machine(name).isOn = false;
 }
 
-function remove(fleet: RolloutBench, name: string): void {
+function remove(fleet: RolloutHarness, name: string): void {
   const answer = fleet
     .machine(name)
     .bolt.execute({ type: "take-out", envoy: hostOf(name), kind: "remove", dryRun: false });
@@ -47,7 +47,7 @@ function remove(fleet: RolloutBench, name: string): void {
 }
 
 /** `running`, or why east shows a pause or a halt. */
-function stateOf(fleet: RolloutBench): string {
+function stateOf(fleet: RolloutHarness): string {
   const { halts, pause, state } = fleet.status("east");
   if (halts[0] !== undefined) return `halted: ${halts[0].why}`;
   return pause === undefined ? state : `paused: ${pause.why}`;
@@ -175,7 +175,7 @@ test.each([
   { does: "restarts", state: "halted: restarting" },
   { does: "dies", state: "halted: silent" },
 ] as const)("WV-108 a machine with an old failure is judged by the rest: $does, $state", ({ does, state }) => {
-  const fleet = new RolloutBench({ west: ["a"], east: ["b"] });
+  const fleet = new RolloutHarness({ west: ["a"], east: ["b"] });
   Object.assign(fleet.machine("a"), {
     broken: "command cleanup",
     does: (says: string) => (says === "new" ? does : "well"),
@@ -188,7 +188,7 @@ test.each([
 });
 
 test("WV-125 later versions reach no other bolt's machine until the hurt one is healthy", () => {
-  const fleet = new RolloutBench({ west: ["a1"], east: ["a2", "b"] });
+  const fleet = new RolloutHarness({ west: ["a1"], east: ["a2", "b"] });
   fleet.machine("a1").does = (says) => (says.startsWith("bad") ? "fails" : "well");
   fleet.publish("east", "bad", planOf("a1"));
   fleet.pass(2);
@@ -205,7 +205,7 @@ test("WV-125 later versions reach no other bolt's machine until the hurt one is 
 });
 
 test("WV-125 a fix does not wait for a machine that the version before has powered off", () => {
-  const fleet = new RolloutBench({ west: ["a1"], east: ["a2", "b"] });
+  const fleet = new RolloutHarness({ west: ["a1"], east: ["a2", "b"] });
   fleet.machine("a1").does = (says) => (says === "bad" ? "dies" : "well");
   fleet.publish("east", "bad", planOf("a1"));
   fleet.pass(5);

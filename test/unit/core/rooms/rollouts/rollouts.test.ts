@@ -5,9 +5,9 @@ import { required } from "../../../../../src/core/kernel/assert.ts";
 import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import type { PublishOptions } from "../../../../../src/core/protocol/policy.ts";
 import { policyContaining, policySaying } from "../../../../../sim/scenario/publish.ts";
-import { checkIn, hostOf } from "../../../../support/bench-agents.ts";
-import { Bench } from "../../../../support/bench.ts";
-import { oneCanary, planOf, RolloutBench } from "../../../../support/rollout-bench.ts";
+import { checkIn, hostOf } from "../../../../support/harness-agents.ts";
+import { Harness } from "../../../../support/harness.ts";
+import { oneCanary, planOf, RolloutHarness } from "../../../../support/rollout-harness.ts";
 
 const dryRun = false;
 
@@ -19,8 +19,8 @@ function failsOn(text: string): (says: string) => "fails" | "well" {
 }
 
 /** West has published "bad", which has failed on a. */
-function halted(configs: ConstructorParameters<typeof RolloutBench>[1] = {}): RolloutBench {
-  const fleet = new RolloutBench({ west: ["a", "b"], east: ["c"] }, configs);
+function halted(configs: ConstructorParameters<typeof RolloutHarness>[1] = {}): RolloutHarness {
+  const fleet = new RolloutHarness({ west: ["a", "b"], east: ["c"] }, configs);
   fleet.machine("a").does = failsOn("bad");
   fleet.publish("west", "bad", inOrder);
   fleet.pass(1);
@@ -28,7 +28,7 @@ function halted(configs: ConstructorParameters<typeof RolloutBench>[1] = {}): Ro
 }
 
 test("a good version goes wave by wave, and a machine that waits is neither pending nor told of it", () => {
-  const fleet = new RolloutBench({ west: ["a", "c"], east: ["b"] });
+  const fleet = new RolloutHarness({ west: ["a", "c"], east: ["b"] });
   fleet.publish("west", "new", inOrder);
   fleet.pass(3);
   expect(fleet.holding("new")).toEqual(["a"]);
@@ -52,7 +52,7 @@ test("a good version goes wave by wave, and a machine that waits is neither pend
 });
 
 test("a failure in the last moment of the bake, which only the next run shows, keeps the next wave closed", () => {
-  const fleet = new RolloutBench({ west: ["a", "b"] });
+  const fleet = new RolloutHarness({ west: ["a", "b"] });
   fleet.publish("west", "new", inOrder);
   fleet.pass(2);
   fleet.machine("a").does = failsOn("new");
@@ -62,7 +62,7 @@ test("a failure in the last moment of the bake, which only the next run shows, k
 });
 
 test("a machine whose report of a failure is lost does not pass, though its check-ins arrive", () => {
-  const fleet = new RolloutBench({ west: ["a", "b"] });
+  const fleet = new RolloutHarness({ west: ["a", "b"] });
   fleet.publish("west", "new", planOf("a"));
   fleet.pass(2);
   Object.assign(fleet.machine("a"), { does: () => "fails", losesReports: true });
@@ -71,7 +71,7 @@ test("a machine whose report of a failure is lost does not pass, though its chec
 });
 
 test("a bolt that can store no runs takes no machine for healthy", () => {
-  const fleet = new RolloutBench({ west: ["a", "b"] });
+  const fleet = new RolloutHarness({ west: ["a", "b"] });
   fleet.publish("west", "new", inOrder);
   fleet.pass(1);
   fleet.bolt("west").breakDisk("read-only");
@@ -81,7 +81,7 @@ test("a bolt that can store no runs takes no machine for healthy", () => {
 });
 
 test("a version that cuts machines off reaches a tenth of its wave", () => {
-  const fleet = new RolloutBench({ west: Array.from({ length: 20 }, (_, at) => `a${at}`) });
+  const fleet = new RolloutHarness({ west: Array.from({ length: 20 }, (_, at) => `a${at}`) });
   for (const machine of fleet.machines) machine.does = (says) => (says === "bad" ? "dies" : "well");
   fleet.publish("west", "bad", inOrder);
   fleet.pass(8);
@@ -90,7 +90,7 @@ test("a version that cuts machines off reaches a tenth of its wave", () => {
 });
 
 test("troubles are tolerated over all bolts together, and a service that is started again and again is one", () => {
-  const fleet = new RolloutBench({ west: ["a1", "b"], east: ["a2"] });
+  const fleet = new RolloutHarness({ west: ["a1", "b"], east: ["a2"] });
   fleet.machine("a1").does = failsOn("new");
   fleet.publish("west", "new", { ...inOrder, tolerate: { unit: "machines", amount: 1 } });
   fleet.pass(2);
@@ -105,7 +105,7 @@ test("WV-101 the base outlives twenty candidates and a restart, and a new machin
   const fleet = halted();
   for (let at = 0; at < 21; at++) fleet.publish("west", `try ${at}`, inOrder);
   fleet.bolt("west").restart();
-  fleet.bench.link();
+  fleet.harness.link();
   const late = fleet.add("d", "west");
   fleet.pass(2);
   expect(late.says).toBe("old");
@@ -115,7 +115,7 @@ test("WV-101 the base outlives twenty candidates and a restart, and a new machin
 test.each([false, true])(
   "WV-102 a machine keeps an earlier candidate until its wave; with an old agent: %s",
   (isOld) => {
-    const fleet = new RolloutBench({ west: ["a", "b"] });
+    const fleet = new RolloutHarness({ west: ["a", "b"] });
     fleet.machine("a").isOld = isOld;
     fleet.publish("west", "first", inOrder);
     fleet.pass(1);
@@ -126,18 +126,18 @@ test.each([false, true])(
 );
 
 test("a machine that had the candidate's catalog from an earlier version, and leaves it, waits for its wave", () => {
-  const fleet = new RolloutBench({ west: ["a", "b", "c"] });
+  const fleet = new RolloutHarness({ west: ["a", "b", "c"] });
   fleet.publish("west", "base", null);
   for (const name of ["a", "c"]) fleet.machine(name).contact();
   fleet.publish("west", "old", inOrder);
-  fleet.bench.run(1_000);
+  fleet.harness.run(1_000);
   fleet.machine("b").contact();
-  fleet.bench.run(5_000);
+  fleet.harness.run(5_000);
   expect(fleet.status("west")).toMatchObject({ keeping: 3, waves: { 1: { given: 0, applied: 0 } } });
 });
 
 test("WV-103 a bolt's report of one version opens no wave of the next", () => {
-  const fleet = new RolloutBench({ west: ["b"], east: ["a"] });
+  const fleet = new RolloutHarness({ west: ["b"], east: ["a"] });
   fleet.publish("west", "first", planOf("a", "c", "d"));
   fleet.pass(6);
   fleet.publish("west", "second", inOrder);
@@ -147,7 +147,7 @@ test("WV-103 a bolt's report of one version opens no wave of the next", () => {
 });
 
 test("WV-104 a canary that is switched off holds the rollout, and the same publish then chooses another", () => {
-  const fleet = new RolloutBench({ west: ["a", "b"], east: ["c"] });
+  const fleet = new RolloutHarness({ west: ["a", "b"], east: ["c"] });
   fleet.publish("west", "new", planOf(oneCanary));
   const [canary] = fleet.status("west").canaries;
   required(
@@ -164,7 +164,7 @@ test("WV-104 a canary that is switched off holds the rollout, and the same publi
 });
 
 test("WV-105 a silent bolt holds a wave in which it has no machine, until it is skipped", () => {
-  const fleet = new RolloutBench({ west: ["a", "b", "c"], east: [] });
+  const fleet = new RolloutHarness({ west: ["a", "b", "c"], east: [] });
   fleet.publish("west", "new", inOrder);
   fleet.connect("east", false);
   fleet.pass(12);
@@ -176,7 +176,7 @@ test("WV-105 a silent bolt holds a wave in which it has no machine, until it is 
 });
 
 test("the counts of a finished rollout leave out the last report of a skipped bolt, whose machine has moved", () => {
-  const fleet = new RolloutBench({ west: ["b"], east: ["a"] });
+  const fleet = new RolloutHarness({ west: ["b"], east: ["a"] });
   fleet.publish("west", "new", planOf("a"));
   fleet.pass(1);
   fleet.move("a", "west");
@@ -190,7 +190,7 @@ test.each([
   ["a", []],
   ["c", ["b"]],
 ])("WV-106 a fenced bolt whose machine %s is missing is passed over only before that one's wave", (name, reached) => {
-  const fleet = new RolloutBench({ west: ["b"], east: [name] });
+  const fleet = new RolloutHarness({ west: ["b"], east: [name] });
   fleet.publish("west", "new", planOf("a", "d", "b"));
   fleet.bolt("east").crash();
   fleet.connect("east", false);
@@ -214,7 +214,7 @@ test("WV-107 a catalog that has failed halts the next candidate too, and a fix g
 });
 
 test("WV-108 a machine that was failing before halts nothing, also at its next bolt", () => {
-  const fleet = new RolloutBench({ west: ["a"], east: ["b"] });
+  const fleet = new RolloutHarness({ west: ["a"], east: ["b"] });
   fleet.machine("a").does = () => "fails";
   fleet.pass(1);
   fleet.publish("west", "new", inOrder);
@@ -225,7 +225,7 @@ test("WV-108 a machine that was failing before halts nothing, also at its next b
 });
 
 test("WV-108 a machine that fails on a version which its bolt has lost was failing before", () => {
-  const fleet = new RolloutBench({ west: ["a"], east: ["b"] });
+  const fleet = new RolloutHarness({ west: ["a"], east: ["b"] });
   fleet.connect("east", false);
   fleet.machine("b").does = (says) => (says === "old" ? "well" : "fails");
   fleet.publish("east", "lost", null);
@@ -241,7 +241,7 @@ test("WV-108 a machine that fails on a version which its bolt has lost was faili
 });
 
 test("WV-109 a latecomer and the machines of a bolt that was left out go with the last wave", () => {
-  const fleet = new RolloutBench({ west: ["a1", "b"], east: ["a2"] });
+  const fleet = new RolloutHarness({ west: ["a1", "b"], east: ["a2"] });
   fleet.connect("east", false);
   expect(fleet.publish("west", "new", inOrder)).toMatchObject({ rollout: { leftOut: ["east"] } });
   fleet.connect("east", true);
@@ -254,7 +254,7 @@ test("WV-109 a latecomer and the machines of a bolt that was left out go with th
 });
 
 test("a bolt that has come back is no longer called left out", () => {
-  const fleet = new RolloutBench({ west: ["a"], east: ["b"] });
+  const fleet = new RolloutHarness({ west: ["a"], east: ["b"] });
   fleet.connect("east", false);
   fleet.publish("west", "new", inOrder);
   expect(fleet.status("west").leftOut).toEqual(["east"]);
@@ -264,7 +264,7 @@ test("a bolt that has come back is no longer called left out", () => {
 });
 
 test("a bolt that still has a freeze is named, although another freeze is in force everywhere", () => {
-  const fleet = new RolloutBench({ west: ["a"], east: ["b"], north: [] }, { east: { policyAccept: ["west"] } });
+  const fleet = new RolloutHarness({ west: ["a"], east: ["b"], north: [] }, { east: { policyAccept: ["west"] } });
   const freeze = { type: "freeze", by: "anna", reason: "sale", forMs: null, dryRun } as const;
   fleet.publish("west", "new", inOrder);
   fleet.bolt("west").ask({ ...freeze, pattern: hostOf("b") });
@@ -286,7 +286,7 @@ test("WV-110 a resume excuses the machines of its halts, and no others", () => {
 });
 
 test("WV-111 a halt that a cut-off bolt has written undoes the finish", () => {
-  const fleet = new RolloutBench({ west: ["a"], east: [] });
+  const fleet = new RolloutHarness({ west: ["a"], east: [] });
   fleet.publish("west", "new", planOf());
   fleet.pass(1);
   fleet.connect("east", false);
@@ -295,7 +295,7 @@ test("WV-111 a halt that a cut-off bolt has written undoes the finish", () => {
   expect(fleet.status("west").state).toBe("finished");
   fleet.connect("east", true);
   const late = fleet.add("b", "west");
-  fleet.bench.gossip();
+  fleet.harness.gossip();
   fleet.pass(3);
   expect([fleet.status("west").state, late.says]).toEqual(["halted", "old"]);
 });
@@ -309,7 +309,7 @@ test("WV-112 a resume by a bolt that is not accepted does not count, and such a 
 });
 
 test("WV-113 an abort, and a rollback to a finished version, reach all machines at once", () => {
-  const fleet = new RolloutBench({ west: ["a", "b"] });
+  const fleet = new RolloutHarness({ west: ["a", "b"] });
   fleet.publish("west", "good", inOrder);
   fleet.pass(12);
   fleet.publish("west", "bad", inOrder);
@@ -325,10 +325,10 @@ test("WV-113 an abort, and a rollback to a finished version, reach all machines 
 });
 
 test("WV-114 a bolt that crashes right after giving a version still misses the machine that it has cut off", () => {
-  const fleet = new RolloutBench({ west: ["a", "b"] });
+  const fleet = new RolloutHarness({ west: ["a", "b"] });
   fleet.machine("a").does = (says) => (says === "bad" ? "dies" : "well");
   fleet.publish("west", "bad", inOrder);
-  fleet.bench.run(1_000);
+  fleet.harness.run(1_000);
   fleet.machine("a").contact();
   fleet.bolt("west").crash(0);
   fleet.bolt("west").boot();
@@ -341,7 +341,7 @@ test.each([
   [true, "finished"],
   [false, "halted"],
 ])("WV-115 a machine that is handed over while it bakes holds its wave; it arrives: %s", (arrives, state) => {
-  const fleet = new RolloutBench({ west: ["a"], east: ["b"] });
+  const fleet = new RolloutHarness({ west: ["a"], east: ["b"] });
   fleet.publish("west", "new", inOrder);
   fleet.pass(1);
   fleet.move("a", "east");
@@ -353,7 +353,7 @@ test.each([
 });
 
 test("WV-116 a halt for silence ends when the machine is back and healthy", () => {
-  const fleet = new RolloutBench({ west: ["a"], east: ["b"] });
+  const fleet = new RolloutHarness({ west: ["a"], east: ["b"] });
   fleet.publish("west", "new", inOrder);
   fleet.pass(1);
   fleet.machine("a").isOn = false;
@@ -365,7 +365,7 @@ test("WV-116 a halt for silence ends when the machine is back and healthy", () =
 });
 
 test("WV-120 a tolerated machine that is back holds its wave until it is healthy", () => {
-  const fleet = new RolloutBench({ west: ["a1", "b"], east: ["a2"] });
+  const fleet = new RolloutHarness({ west: ["a1", "b"], east: ["a2"] });
   fleet.publish("west", "new", { ...planOf("a"), bakeMs: 120_000, tolerate: { unit: "machines", amount: 1 } });
   fleet.pass(1);
   fleet.machine("a1").isOn = false;
@@ -379,22 +379,22 @@ test("WV-120 a tolerated machine that is back holds its wave until it is healthy
 });
 
 test("a halt keeps the end of a long text, and a standalone server keeps it across a restart", () => {
-  const bench = new Bench();
-  const alone = bench.bolt("alone", { mode: "standalone" });
-  bench.settle();
+  const harness = new Harness();
+  const alone = harness.bolt("alone", { mode: "standalone" });
+  harness.settle();
   const policy = encodePolicy({ ...policySaying("new"), plan: inOrder });
   alone.execute({ type: "config-publish", policy: policyContaining("old"), comment: "", dryRun });
   checkIn(alone, "a");
   alone.execute({ type: "config-publish", policy, comment: "", dryRun });
   alone.execute({ type: "rollout-halt", reason: `${"\u{1f600}".repeat(2_000)} the cause`, dryRun });
   alone.restart();
-  bench.settle();
+  harness.settle();
   expect(alone.status().rollout?.halts[0]?.detail).toMatch(/ \.\.\. .* the cause$/u);
   expect(checkIn(alone, "a")).toMatchObject({ type: "policy", version: 1 });
 });
 
 test("a bolt that has gone back to an earlier release is named as holding the rollout", () => {
-  const fleet = new RolloutBench({ west: ["a", "c"], east: ["b"] });
+  const fleet = new RolloutHarness({ west: ["a", "c"], east: ["b"] });
   fleet.publish("west", "new", planOf("b"));
   const east = fleet.bolt("east");
   const serve = east.serve.bind(east);
@@ -410,7 +410,7 @@ test("a bolt that has gone back to an earlier release is named as holding the ro
 
 /** The sample policy with the text of web machines, and an unrelated one. */
 function publishBeside(
-  fleet: RolloutBench,
+  fleet: RolloutHarness,
   web: string,
   options: Partial<PublishOptions> = {},
   plan = inOrder,
@@ -429,7 +429,7 @@ test("WV-118 no unrelated publish gets a change past an operator's halt, and a c
     ["fixed", {}],
     ["new", { stacks: "forced" }],
   ] as const) {
-    const fleet = new RolloutBench({ west: ["a", "b"], east: ["c"] });
+    const fleet = new RolloutHarness({ west: ["a", "b"], east: ["c"] });
     fleet.publish("west", "new", inOrder);
     fleet.pass(1);
     fleet.bolt("east").execute({ type: "rollout-halt", reason: "slow", dryRun });
@@ -448,7 +448,7 @@ test("WV-118 after a machine's halt the change may go in waves again, and not to
 });
 
 test("WV-118 after a halt for silence the change may not even go in waves, since its machine would count as off", () => {
-  const fleet = new RolloutBench({ west: ["a", "b"] });
+  const fleet = new RolloutHarness({ west: ["a", "b"] });
   fleet.machine("a").does = (says) => (says === "bad" ? "dies" : "well");
   fleet.publish("west", "bad", inOrder);
   fleet.pass(8);
@@ -456,7 +456,7 @@ test("WV-118 after a halt for silence the change may not even go in waves, since
 });
 
 test("WV-119 a machine whose run never ends is named at every bolt, and a hold goes on without it", () => {
-  const fleet = new RolloutBench({ west: ["a", "b"], east: ["c"] });
+  const fleet = new RolloutHarness({ west: ["a", "b"], east: ["c"] });
   fleet.machine("a").losesReports = true;
   fleet.publish("west", "new", inOrder);
   fleet.pass(25);

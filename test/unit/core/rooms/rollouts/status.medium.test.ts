@@ -4,23 +4,23 @@ import type { Plan } from "../../../../../src/core/policy/plan.ts";
 import type { Policy } from "../../../../../src/core/policy/policy.ts";
 import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import { policySaying } from "../../../../../sim/scenario/publish.ts";
-import { hostOf } from "../../../../support/bench-agents.ts";
-import { planOf, RolloutBench } from "../../../../support/rollout-bench.ts";
+import { hostOf } from "../../../../support/harness-agents.ts";
+import { planOf, RolloutHarness } from "../../../../support/rollout-harness.ts";
 
 const tolerant: Plan = { ...planOf("a"), tolerate: { unit: "machines", amount: 5 } };
 const order = { by: "anna", reason: "work", forMs: 3_600_000, dryRun: false } as const;
 
-function finish(fleet: RolloutBench): void {
+function finish(fleet: RolloutHarness): void {
   for (let left = 40; left > 0 && fleet.status("west").state !== "finished"; left--) fleet.pass(1);
   expect(fleet.status("west").state).toBe("finished");
 }
 
-function missingAt(fleet: RolloutBench, bolt: string): readonly string[] | undefined {
+function missingAt(fleet: RolloutHarness, bolt: string): readonly string[] | undefined {
   return fleet.status(bolt).missing?.first.map(({ hostname, why }) => `${hostname.split(".")[0]} ${why}`);
 }
 
 test("a finished rollout names the machines that any bolt has left out, but no old or later trouble", () => {
-  const fleet = new RolloutBench({ west: ["a", "b"], east: ["c", "d", "e", "f", "g", "sick"] });
+  const fleet = new RolloutHarness({ west: ["a", "b"], east: ["c", "d", "e", "f", "g", "sick"] });
   fleet.machine("b").isOn = false;
   fleet.machine("c").does = (says) => (says === "new" ? "fails" : "well");
   fleet.machine("d").does = (says) => (says === "new" ? "dies" : "well");
@@ -39,13 +39,13 @@ test("a finished rollout names the machines that any bolt has left out, but no o
   expect(missingAt(fleet, "west")).toEqual(expected);
   fleet.machine("a").isOn = false;
   for (const name of ["west", "east"]) fleet.bolt(name).restart();
-  fleet.bench.link();
+  fleet.harness.link();
   fleet.pass(5);
   expect(missingAt(fleet, "east")).toEqual(expected);
 });
 
 test("an agent that is too old is named, and a dead machine that the version does not change is not", () => {
-  const fleet = new RolloutBench({ west: ["a"], east: ["b", "dead"] });
+  const fleet = new RolloutHarness({ west: ["a"], east: ["b", "dead"] });
   fleet.machine("b").level = 1;
   fleet.machine("dead").isOn = false;
   fleet.publish("west", "base", null);
@@ -68,7 +68,7 @@ test("an agent that is too old is named, and a dead machine that the version doe
 
 test("a bolt without a list is named, and polling asks it once a heartbeat until it gives one", () => {
   const off = Array.from({ length: 12 }, (_, at) => `off${at}`);
-  const fleet = new RolloutBench({ west: ["a"], east: off });
+  const fleet = new RolloutHarness({ west: ["a"], east: off });
   for (const name of off) fleet.machine(name).isOn = false;
   const east = fleet.bolt("east");
   const serve = east.serve.bind(east);
@@ -89,7 +89,7 @@ test("a bolt without a list is named, and polling asks it once a heartbeat until
 });
 
 test("the expected end skips empty waves, is absent in a halt, and moves when a bake begins anew", () => {
-  const fleet = new RolloutBench({ west: ["a", "b", "c"] });
+  const fleet = new RolloutHarness({ west: ["a", "b", "c"] });
   fleet.publish("west", "new", { ...planOf("a", "nobody"), bakeMs: 100_000 });
   const { startedMs } = fleet.status("west");
   const seconds = (): number => ((fleet.status("west").expectedEndMs ?? NaN) - startedMs) / 1_000;

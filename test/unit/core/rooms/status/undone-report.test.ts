@@ -1,10 +1,10 @@
 /** What status says of statements that were undone. */
 import { expect, test } from "vitest";
-import { Bench } from "../../../../support/bench.ts";
+import { Harness } from "../../../../support/harness.ts";
 
 test("what a cut leaves out is told with the removal that did it, by name; before it, nothing", () => {
-  const bench = new Bench("north", "west");
-  const { script } = bench;
+  const harness = new Harness("north", "west");
+  const { script } = harness;
   const head = script.lastOf("west");
   const lost = [
     script.mint("west", "token"),
@@ -12,7 +12,7 @@ test("what a cut leaves out is told with the removal that did it, by name; befor
     script.claim("west", ["other-*"]),
     script.leave("south"),
   ];
-  const viewer = bench.bolt("north");
+  const viewer = harness.bolt("north");
   expect(viewer.status().undone).toEqual([]);
   const by = script.remove("north", "west", [head]);
   viewer.receiveRows([by]);

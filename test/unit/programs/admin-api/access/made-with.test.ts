@@ -8,18 +8,18 @@ import { answerVerb, type Answerer } from "../../../../../src/programs/admin-api
 import { Makers } from "../../../../../src/programs/admin-api/access/makers.ts";
 import { Questions } from "../../../../../src/programs/admin-api/questions/questions.ts";
 import { fieldsOf } from "../../../../../src/programs/cli/session.ts";
-import { Bench } from "../../../../support/bench.ts";
+import { Harness } from "../../../../support/harness.ts";
 import { runAt } from "../../../../support/cli-world.ts";
 import { accessTokens } from "../../../../support/web-options.ts";
 
 /** The API of one bolt. Each order is given with the newest text of the token that is named. */
-function serverOf(bench: Bench, name: string, bolt = bench.bolt(name)) {
-  const tokens = accessTokens("break-glass", { nowMs: () => bench.wallMs });
+function serverOf(harness: Harness, name: string, bolt = harness.bolt(name)) {
+  const tokens = accessTokens("break-glass", { nowMs: () => harness.wallMs });
   const texts = new Map([["admin", "break-glass"]]);
   const ask: AskBolt = (user, request, order) =>
     new Promise((resolve) => {
       bolt.driver.onAdmin(user, request, resolve, order);
-      bench.settle();
+      harness.settle();
     });
   const bootstrap = { url: () => "https://east:8443", tlsPin: () => "" };
   const answerer = { ask, tokens, makers: new Makers(ask), questions: new Questions(ask), bootstrap } as Answerer;
@@ -44,12 +44,12 @@ function serverOf(bench: Bench, name: string, bolt = bench.bolt(name)) {
 }
 
 async function spanner() {
-  const bench = new Bench("east", "west");
-  const east = serverOf(bench, "east");
-  const west = serverOf(bench, "west");
-  bench.link();
+  const harness = new Harness("east", "west");
+  const east = serverOf(harness, "east");
+  const west = serverOf(harness, "west");
+  harness.link();
   await east.owner("admin", "alice");
-  return { bench, east, west };
+  return { harness, east, west };
 }
 
 test("a revocation names all that the token made, and --cascade revokes that and nothing else", async () => {
@@ -79,10 +79,10 @@ test("a revocation names all that the token made, and --cascade revokes that and
 });
 
 test("the lists of every bolt say who made an invite or enrollment token, and still filter by the bolt", async () => {
-  const { bench, east, west } = await spanner();
+  const { harness, east, west } = await spanner();
   await east.order("alice", "invite");
   await east.envoyToken("alice", "*");
-  bench.run(1_000);
+  harness.run(1_000);
   for (const { cli } of [east, west]) {
     expect((await cli("spanner invite list --filter state=open")).out).toMatch(/CREATED BY\n.* east .* alice\n/u);
     expect((await cli("envoys token list --filter made-by=east")).out).toMatch(/CREATED BY\n.* east .* alice\n/u);
@@ -90,7 +90,7 @@ test("the lists of every bolt say who made an invite or enrollment token, and st
 });
 
 test("a token is in the line for as long as a text that the line drew opens it", async () => {
-  const { bench, east } = await spanner();
+  const { harness, east } = await spanner();
   for (const name of ["rotated", "graceful", "reused"]) await east.owner("alice", name);
   const { info } = fieldsOf("auth-token-create", await east.owner("admin", "taken"));
   const names = ["rotated", "reused", "taken"];
@@ -103,7 +103,7 @@ test("a token is in the line for as long as a text that the line drew opens it",
   for (const name of names) await east.envoyToken(name, `${name}-after`);
   const lasting = ["taken", "rotated-before", "reused-before", "taken-after"].map((one) => `valid ${one} at east`);
   expect(await east.made()).toEqual(["valid graceful at east", ...lasting]);
-  bench.run(61_000);
+  harness.run(61_000);
   expect(await east.made()).toEqual(lasting);
 });
 
@@ -117,23 +117,23 @@ test("a cascade leaves the caller's token and the admin token, and outlasts a ca
 });
 
 test("what the name has at another bolt is named and left, and a bolt that is away is named", async () => {
-  const { bench, east, west } = await spanner();
+  const { harness, east, west } = await spanner();
   await west.owner("admin", "alice");
   await west.envoyToken("alice", "kept");
   const { voucher } = fieldsOf("token-create", await west.envoyToken("alice", "gone"));
   await east.order("admin", "token-revoke", { token: voucher?.id });
-  bench.run(1_000);
+  harness.run(1_000);
   expect(await east.made({ cascade: true })).toEqual(["valid alice at west", "valid kept at west"]);
   expect(await east.cli("auth token revoke alice --cascade --yes")).toMatchObject({ code: 3 });
   await west.revoke({ cascade: true });
   expect(await east.made()).toEqual([]);
-  bench.setLink(east.bolt, west.bolt, false);
+  harness.setLink(east.bolt, west.bolt, false);
   expect((await east.revoke()).gaps).toEqual([expect.stringMatching(/^west did not answer/u)]);
 });
 
 test.each(["standalone", "spanner"] as const)("a new server in %s mode misses no list", async (mode) => {
-  const bench = new Bench("east");
-  const alone = serverOf(bench, "alone", bench.bolt("alone", { mode }, []));
+  const harness = new Harness("east");
+  const alone = serverOf(harness, "alone", harness.bolt("alone", { mode }, []));
   await alone.owner("admin", "alice");
   await alone.envoyToken("alice", "*");
   const { made, gaps } = await alone.revoke({ cascade: true });
@@ -170,12 +170,12 @@ test("a revocation that fails is named with its cause, and holds up no other", a
 });
 
 test("a cascade names the bolt that did not confirm the revocation of an enrollment token", async () => {
-  const { bench, east, west } = await spanner();
+  const { harness, east, west } = await spanner();
   await east.envoyToken("alice", "*");
   expect((await east.revoke({ cascade: true })).made).toMatchObject([{ state: "revoked", why: null }]);
   await east.owner("admin", "bob");
   await east.envoyToken("bob", "*");
-  bench.setLink(east.bolt, west.bolt, false);
+  harness.setLink(east.bolt, west.bolt, false);
   const { err } = await east.cli("auth token revoke bob --cascade --yes");
   expect(err).toMatch(/revoked too:\n +enrollment token .* may still work on west, which did not confirm/u);
 });

@@ -4,39 +4,39 @@ import type { Actor } from "../../../../../src/core/protocol/access.ts";
 import { renameText } from "../../../../../src/core/protocol/journal-search.ts";
 import type { OrderInput } from "../../../../../src/core/protocol/journal.ts";
 import { JournalPages } from "../../../../../src/programs/admin-api/questions/journal-pages.ts";
-import { checkIn, hostOf } from "../../../../support/bench-agents.ts";
-import { BenchApi } from "../../../../support/bench-api.ts";
-import { Bench } from "../../../../support/bench.ts";
+import { checkIn, hostOf } from "../../../../support/harness-agents.ts";
+import { HarnessApi } from "../../../../support/harness-api.ts";
+import { Harness } from "../../../../support/harness.ts";
 import { envoyOf, keyOf } from "../../../../support/toy-signatures.ts";
 
 const actor: Actor = { name: "old", role: "owner", address: "local", credential: "socket" };
 
 /** West serves db1 and db10; all is asked at east. */
-function spanner(bench = new Bench("east", "west")) {
-  const east = bench.bolt("east");
-  const west = bench.bolt("west");
-  bench.link();
-  bench.run(1_000);
+function spanner(harness = new Harness("east", "west")) {
+  const east = harness.bolt("east");
+  const west = harness.bolt("west");
+  harness.link();
+  harness.run(1_000);
   for (const name of ["db1", "db10"]) checkIn(west, name);
-  const api = new BenchApi(bench, east);
+  const api = new HarnessApi(harness, east);
   const write = (verb: string, input: OrderInput): void => {
     east.execute({ type: "journal-record", draft: { kind: "order", verb, actor, input, result: "done" } });
-    bench.run(10);
+    harness.run(10);
   };
   /** The orders that were given at east, the oldest first. */
   const found = async (filter: object): Promise<string[]> => {
     const { entries } = await api.ask("audit-log", { kind: "order", order: "oldest", bolt: "east", ...filter });
     return entries.map((one) => [one.actor?.name, one.verb, one.matchedBy ?? []].flat().join(" "));
   };
-  return { bench, east, west, api, write, found };
+  return { harness, east, west, api, write, found };
 }
 
 test("what was done to a machine is found by its name, its key, a pattern, its bolt and its earlier name", async () => {
-  const { bench, west, api, write, found } = spanner();
+  const { harness, west, api, write, found } = spanner();
   write("pin", [["hostname", hostOf("pg1")]]);
   const detail = renameText(envoyOf("db1"), hostOf("pg1"), hostOf("db1"));
   west.execute({ type: "journal-record", draft: { kind: "event", verb: "envoy-renamed", detail } });
-  bench.run(10);
+  harness.run(10);
   write("unpin", [["hostname", hostOf("pg1")]]);
   await api.ask("envoys-push", { names: [envoyOf("db1")] }, "ann");
   await api.ask("envoys-push", { names: [hostOf("db10")] }, "other");
@@ -82,11 +82,11 @@ test("a search does not wait for a silent bolt again and again", async () => {
 });
 
 test("what was done to a bolt is found in every journal, and drain finds a takeover", async () => {
-  const { bench, west, api, found } = spanner();
+  const { harness, west, api, found } = spanner();
   await api.ask("drain", { bolt: west.id }, "ann");
   await api.ask("bolt-push", { bolt: "east" }, "other");
   west.crash();
-  bench.run(200_000);
+  harness.run(200_000);
   await api.ask("takeover", { bolt: "west" }, "bob");
   expect(await found({ about: "west" })).toEqual(["ann drain", "bob takeover"]);
   expect(await found({ verb: "drain" })).toEqual(["ann drain", "bob takeover"]);
@@ -123,15 +123,15 @@ test("AC-2 hidden orders are said to be hidden, and a search confirms no guess a
 });
 
 test("a name stands for every bolt that had it, and a key for one", async () => {
-  const bench = new Bench("east", "west");
-  bench.script.remove("east", "west");
-  bench.script.mint("east", "again");
+  const harness = new Harness("east", "west");
+  harness.script.remove("east", "west");
+  harness.script.mint("east", "again");
   const proofs = { keyProof: new Uint8Array(64), tokenProof: new Uint8Array(64) };
-  const invite = { mint: bench.script.mintOf("again"), tokenKey: keyOf("again") };
+  const invite = { mint: harness.script.mintOf("again"), tokenKey: keyOf("again") };
   const member = { key: keyOf("second"), name: "west", patterns: ["west-*"] };
   const addresses = { grpc: ["west.example:7443"], api: ["https://west.example"] };
-  bench.script.write("east", { kind: "admit", ...invite, ...member, addresses, ...proofs });
-  const { west, write, found } = spanner(bench);
+  harness.script.write("east", { kind: "admit", ...invite, ...member, addresses, ...proofs });
+  const { west, write, found } = spanner(harness);
   write("remove", [["bolt", west.id]]);
   write("drain", [["bolt", keyOf("second")]]);
   expect(await found({ about: "west" })).toEqual(["old remove", "old drain"]);
@@ -139,7 +139,7 @@ test("a name stands for every bolt that had it, and a key for one", async () => 
 });
 
 test("an order by a prefix is still found when another bolt has come to share the prefix", async () => {
-  const { write, found } = spanner(new Bench("east", "west", "west-2"));
+  const { write, found } = spanner(new Harness("east", "west", "west-2"));
   write("takeover", [["bolt", "we"]]);
   write("drain", [["bolt", "west"]]);
   expect(await found({ about: "west" })).toEqual(["old takeover", "old drain"]);
@@ -164,31 +164,31 @@ test("an abort that authors have signed is found like any other", async () => {
 });
 
 test("a renamed machine that no bolt knows is found under each of its names", async () => {
-  const { bench, east, write, found } = spanner();
+  const { harness, east, write, found } = spanner();
   write("pin", [["hostname", hostOf("pg1")]]);
   const detail = renameText(envoyOf("lost"), hostOf("pg1"), hostOf("pg2"));
   east.execute({ type: "journal-record", draft: { kind: "event", verb: "envoy-renamed", detail } });
-  bench.run(10);
+  harness.run(10);
   write("pin", [["hostname", hostOf("pg2")]]);
   for (const envoy of [hostOf("pg1"), hostOf("pg2"), envoyOf("lost")])
     expect(await found({ envoy })).toEqual(["old pin earlier name", "old pin name"]);
 });
 
 test("a search that began in the copy of a silent bolt stays incomplete when that bolt comes back", async () => {
-  const { bench, east, west } = spanner();
+  const { harness, east, west } = spanner();
   const order = (input: OrderInput): unknown =>
     west.execute({
       type: "journal-record",
       draft: { kind: "order", verb: "envoys-push", actor, input, result: "done" },
     });
   for (let count = 0; count < 210; count++) order([["pattern", "web*"]]);
-  bench.run(5_000);
-  bench.cut(east, west);
-  bench.cut(west, east);
+  harness.run(5_000);
+  harness.cut(east, west);
+  harness.cut(west, east);
   order([["pattern", "db*"]]);
   const pages = new JournalPages((_user, request) => {
     const answer = east.execute(request);
-    bench.cuts.clear();
+    harness.cuts.clear();
     return Promise.resolve(answer);
   });
   const any = { bolt: null, kind: null, actor: null, verb: null, result: null, sinceMs: null, beforeMs: null };

@@ -6,18 +6,18 @@ import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import { diffLimits, lineDiffs } from "../../../../../src/programs/admin-api/questions/line-diffs.ts";
 import { Publishers } from "../../../../../src/programs/admin-api/questions/publishers.ts";
 import { readOwnStacks } from "../../../../../src/programs/cli/authors/live.ts";
-import { checkIn } from "../../../../support/bench-agents.ts";
-import { BenchApi } from "../../../../support/bench-api.ts";
-import { Bench } from "../../../../support/bench.ts";
+import { checkIn } from "../../../../support/harness-agents.ts";
+import { HarnessApi } from "../../../../support/harness-api.ts";
+import { Harness } from "../../../../support/harness.ts";
 import { tempFolder } from "../../../../support/temp-folder.ts";
 import { envoyOf } from "../../../../support/toy-signatures.ts";
 
 type Files = Readonly<Record<string, string>>;
 
 function spanner(...names: readonly string[]) {
-  const bench = new Bench(...names);
-  const east = names.length === 0 ? bench.bolt("east", { mode: "standalone" }) : bench.bolt("east");
-  const api = new BenchApi(bench, east);
+  const harness = new Harness(...names);
+  const east = names.length === 0 ? harness.bolt("east", { mode: "standalone" }) : harness.bolt("east");
+  const api = new HarnessApi(harness, east);
   const publish = async (files: Files, by = "ann", input: object = { force: true }): Promise<unknown> => {
     const folder = tempFolder();
     for (const [path, text] of Object.entries(files)) {
@@ -28,7 +28,7 @@ function spanner(...names: readonly string[]) {
     api.stacks = encodePolicy(readOwnStacks(folder).policy);
     return api.ask("config-publish", input, by);
   };
-  return { bench, east, api, publish };
+  return { harness, east, api, publish };
 }
 
 const stacks = (port: number, password: string, page: string): Files => ({
@@ -166,23 +166,23 @@ test("a standalone server explains a hostname that is not enrolled", async () =>
 test.each([[[]], [["east", "west"]]])(
   "the history names who published or rolled back, also when that bolt is dead, among %j",
   async (names) => {
-    const { bench, east, api, publish } = spanner(...names);
-    const other = names.length === 0 ? east : bench.bolt("west");
-    bench.link();
+    const { harness, east, api, publish } = spanner(...names);
+    const other = names.length === 0 ? east : harness.bolt("west");
+    harness.link();
     await publish(stacks(1, "hunter2-one", "a"), "ann");
     await publish(stacks(1, "hunter2-one", "a"), "nobody");
-    bench.run(1_000);
+    harness.run(1_000);
     await publish(stacks(2, "hunter2-one", "a"), "bob");
-    bench.run(1_000);
+    harness.run(1_000);
     await api.ask("config-rollback", { version: "1" }, "carol");
-    bench.gossip();
-    const { out } = await new BenchApi(bench, other).cli("config history", "viewer");
+    harness.gossip();
+    const { out } = await new HarnessApi(harness, other).cli("config history", "viewer");
     expect(out.match(/\w+(?= at (?:east|this server))/gu)).toEqual(["ann", "bob", "carol"]);
     if (other === east) return;
-    bench.run(5_000);
+    harness.run(5_000);
     east.crash();
     other.restart();
-    const { versions } = await new BenchApi(bench, other).ask("config-history");
+    const { versions } = await new HarnessApi(harness, other).ask("config-history");
     expect(versions.map(({ by }) => by)).toEqual(["ann", "bob", "carol"]);
   },
 );

@@ -1,8 +1,8 @@
 /** b2 accepts the policy of b1, and not that of b3. */
 import { expect, test } from "vitest";
 import { firstPlacement } from "../../../../../../src/core/fleet-model/placement.ts";
-import { checkIn, hostOf } from "../../../../../support/bench-agents.ts";
-import { Bench } from "../../../../../support/bench.ts";
+import { checkIn, hostOf } from "../../../../../support/harness-agents.ts";
+import { Harness } from "../../../../../support/harness.ts";
 import { playLines } from "../../../../../support/play-lines.ts";
 import { ownersOf } from "../../../../../support/sim-fleet.ts";
 
@@ -46,13 +46,13 @@ test.each(["do: drain, on: b1, bolt: b2", "do: remove, on: b3, bolt: b2"])("KE-8
 });
 
 test("KE-8 a member that takes an envoy out and lists it as its own does not get it", () => {
-  const bench = new Bench("north", "west");
-  const north = bench.bolt("north", { policyAccept: [] });
-  const west = bench.bolt("west");
-  bench.link();
+  const harness = new Harness("north", "west");
+  const north = harness.bolt("north", { policyAccept: [] });
+  const west = harness.bolt("west");
+  harness.link();
   checkIn(north, "web");
   west.execute({ type: "take-out", envoy: hostOf("web"), kind: "remove", dryRun: false });
   checkIn(west, "web", { held: { ...firstPlacement(west.id), fence: 2 ** 32 } });
-  bench.run(120_000);
+  harness.run(120_000);
   expect(checkIn(north, "web")).toMatchObject({ refusal: { code: "BOLT_NOT_ACCEPTED" } });
 });

@@ -7,24 +7,24 @@ import { required } from "../../../../../../src/core/kernel/assert.ts";
 import { encodePolicy } from "../../../../../../src/core/policy/codec.ts";
 import type { LivePolicy } from "../../../../../../src/core/policy/live.ts";
 import type { StoredRun, StoredRunQuery } from "../../../../../../src/core/protocol/durable.ts";
-import { checkIn, hostOf, reportOf } from "../../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../../support/bench-bolt.ts";
-import { Bench } from "../../../../../support/bench.ts";
+import { checkIn, hostOf, reportOf } from "../../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../../support/harness-bolt.ts";
+import { Harness } from "../../../../../support/harness.ts";
 import { runOf } from "../../../../../support/durable-writes.ts";
 import { envoyOf, keyOf } from "../../../../../support/toy-signatures.ts";
 
 const failing = { counts: { ok: 2, changed: 0, failed: 1, skipped: 0 } };
 const changing = { counts: { ok: 2, changed: 1, failed: 0, skipped: 0 } };
 
-function served(...names: readonly string[]): { readonly bench: Bench; readonly bolt: BenchBolt } {
-  const bench = new Bench("north");
-  const bolt = bench.bolt("north");
+function served(...names: readonly string[]): { readonly harness: Harness; readonly bolt: HarnessBolt } {
+  const harness = new Harness("north");
+  const bolt = harness.bolt("north");
   for (const name of names) expect(checkIn(bolt, name)).toMatchObject({ type: "same" });
-  return { bench, bolt };
+  return { harness, bolt };
 }
 
 /** A policy with this text for the machines called web. */
-function publish(bolt: BenchBolt, content: string, later: { readonly check?: string } = {}): LivePolicy {
+function publish(bolt: HarnessBolt, content: string, later: { readonly check?: string } = {}): LivePolicy {
   const file = { kind: "file", path: "/etc/motd", ensure: "present", content, mode: null, owner: null } as const;
   const policy = encodePolicy({
     lines: [{ match: "web*.example.com", crates: ["motd"], variables: [] }],
@@ -37,18 +37,18 @@ function publish(bolt: BenchBolt, content: string, later: { readonly check?: str
   return required(bolt.machine.policy, "what was published is not served");
 }
 
-function report(bolt: BenchBolt, name: string, run: Run): AgentReply {
+function report(bolt: HarnessBolt, name: string, run: Run): AgentReply {
   return bolt.askAsAgent(envoyOf(name), reportOf(bolt, name, run));
 }
 
 /** Sends the request of an agent, without performing any effect. */
-function reporting(bolt: BenchBolt, name: string, run: Run): readonly AgentReply[] {
+function reporting(bolt: HarnessBolt, name: string, run: Run): readonly AgentReply[] {
   const replies: AgentReply[] = [];
   bolt.sendAsAgent(envoyOf(name), reportOf(bolt, name, run), (reply) => replies.push(reply));
   return replies;
 }
 
-function runsOf({ disk }: BenchBolt, name: string): readonly StoredRun[] {
+function runsOf({ disk }: HarnessBolt, name: string): readonly StoredRun[] {
   const query: StoredRunQuery = {
     type: "runs",
     envoy: envoyOf(name),
@@ -93,15 +93,15 @@ test("SK-4 an agent is told its catalog once it reads all that is in it, and kee
 });
 
 test("CV-4 a run is on disk with the envoy's health before it is acknowledged", () => {
-  const { bench, bolt } = served("web1");
+  const { harness, bolt } = served("web1");
   const replies = reporting(bolt, "web1", runOf(1, failing));
   expect(replies).toEqual([]);
   expect(bolt.machine.counters()).toMatchObject({ envoys: 1, noData: 1, degraded: 0 });
   expect(runsOf(bolt, "web1")).toEqual([]);
-  bench.settle();
+  harness.settle();
   expect(replies).toEqual([{ type: "noted", last: 1 }]);
   expect(bolt.machine.counters()).toMatchObject({ envoys: 1, noData: 0, degraded: 1 });
-  expect(runsOf(bolt, "web1")).toMatchObject([{ run: runOf(1, failing), heldMs: bench.wallMs }]);
+  expect(runsOf(bolt, "web1")).toMatchObject([{ run: runOf(1, failing), heldMs: harness.wallMs }]);
   expect(bolt.disk.saved().health).toMatchObject([{ health: { status: "degraded", lastNumber: 1 } }]);
 });
 

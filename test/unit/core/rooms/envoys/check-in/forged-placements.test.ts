@@ -3,14 +3,14 @@ import { expect, test } from "vitest";
 import { firstPlacement, placementMax } from "../../../../../../src/core/fleet-model/placement.ts";
 import { required } from "../../../../../../src/core/kernel/assert.ts";
 import { signAssignment, signAdoptionRequest } from "../../../../../../src/core/wire/statements.ts";
-import { checkIn, checkInOf, hostOf, withoutStatements } from "../../../../../support/bench-agents.ts";
-import { Bench } from "../../../../../support/bench.ts";
+import { checkIn, checkInOf, hostOf, withoutStatements } from "../../../../../support/harness-agents.ts";
+import { Harness } from "../../../../../support/harness.ts";
 import { keyOf, signerOf } from "../../../../../support/toy-signatures.ts";
 
 test.each(["fence", "generation"] as const)(
   "PL-22 T30 no agent raises its %s until the record above it could not be read again",
   (part) => {
-    const bolt = new Bench("north", "west").bolt("north");
+    const bolt = new Harness("north", "west").bolt("north");
     expect(checkIn(bolt, "web")).toMatchObject({ type: "same" });
     const held = { ...firstPlacement(bolt.id), [part]: placementMax - 1 };
     const refused = { refusal: { code: "STATEMENT_INVALID" } };
@@ -23,7 +23,7 @@ test.each(["fence", "generation"] as const)(
 );
 
 test("PL-24 T32 a receipt or a request that an agent made up gets nobody in, nor another hostname", () => {
-  const bolt = new Bench("north").bolt("north");
+  const bolt = new Harness("north").bolt("north");
   const refused = { type: "refused", refusal: { code: "STATEMENT_INVALID" } };
   expect(checkIn(bolt, "web", { assignment: null })).toMatchObject(refused);
   const { message } = required(checkInOf(bolt, "web").assignment, "it shows no assignment");

@@ -4,9 +4,9 @@ import { Placements } from "../../../../../../sim/invariants/placements.ts";
 import { firstPlacement, type Placement } from "../../../../../../src/core/fleet-model/placement.ts";
 import { required } from "../../../../../../src/core/kernel/assert.ts";
 import { signAdoptionRequest, signAssignment, signReceipt } from "../../../../../../src/core/wire/statements.ts";
-import { checkIn, checkInOf, hostOf, reportOf } from "../../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../../support/bench-bolt.ts";
-import { Bench } from "../../../../../support/bench.ts";
+import { checkIn, checkInOf, hostOf, reportOf } from "../../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../../support/harness-bolt.ts";
+import { Harness } from "../../../../../support/harness.ts";
 import { runOf } from "../../../../../support/durable-writes.ts";
 import { playLines } from "../../../../../support/play-lines.ts";
 import { ownersOf } from "../../../../../support/sim-fleet.ts";
@@ -15,24 +15,24 @@ import { envoyOf, keyOf, signerOf } from "../../../../../support/toy-signatures.
 const atWest = firstPlacement(keyOf("west"));
 
 /** North serves db; west served web, and is out. */
-function spanner(how = "removed"): { bench: Bench; north: BenchBolt; east: BenchBolt } {
-  const bench = new Bench("north", "east", "west");
-  const north = bench.bolt("north");
-  const east = bench.bolt("east");
-  const west = bench.bolt("west");
-  bench.link();
+function spanner(how = "removed"): { harness: Harness; north: HarnessBolt; east: HarnessBolt } {
+  const harness = new Harness("north", "east", "west");
+  const north = harness.bolt("north");
+  const east = harness.bolt("east");
+  const west = harness.bolt("west");
+  harness.link();
   checkIn(north, "db");
   checkIn(west, "web");
-  bench.run(120_000);
+  harness.run(120_000);
   west.crash();
-  const row = how === "left" ? bench.script.leave("west") : bench.script.remove("north", "west");
+  const row = how === "left" ? harness.script.leave("west") : harness.script.remove("north", "west");
   for (const bolt of [north, east]) bolt.receiveRows([row], []);
-  bench.run(60_000);
-  return { bench, north, east };
+  harness.run(60_000);
+  return { harness, north, east };
 }
 
 /** What the agent of this key is told, with statements for that name that the key of west has signed. */
-function ask(bolt: BenchBolt, key: string, name = key, held: Placement = atWest): string {
+function ask(bolt: HarnessBolt, key: string, name = key, held: Placement = atWest): string {
   const request = checkInOf(bolt, name, { held });
   const signer = signerOf(keyOf(key));
   const message = { ...required(request.assignment, "none").message, envoy: envoyOf(key), issuer: keyOf("west") };
@@ -45,7 +45,7 @@ function ask(bolt: BenchBolt, key: string, name = key, held: Placement = atWest)
   return "refusal" in reply ? reply.refusal.code : reply.type;
 }
 
-function admit(bolt: BenchBolt, envoy: string, dryRun = false): string {
+function admit(bolt: HarnessBolt, envoy: string, dryRun = false): string {
   const answer = bolt.execute({ type: "envoy-admit", envoy, dryRun });
   return answer.type === "refused" ? answer.refusal.code : answer.type;
 }
@@ -100,11 +100,11 @@ test("an operator sees who waits and admits one key, at any bolt", () => {
 });
 
 test("PL-19 one that was taken out does not come back by the last fleet, at any bolt", () => {
-  const { bench, north, east } = spanner();
+  const { harness, north, east } = spanner();
   ask(north, "web");
   const order = { type: "take-out", envoy: hostOf("web"), kind: "remove", dryRun: false } as const;
   expect(north.execute(order).type).toBe("taken-out");
-  bench.run(120_000);
+  harness.run(120_000);
   expect(ask(east, "web")).toBe("ENVOY_REMOVED");
   for (const bolt of [north, east]) {
     expect(ask(bolt, "web", "web", { ...atWest, fence: 9 })).toBe("ENVOY_REMOVED");
@@ -151,13 +151,13 @@ test.each([
 });
 
 test("KE-15 the runs of one agent have a pace, which holds up no other", () => {
-  const bench = new Bench("north");
-  const bolt = bench.bolt("north");
+  const harness = new Harness("north");
+  const bolt = harness.bolt("north");
   const report = (name: string, number: number): string =>
     bolt.askAsAgent(envoyOf(name), reportOf(bolt, name, runOf(number))).type;
   for (const name of ["web", "db"]) checkIn(bolt, name);
   for (let number = 1; number <= 40; number++) expect(report("web", number)).toBe("noted");
   expect([report("web", 41), report("db", 1)]).toEqual(["wait", "noted"]);
-  bench.run(10_000);
+  harness.run(10_000);
   expect([report("web", 41), report("web", 42)]).toEqual(["noted", "wait"]);
 });

@@ -12,8 +12,8 @@ import type { KeptEnrollmentToken } from "../../../../../../src/core/rooms/envoy
 import { rememberedTokens } from "../../../../../../src/core/rooms/envoys/enrollment/enrollment-tokens.ts";
 import { Roster } from "../../../../../../src/core/roster/roster.ts";
 import { expectedMax } from "../../../../../../src/core/protocol/peer.ts";
-import { hostOf } from "../../../../../support/bench-agents.ts";
-import { Bench } from "../../../../../support/bench.ts";
+import { hostOf } from "../../../../../support/harness-agents.ts";
+import { Harness } from "../../../../../support/harness.ts";
 import { askSim, advance } from "../../../../../support/sim-fleet.ts";
 import { playLines } from "../../../../../support/play-lines.ts";
 import { envoyOf } from "../../../../../support/toy-signatures.ts";
@@ -134,7 +134,7 @@ test("EN-7 with its text a token is revoked while its maker is away, and stays s
 });
 
 test("EN-7 more tokens can be revoked than a PROFILE names, and stay so after a restart", () => {
-  const bolt = new Bench("north").bolt("north");
+  const bolt = new Harness("north").bolt("north");
   for (let count = 0; count <= enrollmentTokenLimits.revoked; count++) {
     const made = bolt.execute({ type: "token-create", pattern: "*", count: 1, ttlMs: 600_000, dryRun: false });
     if (made.type !== "token-created" || made.token === null) throw new Error("no token");
@@ -157,12 +157,12 @@ test("a bolt has so many open tokens and no more", () => {
 });
 
 test("EN-7 a token counts as revoked once that is on disk, however often it is ordered", () => {
-  const bench = new Bench("north");
-  const bolt = bench.bolt("north");
+  const harness = new Harness("north");
+  const bolt = harness.bolt("north");
   bolt.execute({ type: "token-create", pattern: "*", count: 1, ttlMs: 60_000, dryRun: false });
   const told = [1, 2].map(() => bolt.ask({ type: "token-revoke", token: "", terms: null, dryRun: false }));
   expect(told).toEqual([{ answer: null }, { answer: null }]);
-  bench.settle();
+  harness.settle();
   expect(told.map(({ answer }) => answer?.type)).toEqual(["token-revoked", "token-revoked"]);
 });
 
@@ -202,7 +202,7 @@ test("who enrolled and never came is named at any bolt, holds a seat, and uses i
 
 test("as many of a bolt as one answer holds are named, and only beyond that there are said to be more", () => {
   const told = (count: number): unknown => {
-    const bolt = new Bench("north").bolt("north");
+    const bolt = new Harness("north").bolt("north");
     bolt.crash();
     for (let at = 0; at < count; at++) {
       const newcomer = { envoy: envoyOf(`web${at}`), hostname: hostOf(`web${at}`), last: null };

@@ -1,17 +1,17 @@
 /** Checks for arrivals after a hand-over when many envoys never come. */
 import { expect, test } from "vitest";
-import { boltAfterHandOvers } from "../../../../../support/bench-agents.ts";
+import { boltAfterHandOvers } from "../../../../../support/harness-agents.ts";
 import { envoyOf } from "../../../../../support/toy-signatures.ts";
 
 test("machines that never come keep no other from being seen at their target", () => {
   const there = new Set(Array.from({ length: 450 }, (_, at) => envoyOf(`web${450 + at}`)));
-  const { bench, bolt } = boltAfterHandOvers(900, ["west"], (envoy) => there.has(envoy));
-  bench.run(40 * 30_000);
+  const { harness, bolt } = boltAfterHandOvers(900, ["west"], (envoy) => there.has(envoy));
+  harness.run(40 * 30_000);
   expect(bolt.machine.ledger.underway()).toBe(450);
 });
 
 test("thousands that have arrived are seen at once, and few questions an interval are asked then", () => {
-  const { bench, bolt } = boltAfterHandOvers(4_000, ["west"]);
-  bench.run(30_000);
+  const { harness, bolt } = boltAfterHandOvers(4_000, ["west"]);
+  harness.run(30_000);
   expect([bolt.machine.ledger.underway(), bolt.count("arrived")]).toEqual([0, 10]);
 });

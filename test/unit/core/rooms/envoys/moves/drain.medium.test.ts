@@ -6,9 +6,9 @@ import type { AgentReply } from "../../../../../../src/core/fleet-model/agent.ts
 import { firstPlacement, handedTo } from "../../../../../../src/core/fleet-model/placement.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../../src/core/protocol/admin.ts";
 import type { MoveReport } from "../../../../../../src/core/protocol/moves.ts";
-import { checkIn, checkInOf, hostOf } from "../../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../../support/bench-bolt.ts";
-import { Bench } from "../../../../../support/bench.ts";
+import { checkIn, checkInOf, hostOf } from "../../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../../support/harness-bolt.ts";
+import { Harness } from "../../../../../support/harness.ts";
 import { askSim } from "../../../../../support/sim-fleet.ts";
 import { playLines } from "../../../../../support/play-lines.ts";
 import { envoyOf, keyOf } from "../../../../../support/toy-signatures.ts";
@@ -190,7 +190,7 @@ test("DR-6 T37 drains that lead nowhere are refused, and nothing changes", () =>
 });
 
 test("T52 how a drain stands is told though the disk takes no writes; nothing else is ordered then", () => {
-  const bolt = new Bench("north").bolt("north");
+  const bolt = new Harness("north").bolt("north");
   bolt.breakDisk("read-only");
   checkIn(bolt, "web");
   const answerTo = (type: "status" | "pause"): AdminAnswer => {
@@ -202,8 +202,8 @@ test("T52 how a drain stands is told though the disk takes no writes; nothing el
 });
 
 test("a machine that was offered back is among those with which a drain began", () => {
-  const bench = new Bench("north", "west");
-  const [north] = bench.boot(["north", "west"]) as [BenchBolt];
+  const harness = new Harness("north", "west");
+  const [north] = harness.boot(["north", "west"]) as [HarnessBolt];
   const base = firstPlacement(north.id);
   const placement = handedTo(handedTo(base, keyOf("west")), north.id);
   const state = { type: "granted", how: "offered", placement, base } as const;
@@ -211,7 +211,7 @@ test("a machine that was offered back is among those with which a drain began", 
   north.crash();
   north.write([{ type: "envoy", record, assignment: null }]);
   north.boot();
-  bench.link();
+  harness.link();
   checkIn(north, "served");
   const request = { type: "start", to: null, perS: 1, dryRun: false } as const;
   expect(north.execute({ type: "drain", bolt: "north", to: null, request })).toMatchObject({
@@ -220,9 +220,9 @@ test("a machine that was offered back is among those with which a drain began", 
 });
 
 test("a report on very many envoys is made in pieces, and agents are answered in between", () => {
-  const bench = new Bench("north", "west");
-  const [north] = bench.boot(["north", "west"]) as [BenchBolt];
-  bench.link();
+  const harness = new Harness("north", "west");
+  const [north] = harness.boot(["north", "west"]) as [HarnessBolt];
+  harness.link();
   const drainBy = (request: Extract<AdminRequest, { type: "drain" }>["request"]): AdminRequest => {
     return { type: "drain", bolt: "north", to: null, request };
   };

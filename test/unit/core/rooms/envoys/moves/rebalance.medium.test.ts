@@ -5,8 +5,8 @@ import type { Verdict } from "../../../../../../sim/play/play.ts";
 import { savedMoves } from "../../../../../../src/core/rooms/envoys/moves/rebalance.ts";
 import { after, ofMs } from "../../../../../../src/core/kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../../src/core/protocol/admin.ts";
-import { checkIn } from "../../../../../support/bench-agents.ts";
-import { Bench } from "../../../../../support/bench.ts";
+import { checkIn } from "../../../../../support/harness-agents.ts";
+import { Harness } from "../../../../../support/harness.ts";
 import { playLines } from "../../../../../support/play-lines.ts";
 
 const three = [
@@ -142,19 +142,19 @@ test("ordered again and again, faster than it begins hand-overs, a rebalance goe
 });
 
 test("DR-1 an order that comes while the one before ends is on disk once it was answered", () => {
-  const bench = new Bench("north");
-  const bolt = bench.bolt("north");
+  const harness = new Harness("north");
+  const bolt = harness.bolt("north");
   const onDisk = (): unknown => savedMoves(bolt.disk.saved().settings).rebalance;
   const again = { type: "rebalance", request: { type: "rebalance", perS: 5, dryRun: false } } as const;
   checkIn(bolt, "one");
   bolt.execute(again);
   // The first rebalance would end a second later; just before, another one is stored.
-  bench.run(999);
-  bench.now = after(bench.now, ofMs(1));
+  harness.run(999);
+  harness.now = after(harness.now, ofMs(1));
   const told = bolt.ask(again);
   bolt.wake();
-  bench.settle();
+  harness.settle();
   expect([told.answer?.type, onDisk()]).toEqual(["rebalance", { perS: 5 }]);
-  bench.run(2_000);
+  harness.run(2_000);
   expect(onDisk()).toBeNull();
 });

@@ -6,16 +6,16 @@ import { required } from "../../../../../../src/core/kernel/assert.ts";
 import { ofMs } from "../../../../../../src/core/kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../../src/core/protocol/admin.ts";
 import type { PushSelection } from "../../../../../../src/core/protocol/push.ts";
-import { checkIn, hostOf } from "../../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../../support/bench-bolt.ts";
-import { Bench } from "../../../../../support/bench.ts";
+import { checkIn, hostOf } from "../../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../../support/harness-bolt.ts";
+import { Harness } from "../../../../../support/harness.ts";
 import { envoyOf } from "../../../../../support/toy-signatures.ts";
 
-function served(...names: readonly string[]): { readonly bench: Bench; readonly bolt: BenchBolt } {
-  const bench = new Bench("north");
-  const bolt = bench.bolt("north");
+function served(...names: readonly string[]): { readonly harness: Harness; readonly bolt: HarnessBolt } {
+  const harness = new Harness("north");
+  const bolt = harness.bolt("north");
   for (const name of names) checkIn(bolt, name);
-  return { bench, bolt };
+  return { harness, bolt };
 }
 
 function orderOf(choice: PushSelection, dryRun = false): AdminRequest {
@@ -30,34 +30,34 @@ function toldOf(answer: AdminAnswer | null): Extract<AdminAnswer, { type: "pushe
 }
 
 /** Ends the pushes under way; the named envoys acknowledge theirs. */
-function endTries(bench: Bench, bolt: BenchBolt, ...acknowledge: readonly string[]): void {
-  bench.settle();
+function endTries(harness: Harness, bolt: HarnessBolt, ...acknowledge: readonly string[]): void {
+  harness.settle();
   const has = new Set(acknowledge.map(envoyOf));
   for (const { to, end } of bolt.pushes.splice(0)) end(has.has(to));
-  bench.settle();
+  harness.settle();
 }
 
 /** The number of the push in the reply to a check-in; 0 for none. */
-function toldPush(bolt: BenchBolt, name: string, said: { readonly push?: number } = {}): number {
+function toldPush(bolt: HarnessBolt, name: string, said: { readonly push?: number } = {}): number {
   const answer = checkIn(bolt, name, said);
   return answer.type === "same" ? answer.push : -1;
 }
 
-const pushedOnDisk = ({ disk }: BenchBolt): number =>
+const pushedOnDisk = ({ disk }: HarnessBolt): number =>
   disk.saved().presence.filter(({ presence }) => presence.isPushed).length;
 
 test("CV-13 a push is on disk before an agent is asked, and tells what became of each", () => {
-  const { bench, bolt } = served("web1", "web2", "gone");
-  bench.run(5 * 60_000);
+  const { harness, bolt } = served("web1", "web2", "gone");
+  harness.run(5 * 60_000);
   for (const name of ["web1", "web2"]) checkIn(bolt, name);
-  bench.run(8 * 60_000);
+  harness.run(8 * 60_000);
   const told = bolt.ask(all);
   expect(bolt.pushes).toEqual([]);
-  bench.settle();
+  harness.settle();
   expect(pushedOnDisk(bolt)).toBe(3);
   expect(bolt.pushes).toHaveLength(3);
   expect(told.answer).toBeNull();
-  endTries(bench, bolt, "web1");
+  endTries(harness, bolt, "web1");
   const { report, missing } = toldOf(told.answer);
   expect(report.counts).toEqual({ delivered: 1, queued: 1, unreachable: 1 });
   const results = Object.fromEntries(report.envoys.map(({ hostname, result }) => [hostname, result]));
@@ -72,26 +72,26 @@ test("CV-13 a push is on disk before an agent is asked, and tells what became of
 test.each(["push", "hand-over"])(
   "CV-13 a %s that is on its way to disk when the other begins loses no push",
   (first) => {
-    const bench = new Bench("north", "west");
-    const [north] = bench.boot(["north", "west"]) as [BenchBolt];
-    bench.link();
+    const harness = new Harness("north", "west");
+    const [north] = harness.boot(["north", "west"]) as [HarnessBolt];
+    harness.link();
     checkIn(north, "web1");
     north.ask({ type: "reassign", envoy: hostOf("web1"), from: "north", to: "west", dryRun: false });
-    const took = bench.until((next) => next.type === "reply" && next.call.request.type === "offer-envoy");
+    const took = harness.until((next) => next.type === "reply" && next.call.request.type === "offer-envoy");
     if (first === "push") north.ask(all);
     took.perform();
     if (first === "hand-over") north.ask(all);
     const { writing, pushes } = north.machine.image().rooms.envoys;
     expect([writing.length, pushes.storing.size]).toEqual([1, 1]);
-    bench.settle();
+    harness.settle();
     expect(north.machine.ledger.get(envoyOf("web1"))?.record.state).toMatchObject({ type: "moved", agent: "pushed" });
   },
 );
 
 test("CV-13 reached or not, an agent is told at its next check-in, until it has heard, also after a restart", () => {
-  const { bench, bolt } = served("web1", "web2");
+  const { harness, bolt } = served("web1", "web2");
   bolt.ask(all);
-  endTries(bench, bolt, "web1");
+  endTries(harness, bolt, "web1");
   const heard = toldPush(bolt, "web1");
   expect(heard).toBeGreaterThan(0);
   expect(toldPush(bolt, "web1", { push: heard })).toBe(0);
@@ -103,32 +103,32 @@ test("CV-13 reached or not, an agent is told at its next check-in, until it has 
   // The acknowledgement of the first was not on disk: it runs once more, which does no harm.
   toldPush(bolt, "web1", { push: toldPush(bolt, "web1") });
   bolt.driver.stop(ofMs(1_000));
-  bench.settle();
+  harness.settle();
   expect(pushedOnDisk(bolt)).toBe(0);
 });
 
 test("CV-13 a push that goes to disk while a batch of last-seen times follows it is on disk all the same", () => {
-  const { bench, bolt } = served("web1", "web2");
-  bench.run(599_999);
-  bench.now = required(bolt.machine.served.batchAt(), "who was heard is to come to disk");
+  const { harness, bolt } = served("web1", "web2");
+  harness.run(599_999);
+  harness.now = required(bolt.machine.served.batchAt(), "who was heard is to come to disk");
   bolt.ask(all);
   bolt.wake();
   expect(bolt.machine.served.batchAt()).toBeNull();
   expect(bolt.machine.image().rooms.envoys.pushes.storing.size).toBe(2);
-  bench.settle();
+  harness.settle();
   expect(pushedOnDisk(bolt)).toBe(2);
 });
 
 test("CV-13 an answer that is lost loses no push, and none that was heard before hides another one", () => {
-  const { bench, bolt } = served("web1");
+  const { harness, bolt } = served("web1");
   const request = (): void => {
     bolt.ask(all);
-    endTries(bench, bolt);
-    bench.run(60_000);
+    endTries(harness, bolt);
+    harness.run(60_000);
   };
   request();
   const lost = toldPush(bolt, "web1");
-  bench.run(1_000);
+  harness.run(1_000);
   const heard = toldPush(bolt, "web1");
   expect([lost, heard, lost === heard]).toEqual([expect.any(Number), expect.any(Number), false]);
   request();
@@ -148,37 +148,37 @@ test("CV-13 T52 a push that the disk does not take is refused, and no agent is a
 });
 
 test("CV-13 a second push gets another number than the first, also while the clock stands", () => {
-  const { bench, bolt } = served("web1");
-  const [first, second] = [0, bench.wallMs].map((push) => {
+  const { harness, bolt } = served("web1");
+  const [first, second] = [0, harness.wallMs].map((push) => {
     bolt.ask(all);
-    endTries(bench, bolt);
+    endTries(harness, bolt);
     return toldPush(bolt, "web1", { push });
   });
-  expect(first).toBe(bench.wallMs);
+  expect(first).toBe(harness.wallMs);
   // The reply with the second number is lost, so the agent shows the first again.
-  expect(toldPush(bolt, "web1", { push: bench.wallMs })).toBe(second);
+  expect(toldPush(bolt, "web1", { push: harness.wallMs })).toBe(second);
 });
 
 test("a push whose second page the disk does not take is not refused as having changed nothing", () => {
-  const bench = new Bench("north");
-  const bolt = bench.bolt("north", { tiny: ["envoy-page"] });
+  const harness = new Harness("north");
+  const bolt = harness.bolt("north", { tiny: ["envoy-page"] });
   for (const name of ["web1", "web2", "web3"]) checkIn(bolt, name);
   const told = bolt.ask(all);
-  bench.until(({ type }) => type === "sync").perform();
+  harness.until(({ type }) => type === "sync").perform();
   bolt.breakDisk("full");
-  bench.run(1_000);
+  harness.run(1_000);
   expect(pushedOnDisk(bolt)).toBe(2);
   expect(told.answer).toMatchObject({ type: "refused", refusal: { code: "STORAGE_UNCERTAIN" } });
 });
 
 test("many envoys go in pages, and after ten seconds the rest is left to check-ins", () => {
-  const { bench, bolt } = served(...Array.from({ length: 1_200 }, (_, at) => `web${at}`));
+  const { harness, bolt } = served(...Array.from({ length: 1_200 }, (_, at) => `web${at}`));
   const told = bolt.ask(all);
   for (const acknowledge of [[], ["web700"]]) {
-    bench.settle();
+    harness.settle();
     expect(bolt.pushes).toHaveLength(500);
-    bench.run(5_000);
-    endTries(bench, bolt, ...acknowledge);
+    harness.run(5_000);
+    endTries(harness, bolt, ...acknowledge);
   }
   expect(bolt.pushes).toEqual([]);
   const { report } = toldOf(told.answer);
@@ -188,11 +188,11 @@ test("many envoys go in pages, and after ten seconds the rest is left to check-i
 });
 
 test("BO-6 a bolt restored from its image goes on with a push", () => {
-  const { bench, bolt } = served(...Array.from({ length: 700 }, (_, at) => `web${at}`));
+  const { harness, bolt } = served(...Array.from({ length: 700 }, (_, at) => `web${at}`));
   const asked = { from: { type: "admin", user: "test" }, request: { admin: all }, timeout: ofMs(30_000) } as const;
-  const effects = [...bolt.machine.step({ type: "request", call: 5_000, ...asked }, bench.now)];
+  const effects = [...bolt.machine.step({ type: "request", call: 5_000, ...asked }, harness.now)];
   const restored = Bolt.restore(bolt.machine.image());
-  const go = (input: Input): void => void effects.push(...restored.step(input, bench.now));
+  const go = (input: Input): void => void effects.push(...restored.step(input, harness.now));
   let tried = 0;
   for (const effect of effects) {
     if (effect.type === "store") go({ type: "stored", ticket: effect.ticket, signed: [] });
@@ -207,14 +207,14 @@ test("BO-6 a bolt restored from its image goes on with a push", () => {
 });
 
 test("envoys are chosen by name or pattern, and names that nobody knows are named", () => {
-  const { bench, bolt } = served("web1", "web2", "db1");
+  const { harness, bolt } = served("web1", "web2", "db1");
   const named = bolt.ask(orderOf({ type: "names", names: [hostOf("web1"), envoyOf("db1"), "nobody.example.com"] }));
-  endTries(bench, bolt, "web1", "db1");
+  endTries(harness, bolt, "web1", "db1");
   const first = toldOf(named.answer).report;
   expect(first.counts.delivered).toBe(2);
   expect(first.unknown).toEqual(["nobody.example.com"]);
   const matching = bolt.ask(orderOf({ type: "pattern", pattern: "web*.example.com" }));
-  endTries(bench, bolt);
+  endTries(harness, bolt);
   const { report } = toldOf(matching.answer);
   expect(report.envoys.map(({ hostname }) => hostname)).toEqual([hostOf("web1"), hostOf("web2")]);
   expect(bolt.execute(orderOf({ type: "pattern", pattern: "we b" }))).toMatchObject({ type: "refused" });

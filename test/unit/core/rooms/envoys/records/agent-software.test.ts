@@ -3,13 +3,13 @@ import { expect, test } from "vitest";
 import { Bolt } from "../../../../../../src/core/bolt/bolt.ts";
 import type { CheckIn, Software } from "../../../../../../src/core/fleet-model/agent.ts";
 import { recordedText } from "../../../../../../src/core/wire/recorded.ts";
-import { checkIn, hostOf, withoutStatements } from "../../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../../support/bench-bolt.ts";
-import { Bench } from "../../../../../support/bench.ts";
+import { checkIn, hostOf, withoutStatements } from "../../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../../support/harness-bolt.ts";
+import { Harness } from "../../../../../support/harness.ts";
 import { local } from "../../../../../support/sim-fleet.ts";
 import { envoyOf } from "../../../../../support/toy-signatures.ts";
 
-function known(bolt: BenchBolt, name: string): Software | undefined {
+function known(bolt: HarnessBolt, name: string): Software | undefined {
   const answer = bolt.execute({ type: "envoy-show", envoy: hostOf(name), readPreference: local });
   if (answer.type !== "envoy") throw new Error(answer.type);
   return answer.agent;
@@ -17,7 +17,7 @@ function known(bolt: BenchBolt, name: string): Software | undefined {
 const runs = (version: string | null, level: number): Partial<CheckIn> => ({ software: { version, level } });
 
 test("the last check-in counts, the first one too, and nothing of it is on disk", () => {
-  const bolt = new Bench("north").bolt("north");
+  const bolt = new Harness("north").bolt("north");
   checkIn(bolt, "web1", runs("0.3.0", 2));
   checkIn(bolt, "web2", runs(null, 1));
   expect(known(bolt, "web1")).toEqual({ version: "0.3.0", level: 2 });
@@ -35,14 +35,14 @@ test("the last check-in counts, the first one too, and nothing of it is on disk"
 });
 
 test("BO-6 a bolt restored from its image knows it as before", () => {
-  const bolt = new Bench("north").bolt("north");
+  const bolt = new Harness("north").bolt("north");
   checkIn(bolt, "web1", runs("0.3.0", 2));
   const restored = Bolt.restore(bolt.machine.image());
   expect(restored.served.get(envoyOf("web1"))?.software).toEqual({ version: "0.3.0", level: 2 });
 });
 
 test("check-ins that name no software leave none in the recorded state", () => {
-  const bolt = new Bench("north").bolt("north");
+  const bolt = new Harness("north").bolt("north");
   checkIn(bolt, "web1");
   checkIn(bolt, "web1", withoutStatements);
   const { envoys } = JSON.parse(recordedText(bolt.machine.image().rooms.envoys.served)) as {

@@ -5,89 +5,89 @@ import { Bolt } from "../../../../../../src/core/bolt/bolt.ts";
 import { TimerWheel } from "../../../../../../src/core/kernel/timer-wheel.ts";
 import { required } from "../../../../../../src/core/kernel/assert.ts";
 import { after, micros, ofMs, toMs } from "../../../../../../src/core/kernel/time.ts";
-import { checkIn, hostOf } from "../../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../../support/bench-bolt.ts";
-import { Bench } from "../../../../../support/bench.ts";
+import { checkIn, hostOf } from "../../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../../support/harness-bolt.ts";
+import { Harness } from "../../../../../support/harness.ts";
 import { askSim, listOf } from "../../../../../support/sim-fleet.ts";
 import { playLines } from "../../../../../support/play-lines.ts";
 import { envoyOf } from "../../../../../support/toy-signatures.ts";
 
 const minute = 60_000;
-const offline = (bolt: BenchBolt): number => bolt.machine.counters().offline;
+const offline = (bolt: HarnessBolt): number => bolt.machine.counters().offline;
 
-function north(): { readonly bench: Bench; readonly bolt: BenchBolt } {
-  const bench = new Bench("north");
-  return { bench, bolt: bench.bolt("north") };
+function north(): { readonly harness: Harness; readonly bolt: HarnessBolt } {
+  const harness = new Harness("north");
+  return { harness, bolt: harness.bolt("north") };
 }
 
 test("silent for 2.5 of its cadence an envoy is offline, and heard again it is not", () => {
-  const { bench, bolt } = north();
+  const { harness, bolt } = north();
   checkIn(bolt, "web1");
   checkIn(bolt, "web2");
-  bench.run(5 * minute);
+  harness.run(5 * minute);
   checkIn(bolt, "web2");
-  bench.run(7.4 * minute);
+  harness.run(7.4 * minute);
   expect(offline(bolt)).toBe(0);
-  bench.run(0.2 * minute);
+  harness.run(0.2 * minute);
   expect(offline(bolt)).toBe(1);
   checkIn(bolt, "web1");
   expect(offline(bolt)).toBe(0);
-  bench.run(60 * minute);
+  harness.run(60 * minute);
   expect(bolt.machine.counters()).toMatchObject({ envoys: 2, offline: 2 });
 });
 
 test("the cadence is its own: who comes seldom is waited for, and bursts do not count", () => {
-  const { bench, bolt } = north();
+  const { harness, bolt } = north();
   for (let times = 0; times < 20; times++) {
     checkIn(bolt, "slow");
     checkIn(bolt, "web1");
     for (let sooner = 0; sooner < 4; sooner++) {
-      bench.run(2 * minute);
+      harness.run(2 * minute);
       checkIn(bolt, "web1");
     }
-    bench.run(2 * minute);
+    harness.run(2 * minute);
   }
   checkIn(bolt, "slow");
   checkIn(bolt, "web1");
   // Two minutes are less than half of five: web1 is judged by the interval it was given.
-  bench.run(12 * minute);
+  harness.run(12 * minute);
   expect(offline(bolt)).toBe(0);
-  bench.run(minute);
+  harness.run(minute);
   expect(offline(bolt)).toBe(1);
-  bench.run(10 * minute);
+  harness.run(10 * minute);
   expect(offline(bolt)).toBe(1);
-  bench.run(3 * minute);
+  harness.run(3 * minute);
   expect(offline(bolt)).toBe(2);
 });
 
 test("CV-8 a bolt that stood still blames nobody for its own deafness", () => {
-  const { bench, bolt } = north();
+  const { harness, bolt } = north();
   for (let number = 0; number < 50; number++) checkIn(bolt, `web${number}`);
-  bench.now = after(bench.now, ofMs(60 * minute));
-  bench.settle();
+  harness.now = after(harness.now, ofMs(60 * minute));
+  harness.settle();
   expect(offline(bolt)).toBe(0);
-  bench.run(12 * minute);
+  harness.run(12 * minute);
   expect(offline(bolt)).toBe(0);
-  bench.run(minute);
+  harness.run(minute);
   expect(offline(bolt)).toBe(50);
 });
 
 test("a bolt is woken for envoys only when one may have fallen silent", () => {
-  const { bench, bolt } = north();
+  const { harness, bolt } = north();
   /** Number of wake-ups for envoys in an hour. */
   const woken = (): number => {
     let count = 0;
-    const until = after(bench.now, ofMs(60 * minute));
+    const until = after(harness.now, ofMs(60 * minute));
     for (let due = bolt.machine.deadline(); due !== undefined && due.at < until; due = bolt.machine.deadline()) {
       if (["look for silent envoys", "write when envoys were heard"].includes(due.why)) count++;
-      bench.run(toMs(micros(due.at - bench.now)));
+      harness.run(toMs(micros(due.at - harness.now)));
     }
     return count;
   };
   expect(woken()).toBe(0);
   for (let times = 0; times < 100; times++) {
     checkIn(bolt, "web1");
-    bench.run(minute * 5);
+    harness.run(minute * 5);
   }
   checkIn(bolt, "web1");
   // One to see that it was heard, one to see that it was not, and one to store each.
@@ -96,54 +96,54 @@ test("a bolt is woken for envoys only when one may have fallen silent", () => {
 });
 
 test("what was heard reaches the disk within ten minutes, each envoy once a batch", () => {
-  const { bench, bolt } = north();
+  const { harness, bolt } = north();
   for (const name of ["web1", "web2"]) checkIn(bolt, name);
   for (let times = 0; times < 4; times++) {
-    bench.run(minute * 2);
+    harness.run(minute * 2);
     checkIn(bolt, "web1");
   }
   expect(bolt.disk.saved().presence).toEqual([]);
-  bench.run(2 * minute);
-  const ages = bolt.disk.saved().presence.map(({ presence }) => bench.wallMs - presence.seenMs);
+  harness.run(2 * minute);
+  const ages = bolt.disk.saved().presence.map(({ presence }) => harness.wallMs - presence.seenMs);
   expect(ages).toEqual([2 * minute, 10 * minute]);
 });
 
 test("an orderly end brings everything to disk, in batches", () => {
-  const { bench, bolt } = north();
+  const { harness, bolt } = north();
   for (let number = 0; number < 1_500; number++) checkIn(bolt, `web${number}`);
-  const effects = Bolt.restore(bolt.machine.image()).step({ type: "stop", grace: ofMs(minute) }, bench.now);
+  const effects = Bolt.restore(bolt.machine.image()).step({ type: "stop", grace: ofMs(minute) }, harness.now);
   const batches = effects.flatMap((effect) => (effect.type === "store" ? [effect.writes] : []));
   const sizes = batches.filter(([first]) => first?.type === "presence").map(({ length }) => length);
   expect(sizes).toEqual([1_000, 500]);
   bolt.driver.stop(ofMs(minute));
-  bench.settle();
+  harness.settle();
   expect(bolt.disk.saved().presence).toHaveLength(1_500);
 });
 
 test("CV-8 after a start nobody is offline at once but who was, and last-seen is as the disk has it", () => {
-  const { bench, bolt } = north();
+  const { harness, bolt } = north();
   checkIn(bolt, "gone");
-  bench.run(30 * minute);
+  harness.run(30 * minute);
   checkIn(bolt, "web1");
-  bench.run(5 * minute);
+  harness.run(5 * minute);
   expect(offline(bolt)).toBe(1);
   bolt.driver.stop(ofMs(minute));
-  bench.settle();
+  harness.settle();
   bolt.boot();
   expect(bolt.machine.counters()).toMatchObject({ envoys: 2, offline: 1 });
-  bench.run(12 * minute);
+  harness.run(12 * minute);
   expect(offline(bolt)).toBe(1);
-  bench.run(minute);
+  harness.run(minute);
   expect(offline(bolt)).toBe(2);
   checkIn(bolt, "gone");
   expect(offline(bolt)).toBe(1);
 });
 
 test("BO-6 a bolt restored from its image has the same future", () => {
-  const { bench, bolt } = north();
+  const { harness, bolt } = north();
   for (const [at, name] of ["web1", "web2", "web3"].entries()) {
     checkIn(bolt, name);
-    bench.run(at * 100_000);
+    harness.run(at * 100_000);
   }
   const { machine } = bolt;
   const restored = Bolt.restore(machine.image());
@@ -209,12 +209,12 @@ test.each([
 });
 
 test("a vanished envoy has the whole span that it was told, also beyond 2.5 intervals of silence", () => {
-  const { bench, bolt } = north();
+  const { harness, bolt } = north();
   checkIn(bolt, "web1");
-  bench.run(4 * minute);
-  bolt.machine.served.onVanished(envoyOf("web1"), bench.now, 10 * minute);
-  bench.run(9.9 * minute);
+  harness.run(4 * minute);
+  bolt.machine.served.onVanished(envoyOf("web1"), harness.now, 10 * minute);
+  harness.run(9.9 * minute);
   expect(offline(bolt)).toBe(0);
-  bench.run(0.2 * minute);
+  harness.run(0.2 * minute);
   expect(bolt.machine.served.lastOffline(3)).toEqual([hostOf("web1")]);
 });

@@ -17,10 +17,10 @@ import type { AdminAnswer } from "../../../../../../src/core/protocol/admin.ts";
 import type { PeerReply, PeerRequest } from "../../../../../../src/core/protocol/peer.ts";
 import { pageIdOf } from "../../../../../../src/core/rooms/envoys/removals/removal-log.ts";
 import { signAssignment } from "../../../../../../src/core/wire/statements.ts";
-import { checkIn, hostOf } from "../../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../../support/bench-bolt.ts";
-import { restoreDisk, runningBolts } from "../../../../../support/bench-gossip.ts";
-import type { Bench } from "../../../../../support/bench.ts";
+import { checkIn, hostOf } from "../../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../../support/harness-bolt.ts";
+import { restoreDisk, runningBolts } from "../../../../../support/harness-gossip.ts";
+import type { Harness } from "../../../../../support/harness.ts";
 import { envoyOf, signerOf, toySignatures } from "../../../../../support/toy-signatures.ts";
 
 const out = "ENVOY_REMOVED";
@@ -30,17 +30,17 @@ function said(reply: AgentReply): string {
   return "refusal" in reply ? reply.refusal.code : reply.type;
 }
 
-function takeOut(bolt: BenchBolt, name: string): AdminAnswer {
+function takeOut(bolt: HarnessBolt, name: string): AdminAnswer {
   return bolt.execute({ type: "take-out", envoy: hostOf(name), kind: "remove", dryRun: false });
 }
 
-function removalOf(name: string, owner: BenchBolt, over: Partial<Removal> = {}): Removal {
+function removalOf(name: string, owner: HarnessBolt, over: Partial<Removal> = {}): Removal {
   const last = endedByRemoval(firstPlacement(owner.id), 0);
   const order = { by: null, isFinal: true, isFormer: false, rank: 1_000, wallS: 0 };
   return { type: "removal", envoy: envoyOf(name), hostname: hostOf(name), kind: "remove", last, ...order, ...over };
 }
 
-function pageOf(writer: BenchBolt, entries: readonly RemovalEntry[]): RemovalPage {
+function pageOf(writer: HarnessBolt, entries: readonly RemovalEntry[]): RemovalPage {
   const header = encodePageHeader({
     genesis: writer.beacon().message.genesis,
     writer: writer.id,
@@ -52,11 +52,11 @@ function pageOf(writer: BenchBolt, entries: readonly RemovalEntry[]): RemovalPag
   return made.page;
 }
 
-function offer(from: BenchBolt, to: BenchBolt, ...entries: readonly RemovalEntry[]): void {
+function offer(from: HarnessBolt, to: HarnessBolt, ...entries: readonly RemovalEntry[]): void {
   to.askAsPeer({ type: "bolt", bolt: from.id }, { type: "removal-offer", page: pageOf(from, entries) });
 }
 
-function earlierAssignment(bolt: BenchBolt, name: string): ReturnType<typeof signAssignment> {
+function earlierAssignment(bolt: HarnessBolt, name: string): ReturnType<typeof signAssignment> {
   const placed = { envoy: envoyOf(name), hostname: hostOf(name), placement: firstPlacement(bolt.id) };
   return signAssignment(
     { ...placed, genesis: earlierSpanner, issuer: bolt.id, addresses: [], tlsPin: "" },
@@ -65,8 +65,8 @@ function earlierAssignment(bolt: BenchBolt, name: string): ReturnType<typeof sig
 }
 
 /** Gives these replies in the place of the bolt; null leaves a request to the bolt itself. */
-function answerFor(bench: Bench, bolt: BenchBolt, replyTo: (request: PeerRequest) => PeerReply | null): void {
-  bench.responders.set(bolt.id, ({ caller, request, end }) => {
+function answerFor(harness: Harness, bolt: HarnessBolt, replyTo: (request: PeerRequest) => PeerReply | null): void {
+  harness.responders.set(bolt.id, ({ caller, request, end }) => {
     const reply = replyTo(request);
     if (reply !== null) return end({ ok: true, reply });
     bolt.serve({ type: "bolt", bolt: caller.id }, request, (own) => end({ ok: true, reply: own }));
@@ -79,7 +79,7 @@ function withoutLog({ type }: PeerRequest): PeerReply | null {
 }
 
 /** Removes west, and returns the order that undoes its removals. */
-function cutWest(east: BenchBolt): (sinceMs: number | null) => AdminAnswer {
+function cutWest(east: HarnessBolt): (sinceMs: number | null) => AdminAnswer {
   const removed = east.execute({ type: "remove", bolt: "west", cut: null, recovery: null, dryRun: false });
   const cut = removed.type === "removed" ? removed.cut : [];
   return (sinceMs) => east.execute({ type: "removals-undo", bolt: "west", cut, sinceMs, dryRun: false });
@@ -105,15 +105,15 @@ test.each([
 });
 
 test("an older database's tombstone of an earlier spanner does not remove the machine from this one", () => {
-  const { bench, east, west } = runningBolts(["east", "west"]);
+  const { harness, east, west } = runningBolts(["east", "west"]);
   const state = { type: "removed", kind: "remove", last: { ...firstPlacement(east.id), generation: 2 } } as const;
   const record = { envoy: envoyOf("web"), hostname: hostOf("web"), placedBy: "route", token: null, state } as const;
   east.crash();
   east.write([{ type: "envoy", record, assignment: earlierAssignment(east, "web") }]);
   east.boot();
   checkIn(west, "web");
-  bench.link();
-  bench.run(5_000);
+  harness.link();
+  harness.run(5_000);
   expect(said(checkIn(west, "web"))).toBe("placed");
 });
 
@@ -143,72 +143,72 @@ test("PL-19 an undoing ends with the removal of the bolt that signed it", () => 
 test.each(["no pages", "ever new pages"])(
   "a peer that replies with %s does not keep a bolt from its other peers",
   (way) => {
-    const { bench, east, west, north } = runningBolts(["east", "west", "north"]);
-    bench.wayUs = 500_000;
+    const { harness, east, west, north } = runningBolts(["east", "west", "north"]);
+    harness.wayUs = 500_000;
     offer(west, north, removalOf("web", east));
     offer(north, east, removalOf("other", east));
     const pages = Array.from({ length: 100 }, (_, at) => pageOf(west, [removalOf(`made-up${at}`, east)]));
     pages.sort((a, b) => (pageIdOf(a) < pageIdOf(b) ? -1 : 1));
-    answerFor(bench, west, ({ type }) => {
+    answerFor(harness, west, ({ type }) => {
       if (type === "removal-digests")
         return { type, buckets: [{ bucket: 0, digest: "0".repeat(32) }], isChecked: true };
       const page = type === "removal-pages" ? pages.shift() : undefined;
       if (page === undefined) return null;
       return { type: "removal-pages", pages: way === "no pages" ? [] : [page], next: pageIdOf(page) };
     });
-    bench.link(east, west);
-    bench.link(east, north);
-    bench.run(way === "no pages" ? 8_000 : 30_000);
+    harness.link(east, west);
+    harness.link(east, north);
+    harness.run(way === "no pages" ? 8_000 : 30_000);
     expect(east.machine.ledger.log.removalsOf(envoyOf("web"))).toHaveLength(1);
   },
 );
 
 test("PL-104 a peer without a log ends the wait, and the check stays on while another member is missing", () => {
-  const { bench, east, west, north } = runningBolts(["east", "west", "north"], { catchUpUs: ofMs(60_000) });
-  answerFor(bench, west, withoutLog);
-  bench.link(east, west);
-  bench.run(2_000);
+  const { harness, east, west, north } = runningBolts(["east", "west", "north"], { catchUpUs: ofMs(60_000) });
+  answerFor(harness, west, withoutLog);
+  harness.link(east, west);
+  harness.run(2_000);
   expect([said(checkIn(east, "web")), east.status().removalsUnchecked]).toEqual(["same", true]);
-  bench.link(east, north);
-  bench.run(2_000);
+  harness.link(east, north);
+  harness.run(2_000);
   expect(east.status().removalsUnchecked).toBeUndefined();
 });
 
 test("PL-104 a bolt that starts alone waits five minutes at most", () => {
-  const { bench, east } = runningBolts(["east", "west"]);
+  const { harness, east } = runningBolts(["east", "west"]);
   const { catchUpUs: _, ...usual } = east.config;
   east.config = { ...usual, tier1Us: ofMs(3_600_000), tier2Us: ofMs(3_600_000) };
   east.restart();
-  bench.run(299_000);
+  harness.run(299_000);
   expect(east.status().removalsUnchecked).toBeUndefined();
-  bench.run(2_000);
+  harness.run(2_000);
   expect([said(checkIn(east, "web")), east.status().removalsUnchecked]).toEqual(["same", true]);
 });
 
 test("PL-102 a bolt without a log is given the removal although it had no record of the machine", () => {
-  const { bench, east, west } = runningBolts(["east", "west"]);
-  answerFor(bench, west, withoutLog);
-  bench.link();
+  const { harness, east, west } = runningBolts(["east", "west"]);
+  answerFor(harness, west, withoutLog);
+  harness.link();
   checkIn(east, "web");
   expect(takeOut(east, "web")).toMatchObject({ type: "taken-out", missing: [] });
   expect(west.machine.ledger.get(envoyOf("web"))?.record.state.type).toBe("removed");
 });
 
 test("a restored bolt that takes a tombstone back from its fleet logs no second removal", () => {
-  const { bench, east, west, north } = runningBolts(["east", "west", "north"]);
-  bench.link();
+  const { harness, east, west, north } = runningBolts(["east", "west", "north"]);
+  harness.link();
   checkIn(north, "web");
-  bench.run(25_000);
+  harness.run(25_000);
   north.crash();
-  bench.run(10_000);
+  harness.run(10_000);
   expect(east.execute({ type: "takeover", bolt: "north", dryRun: false })).toMatchObject({ type: "fenced" });
-  bench.run(3_000);
+  harness.run(3_000);
   const image = west.disk.image();
   expect(takeOut(west, "web").type).toBe("taken-out");
-  bench.run(25_000);
+  harness.run(25_000);
   restoreDisk(west, image);
-  bench.link();
-  bench.run(25_000);
+  harness.link();
+  harness.run(25_000);
   expect(west.machine.ledger.get(envoyOf("web"))?.record.state.type).toBe("removed");
   expect(east.machine.ledger.log.removalsOf(envoyOf("web"))).toHaveLength(1);
 });

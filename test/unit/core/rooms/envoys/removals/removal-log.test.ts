@@ -15,7 +15,7 @@ import { signDraft } from "../../../../../../src/core/driver/drafts.ts";
 import { pageSetting, savedPages } from "../../../../../../src/core/protocol/removals.ts";
 import { RemovalLog, writerPagesMax } from "../../../../../../src/core/rooms/envoys/removals/removal-log.ts";
 import { decodeFrame, encodeFrame } from "../../../../../../src/core/wire/frames.ts";
-import { hostOf } from "../../../../../support/bench-agents.ts";
+import { hostOf } from "../../../../../support/harness-agents.ts";
 import { envoyOf, keyOf, signerOf, toySignatures } from "../../../../../support/toy-signatures.ts";
 
 const writer = keyOf("north");

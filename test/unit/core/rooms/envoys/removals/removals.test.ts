@@ -6,15 +6,15 @@ import { ofMs } from "../../../../../../src/core/kernel/time.ts";
 import type { AdminAnswer } from "../../../../../../src/core/protocol/admin.ts";
 import type { Write } from "../../../../../../src/core/protocol/durable.ts";
 import { runChecks } from "../../../../../../src/adapters/checks/checks.ts";
-import { checkIn, checkInOf, hostOf } from "../../../../../support/bench-agents.ts";
-import type { BenchBolt } from "../../../../../support/bench-bolt.ts";
-import { restoreDisk, runningBolts } from "../../../../../support/bench-gossip.ts";
+import { checkIn, checkInOf, hostOf } from "../../../../../support/harness-agents.ts";
+import type { HarnessBolt } from "../../../../../support/harness-bolt.ts";
+import { restoreDisk, runningBolts } from "../../../../../support/harness-gossip.ts";
 import { playLines } from "../../../../../support/play-lines.ts";
 import { askSim } from "../../../../../support/sim-fleet.ts";
 import { signAssignment, signReceipt } from "../../../../../../src/core/wire/statements.ts";
 import { envoyOf, keyOf, signerOf } from "../../../../../support/toy-signatures.ts";
 
-function takeOut(bolt: BenchBolt, envoy: string): AdminAnswer {
+function takeOut(bolt: HarnessBolt, envoy: string): AdminAnswer {
   return bolt.execute({ type: "take-out", envoy, kind: "remove", dryRun: false });
 }
 
@@ -22,14 +22,14 @@ function said(reply: AgentReply | undefined): string | undefined {
   return reply !== undefined && "refusal" in reply ? reply.refusal.code : reply?.type;
 }
 
-function tombstoneOf(bolt: BenchBolt, name: string): Write {
+function tombstoneOf(bolt: HarnessBolt, name: string): Write {
   const state = { type: "removed", kind: "remove", last: firstPlacement(bolt.id) } as const;
   const record = { envoy: envoyOf(name), hostname: hostOf(name), placedBy: "route", token: null, state } as const;
   return { type: "envoy", record, assignment: null };
 }
 
 /** Has the bolt serve this key under the hostname of `name`. */
-function serveAs(bolt: BenchBolt, key: string, name: string): void {
+function serveAs(bolt: HarnessBolt, key: string, name: string): void {
   const taken = { genesis: bolt.beacon().message.genesis, envoy: envoyOf(key), hostname: hostOf(name) };
   const placed = { ...taken, placement: firstPlacement(bolt.id) };
   const assignment = signAssignment({ ...placed, issuer: bolt.id, addresses: [], tlsPin: "" }, signerOf(bolt.id));
@@ -40,64 +40,64 @@ function serveAs(bolt: BenchBolt, key: string, name: string): void {
   });
 }
 
-function checksOf(bolt: BenchBolt): string[] {
+function checksOf(bolt: HarnessBolt): string[] {
   return runChecks(bolt.status(), {}).flatMap(({ check, result }) => (result === "ok" ? [] : [check]));
 }
 
 test("PL-102 the answer names who has not heard, and a third bolt passes the removal on", () => {
-  const { bench, east, west, north } = runningBolts(["east", "west", "north"]);
-  bench.link(east, west);
-  bench.link(west, north);
+  const { harness, east, west, north } = runningBolts(["east", "west", "north"]);
+  harness.link(east, west);
+  harness.link(west, north);
   checkIn(east, "web");
   const adopted = { held: adoptedBy(adoptedBy(firstPlacement(east.id), west.id), north.id) };
   expect(said(checkIn(north, "web", adopted))).toBe("same");
   expect(takeOut(east, hostOf("web"))).toMatchObject({ type: "taken-out", missing: ["north"] });
   expect(said(checkIn(west, "web"))).toBe("ENVOY_REMOVED");
-  bench.run(500);
+  harness.run(500);
   expect([north.machine.counters().envoys, said(checkIn(north, "web", adopted))]).toEqual([0, "ENVOY_REMOVED"]);
 });
 
 test("PL-19 a bolt whose disk has failed refuses a removed machine that it cannot strike from its records", () => {
-  const { bench, east, west } = runningBolts(["east", "west"]);
+  const { harness, east, west } = runningBolts(["east", "west"]);
   const adopted = { held: adoptedBy(firstPlacement(east.id), west.id) };
   checkIn(east, "web");
   checkIn(west, "web", adopted);
   takeOut(east, hostOf("web"));
   west.breakDisk("full");
-  bench.link();
-  bench.run(500);
+  harness.link();
+  harness.run(500);
   expect(said(checkIn(west, "web", adopted))).toBe("ENVOY_REMOVED");
 });
 
 test("PL-104 a restored bolt keeps an agent waiting for a peer, and warns while it serves without one", () => {
-  const { bench, east } = runningBolts(["east", "west"], { catchUpUs: ofMs(10_000) });
+  const { harness, east } = runningBolts(["east", "west"], { catchUpUs: ofMs(10_000) });
   const ask = (ms: number, meanwhile = (): void => undefined): string | undefined => {
     const replies: AgentReply[] = [];
     east.sendAsAgent(envoyOf("web"), checkInOf(east, "web"), (reply) => replies.push(reply));
     meanwhile();
-    bench.run(ms);
+    harness.run(ms);
     return said(replies[0]);
   };
-  expect(ask(100, () => bench.link())).toBe("same");
+  expect(ask(100, () => harness.link())).toBe("same");
   const image = east.disk.image();
   takeOut(east, hostOf("web"));
   restoreDisk(east, image);
   expect([ask(9_000), checksOf(east).includes("removals")]).toEqual(["REMEMBERING", false]);
   expect([ask(1_100), checksOf(east).includes("removals")]).toEqual(["same", true]);
   restoreDisk(east, image);
-  expect([ask(100, () => bench.link()), checksOf(east).includes("removals")]).toEqual(["ENVOY_REMOVED", false]);
+  expect([ask(100, () => harness.link()), checksOf(east).includes("removals")]).toEqual(["ENVOY_REMOVED", false]);
 });
 
 test("the tombstones of an older database enter the log, and end no later enrollment", () => {
-  const { bench, east, west } = runningBolts(["east", "west"]);
+  const { harness, east, west } = runningBolts(["east", "west"]);
   const names = Array.from({ length: 1_500 }, (_, at) => `web${at}`);
   east.crash();
   east.write(names.map((name) => tombstoneOf(east, name)));
   east.boot();
   const again = { held: { ...firstPlacement(west.id), generation: 3 } };
   checkIn(west, "web0", again);
-  bench.link();
-  bench.run(5_000);
+  harness.link();
+  harness.run(5_000);
   west.restart();
   expect(names.filter((name) => west.machine.ledger.log.removalsOf(envoyOf(name)).length !== 1)).toEqual([]);
   expect(said(checkIn(west, "web1", { held: firstPlacement(east.id) }))).toBe("ENVOY_REMOVED");
@@ -107,13 +107,13 @@ test("the tombstones of an older database enter the log, and end no later enroll
 test.each(["east", "west"] as const)(
   "EN-101 a hostname that east shares with a key at %s is found, and ambiguous",
   (at) => {
-    const { bench, ...bolts } = runningBolts(["east", "west"]);
+    const { harness, ...bolts } = runningBolts(["east", "west"]);
     const { east } = bolts;
-    bench.link();
+    harness.link();
     serveAs(east, "old", "web");
     expect(checksOf(east)).not.toContain("hostnames");
     serveAs(bolts[at], "new", "web");
-    bench.run(5_000);
+    harness.run(5_000);
     expect([east.status().sharedHostnames, checksOf(east).includes("hostnames")]).toEqual([[hostOf("web")], true]);
     expect(takeOut(east, hostOf("web"))).toMatchObject({ refusal: { code: "ENVOY_AMBIGUOUS" } });
     takeOut(east, envoyOf("new"));
@@ -123,12 +123,12 @@ test.each(["east", "west"] as const)(
 );
 
 test("PL-105 a cut lists the thief's removals by time, and leaves out whose hostname was given away", () => {
-  const { bench, east, west } = runningBolts(["east", "west"]);
-  bench.link();
+  const { harness, east, west } = runningBolts(["east", "west"]);
+  harness.link();
   for (const name of ["early", "late", "taken", "own"]) checkIn(east, name);
   takeOut(west, hostOf("early"));
-  bench.run(5_000);
-  const sinceMs = bench.wallMs;
+  harness.run(5_000);
+  const sinceMs = harness.wallMs;
   for (const name of ["late", "taken"]) takeOut(west, hostOf(name));
   takeOut(east, hostOf("own"));
   serveAs(east, "successor", "taken");

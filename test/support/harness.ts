@@ -9,7 +9,7 @@ import { after, micros, ofMs, toMs, type Micros } from "../../src/core/kernel/ti
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import type { PeerNotification } from "../../src/core/protocol/peer.ts";
 import type { BoltConfig, CallOutcome } from "../../src/core/rooms/context.ts";
-import { BenchBolt, type BenchCall, type BenchContext, type PendingEvent } from "./bench-bolt.ts";
+import { HarnessBolt, type HarnessCall, type HarnessContext, type PendingEvent } from "./harness-bolt.ts";
 import { RosterScript } from "./roster-builder.ts";
 import { keyOf } from "./toy-signatures.ts";
 
@@ -18,20 +18,20 @@ type Due = Pick<PendingEvent, "at" | "perform">;
 const late = { ok: false, why: "late", perhapsDone: true } as const;
 const unreachable = { ok: false, why: "unreachable", perhapsDone: false } as const;
 
-export class Bench implements BenchContext {
-  /** The rows that all bolts begin with; none unless the bench was made with names. */
+export class Harness implements HarnessContext {
+  /** The rows that all bolts begin with; none unless the harness was made with names. */
   readonly script: RosterScript = new RosterScript();
-  readonly bolts: Map<BoltId, BenchBolt> = new Map();
+  readonly bolts: Map<BoltId, HarnessBolt> = new Map();
   pending: PendingEvent[] = [];
   now: Micros = micros(5_000_000);
   /** The delay of each message and each sync. */
   wayUs = 0;
   /** Whether a message arrives, by the group or by a stream; calls are blocked by `cut`. */
-  carries: (from: BenchBolt, to: BenchBolt, say: PeerNotification, way: "group" | "stream") => boolean = () => true;
+  carries: (from: HarnessBolt, to: HarnessBolt, say: PeerNotification, way: "group" | "stream") => boolean = () => true;
   /** Handlers of the test for calls to these URLs and bolts. */
-  readonly responders: Map<string, (call: BenchCall) => void> = new Map();
+  readonly responders: Map<string, (call: HarnessCall) => void> = new Map();
   readonly cuts: Set<string> = new Set();
-  readonly #open = new Set<BenchCall>();
+  readonly #open = new Set<HarnessCall>();
   readonly #startedAt: Micros = this.now;
   #wallStartMs = 1_800_000_000_000;
 
@@ -48,40 +48,40 @@ export class Bench implements BenchContext {
   }
 
   /** Starts a bolt on a disk that holds these rows. */
-  bolt(name: string, config: Partial<BoltConfig> = {}, rows: readonly SignedRow[] = this.script.rows): BenchBolt {
-    const bolt = new BenchBolt(this, name, config);
+  bolt(name: string, config: Partial<BoltConfig> = {}, rows: readonly SignedRow[] = this.script.rows): HarnessBolt {
+    const bolt = new HarnessBolt(this, name, config);
     bolt.write(rows.map((row) => ({ type: "row", row }) as const));
     this.bolts.set(bolt.id, bolt);
     bolt.boot();
     return bolt;
   }
 
-  boot(names: readonly string[], config: Partial<BoltConfig> = {}): BenchBolt[] {
+  boot(names: readonly string[], config: Partial<BoltConfig> = {}): HarnessBolt[] {
     return names.map((name) => this.bolt(name, config));
   }
 
-  byName(name: string): BenchBolt {
+  byName(name: string): HarnessBolt {
     return required(this.bolts.get(keyOf(name)), `no bolt is called ${name}`);
   }
 
   /** Opens a stream between each two of these, or of all that run. */
-  link(...among: readonly BenchBolt[]): void {
+  link(...among: readonly HarnessBolt[]): void {
     const bolts = among.length > 0 ? among : [...this.bolts.values()].filter((bolt) => bolt.isUp());
     for (const [at, one] of bolts.entries()) for (const other of bolts.slice(at + 1)) this.setLink(one, other, true);
   }
 
-  setLink(one: BenchBolt, other: BenchBolt, up: boolean): void {
+  setLink(one: HarnessBolt, other: HarnessBolt, up: boolean): void {
     one.linked(other.id, up);
     other.linked(one.id, up);
   }
 
   /** Calls of the one do not reach the other. */
-  cut(from: BenchBolt, to: BenchBolt): void {
+  cut(from: HarnessBolt, to: HarnessBolt): void {
     this.cuts.add(`${from.name}>${to.name}`);
   }
 
   /** Exchanges all durable rows and profiles between these bolts, or between all. */
-  gossip(...among: readonly BenchBolt[]): void {
+  gossip(...among: readonly HarnessBolt[]): void {
     const bolts = among.length > 0 ? among : [...this.bolts.values()];
     const disks = bolts.map((bolt) => bolt.disk.image().saved());
     const rows = [...new Set(disks.flatMap((saved) => saved.rows))];
@@ -124,7 +124,7 @@ export class Bench implements BenchContext {
   }
 
   /** Sends a call on its way. */
-  call(call: BenchCall): void {
+  call(call: HarnessCall): void {
     const once = { ...call, end: (outcome: CallOutcome) => this.#open.delete(once) && call.end(outcome) };
     this.#open.add(once);
     this.pending.push({ type: "request", call: once, at: this.soon(), perform: () => this.#deliver(once) });
@@ -135,7 +135,7 @@ export class Bench implements BenchContext {
     return micros(this.now + this.wayUs);
   }
 
-  #deliver(call: BenchCall): void {
+  #deliver(call: HarnessCall): void {
     const { to, caller, request } = call;
     const answer = this.responders.get("url" in to ? to.url : to.bolt);
     if (answer !== undefined) return answer(call);
@@ -154,7 +154,7 @@ export class Bench implements BenchContext {
     });
   }
 
-  #behind(url: string): BenchBolt | undefined {
+  #behind(url: string): HarnessBolt | undefined {
     return [...this.bolts.values()].find(({ config }) => config.addresses.api.includes(url));
   }
 

@@ -8,16 +8,16 @@ import type { Bundle, LiveSettings } from "../../src/core/protocol/membership.ts
 import type { JoinClaim, JoinProof, PeerReply, PeerRequest } from "../../src/core/protocol/peer.ts";
 import type { BoltConfig } from "../../src/core/rooms/context.ts";
 import { signJoin } from "../../src/core/wire/join.ts";
-import type { BenchBolt } from "./bench-bolt.ts";
-import { Bench } from "./bench.ts";
+import type { HarnessBolt } from "./harness-bolt.ts";
+import { Harness } from "./harness.ts";
 import { signerOf } from "./toy-signatures.ts";
 
 type Order<Do extends AdminRequest["type"]> = Extract<AdminRequest, { type: Do }>;
 
-/** A bolt that founds a spanner. No message is carried from here on: rows travel by `bench.gossip()` alone. */
-export function found(bench: Bench, name: string, config: Partial<BoltConfig> = {}): BenchBolt {
-  bench.carries = () => false;
-  const bolt = bench.bolt(name, config);
+/** A bolt that founds a spanner. No message is carried from here on: rows travel by `harness.gossip()` alone. */
+export function found(harness: Harness, name: string, config: Partial<BoltConfig> = {}): HarnessBolt {
+  harness.carries = () => false;
+  const bolt = harness.bolt(name, config);
   const answer = bolt.execute({ type: "init", dryRun: false });
   if (answer.type !== "founded") throw new Error(`not founded: ${JSON.stringify(answer)}`);
   return bolt;
@@ -28,7 +28,7 @@ export interface Invite {
   readonly tokenSeed: Secret;
 }
 
-export function invite(bolt: BenchBolt, bound: Order<"invite">["bound"] = null, ttlMs: number = 3_600_000): Invite {
+export function invite(bolt: HarnessBolt, bound: Order<"invite">["bound"] = null, ttlMs: number = 3_600_000): Invite {
   const answer = bolt.execute({ type: "invite", ttlMs, bound, dryRun: false });
   if (answer.type !== "invited" || answer.bundle === null || answer.tokenSeed === null) {
     throw new Error(`not invited: ${JSON.stringify(answer)}`);
@@ -38,27 +38,27 @@ export function invite(bolt: BenchBolt, bound: Order<"invite">["bound"] = null, 
 
 /** A founder and an open invite of it. */
 export function founderWithInvite(ttlMs?: number): {
-  readonly bench: Bench;
-  readonly east: BenchBolt;
+  readonly harness: Harness;
+  readonly east: HarnessBolt;
   readonly ticket: Invite;
 } {
-  const bench = new Bench();
-  const east = found(bench, "east");
-  return { bench, east, ticket: invite(east, null, ttlMs) };
+  const harness = new Harness();
+  const east = found(harness, "east");
+  return { harness, east, ticket: invite(east, null, ttlMs) };
 }
 
 /** An invite bound to the bolt as it is configured. */
-export function inviteFor(minter: BenchBolt, joiner: BenchBolt): Invite {
+export function inviteFor(minter: HarnessBolt, joiner: HarnessBolt): Invite {
   return invite(minter, { key: joiner.id, name: joiner.config.name, patterns: joiner.config.patterns });
 }
 
-export function joinRequest({ bundle, tokenSeed }: Invite, ...from: readonly BenchBolt[]): Order<"join"> {
+export function joinRequest({ bundle, tokenSeed }: Invite, ...from: readonly HarnessBolt[]): Order<"join"> {
   const urls = from.map((bolt) => required(bolt.config.addresses.api[0], "a bolt has no url"));
   return { type: "join", bundle, tokenSeed, from: urls, linkLocal: false, dryRun: false };
 }
 
 /** The proof that a joiner presents with this invite. */
-export function proofOf({ bundle }: Invite, joiner: BenchBolt, over: Partial<JoinClaim> = {}): JoinProof {
+export function proofOf({ bundle }: Invite, joiner: HarnessBolt, over: Partial<JoinClaim> = {}): JoinProof {
   const { genesis, mint, tokenKey } = bundle;
   const { name, patterns, addresses } = joiner.config;
   const claim = { genesis, mint, tokenKey, key: joiner.id, name, patterns, addresses, ...over };
@@ -67,20 +67,20 @@ export function proofOf({ bundle }: Invite, joiner: BenchBolt, over: Partial<Joi
 
 /** A spanner of the first, which admits the others; all are linked and up to date. */
 export function spanner<Names extends readonly [string, ...string[]]>(
-  bench: Bench,
+  harness: Harness,
   ...[founder, ...names]: Names
-): { [At in keyof Names]: BenchBolt } {
-  const first = found(bench, founder);
+): { [At in keyof Names]: HarnessBolt } {
+  const first = found(harness, founder);
   const others = names.map((name) => {
-    const bolt = bench.bolt(name);
+    const bolt = harness.bolt(name);
     const answer = bolt.execute(joinRequest(invite(first), first));
     if (answer.type !== "joined") throw new Error(`not joined: ${JSON.stringify(answer)}`);
     return bolt;
   });
-  bench.gossip();
-  bench.settle();
-  bench.link();
-  return [first, ...others] as { [At in keyof Names]: BenchBolt };
+  harness.gossip();
+  harness.settle();
+  harness.link();
+  return [first, ...others] as { [At in keyof Names]: HarnessBolt };
 }
 
 /** A reload of server.yaml. */
@@ -91,7 +91,7 @@ export function reload(patterns: readonly string[], over: Partial<LiveSettings> 
 }
 
 /** One bolt leaves, and another one, which never was a member, succeeds it. */
-export function leaveTo(leaver: BenchBolt, heir: BenchBolt): void {
+export function leaveTo(leaver: HarnessBolt, heir: HarnessBolt): void {
   const genesis = required(leaver.roster.view().genesis, "the leaving bolt is no member");
   const consent = heir.execute({ type: "consent", genesis, leaver: leaver.id });
   if (consent.type !== "consent") throw new Error(`no consent: ${JSON.stringify(consent)}`);
@@ -104,10 +104,10 @@ export function leaveTo(leaver: BenchBolt, heir: BenchBolt): void {
 }
 
 /** Performs events up to the request or reply of such a call, and loses that message. */
-export function loseMessage(bench: Bench, what: "request" | "reply", ask: PeerRequest["type"]): void {
-  const lost = bench.until((next) => next.type === what && next.call.request.type === ask);
+export function loseMessage(harness: Harness, what: "request" | "reply", ask: PeerRequest["type"]): void {
+  const lost = harness.until((next) => next.type === what && next.call.request.type === ask);
   if ("call" in lost) lost.call.end({ ok: false, why: "late", perhapsDone: true });
-  bench.settle();
+  harness.settle();
 }
 
 /** The code of a refusal, or the type of the answer. */

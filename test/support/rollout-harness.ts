@@ -1,4 +1,4 @@
-/** Bolts of a bench with machines that check in, apply and report as agents do, and that a version can harm. */
+/** Bolts of a harness with machines that check in, apply and report as agents do, and that a version can harm. */
 import { ownSoftware, type AgentReply } from "../../src/core/fleet-model/agent.ts";
 import { firstPlacement, type Placement } from "../../src/core/fleet-model/placement.ts";
 import type { Run } from "../../src/core/fleet-model/run.ts";
@@ -12,9 +12,9 @@ import type { PublishOptions } from "../../src/core/protocol/policy.ts";
 import type { RolloutStatus } from "../../src/core/protocol/rollouts.ts";
 import type { BoltConfig } from "../../src/core/rooms/context.ts";
 import { policySaying } from "../../sim/scenario/publish.ts";
-import { checkIn, hostOf, reportOf } from "./bench-agents.ts";
-import type { BenchBolt } from "./bench-bolt.ts";
-import { Bench } from "./bench.ts";
+import { checkIn, hostOf, reportOf } from "./harness-agents.ts";
+import type { HarnessBolt } from "./harness-bolt.ts";
+import { Harness } from "./harness.ts";
 import { envoyOf } from "./toy-signatures.ts";
 
 const intervalMs = 10_000;
@@ -32,9 +32,9 @@ export function planOf(...waves: readonly (string | WaveMachines)[]): Plan {
 
 export const oneCanary: WaveMachines = { type: "canaries", count: 1 };
 
-export class BenchMachine {
+export class HarnessMachine {
   readonly name: string;
-  bolt: BenchBolt;
+  bolt: HarnessBolt;
   held: Placement;
   isOn = true;
   /** An agent of an earlier release keeps no stamp. */
@@ -57,7 +57,7 @@ export class BenchMachine {
   #last: Run | null = null;
   readonly #texts: ReadonlyMap<string, string>;
 
-  constructor(name: string, bolt: BenchBolt, texts: ReadonlyMap<string, string>) {
+  constructor(name: string, bolt: HarnessBolt, texts: ReadonlyMap<string, string>) {
     this.name = name;
     this.bolt = bolt;
     this.held = firstPlacement(bolt.id);
@@ -131,36 +131,36 @@ export class BenchMachine {
   }
 }
 
-export class RolloutBench {
-  readonly bench: Bench;
-  readonly machines: BenchMachine[] = [];
+export class RolloutHarness {
+  readonly harness: Harness;
+  readonly machines: HarnessMachine[] = [];
   /** The text of each catalog, by its fingerprint. */
   readonly #texts = new Map<string, string>();
 
   /** Starts linked bolts with these machines, which have run the version "old" from the first bolt. */
   constructor(fleets: Readonly<Record<string, readonly string[]>>, configs: Record<string, Partial<BoltConfig>> = {}) {
     const names = Object.keys(fleets);
-    this.bench = new Bench(...names);
+    this.harness = new Harness(...names);
     const pace = { checkinUs: ofMs(intervalMs), tier1Us: ofMs(5_000) };
-    const bolts = names.map((name) => this.bench.bolt(name, { ...pace, ...configs[name] }));
-    this.bench.link();
-    this.bench.run(1_000);
+    const bolts = names.map((name) => this.harness.bolt(name, { ...pace, ...configs[name] }));
+    this.harness.link();
+    this.harness.run(1_000);
     for (const bolt of bolts) for (const name of fleets[bolt.name] ?? []) this.add(name, bolt.name);
     this.publish(names[0] ?? "", "old", null);
     this.pass(2);
   }
 
-  add(name: string, bolt: string): BenchMachine {
-    const machine = new BenchMachine(name, this.bolt(bolt), this.#texts);
+  add(name: string, bolt: string): HarnessMachine {
+    const machine = new HarnessMachine(name, this.bolt(bolt), this.#texts);
     this.machines.push(machine);
     return machine;
   }
 
-  bolt(name: string): BenchBolt {
-    return this.bench.byName(name);
+  bolt(name: string): HarnessBolt {
+    return this.harness.byName(name);
   }
 
-  machine(name: string): BenchMachine {
+  machine(name: string): HarnessMachine {
     return required(
       this.machines.find((one) => one.name === name),
       `no machine is called ${name}`,
@@ -177,9 +177,9 @@ export class RolloutBench {
   /** Lets so many check-in intervals pass. */
   pass(intervals: number): void {
     for (let left = intervals; left > 0; left--) {
-      this.bench.run(intervalMs / 2);
+      this.harness.run(intervalMs / 2);
       for (const machine of this.machines) if (machine.isOn && machine.bolt.isUp()) machine.contact();
-      this.bench.run(intervalMs / 2);
+      this.harness.run(intervalMs / 2);
     }
   }
 
@@ -196,8 +196,8 @@ export class RolloutBench {
   /** Opens or closes all streams and the multicast of a bolt. */
   connect(name: string, isUp: boolean): void {
     const bolt = this.bolt(name);
-    for (const other of this.bench.bolts.values()) if (other !== bolt) this.bench.setLink(bolt, other, isUp);
-    this.bench.carries = (from, to) => isUp || (from !== bolt && to !== bolt);
+    for (const other of this.harness.bolts.values()) if (other !== bolt) this.harness.setLink(bolt, other, isUp);
+    this.harness.carries = (from, to) => isUp || (from !== bolt && to !== bolt);
   }
 
   /** Hands a machine over, and has its agent follow. */

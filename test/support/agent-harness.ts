@@ -70,7 +70,7 @@ export interface SentRequest {
   readonly adoption: AdoptionRequest | null;
 }
 
-export class AgentBench implements AgentPorts {
+export class AgentHarness implements AgentPorts {
   agent: AgentDriver;
   clock: Micros = micros(0);
   readonly #boot: Partial<AgentBoot>;
@@ -237,11 +237,11 @@ export const lost: AgentOutcome = { ok: false, why: "unreachable" };
 export const catalog = (digit: string): Catalog => ({ fingerprint: digit.repeat(32), bytes: encodeCatalog([]) });
 
 /** An agent in a isOnce with a place at east, which answers at once and has nothing new unless told otherwise. */
-export function servedAgent(work: SavedWork | null = null): AgentBench {
+export function servedAgent(work: SavedWork | null = null): AgentHarness {
   const saved = { ...savedAt(firstPlacement(east)), fallback: null };
-  const bench = new AgentBench({ saved, work, isOnce: true, interval: ofMs(intervalMs) });
-  bench.respond = () => same;
-  return bench;
+  const harness = new AgentHarness({ saved, work, isOnce: true, interval: ofMs(intervalMs) });
+  harness.respond = () => same;
+  return harness;
 }
 
 /** A bolt that has this catalog and takes every run. */

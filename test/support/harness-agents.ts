@@ -1,4 +1,4 @@
-/** Requests of agents to a bolt of a bench, as if the bolt had placed them. */
+/** Requests of agents to a bolt of a harness, as if the bolt had placed them. */
 import type { AgentReply, AgentRequest, CheckIn } from "../../src/core/fleet-model/agent.ts";
 import { firstPlacement, handedTo } from "../../src/core/fleet-model/placement.ts";
 import type { Run } from "../../src/core/fleet-model/run.ts";
@@ -7,8 +7,8 @@ import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import type { Write } from "../../src/core/protocol/durable.ts";
 import { signAssignment, signReceipt } from "../../src/core/wire/statements.ts";
-import type { BenchBolt } from "./bench-bolt.ts";
-import { Bench } from "./bench.ts";
+import type { HarnessBolt } from "./harness-bolt.ts";
+import { Harness } from "./harness.ts";
 import { envoyOf, keyOf, signerOf } from "./toy-signatures.ts";
 
 export function hostOf(name: string): Hostname {
@@ -19,7 +19,7 @@ export function hostOf(name: string): Hostname {
 export const withoutStatements = { receipt: null, assignment: null } as const;
 
 /** A check-in with the receipt of its placement and the assignment for it. */
-export function checkInOf(bolt: BenchBolt, name: string, over: Partial<CheckIn> = {}): CheckIn {
+export function checkInOf(bolt: HarnessBolt, name: string, over: Partial<CheckIn> = {}): CheckIn {
   const { held = firstPlacement(bolt.id) } = over;
   const genesis = required(bolt.roster.view().genesis, "a bolt without a spanner places nobody");
   const taken = { genesis, envoy: envoyOf(name), hostname: hostOf(name), placement: held };
@@ -39,22 +39,22 @@ export function checkInOf(bolt: BenchBolt, name: string, over: Partial<CheckIn> 
   };
 }
 
-export function checkIn(bolt: BenchBolt, name: string, over: Partial<CheckIn> = {}): AgentReply {
+export function checkIn(bolt: HarnessBolt, name: string, over: Partial<CheckIn> = {}): AgentReply {
   return bolt.askAsAgent(envoyOf(name), checkInOf(bolt, name, over));
 }
 
-export function reportOf(bolt: BenchBolt, name: string, run: Run, held = firstPlacement(bolt.id)): AgentRequest {
+export function reportOf(bolt: HarnessBolt, name: string, run: Run, held = firstPlacement(bolt.id)): AgentRequest {
   return { type: "report", hostname: hostOf(name), held, run };
 }
 
-/** A bolt that has handed `count` envoys over, evenly to `targets`, whose replies the bench gives. */
+/** A bolt that has handed `count` envoys over, evenly to `targets`, whose replies the harness gives. */
 export function boltAfterHandOvers(
   count: number,
   targets: readonly string[],
   hasCome: (envoy: EnvoyId) => boolean = () => true,
-): { readonly bench: Bench; readonly bolt: BenchBolt } {
-  const bench = new Bench("north", ...targets);
-  const bolt = bench.bolt("north");
+): { readonly harness: Harness; readonly bolt: HarnessBolt } {
+  const harness = new Harness("north", ...targets);
+  const bolt = harness.bolt("north");
   bolt.crash();
   const writes = Array.from({ length: count }, (_, at): Write => {
     const target = required(targets[at % targets.length], "an envoy is sent to nobody");
@@ -67,11 +67,11 @@ export function boltAfterHandOvers(
   bolt.boot();
   for (const target of targets.map(keyOf)) {
     bolt.linked(target, true);
-    bench.responders.set(target, ({ request, end }) => {
+    harness.responders.set(target, ({ request, end }) => {
       if (request.type !== "arrived") return;
       const envoys = request.envoys.map(({ envoy }) => envoy).filter(hasCome);
       end({ ok: true, reply: { type: "arrived", envoys } });
     });
   }
-  return { bench, bolt };
+  return { harness, bolt };
 }

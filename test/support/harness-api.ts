@@ -1,4 +1,4 @@
-/** The REST verbs and vigocli in front of a bolt of the bench, for callers of any name and role. */
+/** The REST verbs and vigocli in front of a bolt of the harness, for callers of any name and role. */
 import type { Role } from "../../src/core/protocol/access.ts";
 import type { Caller } from "../../src/programs/admin-api/access/caller.ts";
 import { Makers } from "../../src/programs/admin-api/access/makers.ts";
@@ -9,26 +9,26 @@ import { verbs, type AnswerJson, type VerbName } from "../../src/programs/admin-
 import { fieldsOf, type Answer } from "../../src/programs/cli/session.ts";
 import { done } from "../../src/core/kernel/refusal.ts";
 import type { CliHost } from "../../src/programs/cli/host.ts";
-import type { BenchBolt } from "./bench-bolt.ts";
-import type { Bench } from "./bench.ts";
+import type { HarnessBolt } from "./harness-bolt.ts";
+import type { Harness } from "./harness.ts";
 import { runAt, type Run } from "./cli-world.ts";
 import { accessTokens } from "./web-options.ts";
 
-export class BenchApi {
+export class HarnessApi {
   /** The policy that a publish finds in stacks/. */
   stacks: Uint8Array = new Uint8Array(0);
   /** The setting `policy.remote_publish`. */
   remotePublish = false;
   readonly #answerer: Answerer;
 
-  constructor(bench: Bench, bolt: BenchBolt) {
+  constructor(harness: Harness, bolt: HarnessBolt) {
     const ask: AskBolt = (user, request, order) =>
       new Promise((resolve) => {
         let isAnswered = false;
         bolt.driver.onAdmin(user, request, (answer) => ((isAnswered = true), resolve(answer)), order);
-        bench.settle();
-        for (const { end } of [...bench.bolts.values()].flatMap(({ pushes }) => pushes.splice(0))) end(true);
-        if (!isAnswered) bench.run(30_000);
+        harness.settle();
+        for (const { end } of [...harness.bolts.values()].flatMap(({ pushes }) => pushes.splice(0))) end(true);
+        if (!isAnswered) harness.run(30_000);
       });
     const onUnnamed = (kind: string, field: string): never => {
       throw new Error(`no schema names the field ${field} of ${kind}`);

@@ -1,4 +1,4 @@
-/** One bolt of a bench: the real machine and driver, with the ports of the bench. */
+/** One bolt of a harness: the real machine and driver, with the ports of the harness. */
 import { DiskStore } from "../../sim/world/disk-store.ts";
 import { SimDisk } from "../../sim/world/disk.ts";
 import { Bolt } from "../../src/core/bolt/bolt.ts";
@@ -23,12 +23,12 @@ import type { BoltConfig, CallOutcome, CallTarget, Note } from "../../src/core/r
 import { signBeacon } from "../../src/core/wire/datagram.ts";
 import type { Frame } from "../../src/core/wire/frame.ts";
 import { signRow } from "../../src/core/wire/rows.ts";
-import { benchConfig } from "./bolt-config.ts";
+import { harnessConfig } from "./bolt-config.ts";
 import { keyOf, signerOf, toySignatures } from "./toy-signatures.ts";
 
 /** A call of one bolt to another, until its caller has an outcome. */
-export interface BenchCall {
-  readonly caller: BenchBolt;
+export interface HarnessCall {
+  readonly caller: HarnessBolt;
   readonly to: CallTarget;
   readonly request: PeerRequest;
   /** The timeout of its caller. */
@@ -39,23 +39,23 @@ export interface BenchCall {
 
 /** An effect that was requested and is still pending. `sync`: that of a disk, with all requests that wait for it. */
 export type PendingEvent = { readonly at: Micros; readonly perform: () => void } & (
-  | { readonly type: "sync" | "say" | "copy"; readonly bolt: BenchBolt }
-  | { readonly type: "request"; readonly call: BenchCall }
-  | { readonly type: "reply"; readonly call: BenchCall; readonly reply: PeerReply }
+  | { readonly type: "sync" | "say" | "copy"; readonly bolt: HarnessBolt }
+  | { readonly type: "request"; readonly call: HarnessCall }
+  | { readonly type: "reply"; readonly call: HarnessCall; readonly reply: PeerReply }
 );
 
-/** The services of a bench for its bolts. */
-export interface BenchContext {
+/** The services of a harness for its bolts. */
+export interface HarnessContext {
   readonly now: Micros;
   readonly wallMs: number;
-  readonly bolts: ReadonlyMap<BoltId, BenchBolt>;
+  readonly bolts: ReadonlyMap<BoltId, HarnessBolt>;
   readonly pending: PendingEvent[];
-  readonly carries: (from: BenchBolt, to: BenchBolt, say: PeerNotification, way: "group" | "stream") => boolean;
+  readonly carries: (from: HarnessBolt, to: HarnessBolt, say: PeerNotification, way: "group" | "stream") => boolean;
   /** The delay of each message and each sync. */
   readonly wayUs: number;
   /** The arrival of a message that is sent now. */
   soon(): Micros;
-  call(call: BenchCall): void;
+  call(call: HarnessCall): void;
   perform(happening: PendingEvent): void;
   settle(): void;
 }
@@ -82,7 +82,7 @@ interface Life {
   readonly store: DiskStore;
 }
 
-export class BenchBolt {
+export class HarnessBolt {
   readonly id: BoltId;
   readonly name: string;
   readonly disk: SimDisk = new SimDisk();
@@ -98,19 +98,19 @@ export class BenchBolt {
   aheadMs = 0;
   morePorts: Pick<Ports, "copies"> = {};
   wakeAt: Micros | undefined;
-  readonly #bench: BenchContext;
+  readonly #harness: HarnessContext;
   #life: Life | null = null;
   #draws = 0;
   /** Changes with each start, because two lives with equal draws would write as one. */
   #seed = 7;
   #drawn: "token-key" | "recovery-key" = "token-key";
 
-  constructor(bench: BenchContext, name: string, config: Partial<BoltConfig>) {
-    this.#bench = bench;
+  constructor(harness: HarnessContext, name: string, config: Partial<BoltConfig>) {
+    this.#harness = harness;
     this.name = name;
     this.id = keyOf(name);
     this.source = `host of ${name}`;
-    this.config = { ...benchConfig(name), ...config };
+    this.config = { ...harnessConfig(name), ...config };
   }
 
   get machine(): Bolt {
@@ -146,14 +146,14 @@ export class BenchBolt {
       files: [...this.disk.files.held.keys()],
       wallMs: this.#wallMs(),
     };
-    const machine = Bolt.create(boot, this.#bench.now);
+    const machine = Bolt.create(boot, this.#harness.now);
     const store = new DiskStore(
       this.disk,
       (delayUs, perform) => {
-        const at = after(this.#bench.now, micros(delayUs));
-        this.#bench.pending.push({ type: "sync", bolt: this, at, perform });
+        const at = after(this.#harness.now, micros(delayUs));
+        this.#harness.pending.push({ type: "sync", bolt: this, at, perform });
       },
-      () => this.#bench.wayUs,
+      () => this.#harness.wayUs,
     );
     const codec = new Codec(toySignatures, this.config.spannerId);
     const observer: Observer = {
@@ -174,7 +174,7 @@ export class BenchBolt {
     this.#life = null;
     this.wakeAt = undefined;
     this.disk.crash(survivors);
-    for (const id of this.links) this.#bench.bolts.get(id)?.linked(this.id, false);
+    for (const id of this.links) this.#harness.bolts.get(id)?.linked(this.id, false);
     this.links.clear();
   }
 
@@ -214,7 +214,7 @@ export class BenchBolt {
   }
 
   status(): StatusReport {
-    return this.machine.view(this.#bench.now);
+    return this.machine.view(this.#harness.now);
   }
 
   /** Its report about another bolt. */
@@ -240,10 +240,10 @@ export class BenchBolt {
     return box;
   }
 
-  /** Sends an operator's request and settles the bench. */
+  /** Sends an operator's request and settles the harness. */
   execute(request: AdminRequest): AdminAnswer {
     const box = this.ask(request);
-    this.#bench.settle();
+    this.#harness.settle();
     return required(box.answer, `${request.type} was not answered`);
   }
 
@@ -255,11 +255,11 @@ export class BenchBolt {
     });
   }
 
-  /** Sends a request of another bolt or an anonymous client, and settles the bench. */
+  /** Sends a request of another bolt or an anonymous client, and settles the harness. */
   askAsPeer(from: PeerCaller, request: PeerRequest): PeerReply {
     const replies: PeerReply[] = [];
     this.serve(from, request, (reply) => replies.push(reply));
-    this.#bench.settle();
+    this.#harness.settle();
     return required(replies[0], `${request.type} was not answered`);
   }
 
@@ -268,11 +268,11 @@ export class BenchBolt {
     this.driver.onAgent(envoy, { message: request }, (reply) => answer(reply.message));
   }
 
-  /** Sends an agent's request and settles the bench. */
+  /** Sends an agent's request and settles the harness. */
   askAsAgent(envoy: EnvoyId, request: AgentRequest): AgentReply {
     const replies: AgentReply[] = [];
     this.sendAsAgent(envoy, request, (reply) => replies.push(reply));
-    this.#bench.settle();
+    this.#harness.settle();
     return required(replies[0], `${request.type} was not answered`);
   }
 
@@ -285,8 +285,8 @@ export class BenchBolt {
     const replies: PeerReply[] = [];
     this.serve({ type: "bolt", bolt: by.id }, { type: "offer", rows, profiles }, (reply) => replies.push(reply));
     while (replies.length === 0) {
-      const sync = this.#bench.pending.find((next) => next.type === "sync" && next.bolt === this);
-      this.#bench.perform(required(sync, "rows that were offered are not on their way to disk"));
+      const sync = this.#harness.pending.find((next) => next.type === "sync" && next.bolt === this);
+      this.#harness.perform(required(sync, "rows that were offered are not on their way to disk"));
     }
   }
 
@@ -317,7 +317,7 @@ export class BenchBolt {
   }
 
   /** The number of sent messages of a type, to all or to one bolt. */
-  count(type: Sent["type"], to?: BenchBolt): number {
+  count(type: Sent["type"], to?: HarnessBolt): number {
     return this.sent.filter((sent) => sent.type === type && (to === undefined || sent.to === to.id)).length;
   }
 
@@ -326,12 +326,12 @@ export class BenchBolt {
   }
 
   #wallMs(): number {
-    return this.#bench.wallMs + this.aheadMs;
+    return this.#harness.wallMs + this.aheadMs;
   }
 
   #ports(store: DiskStore): Ports {
     return {
-      clock: { now: () => this.#bench.now, wallMs: () => this.#wallMs() },
+      clock: { now: () => this.#harness.now, wallMs: () => this.#wallMs() },
       store,
       files: store,
       ...this.morePorts,
@@ -348,12 +348,12 @@ export class BenchBolt {
     return {
       multicast: ({ message: carried }) => {
         this.#note(null, carried.type, carried);
-        for (const other of this.#bench.bolts.values()) if (other !== this) this.#say(other, null, carried, 0);
+        for (const other of this.#harness.bolts.values()) if (other !== this) this.#say(other, null, carried, 0);
       },
       send: (to, { message: carried }) => {
         if (carried.type !== "notification") return;
         this.#note(to, carried.message.type, carried.message);
-        const other = this.#bench.bolts.get(to);
+        const other = this.#harness.bolts.get(to);
         if (other !== undefined && this.links.has(to)) this.#say(other, this.id, carried.message, carried.heldMs);
       },
       call: (bolt, frame, timeout, done) => this.#call({ bolt }, frame.message, timeout, done),
@@ -363,12 +363,12 @@ export class BenchBolt {
     };
   }
 
-  #say(other: BenchBolt, from: BoltId | null, say: PeerNotification, heldMs: number): void {
-    if (!this.#bench.carries(this, other, say, from === null ? "group" : "stream")) return;
+  #say(other: HarnessBolt, from: BoltId | null, say: PeerNotification, heldMs: number): void {
+    if (!this.#harness.carries(this, other, say, from === null ? "group" : "stream")) return;
     const perform = (): void => {
       if (other.isUp() && (from === null || other.links.has(from))) other.receive(say, from, heldMs);
     };
-    this.#bench.pending.push({ type: "say", bolt: this, at: this.#bench.soon(), perform });
+    this.#harness.pending.push({ type: "say", bolt: this, at: this.#harness.soon(), perform });
   }
 
   #call(to: CallTarget, frame: Frame, timeout: Micros, done: (outcome: CarrierOutcome) => void): void {
@@ -376,11 +376,11 @@ export class BenchBolt {
     const { request } = frame;
     this.#note("url" in to ? to.url : to.bolt, request.type, null);
     const tell = this.#whileAlive(done);
-    this.#bench.call({
+    this.#harness.call({
       caller: this,
       to,
       request,
-      endsAt: after(this.#bench.now, timeout),
+      endsAt: after(this.#harness.now, timeout),
       end: (outcome) =>
         tell(outcome.ok ? { ok: true, reply: { message: { type: "reply", reply: outcome.reply } } } : outcome),
     });
@@ -394,6 +394,6 @@ export class BenchBolt {
   }
 
   #note(to: Sent["to"], type: Sent["type"], say: PeerNotification | null): void {
-    this.sent.push({ at: this.#bench.now, to, type, say });
+    this.sent.push({ at: this.#harness.now, to, type, say });
   }
 }
