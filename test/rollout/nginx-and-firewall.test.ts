@@ -9,7 +9,7 @@ import { text } from "node:stream/consumers";
 import { expect, onTestFailed, test } from "vitest";
 import { required } from "../../src/core/kernel/assert.ts";
 import { foundSpanner, Site, startOn } from "../support/namespace-site.ts";
-import { Network, type Machine } from "../support/namespaces.ts";
+import { Network, type NamespaceHost } from "../support/namespaces.ts";
 import { longTest, patienceMs } from "../support/patience.ts";
 import { programs } from "../support/run-program.ts";
 import { sharedMounts, SystemdMachine } from "../support/systemd-machine.ts";
@@ -70,7 +70,7 @@ async function cli(site: Site, line: string): Promise<string> {
   return `${child.exitCode} ${out}${err}`;
 }
 
-async function startMachine({ namespace }: Machine, hostname: string, token: string): Promise<SystemdMachine> {
+async function startMachine({ namespace }: NamespaceHost, hostname: string, token: string): Promise<SystemdMachine> {
   const machine = await SystemdMachine.start(mounts, namespace);
   machine.ask("hostname", hostname);
   machine.ask(process.execPath, programs.vigo, "enroll", "--token", token, "--hostname", hostname);

@@ -8,23 +8,23 @@ import { installLicense } from "../../src/adapters/license/license-files.ts";
 import type { StatusReport } from "../../src/core/protocol/status.ts";
 import { eventually } from "../../src/programs/trial/trial.ts";
 import { issueLicense, makeAuthority } from "../../src/adapters/license/license-work.ts";
-import type { Machine } from "./namespaces.ts";
+import type { NamespaceHost } from "./namespaces.ts";
 import { patienceMs } from "./patience.ts";
 import { programs } from "./run-program.ts";
 
 type Program = keyof typeof programs;
 
-function inside({ namespace }: Machine, program: Program, args: readonly string[]): string[] {
+function inside({ namespace }: NamespaceHost, program: Program, args: readonly string[]): string[] {
   return ["netns", "exec", namespace, process.execPath, programs[program], ...args];
 }
 
 /** Runs a program on a machine to its end, and returns its output. */
-export function runOn(machine: Machine, program: Program, ...args: string[]): string {
+export function runOn(machine: NamespaceHost, program: Program, ...args: string[]): string {
   return execFileSync("ip", inside(machine, program, args), { encoding: "utf8", stdio: "pipe" });
 }
 
 /** Starts a program on a machine; it ends with the test. */
-export function startOn(machine: Machine, program: Program, ...args: string[]): ChildProcessWithoutNullStreams {
+export function startOn(machine: NamespaceHost, program: Program, ...args: string[]): ChildProcessWithoutNullStreams {
   const child = spawn("ip", inside(machine, program, args));
   onTestFinished(() => void child.kill("SIGKILL"));
   return child;
@@ -33,7 +33,7 @@ export function startOn(machine: Machine, program: Program, ...args: string[]): 
 /** One server in its namespace, steered by vigocli in the same namespace. */
 export class Site {
   readonly name: string;
-  readonly machine: Machine;
+  readonly machine: NamespaceHost;
   readonly folder: string;
   /** The server that was started last. */
   process: ChildProcessWithoutNullStreams | null = null;
@@ -41,7 +41,7 @@ export class Site {
   #told = "";
 
   /** `snapshot`: that section of server.yaml. */
-  constructor(name: string, machine: Machine, folder: string, snapshot = "{}") {
+  constructor(name: string, machine: NamespaceHost, folder: string, snapshot = "{}") {
     this.name = name;
     this.machine = machine;
     this.folder = join(folder, name);

@@ -6,13 +6,13 @@ import { execFileSync } from "node:child_process";
 import { threadId } from "node:worker_threads";
 import { onTestFinished } from "vitest";
 
-export interface Machine {
+export interface NamespaceHost {
   readonly namespace: string;
   readonly address: string;
 }
 
 export class Network {
-  readonly machines: readonly Machine[];
+  readonly machines: readonly NamespaceHost[];
   readonly #bridge: string;
 
   constructor(count: number) {
@@ -26,7 +26,7 @@ export class Network {
   }
 
   /** Pulls the cable of a machine, or plugs it in again. */
-  plug(machine: Machine, isPlugged: boolean): void {
+  plug(machine: NamespaceHost, isPlugged: boolean): void {
     const at = this.machines.indexOf(machine);
     ip("-n", this.#bridge, "link", "set", `port${at}`, isPlugged ? "up" : "down");
   }

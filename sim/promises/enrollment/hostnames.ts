@@ -7,7 +7,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit } from "../judge.ts";
 import { heardBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
-import type { Admission, Enroll, Machine } from "./machines.ts";
+import type { Admission, Enroll, EnrollingMachine } from "./machines.ts";
 import { isOutside, spreadUs } from "./news.ts";
 
 export class Hostnames {
@@ -15,7 +15,7 @@ export class Hostnames {
   /** The last admission under each hostname. */
   readonly #admissions = new Map<string, Admission>();
   /** When each machine was first renamed. */
-  readonly #renamedUs = new Map<Machine, number>();
+  readonly #renamedUs = new Map<EnrollingMachine, number>();
 
   constructor(truth: GroundTruth) {
     this.#truth = truth;
@@ -33,7 +33,7 @@ export class Hostnames {
       scene.fail("P6", owner, `gives ${assignment.hostname} to a second key`, "hostnames");
   }
 
-  onRefusal(machine: Machine, by: SimProcess, { hostname }: Enroll, { code }: Refusal): void {
+  onRefusal(machine: EnrollingMachine, by: SimProcess, { hostname }: Enroll, { code }: Refusal): void {
     const { scene, machines } = this.#truth;
     if (code !== "IDENTITY_CONFLICT" || machines.isSample()) return;
     if (!machines.all().some((other) => other !== machine && this.#mayHave(other, hostname.toLowerCase(), by)))
@@ -63,7 +63,7 @@ export class Hostnames {
   }
 
   /** Whether some bolt may have this machine on record under the hostname. */
-  #mayHave(machine: Machine, hostname: string, by: SimProcess): boolean {
+  #mayHave(machine: EnrollingMachine, hostname: string, by: SimProcess): boolean {
     const { scene, knowledge } = this.#truth;
     const { envoy, asked, removal, askingSinceUs } = machine;
     if (!asked.has(hostname) && !envoy.askedNames.includes(hostname)) return false;

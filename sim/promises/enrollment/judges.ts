@@ -7,7 +7,7 @@ import { graceJudge } from "./grace.ts";
 import { Hostnames } from "./hostnames.ts";
 import { licenseChoice } from "./license-choice.ts";
 import { hasFewSeats, Licenses } from "./licenses.ts";
-import { Machines, type Enroll, type Machine } from "./machines.ts";
+import { Machines, type Enroll, type EnrollingMachine } from "./machines.ts";
 import { auditNewcomers } from "./newcomers.ts";
 import { Knowledge } from "./news.ts";
 import { Removals } from "./removals.ts";
@@ -27,7 +27,7 @@ export function enrollmentJudges(scene: Scene): Judge[] {
   const strangers = new Strangers(truth);
   const hostnames = new Hostnames(truth);
 
-  function onEnrollmentReply(machine: Machine, by: SimProcess, request: Enroll, reply: AgentReply): void {
+  function onEnrollmentReply(machine: EnrollingMachine, by: SimProcess, request: Enroll, reply: AgentReply): void {
     const refusal = "refusal" in reply && !mayHaveEnrolled(reply.refusal) ? reply.refusal : null;
     if (refusal !== null) for (const judge of [tokens, hostnames]) judge.onRefusal(machine, by, request, refusal);
     tokens.onAsked(machine, request, refusal !== null && machines.isFirstTry(machine, request));

@@ -6,11 +6,11 @@ import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import { mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
-import type { Machine } from "./machines.ts";
+import type { EnrollingMachine } from "./machines.ts";
 
 interface Sleeper {
   readonly undoing: SentRequest;
-  readonly machine: Machine;
+  readonly machine: EnrollingMachine;
   /** The life of its agent at the undoing. */
   readonly life: number;
   readonly owner: SimProcess;
@@ -43,7 +43,7 @@ export class Lapses {
   }
 
   /** Whether the undoing can no longer let this bolt serve the machine. */
-  hasLapsed(undoing: SentRequest, machine: Machine, by: SimProcess): boolean {
+  hasLapsed(undoing: SentRequest, machine: EnrollingMachine, by: SimProcess): boolean {
     const { scene } = this.#truth;
     const isMeant = (one: Sleeper): boolean => one.undoing === undoing && one.machine === machine && one.owner === by;
     if (!this.#sleepers.some((one) => one.hasLapsed && isMeant(one)) || mayHaveForgotten(scene, by, 0)) return false;

@@ -13,7 +13,7 @@ import type { SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import { heardBy, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { dayMs, freeTier, graceMs, mostSeats, stageOf, termsOf, type Terms } from "./license-terms.ts";
-import type { Admission, Machine } from "./machines.ts";
+import type { Admission, EnrollingMachine } from "./machines.ts";
 import { spreadUs } from "./news.ts";
 import { Seats } from "./seats.ts";
 
@@ -71,7 +71,7 @@ export class Licenses {
     this.#end(held.slice(0, Math.max(0, at)));
   }
 
-  onServed(machine: Machine, by: SimProcess, placement: Placement): void {
+  onServed(machine: EnrollingMachine, by: SimProcess, placement: Placement): void {
     this.#seats?.onServed(machine, by, placement);
   }
 

@@ -32,7 +32,7 @@ export interface Removal {
   readonly news: News;
 }
 
-export interface Machine {
+export interface EnrollingMachine {
   readonly envoy: SimEnvoy;
   /** Since when it may have been asking for what it has not got; null while it asks for nothing. */
   askingSinceUs: number | null;
@@ -51,7 +51,7 @@ export interface Machine {
 
 /** A bolt has let a machine in, or given it another hostname, and has not merely repeated an earlier answer. */
 export interface Admission {
-  readonly machine: Machine;
+  readonly machine: EnrollingMachine;
   readonly request: Enroll;
   readonly assignment: Assignment;
   /** The bolt that has decided; null if the machine may have been handed on since. */
@@ -63,7 +63,7 @@ export interface Admission {
 export class Machines {
   readonly #scene: Scene;
   readonly #knowledge: Knowledge;
-  readonly #byKey = new Map<EnvoyId, Machine>();
+  readonly #byKey = new Map<EnvoyId, EnrollingMachine>();
   readonly #takeOuts: SentRequest[] = [];
   readonly #undoings: SentRequest[] = [];
   /** The machines that were made since this moment are not entered yet. */
@@ -74,11 +74,11 @@ export class Machines {
     this.#scene = scene;
   }
 
-  get(key: EnvoyId): Machine | undefined {
+  get(key: EnvoyId): EnrollingMachine | undefined {
     return this.#byKey.get(key);
   }
 
-  all(): Machine[] {
+  all(): EnrollingMachine[] {
     this.enter();
     return [...this.#byKey.values()];
   }
@@ -128,7 +128,7 @@ export class Machines {
   }
 
   /** The orders that have taken the machine out, or may have. */
-  takeOutsOf(machine: Machine): SentRequest[] {
+  takeOutsOf(machine: EnrollingMachine): SentRequest[] {
     return this.#takeOuts.filter((sent) => {
       if (sent.answer?.type === "taken-out") return sent.answer.envoy === machine.envoy.id;
       return (
@@ -138,18 +138,18 @@ export class Machines {
   }
 
   /** Whether the machine has asked for a hostname other than this one, or may be asking. */
-  mayBeRenamed({ asked, envoy }: Machine): boolean {
+  mayBeRenamed({ asked, envoy }: EnrollingMachine): boolean {
     return asked.size > 1 || envoy.askedNames.length > 0;
   }
 
   /** Whether no earlier request with this key can have succeeded. An agent knows nothing of those of its clone. */
-  isFirstTry(machine: Machine, request: Enroll): boolean {
+  isFirstTry(machine: EnrollingMachine, request: Enroll): boolean {
     this.enter();
     return !request.again && !machine.isCloned;
   }
 
   /** Notes the reply to a request to enroll, and gives the admission if it is one. */
-  onReply(machine: Machine, request: Enroll, reply: AgentReply): Admission | null {
+  onReply(machine: EnrollingMachine, request: Enroll, reply: AgentReply): Admission | null {
     const { world } = this.#scene;
     const { nowUs } = world.loop;
     const { removal, askingSinceUs } = machine;
@@ -187,7 +187,7 @@ export class Machines {
   }
 
   /** Whether a cut may have let the machine in again, which takes no token and no free seat. */
-  #mayBeUndone({ envoy: { id } }: Machine): boolean {
+  #mayBeUndone({ envoy: { id } }: EnrollingMachine): boolean {
     return this.#undoings.some((sent) => {
       const { answer } = sent;
       if (answer?.type !== "removals-undone") return outcomeOf(sent) === "uncertain";
@@ -197,7 +197,7 @@ export class Machines {
 }
 
 /** Whether an operator may mean the machine by this text: a hostname, a short name, or the beginning of a key. */
-export function isNamed({ envoy, asked }: Machine, text: string): boolean {
+export function isNamed({ envoy, asked }: EnrollingMachine, text: string): boolean {
   const wanted = text.toLowerCase();
   const names = [...asked, ...envoy.askedNames];
   return envoy.id.startsWith(wanted) || names.some((name) => `${name}.`.startsWith(`${wanted}.`));

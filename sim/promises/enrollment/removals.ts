@@ -13,16 +13,16 @@ import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import { askedBy, heardBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { Lapses } from "./lapses.ts";
-import { isNamed, type Admission, type Machine } from "./machines.ts";
+import { isNamed, type Admission, type EnrollingMachine } from "./machines.ts";
 
 export class Removals {
   readonly #truth: GroundTruth;
   /** The last admission of each machine that has enrolled anew. */
-  readonly #comebacks = new Map<Machine, Admission>();
+  readonly #comebacks = new Map<EnrollingMachine, Admission>();
 
   readonly #undoings: SentRequest[] = [];
   /** The machines whose only removal an operator has undone, with that order. */
-  readonly #undone = new Map<Machine, SentRequest>();
+  readonly #undone = new Map<EnrollingMachine, SentRequest>();
   readonly #lapses: Lapses;
 
   constructor(truth: GroundTruth) {
@@ -64,7 +64,7 @@ export class Removals {
   }
 
   /** A machine may be removed more than once. The entry that counts is one that ends the placements which it has now. */
-  #follow(machine: Machine, order: SentRequest, told: readonly SimProcess[]): void {
+  #follow(machine: EnrollingMachine, order: SentRequest, told: readonly SimProcess[]): void {
     const { envoy, last } = machine;
     const held = [envoy.placement(), last?.reply.type === "enrolled" ? last.reply.assignment.message.placement : null];
     const news = this.#truth.knowledge.tell({
@@ -78,7 +78,7 @@ export class Removals {
     machine.removal = { order, news };
   }
 
-  onServed(machine: Machine, by: SimProcess): void {
+  onServed(machine: EnrollingMachine, by: SimProcess): void {
     const { envoy, removal } = machine;
     if (removal === null) return;
     const { scene, knowledge } = this.#truth;
@@ -98,7 +98,7 @@ export class Removals {
   }
 
   /** Called when a bolt tells a machine that it is out. */
-  onTurnedAway(machine: Machine, by: SimProcess): void {
+  onTurnedAway(machine: EnrollingMachine, by: SimProcess): void {
     if (machine.removal !== null || machine.envoy.bannedUs < Infinity) return;
     const { scene, machines } = this.#truth;
     const orders = machines.takeOutsOf(machine);
@@ -183,7 +183,7 @@ export class Removals {
   }
 
   /** The machines with this hostname or key that one of these bolts surely had on record when the order was sent. */
-  #servedUnder(text: string, { sentUs }: SentRequest, bolts: readonly SimProcess[]): Machine[] {
+  #servedUnder(text: string, { sentUs }: SentRequest, bolts: readonly SimProcess[]): EnrollingMachine[] {
     const { scene, machines } = this.#truth;
     return machines.all().filter((machine) => {
       const { id, saved, servedMs, refusal } = machine.envoy;

@@ -5,10 +5,10 @@
 import { isSamePlacement, type Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
-import type { Machine } from "./machines.ts";
+import type { EnrollingMachine } from "./machines.ts";
 
 interface Stay {
-  readonly machine: Machine;
+  readonly machine: EnrollingMachine;
   readonly at: SimProcess;
   readonly placement: Placement;
   /** Infinity for a machine that did not enroll there, or has not checked in. */
@@ -22,17 +22,17 @@ interface Stay {
 export class Seats {
   readonly #scene: Scene;
   readonly #stays: Stay[] = [];
-  readonly #current = new Map<Machine, Stay>();
+  readonly #current = new Map<EnrollingMachine, Stay>();
 
   constructor(scene: Scene) {
     this.#scene = scene;
   }
 
-  onEnrolled(machine: Machine, at: SimProcess, placement: Placement): void {
+  onEnrolled(machine: EnrollingMachine, at: SimProcess, placement: Placement): void {
     this.#begin(machine, at, placement, this.#scene.world.loop.nowUs);
   }
 
-  onServed(machine: Machine, at: SimProcess, placement: Placement): void {
+  onServed(machine: EnrollingMachine, at: SimProcess, placement: Placement): void {
     const { nowUs } = this.#scene.world.loop;
     const last = this.#current.get(machine);
     const isSame = last?.at === at && last.restores === at.disk.restores && isSamePlacement(last.placement, placement);
@@ -51,7 +51,7 @@ export class Seats {
     return new Set(stays.map(({ machine }) => machine)).size;
   }
 
-  #begin(machine: Machine, at: SimProcess, placement: Placement, enrolledUs: number): Stay {
+  #begin(machine: EnrollingMachine, at: SimProcess, placement: Placement, enrolledUs: number): Stay {
     const stay = {
       machine,
       at,

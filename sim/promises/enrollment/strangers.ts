@@ -7,13 +7,13 @@ import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import type { GroundTruth } from "./ground-truth.ts";
-import { isNamed, type Admission, type Machine } from "./machines.ts";
+import { isNamed, type Admission, type EnrollingMachine } from "./machines.ts";
 
 export class Strangers {
   readonly #truth: GroundTruth;
   /** The machines that have enrolled at a bolt which has been cut off ever since, with that bolt. */
-  readonly #unheardOf = new Map<Machine, SimProcess>();
-  readonly #admitted = new Map<Machine, SentRequest>();
+  readonly #unheardOf = new Map<EnrollingMachine, SimProcess>();
+  readonly #admitted = new Map<EnrollingMachine, SentRequest>();
 
   constructor(truth: GroundTruth) {
     this.#truth = truth;
@@ -40,7 +40,7 @@ export class Strangers {
     if (!request.dryRun) this.#admitted.set(machine, sent);
   }
 
-  onServed(machine: Machine, by: SimProcess): void {
+  onServed(machine: EnrollingMachine, by: SimProcess): void {
     const owner = this.#unheardOf.get(machine);
     if (owner === undefined || owner.id === by.id) return;
     this.#unheardOf.delete(machine);

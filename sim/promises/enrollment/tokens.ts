@@ -11,7 +11,7 @@ import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import { areInTouch } from "../members/sights.ts";
 import { askedBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { mayBeInherited, type MadeToken } from "./kept-tokens.ts";
-import { idOf, type Admission, type Enroll, type Machine } from "./machines.ts";
+import { idOf, type Admission, type Enroll, type EnrollingMachine } from "./machines.ts";
 import type { News } from "./news.ts";
 import { idDigits, nameWithId } from "../../../src/core/pattern/ephemeral.ts";
 
@@ -30,9 +30,9 @@ export interface Token extends MadeToken {
   readonly id: string;
   readonly uses: Use[];
   /** The hostnames that each machine has asked for with it, and may have got. */
-  readonly askers: Map<Machine, Set<string>>;
+  readonly askers: Map<EnrollingMachine, Set<string>>;
   /** The machines that have asked with it since they were cloned. Each of the two may use it at another bolt. */
-  readonly clonedAskers: Set<Machine>;
+  readonly clonedAskers: Set<EnrollingMachine>;
   /** One for each confirmed revocation. */
   readonly revocations: News[];
   /** False for the token of a standalone server. */
@@ -52,7 +52,7 @@ export class Tokens {
   readonly byId = new Map<string, Token>();
   readonly #truth: GroundTruth;
   readonly #revokes: SentRequest[] = [];
-  readonly #unanswered = new Map<Machine, Enroll>();
+  readonly #unanswered = new Map<EnrollingMachine, Enroll>();
   /** For each of those orders, the bolts to which its server had no link when it was given. */
   readonly #unlinked = new Map<SentRequest, readonly string[]>();
 
@@ -113,14 +113,14 @@ export class Tokens {
   }
 
   /** A request that is given up for one with another token may have been carried out all the same. */
-  onAsking(machine: Machine, request: Enroll): void {
+  onAsking(machine: EnrollingMachine, request: Enroll): void {
     const earlier = this.#unanswered.get(machine);
     if (earlier !== undefined && idOf(earlier.token) !== idOf(request.token)) this.onAsked(machine, earlier, false);
     this.#unanswered.set(machine, request);
   }
 
   /** Notes who may have used a token. `isInVain`: no request of this machine can have succeeded so far. */
-  onAsked(machine: Machine, { token, hostname }: Enroll, isInVain: boolean): void {
+  onAsked(machine: EnrollingMachine, { token, hostname }: Enroll, isInVain: boolean): void {
     const { askers, clonedAskers } = this.byId.get(idOf(token)) ?? {};
     this.#unanswered.delete(machine);
     if (machine.isCloned) clonedAskers?.add(machine);
@@ -168,14 +168,14 @@ export class Tokens {
   }
 
   /** Whether a new machine may have got in with an earlier token, and missed the reply. Then it spends no second one. */
-  #mayHaveUsedOther(token: Token, machine: Machine): boolean {
+  #mayHaveUsedOther(token: Token, machine: EnrollingMachine): boolean {
     const tokens = [...this.byId.values()];
     if (tokens.some(({ uses }) => uses.some((use) => use.machine === machine))) return false;
     return tokens.some((other) => other !== token && (other.askers.get(machine)?.size ?? 0) > 0);
   }
 
   /** A refusal of the token needs a reason. */
-  onRefusal(machine: Machine, by: SimProcess, request: Enroll, { code, message }: Refusal): void {
+  onRefusal(machine: EnrollingMachine, by: SimProcess, request: Enroll, { code, message }: Refusal): void {
     const { scene, clocks, machines } = this.#truth;
     const token = this.byId.get(idOf(request.token));
     if (token === undefined || (code !== "VOUCHER_REFUSED" && code !== "VOUCHER_EXPIRED")) return;
@@ -223,7 +223,7 @@ export class Tokens {
   }
 
   /** The most uses that a token can have, beside that which one machine asks for. */
-  mostUses(token: Token, asker?: Machine, hostname?: string): number {
+  mostUses(token: Token, asker?: EnrollingMachine, hostname?: string): number {
     let uses = 0;
     for (const machine of this.#truth.machines.all()) {
       const names = token.askers.get(machine) ?? new Set();
@@ -242,7 +242,7 @@ export class Tokens {
   }
 
   /** Whether it was enrolled before. One that never got the answer loses its use too when it is removed. */
-  #mayHaveSpent(machine: Machine): boolean {
+  #mayHaveSpent(machine: EnrollingMachine): boolean {
     const isRemoval = ({ request }: SentRequest): boolean => request.type === "take-out" && request.kind === "remove";
     return machine.given.size > 0 || this.#truth.machines.takeOutsOf(machine).some(isRemoval);
   }
@@ -266,7 +266,7 @@ export class Tokens {
   }
 
   /** Whether the machine was removed for sure, and had enrolled with another token before anybody replaced it. */
-  #isEndedByRemoval(token: Token, machine: Machine): boolean {
+  #isEndedByRemoval(token: Token, machine: EnrollingMachine): boolean {
     const { scene, machines } = this.#truth;
     const [first, second] = machines.takeOutsOf(machine);
     if (first?.answer?.type !== "taken-out" || first.answer.kind !== "remove" || first.answer.missing.length > 0)
@@ -336,7 +336,7 @@ export class Tokens {
   }
 
   /** Whether `envoys replace` has surely given back the one use of this machine, at every bolt. */
-  #isFreed(machine: Machine): boolean {
+  #isFreed(machine: EnrollingMachine): boolean {
     const { scene, machines } = this.#truth;
     const order = machine.removal?.order;
     if (order?.answer?.type !== "taken-out" || order.answer.kind !== "replace" || order.answer.missing.length > 0)

@@ -21,7 +21,7 @@ import {
   type FilterInputs,
   type Standing,
 } from "./fleet-truth.ts";
-import type { Machine } from "./machine-log.ts";
+import type { LoggedMachine } from "./machine-log.ts";
 import { isShownAs, shownFacts } from "./machine-facts.ts";
 import { judgePolicyState, policyStateBy } from "./policy-states.ts";
 import { judgePresence } from "./presence.ts";
@@ -56,7 +56,7 @@ export function viewOf(evidence: Evidence, readings: Walk<Sourced>): View {
 }
 
 /** The standing of a machine since the moment up to which its bolt is known; null if the view lacks that bolt. */
-export function standingIn(evidence: Evidence, machine: Machine, { known, toUs }: View): Standing | null {
+export function standingIn(evidence: Evidence, machine: LoggedMachine, { known, toUs }: View): Standing | null {
   const bolt = machine.stays.findLast(({ fromUs }) => fromUs < toUs)?.server.id;
   const fromUs = bolt === undefined ? undefined : known.get(bolt);
   if (fromUs === undefined || mayBePromised(evidence, machine, { fromUs, toUs })) return null;

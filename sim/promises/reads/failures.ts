@@ -4,7 +4,7 @@ import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { FailingSince } from "../../../src/core/protocol/runs.ts";
 import { boundsOf, standingIn, viewOf } from "./envoy-lists.ts";
 import { startUsOf, statusBy, type Evidence, type Standing } from "./fleet-truth.ts";
-import type { Machine } from "./machine-log.ts";
+import type { LoggedMachine } from "./machine-log.ts";
 import { withoutLosses } from "./moved-runs.ts";
 import { readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { judgeRunSources } from "./run-lists.ts";
@@ -83,7 +83,7 @@ function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "r
 
 /** The acknowledged runs in a row in which a resource failed, the oldest first, up to the one that an answer names. */
 interface Series {
-  readonly machine: Machine;
+  readonly machine: LoggedMachine;
   readonly newest: Run;
   readonly runs: readonly Run[];
   /** Whether the run before them was acknowledged too, or there was none. */

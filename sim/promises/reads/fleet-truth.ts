@@ -11,7 +11,7 @@ import { earlierReleaseOf } from "../../scenario/releases.ts";
 import { epochMs } from "../../world/clock.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
-import { mayHaveStopped, type Acknowledged, type Machine, type MachineLog, type Stay } from "./machine-log.ts";
+import { mayHaveStopped, type Acknowledged, type LoggedMachine, type MachineLog, type Stay } from "./machine-log.ts";
 import { fitsFacts, sureFacts } from "./machine-facts.ts";
 import type { Facts as MachineFacts } from "../../../src/core/policy/facts.ts";
 import { overlaps, type Span, type Calm } from "../../world/calm.ts";
@@ -26,7 +26,7 @@ export interface Evidence {
 }
 
 export interface Standing {
-  readonly machine: Machine;
+  readonly machine: LoggedMachine;
   readonly stay: Stay;
   /** The newest run that its bolt had; null for none. */
   readonly run: Run | null | undefined;
@@ -55,12 +55,12 @@ export function driftBy(runs: readonly Run[]): Drift {
 }
 
 /** When a run of this machine really began. */
-export function startUsOf({ agent }: Machine, { startedMs }: Pick<Run, "startedMs">): number {
+export function startUsOf({ agent }: LoggedMachine, { startedMs }: Pick<Run, "startedMs">): number {
   return 1_000 * (startedMs - agent.aheadMs - epochMs);
 }
 
 /** Null unless the machine was surely at one bolt all through the span. */
-export function standingOf(evidence: Evidence, machine: Machine, span: Span): Standing | null {
+export function standingOf(evidence: Evidence, machine: LoggedMachine, span: Span): Standing | null {
   const stay = machine.stays.find((one) => one.fromUs < span.fromUs && span.toUs < endOf(evidence, machine, one));
   if (stay === undefined || machine.isCloned || evidence.scene.world.hasTwin(stay.server.id)) return null;
   const runs = settledRuns(evidence, machine, stay, span);
@@ -75,12 +75,12 @@ export function standingOf(evidence: Evidence, machine: Machine, span: Span): St
 }
 
 /** The last stay goes on if its machine still checks in when all is at rest. */
-function endOf({ restUs }: Evidence, { stays }: Machine, stay: Stay): number {
+function endOf({ restUs }: Evidence, { stays }: LoggedMachine, stay: Stay): number {
   return stay === stays.at(-1) && stay.toUs > restUs - 1.5 * stay.intervalUs ? Infinity : stay.toUs;
 }
 
 /** The runs that the bolt took in this stay; undefined if it may have taken one in the span, or has any from before. */
-function settledRuns({ calm }: Evidence, machine: Machine, stay: Stay, span: Span): Run[] | undefined {
+function settledRuns({ calm }: Evidence, machine: LoggedMachine, stay: Stay, span: Span): Run[] | undefined {
   const isOpen = ({ run, atUs }: Acknowledged): boolean => atUs >= span.fromUs && startUsOf(machine, run) <= span.toUs;
   if (machine.acknowledged.some(isOpen)) return undefined;
   const taken = machine.acknowledged.filter(({ server, placement, atUs }) => {
@@ -105,7 +105,7 @@ function distinctRuns(taken: readonly Acknowledged[]): Run[] {
 /** What the runs up to the one that a row names say, however old the row is; null if nobody acknowledged that run. */
 export function healthAt(
   { scene }: Evidence,
-  { acknowledged, stays, knownUs }: Machine,
+  { acknowledged, stays, knownUs }: LoggedMachine,
   row: EnvoyReport,
 ): Pick<Standing, "status" | "drift"> | null {
   const taken = acknowledged.filter(({ server }) => server.id === row.bolt);
@@ -125,7 +125,7 @@ export function healthAt(
 }
 
 /** A bolt waits for two and a half of the intervals that it has observed, and less after the agent's process ended. */
-function reachabilityOf({ calm }: Evidence, machine: Machine, stay: Stay, span: Span): Reachability | undefined {
+function reachabilityOf({ calm }: Evidence, machine: LoggedMachine, stay: Stay, span: Span): Reachability | undefined {
   const silence = stay.silences.find((one) => overlaps(one, span));
   if (silence === undefined) {
     const lately = { fromUs: span.fromUs - 2 * stay.intervalUs, toUs: span.toUs };
@@ -185,7 +185,7 @@ export function fitsFilter(filter: EnvoyFilter, facts: FilterInputs): boolean | 
 }
 
 /** Whether an operator had surely taken the machine out before this moment, at every bolt, and it never came back. */
-export function wasTakenOut(evidence: Evidence, machine: Machine, atUs: number): boolean {
+export function wasTakenOut(evidence: Evidence, machine: LoggedMachine, atUs: number): boolean {
   const { history } = evidence.scene;
   return history.requests.some((sent) => {
     const { answer, sentUs, answeredUs } = sent;
@@ -208,7 +208,7 @@ function hasSpread({ scene, calm }: Evidence, { to, sentUs, answeredUs }: SentRe
 }
 
 /** The orders that have taken the machine out by the end of the span, or may have. */
-export function takeOutsOf({ scene }: Evidence, { agent, hostnames }: Machine, { toUs }: Span): SentRequest[] {
+export function takeOutsOf({ scene }: Evidence, { agent, hostnames }: LoggedMachine, { toUs }: Span): SentRequest[] {
   return scene.history.requests.filter((sent) => {
     const { request, answer, sentUs } = sent;
     if (request.type !== "take-out" || request.dryRun || sentUs > toUs || outcomeOf(sent) === "refused") return false;
@@ -218,7 +218,7 @@ export function takeOutsOf({ scene }: Evidence, { agent, hostnames }: Machine, {
 }
 
 /** Whether some bolts may know of a removal of the machine, while the one that serves it has not heard of that. */
-export function mayBeRemoved(evidence: Evidence, machine: Machine, span: Span): boolean {
+export function mayBeRemoved(evidence: Evidence, machine: LoggedMachine, span: Span): boolean {
   const { enrolledUs } = machine;
   const isEnded = ({ sentUs }: SentRequest): boolean => sentUs < enrolledUs && enrolledUs < span.fromUs;
   return !takeOutsOf(evidence, machine, span).every(isEnded) && !evidence.calm.holds(span, "members");
@@ -228,7 +228,7 @@ export function mayBeRemoved(evidence: Evidence, machine: Machine, span: Span): 
  * Whether a fault may have broken off a hand-over of this machine after the target's promise, and the target may not
  * hear the source. It cannot know then whether the machine is on its way.
  */
-export function mayBePromised({ scene, calm }: Evidence, { hostnames }: Machine, span: Span): boolean {
+export function mayBePromised({ scene, calm }: Evidence, { hostnames }: LoggedMachine, span: Span): boolean {
   if (calm.isClear({ fromUs: span.fromUs - 8 * calm.heartbeatUs, toUs: span.toUs }, "servers")) return false;
   return (
     hostnames.size > 1 ||
@@ -247,7 +247,7 @@ export function mayBePromised({ scene, calm }: Evidence, { hostnames }: Machine,
  */
 export function mayLinger(
   { scene, calm }: Evidence,
-  { stays, isCloned, agent, offeredTo, knownUs }: Machine,
+  { stays, isCloned, agent, offeredTo, knownUs }: LoggedMachine,
   span: Span,
 ): boolean {
   if (isCloned || calm.had(/^(?:clone|thief)$/u)) return true;

@@ -1,6 +1,6 @@
 /** P4 at rest: bolts have been told of every run that changed something, and of how the last run left its machine. */
 import { standingOf, startUsOf, statusBy, type Evidence } from "./fleet-truth.ts";
-import { mayHaveStopped, type Machine, type Stay } from "./machine-log.ts";
+import { mayHaveStopped, type LoggedMachine, type Stay } from "./machine-log.ts";
 
 /** So many unreported runs wait on an agent's disk. */
 const queueLength = 20;
@@ -20,7 +20,7 @@ export function judgeLastRuns(evidence: Evidence): void {
   }
 }
 
-function judgeState({ scene }: Evidence, machine: Machine, stay: Stay, sinceUs: number): void {
+function judgeState({ scene }: Evidence, machine: LoggedMachine, stay: Stay, sinceUs: number): void {
   const { made, acknowledged, restarts } = machine;
   const real = made.findLast((run) => startUsOf(machine, run) < sinceUs);
   // A machine that no line of the policy matches runs no more, and a restored agent may not know its last run.
@@ -47,7 +47,7 @@ function judgeState({ scene }: Evidence, machine: Machine, stay: Stay, sinceUs: 
     scene.fail("P4", stay.server, `has another state of ${stay.hostname} than its last run left`);
 }
 
-function judgeChanges({ scene, calm }: Evidence, machine: Machine, stay: Stay, untilUs: number): void {
+function judgeChanges({ scene, calm }: Evidence, machine: LoggedMachine, stay: Stay, untilUs: number): void {
   const { made, acknowledged } = machine;
   if (machine.enrolledUs > (machine.stays[0]?.fromUs ?? 0)) return;
   const reported = new Set(acknowledged.map(({ run }) => run.startedMs));

@@ -59,7 +59,7 @@ export interface FactsPeriod {
 }
 
 /** All machines with one key: more than one only after cloning. */
-export interface Machine {
+export interface LoggedMachine {
   readonly agent: SimEnvoy;
   /** When a bolt first answered it. */
   readonly knownUs: number;
@@ -91,7 +91,7 @@ const machinesMax = 1_000;
 const runsMax = 200_000;
 
 export class MachineLog {
-  readonly machines = new Map<EnvoyId, Machine>();
+  readonly machines = new Map<EnvoyId, LoggedMachine>();
   #runs = 0;
 
   /** Whether every machine is followed. */
@@ -145,7 +145,7 @@ export class MachineLog {
     }
   }
 
-  #follow(agent: SimEnvoy, knownUs: number): Machine | undefined {
+  #follow(agent: SimEnvoy, knownUs: number): LoggedMachine | undefined {
     if (!this.hasAllMachines()) return undefined;
     const hostnames = new Set([agent.enrollment.hostname.toLowerCase()]);
     const machine = {
@@ -171,7 +171,7 @@ export class MachineLog {
   }
 }
 
-function noteReport(machine: Machine, server: SimProcess, { run, held }: { run: Run; held: Placement }): void {
+function noteReport(machine: LoggedMachine, server: SimProcess, { run, held }: { run: Run; held: Placement }): void {
   const { wanted, delivered } = machine;
   machine.wanted = null;
   if (wanted?.server !== server || wanted.epoch !== server.epoch() || wanted.number !== run.number)
@@ -181,7 +181,7 @@ function noteReport(machine: Machine, server: SimProcess, { run, held }: { run: 
     );
 }
 
-function noteLife(machine: Machine, agent: SimEnvoy, nowUs: number): void {
+function noteLife(machine: LoggedMachine, agent: SimEnvoy, nowUs: number): void {
   if (machine.agent !== agent) machine.isCloned = true;
   const life = machine.agent.life();
   if (life !== machine.life) machine.restarts.push({ fromUs: machine.seenUs, toUs: nowUs });
@@ -190,7 +190,7 @@ function noteLife(machine: Machine, agent: SimEnvoy, nowUs: number): void {
 }
 
 /** Whether the agent's process may have ended within the span. */
-export function mayHaveStopped({ agent, restarts, life, seenUs }: Machine, span: Span): boolean {
+export function mayHaveStopped({ agent, restarts, life, seenUs }: LoggedMachine, span: Span): boolean {
   return restarts.some((one) => overlaps(one, span)) || (agent.life() !== life && seenUs <= span.toUs);
 }
 
@@ -198,7 +198,7 @@ export function mayHaveStopped({ agent, restarts, life, seenUs }: Machine, span:
  * The first check-in of a period may have left before the change, or be the one in which the bolt asks; the second has
  * the facts. After four changes a bolt takes one in three intervals.
  */
-function noteFacts({ periods, stays }: Machine, agent: SimEnvoy, server: SimProcess, nowUs: number): void {
+function noteFacts({ periods, stays }: LoggedMachine, agent: SimEnvoy, server: SimProcess, nowUs: number): void {
   const stay = stays.at(-1);
   if (stay === undefined) return;
   const facts = agent.facts();
@@ -220,7 +220,7 @@ function runsInCopy(standby: SimProcess, primary: SimProcess, envoy: EnvoyId): n
 }
 
 function noteServed(
-  { agent, stays, hostnames }: Machine,
+  { agent, stays, hostnames }: LoggedMachine,
   server: SimProcess,
   { held: placement, hostname }: { readonly held: Placement; readonly hostname: string },
   intervalUs: number,

@@ -2,7 +2,7 @@
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import { epochMs } from "../../world/clock.ts";
 import type { Evidence } from "./fleet-truth.ts";
-import type { Acknowledged, Machine, Stay } from "./machine-log.ts";
+import type { Acknowledged, LoggedMachine, Stay } from "./machine-log.ts";
 import type { ReadingOf } from "./readings.ts";
 import type { Sourced } from "./sources.ts";
 
@@ -10,7 +10,7 @@ import type { Sourced } from "./sources.ts";
 const fetchUs = 20_000_000;
 
 /** Whether nothing kept the runs from following the machine out of this stay, well before that moment. */
-function wasHandedOver({ scene, calm }: Evidence, machine: Machine, stay: Stay, beforeUs: number): boolean {
+function wasHandedOver({ scene, calm }: Evidence, machine: LoggedMachine, stay: Stay, beforeUs: number): boolean {
   const next = machine.stays[machine.stays.indexOf(stay) + 1];
   if (next === undefined || next.fromUs + fetchUs > beforeUs) return false;
   const span = { fromUs: stay.toUs, toUs: next.fromUs + fetchUs };
@@ -25,7 +25,7 @@ function wasHandedOver({ scene, calm }: Evidence, machine: Machine, stay: Stay, 
 /** Whether the standby that adopted the machine out of this stay had the run in its copy, and time to take it over. */
 function wasAdopted(
   { calm }: Evidence,
-  machine: Machine,
+  machine: LoggedMachine,
   stay: Stay,
   { run }: Acknowledged,
   beforeUs: number,
@@ -41,7 +41,7 @@ function wasAdopted(
 }
 
 /** Whether the run must have come along to a bolt that this answer has read. */
-export function cameAlong(evidence: Evidence, machine: Machine, taken: Acknowledged, reading: Sourced): boolean {
+export function cameAlong(evidence: Evidence, machine: LoggedMachine, taken: Acknowledged, reading: Sourced): boolean {
   const { scene, calm } = evidence;
   const { answer, fromUs, toUs } = reading;
   const { stays } = machine;

@@ -7,7 +7,7 @@ import { isSameSoftware, type Software } from "../../../src/core/fleet-model/age
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import { standingOf, type Evidence, type Standing } from "./fleet-truth.ts";
-import type { Machine } from "./machine-log.ts";
+import type { LoggedMachine } from "./machine-log.ts";
 import type { Sourced } from "./sources.ts";
 import type { Span } from "../../world/calm.ts";
 
@@ -51,7 +51,7 @@ export function judgePresence(
 }
 
 /** The software that a machine has reported last at any moment of the span. */
-function softwareIn({ reported }: Machine, { fromUs, toUs }: Span): readonly (Software | undefined)[] {
+function softwareIn({ reported }: LoggedMachine, { fromUs, toUs }: Span): readonly (Software | undefined)[] {
   const first = reported.findLastIndex(({ atUs }) => atUs < fromUs);
   return reported.slice(Math.max(0, first)).flatMap(({ atUs, software }) => (atUs <= toUs ? [software] : []));
 }

@@ -6,7 +6,7 @@ import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import { mayLinger, standingOf, wasTakenOut, type Evidence } from "./fleet-truth.ts";
-import type { Machine } from "./machine-log.ts";
+import type { LoggedMachine } from "./machine-log.ts";
 import { judgesInCalm, readingsOf, type Reading } from "./readings.ts";
 import type { Span } from "../../world/calm.ts";
 
@@ -34,13 +34,13 @@ function removersOf({ scene, log, calm }: Evidence, envoy: EnvoyId, { fromUs, to
 /** Of the machines that have had a hostname, the one that the asked bolt has to know as the only one left, if any. */
 export function heirAmong(
   evidence: Evidence,
-  holders: readonly Machine[],
+  holders: readonly LoggedMachine[],
   reading: Reading<unknown, unknown>,
-): Machine | undefined {
+): LoggedMachine | undefined {
   const { calm } = evidence;
   const lately = { fromUs: reading.fromUs - 8 * calm.heartbeatUs, toUs: reading.toUs };
   const areCopiesTrue = judgesInCalm(evidence.scene, "P5 copies list no removed machine", reading);
-  const isGone = (machine: Machine): boolean =>
+  const isGone = (machine: LoggedMachine): boolean =>
     removersOf(evidence, machine.agent.id, reading).includes(reading.server) ||
     (areCopiesTrue && wasTakenOut(evidence, machine, lately.fromUs) && !mayLinger(evidence, machine, reading));
   const [heir, ...others] = holders.filter((machine) => !isGone(machine));

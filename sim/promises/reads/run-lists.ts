@@ -7,7 +7,7 @@ import type { RunQuery, RunReport } from "../../../src/core/protocol/runs.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { startUsOf, statusBy, takeOutsOf, type Evidence } from "./fleet-truth.ts";
-import type { Acknowledged, Machine } from "./machine-log.ts";
+import type { Acknowledged, LoggedMachine } from "./machine-log.ts";
 import { cameAlong, judgeGaps, runsOfEnvoy, withoutLosses } from "./moved-runs.ts";
 import { groupBy, lastOf, readingsOf, spanOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { heirAmong } from "./removed-machines.ts";
@@ -97,7 +97,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"runs", "runs">>): v
 function isNamed(
   evidence: Evidence,
   text: string | null,
-  machine: Machine,
+  machine: LoggedMachine,
   answers: Walk<Sourced>,
 ): boolean | undefined {
   if (text === null || (text.length >= 10 && machine.agent.id.startsWith(text))) return true;
@@ -137,7 +137,11 @@ function hasRotted({ scene }: Evidence, envoy: string, { startedMs }: Run): bool
   return rotten.some((one) => one.envoy === envoy && one.run.startedMs === startedMs);
 }
 
-function wasReplaced({ calm }: Evidence, { acknowledged }: Machine, { run, server, placement }: Acknowledged): boolean {
+function wasReplaced(
+  { calm }: Evidence,
+  { acknowledged }: LoggedMachine,
+  { run, server, placement }: Acknowledged,
+): boolean {
   const isRival = (other: Acknowledged): boolean =>
     other.server === server && other.run.number === run.number && other.run.startedMs !== run.startedMs;
   return (

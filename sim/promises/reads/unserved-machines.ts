@@ -12,7 +12,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
-import type { Machine, Stay } from "./machine-log.ts";
+import type { LoggedMachine, Stay } from "./machine-log.ts";
 import type { Span } from "../../world/calm.ts";
 import { usualForgetAfter } from "../../../src/core/protocol/ephemeral.ts";
 
@@ -23,7 +23,7 @@ const spreadHeartbeats = 4;
 
 /** A machine whose agent has the placement at which a bolt that is now gone has last served it. */
 interface Left {
-  readonly machine: Machine;
+  readonly machine: LoggedMachine;
   readonly stay: Stay;
   readonly words: readonly string[];
   /** The running members that have to know of it from their own disks. */
@@ -79,7 +79,7 @@ function judgeCheck({ scene }: Evidence, server: SimProcess, rows: readonly Envo
 /** Null unless the machine was surely left at a bolt that is gone, by the status of the asked one. */
 function leftBehind(
   evidence: Evidence,
-  machine: Machine,
+  machine: LoggedMachine,
   status: StatusReport,
   peers: readonly SimProcess[],
 ): Left | null {

@@ -42,7 +42,7 @@ import {
 import { Intake } from "./intake.ts";
 import { outlineOf, type StatusOutline } from "../rooms/status/status.ts";
 import { changesKeyring, copyPlanOf, KeyringCache } from "./keyring.ts";
-import type { Boot, CopyPlan, Effect, Input, Keyring, Machine, Ticket } from "./machine.ts";
+import type { Boot, CopyPlan, Effect, Input, Keyring, StateMachine, Ticket } from "./machine.ts";
 import {
   initialContexts,
   initialStates,
@@ -63,7 +63,7 @@ export interface BoltImage {
   readonly stopped: boolean;
 }
 
-export class Bolt implements Machine<BoltImage> {
+export class Bolt implements StateMachine<BoltImage> {
   readonly #world: SharedWorld;
   readonly #pending: PendingOperations;
   readonly #journal: JournalWriter;

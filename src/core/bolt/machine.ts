@@ -196,7 +196,7 @@ export interface CopyPlan {
 }
 
 /** A deterministic state machine: `step` is the only way in, its return value the only way out. */
-export interface Machine<Image> {
+export interface StateMachine<Image> {
   step(input: Input, now: Micros): readonly Effect[];
   deadline(): Deadline | undefined;
   /** The status report at a moment not before the last step; ages count until then. */

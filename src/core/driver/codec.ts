@@ -2,7 +2,7 @@
  * Decodes and checks incoming messages before the machine sees them, and encodes outgoing ones. One codec belongs to
  * one driver.
  */
-import type { Keyring, Machine } from "../bolt/machine.ts";
+import type { Keyring, StateMachine } from "../bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../fleet-model/agent.ts";
 import { required } from "../kernel/assert.ts";
 import type { Malformed } from "../kernel/bytes.ts";
@@ -79,7 +79,7 @@ export class Codec {
   readAgentRequest(
     arrival: Received<AgentRequest>,
     envoy: EnvoyId,
-    machine: Pick<Machine<unknown>, "ledger">,
+    machine: Pick<StateMachine<unknown>, "ledger">,
   ): AgentRequest | Malformed {
     if ("message" in arrival) return arrival.message;
     return decodeAgentRequest(arrival.bytes, this.#verifier, () => machine.ledger?.receiptOf(envoy));

@@ -11,7 +11,7 @@ import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import { InFlightMap } from "../kernel/collections.ts";
 import { earliest, micros, ofMs, type Micros } from "../kernel/time.ts";
 import type { Refusal } from "../kernel/refusal.ts";
-import type { Boot, Caller, Effect, Input, Keyring, Machine } from "../bolt/machine.ts";
+import type { Boot, Caller, Effect, Input, Keyring, StateMachine } from "../bolt/machine.ts";
 import type { LoadPage, StoreFailure } from "../protocol/durable.ts";
 import { soundDisk, type DiskReport } from "../protocol/disk.ts";
 import type { Order } from "../protocol/journal.ts";
@@ -38,12 +38,12 @@ import { Damaged } from "../wire/seal.ts";
 /** Watches every step; for recordings and traces. */
 export interface Observer {
   /** Called with the machine as the next step will find it. */
-  beforeStep(machine: Machine<unknown>, now: Micros): void;
+  beforeStep(machine: StateMachine<unknown>, now: Micros): void;
   afterStep(input: Input, now: Micros, effects: readonly Effect[]): void;
 }
 
 export interface DriverParts {
-  readonly machine: Machine<unknown>;
+  readonly machine: StateMachine<unknown>;
   readonly ports: Ports;
   readonly signatures: SignatureScheme;
   /** Signs with the bolt's own key; null for a machine that only reads. */

@@ -7,7 +7,7 @@
  */
 import { sha256Hex } from "../kernel/digest.ts";
 import type { Micros } from "../kernel/time.ts";
-import type { Effect, Input, Machine } from "../bolt/machine.ts";
+import type { Effect, Input, StateMachine } from "../bolt/machine.ts";
 import { recordedText, type Cipher } from "../wire/recorded.ts";
 import type { Observer } from "./driver.ts";
 
@@ -99,7 +99,7 @@ export class Recorder implements Observer {
   }
 
   /** To be called before a step, while the machine is as the step will find it. */
-  beforeStep(machine: Machine<unknown>, now: Micros): void {
+  beforeStep(machine: StateMachine<unknown>, now: Micros): void {
     if (this.#written < this.#segmentBytes) return;
     const head: SegmentHead = {
       segment: recordingVersion,

@@ -3,7 +3,7 @@
  * an image of the bolt's state machine, followed by one line for each step: the input and a hash of the effects. The
  * replay feeds those inputs to a machine made from the image, and stops at the first difference in effects or state.
  */
-import type { Effect, Machine } from "../bolt/machine.ts";
+import type { Effect, StateMachine } from "../bolt/machine.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import type { Verifier } from "../wire/signatures.ts";
 import { fromRecordedText, recordedText, type Cipher } from "../wire/recorded.ts";
@@ -42,11 +42,11 @@ export type ReplayResult =
  */
 export function replay(
   lines: readonly string[],
-  restore: (image: unknown) => Machine<unknown>,
+  restore: (image: unknown) => StateMachine<unknown>,
   verifier: Verifier,
   unseal?: Cipher,
 ): ReplayResult {
-  let machine: Machine<unknown> | null = null;
+  let machine: StateMachine<unknown> | null = null;
   let before: SegmentEnd | null = null;
   let steps = 0;
   let segments = 0;
@@ -79,7 +79,7 @@ export function replay(
 }
 
 /** Null when the effects are as recorded. A machine that fails at a step has diverged. */
-function divergedAt(machine: Machine<unknown>, step: RecordedStep, line: number): ReplayResult | null {
+function divergedAt(machine: StateMachine<unknown>, step: RecordedStep, line: number): ReplayResult | null {
   const head = (): { type: "diverged"; line: number; input: string; recorded: readonly string[] } => {
     return { type: "diverged", line, input: shown(step.input), recorded: step.does };
   };
@@ -95,7 +95,10 @@ function divergedAt(machine: Machine<unknown>, step: RecordedStep, line: number)
 }
 
 /** Null when no machine can be made of the image. */
-function restoredFrom(image: unknown, restore: (image: unknown) => Machine<unknown>): Machine<unknown> | null {
+function restoredFrom(
+  image: unknown,
+  restore: (image: unknown) => StateMachine<unknown>,
+): StateMachine<unknown> | null {
   try {
     return restore(image);
   } catch {
@@ -105,7 +108,7 @@ function restoredFrom(image: unknown, restore: (image: unknown) => Machine<unkno
 
 /** The machine at the end of a segment, and the image the next one begins with. */
 interface SegmentEnd {
-  readonly machine: Machine<unknown>;
+  readonly machine: StateMachine<unknown>;
   readonly line: number;
   readonly image: unknown;
 }

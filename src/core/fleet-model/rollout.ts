@@ -73,7 +73,7 @@ export interface CheckInDetails extends Pick<CheckIn, "fingerprint" | "reported"
 }
 
 /** A served machine as its bolt has it on record. */
-export interface Machine {
+export interface RolloutMachine {
   readonly envoy: EnvoyId;
   readonly hostname: Hostname;
   readonly health: Health;
@@ -82,7 +82,7 @@ export interface Machine {
 
 export interface OwnMachines {
   /** Undefined unless this bolt serves it. */
-  get(envoy: EnvoyId): Machine | undefined;
+  get(envoy: EnvoyId): RolloutMachine | undefined;
   all(): EnvoyId[];
   /** Whether an operator has taken a watched machine out of the fleet here. A ban leaves no record. */
   isRemoved(envoy: EnvoyId): boolean;

@@ -11,7 +11,7 @@ import type { Placement } from "../fleet-model/placement.ts";
 import type {
   BaseLack,
   CheckInDetails,
-  Machine,
+  RolloutMachine,
   Offer,
   RecordedAct,
   ServedRollout,
@@ -176,7 +176,7 @@ export interface World {
   /** Null unless that policy goes out in waves, and has not finished. */
   readonly rollout: ServedRollout | null;
   /** What a machine gets at a check-in during that rollout. `isAhead`: it holds a later version than the candidate. */
-  offerFor(machine: Machine, details: CheckInDetails, isAhead: boolean, paused: Paused | null): Offer;
+  offerFor(machine: RolloutMachine, details: CheckInDetails, isAhead: boolean, paused: Paused | null): Offer;
   /** Whether a machine may hold an unfinished version that this bolt answers for. */
   isWatched(envoy: EnvoyId): boolean;
   /** Whether the absence of a machine counts against the version that is being rolled out. */

@@ -18,7 +18,7 @@ import type { Facts } from "../../core/policy/facts.ts";
 import { memoized } from "../../core/kernel/collections.ts";
 
 /** The machine that catalogs are applied to. */
-export interface Machine {
+export interface RunTarget {
   /** The folder that stands for `/`; null: the whole machine. */
   readonly root: string | null;
   readonly hostname: string;
@@ -51,7 +51,7 @@ const versionWithdrawn: Refusal = {
 
 /** With a refusal, nothing is applied and the run reports that refusal. */
 export async function runCatalog(
-  machine: Machine,
+  machine: RunTarget,
   options: CatalogRunOptions,
   refusal: Refusal | null = null,
 ): Promise<AppliedRun> {

@@ -13,7 +13,7 @@ import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { startAgent, type RunningAgent, type AgentOptions } from "./running-agent.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
-import { runCatalog, type Machine } from "./catalog-run.ts";
+import { runCatalog, type RunTarget } from "./catalog-run.ts";
 import { ContactRecorder, observeConnections } from "./contact.ts";
 import { sweepJobs } from "./left-jobs.ts";
 import { DryRunJobs } from "./dry-run/jobs.ts";
@@ -55,7 +55,7 @@ export async function run(options: RunOptions): Promise<ExitCode> {
 }
 
 /** Starts the agent, waits for a signal, a failure or the end of `--once`, and then stops it in order. */
-async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log): Promise<ExitCode> {
+async function runUntilStopped(options: RunOptions, atStart: RunTarget, log: Log): Promise<ExitCode> {
   const machine = { ...atStart };
   const shutdown = new AbortController();
   const cancel = new AbortController();
@@ -137,14 +137,14 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
  * A machine without a policy has no runs. Its unchecked files are still restored, and its dropped cron jobs removed
  * (RS-92).
  */
-export function sweepWithoutPolicy(machine: Machine, log: Pick<Log, "info" | "warn">): void {
+export function sweepWithoutPolicy(machine: RunTarget, log: Pick<Log, "info" | "warn">): void {
   for (const { id, result, detail } of [...putBackIn(machine), ...sweepJobs([], { ...machine, dryRun: false })]) {
     if (result === "failed") log.warn("failed", { resource: id, why: detail });
     else log.info(detail, { resource: id });
   }
 }
 
-function putBackIn({ root, stateFolder }: Machine): readonly ResourceOutcome[] {
+function putBackIn({ root, stateFolder }: RunTarget): readonly ResourceOutcome[] {
   try {
     return new UncheckedFiles(FileTree.open(root, stateFolder), stateFolder).putBackAll();
   } catch (caught) {
@@ -177,7 +177,7 @@ function exitOf({ reply, applied, isServed }: Progress): ExitCode {
   return reply?.type === "refused" ? errorOf(reply.refusal.code).exit : exitCodes.timedOut;
 }
 
-export function machineOf({ state, root }: Pick<RunOptions, "state" | "root">, place: SavedEnrollment): Machine {
+export function machineOf({ state, root }: Pick<RunOptions, "state" | "root">, place: SavedEnrollment): RunTarget {
   return {
     root,
     hostname: place.receipt.message.hostname,

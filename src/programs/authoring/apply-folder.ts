@@ -19,7 +19,7 @@ import { lineCatalog, type Catalog } from "../../core/policy/live.ts";
 import { sourceChanged } from "../../core/rooms/policy/refusals.ts";
 import type { ApplyFlags } from "../agent/apply-options.ts";
 import type { DeferredStep, LocalRun } from "../agent/apply.ts";
-import { runCatalog, type Machine } from "../agent/catalog-run.ts";
+import { runCatalog, type RunTarget } from "../agent/catalog-run.ts";
 import { gatherFacts } from "../agent/machine-facts.ts";
 import { badUsage, foldersOf, hostnameOf } from "../agent/options.ts";
 import { FileTree } from "../agent/resources/files/file-tree.ts";
@@ -41,7 +41,7 @@ interface Job extends ApplyHost {
   readonly policy: FolderPolicy;
   readonly catalog: Catalog;
   readonly facts: Facts;
-  readonly machine: Machine;
+  readonly machine: RunTarget;
   readonly agentState: string;
 }
 

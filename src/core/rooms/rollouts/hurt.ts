@@ -3,7 +3,7 @@
  * has hurt go first, and no other machine gets the successor until they are healthy (WV-125). Their bolt keeps the first
  * wave open meanwhile, and reports them as `baking` although nobody has asked for them.
  */
-import type { Machine } from "../../fleet-model/rollout.ts";
+import type { RolloutMachine } from "../../fleet-model/rollout.ts";
 import { shortKey } from "../../roster/rollout-rows.ts";
 import { beginAnew, touch } from "./disk.ts";
 import { allBolts, awaitedBolts, heededBolts, progressOf, progressOfAll, wavesOverTolerance } from "./gate.ts";
@@ -51,7 +51,7 @@ export function inheritSilence(scene: Scene, watch: Watch): void {
 }
 
 /** Whether a hurt machine gets the candidate ahead of all others. One of a later wave that has recovered has nothing to gain. */
-export function goesFirst(scene: Scene, watch: Watch, machine: Machine): boolean {
+export function goesFirst(scene: Scene, watch: Watch, machine: RolloutMachine): boolean {
   const { rollout } = scene;
   if (!wasHurtEarlier(watch, rollout)) return false;
   return rollout.waveOf(watch.hostname) === 0 || failsAnew(machine, watch, scene) || watch.harmedBy === watch.shown;

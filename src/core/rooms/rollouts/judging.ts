@@ -7,7 +7,7 @@
  *   silent --heard--> baking, for two more check-ins
  */
 import { servedRelease } from "../../authors/served-release.ts";
-import type { CheckInDetails, Machine, Offer } from "../../fleet-model/rollout.ts";
+import type { CheckInDetails, RolloutMachine, Offer } from "../../fleet-model/rollout.ts";
 import { refusalId, healthAfter, isFailing, statusOfRun, type Health, type Run } from "../../fleet-model/run.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
@@ -50,7 +50,7 @@ export function isOverdue({ awaitedSince, appliedAt, wave }: Watch, { rollout, w
 }
 
 /** Notes what a machine has shown at a check-in, and what it is given. Returns its watch if that is of the candidate. */
-export function onCheckIn(scene: Scene, machine: Machine, details: CheckInDetails, offer: Offer): Watch | null {
+export function onCheckIn(scene: Scene, machine: RolloutMachine, details: CheckInDetails, offer: Offer): Watch | null {
   const { room, rollout } = scene;
   const { envoy, hostname } = machine;
   const shown = details.fingerprint;
@@ -89,7 +89,7 @@ export function onCheckIn(scene: Scene, machine: Machine, details: CheckInDetail
 }
 
 /** Judges a machine that shows the catalog of the candidate. */
-function judgeByCheckIn(scene: Scene, watch: Watch, machine: Machine, details: CheckInDetails): void {
+function judgeByCheckIn(scene: Scene, watch: Watch, machine: RolloutMachine, details: CheckInDetails): void {
   if (details.isTakenBack) {
     // Its report may have gone to another bolt, or have named an earlier candidate with the same catalog. But runs that
     // are on their way have to come first: one from before the revert would pass for the retry.
@@ -114,7 +114,12 @@ function endRefusal({ room, world }: Scene, watch: Watch): void {
  * An agent of ab8d57b0 shows no stamp, and does not say that it owes reports. It may if it has missed the answer to its last
  * one. A restored or cloned agent looks the same for good, so the doubt ends once the reports would have come.
  */
-function mayOweReport({ world }: Scene, { bakedAt }: Watch, { health }: Machine, details: CheckInDetails): boolean {
+function mayOweReport(
+  { world }: Scene,
+  { bakedAt }: Watch,
+  { health }: RolloutMachine,
+  details: CheckInDetails,
+): boolean {
   if (details.owesReport === true) return true;
   const isBehind = details.mark === undefined && details.reported < health.lastNumber;
   return isBehind && bakedAt !== null && world.now - bakedAt < doubtedCheckins * world.config.checkinUs;
@@ -182,7 +187,7 @@ export function healthyFrom({ rollout, world }: Scene, { appliedAt, bakedAt }: W
 }
 
 /** Judges by what the bolt has on record, which also holds after its restart and for a catalog of an earlier candidate. */
-export function judgeByRecord(scene: Scene, watch: Watch, machine: Machine): void {
+export function judgeByRecord(scene: Scene, watch: Watch, machine: RolloutMachine): void {
   const hasRun = machine.health.fingerprint === scene.rollout.wanted(watch.hostname);
   if (hasRun) watch.appliedAt ??= scene.world.now;
   // A bolt that cannot write refuses runs, so it proves nothing that none was reported.

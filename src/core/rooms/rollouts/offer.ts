@@ -4,7 +4,7 @@
  */
 import { servedRelease } from "../../authors/served-release.ts";
 import { levelOfAgent } from "../../fleet-model/agent.ts";
-import type { CheckInDetails, Condition, Machine, Offer } from "../../fleet-model/rollout.ts";
+import type { CheckInDetails, Condition, RolloutMachine, Offer } from "../../fleet-model/rollout.ts";
 import { isFailing, type Health } from "../../fleet-model/run.ts";
 import type { LivePolicy } from "../../policy/live.ts";
 import { guardLimits } from "../../policy/plan.ts";
@@ -26,7 +26,7 @@ const deferralMax = 2;
 
 export function offerFor(
   scene: Scene,
-  machine: Machine,
+  machine: RolloutMachine,
   details: CheckInDetails,
   isAhead: boolean,
   paused: Paused | null,
@@ -44,7 +44,7 @@ export function offerFor(
 
 function versionFor(
   scene: Scene,
-  machine: Machine,
+  machine: RolloutMachine,
   details: CheckInDetails,
   isAhead: boolean,
   paused: Paused | null,
@@ -70,7 +70,7 @@ function versionFor(
 /** A check-in, as the cases below look at it. */
 interface Asking {
   readonly scene: Scene;
-  readonly machine: Machine;
+  readonly machine: RolloutMachine;
   readonly details: CheckInDetails;
   readonly watch: Watch | undefined;
   /** The candidate changes the machine; it shows the candidate's catalog; its watch says that it is given that. */
@@ -100,7 +100,7 @@ const cases: readonly (readonly [Offer["step"], (asking: Asking) => boolean])[] 
   ["record", ({ scene }) => (scene.room.state.ramp?.allowance ?? 0) > 0],
 ];
 
-function stepOf(scene: Scene, machine: Machine, details: CheckInDetails, before: Condition): Offer["step"] {
+function stepOf(scene: Scene, machine: RolloutMachine, details: CheckInDetails, before: Condition): Offer["step"] {
   const { room, rollout } = scene;
   invariant(!rollout.isLoading, "a machine is compared with a base that is not read yet");
   const wanted = rollout.wanted(machine.hostname);
@@ -140,7 +140,11 @@ function isItsTurn({ scene, machine, details, isFirst }: Asking): boolean {
 }
 
 /** Whether a machine has enrolled here during the rollout. It goes with the last wave, which does not wait for it (WV-126). */
-export function isNewcomer({ room, rollout }: Scene, { envoy, hostname }: Machine, details: CheckInDetails): boolean {
+export function isNewcomer(
+  { room, rollout }: Scene,
+  { envoy, hostname }: RolloutMachine,
+  details: CheckInDetails,
+): boolean {
   const { waiters, watches, unsorted } = room.state;
   const known = waiters.get(envoy) ?? watches.get(envoy);
   if (known !== undefined) return known.isNewcomer === true;
@@ -166,7 +170,7 @@ function isUnknown({ scene, machine, details }: Asking): boolean {
 }
 
 /** Whether the health on record is that of the machine's last reported run, and of the catalog that it holds. */
-export function hasLastRun({ health }: Machine, { fingerprint, reported }: CheckInDetails): boolean {
+export function hasLastRun({ health }: RolloutMachine, { fingerprint, reported }: CheckInDetails): boolean {
   return health.fingerprint === fingerprint && reported <= health.lastNumber;
 }
 
@@ -174,7 +178,7 @@ export function hasLastRun({ health }: Machine, { fingerprint, reported }: Check
  * How a machine was under the base. Its runs tell that only until it gets an unfinished version. From then on the watch
  * does, or the stamp that the machine shows, since the bolt that gave it the version may be another (WV-108).
  */
-function conditionOf(scene: Scene, machine: Machine, details: CheckInDetails): Condition {
+function conditionOf(scene: Scene, machine: RolloutMachine, details: CheckInDetails): Condition {
   const { room, rollout } = scene;
   const { envoy, hostname, health } = machine;
   const watch = room.state.watches.get(envoy);
@@ -193,7 +197,11 @@ function conditionOf(scene: Scene, machine: Machine, details: CheckInDetails): C
  * Whether a machine's last run was of the base, or of something older. A run names the version that first brought its
  * catalog, so only the stamp tells that a candidate above the base has brought the same one again.
  */
-export function hasRunBase({ rollout, world }: Scene, { hostname, health }: Machine, details: CheckInDetails): boolean {
+export function hasRunBase(
+  { rollout, world }: Scene,
+  { hostname, health }: RolloutMachine,
+  details: CheckInDetails,
+): boolean {
   const { fingerprint, policyVersion } = health;
   const isInDoubt = policyVersion < rollout.baseVersion && fingerprint === details.fingerprint;
   const stamped = isInDoubt ? readStamp(details.mark ?? "", world)?.version : undefined;
@@ -206,7 +214,7 @@ export function conditionBy({ status, changedInRow }: Health): Condition {
 }
 
 /** The base, unless the machine holds something later (WV-102) or would refuse it for its signatures. */
-function baseFor(scene: Scene, machine: Machine, details: CheckInDetails): LivePolicy | null {
+function baseFor(scene: Scene, machine: RolloutMachine, details: CheckInDetails): LivePolicy | null {
   const { base, candidate } = scene.rollout;
   if (base === null || holdsMoreThan(base, scene, machine, details)) return null;
   const signed = servedRelease(candidate);
@@ -214,7 +222,7 @@ function baseFor(scene: Scene, machine: Machine, details: CheckInDetails): LiveP
   return signed?.isOn === true && signed.pin.list !== list ? null : base;
 }
 
-function holdsMoreThan(base: LivePolicy, scene: Scene, machine: Machine, details: CheckInDetails): boolean {
+function holdsMoreThan(base: LivePolicy, scene: Scene, machine: RolloutMachine, details: CheckInDetails): boolean {
   const { fingerprint, mark: stamp = "" } = details;
   if (stamp === stampOf(base, scene.world)) return false;
   const held = stamp === "" ? null : readStamp(stamp, scene.world);

@@ -3,7 +3,7 @@
  * revert may be granted a retry (doubt.ts), since an outage of the bolts or of a shared database causes one too. And a
  * resume orders one, in place of excusing the machine.
  */
-import type { Machine } from "../../fleet-model/rollout.ts";
+import type { RolloutMachine } from "../../fleet-model/rollout.ts";
 import { refusalId } from "../../fleet-model/run.ts";
 import { cover } from "../../kernel/coverage.ts";
 import { remember, touch } from "./disk.ts";
@@ -17,7 +17,7 @@ import { areOldFailures, isExcused, isExempt } from "./watch.ts";
 const retriedAtOnce = 0.1;
 
 /** Judges a refusing machine by its record. A failure that goes on without the candidate may be harm without an undo. */
-export function judgeRefusing(scene: Scene, watch: Watch, machine: Machine): void {
+export function judgeRefusing(scene: Scene, watch: Watch, machine: RolloutMachine): void {
   const { room, orders, world } = scene;
   if (isExcused(watch, scene) && !machine.isOffline && !world.pauses().isHeld(watch.envoy)) {
     cover("a resume had a machine try a version again");

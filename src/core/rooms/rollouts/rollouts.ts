@@ -11,7 +11,7 @@
  */
 import type {
   CheckInDetails,
-  Machine,
+  RolloutMachine,
   Offer,
   OwnMachines,
   RecordedAct,
@@ -150,7 +150,13 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     };
   }
 
-  offerFor(machine: Machine, details: CheckInDetails, isAhead: boolean, paused: Paused | null, world: World): Offer {
+  offerFor(
+    machine: RolloutMachine,
+    details: CheckInDetails,
+    isAhead: boolean,
+    paused: Paused | null,
+    world: World,
+  ): Offer {
     return offerFor(
       required(sceneOf(this.#room, world), "an offer is made without a rollout"),
       machine,
@@ -349,7 +355,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
 }
 
 /** Moves a machine among the waiters and the watches, by what it has shown and is given. */
-function noteCheckIn(scene: Scene, machine: Machine, details: CheckInDetails, offer: Offer): void {
+function noteCheckIn(scene: Scene, machine: RolloutMachine, details: CheckInDetails, offer: Offer): void {
   const { room, world } = scene;
   const { state } = room;
   const { envoy, hostname } = machine;

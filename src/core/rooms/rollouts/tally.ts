@@ -1,5 +1,5 @@
 /** Goes through this bolt's machines in a rollout: judges those that are watched, and counts all by their waves. */
-import type { Machine } from "../../fleet-model/rollout.ts";
+import type { RolloutMachine } from "../../fleet-model/rollout.ts";
 import { isFailing } from "../../fleet-model/run.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
@@ -97,7 +97,7 @@ export function tallyOf(scene: Scene): Tally {
   return tally;
 }
 
-function countWatch(scene: Scene, watch: Watch, machine: Machine | undefined, tally: Tally): void {
+function countWatch(scene: Scene, watch: Watch, machine: RolloutMachine | undefined, tally: Tally): void {
   const counts = required(tally.waves[watch.wave ?? -1], "a watch has a wave that the plan lacks");
   const isTroubled = watch.trouble !== null && !isExcused(watch, scene);
   const doubt = doubtAbout(watch, scene);
@@ -156,7 +156,7 @@ function count(counts: Counts, watch: Watch, doubt: Doubt | null, isTroubled: bo
   if (isTroubled) counts.troubled++;
 }
 
-function canaryState(watch: Watch, machine: Machine | undefined): CanaryState {
+function canaryState(watch: Watch, machine: RolloutMachine | undefined): CanaryState {
   if (watch.isHealthy) return "healthy";
   if (watch.trouble !== null) return "troubled";
   // A canary that has baked this catalog for an earlier candidate has a budget for silence, and gives no news meanwhile.

@@ -1,5 +1,5 @@
 /** What a watch says of its machine: whether it is judged, by what, and whether its wave waits. Nothing here changes state. */
-import type { Machine } from "../../fleet-model/rollout.ts";
+import type { RolloutMachine } from "../../fleet-model/rollout.ts";
 import { wholeRun } from "../../fleet-model/run-series.ts";
 import { isFailing, type Health } from "../../fleet-model/run.ts";
 import type { Rollout, Scene } from "./rollout.ts";
@@ -34,7 +34,7 @@ export function areOldFailures(failed: readonly string[], { baseline }: Watch): 
 
 /** Whether a machine's last run has a failure that it is not known to have had on the base. */
 export function failsAnew(
-  { envoy, health }: Machine,
+  { envoy, health }: RolloutMachine,
   watch: Watch | undefined,
   { room }: Pick<Scene, "room">,
 ): boolean {

@@ -8,7 +8,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { countsText, outcomeText } from "../../../adapters/wording/dry-run-text.ts";
 import { exitCodes, type ExitCode } from "../../../core/kernel/errors/exit-codes.ts";
 import { withLeftOut, type DryRunCatalog } from "../../../core/fleet-model/dry-run.ts";
-import type { Machine } from "../catalog-run.ts";
+import type { RunTarget } from "../catalog-run.ts";
 import { badUsage } from "../options.ts";
 import { machineOf, placeIn, type RunOptions } from "../run.ts";
 import { fetchPublished } from "./ask-bolt.ts";
@@ -62,7 +62,7 @@ function headingOf({ version, isLive }: DryRunCatalog): string {
 }
 
 async function show(
-  machine: Machine,
+  machine: RunTarget,
   { version, catalog, leftOut }: Pick<DryRunCatalog, "version" | "catalog" | "leftOut">,
   write: DryRunOptions["write"],
 ): Promise<ExitCode> {

@@ -9,7 +9,7 @@
 import type { Log } from "../../../adapters/os/log.ts";
 import { dryRunLimits, type DryRunReport } from "../../../core/fleet-model/dry-run.ts";
 import type { BoltEndpoint } from "../../../core/fleet-model/statement.ts";
-import type { Machine } from "../catalog-run.ts";
+import type { RunTarget } from "../catalog-run.ts";
 import type { ConnectionOptions, Connections } from "../running-agent.ts";
 import { askBolt, type Send } from "./ask-bolt.ts";
 import { fitReport, lookAt } from "./report.ts";
@@ -18,7 +18,7 @@ import type { Hostname } from "../../../core/pattern/hostname.ts";
 import { refusalLine } from "../resources/resource-refusal.ts";
 
 export interface DryRunJobsOptions {
-  readonly machine: Machine;
+  readonly machine: RunTarget;
   readonly log: Log;
   readonly gate: AuthorsGate;
   readonly shutdown: AbortSignal;

@@ -5,7 +5,7 @@ import { runLimits } from "../../../core/fleet-model/run.ts";
 import { encodeCatalog } from "../../../core/policy/codec.ts";
 import { catalogFingerprint } from "../../../core/policy/live.ts";
 import { cutBytes, fairShare, listedAs } from "../apply-report.ts";
-import { runCatalog, type Machine } from "../catalog-run.ts";
+import { runCatalog, type RunTarget } from "../catalog-run.ts";
 
 /** Enough for the sentence of a failure. */
 const leastDetailBytes = 160;
@@ -19,7 +19,7 @@ export interface LookOptions {
 
 /** A null catalog means that no line of the policy matches this machine, which would still lose its cron jobs. */
 export async function lookAt(
-  machine: Machine,
+  machine: RunTarget,
   catalog: Uint8Array | null,
   { isRemote, cancel, onOutcome }: LookOptions,
 ): Promise<DryRunReport> {

@@ -1,6 +1,6 @@
 /** The driver, with a machine that does what a script says. */
 import { expect, test } from "vitest";
-import type { Effect, Input, Keyring, Machine } from "../../../../src/core/bolt/machine.ts";
+import type { Effect, Input, Keyring, StateMachine } from "../../../../src/core/bolt/machine.ts";
 import type { Note } from "../../../../src/core/rooms/context.ts";
 import { VerificationDeferred } from "../../../../src/core/kernel/bytes.ts";
 import { toHex } from "../../../../src/core/kernel/hex.ts";
@@ -27,7 +27,7 @@ const signatures = createStandInSignatures(7);
 const signer = signerOf(signatures, signatures.generate(new Uint8Array(32).fill(1)));
 
 /** A machine that answers each input with effects told beforehand. */
-class Scripted implements Machine<null> {
+class Scripted implements StateMachine<null> {
   readonly inputs: Input[] = [];
   readonly #script: (input: Input) => readonly Effect[];
   readonly authors = new Map<BoltId, { incarnation: number; number: number }>();

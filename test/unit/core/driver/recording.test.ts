@@ -1,7 +1,7 @@
 /** What a recording holds, and that it replays. */
 import { expect, test } from "vitest";
 import { Bolt, type BoltImage } from "../../../../src/core/bolt/bolt.ts";
-import type { Effect, Input, Machine } from "../../../../src/core/bolt/machine.ts";
+import type { Effect, Input, StateMachine } from "../../../../src/core/bolt/machine.ts";
 import { Recorder } from "../../../../src/core/driver/recorder.ts";
 import { replay, type ReplayResult } from "../../../../src/core/driver/replay.ts";
 import { boxSecret } from "../../../../src/core/driver/keys.ts";
@@ -37,7 +37,7 @@ async function record(segmentBytes: number): Promise<Recorded> {
 
 const stolen = new Uint8Array(32).map((_, at) => 201 + at);
 
-function restore(image: unknown): Machine<unknown> {
+function restore(image: unknown): StateMachine<unknown> {
   return Bolt.restore(image as BoltImage);
 }
 
@@ -83,7 +83,7 @@ test("HO-6 the first step at which a machine does something else is named with b
   const { segments } = await record(1_000_000);
   const lines = segments.flat();
   // A build in which a due bolt says nothing to the group.
-  const changed = (image: unknown): Machine<unknown> => quietWhenDue(restore(image));
+  const changed = (image: unknown): StateMachine<unknown> => quietWhenDue(restore(image));
   const diverged = isDiverged(replay(lines, changed, loneSignatures));
   const line = required(lines[diverged.line - 1], "it names a line");
   expect(line).toContain('"type":"due"');
@@ -95,7 +95,7 @@ test("HO-6 the first step at which a machine does something else is named with b
 
 test("HO-6 a machine that fails at a step did something else there", async () => {
   const { segments } = await record(1_000_000);
-  const failing = (image: unknown): Machine<unknown> =>
+  const failing = (image: unknown): StateMachine<unknown> =>
     changing(restore(image), (input, effects) => {
       if (input.type === "due") throw new Bug("a planted one");
       return effects;
@@ -106,7 +106,7 @@ test("HO-6 a machine that fails at a step did something else there", async () =>
 
 test("HO-6 effects in another order are a divergence", async () => {
   const { segments } = await record(1_000_000);
-  const swapped = (image: unknown): Machine<unknown> => swapping(restore(image));
+  const swapped = (image: unknown): StateMachine<unknown> => swapping(restore(image));
   const { recorded, replayed } = isDiverged(replay(segments.flat(), swapped, loneSignatures));
   expect([...replayed].sort()).toEqual([...recorded].sort());
 });
@@ -154,9 +154,9 @@ test("HO-5 T60 every input is in the recording, and no secret: boxes show their 
 
 /** The same machine, but for what `change` makes of its effects. */
 function changing(
-  machine: Machine<unknown>,
+  machine: StateMachine<unknown>,
   change: (input: Input, effects: readonly Effect[]) => readonly Effect[],
-): Machine<unknown> {
+): StateMachine<unknown> {
   return {
     step: (input: Input, now: Micros) => change(input, machine.step(input, now)),
     deadline: () => machine.deadline(),
@@ -166,13 +166,13 @@ function changing(
   };
 }
 
-function quietWhenDue(machine: Machine<unknown>): Machine<unknown> {
+function quietWhenDue(machine: StateMachine<unknown>): StateMachine<unknown> {
   return changing(machine, (input, effects) =>
     input.type === "due" ? effects.filter((effect) => effect.type !== "beacon") : effects,
   );
 }
 
-function swapping(machine: Machine<unknown>): Machine<unknown> {
+function swapping(machine: StateMachine<unknown>): StateMachine<unknown> {
   return changing(machine, (_input, effects) => {
     const [first, second, ...others] = effects;
     return first === undefined || second === undefined ? effects : [second, first, ...others];
