@@ -5,7 +5,7 @@
  */
 import type { Actor, Role } from "../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
-import type { Order } from "../../src/core/protocol/journal.ts";
+import type { JournalOrder } from "../../src/core/protocol/journal.ts";
 import { orderInput } from "../../src/core/protocol/relayed-orders.ts";
 import { orderIn } from "./orders.ts";
 
@@ -34,7 +34,7 @@ export function givenAs(role: Role, request: AdminRequest): AdminRequest {
 }
 
 /** The journal's entry for the request of a simulated operator; undefined for a question or a dry run. */
-export function simulatedOrder(request: AdminRequest): Order | undefined {
+export function simulatedOrder(request: AdminRequest): JournalOrder | undefined {
   const verb = orderIn(request)?.dryRun === false ? verbOf(request) : null;
   if (verb === null) return undefined;
   return { verb, actor: actors.get(request) ?? owner, input: orderInput(subjectsOf(request)) };

@@ -2,7 +2,7 @@
 import type { Resource } from "../../src/core/policy/resource.ts";
 import { applyIn } from "./apply-catalog.ts";
 
-export interface Order {
+export interface ApplyJob {
   readonly resources: readonly Resource[];
   readonly dryRun: boolean;
   readonly stateFolder: string;
@@ -14,7 +14,7 @@ export interface Told {
   readonly detail: string;
 }
 
-async function answer({ resources, dryRun, stateFolder, guard }: Order): Promise<void> {
+async function answer({ resources, dryRun, stateFolder, guard }: ApplyJob): Promise<void> {
   const told: Told[] = [];
   const onResult = (_id: string, result: string, detail: string): void => void told.push({ result, detail });
   await applyIn(null, resources, {
@@ -26,5 +26,5 @@ async function answer({ resources, dryRun, stateFolder, guard }: Order): Promise
   process.send?.(told);
 }
 
-process.on("message", (order: Order) => void answer(order));
+process.on("message", (order: ApplyJob) => void answer(order));
 process.send?.("ready");

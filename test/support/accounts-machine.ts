@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { chmodSync } from "node:fs";
 import { expect, onTestFinished } from "vitest";
 import type { Resource } from "../../src/core/policy/resource.ts";
-import type { Order, Told } from "./accounts-child.ts";
+import type { ApplyJob, Told } from "./accounts-child.ts";
 import { tempFolder } from "./temp-folder.ts";
 import { joinedFile } from "./joined-code.ts";
 
@@ -47,9 +47,9 @@ export async function accountsMachine(...own: readonly "--net"[]): Promise<Accou
   const order = async (
     resources: readonly Resource[],
     dryRun: boolean,
-    guard?: Order["guard"],
+    guard?: ApplyJob["guard"],
   ): Promise<readonly Told[]> => {
-    agent.send({ resources, dryRun, stateFolder, ...(guard && { guard }) } satisfies Order);
+    agent.send({ resources, dryRun, stateFolder, ...(guard && { guard }) } satisfies ApplyJob);
     return (await next()) as readonly Told[];
   };
   const details: AccountsMachine["details"] = (...resources) => order(resources, false);

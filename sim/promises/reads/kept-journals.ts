@@ -3,7 +3,7 @@
  * or the answer names the journal that lacks it. Naming is enough only if no keeper can be expected to have the entry.
  */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
-import type { JournalEntry, JournalListRequest, Order } from "../../../src/core/protocol/journal.ts";
+import type { JournalEntry, JournalListRequest, JournalOrder } from "../../../src/core/protocol/journal.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun } from "../history.ts";
 import type { Evidence } from "./fleet-truth.ts";
@@ -20,9 +20,9 @@ export type Page = ReadingOf<"journal-list", "journal-entries">;
 export interface Due {
   readonly server: SimProcess;
   readonly verb: string;
-  readonly actor: Order["actor"];
+  readonly actor: JournalOrder["actor"];
   /** Unknown for an order that another bolt has relayed. */
-  readonly input?: Order["input"];
+  readonly input?: JournalOrder["input"];
   readonly via: BoltId | null;
   readonly result: string | null;
   readonly row: string | null;

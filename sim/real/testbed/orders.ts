@@ -5,7 +5,7 @@ import { jsonIn } from "./programs.ts";
 import type { RealRun } from "./real-run.ts";
 import type { RealServer } from "./server.ts";
 
-export interface Order {
+export interface RealOrder {
   /** The words by which scenarios call the order and its success. */
   readonly name: string;
   readonly success: string;
@@ -20,14 +20,19 @@ export interface Answer {
   readonly out: string | null;
 }
 
-export function orderOf(request: AdminRequest["type"], success: AdminAnswer["type"], step?: string): Order {
+export function orderOf(request: AdminRequest["type"], success: AdminAnswer["type"], step?: string): RealOrder {
   return { name: wordOf(request), success: wordOf(success), step };
 }
 
 /** The code with which vigocli ends when the order was carried out but some bolts did not answer. */
 const partial = "ANSWERS_MISSING";
 
-export function giveOrder(run: RealRun, server: RealServer, order: Order, args: readonly string[]): Promise<Answer> {
+export function giveOrder(
+  run: RealRun,
+  server: RealServer,
+  order: RealOrder,
+  args: readonly string[],
+): Promise<Answer> {
   return noteOrder(run, server, order, async () => {
     const { status, out, err } = await server.vigocli(args);
     if (status === 0) return { word: order.success, out };
@@ -44,7 +49,7 @@ export function giveOrder(run: RealRun, server: RealServer, order: Order, args: 
 export async function noteOrder(
   run: RealRun,
   server: RealServer,
-  { name, step }: Order,
+  { name, step }: RealOrder,
   carryOut: () => Promise<Answer>,
 ): Promise<Answer> {
   const pending = { what: `${name} on ${server.name}`, server };

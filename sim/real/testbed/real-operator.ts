@@ -21,7 +21,7 @@ import {
 } from "../../scenario/steps/operator.ts";
 import { wordOf } from "../../world/order-words.ts";
 import type { RealAgent } from "./agent.ts";
-import { giveOrder, noteOrder, orderOf, type Answer, type Order } from "./orders.ts";
+import { giveOrder, noteOrder, orderOf, type Answer, type RealOrder } from "./orders.ts";
 import { jsonIn } from "./programs.ts";
 import type { RealRun } from "./real-run.ts";
 import type { RealServer } from "./server.ts";
@@ -39,7 +39,7 @@ export function realOperator(run: RealRun, success: string): Operator<RealAgent>
   /** Gives an order through vigocli. `onJson` gets what the command printed; null after a refusal. */
   const runCommand = <Json>(
     on: string,
-    order: Order,
+    order: RealOrder,
     args: readonly string[],
     onJson: (json: Json | null) => void,
   ): void =>

@@ -8,12 +8,12 @@ import { checksOf } from "../../world/doctor.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { endpointOf } from "./agent-settings.ts";
-import { typed, type Order, type Simulator } from "./operator.ts";
+import { typed, type StepOrder, type Simulator } from "./operator.ts";
 import { on, stepKind } from "./step.ts";
 
 /** The host carries these out. Its bolt is only asked for its status, or to write the entry of the journal. */
-const checkOrder: Order = { request: { type: "status" }, command: ["database", "check"] };
-const acceptOrder: Order = {
+const checkOrder: StepOrder = { request: { type: "status" }, command: ["database", "check"] };
+const acceptOrder: StepOrder = {
   request: {
     type: "journal-record",
     draft: { kind: "order", verb: "database-accept-loss", actor: null, input: [], result: "done" },

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import type { ScanCursor } from "../../../src/core/protocol/copy.ts";
 import { moment, name, syncMode } from "../fields.ts";
-import { typed, type Order } from "./operator.ts";
+import { typed, type StepOrder } from "./operator.ts";
 import { keyOrNull, on, simulatedStep, stepKind } from "./step.ts";
 
 const hostname = z.string().max(300).describe("The hostname.");
@@ -244,7 +244,7 @@ export const fleetSteps = [
   }),
 ] as const;
 
-function drainStatus(bolt: string): Order {
+function drainStatus(bolt: string): StepOrder {
   return {
     request: { type: "drain", bolt, to: null, request: { type: "status" } },
     command: ["spanner", "bolt", "drain-status", bolt],

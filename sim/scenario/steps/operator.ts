@@ -17,7 +17,7 @@ import type { PlainFault } from "../fault-forms.ts";
 import type { Folders } from "../publish.ts";
 
 /** One order to a bolt, in the forms that the simulator and real processes need. */
-export interface Order {
+export interface StepOrder {
   /** The request that a simulated bolt gets. */
   readonly request: AdminRequest;
   /** The arguments of vigocli on a real server. */
@@ -71,7 +71,7 @@ export interface Operator<Machine = unknown> {
   recordAnswer(id: string | undefined, word: string): void;
 
   /** Gives the order at the server `on`, and records its answer under `id`. */
-  give(on: string, id: string | undefined, order: Order): void;
+  give(on: string, id: string | undefined, order: StepOrder): void;
   /** The result is null when the bolt refuses. `joiner` binds the invite to that server. */
   invite(on: string, ttl: Micros, joiner: string | undefined, answer: AnswerTo<HeldInvite | null>): void;
   /** There is no result when the bolt refuses. */

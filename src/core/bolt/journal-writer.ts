@@ -22,7 +22,7 @@ import {
   type EntryDraft,
   type JournalHead,
   type JournalRecord,
-  type Order,
+  type JournalOrder,
 } from "../protocol/journal.ts";
 import { whyStandbyAwaited } from "../rooms/storage.ts";
 import type { PeerRequest } from "../protocol/peer.ts";
@@ -43,7 +43,7 @@ export interface JournalWriterImage {
    * The orders that are not answered yet. `isWritten` means that a commit already carries the order's entry, and
    * `isUncertain` that it was relayed to a bolt that may have got it and gave no answer.
    */
-  readonly orders: Map<CallId, { readonly order: Order; isWritten: boolean; isUncertain?: true }>;
+  readonly orders: Map<CallId, { readonly order: JournalOrder; isWritten: boolean; isUncertain?: true }>;
   /**
    * Entries on their way to disk. `response` is sent once the entry is stored. `isAlone` means that the commit contains
    * nothing else.

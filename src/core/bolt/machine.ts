@@ -8,7 +8,7 @@ import type { Secret } from "../kernel/verified.ts";
 import type { Sliced } from "../kernel/slices.ts";
 import type { Draft, LoadPage, BoltQuery, SavedState, Signed, StoreFailure, Write } from "../protocol/durable.ts";
 import type { AgentCaller, AgentReply, AgentRequest } from "../fleet-model/agent.ts";
-import type { Order } from "../protocol/journal.ts";
+import type { JournalOrder } from "../protocol/journal.ts";
 import type { SignedRow } from "../roster/row.ts";
 import type { AdminAnswer, AdminRequest } from "../protocol/admin.ts";
 import type { CopyStatus } from "../protocol/copy.ts";
@@ -57,7 +57,7 @@ export type Caller =
   | { readonly type: "anonymous"; readonly source: string }
   | AgentCaller
   /** `order` is what the journal records about the request; a request that only reads has none. */
-  | { readonly type: "admin"; readonly user: string; readonly order?: Order };
+  | { readonly type: "admin"; readonly user: string; readonly order?: JournalOrder };
 
 export type AnyRequest =
   { readonly peer: PeerRequest } | { readonly agent: AgentRequest } | { readonly admin: AdminRequest };

@@ -14,7 +14,7 @@ import type { Refusal } from "../kernel/refusal.ts";
 import type { Boot, Caller, Effect, Input, Keyring, StateMachine } from "../bolt/machine.ts";
 import type { LoadPage, StoreFailure } from "../protocol/durable.ts";
 import { soundDisk, type DiskReport } from "../protocol/disk.ts";
-import type { Order } from "../protocol/journal.ts";
+import type { JournalOrder } from "../protocol/journal.ts";
 import type { AgentReply, AgentRequest } from "../fleet-model/agent.ts";
 import type { AdminAnswer, AdminRequest } from "../protocol/admin.ts";
 import type { PeerReply, PeerNotification } from "../protocol/peer.ts";
@@ -217,7 +217,7 @@ export class Driver {
   }
 
   /** A request of an operator whose role the host has checked. */
-  onAdmin(user: string, request: AdminRequest, answer: (answer: AdminAnswer) => void, order?: Order): void {
+  onAdmin(user: string, request: AdminRequest, answer: (answer: AdminAnswer) => void, order?: JournalOrder): void {
     if (request.type === "peer-check" || request.type === "peer-reseed") {
       // Replication carries out these two orders; the machine only writes their journal entry.
       return askReplication(this.#replication, request, (given) => {

@@ -22,7 +22,7 @@ export const journalLimits = {
 /** Names and values, without secrets. */
 export type OrderInput = readonly (readonly [name: string, value: string])[];
 
-export interface Order {
+export interface JournalOrder {
   /** The name of its REST verb, or `sign-in`, `sign-out`, `authenticate`, `reload`. */
   readonly verb: string;
   /** Null for an unauthenticated caller, or when the bolt that relayed the order did not name the actor. */
@@ -35,7 +35,7 @@ export interface Order {
 /** An entry before it has its place in a journal. */
 export type EntryDraft =
   /** `result`: `done`, `partial` when bolts did not answer, or the code of a refusal. */
-  | (Order & {
+  | (JournalOrder & {
       readonly kind: "order";
       readonly result: string;
       readonly row?: string | null;

@@ -11,7 +11,7 @@ import { rangeRefusal } from "../../core/pattern/number-range.ts";
 import { nothingExplained } from "../../core/policy/explanation.ts";
 import { allows, roleRefusal, type Role } from "../../core/protocol/access.ts";
 import type { AdminRequest } from "../../core/protocol/admin.ts";
-import type { Order } from "../../core/protocol/journal.ts";
+import type { JournalOrder } from "../../core/protocol/journal.ts";
 import { drawSecret } from "./access/access-tokens.ts";
 import type { Caller } from "./access/caller.ts";
 import { unauthorized } from "./access/guard.ts";
@@ -40,7 +40,7 @@ interface Asked {
   readonly answerer: Answerer;
   readonly caller: Caller;
   /** Undefined if the verb gets no journal entry. */
-  readonly order: Order | undefined;
+  readonly order: JournalOrder | undefined;
 }
 
 /** `input` has passed the verb's schema. Only when the caller's role is too low may it be the bare path parameters. */

@@ -5,7 +5,7 @@ import { secondUs } from "../../core/kernel/time.ts";
 import { hiddenText } from "../../core/policy/secrets.ts";
 import type { Actor } from "../../core/protocol/access.ts";
 import { isGuarded } from "../../core/protocol/journal-search.ts";
-import type { Order } from "../../core/protocol/journal.ts";
+import type { JournalOrder } from "../../core/protocol/journal.ts";
 import { orderInput } from "../../core/protocol/relayed-orders.ts";
 import type { AccessTokens } from "./access/access-tokens.ts";
 import type { AskBolt } from "./server-parts.ts";
@@ -18,7 +18,7 @@ const secretText = /vigo[a-z_]{0,16}\d*[-_](?=[\w-]*(?:[A-Z]|[\da-f]{32}))[\w-]{
 const wholeSecret = /vigo(?:_|t?1-)[\w-]{64}/u;
 
 /** A request as the journal will show it, with all secrets hidden. */
-export function orderOf(name: VerbName, input: object, actor: Actor, tokens: AccessTokens): Order {
+export function orderOf(name: VerbName, input: object, actor: Actor, tokens: AccessTokens): JournalOrder {
   const { secretInputs = [] } = verbs[name];
   const shown = orderInput(input).map(([field, text]) => {
     if (secretInputs.includes(field) || tokens.hasAdminToken(text)) return [field, hiddenText] as const;
@@ -54,7 +54,7 @@ export function isJournaled(name: VerbName, input: { readonly dryRun?: unknown; 
 /** Writes an order that did not reach the bolt; resolves when it is on disk. `outcome`: its refusal, or a detail. */
 export async function recordOrder(
   ask: AskBolt,
-  order: Order,
+  order: JournalOrder,
   outcome: Pick<Refusal, "code" | "message"> | string = "",
 ): Promise<void> {
   const [result, detail] = typeof outcome === "string" ? ["done", outcome] : [outcome.code, outcome.message];

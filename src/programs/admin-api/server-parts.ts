@@ -7,14 +7,14 @@ import type { SignatureScheme } from "../../core/driver/keys.ts";
 import type { Outcome, Refusal } from "../../core/kernel/refusal.ts";
 import type { Policy } from "../../core/policy/policy.ts";
 import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
-import type { Order } from "../../core/protocol/journal.ts";
+import type { JournalOrder } from "../../core/protocol/journal.ts";
 import type { AccessTokens } from "./access/access-tokens.ts";
 import type { WebFiles } from "./web-files.ts";
 import type { WebSessions } from "./web/web-sessions.ts";
 import type { SignIns } from "./sign-in/sign-ins.ts";
 
 /** Asks the bolt, which writes a journal entry for a request that comes with an order. */
-export type AskBolt = (user: string, request: AdminRequest, order?: Order) => Promise<AdminAnswer>;
+export type AskBolt = (user: string, request: AdminRequest, order?: JournalOrder) => Promise<AdminAnswer>;
 
 /** An outcome with warnings about the files that it was made from. The bolt never sees them; the answer has them. */
 export type Warned<T> = Outcome<T> & FolderWarnings;

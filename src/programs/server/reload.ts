@@ -6,7 +6,7 @@ import { keysNeedingRestart } from "../../adapters/config/reload.ts";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
-import type { Order } from "../../core/protocol/journal.ts";
+import type { JournalOrder } from "../../core/protocol/journal.ts";
 import type { LicenseInForce } from "../../core/rooms/license/license-checks.ts";
 import type { InstalledLicenses } from "../../adapters/license/license-files.ts";
 import type { Log, Loggers } from "../../adapters/os/log.ts";
@@ -161,7 +161,7 @@ async function reconfigure(
   config: ServerConfig,
   tls: TlsMaterial,
   { license }: LicenseInForce,
-  order?: Order,
+  order?: JournalOrder,
 ): Promise<void> {
   const settings = liveSettingsOf(config, tls, license?.file ?? new Uint8Array(0));
   const answer = await running.ask("SIGHUP", { type: "reconfigure", settings, dryRun: false }, order);

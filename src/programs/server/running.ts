@@ -12,7 +12,7 @@ import { Codec } from "../../core/driver/codec.ts";
 import { Driver } from "../../core/driver/driver.ts";
 import { signerOf, type SignatureScheme } from "../../core/driver/keys.ts";
 import type { NetPort, Ports as HostPorts } from "../../core/driver/ports.ts";
-import type { Order } from "../../core/protocol/journal.ts";
+import type { JournalOrder } from "../../core/protocol/journal.ts";
 import { NoteLog } from "./note-log.ts";
 import { readinessOf, whenStarted, type Readiness } from "./readiness.ts";
 import type { Recorder } from "../../core/driver/recorder.ts";
@@ -254,7 +254,7 @@ export class RunningServer {
     return drops;
   }
 
-  async ask(user: string, request: AdminRequest, order?: Order): Promise<AdminAnswer> {
+  async ask(user: string, request: AdminRequest, order?: JournalOrder): Promise<AdminAnswer> {
     // A comparison with the copy reads through caches, so its first request also has the disk read.
     if (request.type === "peer-check" && request.from?.table === copiedTables[0] && this.replication !== null)
       void this.#disk.readNow(this.#options.ctx.database);

@@ -2,7 +2,7 @@
 import { takeRestoreNotice } from "../../adapters/backup/restore-notice.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
-import type { EntryDraft, Order } from "../../core/protocol/journal.ts";
+import type { EntryDraft, JournalOrder } from "../../core/protocol/journal.ts";
 import type { AskBolt } from "../admin-api/server-parts.ts";
 import type { ServerContext } from "./server-context.ts";
 
@@ -11,7 +11,7 @@ interface Server {
 }
 
 /** A signal does not reveal its sender, but only root and the server's user can send one. */
-export const reloadOrder: Order = {
+export const reloadOrder: JournalOrder = {
   verb: "reload",
   actor: { name: "SIGHUP", role: "owner", address: "local", credential: "signal" },
   input: [],

@@ -8,7 +8,7 @@ import { commandFor, optionText } from "./command.ts";
 import { live } from "./live.ts";
 import { Action } from "./orders/action.tsx";
 import { ShownOnce, ttlField } from "./orders/shown-once.tsx";
-import type { Field, Order, Values } from "./orders/use-order.ts";
+import type { Field, OrderDefinition, Values } from "./orders/use-order.ts";
 import { Age, DetailList, Head, momentText, State } from "./parts.tsx";
 import { session } from "./session.ts";
 import { status } from "./shell.tsx";
@@ -103,7 +103,7 @@ function issued({ info, token }: VerbAnswer<"auth-token-create">): JSX.Element {
   );
 }
 
-const create: Order<"auth-token-create"> = {
+const create: OrderDefinition<"auth-token-create"> = {
   verb: "auth-token-create",
   label: "Create token",
   fields: [
@@ -119,7 +119,7 @@ const create: Order<"auth-token-create"> = {
   done: issued,
 };
 
-function rotate({ id, name }: Token): Order<"auth-token-rotate"> {
+function rotate({ id, name }: Token): OrderDefinition<"auth-token-rotate"> {
   return {
     verb: "auth-token-rotate",
     label: "Rotate",
@@ -143,7 +143,7 @@ const cascadeField: Field = {
 };
 
 /** For a token that is already revoked, the order only revokes what it made. */
-function revoke({ name, state, createdMs }: Token): Order<"auth-token-revoke"> {
+function revoke({ name, state, createdMs }: Token): OrderDefinition<"auth-token-revoke"> {
   const isRevoked = state === "revoked";
   const cascade = (value: Values): boolean => isRevoked || value("cascade") === "yes";
   return {
@@ -201,7 +201,7 @@ function Made({ made = [], admitted = [], gaps = [], dryRun }: VerbAnswer<"auth-
   );
 }
 
-function end({ id, name = "", source }: Browser): Order<"web-sessions-end"> {
+function end({ id, name = "", source }: Browser): OrderDefinition<"web-sessions-end"> {
   return {
     verb: "web-sessions-end",
     label: "End session",

@@ -11,7 +11,7 @@ import { Action } from "./orders/action.tsx";
 import { drainStep, failOverText, FenceAction, isSilent } from "./orders/bolt-orders.tsx";
 import { boltName, Delayed, otherBolts, rateField, reasons, Remaining, type Moves } from "./orders/moves.tsx";
 import { OrderForm } from "./orders/order-form.tsx";
-import type { Order } from "./orders/use-order.ts";
+import type { OrderDefinition } from "./orders/use-order.ts";
 import { countOf, Head, Mix, State, Waiting } from "./parts.tsx";
 import { status } from "./shell.tsx";
 import { Table } from "./table.tsx";
@@ -114,7 +114,7 @@ function Progress({ of }: { of: Moves }): JSX.Element {
   );
 }
 
-function drainOrder(bolt: BoltJson): Order<"drain"> {
+function drainOrder(bolt: BoltJson): OrderDefinition<"drain"> {
   const choices = [["", "where their hostnames match; spread the rest"] as const, ...otherBolts(bolt.id)];
   return {
     verb: "drain",

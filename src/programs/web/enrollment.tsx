@@ -10,7 +10,7 @@ import { commandFor } from "./command.ts";
 import { live } from "./live.ts";
 import { Action } from "./orders/action.tsx";
 import { addBolt, addMachine } from "./orders/enrollment-orders.tsx";
-import type { Order } from "./orders/use-order.ts";
+import type { OrderDefinition } from "./orders/use-order.ts";
 import { Head, Name, Part, State, countOf } from "./parts.tsx";
 import { apart, elsewhere, status } from "./shell.tsx";
 import { Section, Silent, Table, type Column } from "./table.tsx";
@@ -162,7 +162,7 @@ function RevokeInvite({ of }: { of: Invite }): JSX.Element {
         Revoke on {minter.name}
       </a>
     );
-  const order: Order<"invite-revoke"> = {
+  const order: OrderDefinition<"invite-revoke"> = {
     verb: "invite-revoke",
     label: "Revoke",
     subject: shortId(of.id),
@@ -174,7 +174,7 @@ function RevokeInvite({ of }: { of: Invite }): JSX.Element {
   return <Action order={order} />;
 }
 
-function revokeToken({ id: token, pattern }: Token): Order<"token-revoke"> {
+function revokeToken({ id: token, pattern }: Token): OrderDefinition<"token-revoke"> {
   return {
     verb: "token-revoke",
     label: "Revoke",

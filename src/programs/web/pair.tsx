@@ -8,7 +8,7 @@ import { boltIn, pairLines, primaryLines } from "../../adapters/status/pair-text
 import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { commandFor } from "./command.ts";
 import { Action } from "./orders/action.tsx";
-import type { Order } from "./orders/use-order.ts";
+import type { OrderDefinition } from "./orders/use-order.ts";
 import { Cli, DetailList, Part } from "./parts.tsx";
 
 export function Pair({ status }: { status: StatusJson }): JSX.Element | null {
@@ -32,7 +32,7 @@ function capitalized(lines: readonly (readonly [string, string])[]): readonly (r
   return lines.map(([label, text]) => [label.charAt(0).toUpperCase() + label.slice(1), text]);
 }
 
-function promote(status: StatusJson, primary: PrimaryJson): Order<"promote"> {
+function promote(status: StatusJson, primary: PrimaryJson): OrderDefinition<"promote"> {
   const { name, bolt } = primary;
   const { marks = [], linkUp = null } = boltIn(status, bolt) ?? {};
   return {

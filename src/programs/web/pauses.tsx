@@ -16,7 +16,7 @@ import { ask } from "./ask.ts";
 import { commandFor, optionText } from "./command.ts";
 import { useLive } from "./live.ts";
 import { Action } from "./orders/action.tsx";
-import type { Field, Order } from "./orders/use-order.ts";
+import type { Field, OrderDefinition } from "./orders/use-order.ts";
 import { Headings, Name, Part, State } from "./parts.tsx";
 import { When } from "./when.tsx";
 
@@ -36,7 +36,7 @@ export function Pauses({ of }: { of: readonly PauseJson[] }): JSX.Element | null
       note={of.length > listedMax && `the first ${listedMax}; see vigocli config freezes and vigocli envoys holds`}
     >
       <table>
-        <Headings of={{ Machines: "", Reason: "", Ends: "", Order: "" }} />
+        <Headings of={{ Machines: "", Reason: "", Ends: "", OrderDefinition: "" }} />
         <tbody>
           {of.slice(0, listedMax).map((pause) => (
             <Row key={`${pause.envoy} ${pause.id}`} of={pause} />
@@ -121,7 +121,7 @@ function Matches({ pattern }: { pattern: string }): JSX.Element | null {
 
 const reasonField: Field = { name: "reason", label: "Reason" };
 
-export const freeze: Order<"config-freeze"> = {
+export const freeze: OrderDefinition<"config-freeze"> = {
   verb: "config-freeze",
   label: "Freeze",
   fields: [
@@ -141,7 +141,7 @@ export const freeze: Order<"config-freeze"> = {
   done: (answer) => <Outcome of={answer} says="Frozen:" unheard={unheardConsequences.freeze} />,
 };
 
-export function hold({ envoy, hostname }: EnvoyJson): Order<"envoy-hold"> {
+export function hold({ envoy, hostname }: EnvoyJson): OrderDefinition<"envoy-hold"> {
   return {
     verb: "envoy-hold",
     label: "Hold",
@@ -164,7 +164,7 @@ const ending = {
   objection: ({ pauses }: VerbAnswer<"config-freeze">) => (pauses.length === 0 ? "It has ended already." : null),
 };
 
-function unfreeze(pause: PauseJson): Order<"config-unfreeze"> {
+function unfreeze(pause: PauseJson): OrderDefinition<"config-unfreeze"> {
   return {
     ...ending,
     verb: "config-unfreeze",
@@ -179,7 +179,7 @@ function unfreeze(pause: PauseJson): Order<"config-unfreeze"> {
   };
 }
 
-function release({ machines: hostname }: PauseJson, envoy: string): Order<"envoy-release"> {
+function release({ machines: hostname }: PauseJson, envoy: string): OrderDefinition<"envoy-release"> {
   return {
     ...ending,
     verb: "envoy-release",

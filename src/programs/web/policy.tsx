@@ -23,7 +23,7 @@ import { chosenMachine, MachineField } from "./machine-field.tsx";
 import { Blank, Cli, DetailList, Head, Headings, Part, State, Trouble, Waiting } from "./parts.tsx";
 import { printable } from "./printable.ts";
 import { Action } from "./orders/action.tsx";
-import type { Order } from "./orders/use-order.ts";
+import type { OrderDefinition } from "./orders/use-order.ts";
 import { AllPauses, freeze, KeptBack } from "./pauses.tsx";
 import { Rollout } from "./rollout.tsx";
 import { Withdrawn, ChangeTable, VersionChanges } from "./version-changes.tsx";
@@ -218,7 +218,7 @@ function whyNoRollback(chosen: Version, { versions, isDisputed }: Versions): str
   return newest?.isLive === true && newest.tree === tree && isDisputed !== true ? "Its content is live already" : null;
 }
 
-function rollBack(chosen: Version, known: Versions): Order<"config-rollback"> {
+function rollBack(chosen: Version, known: Versions): OrderDefinition<"config-rollback"> {
   const { version: number, row } = chosen;
   const version = row?.slice(0, 12) ?? String(number);
   return {

@@ -9,7 +9,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { z } from "zod";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { roleRefusal } from "../../../core/protocol/access.ts";
-import type { Order } from "../../../core/protocol/journal.ts";
+import type { JournalOrder } from "../../../core/protocol/journal.ts";
 import type { AccessTokens } from "../access/access-tokens.ts";
 import { refusedJson } from "../refusal-json.ts";
 import { verbs } from "../verbs.ts";
@@ -36,7 +36,7 @@ interface Routes extends WebOptions {
   /** Counts a wrong token or code of this source, and resolves when it may be answered (AM-12). */
   readonly holdBack: (request: FastifyRequest, reply: FastifyReply) => Promise<void>;
   readonly hosts: WebHosts;
-  readonly record: (order: Order, outcome: Refusal | string) => Promise<void>;
+  readonly record: (order: JournalOrder, outcome: Refusal | string) => Promise<void>;
 }
 
 const pages = [

@@ -56,7 +56,7 @@ import { remember } from "./memory.ts";
 import { askAllEnvoys } from "../envoys/envoy-filter.ts";
 
 /** What to publish, and in place of which live version. */
-export interface Order {
+export interface ReleaseOrder {
   readonly live: Fetched;
   readonly draft: Draft;
   readonly options: PublishOptions;
@@ -75,7 +75,7 @@ export function bodyDigest(policy: Policy): string {
 }
 
 /** Takes the draft through the steps above. If signatures are still missing at the end, it becomes a proposal. */
-export async function release(session: Session, order: Order): Promise<Published | null> {
+export async function release(session: Session, order: ReleaseOrder): Promise<Published | null> {
   const { live, draft, options, folder, rollback } = order;
   const duties = dutiesOf(draft.signing);
   const signers = options.dryRun ? [] : chooseSigners(session, order, duties);
@@ -121,7 +121,7 @@ export async function release(session: Session, order: Order): Promise<Published
 }
 
 /** The user's keys to sign with. For a proposal the last key is left out if they would complete the signatures. */
-function chooseSigners({ host }: Session, { options, isProposal }: Order, duties: readonly Duty[]): Signer[] {
+function chooseSigners({ host }: Session, { options, isProposal }: ReleaseOrder, duties: readonly Duty[]): Signer[] {
   const signers = signersFor(host, options.key, duties);
   if (isProposal === true) return missingSignatures(duties, signers) > 0 ? signers : signers.slice(0, -1);
   if (signers.length === 0) throw noAuthor(duties);
@@ -185,7 +185,10 @@ function mergeWarnings(live: readonly AuthorList[], lists: readonly AuthorList[]
 }
 
 /** Found here and not by the bolt, like the changes themselves. Left out where nobody reads it. */
-async function machinesOf(session: Session, { live, draft, options }: Order): Promise<Pick<Published, "machines">> {
+async function machinesOf(
+  session: Session,
+  { live, draft, options }: ReleaseOrder,
+): Promise<Pick<Published, "machines">> {
   if (!options.dryRun && session.options.yes === true) return {};
   const listed = await askAllEnvoys(session, { source: "local" }).catch(refusalIn);
   if ("code" in listed) return {};
@@ -199,7 +202,7 @@ async function machinesOf(session: Session, { live, draft, options }: Order): Pr
  */
 async function signedDryRun(
   session: Session,
-  { live, draft, options: { on, key } }: Order,
+  { live, draft, options: { on, key } }: ReleaseOrder,
 ): Promise<{ on?: string; onSigning?: string }> {
   if (on === undefined) return {};
   const hostname = (await session.ask("where", { envoy: on })).where.found?.hostname;

@@ -6,7 +6,7 @@ import type { PageOrder } from "../../admin-api/web/page-orders.ts";
 import { whyForbidden } from "../session.ts";
 import { status } from "../shell.tsx";
 import { OrderForm } from "./order-form.tsx";
-import type { Order } from "./use-order.ts";
+import type { OrderDefinition } from "./use-order.ts";
 import { askAllAgain } from "../live.ts";
 
 /** The dialog that is open, if any. `OpenOrder` renders it at the top level of the page. */
@@ -19,7 +19,7 @@ export function OpenOrder(): JSX.Element | null {
   return opened.value;
 }
 
-export function Action<Verb extends PageOrder>({ order }: { order: Order<Verb> }): JSX.Element {
+export function Action<Verb extends PageOrder>({ order }: { order: OrderDefinition<Verb> }): JSX.Element {
   const { verb, label, off = null } = order;
   return <ActionButton verb={verb} label={label} off={off} onClick={() => (opened.value = <Dialog order={order} />)} />;
 }
@@ -52,7 +52,7 @@ function onClose(): void {
   askAllAgain();
 }
 
-function Dialog<Verb extends PageOrder>({ order }: { order: Order<Verb> }): JSX.Element {
+function Dialog<Verb extends PageOrder>({ order }: { order: OrderDefinition<Verb> }): JSX.Element {
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current?.showModal(), []);
   const stayWhileSending = (event: Event): void => {

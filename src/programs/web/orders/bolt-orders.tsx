@@ -7,7 +7,7 @@ import { commandFor } from "../command.ts";
 import { Silent } from "../table.tsx";
 import { Action, ActionButton } from "./action.tsx";
 import { otherBolts } from "./moves.tsx";
-import type { Order } from "./use-order.ts";
+import type { OrderDefinition } from "./use-order.ts";
 
 export function BoltActions({ of }: { of: BoltJson }): JSX.Element {
   const drainPath = `${boltPath(of)}/drain`;
@@ -53,7 +53,7 @@ const steps = {
   activate: ["Activate", stays, "It accepts envoys again."],
 } as const;
 
-export function drainStep(bolt: BoltJson, verb: keyof typeof steps): Order<keyof typeof steps> {
+export function drainStep(bolt: BoltJson, verb: keyof typeof steps): OrderDefinition<keyof typeof steps> {
   const [label, will, done] = steps[verb];
   return {
     ...about(bolt, verb),
@@ -71,7 +71,7 @@ export function isSilent({ marks }: BoltJson): boolean {
 export const failOverText =
   "Failing over declares it dead: other bolts adopt its envoys as their agents ask. Its runs stay with it.";
 
-function failOver(bolt: BoltJson): Order<"takeover"> {
+function failOver(bolt: BoltJson): OrderDefinition<"takeover"> {
   return {
     ...about(bolt, "drain --dead"),
     verb: "takeover",
@@ -82,7 +82,7 @@ function failOver(bolt: BoltJson): Order<"takeover"> {
   };
 }
 
-function lift(bolt: BoltJson): Order<"return"> {
+function lift(bolt: BoltJson): OrderDefinition<"return"> {
   return {
     ...about(bolt, "return"),
     verb: "return",
@@ -92,7 +92,7 @@ function lift(bolt: BoltJson): Order<"return"> {
   };
 }
 
-function remove(bolt: BoltJson): Order<"remove"> {
+function remove(bolt: BoltJson): OrderDefinition<"remove"> {
   const { name, marks, counters } = bolt;
   return {
     ...about(bolt, "remove"),

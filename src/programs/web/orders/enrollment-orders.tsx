@@ -14,12 +14,12 @@ import { Cli, State, Trouble } from "../parts.tsx";
 import { session } from "../session.ts";
 import { boltName } from "./moves.tsx";
 import { ShownOnce, ttlField } from "./shown-once.tsx";
-import type { Order } from "./use-order.ts";
+import type { OrderDefinition } from "./use-order.ts";
 import { useLive } from "../live.ts";
 import { globOfToken, isEphemeralPattern } from "../../../core/pattern/ephemeral.ts";
 import { lineWarnings } from "../../../adapters/wording/token-text.ts";
 
-export const addMachine: Order<"token-create"> = {
+export const addMachine: OrderDefinition<"token-create"> = {
   verb: "token-create",
   label: "Add a machine",
   fields: [
@@ -132,7 +132,7 @@ function NewMachines({
   );
 }
 
-export const addBolt: Order<"invite"> = {
+export const addBolt: OrderDefinition<"invite"> = {
   verb: "invite",
   label: "Add a bolt",
   fields: [ttlField("24h")],

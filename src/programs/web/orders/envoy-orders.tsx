@@ -11,7 +11,7 @@ import { hold } from "../pauses.tsx";
 import { Silent } from "../table.tsx";
 import { Action } from "./action.tsx";
 import { boltName, otherBolts } from "./moves.tsx";
-import type { Order } from "./use-order.ts";
+import type { OrderDefinition } from "./use-order.ts";
 
 const namedMax = 10;
 
@@ -75,7 +75,7 @@ export function PushShown({
     const command = (): string => `vigocli envoys push${optionText("pattern", text)}`;
     return <Action order={{ ...pushing, verb: "envoys-push", off, input: () => ({ pattern: text }), command }} />;
   }
-  const byNames: Order<"envoys-push"> = {
+  const byNames: OrderDefinition<"envoys-push"> = {
     ...pushing,
     verb: "envoys-push",
     off: total > pushLimits.names ? `At most ${pushLimits.names} with these filters` : off,
@@ -107,7 +107,7 @@ export function EnvoyActions({ of }: { of: EnvoyJson }): JSX.Element {
   );
 }
 
-function reassign({ envoy, hostname, bolt, boltName: from }: EnvoyJson): Order<"reassign"> {
+function reassign({ envoy, hostname, bolt, boltName: from }: EnvoyJson): OrderDefinition<"reassign"> {
   const choices = otherBolts(bolt);
   return {
     verb: "reassign",
@@ -136,7 +136,7 @@ const takeOutWords = {
 function takeOut(
   { envoy, hostname }: Pick<EnvoyJson, "envoy" | "hostname">,
   kind: "remove" | "replace",
-): Order<"envoy-remove" | "envoy-replace"> {
+): OrderDefinition<"envoy-remove" | "envoy-replace"> {
   const [label, effect, next] = takeOutWords[kind];
   return {
     verb: `envoy-${kind}`,

@@ -13,7 +13,7 @@ import { countOf, Trouble } from "../parts.tsx";
 import { status } from "../shell.tsx";
 import { Silent, Table } from "../table.tsx";
 import { Action } from "./action.tsx";
-import type { Field, Order } from "./use-order.ts";
+import type { Field, OrderDefinition } from "./use-order.ts";
 import { useLive } from "../live.ts";
 import { runsLeftText } from "../../../adapters/status/runs-left.ts";
 
@@ -119,7 +119,7 @@ function RebalanceProgress(): JSX.Element {
   );
 }
 
-const rebalance: Order<"rebalance"> = {
+const rebalance: OrderDefinition<"rebalance"> = {
   verb: "rebalance",
   label: "Rebalance",
   fields: [rateField],
@@ -130,7 +130,7 @@ const rebalance: Order<"rebalance"> = {
   done: () => <RebalanceProgress />,
 };
 
-function stop(): Order<"rebalance-stop"> {
+function stop(): OrderDefinition<"rebalance-stop"> {
   // The dry run tells how things would be after the order, so the state before it is asked for first.
   let isIdle = false;
   return {

@@ -9,11 +9,11 @@ import { pageOrders, type PageOrder } from "../../admin-api/web/page-orders.ts";
 import { Cli, State } from "../parts.tsx";
 import { printable } from "../printable.ts";
 import { session, whyForbidden } from "../session.ts";
-import { usePreview, useSending, type Failure, type Field, type Order, type Stage } from "./use-order.ts";
+import { usePreview, useSending, type Failure, type Field, type OrderDefinition, type Stage } from "./use-order.ts";
 import { signInPaths } from "../../admin-api/words.ts";
 
 interface FormProps<Verb extends PageOrder> {
-  readonly order: Order<Verb>;
+  readonly order: OrderDefinition<Verb>;
   readonly onClose: () => void;
 }
 

@@ -7,7 +7,7 @@ import { commandFor, optionText } from "../command.ts";
 import { KeptBack } from "../pauses.tsx";
 import { ChangeTable, Withdrawn } from "../version-changes.tsx";
 import { Action } from "./action.tsx";
-import type { Order } from "./use-order.ts";
+import type { OrderDefinition } from "./use-order.ts";
 
 export function RolloutActions({ of }: { of: RolloutJson }): JSX.Element {
   // A halt for silence ends by itself when the machine is back, and an operator's does not.
@@ -22,7 +22,7 @@ export function RolloutActions({ of }: { of: RolloutJson }): JSX.Element {
   );
 }
 
-function halt({ version }: RolloutJson): Order<"rollout-halt"> {
+function halt({ version }: RolloutJson): OrderDefinition<"rollout-halt"> {
   return {
     verb: "rollout-halt",
     label: "Halt",
@@ -36,7 +36,7 @@ function halt({ version }: RolloutJson): Order<"rollout-halt"> {
   };
 }
 
-function resume({ version }: RolloutJson): Order<"rollout-resume"> {
+function resume({ version }: RolloutJson): OrderDefinition<"rollout-resume"> {
   return {
     verb: "rollout-resume",
     label: "Resume",
@@ -54,7 +54,7 @@ function resume({ version }: RolloutJson): Order<"rollout-resume"> {
   };
 }
 
-function skip({ version, heldBy }: RolloutJson): Order<"rollout-skip"> {
+function skip({ version, heldBy }: RolloutJson): OrderDefinition<"rollout-skip"> {
   return {
     verb: "rollout-skip",
     label: "Go on without a bolt",
@@ -68,7 +68,7 @@ function skip({ version, heldBy }: RolloutJson): Order<"rollout-skip"> {
   };
 }
 
-function abort({ version, base, lacksBase }: RolloutJson): Order<"rollout-abort"> {
+function abort({ version, base, lacksBase }: RolloutJson): OrderDefinition<"rollout-abort"> {
   return {
     verb: "rollout-abort",
     label: "Abort",

@@ -29,7 +29,7 @@ export interface Field {
 }
 
 /** Describes the form of one order. `OrderForm` renders it. */
-export interface Order<Verb extends PageOrder> {
+export interface OrderDefinition<Verb extends PageOrder> {
   readonly verb: Verb;
   /** The text of its buttons. */
   readonly label: string;
@@ -79,7 +79,7 @@ function failureOf(caught: unknown): Failure {
  * `key` is null. A result that belongs to an earlier key is never returned.
  */
 export function usePreview<Verb extends PageOrder>(
-  order: Order<Verb>,
+  order: OrderDefinition<Verb>,
   value: Values,
   key: string | null,
 ): { readonly preview?: Preview<Verb>; readonly failure?: Failure } {
