@@ -103,7 +103,7 @@ membership:
     with: sliceMs
   removed-bolts-vouch-for-each-other:
     bug: Two bolts that the recovery key has removed do not believe it.
-    in: src/core/rooms/membership/standing.ts
+    in: src/core/rooms/membership/own-phase.ts
     replace: view.members.find(isStaying)
     with: view.members.find((one) => one !== own)
   refused-reload-ends-sync:

@@ -11,7 +11,7 @@ import type {
   Member,
   Orphan,
   PublishedPolicy,
-  Standing,
+  MemberStanding,
   Invite,
   UndoneRow,
 } from "../../src/core/roster/view.ts";
@@ -307,7 +307,7 @@ export class ReferenceView {
     return this.rows.filter(isLeave).find((row) => row.origin === key && this.#cutOff(row) === undefined);
   }
 
-  #standing(key: BoltId, seated: number): Standing {
+  #standing(key: BoltId, seated: number): MemberStanding {
     const [removal] = this.#removesAgainst(key);
     if (removal !== undefined) return { status: "removed", row: removal.id, by: removal.origin };
     const leave = this.#leave(key);

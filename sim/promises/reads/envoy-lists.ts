@@ -19,7 +19,7 @@ import {
   wasTakenOut,
   type Evidence,
   type FilterInputs,
-  type Standing,
+  type Whereabouts,
 } from "./fleet-truth.ts";
 import type { LoggedMachine } from "./machine-log.ts";
 import { isShownAs, shownFacts } from "./machine-facts.ts";
@@ -56,14 +56,14 @@ export function viewOf(evidence: Evidence, readings: Walk<Sourced>): View {
 }
 
 /** The standing of a machine since the moment up to which its bolt is known; null if the view lacks that bolt. */
-export function standingIn(evidence: Evidence, machine: LoggedMachine, { known, toUs }: View): Standing | null {
+export function standingIn(evidence: Evidence, machine: LoggedMachine, { known, toUs }: View): Whereabouts | null {
   const bolt = machine.stays.findLast(({ fromUs }) => fromUs < toUs)?.server.id;
   const fromUs = bolt === undefined ? undefined : known.get(bolt);
   if (fromUs === undefined || mayBePromised(evidence, machine, { fromUs, toUs })) return null;
   return standingOf(evidence, machine, { fromUs, toUs });
 }
 
-function factsIn({ policy }: View, standing: Standing): FilterInputs {
+function factsIn({ policy }: View, standing: Whereabouts): FilterInputs {
   const { stay, run } = standing;
   return {
     ...factsOf(standing),
@@ -72,7 +72,7 @@ function factsIn({ policy }: View, standing: Standing): FilterInputs {
 }
 
 /** Whether no other bolt of the view can have a row of this machine. */
-function isSettled(evidence: Evidence, { machine, stay }: Standing, view: View): boolean {
+function isSettled(evidence: Evidence, { machine, stay }: Whereabouts, view: View): boolean {
   const isNew = stay.fromUs >= view.fromUs && stay.placement.generation > 1;
   return !isNew && !mayLinger(evidence, machine, view);
 }
@@ -81,8 +81,8 @@ function isSettled(evidence: Evidence, { machine, stay }: Standing, view: View):
 export function boundsOf(
   evidence: Evidence,
   view: View,
-): (passes: (standing: Standing) => boolean | undefined) => { readonly least: number; readonly most: number } {
-  const sure: Standing[] = [];
+): (passes: (standing: Whereabouts) => boolean | undefined) => { readonly least: number; readonly most: number } {
+  const sure: Whereabouts[] = [];
   let unsure = evidence.log.hasAllMachines() ? 0 : Infinity;
   for (const machine of evidence.log.machines.values()) {
     if (machine.knownUs > view.toUs + 60_000_000) continue;
@@ -199,7 +199,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"envoys", "envoys">>
     evidence.scene.fail("P5", view.server, `a list of envoys ${text}`, concern);
   const compare = (a: Place, b: Place): number =>
     (descending ? -1 : 1) * (a.value - b.value || compareText(a.hostname, b.hostname) || compareText(a.envoy, b.envoy));
-  const placeOf = (standing: Standing): Place | null => {
+  const placeOf = (standing: Whereabouts): Place | null => {
     const value = valueOf(sort, factsOf(standing), standing.run === null ? 0 : standing.run?.startedMs);
     return value === undefined ? null : { value, hostname: standing.stay.hostname, envoy: standing.machine.agent.id };
   };
@@ -273,7 +273,7 @@ function judgeMoving(
 }
 
 /** Whether the agent was restored to a placement below one that it had, so that another bolt's row counts. */
-function isOutranked({ machine, stay }: Standing): boolean {
+function isOutranked({ machine, stay }: Whereabouts): boolean {
   const earlier = machine.stays.slice(0, machine.stays.indexOf(stay));
   return earlier.some(({ placement }) => comparePlacements(placement, stay.placement) > 0);
 }

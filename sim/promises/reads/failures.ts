@@ -3,7 +3,7 @@ import type { AppliedRun, Run } from "../../../src/core/fleet-model/run.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { FailingSince } from "../../../src/core/protocol/runs.ts";
 import { boundsOf, standingIn, viewOf } from "./envoy-lists.ts";
-import { startUsOf, statusBy, type Evidence, type Standing } from "./fleet-truth.ts";
+import { startUsOf, statusBy, type Evidence, type Whereabouts } from "./fleet-truth.ts";
 import type { LoggedMachine } from "./machine-log.ts";
 import { withoutLosses } from "./moved-runs.ts";
 import { readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
@@ -35,7 +35,7 @@ function isAllLive({ answer }: Sourced): boolean {
   return answer.complete && answer.bolts.every(({ source }) => source === "live");
 }
 
-function fails({ status }: Standing): boolean | undefined {
+function fails({ status }: Whereabouts): boolean | undefined {
   return status && (status === "failed" || status === "degraded");
 }
 
@@ -166,7 +166,7 @@ function judgeFailing(evidence: Evidence, walk: Walk<ReadingOf<"run-failing", "r
     if (standing?.stay.server.id === row.bolt && (standing.run?.number ?? row.number) !== row.number)
       fail("shows another run than the newest");
   }
-  const fits = ({ machine, run }: Standing): boolean | undefined => {
+  const fits = ({ machine, run }: Whereabouts): boolean | undefined => {
     if (run === undefined || run === null) return run === null ? false : undefined;
     const verdicts = failedIn(run).map((id) => {
       if ((resource ?? id) !== id) return false;

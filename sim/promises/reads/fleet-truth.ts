@@ -25,7 +25,7 @@ export interface Evidence {
   readonly restUs: number;
 }
 
-export interface Standing {
+export interface Whereabouts {
   readonly machine: LoggedMachine;
   readonly stay: Stay;
   /** The newest run that its bolt had; null for none. */
@@ -60,7 +60,7 @@ export function startUsOf({ agent }: LoggedMachine, { startedMs }: Pick<Run, "st
 }
 
 /** Null unless the machine was surely at one bolt all through the span. */
-export function standingOf(evidence: Evidence, machine: LoggedMachine, span: Span): Standing | null {
+export function standingOf(evidence: Evidence, machine: LoggedMachine, span: Span): Whereabouts | null {
   const stay = machine.stays.find((one) => one.fromUs < span.fromUs && span.toUs < endOf(evidence, machine, one));
   if (stay === undefined || machine.isCloned || evidence.scene.world.hasTwin(stay.server.id)) return null;
   const runs = settledRuns(evidence, machine, stay, span);
@@ -107,7 +107,7 @@ export function healthAt(
   { scene }: Evidence,
   { acknowledged, stays, knownUs }: LoggedMachine,
   row: EnvoyReport,
-): Pick<Standing, "status" | "drift"> | null {
+): Pick<Whereabouts, "status" | "drift"> | null {
   const taken = acknowledged.filter(({ server }) => server.id === row.bolt);
   const at = taken.findIndex(({ run }) => run.number === row.lastRun && run.startedMs === row.lastRunMs);
   const runs = distinctRuns(taken.slice(0, at + 1));
@@ -155,7 +155,7 @@ export type FilterInputs = {
   readonly machineFacts?: MachineFacts | null | undefined;
 };
 
-export function factsOf({ stay, run, status, drift, reachability, machineFacts }: Standing): FilterInputs {
+export function factsOf({ stay, run, status, drift, reachability, machineFacts }: Whereabouts): FilterInputs {
   const policyVersion = run === null ? 0 : run?.policyVersion;
   return {
     hostname: stay.hostname,

@@ -6,7 +6,7 @@
 import { isSameSoftware, type Software } from "../../../src/core/fleet-model/agent.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
-import { standingOf, type Evidence, type Standing } from "./fleet-truth.ts";
+import { standingOf, type Evidence, type Whereabouts } from "./fleet-truth.ts";
 import type { LoggedMachine } from "./machine-log.ts";
 import type { Sourced } from "./sources.ts";
 import type { Span } from "../../world/calm.ts";
@@ -56,7 +56,11 @@ function softwareIn({ reported }: LoggedMachine, { fromUs, toUs }: Span): readon
   return reported.slice(Math.max(0, first)).flatMap(({ atUs, software }) => (atUs <= toUs ? [software] : []));
 }
 
-function seenBounds({ stay, reachability }: Standing, span: Span, isRough: boolean): { least: number; most: number } {
+function seenBounds(
+  { stay, reachability }: Whereabouts,
+  span: Span,
+  isRough: boolean,
+): { least: number; most: number } {
   const { server, intervalUs, longestUs, silences } = stay;
   const wallMs = (atUs: number): number => server.clock.wallMs(atUs);
   const silence = silences.find(({ fromUs, toUs }) => fromUs <= span.fromUs && span.toUs <= toUs);

@@ -7,13 +7,13 @@ import { lineage, parseLists, shortfall, signersOf } from "./list.ts";
 import { isOlder, parseHead, type Pin, type Position } from "./release.ts";
 
 /** A bolt stores this as JSON, so the names of the fields must not change. */
-export interface Standing extends Position {
+export interface AuthorsStanding extends Position {
   readonly isOn: boolean;
   /** The hashes of its list and of that list's ancestors. */
   readonly lists: readonly string[];
 }
 
-export interface VersionStanding extends Standing {
+export interface VersionStanding extends AuthorsStanding {
   readonly signers: readonly string[];
   /** How many more authors have to sign at least; above 0 it is a proposal. */
   readonly missing: number;
@@ -42,7 +42,7 @@ export function standingOf({ lists: texts, release }: Signing): VersionStanding 
   };
 }
 
-export function pinned({ list, number }: Pin): Standing {
+export function pinned({ list, number }: Pin): AuthorsStanding {
   return { list, number, id: "", isOn: true, lists: [list] };
 }
 
@@ -50,7 +50,7 @@ export function pinned({ list, number }: Pin): Standing {
 export type Relation = "same" | "newer" | "older" | "beside" | "foreign";
 
 /** Compares `one` with `held`: "newer" means that `one` is the newer. */
-export function relationOf(one: Standing, held: Standing): Relation {
+export function relationOf(one: AuthorsStanding, held: AuthorsStanding): Relation {
   if (one.list === held.list) {
     if (one.id === held.id) return "same";
     return isOlder(one, held) ? "older" : "newer";
@@ -61,6 +61,6 @@ export function relationOf(one: Standing, held: Standing): Relation {
 }
 
 /** Whether a version is newer than `held`, or will be once it has its missing signatures. */
-export function comesAfter(one: VersionStanding, held: Standing): boolean {
+export function comesAfter(one: VersionStanding, held: AuthorsStanding): boolean {
   return relationOf(one, held) === "newer" || (one.missing > 0 && one.after.includes(held.list));
 }

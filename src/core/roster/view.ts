@@ -21,7 +21,7 @@ export interface ClaimedPattern {
 }
 
 /** Whether an admitted key is still a member. It is `orphaned` when it is over the limit of members. */
-export type Standing =
+export type MemberStanding =
   | { readonly status: "member" }
   | { readonly status: "orphaned"; readonly why: "over-cap" }
   | { readonly status: "left"; readonly row: RowId; readonly successor: BoltId | null }
@@ -39,7 +39,7 @@ export interface Member {
   readonly patterns: readonly ClaimedPattern[];
   /** The addresses at admission; a PROFILE may have newer ones. */
   readonly addresses: Addresses;
-  readonly standing: Standing;
+  readonly standing: MemberStanding;
 }
 
 /** A key that no counting row admits. `why.row` is the REMOVE or the earlier ADMIT that caused this, if any. */

@@ -19,7 +19,7 @@ import type { BoltId, RowId } from "../kernel/id.ts";
 import { isWithinHeads } from "./ancestry.ts";
 import { compareSignedRows, type RowIndex } from "./row-index.ts";
 import { memberLimit, type Addresses, type Admit, type MemberDetails, type Remove, type SignedRow } from "./row.ts";
-import type { Age, ClaimedPattern, Member, RecoveryKeys, Standing } from "./view.ts";
+import type { Age, ClaimedPattern, Member, RecoveryKeys, MemberStanding } from "./view.ts";
 
 /** A REMOVE that counts against a key. */
 export interface CountingRemove {
@@ -76,12 +76,12 @@ export function appendMember(result: WalkResult, { message }: SignedRow, admit: 
 }
 
 /** Keys over the limit count too, because they become members once there is room. */
-function countsTowardLimit({ status }: Standing): boolean {
+function countsTowardLimit({ status }: MemberStanding): boolean {
   return status === "member" || status === "orphaned";
 }
 
 /** The standing of a key after this many that count toward the limit of members. */
-function standingAfter(count: number): Standing {
+function standingAfter(count: number): MemberStanding {
   return count < memberLimit ? { status: "member" } : { status: "orphaned", why: "over-cap" };
 }
 
@@ -197,7 +197,7 @@ class Walk {
     return key === leaver || this.#recoveryKeys.has(key) || this.#admitted.has(key) ? null : key;
   }
 
-  #standingOf(removes: readonly CountingRemove[], leave: SignedRow | null, successor: BoltId | null): Standing {
+  #standingOf(removes: readonly CountingRemove[], leave: SignedRow | null, successor: BoltId | null): MemberStanding {
     const removal = removes[0]?.row.message;
     if (removal !== undefined) return { status: "removed", row: removal.id, by: removal.origin };
     if (leave !== null) return { status: "left", row: leave.message.id, successor };

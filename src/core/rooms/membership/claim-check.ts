@@ -20,7 +20,7 @@ import { whyNoWrites } from "../storage.ts";
 import { whyVoidByRestart, whyVoidByRoster } from "./invite-state.ts";
 import * as refusals from "./refusals.ts";
 import { claimInvalid } from "./refusals.ts";
-import { isMember, removalOf } from "./standing.ts";
+import { isMember, removalOf } from "./own-phase.ts";
 import type { Neighbors } from "./state.ts";
 import { whyPairFull, whyUnexpected } from "./pairing.ts";
 

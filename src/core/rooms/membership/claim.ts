@@ -20,7 +20,7 @@ import type { CallId, World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
 import { overlapRefusal, patternsRefusal } from "./claim-check.ts";
 import * as refusals from "./refusals.ts";
-import { isMember } from "./standing.ts";
+import { isMember } from "./own-phase.ts";
 import { queueRow, type MembershipState, type MembershipContext, type MembershipRoom, type LogOrder } from "./state.ts";
 
 type ClaimOrder = Extract<LogOrder, { type: "claim" }>;

@@ -9,7 +9,7 @@ import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
 import { limitOf } from "../../protocol/tiny-limits.ts";
-import { isMember } from "./standing.ts";
+import { isMember } from "./own-phase.ts";
 import type { CopyReading, MembershipContext, MembershipRoom } from "./state.ts";
 
 const pageRecords = 128;

@@ -28,7 +28,7 @@ import type { CallId, CallOutcome, World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
 import * as refusals from "./refusals.ts";
-import { isMember } from "./standing.ts";
+import { isMember } from "./own-phase.ts";
 import {
   queueRow,
   type MembershipContinuation,

@@ -22,7 +22,7 @@ import { failedWrite, whyNoWrites } from "../storage.ts";
 import { claimRefusal } from "./claim-check.ts";
 import { whyLost } from "./lost-database.ts";
 import * as refusals from "./refusals.ts";
-import { isMember, standingOf } from "./standing.ts";
+import { isMember, standingOf } from "./own-phase.ts";
 import { queueRow, type MembershipContext, type MembershipRoom, type LogOrder } from "./state.ts";
 import { hasPeers } from "../../roster/pairs.ts";
 import { ownSpannerId } from "./pairing.ts";

@@ -19,7 +19,7 @@ import { whyNoWrites } from "../storage.ts";
 import { claimRefusal, overlapRefusal } from "./claim-check.ts";
 import { stateOf } from "./invite-state.ts";
 import * as refusals from "./refusals.ts";
-import { isMember, isMemberKey, removalOf } from "./standing.ts";
+import { isMember, isMemberKey, removalOf } from "./own-phase.ts";
 import {
   membershipLimits,
   queueRow,

@@ -29,7 +29,7 @@ import { claimRefusal, isReturn } from "./claim-check.ts";
 import { whyBoundElsewhere, whyLost } from "./lost-database.ts";
 import { settlesInvite, rememberUncertain } from "./redeem.ts";
 import * as refusals from "./refusals.ts";
-import { isAlone, isMember, standingOf } from "./standing.ts";
+import { isAlone, isMember, standingOf } from "./own-phase.ts";
 import {
   membershipLimits,
   type MembershipContext,

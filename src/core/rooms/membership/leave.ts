@@ -15,7 +15,7 @@ import { whyNoWrites } from "../storage.ts";
 import { queueRow, type MembershipContext, type MembershipRoom, type LogOrder, type Successor } from "./state.ts";
 import { whyLost } from "./lost-database.ts";
 import * as refusals from "./refusals.ts";
-import { isMember, standingOf } from "./standing.ts";
+import { isMember, standingOf } from "./own-phase.ts";
 
 type LeaveOrder = Extract<LogOrder, { type: "leave" }>;
 

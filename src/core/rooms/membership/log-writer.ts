@@ -19,7 +19,7 @@ import { draftLeave, onLeaveSettled } from "./leave.ts";
 import { draftAdmit, onAdmitFailed, onAdmitSettled } from "./redeem.ts";
 import * as refusals from "./refusals.ts";
 import { draftRemove, onRemoveSettled } from "./remove.ts";
-import { isMember } from "./standing.ts";
+import { isMember } from "./own-phase.ts";
 import {
   finishRow,
   queueRow,

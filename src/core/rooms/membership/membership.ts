@@ -21,7 +21,7 @@ import { onConsent, onConsented, onLeave, queueLeave } from "./leave.ts";
 import { onAct, onPublish, onRowFailed, onRowStored, writeNext } from "./log-writer.ts";
 import { onRelayNotStored, onRelayReply, onRelayed, redeem } from "./redeem.ts";
 import { onElderReply, onHeadsOf, onHeadsTaken, onPeerRemove, onRemove, onHeadsGathered, takeHeads } from "./remove.ts";
-import { phaseOf, standingOf, type Standing } from "./standing.ts";
+import { phaseOf, standingOf, type OwnPhase } from "./own-phase.ts";
 import {
   emptyMembership,
   type MembershipState,
@@ -81,7 +81,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
   }
 
   /** The phase of this server in its spanner, with one sentence for people. */
-  phase(): Standing {
+  phase(): OwnPhase {
     const { standing, change } = this.#room.state;
     return phaseOf(standing, change);
   }

@@ -14,7 +14,7 @@ import type { NameStandby, SignedRow } from "../../roster/row.ts";
 import { accepts } from "../accepted-bolts.ts";
 import type { World } from "../context.ts";
 import { notInSpannerMode } from "./refusals.ts";
-import { isMember } from "./standing.ts";
+import { isMember } from "./own-phase.ts";
 import { queueRow, type LogOrder, type MembershipContext, type MembershipRoom } from "./state.ts";
 
 /** Queues the next row that server.yaml calls for. Once that row is merged, this function runs again. */

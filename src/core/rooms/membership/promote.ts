@@ -19,7 +19,7 @@ import type { MemberReply } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
 import { boltsToProbe } from "./declare-dead.ts";
 import * as refusals from "./refusals.ts";
-import { isMember } from "./standing.ts";
+import { isMember } from "./own-phase.ts";
 import { queueRow, type LogOrder, type MembershipContext, type MembershipRoom, type PromotionProbe } from "./state.ts";
 
 type PromoteOrder = Extract<LogOrder, { type: "promote" }>;

@@ -15,7 +15,7 @@ import type { CallId, World } from "../context.ts";
 import { missingBolts, type MemberReply } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
 import * as refusals from "./refusals.ts";
-import { isMember } from "./standing.ts";
+import { isMember } from "./own-phase.ts";
 import { queueRow, type LogOrder, type MembershipContext, type MembershipRoom } from "./state.ts";
 
 type RecoveryOrder = Extract<LogOrder, { type: "recovery" }>;

@@ -29,7 +29,7 @@ import type { CallId, CallOutcome, World } from "../context.ts";
 import { missingBolts, type MemberReply } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
 import * as refusals from "./refusals.ts";
-import { isMember, standingOf } from "./standing.ts";
+import { isMember, standingOf } from "./own-phase.ts";
 import {
   queueRow,
   type MembershipContinuation,

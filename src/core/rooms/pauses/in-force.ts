@@ -6,7 +6,7 @@ import type { HoldState, PauseReport, PausesBrief, PausesView, ShownHold } from 
 import { isFreeze, type Freeze, type Hold } from "../../roster/pause-rows.ts";
 import type { World } from "../context.ts";
 import { shownHolds } from "./shown.ts";
-import { standingOf, type Standing } from "./standing.ts";
+import { standingOf, type StandingPauses } from "./standing.ts";
 import type { PausesRoom } from "./state.ts";
 import type { LivePolicy } from "../../policy/live.ts";
 
@@ -14,7 +14,7 @@ const namedMax = 10;
 
 export class InForce implements PausesView {
   readonly #world: World;
-  readonly #standing: Standing;
+  readonly #standing: StandingPauses;
   readonly #shown: ReadonlyMap<EnvoyId, readonly ShownHold[]>;
 
   constructor(room: PausesRoom, world: World) {

@@ -23,7 +23,7 @@ import { carryOver } from "./local.ts";
 import { answerOrder, onWritten, takeOrder } from "./orders.ts";
 import * as refusals from "./refusals.ts";
 import { noteShown, takeShown, tell, tellIfNew, tellSoon } from "./shown.ts";
-import { Standing, standingOf } from "./standing.ts";
+import { StandingPauses, standingOf } from "./standing.ts";
 import type { Fleets, PausesContext, PausesContinuations, PausesRoom, PausesState } from "./state.ts";
 
 /** How long another bolt's question waits for its row, which is less than that bolt waits; and how many may. */
@@ -117,7 +117,7 @@ export class Pauses implements Room<PausesContinuations, PausesState> {
     const { state } = this.#room;
     const standing = standingOf(state, world);
     const isKnown = holds !== undefined || (state.shown.size > 0 && state.shown.has(envoy));
-    if (standing === Standing.none && !isKnown) return null;
+    if (standing === StandingPauses.none && !isKnown) return null;
     const freezes = standing.freezesOf(hostname);
     const ordered = standing.holds.get(envoy) ?? [];
     if (freezes.length + ordered.length === 0 && !isKnown) return null;

@@ -15,8 +15,8 @@ import type { PausesState } from "./state.ts";
 /** Bolts that are cut off from each other may exceed the limit together. Each check-in is compared with all of these. */
 const freezesMax = 8 * pauseLimits.freezes;
 
-export class Standing {
-  static readonly none: Standing = new Standing([], () => true, 0);
+export class StandingPauses {
+  static readonly none: StandingPauses = new StandingPauses([], () => true, 0);
 
   /** The oldest first. */
   readonly freezes: readonly Freeze[];
@@ -75,11 +75,11 @@ export class Standing {
 }
 
 /** Nothing of this is state: it spares a check-in the walk through all rows. */
-const known = new WeakMap<PausesState, { readonly from: readonly unknown[]; readonly standing: Standing }>();
+const known = new WeakMap<PausesState, { readonly from: readonly unknown[]; readonly standing: StandingPauses }>();
 
-export function standingOf(state: PausesState, world: World): Standing {
+export function standingOf(state: PausesState, world: World): StandingPauses {
   const rows = world.roster.index.pauses();
-  if (rows.length === 0 && state.local.length === 0) return Standing.none;
+  if (rows.length === 0 && state.local.length === 0) return StandingPauses.none;
   const view = world.roster.view();
   const from = [rows, view, state.local];
   const last = known.get(state);
@@ -89,7 +89,7 @@ export function standingOf(state: PausesState, world: World): Standing {
     body.kind === "pause" && view.byId.has(author) && view.counts(id) ? [{ body, author }] : [],
   );
   const all = [...state.local.map((body) => ({ body, author: null })), ...counted];
-  const standing = new Standing(all, (author) => accepts(world, author), world.wallMs);
+  const standing = new StandingPauses(all, (author) => accepts(world, author), world.wallMs);
   known.set(state, { from, standing });
   return standing;
 }

@@ -13,7 +13,7 @@ import {
   pinned,
   relationOf,
   standingOf,
-  type Standing,
+  type AuthorsStanding,
   type VersionStanding,
 } from "../../authors/standing.ts";
 import { Malformed } from "../../kernel/bytes.ts";
@@ -39,7 +39,7 @@ export function initialAuthors({
   settings,
 }: Pick<SavedState, "policies" | "settings">): Pick<PolicyRoom, "authors" | "unservable"> {
   // Only this file writes it, into a checksummed record.
-  const authors = { held: JSON.parse(settings.get(setting) ?? "null") as Standing | null, versions: new Map() };
+  const authors = { held: JSON.parse(settings.get(setting) ?? "null") as AuthorsStanding | null, versions: new Map() };
   const room = { authors, unservable: new Map<string, string>() };
   for (const { digest, bytes } of policies) learnSigning({ ...room, cache: new PolicyCache() }, digest, bytes);
   return room;
@@ -91,7 +91,7 @@ export function followAuthors(authors: AuthorsState, stored: readonly PolicyVers
   if (ctx.world.storeFailed === null) ctx.store([standingWrite(authors.held)], [], null);
 }
 
-function standingWrite({ list, number, id, isOn, lists }: Standing): Write {
+function standingWrite({ list, number, id, isOn, lists }: AuthorsStanding): Write {
   return { type: "setting", name: setting, value: JSON.stringify({ list, number, id, isOn, lists }) };
 }
 
@@ -145,7 +145,7 @@ export function signatureReport({ held, versions }: AuthorsState, tree: string):
 }
 
 /** A proposal is `waiting` while more signatures could make it live, and `closed` once it cannot follow `held`. */
-function stateOf(one: VersionStanding, held: Standing | null): SignatureReport["state"] {
+function stateOf(one: VersionStanding, held: AuthorsStanding | null): SignatureReport["state"] {
   if (one.missing > 0) return held === null || comesAfter(one, held) ? "waiting" : "closed";
   const relation = held === null ? "same" : relationOf(one, held);
   return relation === "beside" || relation === "foreign" ? relation : "signed";

@@ -30,7 +30,7 @@ import type { ChangedText } from "../../policy/changed-texts.ts";
 import type { AfterHalt, RolloutPreview } from "../../protocol/rollouts.ts";
 import type { PolicyCache } from "./policy-cache.ts";
 import type { FileSource } from "../../policy/resource.ts";
-import type { Standing, VersionStanding } from "../../authors/standing.ts";
+import type { AuthorsStanding, VersionStanding } from "../../authors/standing.ts";
 import type { Signing } from "../../policy/signing.ts";
 import type { DryRunReport } from "../../fleet-model/dry-run.ts";
 
@@ -277,7 +277,7 @@ export interface DryRuns {
 /** What this bolt knows of signed policies: lists of authors, and the releases that they sign (authors.ts). */
 export interface AuthorsState {
   /** The newest list and release that this bolt has accepted; null before the first. */
-  held: Standing | null;
+  held: AuthorsStanding | null;
   /** The list, release and signatures of each signed policy here, by its digest. */
   readonly versions: Map<string, VersionStanding>;
 }
@@ -387,7 +387,7 @@ export interface PolicyContinuations {
     | { readonly type: "file-part" };
   readonly store:
     | { readonly type: "pulled"; readonly call: CallId; readonly base: StacksBase; readonly answer: PolicyAnswer }
-    | { readonly type: "authors-reset"; readonly call: CallId; readonly held: Standing }
+    | { readonly type: "authors-reset"; readonly call: CallId; readonly held: AuthorsStanding }
     | { readonly type: "fetched"; readonly tree: string; readonly length: number }
     | { readonly type: "standalone"; readonly call: CallId; readonly version: PolicyVersion };
   readonly compute:

@@ -21,7 +21,7 @@ import { isHostname } from "../../pattern/hostname.ts";
 import { noFleet, type SignedBeacon } from "../../protocol/fleet.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import { nameOf } from "../../roster/names.ts";
-import type { Standing } from "../../roster/view.ts";
+import type { MemberStanding } from "../../roster/view.ts";
 import type { World } from "../context.ts";
 import { lastDeparted } from "../gone-bolts.ts";
 import { startTally } from "./row-tally.ts";
@@ -367,7 +367,10 @@ export function localScan(
 }
 
 /** Why a former member is not asked. */
-const formerTexts: Partial<Record<Standing["status"], string>> = { removed: "it was removed", left: "it has left" };
+const formerTexts: Partial<Record<MemberStanding["status"], string>> = {
+  removed: "it was removed",
+  left: "it has left",
+};
 
 /** The fleet that a scan begins with. It is empty for a bolt of which only inherited rows are held. */
 export function listedFleet(room: QueryRoom, bolt: BoltId, world: World): FleetHistory | null {

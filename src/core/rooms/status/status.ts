@@ -19,7 +19,7 @@ import { pinReports, routeReport, undoneReports } from "./reports.ts";
 import { duplicateLimits } from "../../protocol/duplicates.ts";
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { takenOverFrom } from "../query/taken-over.ts";
-import type { Standing } from "../membership/standing.ts";
+import type { OwnPhase } from "../membership/own-phase.ts";
 import type { UnservedReport } from "../../protocol/unserved.ts";
 import { StatusCounts } from "../envoys/records/own-fleet.ts";
 import type { OpenMove } from "../../protocol/moving.ts";
@@ -164,7 +164,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
   }
 }
 
-export function outlineOf(world: World, standing: Standing): StatusOutline {
+export function outlineOf(world: World, standing: OwnPhase): StatusOutline {
   return {
     phase: shownPhase(world, standing).phase,
     policy: servedPolicy(world.policy),
@@ -175,7 +175,7 @@ export function outlineOf(world: World, standing: Standing): StatusOutline {
 }
 
 /** Standalone mode shows a phase of its own. Internally such a server is a member of a spanner of one or two. */
-function shownPhase(world: World, standing: Standing): Standing {
+function shownPhase(world: World, standing: OwnPhase): OwnPhase {
   if (world.config.mode === "spanner" || whyLost(world) !== null) return standing;
   if (standing.phase === "removed" || standing.phase === "left") return standing;
   return {

@@ -23,13 +23,13 @@ import type { MembershipChange } from "./state.ts";
 import { hasPeers } from "../../roster/pairs.ts";
 
 /** A phase and one sentence for people. */
-export interface Standing {
+export interface OwnPhase {
   readonly phase: Phase;
   readonly why: string;
 }
 
 /** The standing of this server. */
-export function standingOf(world: World): Standing {
+export function standingOf(world: World): OwnPhase {
   const lost = whyLost(world);
   if (lost !== null) return { phase: "unadmitted", why: lost.message };
   const view = world.roster.view();
@@ -46,7 +46,7 @@ export function standingOf(world: World): Standing {
  * A waiting REMOVE of this server's sponsor, the bolt that admitted it, can void that admission. Such a row is believed
  * even with open streams, since those bring no rows.
  */
-function exitByWaitingRow({ self, roster, links }: World): Standing | undefined {
+function exitByWaitingRow({ self, roster, links }: World): OwnPhase | undefined {
   if (self === null || roster.waitingCount() === 0) return undefined;
   const view = roster.view();
   const own = view.byId.get(self);
@@ -96,33 +96,33 @@ function cutsOff({ origin, body }: Row, member: Member, roster: Roster): boolean
 }
 
 /** The standing of a key by a roster. */
-export function standingIn(view: RosterView, self: BoltId): Standing {
+export function standingIn(view: RosterView, self: BoltId): OwnPhase {
   if (view.genesis === null || isStandalone(view)) return unadmitted;
   const member = view.byId.get(self);
   return member === undefined ? withoutSeat(view, self) : seated(view, member);
 }
 
 /** The standing that people see for a standalone server. Rooms treat it as a member of its own spanner. */
-const standalone: Standing = { phase: "standalone", why: "This server shares its fleet with nobody." };
+const standalone: OwnPhase = { phase: "standalone", why: "This server shares its fleet with nobody." };
 
 const leftText = "This server left the spanner for good.";
 
-const unadmitted: Standing = {
+const unadmitted: OwnPhase = {
   phase: "unadmitted",
   why: "This server has not founded or joined a spanner yet.",
 };
 
-function withoutSeat(view: RosterView, self: BoltId): Standing {
+function withoutSeat(view: RosterView, self: BoltId): OwnPhase {
   const orphan = view.orphans.get(self);
   return orphan === undefined ? unadmitted : orphanedBy(orphan.why.row);
 }
 
-function orphanedBy(row: RowId | null): Standing {
+function orphanedBy(row: RowId | null): OwnPhase {
   const by = row === null ? "" : ` (row ${row.slice(0, 12)})`;
   return { phase: "orphaned", why: `The admission of this server no longer counts${by}; ask for a key-bound invite.` };
 }
 
-function seated(view: RosterView, member: Member): Standing {
+function seated(view: RosterView, member: Member): OwnPhase {
   const { standing } = member;
   switch (standing.status) {
     case "member":
@@ -143,7 +143,7 @@ function seated(view: RosterView, member: Member): Standing {
 }
 
 /** The standing, or the change under way. */
-export function phaseOf(standing: Standing, change: MembershipChange): Standing {
+export function phaseOf(standing: OwnPhase, change: MembershipChange): OwnPhase {
   switch (change.phase) {
     case "idle":
       return standing;
