@@ -272,7 +272,7 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(await page({ anyOf: ['"wallms":6,', '"seq":9,'] })).toMatchObject({ records: [all[5], all[8]] });
   });
 
-  test(`${name}: a shelf is read across the end of its ring, is copied, and is not loaded at a start`, async () => {
+  test(`${name}: a replica is read across the end of its ring, is copied, and is not loaded at a start`, async () => {
     const disk = createDisk();
     const opened = await openOn(disk);
     const all: JournalRecord[] = [];
@@ -280,12 +280,12 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
       const draft = { kind: "event", verb: at % 2 === 0 ? "even" : "odd", detail: "€" } as const;
       all.push(chainEntry(all.at(-1) ?? { ...emptyHead, seq: 99_997 }, draft, at));
     }
-    // The sixth entry is what an earlier shelf has left at this place.
+    // The sixth entry is what an earlier replica has left at this place.
     const entries = all.map((record, at) => keptEntrySetting(at === 5 ? 1 : 33, record));
     commitAll(opened.store, [...entries, settingWrite("a", "1"), settingWrite("z", "2")]);
-    const shelf = { id: 33, from: 99_999, to: 100_005 };
+    const replica = { id: 33, from: 99_999, to: 100_005 };
     const page = (over: Partial<JournalQuery>): Promise<unknown> =>
-      load(opened, { ...entriesAfter(0), ...over, shelf });
+      load(opened, { ...entriesAfter(0), ...over, shelf: replica });
     const of = (...places: number[]): unknown[] => places.map((at) => all[at]);
     expect(await page({})).toEqual({ type: "journal", records: of(1, 2, 3, 4, 6, 7), more: false });
     expect(await page({ isForward: false, after: 100_002, limit: 2 })).toMatchObject({ records: of(3, 2), more: true });

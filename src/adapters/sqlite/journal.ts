@@ -10,7 +10,7 @@ import {
   type JournalQuery,
   type JournalRecord,
   type StoredJournalQuery,
-  type ShelfRange,
+  type ReplicaRange,
 } from "../../core/protocol/journal.ts";
 import { keptEntryLayout, keptEntrySpans, keptNumber, keptRecordOf } from "../../core/protocol/kept-journals.ts";
 import { journalPage } from "../store/stored-journal.ts";
@@ -25,7 +25,7 @@ interface Found {
 }
 
 export function loadJournal(connection: Connection, query: StoredJournalQuery): JournalPage {
-  if (query.shelf !== undefined) return loadShelf(connection, query.shelf, query);
+  if (query.shelf !== undefined) return loadReplica(connection, query.shelf, query);
   const { isForward, after, sinceMs, beforeMs, containing, anyOf = [], limit } = query;
   const end = Number.MAX_SAFE_INTEGER;
   // The inner SELECT lowers each text once for all pieces, which takes less than half the time.
@@ -41,7 +41,7 @@ export function loadJournal(connection: Connection, query: StoredJournalQuery): 
 }
 
 /** Reads entries of another bolt's journal, which lie among the settings. */
-function loadShelf(connection: Connection, shelf: ShelfRange, query: JournalQuery): JournalPage {
+function loadReplica(connection: Connection, replica: ReplicaRange, query: JournalQuery): JournalPage {
   const { isForward, sinceMs, beforeMs, containing, anyOf = [], limit } = query;
   const { seq, wallMs, text } = keptEntryLayout;
   const number = (at: number): string => `substr(value, ${at + 1}, ${keptNumber(0).length})`;
@@ -51,12 +51,12 @@ function loadShelf(connection: Connection, shelf: ShelfRange, query: JournalQuer
     WHERE name BETWEEN ? AND ? AND ${number(0)} = ? AND ${number(seq)} BETWEEN ? AND ?
     AND ${number(wallMs)} >= ? AND ${number(wallMs)} < ? ${containing.map(() => `AND ${has(entry)}`).join(" ")}
     AND (${anyOf.map(() => has(`lower(${entry})`)).join(" OR ") || "1"}) ORDER BY name ${isForward ? "ASC" : "DESC"} LIMIT ?`;
-  const numbers = [shelf.id, shelf.from, shelf.to, sinceMs ?? 0, beforeMs ?? Infinity].map(keptNumber);
+  const numbers = [replica.id, replica.from, replica.to, sinceMs ?? 0, beforeMs ?? Infinity].map(keptNumber);
   const most = Math.min(limit, journalLimits.page) + 1;
-  const found = keptEntrySpans(shelf, query).flatMap((span) =>
+  const found = keptEntrySpans(replica, query).flatMap((span) =>
     connection.prepare(sql).all(...span, ...numbers, ...containing, ...anyOf, most),
   );
-  const records = (found as { readonly value: string }[]).flatMap(({ value }) => keptRecordOf(value, shelf) ?? []);
+  const records = (found as { readonly value: string }[]).flatMap(({ value }) => keptRecordOf(value, replica) ?? []);
   return journalPage(records, query);
 }
 

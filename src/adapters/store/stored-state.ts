@@ -103,9 +103,9 @@ export class StoredState {
   /** Answers a query as the SQLite store would. Evidence comes oldest first, runs come newest first. */
   load(query: LoadQuery): LoadPage {
     if (query.type === "journal") {
-      const { shelf } = query;
-      if (shelf === undefined) return selectJournal(this.#journal.values(), query);
-      const kept = [...this.#keptEntries.values()].flatMap((value) => keptRecordOf(value, shelf) ?? []);
+      const { shelf: replica } = query;
+      if (replica === undefined) return selectJournal(this.#journal.values(), query);
+      const kept = [...this.#keptEntries.values()].flatMap((value) => keptRecordOf(value, replica) ?? []);
       return selectJournal(kept, query);
     }
     if (query.type === "runs") return this.#runs.load(query);

@@ -92,9 +92,10 @@ export interface JournalQuery {
   readonly limit: number;
 }
 
-/** A query of a store: of the bolt's own journal, of one of its shelves, or of the copy of another bolt's database. */
+/** A query of a store: of the bolt's own journal, of one of its replicas, or of the copy of another bolt's database. */
 export interface StoredJournalQuery extends JournalQuery {
-  readonly shelf?: ShelfRange;
+  /** Here and on the wire, the field for a replica is named `shelf`. */
+  readonly shelf?: ReplicaRange;
   readonly copyOf?: BoltId;
 }
 
@@ -121,8 +122,8 @@ export interface Testimony {
 }
 
 /** The entries that a bolt keeps of another's journal. */
-export interface Shelf {
-  /** No other shelf of this keeper has had it. Its remainder by `shelvesMax` is its place. */
+export interface JournalReplica {
+  /** No other replica of this keeper has had it. Its remainder by `replicasMax` is its place. */
   readonly id: number;
   readonly bolt: BoltId;
   /** The number of its oldest entry. */
@@ -131,16 +132,16 @@ export interface Shelf {
   /** When the journal was last known to end at `head`. */
   readonly asOfMs: number;
   /**
-   * Null while the shelf follows the journal. After a restore or a rewrite it is superseded by a new shelf, and this is
+   * Null while the replica follows the journal. After a restore or a rewrite it is superseded by a new replica, and this is
    * the last entry that is known to be on both.
    */
   readonly sharedUpTo: number | null;
-  /** Whether the comparison with the new shelf has ended. */
+  /** Whether the comparison with the new replica has ended. */
   readonly isCompared: boolean;
 }
 
-/** The part of a shelf that a store needs to read it. */
-export interface ShelfRange {
+/** The part of a replica that a store needs to read it. */
+export interface ReplicaRange {
   readonly id: number;
   readonly from: number;
   readonly to: number;
@@ -160,7 +161,7 @@ export interface JournalCopy {
 }
 
 /**
- * Asks a bolt to keep a journal up to the entry `seq`: the caller's own, or the one on this shelf of the caller. The
+ * Asks a bolt to keep a journal up to the entry `seq`: the caller's own, or the one in this replica of the caller. The
  * reply is `accepted` once the entries are on disk.
  */
 export interface KeepJournal {
@@ -174,7 +175,7 @@ export interface KeepJournal {
 export type JournalPeerRequest =
   | JournalQuery
   | KeepJournal
-  /** Reads a shelf of the called bolt. */
+  /** Reads a replica of the called bolt. */
   | { readonly type: "kept-entries"; readonly shelf: number; readonly query: JournalQuery }
   /** Tells a witness the head of the caller's journal; the reply is `accepted`. */
   | { readonly type: "journal-head"; readonly head: JournalHead }
@@ -182,7 +183,11 @@ export type JournalPeerRequest =
 
 export type JournalPeerReply =
   | (JournalPage & { readonly head: JournalHead })
-  | { readonly type: "testimonies"; readonly testimonies: readonly Testimony[]; readonly shelves: readonly Shelf[] };
+  | {
+      readonly type: "testimonies";
+      readonly testimonies: readonly Testimony[];
+      readonly shelves: readonly JournalReplica[];
+    };
 
 export interface JournalListRequest extends Pick<JournalQuery, "isForward" | "sinceMs" | "beforeMs" | "limit"> {
   readonly type: "journal-list";

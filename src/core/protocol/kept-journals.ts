@@ -1,15 +1,15 @@
 /**
  * What a bolt keeps of the journals of others, so that they outlive their bolts. The entries of one journal lie on a
- * shelf. They are stored as settings, which earlier releases keep, back up and copy to a standby without reading them.
+ * replica. They are stored as settings, which earlier releases keep, back up and copy to a standby without reading them.
  *
- * No setting is ever deleted. So a bolt has a fixed number of places for shelves, each a ring with a slot for every
- * entry that a journal keeps, and a value names its shelf and its entry: what an earlier one left behind is ignored.
+ * No setting is ever deleted. So a bolt has a fixed number of places for replicas, each a ring with a slot for every
+ * entry that a journal keeps, and a value names its replica and its entry: what an earlier one left behind is ignored.
  */
 import { isMoment } from "./journal-chain.ts";
-import { journalLimits, type JournalQuery, type JournalRecord, type ShelfRange } from "./journal.ts";
+import { journalLimits, type JournalQuery, type JournalRecord, type ReplicaRange } from "./journal.ts";
 
-/** The shelves of one bolt. */
-export const shelvesMax = 32;
+/** The replicas of one bolt. */
+export const replicasMax = 32;
 
 /** The names of all settings with entries begin so. A start does not load them. */
 export const keptEntryPrefix = "kept-entry:";
@@ -22,21 +22,21 @@ export function keptNumber(number: number): string {
   return String(Math.min(Math.max(0, Math.ceil(number)), 10 ** digits.number - 1)).padStart(digits.number, "0");
 }
 
-function nameOf(shelf: number, seq: number): string {
-  const place = String(shelf % shelvesMax).padStart(digits.place, "0");
+function nameOf(replica: number, seq: number): string {
+  const place = String(replica % replicasMax).padStart(digits.place, "0");
   return `${keptEntryPrefix}${place}:${String(seq % journalLimits.kept).padStart(digits.slot, "0")}`;
 }
 
 export function keptEntrySetting(
-  shelf: number,
+  replica: number,
   { seq, wallMs, hash, text }: JournalRecord,
 ): { readonly type: "setting"; readonly name: string; readonly value: string } {
-  const value = `${keptNumber(shelf)} ${keptNumber(seq)} ${keptNumber(wallMs)} ${hash} ${text}`;
-  return { type: "setting", name: nameOf(shelf, seq), value };
+  const value = `${keptNumber(replica)} ${keptNumber(seq)} ${keptNumber(wallMs)} ${hash} ${text}`;
+  return { type: "setting", name: nameOf(replica, seq), value };
 }
 
 /** The record in a value; null if it is not in this range. Its text is not checked: `audit verify` does that. */
-export function keptRecordOf(value: string, { id, from, to }: ShelfRange): JournalRecord | null {
+export function keptRecordOf(value: string, { id, from, to }: ReplicaRange): JournalRecord | null {
   const at = keptEntryLayout;
   const seq = Number(value.slice(at.seq, at.wallMs));
   const wallMs = Number(value.slice(at.wallMs, at.hash));
@@ -49,7 +49,7 @@ export function keptRecordOf(value: string, { id, from, to }: ShelfRange): Journ
 
 /** The first and last names of the settings that a query reads, in its order: two spans where the ring wraps. */
 export function keptEntrySpans(
-  { id, from, to }: ShelfRange,
+  { id, from, to }: ReplicaRange,
   { isForward, after }: Pick<JournalQuery, "isForward" | "after">,
 ): (readonly [first: string, last: string])[] {
   const first = isForward && after !== null ? Math.max(from, after + 1) : from;

@@ -8,42 +8,42 @@
 import type { BoltId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
 import { after, ofMs } from "../../kernel/time.ts";
-import type { JournalHead, KeepJournal, Shelf } from "../../protocol/journal.ts";
+import type { JournalHead, KeepJournal, JournalReplica } from "../../protocol/journal.ts";
 import type { Leave } from "../../roster/row.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
 import { isGone, isMemberKey, keepersOf } from "../keepers.ts";
 import { fill, notKept } from "./keeping.ts";
-import { shelfOf } from "./shelves.ts";
+import { replicaOf } from "./replicas.ts";
 import { boltName, keepsNoJournal, type HandingOn, type JournalContext, type JournalState } from "./state.ts";
 import { retryDelay, witnessesOf } from "./witnesses.ts";
 
 /** Long enough to read a whole journal. */
 const timeout = ofMs(60_000);
 
-function shelvesOfGone({ shelves }: JournalState, world: World): Shelf[] {
+function replicasOfGone({ replicas }: JournalState, world: World): JournalReplica[] {
   const { byId, orphans } = world.roster.view();
-  return [...shelves.values()].filter(({ bolt, head, sharedUpTo }) => {
+  return [...replicas.values()].filter(({ bolt, head, sharedUpTo }) => {
     return sharedUpTo === null && head.seq > 0 && isGone(bolt, world) && (byId.has(bolt) || orphans.has(bolt));
   });
 }
 
-function offerOf({ id, bolt, head, asOfMs }: Shelf): KeepJournal {
+function offerOf({ id, bolt, head, asOfMs }: JournalReplica): KeepJournal {
   return { type: "keep-journal", bolt, shelf: id, seq: head.seq, asOfMs };
 }
 
 /** The offers that linked keepers have not had on their present streams. */
 export function dueOffers(state: JournalState, world: World): { to: BoltId; offer: KeepJournal }[] {
   if (world.phase !== "member") return [];
-  return shelvesOfGone(state, world).flatMap((shelf) => {
-    if (state.fillings.has(shelf.bolt)) return [];
-    const lacks = (to: BoltId): boolean => (state.offered.get(to)?.get(shelf.bolt) ?? 0) < shelf.head.seq;
-    const keepers = keepersOf(shelf.bolt, world).filter((to) => world.links.has(to) && lacks(to));
-    return keepers.map((to) => ({ to, offer: offerOf(shelf) }));
+  return replicasOfGone(state, world).flatMap((replica) => {
+    if (state.fillings.has(replica.bolt)) return [];
+    const lacks = (to: BoltId): boolean => (state.offered.get(to)?.get(replica.bolt) ?? 0) < replica.head.seq;
+    const keepers = keepersOf(replica.bolt, world).filter((to) => world.links.has(to) && lacks(to));
+    return keepers.map((to) => ({ to, offer: offerOf(replica) }));
   });
 }
 
-export function offerShelves(state: JournalState, ctx: JournalContext): void {
+export function offerReplicas(state: JournalState, ctx: JournalContext): void {
   for (const { to, offer } of dueOffers(state, ctx.world)) {
     state.offered.set(to, (state.offered.get(to) ?? new Map<BoltId, number>()).set(offer.bolt, offer.seq));
     ctx.call({ bolt: to }, offer, timeout, { type: "offered", to, bolt: offer.bolt });
@@ -68,17 +68,17 @@ export function takeOffer(
   state: JournalState,
   call: CallId,
   from: BoltId,
-  { bolt, shelf, seq, asOfMs }: KeepJournal,
+  { bolt, shelf: replica, seq, asOfMs }: KeepJournal,
   ctx: JournalContext,
 ): void {
-  if (shelf === null) {
+  if (replica === null) {
     return bolt === from ? fill(state, bolt, { type: "bolt" }, { call, seq }, ctx) : ctx.refuse(call, notKept);
   }
   const { byId, orphans } = ctx.world.roster.view();
   if (!isGone(bolt, ctx.world) || !(byId.has(bolt) || orphans.has(bolt)))
     return ctx.refuse(call, { code: "BOLT_UNKNOWN", message: "This server does not know that bolt to be gone." });
-  if ((shelfOf(state.shelves, bolt)?.head.seq ?? 0) >= seq) return ctx.respond(call, { type: "accepted" });
-  fill(state, bolt, { type: "keeper", keeper: from, shelf, asOfMs }, { call, seq }, ctx);
+  if ((replicaOf(state.replicas, bolt)?.head.seq ?? 0) >= seq) return ctx.respond(call, { type: "accepted" });
+  fill(state, bolt, { type: "keeper", keeper: from, replica, asOfMs }, { call, seq }, ctx);
 }
 
 /** Begins the handing on of a bolt that is about to leave, once the entry of that order is on disk. */
@@ -93,7 +93,7 @@ export function handOn(
   if (bolt === null || !isMemberKey(bolt, world))
     return ctx.emit({ type: "journal-handed-on", call, successor, keepers: [] });
   const request: KeepJournal = { type: "keep-journal", bolt, shelf: null, seq: head.seq, asOfMs: 0 };
-  const others = shelvesOfGone(state, world).map(offerOf);
+  const others = replicasOfGone(state, world).map(offerOf);
   const handing: HandingOn = { type: "handing-on", successor, others, keepers: [] };
   ctx.gather(call, { kind: "records", bolts: witnessesOf(state, world), request }, handing);
 }

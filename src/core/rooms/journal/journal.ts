@@ -9,11 +9,11 @@ import { journalLimits, type JournalHead, type JournalQuery } from "../../protoc
 import type { PeerReply } from "../../protocol/peer.ts";
 import type { Handlers, OutcomeHandlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
-import { dueOffers, handOn, handOnNext, offerShelves, onOffered, takeOffer } from "./handing-on.ts";
+import { dueOffers, handOn, handOnNext, offerReplicas, onOffered, takeOffer } from "./handing-on.ts";
 import * as keeping from "./keeping.ts";
 import { listEntries, onPagesRead, readPages, takePage } from "./listing.ts";
-import { savedShelves, shelfById } from "./shelves.ts";
-import { readShelf } from "./sources.ts";
+import { savedReplicas, replicaById } from "./replicas.ts";
+import { readReplica } from "./sources.ts";
 import type { JournalContext, JournalContinuations, JournalState } from "./state.ts";
 import { answerVerdicts, checkPage, readChains, verifyJournals } from "./verifying.ts";
 import {
@@ -50,7 +50,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
       following: new Map(),
       told: new Map(),
       tellAt: null,
-      shelves: savedShelves(settings),
+      replicas: savedReplicas(settings),
       fillings: new Map(),
       copiesRead: new Map(),
       offered: new Map(),
@@ -64,7 +64,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
       ...this.#outcomeHandlers(ctx),
       due: () => {
         tell();
-        offerShelves(state, ctx);
+        offerReplicas(state, ctx);
       },
       stop: tell,
       admin: {
@@ -72,14 +72,14 @@ export class Journal implements Room<JournalContinuations, JournalState> {
         "journal-verify": (request, call) => verifyJournals(call, request, testimoniesReply(state), ctx),
       },
       member: {
-        journal: (query, call) => ctx.load(withinKept(query, this.#head()), { type: "peer", call, shelf: null }),
+        journal: (query, call) => ctx.load(withinKept(query, this.#head()), { type: "peer", call, replica: null }),
         "journal-head": ({ head }, call, from) => {
           onHead(state, from, head, ctx);
           keeping.keepWitnessed(state, from, null, ctx);
           ctx.respond(call, { type: "accepted" });
         },
         testimonies: (_, call) => ctx.respond(call, testimoniesReply(state)),
-        "kept-entries": (request, call) => readShelf(state, call, request, ctx),
+        "kept-entries": (request, call) => readReplica(state, call, request, ctx),
         "keep-journal": (request, call, from) => takeOffer(state, call, from, request, ctx),
       },
       events: {
@@ -110,19 +110,19 @@ export class Journal implements Room<JournalContinuations, JournalState> {
     const state = this.#state;
     return {
       stored: {
-        shelved: (shelved) => {
-          keeping.onShelved(state, shelved, ctx);
+        replicated: (replicated) => {
+          keeping.onReplicated(state, replicated, ctx);
           this.#offerSoon(ctx.world);
         },
         leaving: (leaving) => handOn(state, leaving, this.#head(), ctx),
       },
       notStored: {
-        shelved: ({ bolt }) => keeping.endFilling(state, bolt, ctx),
+        replicated: ({ bolt }) => keeping.endFilling(state, bolt, ctx),
         leaving: ({ call }, why) => ctx.refuse(call, failedWrite(why)),
       },
       loaded: {
-        own: ({ call, shelf }, page) => ctx.addReply(call, this.#replyOf(page, shelf)),
-        peer: ({ call, shelf }, page) => ctx.respond(call, this.#replyOf(page, shelf)),
+        own: ({ call, replica }, page) => ctx.addReply(call, this.#replyOf(page, replica)),
+        peer: ({ call, replica }, page) => ctx.respond(call, this.#replyOf(page, replica)),
         pulled: ({ bolt }, page) => {
           keeping.onCopyRead(state, bolt, page, ctx);
           this.#offerSoon(ctx.world);
@@ -181,8 +181,8 @@ export class Journal implements Room<JournalContinuations, JournalState> {
   }
 
   /** Leaves out entries beyond the head: they come from a failed commit, and a restart may undo them. */
-  #replyOf(page: LoadPage, shelf: number | null): PeerReply {
-    const head = shelf === null ? this.#head() : shelfById(this.#state.shelves, shelf)?.head;
+  #replyOf(page: LoadPage, replica: number | null): PeerReply {
+    const head = replica === null ? this.#head() : replicaById(this.#state.replicas, replica)?.head;
     if (head === undefined) return { type: "refused", refusal: keeping.notKept, row: null };
     const { records, more } = page.type === "journal" ? page : { records: [], more: false };
     return { type: "journal", records: records.filter(({ seq }) => seq <= head.seq), more, head };

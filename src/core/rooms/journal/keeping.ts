@@ -1,12 +1,12 @@
 /**
- * Fills this bolt's shelves with the entries of other bolts' journals (JO-101). They come from the bolt itself while it
+ * Fills this bolt's replicas with the entries of other bolts' journals (JO-101). They come from the bolt itself while it
  * answers, from the copy of its database at its standby when it does not, and from another keeper once it is gone.
  *
- *   asked for a page --it continues the shelf--> stored --more--> asked for a page
- *                    --the bolt itself contradicts the shelf--> the shelf is superseded, and a new one is filled
+ *   asked for a page --it continues the replica--> stored --more--> asked for a page
+ *                    --the bolt itself contradicts the replica--> the replica is superseded, and a new one is filled
  *                    --another source does--> ended
  *
- * No entry is replaced by another word of the same bolt (JO-102). A superseded shelf is compared with the new one as
+ * No entry is replaced by another word of the same bolt (JO-102). A superseded replica is compared with the new one as
  * that fills, which leaves the entries that a restore or a thief has taken out.
  */
 import { required } from "../../kernel/assert.ts";
@@ -22,7 +22,15 @@ import type { PeerReply } from "../../protocol/peer.ts";
 import type { CallId, CallOutcome } from "../context.ts";
 import { keepersOf } from "../keepers.ts";
 import { whyNoWrites } from "../storage.ts";
-import { newShelf, putShelf, rangeOf, shelfById, shelfOf, shelfSetting, type OwnShelf } from "./shelves.ts";
+import {
+  newReplica,
+  putReplica,
+  rangeOf,
+  replicaById,
+  replicaOf,
+  replicaSetting,
+  type OwnReplica,
+} from "./replicas.ts";
 import type { Filling, JournalContext, JournalState, Origin, PulledPage } from "./state.ts";
 
 const timeout = ofMs(5_000);
@@ -31,18 +39,18 @@ const waitingMax = 16;
 
 export const notKept: Refusal = { code: "BUSY", message: "This server does not keep these entries.", retryAfterS: 5 };
 
-/** Whether the reply says that a shelf has given way to another. */
+/** Whether the reply says that a replica has given way to another. */
 export function isNotKept(reply: PeerReply | null): boolean {
   return reply?.type === "refused" && reply.refusal.message === notKept.message;
 }
 
 /**
- * Brings the shelf of a bolt up to the head that is witnessed here, if this bolt is one of its keepers. `read` is the
- * page that the witness has just checked, which usually is all that the shelf lacks.
+ * Brings the replica of a bolt up to the head that is witnessed here, if this bolt is one of its keepers. `read` is the
+ * page that the witness has just checked, which usually is all that the replica lacks.
  */
 export function keepWitnessed(state: JournalState, bolt: BoltId, read: PulledPage | null, ctx: JournalContext): void {
   const { world } = ctx;
-  const head = shelfOf(state.shelves, bolt)?.head ?? emptyHead;
+  const head = replicaOf(state.replicas, bolt)?.head ?? emptyHead;
   if ((state.testimonies.get(bolt)?.head ?? head).hash === head.hash || !world.links.has(bolt)) return;
   if (!keepersOf(bolt, world).some((id) => id === world.self)) return;
   const origin = { type: "bolt" } as const;
@@ -64,7 +72,7 @@ export function keepFromCopies(state: JournalState, ctx: JournalContext): void {
   }
 }
 
-/** Reads what the shelf lacks from this origin. `caller` is answered at the end, by whether the shelf has its entry. */
+/** Reads what the replica lacks from this origin. `caller` is answered at the end, by whether the replica has its entry. */
 export function fill(
   state: JournalState,
   bolt: BoltId,
@@ -85,17 +93,17 @@ export function fill(
 }
 
 function fillingOf({ fillings }: JournalState, bolt: BoltId): Filling {
-  return required(fillings.get(bolt), "entries came for no shelf");
+  return required(fillings.get(bolt), "entries came for no replica");
 }
 
 function askForPage(state: JournalState, bolt: BoltId, ctx: JournalContext): void {
   if (whyNoWrites(ctx.world) !== null) return endFilling(state, bolt, ctx);
   const { origin } = fillingOf(state, bolt);
-  const query = entriesAfter(shelfOf(state.shelves, bolt)?.head.seq ?? 0);
+  const query = entriesAfter(replicaOf(state.replicas, bolt)?.head.seq ?? 0);
   const pulled = { type: "pulled", bolt } as const;
   if (origin.type === "copy") ctx.load({ ...query, copyOf: bolt }, pulled);
   else if (origin.type === "bolt") ctx.call({ bolt }, query, timeout, pulled);
-  else ctx.call({ bolt: origin.keeper }, { type: "kept-entries", shelf: origin.shelf, query }, timeout, pulled);
+  else ctx.call({ bolt: origin.keeper }, { type: "kept-entries", shelf: origin.replica, query }, timeout, pulled);
 }
 
 export function onPulled(state: JournalState, bolt: BoltId, outcome: CallOutcome, ctx: JournalContext): void {
@@ -116,27 +124,27 @@ function onPage(state: JournalState, bolt: BoltId, page: PulledPage, ctx: Journa
   const { origin, isFirstPage } = filling;
   filling.isFirstPage = false;
   if (whyNoWrites(ctx.world) !== null) return endFilling(state, bolt, ctx);
-  const shelf = shelfOf(state.shelves, bolt);
+  const replica = replicaOf(state.replicas, bolt);
   // Only the first page counts: a journal that is torn in itself would otherwise be read again without end.
-  if (shelf !== undefined && isFirstPage && contradicts(page, shelf, origin))
-    return origin.type === "bolt" ? supersede(state, shelf, ctx) : endFilling(state, bolt, ctx);
-  const records = risingFrom(shelf?.head ?? emptyHead, page.records);
+  if (replica !== undefined && isFirstPage && contradicts(page, replica, origin))
+    return origin.type === "bolt" ? supersede(state, replica, ctx) : endFilling(state, bolt, ctx);
+  const records = risingFrom(replica?.head ?? emptyHead, page.records);
   if (records.length === 0) {
-    const isLevel = shelf !== undefined && (page.head ?? shelf.head).hash === shelf.head.hash;
-    if (isLevel) putShelf(state.shelves, { ...shelf, asOfMs: Math.max(shelf.asOfMs, levelMs(origin, ctx)) });
+    const isLevel = replica !== undefined && (page.head ?? replica.head).hash === replica.head.hash;
+    if (isLevel) putReplica(state.replicas, { ...replica, asOfMs: Math.max(replica.asOfMs, levelMs(origin, ctx)) });
     return endFilling(state, bolt, ctx);
   }
   const older = uncomparedOf(state, bolt);
   const taken = { records, more: page.more };
   if (older === undefined) return storePage(state, bolt, taken, [], ctx);
   const query = { ...entriesAfter((records[0]?.seq ?? 1) - 1), shelf: rangeOf(older) };
-  ctx.load(query, { type: "superseded", bolt, shelf: older.id, page: taken });
+  ctx.load(query, { type: "superseded", bolt, replica: older.id, page: taken });
 }
 
-function contradicts({ records: [first], head }: PulledPage, shelf: OwnShelf, origin: Origin): boolean {
-  if (first !== undefined) return faultAfter(shelf.head, first)?.fault === "rewritten";
+function contradicts({ records: [first], head }: PulledPage, replica: OwnReplica, origin: Origin): boolean {
+  if (first !== undefined) return faultAfter(replica.head, first)?.fault === "rewritten";
   if (origin.type !== "bolt" || head === undefined) return false;
-  return head.seq < shelf.heard || (head.seq === shelf.head.seq && head.hash !== shelf.head.hash);
+  return head.seq < replica.heard || (head.seq === replica.head.seq && head.hash !== replica.head.hash);
 }
 
 /** The records as far as their numbers rise. A damaged one is kept as it is, and `audit verify` names it. */
@@ -150,25 +158,25 @@ function levelMs(origin: Origin, { world }: JournalContext): number {
   return origin.type === "bolt" ? Math.floor(world.wallMs) : origin.asOfMs;
 }
 
-function uncomparedOf({ shelves }: JournalState, bolt: BoltId): OwnShelf | undefined {
-  return [...shelves.values()].find((one) => one.bolt === bolt && one.sharedUpTo !== null && !one.isCompared);
+function uncomparedOf({ replicas }: JournalState, bolt: BoltId): OwnReplica | undefined {
+  return [...replicas.values()].find((one) => one.bolt === bolt && one.sharedUpTo !== null && !one.isCompared);
 }
 
-function supersede(state: JournalState, shelf: OwnShelf, ctx: JournalContext): void {
+function supersede(state: JournalState, replica: OwnReplica, ctx: JournalContext): void {
   cover("a keeper holds entries that a journal has lost");
-  const older = uncomparedOf(state, shelf.bolt);
-  const changed = [{ ...shelf, sharedUpTo: 0 }, ...(older === undefined ? [] : [{ ...older, isCompared: true }])];
-  ctx.store(changed.map(shelfSetting), [], { type: "shelved", bolt: shelf.bolt, shelves: changed, more: true });
+  const older = uncomparedOf(state, replica.bolt);
+  const changed = [{ ...replica, sharedUpTo: 0 }, ...(older === undefined ? [] : [{ ...older, isCompared: true }])];
+  ctx.store(changed.map(replicaSetting), [], { type: "replicated", bolt: replica.bolt, replicas: changed, more: true });
 }
 
-/** Compares a page of the journal with the same entries on a superseded shelf. */
+/** Compares a page of the journal with the same entries on a superseded replica. */
 export function onSupersededRead(
   state: JournalState,
-  { bolt, shelf, page }: { readonly bolt: BoltId; readonly shelf: number; readonly page: PulledPage },
+  { bolt, replica, page }: { readonly bolt: BoltId; readonly replica: number; readonly page: PulledPage },
   loaded: LoadPage,
   ctx: JournalContext,
 ): void {
-  const older = shelfById(state.shelves, shelf);
+  const older = replicaById(state.replicas, replica);
   if (older === undefined || loaded.type !== "journal") return storePage(state, bolt, page, [], ctx);
   const hashes = new Map(page.records.map(({ seq, hash }) => [seq, hash]));
   const both = loaded.records.filter(({ seq }) => hashes.has(seq));
@@ -182,36 +190,37 @@ function storePage(
   state: JournalState,
   bolt: BoltId,
   { records, more }: PulledPage,
-  compared: readonly OwnShelf[],
+  compared: readonly OwnReplica[],
   ctx: JournalContext,
 ): void {
-  const before = shelfOf(state.shelves, bolt) ?? newShelf(state.shelves, bolt, ctx.world);
+  const before = replicaOf(state.replicas, bolt) ?? newReplica(state.replicas, bolt, ctx.world);
   const [first] = records;
   const last = records.at(-1);
   if (before === null || first === undefined || last === undefined) return endFilling(state, bolt, ctx);
-  // A new shelf takes its place at once, so that no other does while its first entries are being stored.
-  putShelf(state.shelves, before);
+  // A new replica takes its place at once, so that no other does while its first entries are being stored.
+  putReplica(state.replicas, before);
   const { origin } = fillingOf(state, bolt);
   if (origin.type === "copy") cover("entries were kept from the copy at a standby");
   if (origin.type === "keeper") cover("entries of a former bolt were passed on");
-  const shelf: OwnShelf = {
+  const replica: OwnReplica = {
     ...before,
     from: Math.max(before.head.seq === 0 ? first.seq : before.from, last.seq - journalLimits.kept + 1),
     head: { seq: last.seq, hash: last.hash },
     asOfMs: more ? last.wallMs : levelMs(origin, ctx),
     heard: origin.type === "bolt" ? last.seq : before.heard,
   };
-  const shelves = [...compared, shelf];
-  const writes = [...records.map((record) => keptEntrySetting(shelf.id, record)), ...shelves.map(shelfSetting)];
-  ctx.store(writes, [], { type: "shelved", bolt, shelves, more });
+  const replicas = [...compared, replica];
+  const writes = [...records.map((record) => keptEntrySetting(replica.id, record)), ...replicas.map(replicaSetting)];
+  ctx.store(writes, [], { type: "replicated", bolt, replicas, more });
 }
 
-export function onShelved(
+export function onReplicated(
   state: JournalState,
-  { bolt, shelves, more }: { readonly bolt: BoltId; readonly shelves: readonly OwnShelf[]; readonly more: boolean },
+  { bolt, replicas, more }: { readonly bolt: BoltId; readonly replicas: readonly OwnReplica[]; readonly more: boolean },
   ctx: JournalContext,
 ): void {
-  for (const shelf of shelves) if (shelfById(state.shelves, shelf.id) !== undefined) putShelf(state.shelves, shelf);
+  for (const replica of replicas)
+    if (replicaById(state.replicas, replica.id) !== undefined) putReplica(state.replicas, replica);
   if (more) askForPage(state, bolt, ctx);
   else endFilling(state, bolt, ctx);
 }
@@ -225,7 +234,7 @@ export function endFilling(state: JournalState, bolt: BoltId, ctx: JournalContex
     return askForPage(state, bolt, ctx);
   }
   state.fillings.delete(bolt);
-  const reached = shelfOf(state.shelves, bolt)?.head.seq ?? 0;
+  const reached = replicaOf(state.replicas, bolt)?.head.seq ?? 0;
   for (const { call, seq } of callers) {
     if (reached >= seq) ctx.respond(call, { type: "accepted" });
     else ctx.refuse(call, notKept);

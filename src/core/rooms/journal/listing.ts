@@ -121,18 +121,18 @@ export function takePage(
 /**
  * Answers once all servers are done. One may have failed after the survey had chosen it. The pages are then read once
  * more, so that keepers stand in for it as for a server that was silent from the beginning (JO-101). The same holds
- * for a shelf that has given way since the survey, however often: that takes no timeout, and leaves fewer shelves.
+ * for a replica that has given way since the survey, however often: that takes no timeout, and leaves fewer replicas.
  */
 export function onPagesRead(state: JournalState, call: CallId, listing: Listing, ctx: JournalContext): void {
   const { survey, pages, isRepeated } = listing;
   const failed = new Map(pages.flatMap(({ answered }) => (answered.reply === null ? [[answered.bolt, answered]] : [])));
   const dropped = pages.flatMap(({ source, answered }) =>
-    source.shelf !== null && isNotKept(answered.reply) ? [source] : [],
+    source.replica !== null && isNotKept(answered.reply) ? [source] : [],
   );
   const isFinal = failed.size === 0 ? dropped.length === 0 : isRepeated === true;
-  if (isFinal || survey.shelves.size === 0) return answerList(call, listing, ctx);
+  if (isFinal || survey.replicas.size === 0) return answerList(call, listing, ctx);
   const remaining = surveyOf(
-    [...survey.replies.values()].map((one) => failed.get(one.bolt) ?? withoutShelves(one, dropped)),
+    [...survey.replies.values()].map((one) => failed.get(one.bolt) ?? withoutReplicas(one, dropped)),
   );
   readSurveyed(
     state,
@@ -143,13 +143,13 @@ export function onPagesRead(state: JournalState, call: CallId, listing: Listing,
   );
 }
 
-function withoutShelves(answered: MemberReply, dropped: readonly Source[]): MemberReply {
+function withoutReplicas(answered: MemberReply, dropped: readonly Source[]): MemberReply {
   const { bolt, reply } = answered;
   if (reply?.type !== "testimonies") return answered;
-  const shelves = reply.shelves.filter(
-    ({ id }) => !dropped.some(({ server, shelf }) => server === bolt && shelf?.id === id),
+  const replicas = reply.shelves.filter(
+    ({ id }) => !dropped.some(({ server, replica }) => server === bolt && replica?.id === id),
   );
-  return { ...answered, reply: { ...reply, shelves } };
+  return { ...answered, reply: { ...reply, shelves: replicas } };
 }
 
 /**
@@ -168,8 +168,8 @@ function answerList(call: CallId, listing: Listing, ctx: JournalContext): void {
   const positions = new Map(listing.positions);
   for (const part of parts) {
     const start = positions.get(prefixOf(part.source)) ?? (isForward ? 0 : part.head.seq + 1);
-    // A shelf may end before the entries that its bolt itself has given for an earlier page.
-    const end = isForward ? Math.max(part.head.seq, part.source.shelf === null ? 0 : start) : 0;
+    // A replica may end before the entries that its bolt itself has given for an earlier page.
+    const end = isForward ? Math.max(part.head.seq, part.source.replica === null ? 0 : start) : 0;
     positions.set(prefixOf(part.source), hasMore(part) ? (part.records[part.taken - 1]?.seq ?? start) : end);
   }
   const heads = new Map(parts.map(({ source, head }) => [prefixOf(source), head.seq]));
@@ -186,16 +186,16 @@ type Basis = Pick<Extract<JournalAnswer, { type: "journal-entries" }>, "complete
   readonly copies: readonly JournalCopy[];
 };
 
-/** What the answer rests on. A shelf is enough only for a bolt that counts as dead: another may have more. */
+/** What the answer rests on. A replica is enough only for a bolt that counts as dead: another may have more. */
 function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Part[], world: World): Basis {
   const { survey, pages, unread } = listing;
   const { fenced } = world.roster.view();
   const own = new Map(
-    pages.flatMap(({ source, answered }) => (source.shelf === null ? [[source.bolt, answered]] : [])),
+    pages.flatMap(({ source, answered }) => (source.replica === null ? [[source.bolt, answered]] : [])),
   );
-  const shelves = parts.flatMap(({ source }) => (source.shelf === null ? [] : [source]));
+  const replicas = parts.flatMap(({ source }) => (source.replica === null ? [] : [source]));
   const keptOf = (bolt: BoltId): Source | null =>
-    shelves.find((one) => one.bolt === bolt && !isSuperseded(one)) ?? null;
+    replicas.find((one) => one.bolt === bolt && !isSuperseded(one)) ?? null;
   const isPresent = (bolt: BoltId): boolean => bolt === world.self || isMemberKey(bolt, world);
   const hasNone = (bolt: BoltId): boolean => keepsNoJournal(own.get(bolt)?.reply ?? null);
   const bolts = chosen
@@ -207,17 +207,17 @@ function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Pa
     });
   const former = chosen.filter((bolt) => !isPresent(bolt));
   const isSilent = (keeper: BoltId): boolean => survey.replies.get(keeper)?.reply === null && !fenced.has(keeper);
-  const lacksShelf =
+  const lacksReplica =
     [...unread.values()].some((sources) => sources.length > 0) ||
-    pages.some(({ source, answered }) => source.shelf !== null && answered.reply?.type !== "journal") ||
+    pages.some(({ source, answered }) => source.replica !== null && answered.reply?.type !== "journal") ||
     former.some((bolt) => keepersOf(bolt, world).some(isSilent));
   const copies = [
     ...former.filter((bolt) => keptOf(bolt) === null).map((bolt) => copyOf(bolt, null, survey, world)),
-    ...shelves.map((source) => copyOf(source.bolt, source, survey, world, lastUnlisted(source, listing))),
+    ...replicas.map((source) => copyOf(source.bolt, source, survey, world, lastUnlisted(source, listing))),
   ];
   return {
     complete:
-      !lacksShelf && bolts.every(({ bolt, source }) => source === "live" || (source === "cache" && fenced.has(bolt))),
+      !lacksReplica && bolts.every(({ bolt, source }) => source === "live" || (source === "cache" && fenced.has(bolt))),
     bolts,
     withoutJournal: chosen.filter(hasNone).map((bolt) => boltName(world, bolt)),
     copies,
@@ -285,7 +285,7 @@ function reportOf(record: JournalRecord, source: Source, world: World): EntryRep
 function sourceOf(bolt: BoltId, why: string | null, kept: Source | null, world: World): EnvoySource {
   const about = { bolt, name: boltName(world, bolt), version: null, why };
   if (why === null) return { ...about, source: "live", ageMs: 0 };
-  const asOfMs = kept?.shelf?.asOfMs;
+  const asOfMs = kept?.replica?.asOfMs;
   if (asOfMs === undefined) return { ...about, source: "missing", ageMs: null };
   return { ...about, source: "cache", ageMs: Math.max(0, Math.floor(world.wallMs - asOfMs)) };
 }
@@ -293,7 +293,7 @@ function sourceOf(bolt: BoltId, why: string | null, kept: Source | null, world: 
 const prefixDigits = 10;
 
 function prefixOf(source: Source): string {
-  return (isSuperseded(source) ? (source.shelf?.head.hash ?? "") : source.bolt).slice(0, prefixDigits);
+  return (isSuperseded(source) ? (source.replica?.head.hash ?? "") : source.bolt).slice(0, prefixDigits);
 }
 
 function encodeCursor(positions: ReadonlyMap<string, number>, isForward: boolean): string {

@@ -1,18 +1,18 @@
 /**
  * Finds where each journal can be read, for a listing or a verification. The bolts are first asked what they witness
- * and keep. A bolt that answers is read itself; for any other, the longest shelf that some keeper has is read instead.
+ * and keep. A bolt that answers is read itself; for any other, the longest replica that some keeper has is read instead.
  * Each server is then asked for its sources one after the other.
  */
 import { required } from "../../kernel/assert.ts";
 import { compareText, append } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import type { JournalQuery, Testimony, JournalCopy, Shelf } from "../../protocol/journal.ts";
+import type { JournalQuery, Testimony, JournalCopy, JournalReplica } from "../../protocol/journal.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
 import type { CallId, World } from "../context.ts";
 import { whyMissing, type MemberReply } from "../gather.ts";
 import { isMemberKey } from "../keepers.ts";
 import { notKept } from "./keeping.ts";
-import { ownEntries, rangeOf, shelfById } from "./shelves.ts";
+import { ownEntries, rangeOf, replicaById } from "./replicas.ts";
 import {
   boltName,
   type JournalContext,
@@ -35,63 +35,63 @@ export function serversFor(bolts: readonly BoltId[], world: World): BoltId[] {
 }
 
 export function surveyOf(replies: readonly MemberReply[]): Survey {
-  const shelves = new Map<BoltId, Source[]>();
+  const replicas = new Map<BoltId, Source[]>();
   const testimonies = new Map<BoltId, (Testimony & { by: BoltId })[]>();
-  // The order of the keys decides between equal shelves, so that every page of a listing chooses the same.
+  // The order of the keys decides between equal replicas, so that every page of a listing chooses the same.
   for (const { bolt: by, reply } of replies.toSorted((a, b) => compareText(a.bolt, b.bolt))) {
     if (reply?.type !== "testimonies") continue;
-    for (const shelf of reply.shelves.filter(({ bolt }) => bolt !== by))
-      append(shelves, shelf.bolt, { bolt: shelf.bolt, server: by, shelf });
+    for (const replica of reply.shelves.filter(({ bolt }) => bolt !== by))
+      append(replicas, replica.bolt, { bolt: replica.bolt, server: by, replica });
     for (const one of reply.testimonies.filter(({ bolt }) => bolt !== by))
       append(testimonies, one.bolt, { ...one, by });
   }
-  return { replies: new Map(replies.map((one) => [one.bolt, one])), shelves, testimonies };
+  return { replies: new Map(replies.map((one) => [one.bolt, one])), replicas, testimonies };
 }
 
 /** The journal at its own bolt; null if that has not answered, or was not asked because it is no member. */
 export function liveSource(bolt: BoltId, { replies }: Survey): Source | null {
-  return (replies.get(bolt)?.reply ?? null) === null ? null : { bolt, server: bolt, shelf: null };
+  return (replies.get(bolt)?.reply ?? null) === null ? null : { bolt, server: bolt, replica: null };
 }
 
 /**
- * The shelves that follow a journal, without those of keepers that missed a restore. Such a shelf may be the longest,
- * but it is older than the shelf of a keeper that has seen more restores.
+ * The replicas that follow a journal, without those of keepers that missed a restore. Such a replica may be the longest,
+ * but it is older than the replica of a keeper that has seen more restores.
  */
 function ofLatestLife(all: readonly Source[]): Source[] {
-  const superseded = all.filter((one) => isSuperseded(one) && one.shelf?.isCompared === true);
+  const superseded = all.filter((one) => isSuperseded(one) && one.replica?.isCompared === true);
   const restoresAt = ({ server }: Source): number => superseded.filter((one) => one.server === server).length;
-  const timeOf = ({ shelf }: Source): number => shelf?.asOfMs ?? 0;
+  const timeOf = ({ replica }: Source): number => replica?.asOfMs ?? 0;
   const following = all.filter((one) => !isSuperseded(one));
   return following.filter(
     (one) => !following.some((other) => timeOf(other) > timeOf(one) && restoresAt(other) > restoresAt(one)),
   );
 }
 
-/** The shelf that follows the journal furthest. */
-export function keptSource(bolt: BoltId, { shelves }: Survey): Source | null {
-  const following = ofLatestLife(shelves.get(bolt) ?? []);
-  const by = (of: (shelf: Shelf) => number, a: Source, b: Source): number =>
-    a.shelf === null || b.shelf === null ? 0 : of(b.shelf) - of(a.shelf);
+/** The replica that follows the journal furthest. */
+export function keptSource(bolt: BoltId, { replicas }: Survey): Source | null {
+  const following = ofLatestLife(replicas.get(bolt) ?? []);
+  const by = (of: (replica: JournalReplica) => number, a: Source, b: Source): number =>
+    a.replica === null || b.replica === null ? 0 : of(b.replica) - of(a.replica);
   return following.sort((a, b) => by(({ head }) => head.seq, a, b) || by(({ asOfMs }) => asOfMs, a, b))[0] ?? null;
 }
 
 /**
- * The shelves with entries that the journal has lost. They are taken from one keeper, the one with the most, because
- * those of several overlap. Beside a journal that is read itself, a shelf counts only once it has been compared.
+ * The replicas with entries that the journal has lost. They are taken from one keeper, the one with the most, because
+ * those of several overlap. Beside a journal that is read itself, a replica counts only once it has been compared.
  */
-export function supersededSources(bolt: BoltId, main: Source | null, { shelves }: Survey): Source[] {
-  const all = (shelves.get(bolt) ?? []).filter(({ shelf }) => {
-    if (shelf === null || shelf.sharedUpTo === null) return false;
-    return main?.shelf === null ? shelf.isCompared : main?.shelf.head.hash !== shelf.head.hash;
+export function supersededSources(bolt: BoltId, main: Source | null, { replicas }: Survey): Source[] {
+  const all = (replicas.get(bolt) ?? []).filter(({ replica }) => {
+    if (replica === null || replica.sharedUpTo === null) return false;
+    return main?.replica === null ? replica.isCompared : main?.replica.head.hash !== replica.head.hash;
   });
   const countAt = ({ server }: Source): number =>
-    all.reduce((sum, one) => sum + (one.server === server && one.shelf !== null ? ownEntries(one.shelf) : 0), 0);
+    all.reduce((sum, one) => sum + (one.server === server && one.replica !== null ? ownEntries(one.replica) : 0), 0);
   const [best] = all.toSorted((a, b) => countAt(b) - countAt(a));
   return all.filter(({ server }) => server === best?.server);
 }
 
-export function isSuperseded({ shelf }: Source): boolean {
-  return (shelf?.sharedUpTo ?? null) !== null;
+export function isSuperseded({ replica }: Source): boolean {
+  return (replica?.sharedUpTo ?? null) !== null;
 }
 
 /**
@@ -102,14 +102,14 @@ export function copyOf(bolt: BoltId, source: Source | null, survey: Survey, worl
   const standing = world.roster.view().byId.get(bolt)?.standing.status ?? "orphaned";
   const about = { bolt, name: boltName(world, bolt), standing };
   const witnessed = Math.max(0, known, ...(survey.testimonies.get(bolt) ?? []).map(({ head }) => head.seq));
-  const shelf = source?.shelf ?? null;
-  if (source === null || shelf === null)
+  const replica = source?.replica ?? null;
+  if (source === null || replica === null)
     return { ...about, kept: null, isSuperseded: false, missing: [{ from: 1, to: witnessed || null }] };
-  const to = shelf.head.seq;
-  const kept = { by: boltName(world, source.server), from: rangeOf(shelf).from, to, asOfMs: shelf.asOfMs };
+  const to = replica.head.seq;
+  const kept = { by: boltName(world, source.server), from: rangeOf(replica).from, to, asOfMs: replica.asOfMs };
   if (isSuperseded(source)) return { ...about, kept, isSuperseded: true, missing: [] };
   const ranges = [
-    { from: 1, to: shelf.from - 1 },
+    { from: 1, to: replica.from - 1 },
     { from: to + 1, to: witnessed },
   ];
   return { ...about, kept, isSuperseded: false, missing: ranges.filter((range) => range.from <= range.to) };
@@ -143,32 +143,35 @@ export function byServer(sources: readonly Source[]): Map<BoltId, Source[]> {
 
 /** Asks for a further page within a reading that is under way. */
 export function askSource(
-  { shelves }: JournalState,
+  { replicas }: JournalState,
   call: CallId,
   source: Source,
   query: JournalQuery,
   ctx: JournalContext,
 ): void {
-  const { server, shelf } = source;
+  const { server, replica } = source;
   if (server !== ctx.world.self) return ctx.askAgain(call, server, requestFor(source, query));
-  if (shelf === null) return ctx.load(query, { type: "own", call, shelf: null });
-  ctx.load({ ...query, shelf: rangeOf(shelfById(shelves, shelf.id) ?? shelf) }, { type: "own", call, shelf: shelf.id });
+  if (replica === null) return ctx.load(query, { type: "own", call, replica: null });
+  ctx.load(
+    { ...query, shelf: rangeOf(replicaById(replicas, replica.id) ?? replica) },
+    { type: "own", call, replica: replica.id },
+  );
 }
 
-function requestFor({ shelf }: Source, query: JournalQuery): PeerRequest {
-  return shelf === null ? query : { type: "kept-entries", shelf: shelf.id, query };
+function requestFor({ replica }: Source, query: JournalQuery): PeerRequest {
+  return replica === null ? query : { type: "kept-entries", shelf: replica.id, query };
 }
 
-/** Reads a page of a shelf for another bolt. */
-export function readShelf(
-  { shelves }: JournalState,
+/** Reads a page of a replica for another bolt. */
+export function readReplica(
+  { replicas }: JournalState,
   call: CallId,
   { shelf: id, query }: Extract<PeerRequest, { type: "kept-entries" }>,
   ctx: JournalContext,
 ): void {
-  const shelf = shelfById(shelves, id);
-  if (shelf === undefined) return ctx.refuse(call, notKept);
-  ctx.load({ ...query, shelf: rangeOf(shelf) }, { type: "peer", call, shelf: id });
+  const replica = replicaById(replicas, id);
+  if (replica === undefined) return ctx.refuse(call, notKept);
+  ctx.load({ ...query, shelf: rangeOf(replica) }, { type: "peer", call, replica: id });
 }
 
 /** The source that a server's reply belongs to. */

@@ -12,7 +12,7 @@ import type {
   JournalVerdict,
   KeepJournal,
   Testimony,
-  Shelf,
+  JournalReplica,
 } from "../../protocol/journal.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import { findBolt, nameOf, ownName } from "../../roster/names.ts";
@@ -20,7 +20,7 @@ import type { Leave } from "../../roster/row.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
 import { formerBolts } from "../keepers.ts";
-import type { OwnShelf, Shelves } from "./shelves.ts";
+import type { OwnReplica, Replicas } from "./replicas.ts";
 
 export interface JournalState {
   readonly testimonies: Map<BoltId, Testimony>;
@@ -30,8 +30,8 @@ export interface JournalState {
   /** The last entry number sent to each peer on its current stream; null if the peer keeps no journal. */
   readonly told: Map<BoltId, number | null>;
   tellAt: Micros | null;
-  readonly shelves: Shelves;
-  /** The bolts whose shelves are being filled. */
+  readonly replicas: Replicas;
+  /** The bolts whose replicas are being filled. */
   readonly fillings: Map<BoltId, Filling>;
   /** For each primary, the state of its copy when the journal was last read from it. */
   readonly copiesRead: Map<BoltId, string>;
@@ -39,35 +39,35 @@ export interface JournalState {
   readonly offered: Map<BoltId, Map<BoltId, number>>;
 }
 
-/** Where entries for a shelf come from: their bolt, the copy of its database here, or the shelf of another keeper. */
+/** Where entries for a replica come from: their bolt, the copy of its database here, or the replica of another keeper. */
 export type Origin =
   | { readonly type: "bolt" }
   | { readonly type: "copy"; readonly asOfMs: number }
-  | { readonly type: "keeper"; readonly keeper: BoltId; readonly shelf: number; readonly asOfMs: number };
+  | { readonly type: "keeper"; readonly keeper: BoltId; readonly replica: number; readonly asOfMs: number };
 
 export interface Filling {
   readonly origin: Origin;
   isFirstPage: boolean;
   readonly next: Origin[];
-  /** The peers that wait until the shelf has an entry. */
+  /** The peers that wait until the replica has an entry. */
   readonly callers: { readonly call: CallId; readonly seq: number }[];
 }
 
-/** Entries for a shelf. A copy does not say its `head`. */
+/** Entries for a replica. A copy does not say its `head`. */
 export type PulledPage = Pick<JournalPage, "records" | "more"> & { readonly head?: JournalHead };
 
-/** The journal of `bolt` at `server`: its own, or one of its shelves. */
+/** The journal of `bolt` at `server`: its own, or one of its replicas. */
 export interface Source {
   readonly bolt: BoltId;
   readonly server: BoltId;
-  readonly shelf: Shelf | null;
+  readonly replica: JournalReplica | null;
 }
 
 /** What the servers have said that they witness and keep. */
 export interface Survey {
   readonly replies: ReadonlyMap<BoltId, MemberReply>;
   /** These two are by the bolt whose journal they are about. */
-  readonly shelves: ReadonlyMap<BoltId, readonly Source[]>;
+  readonly replicas: ReadonlyMap<BoltId, readonly Source[]>;
   readonly testimonies: ReadonlyMap<BoltId, readonly (Testimony & { readonly by: BoltId })[]>;
 }
 
@@ -132,13 +132,18 @@ export interface Verification extends Reading {
 
 export interface JournalContinuations {
   readonly store:
-    | { readonly type: "shelved"; readonly bolt: BoltId; readonly shelves: readonly OwnShelf[]; readonly more: boolean }
+    | {
+        readonly type: "replicated";
+        readonly bolt: BoltId;
+        readonly replicas: readonly OwnReplica[];
+        readonly more: boolean;
+      }
     | { readonly type: "leaving"; readonly call: CallId; readonly successor: Leave["successor"] };
   readonly load:
-    | { readonly type: "own"; readonly call: CallId; readonly shelf: number | null }
-    | { readonly type: "peer"; readonly call: CallId; readonly shelf: number | null }
+    | { readonly type: "own"; readonly call: CallId; readonly replica: number | null }
+    | { readonly type: "peer"; readonly call: CallId; readonly replica: number | null }
     | { readonly type: "pulled"; readonly bolt: BoltId }
-    | { readonly type: "superseded"; readonly bolt: BoltId; readonly shelf: number; readonly page: PulledPage };
+    | { readonly type: "superseded"; readonly bolt: BoltId; readonly replica: number; readonly page: PulledPage };
   readonly call:
     | { readonly type: "told"; readonly bolt: BoltId }
     | { readonly type: "followed"; readonly bolt: BoltId }

@@ -108,9 +108,9 @@ function newCheck(source: Source, survey: Survey, sinceMs: number, world: World)
   return { ...unread, source, testimonies, witnesses: [], breaks };
 }
 
-/** A break on a shelf gets the time of that shelf, so that `--since` can pass over what nobody can mend. */
+/** A break in a replica gets the time of that replica, so that `--since` can pass over what nobody can mend. */
 function checkingOf(check: ChainCheck, sinceMs: number, { wallMs }: World): Checking {
-  return { check, sinceMs, nowMs: check.source.shelf?.asOfMs ?? wallMs };
+  return { check, sinceMs, nowMs: check.source.replica?.asOfMs ?? wallMs };
 }
 
 /** Checks one page of a journal; true when its server is asked for more. */
@@ -153,10 +153,10 @@ function beginCheck(checking: Checking, head: JournalHead): JournalHead {
   const { check, nowMs } = checking;
   check.head = head;
   if (head.seq > journalLimits.kept) check.last = { seq: head.seq - journalLimits.kept, hash: null };
-  const { shelf } = check.source;
-  if (shelf !== null && shelf.from - 1 > check.last.seq) check.last = { seq: shelf.from - 1, hash: null };
-  // What a shelf lacks is missing, and no sign of tampering.
-  if (shelf !== null) return head;
+  const { replica } = check.source;
+  if (replica !== null && replica.from - 1 > check.last.seq) check.last = { seq: replica.from - 1, hash: null };
+  // What a replica lacks is missing, and no sign of tampering.
+  if (replica !== null) return head;
   for (const {
     head: { seq },
     witness,
@@ -220,7 +220,7 @@ export function answerVerdicts(
   const journals = bolts
     .filter((bolt) => checks.has(bolt) || isAskedFor(bolt))
     .map((bolt) => {
-      const check = checks.get(bolt) ?? newCheck({ bolt, server: bolt, shelf: null }, survey, sinceMs, world);
+      const check = checks.get(bolt) ?? newCheck({ bolt, server: bolt, replica: null }, survey, sinceMs, world);
       const verdict = verdictOn(checkingOf(check, sinceMs, world), survey, world);
       if (verdict.state === "broken") setAlarm(room, bolt, true, ctx);
       else if (verdict.state !== "missing" && mayEndAlarms) setAlarm(room, bolt, false, ctx);
@@ -229,7 +229,7 @@ export function answerVerdicts(
   journals.sort((a, b) => compareText(a.name, b.name));
   const copies = bolts.flatMap((bolt) => {
     const { source = null, ended = null } = checks.get(bolt) ?? {};
-    if (source !== null && source.shelf !== null && ended?.reply?.type === "journal")
+    if (source !== null && source.replica !== null && ended?.reply?.type === "journal")
       return [copyOf(bolt, source, survey, world)];
     return isPresent(bolt) ? [] : [copyOf(bolt, null, survey, world)];
   });
@@ -242,7 +242,7 @@ function verdictOn(checking: Checking, survey: Survey, world: World): JournalVer
   const { check } = checking;
   const { ended, source } = check;
   const { bolt } = source;
-  const hasNone = source.shelf === null && keepsNoJournal(ended?.reply ?? null);
+  const hasNone = source.replica === null && keepsNoJournal(ended?.reply ?? null);
   // A bolt cannot hide its journal by posing as an older release: witnesses then show it as shortened.
   if (hasNone) beginCheck(checking, emptyHead);
   dateFault(checking, checking.nowMs);

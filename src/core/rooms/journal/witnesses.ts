@@ -22,7 +22,7 @@ import type { PeerReply } from "../../protocol/peer.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import type { CallOutcome, World } from "../context.ts";
 import { keeperCount } from "../keepers.ts";
-import { ownEntries } from "./shelves.ts";
+import { ownEntries } from "./replicas.ts";
 import { keepsNoJournal, type JournalContext, type JournalState } from "./state.ts";
 import { setAlarm } from "./alarms.ts";
 
@@ -51,12 +51,12 @@ export function savedTestimonies(settings: ReadonlyMap<string, string>): Map<Bol
   return testimonies;
 }
 
-/** The testimonies that changed last, as many as fit a message, and the shelves that have entries. */
-export function testimoniesReply({ testimonies, shelves }: JournalState): PeerReply {
+/** The testimonies that changed last, as many as fit a message, and the replicas that have entries. */
+export function testimoniesReply({ testimonies, replicas }: JournalState): PeerReply {
   return {
     type: "testimonies",
     testimonies: [...testimonies.values()].slice(-journalLimits.witnessed),
-    shelves: [...shelves.values()].filter((shelf) => ownEntries(shelf) > 0),
+    shelves: [...replicas.values()].filter((replica) => ownEntries(replica) > 0),
   };
 }
 

@@ -9,9 +9,9 @@ import {
   type JournalQuery,
   type JournalRecord,
   type Testimony,
-  type Shelf,
+  type JournalReplica,
 } from "../../protocol/journal.ts";
-import { shelvesMax } from "../../protocol/kept-journals.ts";
+import { replicasMax } from "../../protocol/kept-journals.ts";
 import { codec, named, type Codec, type MessageCodec } from "../codec.ts";
 import {
   absentIfEmpty,
@@ -88,7 +88,7 @@ const testimony: Codec<Testimony, wire.Testimony> = codec(wire.TestimonySchema, 
   broken: nullable(journalBreak),
 });
 
-const shelf: Codec<Shelf, wire.Shelf> = codec(wire.ShelfSchema, {
+const replica: Codec<JournalReplica, wire.Shelf> = codec(wire.ShelfSchema, {
   id: uint32,
   bolt: boltId,
   from: momentOrSeq,
@@ -117,5 +117,5 @@ export const keepJournal: Codec<Request<"keep-journal">, wire.KeepJournal> = cod
 
 export const testimonies: Codec<Reply<"testimonies">, wire.Testimonies> = codec(wire.TestimoniesSchema, {
   testimonies: list(testimony, journalLimits.witnessed),
-  shelves: list(shelf, shelvesMax),
+  shelves: list(replica, replicasMax),
 });
