@@ -10,7 +10,7 @@ import type { Problem } from "../../src/adapters/yaml/problem.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { loadScenario, type ScenarioCheck } from "../scenario/load.ts";
 import { decodeText, notUtf8, undecoded } from "../../src/adapters/input/text.ts";
-import { rangeSlip } from "../../src/core/pattern/number-range.ts";
+import { lintRange } from "../../src/core/pattern/number-range.ts";
 
 export interface ScenarioFile {
   readonly file: string;
@@ -75,8 +75,8 @@ export function warningsOf(opened: ScenarioFile): string[] {
 function rangeWarnings({ file, scenario: { bolts } }: ScenarioFile): string[] {
   return [bolts, ...Object.values(bolts.each)].flatMap(({ patterns = [] }) =>
     patterns
-      .flatMap((pattern) => rangeSlip(pattern) ?? [])
-      .map((slip) => sanitizeForTerminal(`Warning: ${file}: ${slip}`)),
+      .flatMap((pattern) => lintRange(pattern) ?? [])
+      .map((lintWarning) => sanitizeForTerminal(`Warning: ${file}: ${lintWarning}`)),
   );
 }
 

@@ -185,7 +185,7 @@ function stepsExpectedToFail({ expect }: Scenario): ReadonlySet<string | undefin
   return new Set(states.flatMap((state) => ("answer" in state && state.is.some(isCode) ? state.answer : [])));
 }
 
-/** Warns of a hostname that is invalid by a slip: `web{i}` keeps its braces, and curly quotes stay a part of it. */
+/** Warns of a hostname that is invalid by mistake: `web{i}` keeps its braces, and curly quotes stay a part of it. */
 function checkHostname(event: ScenarioEvent, path: Path, warn: Complain): void {
   if (!("hostname" in event) || event.hostname === undefined) return;
   const value = /\{(?!n\}|name\}|id\})\w*\}/u.exec(event.hostname)?.[0];

@@ -119,10 +119,10 @@ test("npm start shows its options, refuses others, and starts nothing for either
     expect(help.stdout).toContain("npm start -- --once");
     expect(help.stdout).not.toContain("Three servers in");
   }
-  for (const slip of ["--onec", "once", "--once=1"]) {
-    const refused = start(slip);
+  for (const mistake of ["--onec", "once", "--once=1"]) {
+    const refused = start(mistake);
     expect([refused.status, refused.stdout]).toEqual([2, ""]);
     expect(refused.stderr).toMatch(/^BAD_USAGE: [A-Z].*\. Value: ".+"\. Next: npm start -- --help\n$/u);
-    expect(refused.stderr).toContain(`"${slip}"`);
+    expect(refused.stderr).toContain(`"${mistake}"`);
   }
 });

@@ -44,7 +44,7 @@ export const claimsTheme: Theme = (opening) => {
   };
 
   /** A real server would not start with a wrong pattern, so the operator corrects it at once. */
-  const slip: EventGenerator = ({ actors, nowMs }) => {
+  const mistake: EventGenerator = ({ actors, nowMs }) => {
     const { name: bolt } = random.pick(actors.members());
     return [
       { atMs: nowMs, event: { do: "claim", bolt, patterns: [wrongPattern(random)] } },
@@ -87,7 +87,7 @@ export const claimsTheme: Theme = (opening) => {
       claim,
       claim,
       claim,
-      slip,
+      mistake,
       claimAtStart,
       conflict,
       conflict,

@@ -22,7 +22,7 @@ import {
   shortNameWarning,
   type VersionState,
 } from "../status/trouble-text.ts";
-import { slipFindings, type SlipInputs } from "./slip-checks.ts";
+import { lintFindings, type LintInputs } from "./lint-checks.ts";
 import { pairFindings, type PairInputs } from "./pair-checks.ts";
 import { versionFindings } from "./version-checks.ts";
 import { unservedFindings } from "./unserved-checks.ts";
@@ -37,7 +37,7 @@ import type { EphemeralReport } from "../../core/protocol/ephemeral.ts";
 import { enrollmentFindings } from "./enrollment-checks.ts";
 
 /** Inputs that a status does not contain. A check whose inputs are missing reports less, or nothing. */
-export interface CheckInputs extends PairInputs, SlipInputs, DiskCheckInputs, FleetInputs, TokenInputs {
+export interface CheckInputs extends PairInputs, LintInputs, DiskCheckInputs, FleetInputs, TokenInputs {
   readonly versions?: readonly VersionState[] | undefined;
   readonly time?: Parameters<typeof timeWarning>[0] | undefined;
   /** The names of the bolts whose journals were found broken. */
@@ -67,7 +67,7 @@ export function runChecks(status: StatusJson, inputs: CheckInputs): Finding[] {
     ...versionFindings(status),
     ...rolloutFindings(status),
     ...pauseFindings(status),
-    ...slipFindings(status, inputs),
+    ...lintFindings(status, inputs),
     ...timeFindings(inputs),
     ...duplicateFindings(status),
     ...unconfirmedFindings(status),

@@ -5,7 +5,7 @@
 import { posix } from "node:path";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { createProblem, type Problem } from "../yaml/problem.ts";
-import { pathSlip } from "../input/path.ts";
+import { lintPath } from "../input/path.ts";
 import { readServerConfig, type ConfigResult } from "./server-config.ts";
 
 /** The parts of the process that the loader needs. */
@@ -49,7 +49,7 @@ export function findServerConfig(sources: Omit<ConfigSources, "readText" | "host
 }
 
 function missing(shown: string, by: string): Problem {
-  const message = `There is no such file; ${by} names it. ${pathSlip(shown) ?? ""}`.trim();
+  const message = `There is no such file; ${by} names it. ${lintPath(shown) ?? ""}`.trim();
   const problem = createProblem("CONFIG_MISSING", shown, { line: 1, column: 1 }, [], { message });
   return { ...problem, file: sanitizeForTerminal(shown, 300) };
 }

@@ -13,7 +13,7 @@ import { escapeBraces, fillAll } from "../../core/policy/fill.ts";
 import { isMap, listOf, type Apply } from "../template/template-exact.ts";
 import type { StandIns } from "../template/template-tests.ts";
 import { isScalar, isTrue } from "../template/template-values.ts";
-import { slipsOfTest } from "./condition-slips.ts";
+import { lintTest } from "./condition-lint.ts";
 import type { FactCases } from "./fact-cases.ts";
 
 const standIns = /\ufdd4([\w.]+)\ufdd5/gu;
@@ -129,9 +129,9 @@ export class PublishStandIns implements StandIns {
   #holds(test: string): boolean {
     const parsed = parseCondition(test);
     const lookup = lookupIn({ whenValues: [editionEntry] });
-    const [slip] =
-      parsed instanceof ConditionFault ? [parsed] : testsIn(parsed).flatMap((one) => slipsOfTest(one, lookup));
-    if (slip !== undefined) throw new Error(`it tests ${test}. ${slip.message.slice(0, -1)}`);
+    const [lintWarning] =
+      parsed instanceof ConditionFault ? [parsed] : testsIn(parsed).flatMap((one) => lintTest(one, lookup));
+    if (lintWarning !== undefined) throw new Error(`it tests ${test}. ${lintWarning.message.slice(0, -1)}`);
     return this.#cases.holds(test);
   }
 }

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { parsePattern } from "../../core/pattern/glob.ts";
 import { isHostname } from "../../core/pattern/hostname.ts";
-import { rangeSlip } from "../../core/pattern/number-range.ts";
+import { lintRange } from "../../core/pattern/number-range.ts";
 
 /**
  * A hostname pattern in its normal form. A pattern that looks like a range of numbers but does not match as one is
@@ -12,9 +12,9 @@ export function pattern({ takesRanges = false } = {}): z.ZodType<string, string>
   return z.string().transform((text, context) => {
     if (isHostname(text)) return text;
     const parsed = parsePattern(text);
-    const slip = parsed.ok && takesRanges ? undefined : rangeSlip(text);
-    if (slip !== undefined) {
-      context.addIssue({ code: "custom", message: slip });
+    const lintWarning = parsed.ok && takesRanges ? undefined : lintRange(text);
+    if (lintWarning !== undefined) {
+      context.addIssue({ code: "custom", message: lintWarning });
       return z.NEVER;
     }
     if (parsed.ok) return parsed.value.text;

@@ -12,7 +12,7 @@ import { type IpRange, isIpv4, isIpv6 } from "../yaml/ip-address.ts";
 import { retiredComplaints } from "./retired.ts";
 import { serverFile, type ServerFile } from "./schema.ts";
 import { boltNameForm } from "./value-types.ts";
-import { slipsIn } from "./server-slips.ts";
+import { lintServerFile } from "./server-lint.ts";
 import type { Advertised } from "./advertise.ts";
 import { peerSettingsOf, peersProblems } from "./peers.ts";
 import type { PeerSettings } from "../../core/protocol/pair.ts";
@@ -92,7 +92,7 @@ export type ConfigResult =
       readonly ok: true;
       readonly config: ServerConfig;
       /** Values that are valid and used as written, but cannot be what their writer meant. */
-      readonly slips: readonly Problem[];
+      readonly lintWarnings: readonly Problem[];
     }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
@@ -113,10 +113,10 @@ export function readServerConfig(text: string, file: string | null, machine: Hos
   const hostname = resolveHostname(read.value, machine);
   const problems = [...wholeProblems(read), ...hostProblems(read, hostname)];
   if (hostname !== undefined) problems.push(...peersProblems(read, nameOf(read.value, hostname, machine)));
-  const slips = slipsIn(read, machine.folder);
+  const lintWarnings = lintServerFile(read, machine.folder);
   if (problems.length > 0 || hostname === undefined)
-    return { ok: false, problems: [...problems, ...slips].sort((a, b) => a.line - b.line) };
-  return { ok: true, config: deepFreeze(resolve(read.value, file, hostname, machine)), slips };
+    return { ok: false, problems: [...problems, ...lintWarnings].sort((a, b) => a.line - b.line) };
+  return { ok: true, config: deepFreeze(resolve(read.value, file, hostname, machine)), lintWarnings };
 }
 
 /** Problems between several keys. */

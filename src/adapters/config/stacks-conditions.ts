@@ -26,7 +26,7 @@ import type { Crate, PolicyLine, SourceFile } from "../../core/policy/policy.ts"
 import type { Resource } from "../../core/policy/resource.ts";
 import { variableOf } from "../template/template-values.ts";
 import type { Problem } from "../yaml/problem.ts";
-import { slipsOfTest, slipsOfWhole, type Slip } from "./condition-slips.ts";
+import { lintTest, lintWhole, type LintWarning } from "./condition-lint.ts";
 import { loadCrate, type LoadedCrate } from "./stacks-check.ts";
 import { meantVariable, unknownFact } from "./stacks-habits.ts";
 import { namesOfCondition } from "./stacks-entries.ts";
@@ -45,7 +45,7 @@ interface ReadStacks {
 }
 
 /** A crate with more mistakes is not looked at further, since each suggestion compares many names. */
-const slipsMax = 50;
+const lintWarningsMax = 50;
 const ofMachine: ReadonlySet<string> = new Set(envoyVariables);
 
 /** Replaces the crates that have conditions; those with problems move to `unread`. */
@@ -60,10 +60,11 @@ export function resolveConditions(stacks: ReadStacks, sources: readonly SourceFi
   const problems: Problem[] = [];
   const place = placer(sources);
   for (const [name, loaded] of conditional) {
-    const found = new Map<string, Slip & { readonly resource: number }>();
-    const tell = (resource: number, slips: readonly Slip[]): void => {
+    const found = new Map<string, LintWarning & { readonly resource: number }>();
+    const tell = (resource: number, lintWarnings: readonly LintWarning[]): void => {
       const entry = stacks.made.get(name)?.[resource]?.entry ?? resource;
-      for (const slip of slips) found.set(`${entry} ${slip.at} ${slip.isWarning}`, { ...slip, resource });
+      for (const lintWarning of lintWarnings)
+        found.set(`${entry} ${lintWarning.at} ${lintWarning.isWarning}`, { ...lintWarning, resource });
     };
     const lines = linesOf.get(name) ?? [{ match: "", crates: [], variables: [] }];
     const known = new Set([loaded.crate, ...lines].flatMap(({ variables }) => variables.map(([one]) => one)));
@@ -72,8 +73,8 @@ export function resolveConditions(stacks: ReadStacks, sources: readonly SourceFi
     for (const one of awaited) known.add(one);
     const edition = stacks.unexpanded.get(name)?.edition ?? 1;
     const resources = loaded.crate.resources.map((resource, at) =>
-      found.size < slipsMax
-        ? bound(resource, edition, known, stacks.secrets.names, (slips) => tell(at, slips))
+      found.size < lintWarningsMax
+        ? bound(resource, edition, known, stacks.secrets.names, (lintWarnings) => tell(at, lintWarnings))
         : resource,
     );
     const crate = { ...loaded.crate, resources };
@@ -82,10 +83,12 @@ export function resolveConditions(stacks: ReadStacks, sources: readonly SourceFi
     const whole = resources.map((resource, at) =>
       isRefused()
         ? resource
-        : completed(resource, stacks.made.get(name)?.[at]?.factCase, stacks.secrets.names, (slips) => tell(at, slips)),
+        : completed(resource, stacks.made.get(name)?.[at]?.factCase, stacks.secrets.names, (lintWarnings) =>
+            tell(at, lintWarnings),
+          ),
     );
-    for (const slip of [...found.values()].slice(0, slipsMax))
-      (slip.isWarning ? warnings : problems).push(place(loaded, slip.resource, slip));
+    for (const lintWarning of [...found.values()].slice(0, lintWarningsMax))
+      (lintWarning.isWarning ? warnings : problems).push(place(loaded, lintWarning.resource, lintWarning));
     if (isRefused()) {
       crates.delete(name);
       unread.add(name);
@@ -108,7 +111,7 @@ function bound(
   edition: Edition,
   known: ReadonlySet<string>,
   secrets: ReadonlySet<string>,
-  tell: (slips: readonly Slip[]) => void,
+  tell: (lintWarnings: readonly LintWarning[]) => void,
 ): Resource {
   if (resource.when === undefined) return resource;
   const condition = parseCondition(resource.when);
@@ -117,19 +120,19 @@ function bound(
     return resource;
   }
   const entries = new Map(resource.whenValues?.map((entry) => [entry.slice(0, entry.indexOf("=")), entry]));
-  const slips: Slip[] = [];
+  const lintWarnings: LintWarning[] = [];
   for (const { name, at } of usesIn(condition)) {
     const isKeyOfMap = known.has("envoy") && laterFactVariables.includes(name);
     if (ofMachine.has(name) && !isKeyOfMap) continue;
     const variable = variableOf(name.split("."), (one) => entries.has(one) || known.has(one));
     if (variable !== undefined && entries.has(variable)) continue;
-    if (variable === undefined) slips.push(unknownName(name, at, known));
-    else if (secrets.has(variable)) slips.push({ message: secretText, value: name, at });
+    if (variable === undefined) lintWarnings.push(unknownName(name, at, known));
+    else if (secrets.has(variable)) lintWarnings.push({ message: secretText, value: name, at });
     else entries.set(variable, `${variable}={{ ${variable} }}`);
   }
-  if (slips.length === 0) slips.push(...slipsOfText[edition](condition));
+  if (lintWarnings.length === 0) lintWarnings.push(...lintText[edition](condition));
   if (edition === 2) entries.set(editionName, editionEntry);
-  tell(slips);
+  tell(lintWarnings);
   const onPath = testsIn(condition).find(({ type }) => type === "exists");
   if (onPath !== undefined && assertionOf(resource) !== undefined)
     tell([{ message: assertedText, at: onPath.left.at }]);
@@ -143,7 +146,7 @@ function completed(
   resource: Resource,
   factCase: string | undefined,
   secrets: ReadonlySet<string>,
-  tell: (slips: readonly Slip[]) => void,
+  tell: (lintWarnings: readonly LintWarning[]) => void,
 ): Resource {
   const { when: own, whenValues = [editionEntry] } = resource;
   const asked = own !== undefined && assertionOf(resource) !== undefined ? `not (${own})` : own;
@@ -165,16 +168,16 @@ const sentText =
   "Every machine of a line is sent this resource with its secret, and decides this condition itself; to keep the " +
   "secret from the others, give the machine a line of its own, and test a variable of that line.";
 
-const slipsOfText = { 1: slipsWith({}), 2: slipsWith({ whenValues: [editionEntry] }) } as const;
+const lintText = { 1: lintWith({}), 2: lintWith({ whenValues: [editionEntry] }) } as const;
 
-function slipsWith(owner: Conditional): (condition: Condition) => readonly Slip[] {
+function lintWith(owner: Conditional): (condition: Condition) => readonly LintWarning[] {
   return memoized((condition: Condition) => {
-    const slips = testsIn(condition).flatMap((test) => slipsOfTest(test, lookupIn(owner)));
-    return slips.length > 0 ? slips : slipsOfWhole(condition, owner);
+    const lintWarnings = testsIn(condition).flatMap((test) => lintTest(test, lookupIn(owner)));
+    return lintWarnings.length > 0 ? lintWarnings : lintWhole(condition, owner);
   });
 }
 
-function unknownName(name: string, at: number, known: ReadonlySet<string>): Slip {
+function unknownName(name: string, at: number, known: ReadonlySet<string>): LintWarning {
   if (name.startsWith("envoy.")) return { ...unknownFact(name), at };
   const suggestion = ofMachine.has(`envoy.${name}`) ? `envoy.${name}` : meantVariable(name, [...known, ...ofMachine]);
   const message = "No variable has this name; give it a default in the crate, or put it in quotes if it is a text.";
@@ -185,7 +188,7 @@ function unknownName(name: string, at: number, known: ReadonlySet<string>): Slip
 function checkValues(
   crate: Crate,
   lines: readonly PolicyLine[],
-  tell: (at: number, slips: readonly Slip[]) => void,
+  tell: (at: number, lintWarnings: readonly LintWarning[]) => void,
 ): void {
   const tested = testedBy(crate);
   const defaults = new Map(crate.variables);
@@ -204,7 +207,7 @@ function checkValues(
       if (seen.size === seen.add(filled.join("\n")).size) continue;
       const lookup = lookupIn({ whenValues: filled });
       truthOf(condition, (test) => {
-        tell(at, slipsOfTest(test, lookup));
+        tell(at, lintTest(test, lookup));
         return truthOfTest(test, lookup);
       });
     }
@@ -251,8 +254,10 @@ export function linesWanting(resource: Resource, crate: Crate, lines: readonly P
   return lines.filter(({ variables }) => isWantedWith(resource, new Map([...defaults, ...variables])) !== false);
 }
 
-/** Gives a slip its position: the very character if the condition stands in its file as it reads, else its start. */
-function placer(sources: readonly SourceFile[]): (loaded: LoadedCrate, at: number, slip: Slip) => Problem {
+/** Gives a mistake its position: the very character if the condition stands in its file as it reads, else its start. */
+function placer(
+  sources: readonly SourceFile[],
+): (loaded: LoadedCrate, at: number, lintWarning: LintWarning) => Problem {
   const linesOf = memoized(({ text }: SourceFile) => text.split(/\r\n?|\n/u));
   return ({ crate, problemAt }, resource, { at, isWarning: _isWarning, ...complaint }) => {
     const problem = problemAt(["resources", resource, "when"], complaint);

@@ -34,7 +34,7 @@ import { Trials, type Audience, type Verdict } from "./stacks-trials.ts";
 import { isOfMachine, sharedAdvice, type Packed } from "./stacks-values.ts";
 import { linesWanting } from "./stacks-conditions.ts";
 import { editionName, type Edition } from "../../core/policy/edition.ts";
-import { slipsOfTemplate } from "./template-slips.ts";
+import { lintTemplate } from "./template-lint.ts";
 
 /** How many unknown variables are reported for one template. */
 const unknownMax = 20;
@@ -175,7 +175,7 @@ class StacksTemplates {
         ...[crate, ...lines].flatMap(({ variables }) => variables.filter(([name]) => names.includes(name))),
         ...instances.flatMap((one) => [...one.bound].map(([name, { value }]) => [name, value] as const)),
       ];
-      for (const { message, ...place } of edition === 1 ? slipsOfTemplate(text, given) : [])
+      for (const { message, ...place } of edition === 1 ? lintTemplate(text, given) : [])
         this.warnings.push(problemAt(place, { message }));
       const content = escapeBraces(text);
       const resolved = (one: Instance): FileResource => ({

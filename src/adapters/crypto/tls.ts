@@ -33,7 +33,7 @@ import { Refused } from "../os/refused.ts";
 import { requireSecretMode } from "../os/secrets.ts";
 import { createTlsKey, keyPem, pemLimitBytes, signingAlgorithmOf, tidyPem } from "./tls-key.ts";
 import { quoted } from "../../core/kernel/text.ts";
-import { formAdvice, orderAdvice } from "./pem-slips.ts";
+import { formAdvice, orderAdvice } from "./pem-lint.ts";
 import { dateToRenew, isAtLimit, type Validity } from "../checks/certificate-dates.ts";
 
 /** The extensions of every certificate that `issueLeaf` makes, in its order. */

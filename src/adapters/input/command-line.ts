@@ -7,8 +7,8 @@ import { resolve } from "node:path";
 import type { Command } from "commander";
 import { unquoted } from "../../core/kernel/pasted-text.ts";
 import { quoted, sanitizeForTerminal } from "../../core/kernel/text.ts";
-import { addressSlip } from "./address.ts";
-import { pathSlip } from "./path.ts";
+import { lintAddress } from "./address.ts";
+import { lintPath } from "./path.ts";
 
 interface Place {
   readonly root: Command;
@@ -62,19 +62,19 @@ export function commaSeparated(value: string, before: readonly string[] = []): r
 
 /** A mistyped path that exists only causes a warning: it may be in use by a service that was always started so. */
 function readPath(text: string, place: Place): string {
-  const slip = pathSlip(text);
-  if (slip === undefined) return text;
+  const lintWarning = lintPath(text);
+  if (lintWarning === undefined) return text;
   const path = resolve(place.workingFolder, text);
-  if (!existsSync(path)) return refuse(slip, text, place);
-  const warning = `Warning: ${place.name} means ${quoted(path)}. ${slip}`;
+  if (!existsSync(path)) return refuse(lintWarning, text, place);
+  const warning = `Warning: ${place.name} means ${quoted(path)}. ${lintWarning}`;
   place.root.configureOutput().writeErr?.(`${sanitizeForTerminal(warning)}\n`);
   return text;
 }
 
 function readAddress(text: string, place: Place): string {
   const address = unquoted(text).replace(/^[a-z]+:\/\//iu, (scheme) => scheme.toLowerCase());
-  const slip = addressSlip(address);
-  return slip === undefined ? address : refuse(slip, text, place);
+  const lintWarning = lintAddress(address);
+  return lintWarning === undefined ? address : refuse(lintWarning, text, place);
 }
 
 /** Also accepts curl's form `sha256//BASE64`, which is how the command that installs agents shows a pin. */
@@ -84,6 +84,6 @@ function readPin(text: string): string {
   return base64 === undefined ? pin : Buffer.from(base64, "base64").toString("hex");
 }
 
-function refuse(slip: string, text: string, { root, name }: Place): never {
-  return root.error(`${name} ${quoted(text)}: ${slip}`);
+function refuse(lintWarning: string, text: string, { root, name }: Place): never {
+  return root.error(`${name} ${quoted(text)}: ${lintWarning}`);
 }

@@ -1,8 +1,8 @@
-/** Finds slips in paths that people type: spellings that name another place than their writer means. */
+/** Finds mistakes in paths that people type: spellings that name another place than their writer means. */
 import { isPrintable } from "../../core/kernel/text.ts";
 import { notUtf8, undecoded } from "./text.ts";
 
-const slips: readonly (readonly [RegExp, string])[] = [
+const lintWarnings: readonly (readonly [RegExp, string])[] = [
   [/^~/u, "No shell has replaced ~ with your home folder; write the whole path, such as /home/NAME/vigo."],
   [/\$[A-Za-z_{(]|%[A-Z_]{3,}%/u, "No shell has replaced this variable with its value; write the whole path."],
   [/^["'`\p{Pi}\p{Pf}„‚]|["'`\p{Pi}\p{Pf}]$/u, "These quotes count as part of the path; write it without them."],
@@ -12,8 +12,8 @@ const slips: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** A sentence with the cause and the right spelling; undefined for a path that means what it seems to. */
-export function pathSlip(path: string): string | undefined {
+export function lintPath(path: string): string | undefined {
   if (path.includes(undecoded)) return notUtf8;
-  const found = slips.find(([form]) => form.test(path))?.[1];
+  const found = lintWarnings.find(([form]) => form.test(path))?.[1];
   return found ?? (isPrintable(path) ? undefined : "The path holds an invisible character; type it anew.");
 }

@@ -36,7 +36,7 @@ import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
 import { requireSecretMode } from "../os/secrets.ts";
 import { parseLicenseFile } from "./license-files.ts";
 import { parseMoment } from "../input/moment.ts";
-import { pathSlip } from "../input/path.ts";
+import { lintPath } from "../input/path.ts";
 
 /** The parts of the process that the work needs. */
 export interface LicenseTools {
@@ -179,7 +179,7 @@ function readFingerprint(text: string): MachineFingerprint | null {
   }
   const content = loadText(text, 4_096);
   if (content === undefined) {
-    const message = pathSlip(text) ?? "This is neither a machine fingerprint nor a file that holds one.";
+    const message = lintPath(text) ?? "This is neither a machine fingerprint nor a file that holds one.";
     throw new Refused({ code: "FINGERPRINT_INVALID", message, value: text, next });
   }
   const parsed = findMachineFingerprint(content);

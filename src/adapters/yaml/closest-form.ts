@@ -27,7 +27,7 @@ export function closestForm(branches: readonly (readonly Issue[])[], value: unkn
   const kinds = branches.map((issues) => missingKind(issues, value));
   const fitting = branches.filter((issues, at) => kinds[at] === undefined && !issues.some(isAboutWhole));
   const [best] = fitting
-    .map((issues) => ({ issues, ...slipsIn(issues, known) }))
+    .map((issues) => ({ issues, ...mistakesIn(issues, known) }))
     .toSorted((a, b) => a.strange - b.strange || a.wrong - b.wrong || a.issues.length - b.issues.length);
   if (best === undefined) {
     const missing = kinds.filter((kind) => kind !== undefined);
@@ -55,7 +55,7 @@ function missingKind(issues: readonly Issue[], value: unknown): string | undefin
   return typeof value === "object" && value !== null && !Object.hasOwn(value, key) ? key : undefined;
 }
 
-function slipsIn(issues: readonly Issue[], known: KnownKeys): { readonly strange: number; readonly wrong: number } {
+function mistakesIn(issues: readonly Issue[], known: KnownKeys): { readonly strange: number; readonly wrong: number } {
   let strange = 0;
   let wrong = 0;
   for (const issue of issues) {

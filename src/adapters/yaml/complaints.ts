@@ -153,8 +153,8 @@ function unionComplaints(
 /** The key that names the form is mistyped or missing. */
 function withoutKind(plain: PathComplaint, path: Path, kinds: readonly string[]): PathComplaint {
   const keys = Object.keys(plain.value as object);
-  const slip = keys.find((key) => closestWord(key, kinds) !== undefined);
-  if (slip !== undefined) return unknownKey(slip, path, "This key is not known here.", kinds);
+  const mistake = keys.find((key) => closestWord(key, kinds) !== undefined);
+  if (mistake !== undefined) return unknownKey(mistake, path, "This key is not known here.", kinds);
   return { ...plain, message: `This needs one of the keys ${kinds.join(", ")}.` };
 }
 

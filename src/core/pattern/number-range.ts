@@ -10,7 +10,7 @@ const range = /[[{](\d{1,6})(?:-|:|\.\.|\u2013)(\d{1,6})[\]}]/gu;
 const cause = "[...] stands for one character, not for a range of numbers";
 
 /** A sentence that explains the mistake and gives the patterns that were meant; undefined if there is no such range. */
-export function rangeSlip(pattern: string): string | undefined {
+export function lintRange(pattern: string): string | undefined {
   if (pattern.length > patternLimit || !/[[{]/u.test(pattern)) return undefined;
   for (const { 0: whole, 1: from = "", 2: to = "", index } of pattern.matchAll(range)) {
     if (/^\[\d-\d\]$/u.test(whole) || Number(from) > Number(to)) continue;
@@ -27,7 +27,7 @@ export function rangeSlip(pattern: string): string | undefined {
 /** `PATTERN_INVALID` for the first pattern that has a range of numbers; null if none has. */
 export function rangeRefusal(patterns: readonly string[]): Refusal | null {
   for (const value of patterns) {
-    const message = rangeSlip(value);
+    const message = lintRange(value);
     if (message !== undefined) return { code: "PATTERN_INVALID", message, value, next: "the same for each pattern" };
   }
   return null;

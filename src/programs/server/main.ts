@@ -240,7 +240,7 @@ function readConfig(options: Options, warn: (text: string) => void): ServerConfi
   try {
     const read = loadServerConfig(sources);
     if (read.ok) {
-      for (const problem of read.slips) warn(warningText(problem));
+      for (const problem of read.lintWarnings) warn(warningText(problem));
       return read.config;
     }
     for (const problem of read.problems) process.stderr.write(`${problemText(problem)}\n`);

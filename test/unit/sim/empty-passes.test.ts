@@ -49,10 +49,10 @@ test("a misspelled check fails a strict run", () => {
 
 test("a wrong placeholder is named at its own line, also when a later line misses the machine", () => {
   const text = two.join("\n").replace("{n}", "{i}");
-  const slip = { path: "steps[2].hostname", suggestion: "{n}" };
-  expect(loadScenario(text, "two.yaml")).toMatchObject({ warnings: [slip] });
+  const mistake = { path: "steps[2].hostname", suggestion: "{n}" };
+  expect(loadScenario(text, "two.yaml")).toMatchObject({ warnings: [mistake] });
   const expecting = `${text}\nexpect: [{never: {envoy: web1.b1.example.com, offline: true}}]`;
-  expect(loadScenario(expecting, "two.yaml")).toMatchObject({ problems: [slip, { path: "expect[0].never.envoy" }] });
+  expect(loadScenario(expecting, "two.yaml")).toMatchObject({ problems: [mistake, { path: "expect[0].never.envoy" }] });
 });
 
 test.each([

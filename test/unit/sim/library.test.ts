@@ -167,7 +167,7 @@ test.each<[string, (sim: Simulation) => unknown]>([
   ["true even when empty", (sim) => sim.runUntil((world) => wrong(world.machines("db*")))],
   ["world.holds(state)", (sim) => sim.runUntil({ that: "every envoy served" } as never)],
   ['"event", "end"', (sim) => sim.oracle("mine", () => null, "events")],
-])("a slip is answered with: %s", (text, call) => {
+])("a mistake is answered with: %s", (text, call) => {
   expect(() => call(start(fleet))).toThrow(text);
 });
 

@@ -66,8 +66,8 @@ export const inventoryVerbs = {
 };
 
 async function pageOf(input: z.output<typeof pageInput>, user: string, ask: AskBolt): Promise<CoreAnswer<"envoys">> {
-  const slip = rangeRefusal(input.hostname === null ? [] : [input.hostname]);
-  if (slip !== null) throw new Refused(slip);
+  const badRange = rangeRefusal(input.hostname === null ? [] : [input.hostname]);
+  if (badRange !== null) throw new Refused(badRange);
   const page = await ask(user, {
     type: "envoys",
     ...choiceOf({ ...input, at: null }),

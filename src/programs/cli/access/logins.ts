@@ -19,7 +19,7 @@ import { namesIn, requireSecretMode } from "../../../adapters/os/secrets.ts";
 import { quoted } from "../../../core/kernel/text.ts";
 import type { TlsTarget } from "../../admin-api/client.ts";
 import { unquoted } from "../../../core/kernel/pasted-text.ts";
-import { addressSlip } from "../../../adapters/input/address.ts";
+import { lintAddress } from "../../../adapters/input/address.ts";
 import type { CliHost } from "../host.ts";
 import { jobSource, type JobSource } from "./job-token.ts";
 
@@ -49,12 +49,13 @@ export function loginPath(host: Home, server: string): string {
  */
 export function serverUrls(typed: string): readonly [string, ...string[]] {
   const text = unquoted(typed);
-  const slip = addressSlip(text);
+  const lintWarning = lintAddress(text);
   const withScheme = /^[a-z]+:\/\//iu.test(text) ? text : `https://${text}`;
   const url = URL.canParse(withScheme) ? new URL(withScheme) : undefined;
   const isPlain = url?.protocol === "https:" && url.hostname !== "" && url.username === "" && url.pathname === "/";
-  if (url === undefined || slip !== undefined || !isPlain || url.search !== "" || url.hash !== "") {
-    const message = slip ?? "A server is given as HOST, HOST:PORT or https://HOST:PORT, to --server or in VIGO_SERVER.";
+  if (url === undefined || lintWarning !== undefined || !isPlain || url.search !== "" || url.hash !== "") {
+    const message =
+      lintWarning ?? "A server is given as HOST, HOST:PORT or https://HOST:PORT, to --server or in VIGO_SERVER.";
     throw new Refused({ code: "BAD_USAGE", message, value: typed, next: "--server https://east.example.com:8443" });
   }
   const at = (port: string): string => `https://${url.hostname}:${port}`;

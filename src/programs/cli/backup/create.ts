@@ -69,7 +69,7 @@ export async function createBackup(session: Session, file: string, options: Crea
   else await createInSeries(session, path, options, options.keep);
 }
 
-/** A wrong path or passphrase is a slip that its maker sees, so the server does not hear of it. */
+/** A wrong path or passphrase is a mistake that its maker sees, so the server does not hear of it. */
 async function createOne(session: Session, path: string, options: PassphraseOptions): Promise<void> {
   const place = { folder: existingFile(session, dirname(path)), name: basename(path) };
   requireFree(path);

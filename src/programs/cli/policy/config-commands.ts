@@ -129,7 +129,7 @@ async function validateServerConfig(
     answer.config.file === null
       ? "valid: there is no file, so the defaults apply"
       : `valid${isIgnored ? ", but others could have written it, so it is used only when --config names it" : ""}`;
-  const problems = [...answer.slips, ...(await patternProblems(session, answer.config, sources))];
+  const problems = [...answer.lintWarnings, ...(await patternProblems(session, answer.config, sources))];
   const stacks = join(session.options.dataDir ?? answer.config.dataDir, "stacks");
   const license = licenseFindings(session, answer.config, sources);
   return { shown, says, problems: [...problems, ...license.problems], warnings: license.warnings, stacks };

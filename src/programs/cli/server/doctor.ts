@@ -157,13 +157,13 @@ function tokenFileFindings(dataDir: string): Finding[] {
 }
 
 /** A warning for each likely mistake in a server.yaml that the server would still start with. */
-function configSlips({ options, host }: Session): Finding[] {
+function lintConfig({ options, host }: Session): Finding[] {
   const read = loadServerConfig(configSources(options, host));
   const next = "correct server.yaml, then run vigocli config validate";
-  return (read.ok ? read.slips : []).map((slip) => ({
+  return (read.ok ? read.lintWarnings : []).map((lintWarning) => ({
     check: "config",
     result: "warning",
-    says: warningText(slip),
+    says: warningText(lintWarning),
     next,
   }));
 }
@@ -197,9 +197,9 @@ function localFindings(session: Session): LocalFindings {
   // The compiler does not see the assignment in the callback.
   const found = config as ServerConfig | null;
   if (found === null) return { findings, config: null };
-  const slips = found.file === null ? [] : configSlips(session);
+  const lintWarnings = found.file === null ? [] : lintConfig(session);
   // The warnings replace the finding that the config is fine.
-  if (slips.length > 0) findings.splice(0, 1, ...slips);
+  if (lintWarnings.length > 0) findings.splice(0, 1, ...lintWarnings);
   look("file modes", () => {
     // Run by root, the check expects the user of the server, who owns the folder.
     const owner = statSync(found.dataDir, { throwIfNoEntry: false })?.uid;

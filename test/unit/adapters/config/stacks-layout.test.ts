@@ -1,4 +1,4 @@
-/** What else may lie in the folder of a policy, and what is taken for a slip. */
+/** What else may lie in the folder of a policy, and what is taken for a mistake. */
 import { chmodSync, mkdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { assert, expect, test } from "vitest";

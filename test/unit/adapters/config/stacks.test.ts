@@ -367,6 +367,6 @@ test.each([
   ["{user: bob, group: a, shel: /bin/sh}", "Did you mean shell?"],
   ["{user: root, ensure: absent}", "Root is never removed"],
   ["{user: bob, authorized_keys: [ssh-rsa AAAA]}", "whole line of its .pub file"],
-])("a slip in %s is told as one of its own kind", (resource, told) => {
+])("a mistake in %s is told as one of its own kind", (resource, told) => {
   expect(problemsOf({ envoys: "[]", one: `resources: [${resource}]` })).toEqual([expect.stringContaining(told)]);
 });

@@ -7,9 +7,9 @@ import { openScenarios } from "../../../../sim/host/files.ts";
 import { readServerConfig } from "../../../../src/adapters/config/server-config.ts";
 import { openTls } from "../../../../src/adapters/crypto/tls.ts";
 import { parseMoment } from "../../../../src/adapters/input/moment.ts";
-import { pathSlip } from "../../../../src/adapters/input/path.ts";
+import { lintPath } from "../../../../src/adapters/input/path.ts";
 import { decodeText, notUtf8 } from "../../../../src/adapters/input/text.ts";
-import { rangeSlip } from "../../../../src/core/pattern/number-range.ts";
+import { lintRange } from "../../../../src/core/pattern/number-range.ts";
 import { buildRequest } from "../../../../src/programs/admin-api/answer-verb.ts";
 import type { RequestTools } from "../../../../src/programs/admin-api/server-parts.ts";
 import { verbs } from "../../../../src/programs/admin-api/verbs.ts";
@@ -54,7 +54,7 @@ test("a path that no shell expanded is refused before anything is asked, unless 
     const { code, err, asked } = await runAt(`spanner bolt invite --out=${path}`);
     expect([code, err, asked]).toEqual([2, expect.stringMatching(/^BAD_USAGE: --out /u), []]);
   }
-  expect(["-", "./~", "a~", "/Bob's files/Süd", "/mnt/c$/x", "100%"].filter(pathSlip)).toEqual([]);
+  expect(["-", "./~", "a~", "/Bob's files/Süd", "/mnt/c$/x", "100%"].filter(lintPath)).toEqual([]);
   const workingFolder = tempFolder();
   mkdirSync(join(workingFolder, "~"));
   writeFileSync(join(workingFolder, "~/server.yaml"), "");
@@ -66,18 +66,18 @@ test.each(["01-12", "1-20", "001-100", "0-199", "00:99", "7..1234", "10-10", "1:
   "the patterns offered for [%s] match these numbers and no others",
   (range) => {
     const [from = "", to = ""] = range.split(/\D+/u);
-    const offered = rangeSlip(`n[${range}]`)?.match(/\bn[\d[][^ ,.]*/gu) ?? [];
+    const offered = lintRange(`n[${range}]`)?.match(/\bn[\d[][^ ,.]*/gu) ?? [];
     const form = new RegExp(`^(?:${offered.join("|")})$`, "u");
     const numbers = Array.from({ length: 2_000 }, (_, number) => number);
     const matched = numbers.filter((number) => form.test(`n${String(number).padStart(from.length, "0")}`));
     expect(matched).toEqual(numbers.slice(Number(from), Number(to) + 1));
-    expect(offered.filter(rangeSlip)).toEqual([]);
+    expect(offered.filter(lintRange)).toEqual([]);
   },
 );
 
 test("stacks and requests refuse a range, and sets of characters pass", async () => {
-  expect(["[0-9][0-9]", "[0-35-9]", "[0-9a-f]", "[135]", "a-1[0-2]-3"].filter(rangeSlip)).toEqual([]);
-  expect(rangeSlip("n[1-3,7]")).toContain("one character");
+  expect(["[0-9][0-9]", "[0-35-9]", "[0-9a-f]", "[135]", "a-1[0-2]-3"].filter(lintRange)).toEqual([]);
+  expect(lintRange("n[1-3,7]")).toContain("one character");
   const pattern = "web[01-12]";
   expect(await validate(`- match: "${pattern}"\n`, "envoys.vgo")).toContain("web0[1-9] and web1[0-2]");
   for (const name of ["token-create", "envoys-push", "envoys", "envoy-counts"] as const) {
@@ -111,8 +111,11 @@ test.each([
   ["policy: {accept: [all]}", "accept: all", { acceptPolicyOf: ["all"] }],
   ['policy: {accept: ["a, b.example.com"]}', "[a, b]", { acceptPolicyOf: ["a, b.example.com"] }],
 ])("IN-9 %s keeps its meaning for a server, and does not validate", async (text, cause, config) => {
-  const slips = [{ message: expect.stringContaining(cause) as unknown }];
-  expect(readServerConfig(text, "server.yaml", { hostname: "a", folder: "/etc" })).toMatchObject({ config, slips });
+  const lintWarnings = [{ message: expect.stringContaining(cause) as unknown }];
+  expect(readServerConfig(text, "server.yaml", { hostname: "a", folder: "/etc" })).toMatchObject({
+    config,
+    lintWarnings,
+  });
   expect(await validate(text)).toContain(cause);
 });
 

@@ -157,7 +157,7 @@ test("a wrong value in one form is not told as a missing word of another", () =>
   expect(one("{do: wiat, for: 5s}")[0]?.slice(0, 3)).toEqual([15, "events[0].do", "wait"]);
 });
 
-test("a slip in a key is told once, with the key of the form that was meant", () => {
+test("a mistake in a key is told once, with the key of the form that was meant", () => {
   const one = (event: string): (string | number | undefined)[][] => told(events, `events: [${event}]\n`);
   expect(one("{fault: loss, shar: 2%}")).toEqual([[24, "events[0].shar", "share", "fault, share"]]);
   expect(one("{falt: loss, share: 2%}")).toEqual([[11, "events[0].falt", "fault", "do, fault"]]);

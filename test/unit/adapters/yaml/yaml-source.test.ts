@@ -106,7 +106,7 @@ test.each([
   ["```yaml\nname: x\na:\n", 1, "Markdown"],
   ["Try **this**:\n\n~~~\n*a:\n", 3, "Markdown"],
   ["\n  ```\n  a:\n", 2, "Markdown"],
-])("the slip in %j is told at its line, however long the file is", (start, line, words) => {
+])("the mistake in %j is told at its line, however long the file is", (start, line, words) => {
   const outcome = parseYaml(start + manyItems);
   const complaints = outcome.ok ? [] : outcome.complaints;
   expect(complaints[0]).toMatchObject({ place: { line }, message: expect.stringContaining(words) as unknown });

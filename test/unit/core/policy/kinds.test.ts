@@ -42,7 +42,7 @@ test("every kind can be written in YAML, and encoded so that older policies stay
   expect(kinds.flatMap(faultsOf)).toEqual([]);
 });
 
-test("the slips of a careless declaration are named", () => {
+test("the mistakes of a careless declaration are named", () => {
   const about = "A field.";
   const timer = kind("timer", {
     number: 99,

@@ -69,12 +69,12 @@ test.each([
   expect(told).not.toContain("XYZZY");
 });
 
-test("SC-8 no slip makes a problem quote a secret", () => {
-  const slips = ["&XYZZY", "!XYZZY", "|XYZZY", "*XYZZY", "[XYZZY]", "{XYZZY}", '"\\UXYZZY"', "'a'XYZZY", "]XYZZY"];
+test("SC-8 no mistake makes a problem quote a secret", () => {
+  const mistakes = ["&XYZZY", "!XYZZY", "|XYZZY", "*XYZZY", "[XYZZY]", "{XYZZY}", '"\\UXYZZY"', "'a'XYZZY", "]XYZZY"];
   const crates = ["secrets: XYZZY", "secret: {pw: XYZZY}", "- secrets: {pw: XYZZY}", "secrets:\n  pw:XYZZY"];
   for (const files of [
-    ...[...slips, "XYZZY".repeat(900), '"XYZZY\\nXYZZY"'].map((slip) => filesOf(slip, line)),
-    ...[...slips, "a,XYZZY"].map((slip) => filesOf("other", file, `secrets: {pw: ${slip}}`)),
+    ...[...mistakes, "XYZZY".repeat(900), '"XYZZY\\nXYZZY"'].map((mistake) => filesOf(mistake, line)),
+    ...[...mistakes, "a,XYZZY"].map((mistake) => filesOf("other", file, `secrets: {pw: ${mistake}}`)),
     ...crates.map((text) => [{ path: "configcrates/app.vgo", text }]),
   ]) {
     expect(problemsOf(files)).toMatch(/\.vgo:\d+:\d+/u);

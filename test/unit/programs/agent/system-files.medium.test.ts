@@ -34,7 +34,7 @@ const hasSudo = existsSync("/usr/sbin/visudo");
 if (!hasSshd || !hasSudo)
   process.stderr.write("\n*** SKIPPED: no sshd (.ci/unpack-sshd) or no visudo here; its check was NOT tested ***\n\n");
 
-test.skipIf(!canMount || !hasSshd)("a slip is kept from sshd, and nothing else is", () => {
+test.skipIf(!canMount || !hasSshd)("a mistake is kept from sshd, and nothing else is", () => {
   const ssh = "/etc/ssh/sshd_config.d/vt.conf";
   play([
     [`[ -x /usr/sbin/sshd ] || tar -C '${unpacked}' -c sbin lib | tar -C /usr -x --skip-old-files`, ""],
@@ -47,7 +47,7 @@ test.skipIf(!canMount || !hasSshd)("a slip is kept from sshd, and nothing else i
   ]);
 });
 
-test.skipIf(!canMount || !hasSudo)("a slip is kept from sudo, and nothing else is", () => {
+test.skipIf(!canMount || !hasSudo)("a mistake is kept from sudo, and nothing else is", () => {
   const sudo = "/etc/sudoers.d/vt";
   play([
     [a("file", { path: sudo, content: "bob ALL=(ALL NOPASSWD ALL\n" }), "failed CHECK_FAILED"],

@@ -9,7 +9,7 @@ import { createTlsKey, dayMs, keyPem } from "../../../../src/adapters/crypto/tls
 import { createLoggers } from "../../../../src/adapters/os/log.ts";
 import { checkName, problemsOf, type Finding } from "../../../../src/adapters/status/finding.ts";
 import type { StatusJson } from "../../../../src/adapters/status/status-json.ts";
-import { slipFindings } from "../../../../src/adapters/checks/slip-checks.ts";
+import { lintFindings } from "../../../../src/adapters/checks/lint-checks.ts";
 import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
 import type { BoltReport, StatusReport } from "../../../../src/core/protocol/status.ts";
 import type { BoltId } from "../../../../src/core/kernel/id.ts";
@@ -322,7 +322,7 @@ test("the failed disk of a peer, and an accepted name that two members have, are
   const { problems } = await server();
   expect(problems(beside({ marks: ["disk failed"] }))).toEqual(like(/^peer \S+ failed: its disk takes no writes/u));
   const twins = statusReport(beside({ name: "east-1" }));
-  expect(slipFindings(twins, { accept: ["East-1"] })).toMatchObject([{ title: "policy.accept is ambiguous" }]);
+  expect(lintFindings(twins, { accept: ["East-1"] })).toMatchObject([{ title: "policy.accept is ambiguous" }]);
 });
 
 test("AC-2 the event of a failed check, which viewers read, does not quote the policy", async () => {

@@ -1,7 +1,7 @@
 /**
  * A mistake in sshd_config or sudoers can lock everybody out, so these files are checked even if their resource names
- * no check. The new file is refused only for a "slip": a line that sshd or visudo itself rejects. It is not refused if
- * the old file had a slip too.
+ * no check. The new file is refused only for a mistake: a line that sshd or visudo itself rejects. It is not refused if
+ * the old file had a mistake too.
  */
 import { Refused } from "../../../../adapters/os/refused.ts";
 import type { ResourceContext } from "../context.ts";
@@ -38,7 +38,7 @@ export function defaultCheckOf(path: string, { tree }: ResourceContext): Default
 }
 
 /** Throws `Refused` (CHECK_FAILED). A program that is missing, or fails for another reason, has no objection. */
-export async function requireNoSlip(
+export async function requireNoMistake(
   check: DefaultCheck,
   path: string,
   { content, rights }: { readonly content: Uint8Array; readonly rights: Rights },
@@ -48,12 +48,12 @@ export async function requireNoSlip(
   try {
     // A new line may be added before the resource that removes its predecessor runs, so a duplicate is tolerated then.
     const mayDouble = ctx.catalog.some((one) => one.kind === "line" && one.path === path && one.ensure === "absent");
-    const [slip] = (await slipsIn(candidate, check, ctx)).filter(
+    const [mistake] = (await mistakesIn(candidate, check, ctx)).filter(
       (one) => !(mayDouble && one.includes("already defined")),
     );
     // A broken file may be mended line by line.
-    if (slip === undefined || (await slipsIn(path, check, ctx)).length > 0) return;
-    const said = slip.replace(candidate, () => path);
+    if (mistake === undefined || (await mistakesIn(path, check, ctx)).length > 0) return;
+    const said = mistake.replace(candidate, () => path);
     const message = `${check.command[0]} does not accept the new file, so the old one stays: ${said}`;
     throw new Refused({ code: "CHECK_FAILED", message, value: `${check.command.join(" ")} %s` });
   } finally {
@@ -61,7 +61,7 @@ export async function requireNoSlip(
   }
 }
 
-async function slipsIn(file: string, { command, harmless }: DefaultCheck, ctx: ResourceContext): Promise<string[]> {
+async function mistakesIn(file: string, { command, harmless }: DefaultCheck, ctx: ResourceContext): Promise<string[]> {
   const result = await ctx.run([...command, file], { timeoutS });
   if (result.type === "canceled") {
     const message = `The check of the new file ${resultText(result)}, so the old one stays.`;
@@ -69,8 +69,8 @@ async function slipsIn(file: string, { command, harmless }: DefaultCheck, ctx: R
   }
   if (result.type !== "exit" || result.code === 0) return [];
   // `FILE line 3: ...`, `FILE: line 3: ...` or `FILE:3:12: ...`; what it quotes of the file is no part of its remark.
-  const isSlip = (line: string): boolean =>
+  const isMistake = (line: string): boolean =>
     /^(?::? line |:)\d/u.test(line.split(file)[1] ?? "") &&
     !harmless.test(line.replace(file, "").replace(/(?:"|Bad configuration option).*?(?:"|$)/u, ""));
-  return result.output.split(/[\r\n]+/u).filter(isSlip);
+  return result.output.split(/[\r\n]+/u).filter(isMistake);
 }

@@ -9,7 +9,7 @@ import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
 import type { FileResource } from "../../../../core/policy/resource.ts";
 import { holdsPrivateKey } from "../../../../core/policy/private-keys.ts";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
-import { defaultCheckOf, requireNoSlip } from "./default-check.ts";
+import { defaultCheckOf, requireNoMistake } from "./default-check.ts";
 import { changeChecked, requireAccepted } from "./file-check.ts";
 import { contentDiff, contentSummary } from "./difference.ts";
 import {
@@ -75,7 +75,7 @@ export function writingOf(
   const usual = (check ?? wholeCheck) === undefined ? defaultCheckOf(path, ctx) : undefined;
   const apply = async (): Promise<void> => {
     ctx.secrets.addKeysOf(content);
-    if (usual !== undefined) await requireNoSlip(usual, path, { content, rights }, ctx);
+    if (usual !== undefined) await requireNoMistake(usual, path, { content, rights }, ctx);
     if (check !== undefined) await requireAccepted(check, path, { content, rights }, ctx);
     await changeChecked(resource, content, write, ctx);
   };

@@ -4,11 +4,11 @@ import { isOfVersions } from "../../core/policy/conditions/truth.ts";
 import type { Variables } from "../../core/policy/policy.ts";
 import { isCollection, isSameSwitch } from "../../core/policy/variable-value.ts";
 import type { Place } from "../template/template.ts";
-import { partialVersionText, useEdition } from "./condition-slips.ts";
+import { partialVersionText, useEdition } from "./condition-lint.ts";
 import { verbatim } from "./stacks-review-templates.ts";
 
 /** `variables`: all values that the template may get. */
-export function slipsOfTemplate(text: string, variables: () => Variables): (Place & { readonly message: string })[] {
+export function lintTemplate(text: string, variables: () => Variables): (Place & { readonly message: string })[] {
   const code = text.replace(verbatim, (part) => part.replace(/[^\n]/gu, " "));
   return [...code.matchAll(/\{%-?\s*(?:if|elsif|unless)\s([^%]*?)-?%\}/gu)].flatMap(({ 1: written = "", index }) => {
     const condition = parseCondition(written.replace(/\scontains\s/gu, " in "));
@@ -16,14 +16,14 @@ export function slipsOfTemplate(text: string, variables: () => Variables): (Plac
     const isMixed = condition.type === "or" && condition.parts.slice(0, -1).some(({ type }) => type === "and");
     const message = isMixed
       ? `A template reads \`a and b or c\` as \`a and (b or c)\`, unlike \`when\`. Nest two tags, or ${useEdition}.`
-      : testsIn(condition).flatMap((test) => slipOf(test, variables) ?? [])[0];
+      : testsIn(condition).flatMap((test) => lintTest(test, variables) ?? [])[0];
     if (message === undefined) return [];
     const lines = text.slice(0, index).split("\n");
     return { message, line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
   });
 }
 
-function slipOf(test: Test, variables: () => Variables): string | undefined {
+function lintTest(test: Test, variables: () => Variables): string | undefined {
   const leaves = leavesOf(test);
   const { name = "" } = leaves.find((one) => one.type === "name") ?? {};
   const { text } = leaves.find((one) => one.type === "literal") ?? {};

@@ -1,14 +1,14 @@
 /**
- * The health checks for slips: settings and patterns that are valid and in use, but cannot mean what their writer meant
+ * The health checks for mistakes: settings and patterns that are valid and in use, but cannot mean what their writer meant
  * (IN-9).
  */
-import { rangeSlip } from "../../core/pattern/number-range.ts";
+import { lintRange } from "../../core/pattern/number-range.ts";
 import type { Finding } from "../status/finding.ts";
 import type { StatusJson } from "../status/status-json.ts";
 
 type Lines = readonly { readonly match: string }[];
 
-export interface SlipInputs {
+export interface LintInputs {
   /** The entries of `policy.accept`; null: all. */
   readonly accept?: readonly string[] | null;
   /** For each old key in `accept`, the key that its bolt has now. */
@@ -20,9 +20,9 @@ export interface SlipInputs {
 /** A cache, because a policy may have many thousand lines and checks run every few seconds. */
 const rangesByPolicy = new WeakMap<Lines, readonly string[]>();
 
-export function slipFindings(
+export function lintFindings(
   status: StatusJson,
-  { accept, newKeys = new Map<string, string>(), policyLines = [] }: SlipInputs,
+  { accept, newKeys = new Map<string, string>(), policyLines = [] }: LintInputs,
 ): Finding[] {
   const inPolicy = rangesByPolicy.get(policyLines) ?? rangesIn(policyLines.map(({ match }) => match));
   rangesByPolicy.set(policyLines, inPolicy);
@@ -75,12 +75,12 @@ function acceptFindings(
 
 /** The patterns with a range of numbers that does not match what it seems to. */
 function rangesIn(patterns: readonly string[]): string[] {
-  return patterns.filter((pattern) => rangeSlip(pattern) !== undefined);
+  return patterns.filter((pattern) => lintRange(pattern) !== undefined);
 }
 
 function rangeFindings(check: string, ranges: readonly string[], next: string): Finding[] {
   const [first] = ranges;
   if (first === undefined) return [];
-  const says = `${first}${ranges.length > 1 ? ` and ${ranges.length - 1} more` : ""}: ${rangeSlip(first) ?? ""}`;
+  const says = `${first}${ranges.length > 1 ? ` and ${ranges.length - 1} more` : ""}: ${lintRange(first) ?? ""}`;
   return [{ check, result: "warning", title: "A pattern matches other hostnames than it seems to", says, next }];
 }

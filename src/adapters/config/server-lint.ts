@@ -1,22 +1,22 @@
 /**
- * Finds slips in server.yaml: values that are valid but mean something other than they seem to (IN-9). Servers may
+ * Finds mistakes in server.yaml: values that are valid but mean something other than they seem to (IN-9). Servers may
  * already run on such files, so a start only warns of them; `config validate` refuses them.
  */
 import { posix } from "node:path";
 import { quoted } from "../../core/kernel/text.ts";
-import { rangeSlip } from "../../core/pattern/number-range.ts";
-import { hostSlip } from "../input/address.ts";
-import { pathSlip } from "../input/path.ts";
+import { lintRange } from "../../core/pattern/number-range.ts";
+import { lintHost } from "../input/address.ts";
+import { lintPath } from "../input/path.ts";
 import type { Path, Problem } from "../yaml/problem.ts";
 import type { YamlFile } from "../yaml/read-yaml.ts";
 import type { ServerFile } from "./schema.ts";
 import { boltNameForm } from "./value-types.ts";
 
-/** Returns a sentence about the slip in a value, or undefined if the value has none. */
+/** Returns a sentence about the mistake in a value, or undefined if the value has none. */
 type Judge = (value: string) => string | undefined;
 
 /** `folder` is the folder of server.yaml. */
-export function slipsIn({ value: file, problemAt }: YamlFile<ServerFile>, folder: string): Problem[] {
+export function lintServerFile({ value: file, problemAt }: YamlFile<ServerFile>, folder: string): Problem[] {
   const { server, spanner, policy } = file;
   const one = (path: Path, value: string, judge: Judge): Problem[] => {
     const message = judge(value);
@@ -26,12 +26,12 @@ export function slipsIn({ value: file, problemAt }: YamlFile<ServerFile>, folder
     values.flatMap((value, at) => one([...path, at], value, judge));
   const inData = pathFrom(posix.resolve(folder, server.data_dir));
   return [
-    ...one(["server", "hostname"], server.hostname, toldHostSlip),
+    ...one(["server", "hostname"], server.hostname, lintToldHost),
     ...one(["server", "data_dir"], server.data_dir, pathFrom(folder)),
     ...Object.entries(server.tls).flatMap(([key, path]) => one(["server", "tls", key], path, inData)),
-    ...each(["server", "tls_sans"], server.tls_sans, hostSlip),
-    ...each(["spanner", "patterns"], spanner.patterns, rangeSlip),
-    ...each(["policy", "accept"], policy.accept === "all" ? [] : policy.accept, acceptSlip),
+    ...each(["server", "tls_sans"], server.tls_sans, lintHost),
+    ...each(["spanner", "patterns"], spanner.patterns, lintRange),
+    ...each(["policy", "accept"], policy.accept === "all" ? [] : policy.accept, lintAccept),
   ].sort((a, b) => a.line - b.line);
 }
 
@@ -41,18 +41,18 @@ export function slipsIn({ value: file, problemAt }: YamlFile<ServerFile>, folder
  */
 function pathFrom(folder: string): Judge {
   return (path) => {
-    const slip = pathSlip(path);
-    if (slip === undefined) return undefined;
-    return `${slip} As written it means ${quoted(posix.resolve(folder, path))}; move its files if you change it.`;
+    const lintWarning = lintPath(path);
+    if (lintWarning === undefined) return undefined;
+    return `${lintWarning} As written it means ${quoted(posix.resolve(folder, path))}; move its files if you change it.`;
   };
 }
 
-function toldHostSlip(host: string): string | undefined {
-  if (host !== "0.0.0.0" && host !== "::") return hostSlip(host);
+function lintToldHost(host: string): string | undefined {
+  if (host !== "0.0.0.0" && host !== "::") return lintHost(host);
   return "This is an address to listen on; write the name or address at which others reach this server.";
 }
 
-function acceptSlip(text: string): string | undefined {
+function lintAccept(text: string): string | undefined {
   const name = text.toLowerCase();
   if (name === "all" || name === "*")
     return "In a list this is the name of one bolt; for every bolt write accept: all.";

@@ -28,14 +28,14 @@ import { familyAmong } from "../../core/policy/families.ts";
 import { propertiesOf, type Conditional } from "../../core/policy/conditions/selection.ts";
 
 /** `at`: its place in the condition. A warning stops no publish. */
-export interface Slip extends Complaint {
+export interface LintWarning extends Complaint {
   readonly at: number;
   readonly isWarning?: true;
 }
 
 /** What is wrong with a whole condition, whatever values its names have. */
-export function slipsOfWhole(condition: Condition, owner: Conditional): readonly Slip[] {
-  const warn = (message: string): Slip[] => [{ message, at: 0, isWarning: true }];
+export function lintWhole(condition: Condition, owner: Conditional): readonly LintWarning[] {
+  const warn = (message: string): LintWarning[] => [{ message, at: 0, isWarning: true }];
   if (usesIn(condition).length === 0 && testsIn(condition).every(({ type }) => type !== "exists")) {
     const isSwitch = condition.type === "truth" && condition.left.type === "literal" && !condition.left.isQuoted;
     return isSwitch ? [] : warn("This condition names no variable or fact; a name stands without quotes.");
@@ -47,17 +47,17 @@ export function slipsOfWhole(condition: Condition, owner: Conditional): readonly
 }
 
 /** What is wrong with one test, as far as the values of its names are known. */
-export function slipsOfTest(test: Test, lookup: Lookup): readonly Slip[] {
-  const ofKeys = leavesOf(test).flatMap((one) => (one.type === "name" ? slipsOfKey(one.name, one.at, lookup) : []));
-  const slips = [...ofKeys, ...slipsOfSides(test, lookup)];
-  const message = slips.length > 0 || isSecondEdition(lookup) ? undefined : partialVersionText(test, lookup);
-  return message === undefined ? slips : [{ message, at: test.left.at, isWarning: true }];
+export function lintTest(test: Test, lookup: Lookup): readonly LintWarning[] {
+  const ofKeys = leavesOf(test).flatMap((one) => (one.type === "name" ? lintKey(one.name, one.at, lookup) : []));
+  const lintWarnings = [...ofKeys, ...lintSides(test, lookup)];
+  const message = lintWarnings.length > 0 || isSecondEdition(lookup) ? undefined : partialVersionText(test, lookup);
+  return message === undefined ? lintWarnings : [{ message, at: test.left.at, isWarning: true }];
 }
 
 export const useEdition = "give the crate `edition: 2`";
 
-function slipsOfKey(name: string, at: number, lookup: Lookup): Slip[] {
-  const warn = (message: string): Slip[] => [{ message, value: name, at, isWarning: true }];
+function lintKey(name: string, at: number, lookup: Lookup): LintWarning[] {
+  const warn = (message: string): LintWarning[] => [{ message, value: name, at, isWarning: true }];
   const steps = name.split(".");
   if (steps.length === 1 || lookup(name) !== "") return [];
   if (steps.includes("")) return warn("No key follows this dot, so the value is always empty; take the dot out.");
@@ -88,9 +88,9 @@ export function partialVersionText(test: Test, lookup: Lookup): string | undefin
   );
 }
 
-function slipsOfSides(test: Test, lookup: Lookup): readonly Slip[] {
+function lintSides(test: Test, lookup: Lookup): readonly LintWarning[] {
   if (test.type === "truth") return [];
-  if (test.type === "exists") return slipsOfPath(test, lookup);
+  if (test.type === "exists") return lintPath(test, lookup);
   const { left, right } = test;
   const isList = (one: Operand): boolean | undefined => {
     const value = valueOf(one, lookup);
@@ -101,24 +101,24 @@ function slipsOfSides(test: Test, lookup: Lookup): readonly Slip[] {
   const advice = "write `VALUE in LIST` to ask whether a list has a value";
   if (test.type === "in") {
     if (isList(right) === false)
-      return [slipAt(right, lookup, '`in` needs a list or a map here, such as ["a", "b"]; it does not search a text.')];
-    if (isList(left) === true) return [slipAt(left, lookup, `This is a list or a map; ${advice}.`)];
+      return [lintAt(right, lookup, '`in` needs a list or a map here, such as ["a", "b"]; it does not search a text.')];
+    if (isList(left) === true) return [lintAt(left, lookup, `This is a list or a map; ${advice}.`)];
     const members = membersOf(valueOf(right, lookup) ?? "");
     return members.flatMap((member, at) => {
       const item = (right.type === "list" ? right.items[at] : right) ?? right;
-      return typeof member === "string" ? slipsOfValue(left, member, item.at, lookup) : [];
+      return typeof member === "string" ? lintValue(left, member, item.at, lookup) : [];
     });
   }
-  if (test.type !== "==") return slipsOfOrder(test, [left, right], lookup);
+  if (test.type !== "==") return lintOrder(test, [left, right], lookup);
   if (isList(left) !== undefined && isList(right) === !isList(left))
-    return [slipAt(left, lookup, `A list or a map never equals a single value; ${advice}.`)];
+    return [lintAt(left, lookup, `A list or a map never equals a single value; ${advice}.`)];
   return [[left, right] as const, [right, left] as const].flatMap(([one, other]) => {
     const value = valueOf(other, lookup);
-    return typeof value === "string" ? slipsOfValue(one, value, other.at, lookup) : [];
+    return typeof value === "string" ? lintValue(one, value, other.at, lookup) : [];
   });
 }
 
-function slipsOfPath(test: Test, lookup: Lookup): readonly Slip[] {
+function lintPath(test: Test, lookup: Lookup): readonly LintWarning[] {
   const { at } = test.left;
   // A variable that is not known yet may have the beginning of the path, and a fact never has.
   const standIn: Lookup = (name) => (typeOfFact(name) === "list" ? [] : name.startsWith("envoy.") ? "x" : "/x");
@@ -129,7 +129,7 @@ function slipsOfPath(test: Test, lookup: Lookup): readonly Slip[] {
   return [{ message: "`exists` takes one path below /, written from the / on, without `..` or `*`.", value, at }];
 }
 
-function slipAt(operand: Operand, lookup: Lookup, message: string): Slip {
+function lintAt(operand: Operand, lookup: Lookup, message: string): LintWarning {
   const value = valueOf(operand, lookup);
   if (operand.type !== "name") return { message, at: operand.at, value };
   return { message, at: operand.at, value: value === undefined ? operand.name : { [operand.name]: value } };
@@ -141,7 +141,7 @@ function typeOf(operand: Operand): FactType | undefined {
   return typeOfFact(operand.name) ?? "word";
 }
 
-function slipsOfOrder(test: Test, sides: readonly Operand[], lookup: Lookup): readonly Slip[] {
+function lintOrder(test: Test, sides: readonly Operand[], lookup: Lookup): readonly LintWarning[] {
   const values = sides.map((one) => valueOf(one, lookup));
   const unordered = sides.find((one, at) => {
     const value = values[at];
@@ -152,7 +152,7 @@ function slipsOfOrder(test: Test, sides: readonly Operand[], lookup: Lookup): re
   });
   if (unordered !== undefined) {
     const message = "Only numbers and versions have an order, such as 2048 or 6.1.0, and this is neither.";
-    return [slipAt(unordered, lookup, message)];
+    return [lintAt(unordered, lookup, message)];
   }
   const [a, b] = values;
   if (typeof a !== "string" || typeof b !== "string" || isOfVersions(test)) return [];
@@ -211,7 +211,7 @@ const forms: Readonly<Partial<Record<FactType, string>>> = {
 };
 
 /** What is wrong with asking whether `operand` equals `text`, which stands at `at`. */
-function slipsOfValue(operand: Operand, text: string, at: number, lookup: Lookup): readonly Slip[] {
+function lintValue(operand: Operand, text: string, at: number, lookup: Lookup): readonly LintWarning[] {
   if (operand.type !== "name") return [];
   const { name } = operand;
   const isSecond = isSecondEdition(lookup);
@@ -223,16 +223,16 @@ function slipsOfValue(operand: Operand, text: string, at: number, lookup: Lookup
   if (why !== undefined) return [{ message: `No machine has this value: ${name} ${why}.`, value: text, at }];
   const own = lookup(name);
   if (typeof own !== "string") return unlikelyValue(name, text, at);
-  return isSecond ? [] : slipsOfSwitch(name, own, text, at);
+  return isSecond ? [] : lintSwitch(name, own, text, at);
 }
 
-function unlikelyValue(name: string, text: string, at: number): readonly Slip[] {
+function unlikelyValue(name: string, text: string, at: number): readonly LintWarning[] {
   const [isWrong, truth = ""] = hardlyHad[name] ?? [];
   if (isWrong?.(text) !== true) return [];
   return [{ message: `No known system has the value ${text}: ${name} ${truth}.`, at, isWarning: true }];
 }
 
-function slipsOfSwitch(name: string, own: string, text: string, at: number): readonly Slip[] {
+function lintSwitch(name: string, own: string, text: string, at: number): readonly LintWarning[] {
   if (own === text || !isSameSwitch(own, text)) return [];
   const message = `${name} is ${own}, which does not equal ${text}; to test its truth, write \`${name}\` or \`not ${name}\`.`;
   return [{ message, at, isWarning: true }];

@@ -1,4 +1,4 @@
-/** Slips in scenario files: what the problem says, and what was meant. */
+/** Mistakes in scenario files: what the problem says, and what was meant. */
 import { expect, test } from "vitest";
 import type { Problem } from "../../../src/adapters/yaml/problem.ts";
 import { allMarks } from "../../../src/core/protocol/status.ts";
