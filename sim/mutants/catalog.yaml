@@ -984,7 +984,7 @@ rollouts:
     bug: The troubles over which a dead bolt has closed a wave no longer count against the tolerance.
     about: rollouts
     in: src/core/rooms/rollouts/gate.ts
-    replace: Math.min(upTo, doubted.get(bolt) ?? upTo)
+    replace: Math.min(upTo, suspects.get(bolt) ?? upTo)
     with: upTo
   moving-failure-counts-twice:
     bug: A failed machine that moves counts against the tolerance at both of its bolts, and halts the rollout.
@@ -1392,19 +1392,19 @@ noise:
   failure-has-no-budget:
     bug: One failed run halts a rollout, although its plan has budgets.
     about: days
-    in: src/core/rooms/rollouts/doubt.ts
+    in: src/core/rooms/rollouts/suspects.ts
     replace: if (isAtOnce || spells >= budgets.spells
     with: if (isAtOnce || spells >= 1
   silence-has-no-budget:
     bug: One machine that goes off halts a rollout, although its plan has budgets.
     about: days
-    in: src/core/rooms/rollouts/doubt.ts
+    in: src/core/rooms/rollouts/suspects.ts
     replace: return scene.rollout.hasBudgets && (watch.past.hasBaked === true || !isEarly(watch, scene));
     with: return false;
   revert-gets-no-retry:
     bug: The first revert of a machine halts a rollout, although its plan has budgets.
     about: days
-    in: src/core/rooms/rollouts/doubt.ts
+    in: src/core/rooms/rollouts/suspects.ts
     replace: 'retry: mayRetry ? "granted" : "spent"'
     with: 'retry: "spent"'
   retry-is-not-pushed:

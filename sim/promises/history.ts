@@ -19,7 +19,7 @@ export interface SentRequest {
   answer: AdminAnswer | null;
   answeredUs: number | null;
   /** Whether it may have been carried out, whatever the code of its refusal says. */
-  isDoubtful?: boolean;
+  isUnconfirmed?: boolean;
 }
 
 /** A server lost what it had stored between two moments, because its disk was emptied or restored from a backup. */
@@ -39,7 +39,7 @@ export class History {
   readonly events: ScenarioEvent[] = [];
   readonly rewinds: Rewind[] = [];
   /** Where releases are mixed, tells which refusals of the earlier one prove nothing. */
-  doubts: ((sent: SentRequest) => boolean) | null = null;
+  leavesUnconfirmed: ((sent: SentRequest) => boolean) | null = null;
 
   /** Whether a disk has gone back at that moment or later, up to `untilUs`: that of one of these servers, or of any. */
   hasRewoundSince(sinceUs: number, servers?: readonly SimProcess[], untilUs = Infinity): boolean {
@@ -64,8 +64,8 @@ export class History {
 }
 
 /** An order is `uncertain` when it has no answer, or a refusal whose code says that it may have been carried out. */
-export function outcomeOf({ answer, isDoubtful }: SentRequest): "confirmed" | "refused" | "uncertain" {
-  if (answer === null || isDoubtful === true) return "uncertain";
+export function outcomeOf({ answer, isUnconfirmed }: SentRequest): "confirmed" | "refused" | "uncertain" {
+  if (answer === null || isUnconfirmed === true) return "uncertain";
   if (answer.type !== "refused") return "confirmed";
   return errorOf(answer.refusal.code).retry === "check first" ? "uncertain" : "refused";
 }

@@ -67,7 +67,7 @@ export class Model {
       noteRequest(calm, request);
       sent.answer = answer;
       sent.answeredUs = loop.nowUs;
-      if (this.history.doubts?.(sent) === true) sent.isDoubtful = true;
+      if (this.history.leavesUnconfirmed?.(sent) === true) sent.isUnconfirmed = true;
       for (const judge of this.#judges) judge.onAnswer?.(sent, answer);
     };
   }

@@ -69,7 +69,7 @@ export function mixReleases(
     if (limitation !== null) checker.excuse(limitation);
     return limitation !== null;
   };
-  history.doubts = ({ to, request, answer }) => {
+  history.leavesUnconfirmed = ({ to, request, answer }) => {
     const mayBeLost = answer?.type === "refused" && lostAnswerCodes.includes(answer.refusal.code);
     if (!mayBeLost || !to.build.isOldest || orderIn(request)?.dryRun !== false) return false;
     checker.excuse("old-refusal-uncertain");

@@ -50,7 +50,7 @@ export const coveragePoints: readonly string[] = [
   "a restored bolt held an order",
   "a restored server refused to change its spanner",
   "a resume had a machine try a version again",
-  "a rollout paused for machines in doubt",
+  "a rollout paused for suspect machines",
   "a run of the base was reported after the candidate was given",
   "a seed was finished and its reply lost",
   "a stand-in was chosen for an enrollment",

@@ -210,7 +210,7 @@ export class Tokens {
         request.type === "leave" ? to === maker : request.type === "remove" && request.bolt === message.issuer;
       return isAbout && !isDryRun(request) && outcomeOf(sent) !== "refused";
     });
-    const isDoubted = (server: SimProcess): boolean => {
+    const isUnconfirmed = (server: SimProcess): boolean => {
       const status = server.status();
       // A restore may have taken it back to the time before it entered its spanner.
       if (server === maker && isOfSpanner && status?.phase === "standalone") return true;
@@ -219,7 +219,7 @@ export class Tokens {
         status.genesis !== message.genesis || (status.phase === "member" && !this.#isMember(message.issuer, server))
       );
     };
-    return mayBeOut || mayBeCut(this.#truth.scene) || world.processes.some(isDoubted);
+    return mayBeOut || mayBeCut(this.#truth.scene) || world.processes.some(isUnconfirmed);
   }
 
   /** The most uses that a token can have, beside that which one machine asks for. */

@@ -321,7 +321,12 @@ export class Answers implements Judge {
   #isSettledHere(sent: SentRequest, fences: readonly SentRequest[]): boolean {
     const row = this.#publications.servedBefore.get(sent)?.row;
     const live = this.#publications.all.find(({ answer }) => answer?.row === row);
-    return fences.length === 1 && live !== undefined && live.fenced.length > 0 && this.#scene.history.doubts === null;
+    return (
+      fences.length === 1 &&
+      live !== undefined &&
+      live.fenced.length > 0 &&
+      this.#scene.history.leavesUnconfirmed === null
+    );
   }
 
   #isAsPreviewed(sent: SentRequest, after: string | undefined): boolean {

@@ -25,9 +25,9 @@ export function leaversJudge(scene: Scene, courses: Courses, trials: Trials): Ro
         const trial = envoy.isEphemeral && !envoy.isUp() ? trials.of(rollout, course) : undefined;
         if (trial?.rollout !== rollout || rollout.changes(course) === false) return false;
         const isForgotten = envoy.forgottenUs > trial.givenUs && envoy.placement()?.owner === server.id;
-        const isInDoubt =
+        const isSuspect =
           trial.hasNeverRunWell() || (!signedOff.has(envoy) && trial.oldFailures.length === 0 && trial.hasReached);
-        if (brief !== undefined && isForgotten && isInDoubt)
+        if (brief !== undefined && isForgotten && isSuspect)
           scene.fail("R1", server, `has forgotten ${envoy.hostname}, which ${rollout.name} may have harmed`);
         return trial.hasNeverRunWell() && scene.world.loop.nowUs - course.askedUs > 4 * scene.scenario.bolts.checkin;
       });

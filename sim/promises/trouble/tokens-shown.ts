@@ -21,13 +21,13 @@ interface Lasting {
 export class TokensShown {
   readonly #lasting: Lasting[] = [];
   /** The beginnings of ids that somebody has tried to revoke. */
-  readonly #doubted: string[] = [];
+  readonly #unconfirmed: string[] = [];
   /** The ids whose revocation their maker has confirmed. */
   readonly #revoked = new Set<string>();
 
   onRequest(sent: SentRequest): void {
     const { request } = sent;
-    if (request.type === "token-revoke" && !request.dryRun) this.#doubted.push(request.token.toLowerCase());
+    if (request.type === "token-revoke" && !request.dryRun) this.#unconfirmed.push(request.token.toLowerCase());
     if (request.type !== "token-create" || request.dryRun) return;
     const { pattern, count, ttlMs } = request;
     if (count > 1 && ttlMs > 7 * dayMs)
@@ -56,8 +56,8 @@ export class TokensShown {
       if (answer?.type !== "token-created" || answer.token === null) return [];
       const id = enrollmentTokenId(answer.token);
       const { expiresMs, genesis, issuer } = answer.token.message;
-      const isDoubted = this.#doubted.some((text) => id.startsWith(text));
-      const isUsable = issuer === server.id && genesis === status.genesis && count > machines && !isDoubted;
+      const isUnconfirmed = this.#unconfirmed.some((text) => id.startsWith(text));
+      const isUsable = issuer === server.id && genesis === status.genesis && count > machines && !isUnconfirmed;
       return [{ id, pattern, noticeMs, leftMs: expiresMs - nowMs, isUsable }];
     });
     // An order without an answer may have made a token that warns, or one that replaces another.

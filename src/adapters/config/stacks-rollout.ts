@@ -91,7 +91,7 @@ export function readPlan({ file, text }: PlanFile): PlanRead {
   const plan = planOf(read.value);
   const misshapen = shapeProblems(read);
   const problems = misshapen.length > 0 ? misshapen : [...faultProblems(read, plan), ...repeatProblems(read)];
-  return problems.length > 0 ? { problems, warnings: [] } : { plan, problems, warnings: doubtsOf(read, plan) };
+  return problems.length > 0 ? { problems, warnings: [] } : { plan, problems, warnings: warningsOf(read, plan) };
 }
 
 /** The plan that a file says; `planFault` may still find fault with it. */
@@ -167,13 +167,13 @@ function patternsIn({ waves = [] }: RolloutFile): { readonly text: string; reado
 }
 
 /** Plans that work, and protect nothing. */
-function doubtsOf({ problemAt }: YamlFile<RolloutFile>, { waves, tolerate }: Plan): Problem[] {
-  const doubts: Problem[] = [];
+function warningsOf({ problemAt }: YamlFile<RolloutFile>, { waves, tolerate }: Plan): Problem[] {
+  const warnings: Problem[] = [];
   if (waves.length === 1)
-    doubts.push(problemAt(["waves", 0], { message: "All machines are in one wave; put `canaries: 1` before it." }));
+    warnings.push(problemAt(["waves", 0], { message: "All machines are in one wave; put `canaries: 1` before it." }));
   if (tolerate.unit === "basisPoints" && tolerate.amount === wholeShare)
-    doubts.push(problemAt(["tolerate"], { message: "With this share, only a canary can halt the rollout." }));
-  return doubts;
+    warnings.push(problemAt(["tolerate"], { message: "With this share, only a canary can halt the rollout." }));
+  return warnings;
 }
 
 /** Warns of bakes that are shorter than two check-ins, and of patterns that take no machine. */

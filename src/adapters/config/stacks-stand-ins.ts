@@ -74,10 +74,10 @@ function standInsOf(uses: ReadonlyMap<string, Problem>, isInferred: boolean): St
   return [...uses].map(([name, { code, file, line, column }]) => {
     const others = [...uses.keys()].filter((other) => other !== name);
     const near = closestWord(name, others);
-    const doubt =
+    const warning =
       near === undefined ? "If it is no secret, correct the name or give it a value." : `Is it a typo for ${near}?`;
     const message = isInferred
-      ? `${name} has no value, so it is taken for a missing secret and gets a stand-in. ${doubt}`
+      ? `${name} has no value, so it is taken for a missing secret and gets a stand-in. ${warning}`
       : `The secret ${name} gets a stand-in.`;
     return { name, warning: { code, file, line, column, path: "", message } };
   });

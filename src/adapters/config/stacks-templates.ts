@@ -233,11 +233,11 @@ class StacksTemplates {
   }
 }
 
-function warningsOf({ doubt, quoted }: Verdict, problemAt: Written["problemAt"]): Problem[] {
+function warningsOf({ warning, quoted }: Verdict, problemAt: Written["problemAt"]): Problem[] {
   const warnings: Problem[] = [];
-  if (doubt !== null) {
-    const message = `This template fails on a machine that comes to this place, and its file stays: ${doubt.message}.`;
-    warnings.push(problemAt(doubt.place, { message }));
+  if (warning !== null) {
+    const message = `This template fails on a machine that comes to this place, and its file stays: ${warning.message}.`;
+    warnings.push(problemAt(warning.place, { message }));
   }
   if (quoted !== null) {
     const message =

@@ -49,7 +49,7 @@ export interface Verdict {
   /** The two renderings differ, or not all values could be tried. */
   readonly isExact: boolean;
   /** A fault that occurs only on some kinds of machines, which the fleet may not have. */
-  readonly doubt: TemplateFault | null;
+  readonly warning: TemplateFault | null;
   /** A value without quotes that `json` writes in quotes. */
   readonly quoted: string | null;
 }
@@ -155,7 +155,7 @@ function* pairsOf(audiences: readonly Audience[]): Generator<readonly [PolicyLin
 
 /** The trials of one template. */
 class Trial {
-  verdict: Verdict = { isExact: false, doubt: null, quoted: null };
+  verdict: Verdict = { isExact: false, warning: null, quoted: null };
   readonly #text: string;
   /** The `envoy.*` variables that the template is given. */
   readonly #ofMachine: readonly string[];
@@ -211,7 +211,7 @@ class Trial {
       if (first === exact) continue;
       if (typeof first !== "string" && typeof exact !== "string") {
         // A fault of both renderings is only warned of, since earlier releases publish such a template.
-        if (isOfValues(exact)) this.verdict = { ...this.verdict, doubt: this.verdict.doubt ?? exact };
+        if (isOfValues(exact)) this.verdict = { ...this.verdict, warning: this.verdict.warning ?? exact };
         continue;
       }
       this.verdict = { ...this.verdict, isExact: true };
@@ -221,7 +221,7 @@ class Trial {
     if (fault === undefined) return true;
     const isEverywhere = faults.length === machines.length;
     if (isEverywhere && isOfValues(fault)) throw fault;
-    if (isEverywhere || isOfValues(fault)) this.verdict = { ...this.verdict, doubt: this.verdict.doubt ?? fault };
+    if (isEverywhere || isOfValues(fault)) this.verdict = { ...this.verdict, warning: this.verdict.warning ?? fault };
     return true;
   }
 

@@ -223,12 +223,12 @@ function unlistedText(bolts: readonly string[]): string {
 function runningTexts(rollout: RolloutJson): string[] {
   const baking = rollout.canaries.flatMap(({ hostname, state }) => (state === "baking" ? hostname : []));
   const names = namesText(baking.slice(0, 5), baking.length);
-  const doubt = rollout.waves.some(({ failed, silent }) => failed + silent > 0) ? doubtText : [];
+  const suspicion = rollout.waves.some(({ failed, silent }) => failed + silent > 0) ? suspectsText : [];
   const bakes = baking.length === 1 ? `The canary ${names} is baking.` : `The canaries ${names} are baking.`;
-  return [pauseLine(rollout) ?? doubt, baking.length === 0 ? [] : bakes].flat();
+  return [pauseLine(rollout) ?? suspicion, baking.length === 0 ? [] : bakes].flat();
 }
 
-const doubtText =
+const suspectsText =
   "The failed or silent machines do not halt the rollout so far: their trouble is brief, within the plan's limits, or excused.";
 
 /** Servers of 0.2.0, which give no interval, excuse a refusing machine instead. */

@@ -104,8 +104,8 @@ function lacksPolicy({ policyState }: EnvoyJson): boolean {
 
 /** A machine that has converged to another catalog than it should have is not painted as good. */
 function envoyTone(envoy: EnvoyJson): Tone | undefined {
-  const isInDoubt = lacksPolicy(envoy) || envoy.unserved !== undefined;
-  return envoy.status === "converged" && isInDoubt ? undefined : statusTone(envoy.status);
+  const isUnconfirmed = lacksPolicy(envoy) || envoy.unserved !== undefined;
+  return envoy.status === "converged" && isUnconfirmed ? undefined : statusTone(envoy.status);
 }
 
 function reachabilityTone({ reachability }: EnvoyJson): Tone | undefined {

@@ -185,7 +185,7 @@ export class Rooms {
     world.offerFor = (machine, details, isAhead, paused): Offer =>
       this.rollouts.offerFor(machine, details, isAhead, paused, world);
     world.isWatched = (envoy): boolean => this.rollouts.isWatched(envoy);
-    world.isInDoubt = (envoy): boolean => this.rollouts.isInDoubt(envoy, world);
+    world.isSuspect = (envoy): boolean => this.rollouts.isSuspect(envoy, world);
     world.versionFor = (hostname): VersionFor => this.rollouts.versionFor(hostname, world);
     world.lacksFile = (): boolean => world.policy !== null && this.policy.lacksFile(world.policy.digest);
     world.baseLack = (): BaseLack | null => this.policy.baseLack(world);

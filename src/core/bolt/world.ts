@@ -105,7 +105,7 @@ export class SharedWorld implements World {
     throw new Bug("a check-in was answered before the rooms were there");
   };
   isWatched: World["isWatched"] = () => false;
-  isInDoubt: World["isInDoubt"] = () => false;
+  isSuspect: World["isSuspect"] = () => false;
   pausedAt: World["pausedAt"] = () => null;
   pauses: World["pauses"] = () => {
     throw new Bug("freezes and holds were read before the rooms were there");

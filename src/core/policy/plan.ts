@@ -35,7 +35,7 @@ export interface Tolerance {
 
 /** How much everyday noise a rollout takes, if its plan has budgets. */
 export const budgets = {
-  /** One machine and this share of those that have the version may be in doubt without a pause, in basis points. */
+  /** One machine and this share of those that have the version may be suspect without a pause, in basis points. */
   shares: { failed: 200, silent: 50 },
   /** A failure, or more silence than its budget, counts against the tolerance after so many check-in intervals. */
   lastingCheckins: 2.5,

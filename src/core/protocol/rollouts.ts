@@ -63,7 +63,7 @@ export interface WaveCounts {
   readonly applied: number;
   /** Those that were heard healthy after the bake. */
   readonly healthy: number;
-  /** Those with any trouble but silence, and the silent ones. Both include those that are only in doubt. */
+  /** Those with any trouble but silence, and the silent ones. Both include those that are only suspect. */
   readonly failed: number;
   readonly silent: number;
   /** Those that nobody waits for: offline before they were given it, or failing before in unknown resources. */
@@ -103,7 +103,7 @@ export type CanaryState = (typeof canaryStates)[number];
 /** A pause needs no order: it ends by itself, or turns into a halt. */
 export interface RolloutPause {
   /**
-   * `failed`, `silent`: more machines are in that doubt than the budget takes. `hurt`: machines that an earlier version
+   * `failed`, `silent`: more machines are suspect for that reason than the budget takes. `hurt`: machines that an earlier version
    * has hurt are trying this one first.
    */
   readonly why: "failed" | "silent" | "hurt";

@@ -180,7 +180,7 @@ export interface World {
   /** Whether a machine may hold an unfinished version that this bolt answers for. */
   isWatched(envoy: EnvoyId): boolean;
   /** Whether the absence of a machine counts against the version that is being rolled out. */
-  isInDoubt(envoy: EnvoyId): boolean;
+  isSuspect(envoy: EnvoyId): boolean;
   /** What freezes and holds mean for a check-in; null if nothing. */
   pausedAt(machine: FleetKey, details: CheckInDetails): Paused | null;
   /** The freezes and holds of this moment. */

@@ -286,7 +286,7 @@ class ApplyRun {
     let resource: Resource | null;
     try {
       resource = conditions.decide(turn, exists, () => this.#undoing?.onCatalogChanged());
-      const unknown = this.#forecast?.doubtCondition(turn, resource, (sure) => conditions.isCertain(turn, sure));
+      const unknown = this.#forecast?.caveatOfCondition(turn, resource, (sure) => conditions.isCertain(turn, sure));
       if (unknown !== undefined) return this.#record(id, turn, unknown);
     } catch (caught) {
       return this.#record(id, turn, this.#failed(turn, caught));

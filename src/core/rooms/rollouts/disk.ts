@@ -9,7 +9,7 @@ import type { Draft, Write } from "../../protocol/durable.ts";
 import { encodeReport } from "../../protocol/rollout-reports.ts";
 import type { WaitingCheckIn } from "../context.ts";
 import {
-  noDoubts,
+  noSuspects,
   type Past,
   type RolloutsContext,
   type RolloutsState,
@@ -47,7 +47,7 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
     parked: [],
     own: null,
     unsigned: null,
-    ownDoubts: noDoubts,
+    ownSuspects: noSuspects,
     tooSilentSince: null,
     reports: new Map(),
     told: null,

@@ -11,7 +11,7 @@ import { shortKey } from "../../roster/rollout-rows.ts";
 import { isLost } from "../../roster/view.ts";
 import { lastDeparted } from "../gone-bolts.ts";
 import type { Scene } from "./rollout.ts";
-import { doubts, type Doubt } from "./state.ts";
+import { suspicions, type Suspicion } from "./state.ts";
 
 /** The number of waves that are open. It is 0 during a halt or a pause, and above the number of all waves once they have passed. */
 export function openWaves(scene: Scene): number {
@@ -24,7 +24,7 @@ export function openWaves(scene: Scene): number {
 function countOpen(scene: Scene): number {
   if (scene.orders.halts.length > 0 || wavesOverTolerance(scene).length > 0) return 0;
   if (overBudget(scene) === undefined) return passedWaves(scene) + 1;
-  cover("a rollout paused for machines in doubt");
+  cover("a rollout paused for suspect machines");
   return 0;
 }
 
@@ -92,7 +92,7 @@ export function passedByBolt(scene: Scene): ReadonlyMap<BoltId, number> {
   const settledWithout = (bolt: BoltId): number =>
     Math.min(...living.map((one) => (one?.gone.includes(shortKey(bolt)) === true ? one.settled : 0)));
   const lost = awaited.filter((bolt) => !isAlive(bolt));
-  const doubted = doubtedWaves(scene, lost, settledWithout);
+  const suspects = suspectWaves(scene, lost, settledWithout);
   return new Map(
     awaited.map((bolt) => {
       // A bolt reports no more after its finish, so that has to stand for a last report that was lost.
@@ -100,7 +100,7 @@ export function passedByBolt(scene: Scene): ReadonlyMap<BoltId, number> {
       const passed = hasFinished ? scene.rollout.lastWave + 1 : (progressOf(scene, bolt)?.passed ?? 0);
       if (!isAlive(bolt) && settledWithout(bolt) > passed) cover("a wave passed without a fenced bolt");
       const upTo = isAlive(bolt) ? passed : Math.max(passed, settledWithout(bolt));
-      return [bolt, Math.min(upTo, doubted.get(bolt) ?? upTo)];
+      return [bolt, Math.min(upTo, suspects.get(bolt) ?? upTo)];
     }),
   );
 }
@@ -110,13 +110,13 @@ export function passedByBolt(scene: Scene): ReadonlyMap<BoltId, number> {
  * Nobody can tell whether they do until the machines of such a bolt are adopted and judged, so the bolt holds the wave and
  * nothing halts (WV-120). Troubles that were too many by themselves are left out, because a halt has named them.
  */
-function doubtedWaves(
+function suspectWaves(
   scene: Scene,
   lost: readonly BoltId[],
   settledWithout: (bolt: BoltId) => number,
 ): ReadonlyMap<BoltId, number> {
   const { room, rollout, world } = scene;
-  const doubted = new Map<BoltId, number>();
+  const suspects = new Map<BoltId, number>();
   for (let wave = rollout.lastWave; wave >= (room.state.progress?.passedMs.length ?? 0); wave--) {
     const most = toleranceOf(scene, wave);
     const bolts = lost.filter((bolt) => {
@@ -125,9 +125,9 @@ function doubtedWaves(
       return world.unserved.isFetching() || world.unserved.fleetOf(bolt) !== null || settledWithout(bolt) <= wave;
     });
     if (bolts.length > 0 && troubledIn(scene, progressOfAll(scene, [...heededBolts(scene), ...bolts]), wave) > most)
-      for (const bolt of bolts) doubted.set(bolt, wave);
+      for (const bolt of bolts) suspects.set(bolt, wave);
   }
-  return doubted;
+  return suspects;
 }
 
 /** The canaries that no bolt has heard healthy, and no resume has excused. */
@@ -175,40 +175,40 @@ export function toleranceOf({ rollout: { plan, version } }: Scene, wave: number)
   return toleratedIn(plan, wave, version.stage.sizes[wave] ?? 0);
 }
 
-/** The doubt in which more machines are than its budget takes (WV-121). */
-export function overBudget(scene: Scene): Doubt | undefined {
+/** The kind of suspicion that has more machines than its budget takes (WV-121). */
+export function overBudget(scene: Scene): Suspicion | undefined {
   if (!scene.rollout.hasBudgets) return undefined;
-  return doubts.find((doubt) => inDoubt(scene, doubt) > budgetFor(scene, doubt));
+  return suspicions.find((suspicion) => suspectCount(scene, suspicion) > budgetFor(scene, suspicion));
 }
 
-export function budgetFor(scene: Scene, doubt: Doubt): number {
-  return 1 + Math.floor((sumAt(scene, heededBolts(scene), "given") * budgets.shares[doubt]) / wholeShare);
+export function budgetFor(scene: Scene, suspicion: Suspicion): number {
+  return 1 + Math.floor((sumAt(scene, heededBolts(scene), "given") * budgets.shares[suspicion]) / wholeShare);
 }
 
-/** The machines in this doubt at all bolts. */
-export function inDoubt(scene: Scene, doubt: Doubt): number {
-  return scene.room.state.ownDoubts[doubt].length + inDoubtAt(scene, otherBolts(scene), doubt);
+/** How many machines of all bolts are suspect for this reason. */
+export function suspectCount(scene: Scene, suspicion: Suspicion): number {
+  return scene.room.state.ownSuspects[suspicion].length + suspectCountAt(scene, otherBolts(scene), suspicion);
 }
 
 /**
  * Those at some other bolts. A report counts them together with troubled and excused ones, and does not say of which kind
  * those are. So all are taken off, and the sum may be too low; each bolt knows its own machines exactly.
  */
-export function inDoubtAt(scene: Scene, others: readonly BoltId[], doubt: Doubt): number {
-  return Math.max(0, countedAt(scene, others, doubt) - sumAt(scene, others, "troubled"));
+export function suspectCountAt(scene: Scene, others: readonly BoltId[], suspicion: Suspicion): number {
+  return Math.max(0, countedAt(scene, others, suspicion) - sumAt(scene, others, "troubled"));
 }
 
 /** The failed or silent machines of some other bolts, less as many as resumes have named outside this bolt. */
-export function countedAt(scene: Scene, others: readonly BoltId[], doubt: Doubt): number {
-  const resumed = scene.orders.excused.size - scene.room.state.ownDoubts.resumed;
-  return Math.max(0, sumAt(scene, others, doubt) - resumed);
+export function countedAt(scene: Scene, others: readonly BoltId[], suspicion: Suspicion): number {
+  const resumed = scene.orders.excused.size - scene.room.state.ownSuspects.resumed;
+  return Math.max(0, sumAt(scene, others, suspicion) - resumed);
 }
 
 export function otherBolts(scene: Scene): readonly BoltId[] {
   return heededBolts(scene).filter((bolt) => bolt !== scene.world.self);
 }
 
-function sumAt(scene: Scene, bolts: readonly BoltId[], count: Doubt | "given" | "troubled"): number {
+function sumAt(scene: Scene, bolts: readonly BoltId[], count: Suspicion | "given" | "troubled"): number {
   let sum = 0;
   for (const { waves } of progressOfAll(scene, bolts)) for (const wave of waves) sum += wave[count];
   return sum;

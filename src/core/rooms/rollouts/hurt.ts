@@ -12,14 +12,14 @@ import type { Watch } from "./state.ts";
 import { isExempt, failsAnew, isBaking, wasHurtEarlier } from "./watch.ts";
 import type { RowId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
-import { hasSilenceBudget } from "./doubt.ts";
+import { hasSilenceBudget } from "./suspects.ts";
 
-/** Notes the machines that halt this candidate, and those of the first wave whose failure is in doubt. */
-export function noteHurt(scene: Scene, troubled: readonly Watch[], doubted: readonly Watch[]): void {
+/** Notes the machines that halt this candidate, and those of the first wave that are suspect for a failure. */
+export function noteHurt(scene: Scene, troubled: readonly Watch[], suspects: readonly Watch[]): void {
   const over = troubled.length === 0 ? [] : wavesOverTolerance(scene);
   const hurt = [
     ...troubled.filter(({ wave }) => over.includes(wave ?? -1)),
-    ...doubted.filter(({ wave }) => wave === 0),
+    ...suspects.filter(({ wave }) => wave === 0),
   ];
   for (const watch of hurt.filter(({ hurtBy }) => hurtBy === null)) {
     watch.hurtBy = scene.rollout.key;

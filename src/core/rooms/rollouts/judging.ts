@@ -3,7 +3,7 @@
  *
  *   given --its run is reported--> baking --heard healthy twice after the bake--> healthy
  *   baking, healthy --a run had to start a service--> baking from the start --another had to--> restarting
- *   any --it fails, refuses the version or goes offline--> in doubt, or troubled (doubt.ts)
+ *   any --it fails, refuses the version or goes offline--> suspect, or troubled (suspects.ts)
  *   silent --heard--> baking, for two more check-ins
  */
 import { servedRelease } from "../../authors/served-release.ts";
@@ -16,7 +16,7 @@ import { secondUs, toMs } from "../../kernel/time.ts";
 import { failedIn } from "../../fleet-model/run-series.ts";
 import { whyNoWrites } from "../storage.ts";
 import { addWatch, beginAnew, dropWatch, remember, touch } from "./disk.ts";
-import { endSilence, onFailing, onRefusing, onRunningWell, onSilent, setTrouble } from "./doubt.ts";
+import { endSilence, onFailing, onRefusing, onRunningWell, onSilent, setTrouble } from "./suspects.ts";
 import { wavesOverTolerance } from "./gate.ts";
 import { conditionBy, hasLastRun, hasRunBase } from "./offer.ts";
 import { judgeRefusing } from "./retries.ts";
@@ -27,11 +27,11 @@ import { isExempt, areOldFailures, baselineFrom, failsAnew, isBaking, waveOfWatc
 /** So many later runs that have to start a service are a trouble. One alone may follow a reboot. */
 const restartsMax = 2;
 /** Within so many check-in intervals, a machine has sent the reports that it owes, or is offline. */
-const doubtedCheckins = 3;
+const unconfirmedCheckins = 3;
 
 /** The check-in intervals from the end of a bake until a machine counts as healthy. */
 export const proofCheckins = 1.5;
-/** A machine is out of doubt after so many check-in intervals without a failure: the shortest bake, and its proof. */
+/** A machine is no longer suspect after so many check-in intervals without a failure: the shortest bake, and its proof. */
 const recoveryCheckins = 2 + proofCheckins;
 
 /** A machine is overdue after so many check-in intervals, and no sooner than a run with packages may take. */
@@ -112,7 +112,7 @@ function endRefusal({ room, world }: Scene, watch: Watch): void {
 
 /**
  * An agent of ab8d57b0 shows no stamp, and does not say that it owes reports. It may if it has missed the answer to its last
- * one. A restored or cloned agent looks the same for good, so the doubt ends once the reports would have come.
+ * one. A restored or cloned agent looks the same for good, so the suspicion ends once the reports would have come.
  */
 function mayOweReport(
   { world }: Scene,
@@ -122,7 +122,7 @@ function mayOweReport(
 ): boolean {
   if (details.owesReport === true) return true;
   const isBehind = details.mark === undefined && details.reported < health.lastNumber;
-  return isBehind && bakedAt !== null && world.now - bakedAt < doubtedCheckins * world.config.checkinUs;
+  return isBehind && bakedAt !== null && world.now - bakedAt < unconfirmedCheckins * world.config.checkinUs;
 }
 
 /** Whether a machine that checks in has a hold, or is about to be told of one. */
@@ -158,7 +158,7 @@ function blame({ room }: Scene, watch: Watch, fingerprint: string): void {
 function onHeardWell(scene: Scene, watch: Watch, wave: number): void {
   const { room, rollout, world } = scene;
   if (watch.isHealthy || watch.appliedAt === null) return;
-  // If doubt lasted as long as a bake of hours, everyday noise would always be over its budget.
+  // If suspicion lasted as long as a bake of hours, everyday noise would always be over its budget.
   if (world.now - watch.appliedAt >= recoveryCheckins * world.config.checkinUs)
     remember(room.state, watch, { isInDoubt: false });
   if (world.now < watch.appliedAt + rollout.bakeUs(wave, world)) return;

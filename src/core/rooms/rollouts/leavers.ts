@@ -13,7 +13,7 @@ import type { RolloutsRoom } from "./state.ts";
 import { isExcused, isExempt } from "./watch.ts";
 import { countLeaver } from "./turnover.ts";
 
-export function isInDoubt(room: RolloutsRoom, envoy: EnvoyId, world: World): boolean {
+export function isSuspect(room: RolloutsRoom, envoy: EnvoyId, world: World): boolean {
   const watch = room.state.watches.get(envoy);
   if (watch === undefined) return false;
   const scene = sceneOf(room, world);
@@ -28,8 +28,8 @@ export function onSignedOff(room: RolloutsRoom, envoy: EnvoyId, world: World): v
   const waiter = state.waiters.get(envoy);
   if (watch === undefined && waiter !== undefined) countLeaver(state, waiter.hostname, "untouched");
   if (watch === undefined) return;
-  const { hasRunWell = false, hasBaked = false, isInDoubt = false } = watch.past;
-  const isWell = watch.trouble === null && hasRunWell && !isInDoubt;
+  const { hasRunWell = false, hasBaked = false, isInDoubt: isSuspect = false } = watch.past;
+  const isWell = watch.trouble === null && hasRunWell && !isSuspect;
   if (watch.isHealthy || (isWell && hasBaked)) {
     if (watch.wave !== null) countLeaver(state, watch.hostname, "baked");
     dropWatch(state, watch);
@@ -40,13 +40,13 @@ export function onSignedOff(room: RolloutsRoom, envoy: EnvoyId, world: World): v
   roundSoon(state, world);
 }
 
-/** Only a ban deletes a machine in doubt. That one counts as removed (tally.ts). */
+/** Only a ban deletes a suspect machine. That one counts as removed (tally.ts). */
 export function onForgotten(room: RolloutsRoom, envoys: readonly EnvoyId[], world: World): void {
   const { state } = room;
   for (const envoy of envoys) {
     state.oldAgents.delete(envoy);
     const watch = state.watches.get(envoy);
-    if (watch === undefined || isInDoubt(room, envoy, world)) continue;
+    if (watch === undefined || isSuspect(room, envoy, world)) continue;
     dropWatch(state, watch);
     roundSoon(state, world);
   }

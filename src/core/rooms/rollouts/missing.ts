@@ -72,7 +72,7 @@ function lowestNameless({ waves, keeping }: Progress, named: readonly Named[], r
   return lowest < 0 ? Infinity : lowest;
 }
 
-/** A machine in doubt is counted as failed, and bakes all the same. */
+/** A suspect machine is counted as failed, and bakes all the same. */
 function hasBaking(
   { given, healthy, failed, silent, failingBefore, troubled }: ReportedWave,
   rollout: Rollout,

@@ -203,8 +203,8 @@ export function hasRunBase(
   details: CheckInDetails,
 ): boolean {
   const { fingerprint, policyVersion } = health;
-  const isInDoubt = policyVersion < rollout.baseVersion && fingerprint === details.fingerprint;
-  const stamped = isInDoubt ? readStamp(details.mark ?? "", world)?.version : undefined;
+  const isUnconfirmed = policyVersion < rollout.baseVersion && fingerprint === details.fingerprint;
+  const stamped = isUnconfirmed ? readStamp(details.mark ?? "", world)?.version : undefined;
   return rollout.isOfBase(hostname, { fingerprint, policyVersion: stamped ?? policyVersion });
 }
 

@@ -7,7 +7,7 @@ import { rolloutRowLimits, type Act } from "../../roster/rollout-rows.ts";
 import type { CallId } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
 import { writeAct } from "./acts.ts";
-import { quotable } from "./doubt.ts";
+import { quotable } from "./suspects.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsContext } from "./state.ts";
 import { presentWave, statusOf } from "./status.ts";

@@ -1,13 +1,13 @@
 /**
  * Has machines that refuse the candidate try it again (WV-123). An agent does so after a push, as for an operator. A first
- * revert may be granted a retry (doubt.ts), since an outage of the bolts or of a shared database causes one too. And a
+ * revert may be granted a retry (suspects.ts), since an outage of the bolts or of a shared database causes one too. And a
  * resume orders one, in place of excusing the machine.
  */
 import type { RolloutMachine } from "../../fleet-model/rollout.ts";
 import { refusalId } from "../../fleet-model/run.ts";
 import { cover } from "../../kernel/coverage.ts";
 import { remember, touch } from "./disk.ts";
-import { hasFailureLasted, onRefusing } from "./doubt.ts";
+import { hasFailureLasted, onRefusing } from "./suspects.ts";
 import { canGive } from "./offer.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsContext, Watch } from "./state.ts";

@@ -40,7 +40,7 @@ import { onSigned, reportsOf, takeReports, tellOwn } from "./reports.ts";
 import { sceneOf, type Scene } from "./rollout.ts";
 import { addWaiter, makeRound, roundSoon } from "./round.ts";
 import {
-  noDoubts,
+  noSuspects,
   type RolloutsContext,
   type RolloutsContinuations,
   type RolloutsRoom,
@@ -51,7 +51,7 @@ import type { Paused } from "../../fleet-model/pauses.ts";
 import { waveOfWatch } from "./watch.ts";
 import { boltsToAsk, listMissing, missingHere, missingInFleet, takeLists } from "./left-out.ts";
 import { noteUnheard } from "./hurt.ts";
-import { isInDoubt, onForgotten, onSignedOff } from "./leavers.ts";
+import { isSuspect, onForgotten, onSignedOff } from "./leavers.ts";
 
 /** What this room reads of the policy room. */
 export interface History {
@@ -170,8 +170,8 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     return this.#room.state.watches.has(envoy);
   }
 
-  isInDoubt(envoy: EnvoyId, world: World): boolean {
-    return isInDoubt(this.#room, envoy, world);
+  isSuspect(envoy: EnvoyId, world: World): boolean {
+    return isSuspect(this.#room, envoy, world);
   }
 
   versionFor(hostname: Hostname, world: World): VersionFor {
@@ -281,7 +281,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       followed,
       unsorted: machines.all(),
       own: null,
-      ownDoubts: noDoubts,
+      ownSuspects: noSuspects,
       tooSilentSince: null,
       ramp: null,
       passedAllAt: null,

@@ -62,7 +62,7 @@ export function makeRound(scene: Scene, ctx: RolloutsContext): void {
   noteReturns(scene, progress);
   let tally = countMachines(scene, progress);
   if (applySilenceBudget(scene, tally)) tally = countMachines(scene, progress);
-  noteHurt(scene, tally.troubled, tally.doubted.failed);
+  noteHurt(scene, tally.troubled, tally.suspects.failed);
   while (mayClose(scene, progress.passed, tally)) {
     notePassedOver(state, progress.passed, tally);
     progress.passed++;
@@ -80,9 +80,9 @@ export function makeRound(scene: Scene, ctx: RolloutsContext): void {
 function countMachines(scene: Scene, progress: SavedProgress): Tally {
   const { state } = scene.room;
   const tally = tallyOf(scene);
-  const { doubted, hurt, resumed } = tally;
+  const { suspects, hurt, resumed } = tally;
   const names = (watches: readonly Watch[]): Hostname[] => watches.map(({ hostname }) => hostname);
-  state.ownDoubts = { failed: names(doubted.failed), silent: names(doubted.silent), hurt: names(hurt), resumed };
+  state.ownSuspects = { failed: names(suspects.failed), silent: names(suspects.silent), hurt: names(hurt), resumed };
   state.lastBakeFrom = lastBakeOf(tally.baking, scene.world.now);
   noteHealthyCanaries(state, progress, tally);
   setOwn(scene, progress, tally);

@@ -4,8 +4,8 @@
  */
 import { cover } from "../../kernel/coverage.ts";
 import { silencedIn } from "./acts.ts";
-import { hasLasted, hasSilenceBudget, setTrouble } from "./doubt.ts";
-import { budgetFor, countedAt, heededBolts, inDoubt, inDoubtAt, otherBolts, progressOf } from "./gate.ts";
+import { hasLasted, hasSilenceBudget, setTrouble } from "./suspects.ts";
+import { budgetFor, countedAt, heededBolts, suspectCount, suspectCountAt, otherBolts, progressOf } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { Watch } from "./state.ts";
 import type { Tally } from "./tally.ts";
@@ -15,18 +15,18 @@ export function applySilenceBudget(scene: Scene, tally: Tally): boolean {
   const { room, rollout, world } = scene;
   const { state } = room;
   if (!rollout.hasBudgets) return false;
-  const excess = inDoubt(scene, "silent") - budgetFor(scene, "silent");
+  const excess = suspectCount(scene, "silent") - budgetFor(scene, "silent");
   state.tooSilentSince = excess > 0 ? (state.tooSilentSince ?? world.now) : null;
   if (!hasLasted(state.tooSilentSince, scene)) {
     const relieved = silentWithinBudget(scene, tally).filter(({ trouble }) => trouble !== null);
     for (const watch of relieved) watch.trouble = null;
     return relieved.length > 0;
   }
-  const lasting = tally.doubted.silent.filter(({ silentSince }) => hasLasted(silentSince, scene));
+  const lasting = tally.suspects.silent.filter(({ silentSince }) => hasLasted(silentSince, scene));
   // A tolerance comes on top of the budget, so only the excess counts, first at the bolts with the lowest keys. Without
   // one, all count, so that the halt names them.
   const lower = heededBolts(scene).filter((bolt) => bolt < (world.self ?? ""));
-  const most = rollout.plan.tolerate.amount > 0 ? excess - inDoubtAt(scene, lower, "silent") : Infinity;
+  const most = rollout.plan.tolerate.amount > 0 ? excess - suspectCountAt(scene, lower, "silent") : Infinity;
   const counted = lasting.slice(0, Math.max(0, most));
   for (const watch of counted) setTrouble(scene, watch, "silent");
   if (counted.length > 0) cover("more machines stayed silent than the budget takes");
@@ -34,8 +34,8 @@ export function applySilenceBudget(scene: Scene, tally: Tally): boolean {
 }
 
 /** This bolt's silent machines that have a budget, if it takes all those of the fleet. No halt stands for them then. */
-export function silentWithinBudget(scene: Scene, { doubted, troubled }: Tally): readonly Watch[] {
-  const own = [...doubted.silent, ...troubled.filter(({ trouble }) => trouble === "silent")];
+export function silentWithinBudget(scene: Scene, { suspects, troubled }: Tally): readonly Watch[] {
+  const own = [...suspects.silent, ...troubled.filter(({ trouble }) => trouble === "silent")];
   if (own.length === 0 || heededBolts(scene).some((bolt) => progressOf(scene, bolt) === undefined)) return [];
   // A bolt that has restarted finds its machines silent one by one, while the halts still name them all.
   const all = Math.max(own.length + countedAt(scene, otherBolts(scene), "silent"), silencedIn(scene).size);

@@ -13,8 +13,8 @@ import type { CallId, RoomContext, WaitingCheckIn } from "../context.ts";
 import type { Orders } from "../rollout-acts.ts";
 
 /** The two budgets, named as the counts of a report in which their machines stand. */
-export const doubts = ["failed", "silent"] as const;
-export type Doubt = (typeof doubts)[number];
+export const suspicions = ["failed", "silent"] as const;
+export type Suspicion = (typeof suspicions)[number];
 
 /** The resources that failed on the base, and whether each run changed something there. */
 export interface Baseline {
@@ -156,13 +156,13 @@ export interface Ramp {
   allowance: number;
 }
 
-/** What the last round has found, and a report cannot say: this bolt's machines in doubt, and the hurt ones that go first. */
-export interface OwnDoubts extends Readonly<Record<Doubt | "hurt", readonly Hostname[]>> {
+/** What the last round has found, and a report cannot say: this bolt's suspect machines, and the hurt ones that go first. */
+export interface OwnSuspects extends Readonly<Record<Suspicion | "hurt", readonly Hostname[]>> {
   /** The number of its machines that a resume has named. */
   readonly resumed: number;
 }
 
-export const noDoubts: OwnDoubts = { failed: [], silent: [], hurt: [], resumed: 0 };
+export const noSuspects: OwnSuspects = { failed: [], silent: [], hurt: [], resumed: 0 };
 
 export interface RolloutsState {
   /** Identifies the candidate and the base that `waiters` and the waves of watches refer to; empty without a rollout. */
@@ -197,7 +197,7 @@ export interface RolloutsState {
   /** What the last round found, and the report that waits to be signed. */
   own: Progress | null;
   unsigned: Report | null;
-  ownDoubts: OwnDoubts;
+  ownSuspects: OwnSuspects;
   /** Since when more machines have been silent than the budget takes. */
   tooSilentSince: Micros | null;
   /** The newest report of each bolt, this one included. */

@@ -21,7 +21,7 @@ import type { World } from "../context.ts";
 import { keyOf, ordersOf, type RecordedHalt } from "../rollout-acts.ts";
 import { whyNoWrites } from "../storage.ts";
 import {
-  inDoubt,
+  suspectCount,
   overBudget,
   awaitedBolts,
   heededBolts,
@@ -87,9 +87,9 @@ export function briefOf(scene: Scene): RolloutBrief {
 
 function pauseIn(scene: Scene): Pick<RolloutBrief, "pause"> {
   const why = overBudget(scene) ?? "hurt";
-  const machines = why === "hurt" ? hurtInFleet(scene) : inDoubt(scene, why);
+  const machines = why === "hurt" ? hurtInFleet(scene) : suspectCount(scene, why);
   if (scene.orders.halts.length > 0 || machines === 0) return {};
-  return { pause: { why, machines, hostnames: firstTexts(scene.room.state.ownDoubts[why], namedMax) } };
+  return { pause: { why, machines, hostnames: firstTexts(scene.room.state.ownSuspects[why], namedMax) } };
 }
 
 /**

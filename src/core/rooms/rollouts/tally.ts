@@ -9,12 +9,12 @@ import type { CanaryState } from "../../protocol/rollouts.ts";
 import { shortKey } from "../../roster/rollout-rows.ts";
 import { dropWatch } from "./disk.ts";
 import { allBolts, heededBolts, isReporting, progressOf, toleranceOf, turnOf } from "./gate.ts";
-import { doubtAbout, endSilence, onSilent } from "./doubt.ts";
+import { suspicionAbout, endSilence, onSilent } from "./suspects.ts";
 import { hurtHere, inheritSilence } from "./hurt.ts";
 import { isOverdue, judgeByRecord } from "./judging.ts";
 import { isAwaited, isBaking, isExcused, isExempt } from "./watch.ts";
 import type { Scene } from "./rollout.ts";
-import type { Doubt, Waiter, Watch } from "./state.ts";
+import type { Suspicion, Waiter, Watch } from "./state.ts";
 import type { PausesView } from "../../protocol/pauses.ts";
 import { required } from "../../kernel/assert.ts";
 import { excuseLeavers } from "./turnover.ts";
@@ -30,7 +30,7 @@ export interface Tally {
   /** The watches that keep a wave from passing, and those with a trouble that is not excused. */
   readonly baking: Watch[];
   readonly troubled: Watch[];
-  readonly doubted: Readonly<Record<Doubt, Watch[]>>;
+  readonly suspects: Readonly<Record<Suspicion, Watch[]>>;
   /** The machines that go first, since an earlier candidate has hurt them. */
   hurt: readonly Watch[];
   /** Those removed after their bake, and excused leavers. They count nowhere, and no halt for silence stands for them. */
@@ -60,7 +60,7 @@ export function tallyOf(scene: Scene): Tally {
     canaries: new Map(),
     baking: [],
     troubled: [],
-    doubted: { failed: [], silent: [] },
+    suspects: { failed: [], silent: [] },
     hurt: [],
     retired: [...excused],
     unapplied: 0,
@@ -100,12 +100,12 @@ export function tallyOf(scene: Scene): Tally {
 function countWatch(scene: Scene, watch: Watch, machine: RolloutMachine | undefined, tally: Tally): void {
   const counts = required(tally.waves[watch.wave ?? -1], "a watch has a wave that the plan lacks");
   const isTroubled = watch.trouble !== null && !isExcused(watch, scene);
-  const doubt = doubtAbout(watch, scene);
+  const suspicion = suspicionAbout(watch, scene);
   // A machine that has left, and that the report has no room to name, would be taken for an unknown one (missing.ts).
-  if (machine !== undefined || isTroubled || doubt !== null || tally.asked.at(-1) === watch.envoy)
-    count(counts, watch, doubt, isTroubled);
+  if (machine !== undefined || isTroubled || suspicion !== null || tally.asked.at(-1) === watch.envoy)
+    count(counts, watch, suspicion, isTroubled);
   if (isTroubled) tally.troubled.push(watch);
-  if (doubt !== null) tally.doubted[doubt].push(watch);
+  if (suspicion !== null) tally.suspects[suspicion].push(watch);
   if (scene.orders.excused.has(watch.envoy)) tally.resumed++;
   if (watch.appliedAt === null && watch.silentSince === null && isBaking(watch, scene)) tally.unapplied++;
   const holdsWave = isAwaited(watch, scene);
@@ -146,8 +146,8 @@ function noCounts(): Counts {
   return { given: 0, applied: 0, healthy: 0, failed: 0, silent: 0, off: 0, failingBefore: 0, troubled: 0 };
 }
 
-function count(counts: Counts, watch: Watch, doubt: Doubt | null, isTroubled: boolean): void {
-  const wrong = watch.trouble ?? doubt;
+function count(counts: Counts, watch: Watch, suspicion: Suspicion | null, isTroubled: boolean): void {
+  const wrong = watch.trouble ?? suspicion;
   counts.given++;
   if (watch.appliedAt !== null) counts.applied++;
   if (watch.isHealthy) counts.healthy++;

@@ -7,7 +7,7 @@ import { append } from "../../kernel/collections.ts";
 import { tokenPatternOf } from "../../pattern/ephemeral.ts";
 import { silencedIn } from "./acts.ts";
 import { dropWatch } from "./disk.ts";
-import { hasSilenceBudget } from "./doubt.ts";
+import { hasSilenceBudget } from "./suspects.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsState, Turnover, Watch } from "./state.ts";
 

@@ -1,7 +1,7 @@
 /**
  * Predicts in a dry run what each resource would do (DY-1). The resource gets the check of a real run, against the
  * machine as earlier resources would have left it. Its change is then recorded in memory instead of made. If an earlier
- * command, package or service might alter the outcome, that is a "doubt" (doubts.ts), and the verdict is `unknown`.
+ * command, package or service might alter the outcome, that is a caveat (caveats.ts), and the verdict is `unknown`.
  *
  *   check --ok, differs, fails--> anything earlier that only a run shows, and that bears on it? --no--> as checked
  *                                                                                               --yes-> unknown
@@ -23,7 +23,7 @@ import { checkSettledPackage } from "../resources/packages/package.ts";
 import type { PendingRefreshes } from "../resources/pending-refreshes.ts";
 import { StillRunning } from "../resources/commands/program-result.ts";
 import { Unforeseeable, refusalLine, refusalOf } from "../resources/resource-refusal.ts";
-import { Doubts, mayDo } from "./doubts.ts";
+import { Caveats, mayDo } from "./caveats.ts";
 import { PlannedPackages } from "./planned-packages.ts";
 import { PlannedTree } from "./planned-tree.ts";
 import type { Exists } from "../../../core/policy/conditions/selection.ts";
@@ -36,7 +36,7 @@ export class Forecast {
   /** The machine as the resources so far would have left it. */
   readonly ctx: ResourceContext;
   readonly #tree: PlannedTree;
-  readonly #doubts: Doubts;
+  readonly #caveats: Caveats;
   readonly #packages = new PlannedPackages();
   readonly #refreshes: PendingRefreshes;
   /**
@@ -50,7 +50,7 @@ export class Forecast {
   constructor(ctx: ResourceContext, refreshes: PendingRefreshes, isRemote: boolean) {
     this.#tree = new PlannedTree(ctx.tree);
     this.ctx = { ...ctx, tree: this.#tree };
-    this.#doubts = new Doubts(this.#tree);
+    this.#caveats = new Caveats(this.#tree);
     this.#refreshes = refreshes;
     this.#isRemote = isRemote;
   }
@@ -62,8 +62,8 @@ export class Forecast {
 
   /** To be called in the order of the run. `mayRefresh`: false while its refresh has to wait. */
   async foresee(id: string, resource: Resource, mayRefresh: boolean): Promise<Verdict> {
-    // Discards a doubt that is left over from the previous resource.
-    this.#tree.takeDoubt();
+    // Discards a caveat that is left over from the previous resource.
+    this.#tree.takeCaveat();
     try {
       return await this.#judge(id, resource, mayRefresh);
     } catch (caught) {
@@ -71,8 +71,8 @@ export class Forecast {
       if (caught instanceof StillRunning) return { result: "skipped", detail: caught.message };
       const refusal = refusalOf(pathOrName(resource), caught);
       const detail = refusalLine(refusal, true);
-      const doubt = this.#doubts.ofFailure(resource, refusal.code);
-      return doubt === null ? { result: "failed", detail, refusal } : this.#unknown(id, resource, doubt, detail);
+      const caveat = this.#caveats.ofFailure(resource, refusal.code);
+      return caveat === null ? { result: "failed", detail, refusal } : this.#unknown(id, resource, caveat, detail);
     }
   }
 
@@ -80,19 +80,23 @@ export class Forecast {
    * The verdict for a resource whose condition hangs on a path that only a run shows; else undefined. `chosen` is what
    * the condition gives so far, and `isCertain` whether these answers decide it.
    */
-  doubtCondition(turn: Resource, chosen: Resource | null, isCertain: (exists: Exists) => boolean): Verdict | undefined {
-    const doubts: string[] = [];
+  caveatOfCondition(
+    turn: Resource,
+    chosen: Resource | null,
+    isCertain: (exists: Exists) => boolean,
+  ): Verdict | undefined {
+    const caveats: string[] = [];
     const exists: Exists = (path) => {
-      this.#tree.takeDoubt();
+      this.#tree.takeCaveat();
       const isThere = hasEntry(path, this.ctx);
-      const doubt = this.#tree.takeDoubt() ?? this.#doubts.ofExistence(turn, this.#tree.shown(path), isThere);
-      if (doubt !== null) doubts.push(doubt);
-      return doubt === null ? isThere : undefined;
+      const caveat = this.#tree.takeCaveat() ?? this.#caveats.ofExistence(turn, this.#tree.shown(path), isThere);
+      if (caveat !== null) caveats.push(caveat);
+      return caveat === null ? isThere : undefined;
     };
     if (isCertain(exists)) return undefined;
-    this.#doubts.addUndecided(turn);
+    this.#caveats.addUndecided(turn);
     const seen = chosen === null ? "its condition does not hold" : "its condition holds";
-    return this.#unknown(resourceId(turn), turn, [...new Set(doubts)].join("; "), seen);
+    return this.#unknown(resourceId(turn), turn, [...new Set(caveats)].join("; "), seen);
   }
 
   /** Checks the resource, records what its change would leave for the later ones, and words the verdict. */
@@ -102,28 +106,28 @@ export class Forecast {
     const waitsForRefresh = resource.kind === "command" && resource.refreshOnly;
     if (waitsForRefresh && !isRefreshed) return asWanted;
     const check = await this.#check(resource, isRefreshed);
-    let doubt = this.#tree.takeDoubt() ?? this.#doubts.ofCheck(resource, check.type === "differs");
+    let caveat = this.#tree.takeCaveat() ?? this.#caveats.ofCheck(resource, check.type === "differs");
     if (check.type === "ok") {
-      if (check.lacksUnit === true) doubt ??= this.#doubts.ofFailure(resource, "SERVICE_UNKNOWN");
-      if (doubt === null) return { result: "ok", detail: check.remark ?? "" };
-      return this.#unknown(id, resource, doubt, check.remark ?? "nothing to do");
+      if (check.lacksUnit === true) caveat ??= this.#caveats.ofFailure(resource, "SERVICE_UNKNOWN");
+      if (caveat === null) return { result: "ok", detail: check.remark ?? "" };
+      return this.#unknown(id, resource, caveat, check.remark ?? "nothing to do");
     }
     const { summary, preview = "", leaves = [], packages } = check;
     check.pretend?.();
-    if (isInEffect(check) && doubt === null) return { result: "changed", detail: summary };
+    if (isInEffect(check) && caveat === null) return { result: "changed", detail: summary };
     if (waitsForRefresh || (resource.kind === "service" && /restart|reload/u.test(summary))) {
-      doubt ??= mayDo(notifier, "notify it");
+      caveat ??= mayDo(notifier, "notify it");
     }
     if (resource.kind === "package" && packages !== undefined) {
-      doubt ??= await this.#packages.plan(resource, packages, this.ctx);
+      caveat ??= await this.#packages.plan(resource, packages, this.ctx);
     }
     const isWithheld = this.#isRemote && leaves.some(({ path }) => this.#tree.isPrivate(path));
     const lines = this.ctx.secrets.areInFileOf(resource) ? secret : isWithheld ? withheld : preview;
     const detail = preview === "" ? summary : `${summary}\n${lines}`;
     this.#refreshes.add(this.ctx.units.owedBy(leaves));
-    for (const change of leaves) this.#tree.plan(change, doubt);
-    this.#doubts.add(resource, check);
-    if (doubt !== null) return this.#unknown(id, resource, doubt, detail);
+    for (const change of leaves) this.#tree.plan(change, caveat);
+    this.#caveats.add(resource, check);
+    if (caveat !== null) return this.#unknown(id, resource, caveat, detail);
     this.#refreshes.add(resource.notify);
     return { result: "changed", detail };
   }
@@ -142,19 +146,19 @@ export class Forecast {
         return check;
       } catch (caught) {
         const path = caught instanceof MissingFolder ? caught.folder : null;
-        const doubt = path === null || assumed.has(path) ? null : this.#doubts.ofMissingFolder(resource, path);
-        if (path === null || doubt === null) throw caught;
+        const caveat = path === null || assumed.has(path) ? null : this.#caveats.ofMissingFolder(resource, path);
+        if (path === null || caveat === null) throw caught;
         assumed.add(path);
-        this.#tree.plan({ kind: "directory", path, rights: parentRights }, doubt);
+        this.#tree.plan({ kind: "directory", path, rights: parentRights }, caveat);
       }
     }
   }
 
-  /** The verdict for a resource with a doubt. `seen` is what its check found all the same, if anything. */
-  #unknown(id: string, resource: Resource, doubt: string, seen: string | null): Verdict {
-    this.#doubts.add(resource);
+  /** The verdict for a resource with a caveat. `seen` is what its check found all the same, if anything. */
+  #unknown(id: string, resource: Resource, caveat: string, seen: string | null): Verdict {
+    this.#caveats.add(resource);
     for (const other of resource.notify) this.#perhapsNotified.set(other, id);
-    const why = escapeUnsafe(doubt);
+    const why = escapeUnsafe(caveat);
     return { result: "unknown", detail: seen === null ? why : `${why}\npredicted from the current state: ${seen}` };
   }
 }

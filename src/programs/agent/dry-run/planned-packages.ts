@@ -27,11 +27,11 @@ export class PlannedPackages {
     throw new Unforeseeable(`package ${changed.by} comes first and ${what}`);
   }
 
-  /** Records a change, which was simulated alone. Returns a doubt if it cannot be combined with the earlier ones. */
+  /** Records a change, which was simulated alone. Returns a caveat if it cannot be combined with the earlier ones. */
   async plan(resource: PackageResource, plan: PackageEffects, ctx: ResourceContext): Promise<string | null> {
     const { name } = resource;
-    const doubt = this.#asked.length === 0 ? null : await managerOf(ctx).doubtAfter(this.#asked, resource, ctx);
-    if (doubt !== null) return doubt;
+    const caveat = this.#asked.length === 0 ? null : await managerOf(ctx).caveatAfter(this.#asked, resource, ctx);
+    if (caveat !== null) return caveat;
     this.#asked.push(resource);
     for (const other of plan.others) this.#changed.set(other.name, { version: null, by: name });
     for (const other of plan.installs) this.#changed.set(other.name, { version: other.version, by: name });

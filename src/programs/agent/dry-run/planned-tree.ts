@@ -20,12 +20,12 @@ import { unlessRefused } from "../../../adapters/os/refused.ts";
 
 interface Planned extends PlannedEntry {
   /** Why it may turn out otherwise; null: it is certain. */
-  readonly doubt: string | null;
+  readonly caveat: string | null;
 }
 
 const typeBits = { file: constants.S_IFREG, directory: constants.S_IFDIR, symlink: constants.S_IFLNK } as const;
 const setGroupId = 0o2000;
-const nothing: Planned = { status: null, bytes: null, hidesDisk: true, doubt: null };
+const nothing: Planned = { status: null, bytes: null, hidesDisk: true, caveat: null };
 
 export class PlannedTree implements Tree {
   readonly root: string | null;
@@ -40,8 +40,8 @@ export class PlannedTree implements Tree {
   readonly #statuses = new Map<string, Stats | null>();
   /** Counts the lookups that found a planned entry. If a walk leaves it unchanged, the walk met only the disk. */
   #met = 0;
-  /** The first doubt of a planned entry that was looked up since `takeDoubt`. */
-  #doubt: string | null = null;
+  /** The first caveat of a planned entry that was looked up since `takeCaveat`. */
+  #caveat: string | null = null;
 
   constructor(disk: Tree) {
     this.root = disk.root;
@@ -89,9 +89,9 @@ export class PlannedTree implements Tree {
   list(path: string, wants: (name: string) => boolean): Map<string, Stats | null> {
     const folder = this.requireFolder(path);
     const entries = this.#isNew(folder) ? new Map<string, Stats | null>() : this.#disk.list(folder, wants);
-    for (const [name, { status, doubt }] of this.#inside(folder)) {
+    for (const [name, { status, caveat }] of this.#inside(folder)) {
       if (!wants(name)) continue;
-      this.#doubt ??= doubt;
+      this.#caveat ??= caveat;
       if (status === null) entries.delete(name);
       else entries.set(name, status);
     }
@@ -104,17 +104,17 @@ export class PlannedTree implements Tree {
   }
 
   /** Records a change. Throws the system's error if the folder is not writable. */
-  plan(change: EntryChange, doubt: string | null): void {
+  plan(change: EntryChange, caveat: string | null): void {
     const folder = this.requireFolder(dirname(change.path));
     const place = join(folder, basename(change.path));
     const staysFolder = change.kind === "directory" && this.#statusAt(place)?.isDirectory() === true;
-    if (doubt === null && !staysFolder && !this.#entries.has(folder)) accessSync(this.#real(folder), constants.W_OK);
+    if (caveat === null && !staysFolder && !this.#entries.has(folder)) accessSync(this.#real(folder), constants.W_OK);
     const bytes = "bytes" in change && change.bytes !== null ? Buffer.from(change.bytes) : null;
     const status = this.#statusAfter(change, this.#folderStatus(folder));
     // A search tells by these where another file system begins, and which folders are the same.
     const { dev, ino } = this.#statusAt(place) ?? { dev: this.#folderStatus(folder).dev, ino: -1 - this.#entries.size };
     if (status !== null) Object.assign(status, { dev, ino });
-    const planned = { status, bytes, doubt, hidesDisk: !staysFolder || this.#isNew(place) };
+    const planned = { status, bytes, caveat, hidesDisk: !staysFolder || this.#isNew(place) };
     this.#entries.set(place, planned);
     this.#byFolder.set(
       folder,
@@ -123,11 +123,11 @@ export class PlannedTree implements Tree {
     for (const above of ["/", ...foldersAbove(place)]) this.#above.add(above);
   }
 
-  /** The doubt about the entries that were met since the last call. */
-  takeDoubt(): string | null {
-    const doubt = this.#doubt;
-    this.#doubt = null;
-    return doubt;
+  /** The caveat about the entries that were met since the last call. */
+  takeCaveat(): string | null {
+    const caveat = this.#caveat;
+    this.#caveat = null;
+    return caveat;
   }
 
   /** The entry at a path; null when there is none, or no way to it. */
@@ -138,9 +138,9 @@ export class PlannedTree implements Tree {
   /** Whether anything is planned at this path, on the way to it, behind it if it is a link, or below it. */
   isChanged(path: string): boolean {
     const met = this.#met;
-    const doubt = this.#doubt;
+    const caveat = this.#caveat;
     const folder = unlessRefused(() => this.requireFolder(path));
-    this.#doubt = doubt;
+    this.#caveat = caveat;
     return met !== this.#met || (folder !== null && this.#above.has(folder));
   }
 
@@ -200,7 +200,7 @@ export class PlannedTree implements Tree {
     const planned = this.#entries.get(place);
     if (planned === undefined) return this.#isNew(dirname(place)) ? nothing : undefined;
     this.#met++;
-    this.#doubt ??= planned.doubt;
+    this.#caveat ??= planned.caveat;
     return planned;
   }
 

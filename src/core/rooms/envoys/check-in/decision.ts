@@ -124,10 +124,10 @@ function decideWhere(room: EnvoysRoom, presented: PresentedPlacement & CheckIn, 
     ? decideLifted(record, presented, context)
     : decidePlacement(record, presented, context);
   const isWritten = "write" in placement && placement.write !== null;
-  const doubt = isWritten ? judgeAssignment(room, presented, world) : null;
-  if (doubt?.type === "unconfirmed") return doubt;
+  const objection = isWritten ? judgeAssignment(room, presented, world) : null;
+  if (objection?.type === "unconfirmed") return objection;
   const next = decideAnswer(room, placement, presented, world);
-  return doubt === null ? next : { type: "believe-former-bolt", issuer: doubt.issuer, next };
+  return objection === null ? next : { type: "believe-former-bolt", issuer: objection.issuer, next };
 }
 
 /** Applies the limits and the settings of this bolt to what the record has decided. */

@@ -30,8 +30,8 @@ export function redirectToTarget(room: EnvoysRoom, presented: PresentedPlacement
   const isReachable = !isLost(view, to.owner) && (to.owner === world.self || world.links.has(to.owner));
   if (!isReachable && (isLost(view, held.owner) || move.stage === "promised")) return null;
   // The source may be unreachable from this bolt alone, so only the target may decide that its offer counts.
-  const isInDoubt = move.stage === "promised" && world.locationsFrom(move.from, presented).length > 0;
-  if (isInDoubt && to.owner !== world.self) return null;
+  const isUnconfirmed = move.stage === "promised" && world.locationsFrom(move.from, presented).length > 0;
+  if (isUnconfirmed && to.owner !== world.self) return null;
   const record = room.ledger.get(envoy)?.record;
   if (record === undefined ? isFull(room) : overridesMove(record, to)) return null;
   // An assignment is stored with a record. For an envoy that has none here, it says only where the agent is now.

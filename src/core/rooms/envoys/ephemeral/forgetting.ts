@@ -134,7 +134,7 @@ function dueEnvoys(room: EnvoysRoom, world: World): EnvoyId[] {
  * only the record here says that it has found another bolt.
  */
 function isNeeded(record: EnvoyRecord, world: World): boolean {
-  if (world.isInDoubt(record.envoy)) {
+  if (world.isSuspect(record.envoy)) {
     cover("an ephemeral machine was kept for a rollout");
     return true;
   }

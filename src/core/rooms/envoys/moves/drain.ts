@@ -26,7 +26,7 @@ import { nameOf, ownName } from "../../../roster/names.ts";
 import type { World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { offer } from "./hand-over.ts";
-import { isInDoubt, isMovable, isOfferedBack } from "./known-moves.ts";
+import { awaitsConfirmation, isMovable, isOfferedBack } from "./known-moves.ts";
 import * as refusals from "../refusals.ts";
 import { envoysLimits, refuseHandOver, type EnvoysRoom, type EnvoysContext } from "../state.ts";
 import { accepts, whyNotAccepted } from "../../accepted-bolts.ts";
@@ -162,7 +162,7 @@ export function drainReport(room: EnvoysRoom, drain: Drain | null, plan: MoveRep
 function leftToDrain(room: EnvoysRoom, world: World): number {
   const isLeft = (envoy: EnvoyId): boolean => {
     const record = room.ledger.get(envoy)?.record;
-    return !isTargetTooOld(room, envoy) && (isInDoubt(room, record, world) || isMovable(room, record, world));
+    return !isTargetTooOld(room, envoy) && (awaitsConfirmation(room, record, world) || isMovable(room, record, world));
   };
   return room.ledger.held() + [...room.ledger.expectedEnvoys()].filter(isLeft).length;
 }

@@ -37,7 +37,7 @@ interface KnownMove extends MoveNotice {
   readonly heardAt: Micros;
   readonly until: Micros;
   /** Set if it was under way, and has gone back to `promised` when a stream opened. */
-  readonly isDoubted?: true;
+  readonly isUnconfirmed?: true;
 }
 
 export interface MovingState {
@@ -49,7 +49,7 @@ export interface MovingState {
   /** When open moves are sent again, and old ones forgotten; null while none is known. */
   renewAt: Micros | null;
   /** Until when each bolt may still report moves, after its stream has opened. */
-  readonly doubtedUntil: Map<BoltId, Micros>;
+  readonly unconfirmedUntil: Map<BoltId, Micros>;
 }
 
 /** How long a notice may be on its way. */
@@ -66,7 +66,7 @@ const copyIntervals = 4;
 const sourcesMax = 4;
 
 export function nothingMoving(): MovingState {
-  return { known: new Map(), untold: new Set(), tellAt: ofMs(0), renewAt: null, doubtedUntil: new Map() };
+  return { known: new Map(), untold: new Set(), tellAt: ofMs(0), renewAt: null, unconfirmedUntil: new Map() };
 }
 
 /** What a record of this bolt says about a move; null for a grant that is no part of one. */
@@ -166,19 +166,19 @@ export function endRenamedMove(
  * A source that has just been linked may have restarted from an older disk and serve its envoys again, and a target may
  * have told of arrivals in vain. So their moves go back to `promised` until the source reports them again.
  */
-export function doubtMovesOf({ moving: { known, doubtedUntil } }: Room, bolt: BoltId, now: Micros): void {
-  doubtedUntil.set(bolt, after(now, noticeTimeout));
+export function takeMovesAsUnconfirmed({ moving: { known, unconfirmedUntil } }: Room, bolt: BoltId, now: Micros): void {
+  unconfirmedUntil.set(bolt, after(now, noticeTimeout));
   for (const [envoy, move] of known) {
     if (move.stage === "moving" && (move.from === bolt || move.to === bolt))
-      known.set(envoy, { ...move, stage: "promised", isDoubted: true });
+      known.set(envoy, { ...move, stage: "promised", isUnconfirmed: true });
   }
 }
 
 /** Whether the envoy was offered to this bolt, and the notice that its source has let it go may be on its way. */
-export function isInDoubt({ moving }: Room, record: EnvoyRecord | undefined, { now }: World): boolean {
+export function awaitsConfirmation({ moving }: Room, record: EnvoyRecord | undefined, { now }: World): boolean {
   const state = record?.state;
   const source = state?.type === "granted" && state.how === "offered" ? state.base?.owner : undefined;
-  return source !== undefined && now < (moving.doubtedUntil.get(source) ?? now);
+  return source !== undefined && now < (moving.unconfirmedUntil.get(source) ?? now);
 }
 
 /** Forgets old moves, except arrivals from a silent bolt whose last fleet still has the envoy. */
@@ -243,9 +243,9 @@ function isOpen(room: Room, move: KnownMove, world: World): boolean {
 }
 
 /** Whether the source has not reported the move again, and serves the envoy under the name that it had before. */
-function isRenameForgotten({ moving }: Room, { from, row, isDoubted }: KnownMove, world: World): boolean {
-  const isUnreported = world.links.has(from) && (moving.doubtedUntil.get(from) ?? Infinity) <= world.now;
-  const fleet = isDoubted === true && isUnreported ? world.fleetOf(from) : null;
+function isRenameForgotten({ moving }: Room, { from, row, isUnconfirmed }: KnownMove, world: World): boolean {
+  const isUnreported = world.links.has(from) && (moving.unconfirmedUntil.get(from) ?? Infinity) <= world.now;
+  const fleet = isUnconfirmed === true && isUnreported ? world.fleetOf(from) : null;
   return fleet !== null && servedRowsOf(fleet).has(row.envoy);
 }
 

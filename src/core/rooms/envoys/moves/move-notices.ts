@@ -49,7 +49,7 @@ export function noteForgotten(room: EnvoysRoom, record: EnvoyRecord, world: Worl
 
 /** A stream to this peer has opened. Either side may have lost notices. */
 export function onLinked(room: EnvoysRoom, bolt: BoltId, now: Micros): void {
-  known.doubtMovesOf(room, bolt, now);
+  known.takeMovesAsUnconfirmed(room, bolt, now);
   retellMoves(room);
 }
 

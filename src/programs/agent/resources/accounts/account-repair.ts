@@ -95,7 +95,7 @@ async function checkOwnGroup({ name, gid }: User, ctx: ResourceContext): Promise
   const isShared = accounts.localUsers().some((one) => one.gid === gid && one.name !== name);
   if (isShared || (await accounts.group(name)) !== null) return ok;
   // Its group may be one of a directory service that is down.
-  for (const key of [String(gid), name]) if ((await accounts.doubtOfMissing("group", key)) !== null) return ok;
+  for (const key of [String(gid), name]) if ((await accounts.caveatOfMissing("group", key)) !== null) return ok;
   return {
     ...changeBy({ tool: "groupadd", options: [`--gid=${gid}`], name }, `new group ${name} for its gid ${gid}`, ctx),
     pretend: () => accounts.pretendGroup(name, { name, gid, members: [] }),

@@ -130,12 +130,12 @@ export class Accounts {
    * start.
    */
   async requireMissing(kind: AccountKind, key: string, isSystem = false): Promise<void> {
-    const refusal = await this.doubtOfMissing(kind, key, isSystem);
+    const refusal = await this.caveatOfMissing(kind, key, isSystem);
     if (refusal !== null) throw refusal;
   }
 
   /** The refusal that `requireMissing` would throw; null if the account certainly does not exist. */
-  async doubtOfMissing(kind: AccountKind, key: string, isSystem = false): Promise<Refused | null> {
+  async caveatOfMissing(kind: AccountKind, key: string, isSystem = false): Promise<Refused | null> {
     if (this.#pretended[kind].has(key)) return null;
     const sources = sourcesOf(kind);
     if (this.notes.wasInDirectory(kind, key, sources)) {

@@ -110,9 +110,9 @@ async function groupsToJoin(
   for (const key of groups) {
     const group = await accounts.group(key);
     if (group === null) {
-      const doubt = await accounts.doubtOfMissing("group", key);
-      if (doubt === null) throw unknownRefusal("group", key);
-      objection ??= doubt;
+      const caveat = await accounts.caveatOfMissing("group", key);
+      if (caveat === null) throw unknownRefusal("group", key);
+      objection ??= caveat;
     } else if (accounts.isLocal("group", group.name)) {
       if (!group.members.includes(user.name)) names.push(group.name);
     } else if (!(await accounts.isMember(user, group))) {

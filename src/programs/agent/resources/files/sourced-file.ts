@@ -46,8 +46,8 @@ export async function checkSourcedFile(
     const isModeOpen = found === null && wanted.mode === null;
     if (isModeOpen && content !== null) rights = { ...rights, mode: newModeOf(resource, content) };
     const summary = (): string => {
-      const doubt = isModeOpen && content === null ? " unless it holds a private key" : "";
-      if (found === null) return `new file, ${countText(source.size, "byte")}, mode ${modeText(rights.mode)}${doubt}`;
+      const caveat = isModeOpen && content === null ? " unless it holds a private key" : "";
+      if (found === null) return `new file, ${countText(source.size, "byte")}, mode ${modeText(rights.mode)}${caveat}`;
       return [...(isSame ? [] : [contentText(found, source, content)]), ...others].join("; ");
     };
     const apply = async (): Promise<void> => {

@@ -58,7 +58,7 @@ export const aptPackages: PackageManager = {
       : null,
   checkRest,
   foresee,
-  doubtAfter,
+  caveatAfter,
   mayShare: async (resource, ctx) =>
     (await ctx.apt.offers(packageArg(resource))) ||
     ((await ctx.apt.fetchLists()) && ctx.apt.offers(packageArg(resource))),
@@ -120,7 +120,7 @@ async function changeAll(batch: Batch, foreseen: PackagePlan | null, ctx: Resour
   return [...removalLines(rest), ...(stuck.length === 0 ? [] : [`dpkg cannot finish ${stuck.join(", ")}`])];
 }
 
-async function doubtAfter(
+async function caveatAfter(
   earlier: readonly PackageResource[],
   next: PackageResource,
   { run }: ResourceContext,

@@ -28,7 +28,7 @@ export const dnfPackages: PackageManager = {
   checkProvided: async (resource, ctx) => ((await providersOf(resource, ctx)).length > 0 ? ok : null),
   checkRest,
   foresee,
-  doubtAfter: async (earlier, next, { dnf }) => {
+  caveatAfter: async (earlier, next, { dnf }) => {
     const commands = [...earlier, next].map((one) =>
       one.ensure === "absent" ? `remove ${one.name}` : `install ${specOf(one)}`,
     );

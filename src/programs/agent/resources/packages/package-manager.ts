@@ -50,8 +50,8 @@ export interface PackageManager {
   readonly checkRest: (name: string, ctx: ResourceContext) => Promise<CheckResult>;
   /** Simulates the change; null if there is nothing to do. Throws `Refused` if packages would go that must stay. */
   readonly foresee: (change: Differing, ctx: ResourceContext) => Promise<Foreseen | null>;
-  /** For a dry run: a doubt if this change cannot be combined with the earlier ones. */
-  readonly doubtAfter: (
+  /** For a dry run: a caveat if this change cannot be combined with the earlier ones. */
+  readonly caveatAfter: (
     earlier: readonly PackageResource[],
     next: PackageResource,
     ctx: ResourceContext,

@@ -85,7 +85,7 @@ test("WV-121 failures at two bolts pause the rollout, until the machines have re
   passUntilGiven(fleet, "z");
 });
 
-test("doubt ends long before a bake of a day does", () => {
+test("suspicion ends long before a bake of a day does", () => {
   const fleet = baked();
   fail(fleet, 1, "z");
   fleet.pass(5);

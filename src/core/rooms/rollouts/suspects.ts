@@ -1,11 +1,11 @@
 /**
  * Decides what a failure, a silence or a revert of one machine means. Under a strict plan it is a "trouble" at once, which
- * counts against the tolerance. Under a plan with budgets it mostly raises "doubt" first, which counts against those.
+ * counts against the tolerance. Under a plan with budgets it mostly makes it suspect first, which counts against those.
  *
- *   a run fails --> in doubt --it runs well for a few check-ins--> no doubt
+ *   a run fails --> suspect --it runs well for a few check-ins--> no suspicion
  *                            --the failure lasts, or is its third--> failed
- *   it reverts  --> in doubt --well on the base, and pushed (retries.ts)--> baking --it reverts again--> taken back
- *   it is offline --> in doubt --too many are, for too long (silence.ts)--> silent
+ *   it reverts  --> suspect --well on the base, and pushed (retries.ts)--> baking --it reverts again--> taken back
+ *   it is offline --> suspect --too many are, for too long (silence.ts)--> silent
  *
  * An early machine gets no such grace for its first run, or for silence before the end of its bake (WV-122): too few
  * machines have the version for a budget to tell a bad one from noise.
@@ -17,19 +17,19 @@ import { budgets } from "../../policy/plan.ts";
 import type { Trouble } from "../../roster/rollout-rows.ts";
 import { remember, touch } from "./disk.ts";
 import type { Scene } from "./rollout.ts";
-import type { Doubt, Watch } from "./state.ts";
+import type { Suspicion, Watch } from "./state.ts";
 import { isExcused, isExempt, wasHurtEarlier } from "./watch.ts";
 
 /** The characters of a failure that a halt quotes. */
 const detailMax = 600;
 
-/** The budget that a machine counts against; null if it is not in doubt. */
-export function doubtAbout(watch: Watch, scene: Scene): Doubt | null {
+/** The budget that a machine counts against; null if it is not suspect. */
+export function suspicionAbout(watch: Watch, scene: Scene): Suspicion | null {
   if (!scene.rollout.hasBudgets || watch.trouble !== null || isExcused(watch, scene)) return null;
   if (watch.silentSince !== null) return "silent";
   // Nothing would tell that an exempt machine has recovered.
-  const { isInDoubt = false, isRefusing = false } = watch.past;
-  return isInDoubt && (isRefusing || !isExempt(watch)) ? "failed" : null;
+  const { isInDoubt: isSuspect = false, isRefusing = false } = watch.past;
+  return isSuspect && (isRefusing || !isExempt(watch)) ? "failed" : null;
 }
 
 export function hasLasted(since: Micros | null, { world }: Scene): boolean {
@@ -131,7 +131,7 @@ function setUnwell({ room }: Scene, watch: Watch): void {
   watch.bakedAt = null;
 }
 
-/** The first trouble stays, unless it is silence. Without a detail, that of the failure which raised the doubt stays. */
+/** The first trouble stays, unless it is silence. Without a detail, that of the failure which raised the suspicion stays. */
 export function setTrouble(scene: Scene, watch: Watch, trouble: Trouble, detail = ""): void {
   setUnwell(scene, watch);
   if (hasFailed(watch)) return;

@@ -1,7 +1,7 @@
 /**
  * A dry run checks each resource against what the earlier ones would have left. Changes to files are known exactly, but
  * commands, packages and services have effects that only a real run shows. This file decides whether such an earlier
- * resource casts a "doubt" on a check, which makes its result `unknown`. A doubt is a text for operators, such as
+ * resource adds a caveat to a check, which makes its result `unknown`. A caveat is a text for operators, such as
  * "package nginx comes first and may make /etc/nginx"; null means that there is none.
  */
 import { readdirSync } from "node:fs";
@@ -30,7 +30,7 @@ const accountFiles = ["passwd", "shadow", "group", "gshadow", "subuid", "subgid"
 
 type Effects = Pick<CheckResult & { type: "differs" }, "leaves" | "packages" | "mountChange">;
 
-export class Doubts {
+export class Caveats {
   readonly #tree: PlannedTree;
   /**
    * For each sort, the id of the latest resource so far that would or might change the machine. `install` and `removal`
@@ -92,20 +92,20 @@ export class Doubts {
     if (path !== null) this.#named.set(path, resourceId(resource));
   }
 
-  /** The doubt that an earlier resource may make or remove a path that a condition asks for. */
+  /** The caveat that an earlier resource may make or remove a path that a condition asks for. */
   ofExistence(resource: Resource, path: string, isThere: boolean): string | null {
     const { install, removal, command, service } = this.#last;
     if (isThere) return mayDo(this.#related({ ...resource, dependsOn: [] }, path) ?? removal, `remove ${path}`);
     return mayDo(this.#related(resource, path) ?? install ?? command ?? service, `make ${path}`);
   }
 
-  /** The doubt that an earlier resource may create a folder that is missing now. */
+  /** The caveat that an earlier resource may create a folder that is missing now. */
   ofMissingFolder(resource: Resource, folder: string): string | null {
     const { install, command, service } = this.#last;
     return mayDo(this.#related(resource, folder) ?? install ?? command ?? service, `make ${folder}`);
   }
 
-  /** The doubt that an earlier resource may remove the cause of this failure. */
+  /** The caveat that an earlier resource may remove the cause of this failure. */
   ofFailure(resource: Resource, code: RefusalCode): string | null {
     if (hasTrait(code, "lasting")) return null;
     const { any, command, install, removal, service } = this.#last;
@@ -119,7 +119,7 @@ export class Doubts {
     return this.#ofSettings(errorOf(code).traits) ?? mayDo(other, "change this result");
   }
 
-  /** The doubt that an earlier resource may change the result of this resource's check. */
+  /** The caveat that an earlier resource may change the result of this resource's check. */
   ofCheck(resource: Resource, differs: boolean): string | null {
     if (resource.kind === "command") return this.#ofCommand(resource);
     if (resource.kind === "health") return mayDo(this.#last.any, "change this result");
@@ -158,12 +158,12 @@ export class Doubts {
     return mayDo(related ?? install ?? command, `make ${path}`);
   }
 
-  /** The doubt about whether a command would run: earlier resources may change its `creates` path or its guards. */
+  /** The caveat about whether a command would run: earlier resources may change its `creates` path or its guards. */
   #ofCommand(resource: CommandResource): string | null {
     const { creates, unless, onlyIf, cwd } = resource;
     if (creates !== null) {
-      const doubt = this.#ofPath(resource, creates);
-      if (doubt !== null || this.#tree.statusOf(creates) !== null) return doubt;
+      const caveat = this.#ofPath(resource, creates);
+      if (caveat !== null || this.#tree.statusOf(creates) !== null) return caveat;
     }
     const guards = [unless, onlyIf].flatMap((guard) => (guard === null || isConstant(guard) ? [] : [guard]));
     const { any, unseen } = this.#last;
@@ -200,7 +200,7 @@ function skeletonNames(): readonly string[] {
   return unlessRefused(() => readdirSync("/etc/skel")) ?? [];
 }
 
-/** The doubt that an earlier resource raises; none without one. */
+/** The caveat that an earlier resource raises; none without one. */
 export function mayDo(earlier: string | undefined, what: string): string | null {
   return earlier === undefined ? null : `${earlier} comes first and may ${what}`;
 }
