@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { chosenSizes, folderSizes, sizeOf } from "./src/packaging/ci/test-sizes.ts";
-import { patienceMs } from "./test/support/patience.ts";
+import { waitTimeoutMs } from "./test/support/timeouts.ts";
 
 // Node parses these certificates at every start, which then takes five times as long. Only npm downloads with them.
 const systemCertificates = "/etc/ssl/certs/ca-certificates.crt";
@@ -35,10 +35,10 @@ const shared: Options = {
   execArgv: ["--max-semi-space-size=32"],
   // There are more workers than cores, since tests also wait for sockets, disks and processes.
   maxWorkers: isSmall ? 3 : 4,
-  testTimeout: patienceMs + (isSmall ? 60_000 : 480_000),
-  hookTimeout: patienceMs + 60_000,
+  testTimeout: waitTimeoutMs + (isSmall ? 60_000 : 480_000),
+  hookTimeout: waitTimeoutMs + 60_000,
   server: { deps: { external: [/\/\.build\/(src|sim|transports)\//u] } },
-  expect: { poll: { timeout: patienceMs } },
+  expect: { poll: { timeout: waitTimeoutMs } },
   globalSetup: [".ci/ready-to-test.mjs"],
   setupFiles: [
     fileURLToPath(new URL("./test/support/property-seeds.ts", import.meta.url)),

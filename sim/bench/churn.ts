@@ -14,7 +14,7 @@ type Sizes = Readonly<Record<"machines" | "fleet" | "hourly" | "kill" | "seed", 
 
 const minuteUs = 60_000_000;
 /** Each round begins with a publish. A version that has not finished in time is replaced by one without waves. */
-const roundMin = { whole: 300, patience: 240, look: 5 } as const;
+const roundMin = { whole: 300, timeout: 240, look: 5 } as const;
 const groups = ["b1", "b2"];
 
 interface Round {
@@ -69,7 +69,7 @@ function playRound(run: ScenarioRun, says: string): Round {
     for (const { check } of problemsOf(world.processes.flatMap(checksOf))) warnings.add(check.replaceAll(" ", "_"));
     const rollout = run.bolt("b1").status()?.rollout;
     if (rollout === undefined) result ??= { end: "finished", minutes };
-    else if (minutes === roundMin.patience) {
+    else if (minutes === roundMin.timeout) {
       result = { end: `${rollout.state}_in_wave_${rollout.wave}`, minutes };
       publish({ says: `${says} at once`, now: true });
     }

@@ -7,7 +7,7 @@ import { repeated, type Report } from "./figure.ts";
 const minuteUs = 60_000_000;
 const publishMin = 30;
 /** A version has stopped once a halt for silence has stood so long, or its rollout has taken so long. */
-const patienceMin = { halted: 45, whole: 240 } as const;
+const timeoutMin = { halted: 45, whole: 240 } as const;
 const bolts = ["b1", "b2", "b3"];
 
 const harms = {
@@ -46,7 +46,7 @@ function tryVersion(machines: number, seed: number, harm?: object): { isFinished
   if (answers.get("staged") !== "published") throw new Error(`the publish got ${answers.get("staged")}`);
   let isFinished = false;
   let haltedMin = 0;
-  for (let minute = 1; minute < patienceMin.whole && haltedMin < patienceMin.halted && !isFinished; minute++) {
+  for (let minute = 1; minute < timeoutMin.whole && haltedMin < timeoutMin.halted && !isFinished; minute++) {
     const { rollout } = required(run.bolt("b1").status(), "the bolt that published is down");
     // In this further minute, a machine that was given the version just before a halt applies it.
     world.run(world.loop.nowUs + minuteUs);

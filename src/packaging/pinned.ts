@@ -32,8 +32,8 @@ export const withoutInternet = "name a mirror, or bring the folder of --cache fr
 export function pinned(cache: string, name: keyof typeof pins): string {
   const { version, files, sha512 } = pins[name];
   return cached(join(cache, `${name}-${version}`), (folder) => {
-    const impatient = ["--prefer-offline", "--fetch-retries=0", "--fetch-timeout=20000", "--loglevel=error"];
-    runTool(["npm", "pack", ...impatient, `${name}@${version}`], folder, withoutInternet);
+    const quickFailure = ["--prefer-offline", "--fetch-retries=0", "--fetch-timeout=20000", "--loglevel=error"];
+    runTool(["npm", "pack", ...quickFailure, `${name}@${version}`], folder, withoutInternet);
     const archive = join(folder, `${name}-${version}.tgz`);
     if (createHash("sha512").update(readFileSync(archive)).digest("base64") !== sha512) {
       throw buildFailed(`The registry sent another ${name} than the pinned one.`, "npm config get registry");

@@ -2,7 +2,7 @@
 import { cpSync } from "node:fs";
 import { expect, test } from "vitest";
 import { faultsOf, sharedBrowser } from "../support/browser.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 
@@ -14,7 +14,7 @@ test("the page of a duplicate has both addresses and the command for the copy", 
   const east = server("east");
   const agent = new TrialAgent(hostname);
   const copy = new TrialAgent(hostname);
-  await agent.enrollHere(await tokenOf(east, hostname), patienceMs);
+  await agent.enrollHere(await tokenOf(east, hostname), waitTimeoutMs);
   cpSync(agent.state, copy.state, { recursive: true });
   for (const machine of [agent, copy]) machine.start();
   const { page, troubles } = await signedIn(east);

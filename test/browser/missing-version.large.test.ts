@@ -6,7 +6,7 @@ import { writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { sharedBrowser } from "../support/browser.ts";
 import { PageAdmin } from "../support/page-admin.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, programs } from "../support/run-program.ts";
 import { tokenOf, TrialAgent } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
@@ -46,7 +46,7 @@ test("a lost version, a rollout that is not served and a lost base are shown, an
   await west.end("SIGKILL");
   await restart(east, config);
   const agent = new TrialAgent("web1.east.example.com");
-  await agent.enrollHere(await tokenOf(east, agent.hostname), patienceMs);
+  await agent.enrollHere(await tokenOf(east, agent.hostname), waitTimeoutMs);
   agent.start();
 
   const ann = await PageAdmin.signIn(await open(), east, "ann", "publisher");

@@ -9,7 +9,7 @@ import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
 import { expectAnswer, foundTrial } from "../../src/programs/trial/trial.ts";
 import { sharedBrowser } from "../support/browser.ts";
 import { PageAdmin } from "../support/page-admin.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, programs } from "../support/run-program.ts";
 import { sharedFleet, TrialFleet } from "../support/trial-fleet.ts";
 import { TrialAgent } from "../support/trial-agent.ts";
@@ -78,7 +78,7 @@ test("a bolt and a machine are added by the lines that the page shows once", asy
   await ann.confirm("Waiting for the machine");
   const [install = "", token = ""] = (await shownOnce()).split(" --token ");
   expect(await server("east").client().get("/bootstrap")).toContain(install);
-  await agent.enrollHere(token, patienceMs);
+  await agent.enrollHere(token, waitTimeoutMs);
   agent.start(["run"], programs.vigo);
   await ann.sees(`${hostname} checked in at west`);
   await ann.expectSound();
@@ -251,7 +251,7 @@ test("an envoy is replaced, and the next one removed", async () => {
   await expect.poll(() => agent.log()).toContain("ENVOY_REMOVED");
   await agent.end("SIGKILL");
   agent = new TrialMachine(hostname, `${agent.root}2`);
-  await agent.enrollHere((await said(`envoys token create ${hostname}`)).split("\n")[0] ?? "", patienceMs);
+  await agent.enrollHere((await said(`envoys token create ${hostname}`)).split("\n")[0] ?? "", waitTimeoutMs);
   agent.start(["run"], programs.vigo);
   await expectServedBy("west");
   await bob.visit(envoyPage);

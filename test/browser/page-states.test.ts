@@ -5,7 +5,7 @@ import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { faultsOf, sharedBrowser } from "../support/browser.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
@@ -25,7 +25,7 @@ async function publish(at: TrialServer): Promise<void> {
 /** An envoy with a run. */
 async function someEnvoy(at: TrialServer): Promise<string> {
   const agent = new TrialAgent("web1.west.example.com");
-  await agent.enrollHere(await tokenOf(at, agent.hostname), patienceMs);
+  await agent.enrollHere(await tokenOf(at, agent.hostname), waitTimeoutMs);
   agent.start();
   const runs = async (): Promise<number> => expectAnswer(await at.ask("runs", {}), "runs").runs.length;
   await expect.poll(runs).toBeGreaterThan(0);

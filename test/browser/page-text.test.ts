@@ -5,7 +5,7 @@ import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { sharedBrowser } from "../support/browser.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
@@ -33,7 +33,7 @@ async function publish(at: TrialServer, says: string): Promise<void> {
 
 async function failedEnvoy(at: TrialServer): Promise<string> {
   const agent = new TrialAgent("web1.east.example.com");
-  await agent.enrollHere(await tokenOf(at, agent.hostname), patienceMs);
+  await agent.enrollHere(await tokenOf(at, agent.hostname), waitTimeoutMs);
   agent.start();
   const failed = async (): Promise<number> => {
     return expectAnswer(await at.ask("runs", { status: "failed" }), "runs").runs.length;

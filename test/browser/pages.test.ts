@@ -5,7 +5,7 @@ import type { Page } from "playwright-core";
 import { expect, test, vi } from "vitest";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { faultsOf, sharedBrowser } from "../support/browser.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
@@ -19,7 +19,7 @@ test("a link opens the pages, whose numbers are those of the REST API", async ()
   const east = server("east");
   const west = server("west");
   const agent = new TrialAgent(hostname);
-  await agent.enrollHere(await tokenOf(west, hostname), patienceMs);
+  await agent.enrollHere(await tokenOf(west, hostname), waitTimeoutMs);
   agent.start();
   const { page, troubles } = await signedIn(east);
   const envoysOfWest = async (): Promise<number> => {
@@ -81,7 +81,7 @@ test("what happens on a machine is told by page, REST and vigocli of each bolt, 
   writeFileSync(join(stacks, "configcrates", "motd.vgo"), "resources: [{file: /motd, content: hello}]\n");
   expect(await cli(east, ["config", "publish", "--yes"])).toMatchObject({ code: 0 });
   const agent = new TrialAgent("db1.north.example.com");
-  await agent.enrollHere(await tokenOf(north, agent.hostname), patienceMs);
+  await agent.enrollHere(await tokenOf(north, agent.hostname), waitTimeoutMs);
   agent.start();
   const pages = await Promise.all([east, west, north].map(async (at) => ({ at, page: (await signedIn(at)).page })));
   for (const { page } of pages) await page.goto(new URL("/envoys", page.url()).href);
@@ -90,7 +90,7 @@ test("what happens on a machine is told by page, REST and vigocli of each bolt, 
       await expect.poll(() => shownCounts(page)).toMatchObject(counts);
       // Both are read anew, since an envoy may go offline meanwhile.
       const expectEqual = async (): Promise<void> => expect(await shownCounts(page)).toEqual(await toldCounts(at));
-      await vi.waitFor(expectEqual, { timeout: patienceMs });
+      await vi.waitFor(expectEqual, { timeout: waitTimeoutMs });
     }
   };
   await expectEverywhere({ failed: 0, converged: 1 });
@@ -120,7 +120,7 @@ test("AC-2 AC-5 a viewer's page says which role a part needs, and is signed out 
 test("the machines of a system or an old kernel are found in three steps, at another bolt and on a narrow screen", async () => {
   const name = "db2.north.example.com";
   const agent = new TrialAgent(name);
-  await agent.enrollHere(await tokenOf(server("north"), name), patienceMs);
+  await agent.enrollHere(await tokenOf(server("north"), name), waitTimeoutMs);
   mkdirSync(join(agent.root, "etc"), { recursive: true });
   writeFileSync(join(agent.root, "etc", "os-release"), 'ID="<b>plan9"\nVERSION_ID=4\n');
   agent.start();

@@ -7,7 +7,7 @@ import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
 import { eventually, expectAnswer } from "../../src/programs/trial/trial.ts";
 import { sharedBrowser } from "../support/browser.ts";
 import { PageAdmin } from "../support/page-admin.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, programs } from "../support/run-program.ts";
 import { tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
@@ -37,7 +37,7 @@ async function publish(gzip: string, load: string): Promise<void> {
 function counted(filter: object, count: number): Promise<void> {
   const holds = async (): Promise<boolean> =>
     expectAnswer(await server("east").ask("envoy-counts", filter), "envoy-counts").total === count;
-  return eventually(holds, patienceMs, () => `not ${count} envoys with ${JSON.stringify(filter)}`);
+  return eventually(holds, waitTimeoutMs, () => `not ${count} envoys with ${JSON.stringify(filter)}`);
 }
 
 /** Version 2 changes a line on web3 and breaks db1. web4 is off and misses it, cache1 has no line, west is drained. */
@@ -46,7 +46,7 @@ beforeAll(async () => {
   for (const hostname of [web3, web4, db1, cache1]) {
     const machine = new TrialMachine(hostname, join(server("north").folder, hostname));
     machines.set(hostname, machine);
-    await machine.enrollHere(await tokenOf(server("north"), hostname), patienceMs);
+    await machine.enrollHere(await tokenOf(server("north"), hostname), waitTimeoutMs);
     machine.start(["run"], programs.vigo);
   }
   await counted({}, 4);

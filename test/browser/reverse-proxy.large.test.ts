@@ -8,7 +8,7 @@ import { parse, stringify } from "yaml";
 import { openTls } from "../../src/adapters/crypto/tls.ts";
 import { processHost } from "../../src/programs/cli/host.ts";
 import { sharedBrowser } from "../support/browser.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, cliHere, programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { sharedFleet, TrialFleet } from "../support/trial-fleet.ts";
@@ -67,7 +67,7 @@ async function startNginx(change = (recipe: string): string => recipe): Promise<
     nginx.kill("SIGKILL");
     await ended;
   });
-  await expect.poll(() => processHost.dial("127.0.0.1", port, patienceMs), { timeout: patienceMs }).toBe(true);
+  await expect.poll(() => processHost.dial("127.0.0.1", port, waitTimeoutMs), { timeout: waitTimeoutMs }).toBe(true);
   return folder;
 }
 
@@ -92,7 +92,7 @@ test("AM-103 vigocli, the API and live pages work through nginx, and the server 
   let feed = "";
   page.on("websocket", (socket) => socket.on("framereceived", ({ payload }) => void (feed += String(payload))));
   await page.goto(`${origin}/access`);
-  await expect.poll(() => feed, { timeout: patienceMs }).not.toBe("");
+  await expect.poll(() => feed, { timeout: waitTimeoutMs }).not.toBe("");
   const headers = { authorization: `Bearer ${adminToken()}`, "x-forwarded-for": "192.0.2.66" };
   const made = await askerOf(port)("POST", "/api/v1/auth/tokens", headers, { name: "newcomer", role: "viewer" });
   expect(made).toMatchObject({ status: 200 });

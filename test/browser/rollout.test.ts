@@ -6,7 +6,7 @@ import { writeBadStacks, writeTrialStacks } from "../../src/programs/trial/trial
 import { expectAnswer } from "../../src/programs/trial/trial.ts";
 import { sharedBrowser } from "../support/browser.ts";
 import { PageAdmin } from "../support/page-admin.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { tokenOf, TrialAgent } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 
@@ -19,7 +19,7 @@ test("a halt shows with its cause, and the rollout is resumed, halted, freed of 
   expectAnswer(await east.ask("config-publish", {}), "published");
   for (const name of ["web1", "db1"]) {
     const agent = new TrialAgent(`${name}.west.example.com`);
-    await agent.enrollHere(await tokenOf(east, agent.hostname), patienceMs);
+    await agent.enrollHere(await tokenOf(east, agent.hostname), waitTimeoutMs);
     agent.start();
   }
   await expect.poll(() => east.ask("envoy-counts", { status: "converged" })).toMatchObject({ total: 2 });

@@ -4,7 +4,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } fr
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { TrialAgent, metricOf, tokenOf } from "../support/trial-agent.ts";
 import { cli, expectRefused } from "../support/run-program.ts";
 import { TrialFleet, sharedFleet } from "../support/trial-fleet.ts";
@@ -14,7 +14,7 @@ const server = sharedFleet({ names: ["east", "west"], interval: "1s", multicast:
 
 async function enrolled(at: TrialServer, hostname: string): Promise<TrialAgent> {
   const agent = new TrialAgent(hostname);
-  await agent.enrollHere(await tokenOf(at, hostname), patienceMs);
+  await agent.enrollHere(await tokenOf(at, hostname), waitTimeoutMs);
   return agent;
 }
 

@@ -14,7 +14,7 @@ import { signAssignment, signReceipt } from "../../src/core/wire/statements.ts";
 import { AgentConnection } from "../../transports/grpc/agent-connection.ts";
 import { AgentPort } from "../support/agent-port.ts";
 import { newSigner } from "../support/peer-ends.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { expectRefused, type Ended } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
@@ -53,7 +53,7 @@ test("TR-19 T30 another agent's place, a replayed check-in, too much: nothing is
   const line = await AgentConnection.connect({
     door,
     tls: envoyTlsOf(key),
-    connectMs: patienceMs,
+    connectMs: waitTimeoutMs,
     onPush: () => undefined,
     onDown: () => undefined,
   });
@@ -71,12 +71,12 @@ test("TR-19 T30 another agent's place, a replayed check-in, too much: nothing is
     fallback: 0,
     push: 0,
   } as const;
-  const replayed = await line.unary("CheckIn", encodeAgentRequest({ ...asked, receipt: place.receipt }), patienceMs);
+  const replayed = await line.unary("CheckIn", encodeAgentRequest({ ...asked, receipt: place.receipt }), waitTimeoutMs);
   expect(replayed.ok ? decodeAgentReply(replayed.reply, signatures) : replayed).toMatchObject({
     type: "refused",
     refusal: { code: "STATEMENT_INVALID" },
   });
-  const bare = await line.unary("CheckIn", encodeAgentRequest({ ...asked, receipt: null }), patienceMs);
+  const bare = await line.unary("CheckIn", encodeAgentRequest({ ...asked, receipt: null }), waitTimeoutMs);
   expect(bare.ok ? decodeAgentReply(bare.reply, signatures) : bare).toMatchObject({ type: "show" });
   const huge = await line.unary("ReportRun", new Uint8Array(70_000).fill(26), 5_000);
   expect(huge).toMatchObject({ ok: false });

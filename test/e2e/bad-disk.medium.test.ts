@@ -23,7 +23,7 @@ import {
   seeEachOther,
   type TrialServer,
 } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, expectRefusalLine, expectRefused } from "../support/run-program.ts";
 import { refusedOpening } from "../support/refused-opening.ts";
 import { refusedStart } from "../support/refused-start.ts";
@@ -147,14 +147,14 @@ test.skipIf(!canMount)("SV-33 T52 T53 disks that take writes again: the servers 
   }
   await eventually(
     () => seeEachOther([east, west]),
-    patienceMs,
+    waitTimeoutMs,
     () => "they do not see each other",
   );
   expectAnswer(await west.ask("invite", {}), "invited");
   const held = given.reduce((sum, one) => sum + one.given, before + 1);
   await eventually(
     async () => (await inviteCount(east)) === held,
-    patienceMs,
+    waitTimeoutMs,
     () => "invites that were given out are gone",
   );
   expect(await Promise.all([east.end(), west.end()])).toEqual([0, 0]);
@@ -171,7 +171,7 @@ test("SV-33 a server that begins anew stays in its folder, though server.yaml na
   const says = (what: string): Promise<void> =>
     eventually(
       () => Promise.resolve(east.log().includes(what)),
-      patienceMs,
+      waitTimeoutMs,
       () => east.log(),
     );
   await says('"msg":"reloaded"');
@@ -201,7 +201,7 @@ async function servesOn(east: TrialServer, west: TrialServer): Promise<void> {
     const seen = status.bolts.find(({ name }) => name === "east");
     return seen !== undefined && !seen.marks.includes("stale") && (seen.ageMs ?? Infinity) < 1_000;
   };
-  await eventually(isHeard, patienceMs, () => "east is not heard any more");
+  await eventually(isHeard, waitTimeoutMs, () => "east is not heard any more");
 }
 
 test.skipIf(!canMount)("SV-13 T52 nothing starts on a full disk or a read-only one, or changes it", async () => {

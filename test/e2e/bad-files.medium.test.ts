@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from
 import { join } from "node:path";
 import { eventually, expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import type { StatusJson } from "../../src/adapters/status/status-json.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cliHere, expectRefusalLine, runProgram, type Ended } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
@@ -158,7 +158,7 @@ async function reloadRefused(server: TrialServer, text: string | Uint8Array): Pr
   server.signal("SIGHUP");
   await eventually(
     () => Promise.resolve(refusals() > before),
-    patienceMs,
+    waitTimeoutMs,
     () => server.log(),
   );
 }
@@ -171,7 +171,7 @@ test("SV-5 T47 a running server given any of them goes on with the config it has
   // The PROFILE that follows founding is part of the digest.
   await eventually(
     async () => (await statusOf()).bolts[0]?.version !== null,
-    patienceMs,
+    waitTimeoutMs,
     () => east.log(),
   );
   const before = await statusOf();
@@ -183,7 +183,7 @@ test("SV-5 T47 a running server given any of them goes on with the config it has
   east.signal("SIGHUP");
   await eventually(
     async () => (await statusOf()).bolts[0]?.patterns.includes("*.orient.example.com") === true,
-    patienceMs,
+    waitTimeoutMs,
     () => east.log(),
   );
 });

@@ -12,7 +12,7 @@ import { eventually, expectAnswer, freePort, seeEachOther, type TrialServer } fr
 import { datagramKeys, frameDatagram, unframeDatagram, type DatagramKeys } from "../../src/core/wire/datagram.ts";
 import { decodeFrame, encodeFrame } from "../../src/core/wire/frames.ts";
 import { drawProcess, makeHello } from "../../transports/grpc/hello.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { asking, newSigner, signatures } from "../support/peer-ends.ts";
 import { dialRaw } from "../support/raw-peer.ts";
 import { refusedStart } from "../support/refused-start.ts";
@@ -56,7 +56,7 @@ async function calmPair(): Promise<readonly [TrialServer, TrialServer]> {
       const { equal, complete } = expectAnswer(await east.ask("verify", {}), "verify");
       return equal && complete;
     },
-    patienceMs,
+    waitTimeoutMs,
     () => "the rosters differ",
   );
   return [east, west];
@@ -70,7 +70,7 @@ function groupPort(): number {
 async function allFresh(servers: readonly TrialServer[]): Promise<void> {
   await eventually(
     () => seeEachOther(servers),
-    patienceMs,
+    waitTimeoutMs,
     () => servers.map((server) => server.log()).join("\n"),
   );
 }
@@ -107,7 +107,7 @@ async function countsRise(server: TrialServer, reasons: readonly string[], say: 
       now = await metric(server, rejected);
       return reasons.every(rose);
     },
-    patienceMs,
+    waitTimeoutMs,
     () => `not counted: ${reasons.filter((reason) => !rose(reason)).join(", ")}; ${JSON.stringify([...now])}`,
   );
 }
@@ -261,7 +261,7 @@ test("SV-14 T45 T47 noise and bad requests at the API port: each is told its cod
   // Whoever only begins a connection loses it.
   await eventually(
     () => Promise.resolve(slow.every(({ closed }) => closed)),
-    patienceMs,
+    waitTimeoutMs,
     () => `${slow.filter(({ closed }) => !closed).length} are still open`,
   );
   expect(await stateOf(east)).toEqual(before);
@@ -290,7 +290,7 @@ test("SV-18 T45 idle connections use up every descriptor: the server goes on, an
   for (let count = 0; count < 5; count++) east.signal("SIGHUP");
   await eventually(
     () => Promise.resolve(held.every(({ closed }) => closed)),
-    patienceMs,
+    waitTimeoutMs,
     () => "connections stay open",
   );
   await allFresh([east, west]);

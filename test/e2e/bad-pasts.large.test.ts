@@ -7,7 +7,7 @@ import { fingerprintOf } from "../../src/programs/server/server-context.ts";
 import { issueLicense, makeAuthority, type IssueOptions } from "../../src/adapters/license/license-work.ts";
 import { TrialServer, eventually, expectAnswer, freePort, seeEachOther } from "../../src/programs/trial/trial.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, expectRefusalLine, programs } from "../support/run-program.ts";
 import { openDatabaseAt } from "../support/store-disks.ts";
 import { refusedOpening } from "../support/refused-opening.ts";
@@ -136,7 +136,7 @@ test("a smaller license that was installed to follow is in force when the larger
   east.signal("SIGUSR2");
   await eventually(
     async () => (await nodes()) === 40,
-    patienceMs,
+    waitTimeoutMs,
     () => east.log(),
   );
 });
@@ -167,7 +167,7 @@ test("LI-7 T28 T56 an expired license, then a clock set back: the server starts 
     // A server that was away for less than stale_after is fresh at once, with what was heard before it stopped.
     await eventually(
       async () => (await seeEachOther([east, west])) && Math.abs((await skewOf(east, "west")) - ahead) < 60_000,
-      patienceMs,
+      waitTimeoutMs,
       () => `not fresh, or not seen with a clock that differs by ${ahead} ms`,
     );
   }
@@ -207,7 +207,7 @@ async function agree(asked: TrialServer, all: readonly TrialServer[]): Promise<v
       const { equal, complete } = expectAnswer(await asked.ask("verify", {}), "verify");
       return equal && complete && (await seeEachOther(all));
     },
-    patienceMs,
+    waitTimeoutMs,
     () => all.map((server) => server.log()).join("\n"),
   );
 }
@@ -260,7 +260,7 @@ test("GS-14 T12 one identity that runs twice shows as duplicate on every bolt, a
   };
   await eventually(
     async () => (await isMarked(west)) && (await isMarked(east)) && (await isMarked(clone)),
-    patienceMs,
+    waitTimeoutMs,
     () => [west, east, clone].map((server) => server.log()).join("\n"),
   );
   const { status } = expectAnswer(await west.ask("status", {}), "status");
@@ -268,7 +268,7 @@ test("GS-14 T12 one identity that runs twice shows as duplicate on every bolt, a
   const evidence = (): Promise<string> => cli(west, ["spanner", "evidence", "east"]).then(({ out }) => out);
   await eventually(
     async () => /^(?:in )?\d+ \w+ +east +duplicate: /mu.test(await evidence()),
-    patienceMs,
+    waitTimeoutMs,
     () => "west kept no evidence",
   );
 });

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, type Ended } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
@@ -12,7 +12,7 @@ import { freePort } from "../../src/programs/trial/trial.ts";
 
 function sh(script: string, cwd: string): Promise<Ended> {
   return new Promise((resolve) => {
-    const child = execFile("sh", ["-c", script], { cwd, timeout: patienceMs }, (_error, out, err) => {
+    const child = execFile("sh", ["-c", script], { cwd, timeout: waitTimeoutMs }, (_error, out, err) => {
       resolve({ code: child.exitCode ?? -1, out, err });
     });
   });

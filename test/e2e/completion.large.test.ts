@@ -11,7 +11,7 @@ import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
 import { openTls } from "../../src/adapters/crypto/tls.ts";
 import { accessTokens, webOptions } from "../support/web-options.ts";
 import { boltReport, east, statusReport } from "../support/cli-world.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { hasProgram, openTerminal } from "../support/shell.ts";
 import { programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
@@ -75,7 +75,7 @@ async function homeWithServer(): Promise<Home & { readonly server: string }> {
 /** What vigocli answers to a shell: a line each, and at the end what the shell is to do. */
 function complete({ folder, environment }: Home, words: readonly string[]): Promise<string[]> {
   return new Promise((resolve, reject) => {
-    const options = { cwd: folder, env: environment, timeout: patienceMs };
+    const options = { cwd: folder, env: environment, timeout: waitTimeoutMs };
     execFile("vigocli", ["complete", "--", ...words], options, (error, out, err) => {
       if (error !== null || err !== "") return reject(new Error(error?.message ?? err));
       resolve(out.trim().split("\n"));
@@ -162,7 +162,7 @@ test.skipIf(!hasProgram("fish"))("fish completes what it is asked for", async ()
   const ask = (line: string): Promise<string> =>
     new Promise((resolve, reject) => {
       const script = `vigocli completion fish | source; complete -C '${line}'`;
-      const options = { cwd: at.folder, env: at.environment, timeout: patienceMs };
+      const options = { cwd: at.folder, env: at.environment, timeout: waitTimeoutMs };
       execFile("fish", ["--no-config", "-c", script], options, (error, out) => {
         if (error !== null) return reject(new Error(error.message));
         resolve(out);

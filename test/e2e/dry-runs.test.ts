@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
@@ -32,12 +32,12 @@ test("RS-4 a machine tells what live, kept and unpublished policies would do, an
     expectAnswer(await west.ask("config-publish", {}), "published");
   }
   write(east, "three");
-  await agent.enrollHere(await tokenOf(west, agent.hostname), patienceMs);
+  await agent.enrollHere(await tokenOf(west, agent.hostname), waitTimeoutMs);
   const before = files();
   expect((await agent.vigo("run", "--dry-run")).out).toMatch(/version 2, the live policy.*\+two.*1 would change/su);
   expect(files()).toBe(before);
   await expect
-    .poll(() => askOn(agent.hostname), { timeout: patienceMs })
+    .poll(() => askOn(agent.hostname), { timeout: waitTimeoutMs })
     .toMatchObject({ refusal: { code: "ENVOY_OFFLINE" } });
   expect(await askOn("nobody.example.com")).toMatchObject({ refusal: { code: "ENVOY_UNKNOWN" } });
   expect(await askOn(agent.hostname, false)).toMatchObject({ refusal: { code: "REQUEST_INVALID" } });

@@ -10,7 +10,7 @@ import {
   type TrialServer,
 } from "../../src/programs/trial/trial.ts";
 import { managedFile, writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { refusedStart } from "../support/refused-start.ts";
 import { cli, expectRefusalLine, vigocli } from "../support/run-program.ts";
 import { TrialAgent, metricOf, tokenOf } from "../support/trial-agent.ts";
@@ -73,7 +73,7 @@ test("GR-2 GR-5 PO-14 from one server to two: agents and policy come along, and 
   await fleet.start("east");
   const agents = ["web1.west.example.com", "db1.anywhere.example.org"].map((hostname) => new TrialAgent(hostname));
   for (const agent of agents) {
-    await agent.enrollHere(await tokenOf(east, agent.hostname), patienceMs);
+    await agent.enrollHere(await tokenOf(east, agent.hostname), waitTimeoutMs);
     agent.start();
   }
   await streams(east, 2);
@@ -92,7 +92,7 @@ test("GR-2 GR-5 PO-14 from one server to two: agents and policy come along, and 
   expectAnswer(await west.ask("join", { code: invited.code ?? "" }), "joined");
   await eventually(
     () => seeEachOther([east, west]),
-    patienceMs,
+    waitTimeoutMs,
     () => "they do not see each other",
   );
   await expect.poll(() => versions(west)).toEqual([1, 1]);

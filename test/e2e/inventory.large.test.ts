@@ -9,7 +9,7 @@ import { sampleFacts } from "../../src/core/policy/facts.ts";
 import { inventoryText, type InventoryHost } from "../../src/programs/admin-api/inventory/formats.ts";
 import { gatherFacts } from "../../src/programs/agent/machine-facts.ts";
 import { expectAnswer } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { runPrometheus } from "../support/prometheus.ts";
 import { cli, programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
@@ -61,7 +61,7 @@ test("FA-107 Ansible and Prometheus read the whole fleet at one bolt, also while
   const { address, nodename } = gatherFacts(null);
   for (const agent of [new TrialAgent(db), new TrialAgent(web)]) {
     put(agent.root, "etc/os-release", `ID=debian\nVERSION_CODENAME="${jinja}"\n`);
-    await agent.enrollHere(await tokenOf(east, agent.hostname), patienceMs);
+    await agent.enrollHere(await tokenOf(east, agent.hostname), waitTimeoutMs);
     agent.start();
     await expect.poll(() => readFileSync(join(agent.root, "own"), "utf8")).toBe(nodename);
   }

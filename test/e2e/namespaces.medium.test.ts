@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { eventually } from "../../src/programs/trial/trial.ts";
 import { foundSpanner, Site } from "../support/namespace-site.ts";
 import { Network } from "../support/namespaces.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 
 function sees(site: Site, name: string): readonly string[] {
@@ -22,7 +22,7 @@ test("GS-7 three machines: multicast between them, one cut off, told so on both 
   await foundSpanner([east, west, north], folder);
   const logs = (): string => sites.map((site) => site.log()).join("\n");
   const becomes = (isSo: () => boolean, why: () => string): Promise<void> =>
-    eventually(() => Promise.resolve(isSo()), patienceMs, why);
+    eventually(() => Promise.resolve(isSo()), waitTimeoutMs, why);
   for (const site of sites) site.watch();
   const isWhole = (): boolean =>
     sites.every(({ status }) => {

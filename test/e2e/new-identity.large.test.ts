@@ -3,7 +3,7 @@ import { afterEach, expect, test } from "vitest";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually, expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, expectRefused, vigocli } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
@@ -25,7 +25,7 @@ async function keyOf(server: TrialServer): Promise<string> {
 async function becomes(server: TrialServer, phase: string): Promise<void> {
   await eventually(
     async () => (await phaseOf(server)) === phase,
-    patienceMs,
+    waitTimeoutMs,
     () => `${server.name} is not ${phase}:\n${server.log()}`,
   );
 }
@@ -39,7 +39,7 @@ test("SY-14 PL-26 a removed server gets a new key, is unadmitted and joins; a me
   const west = fleet.server("west");
   const old = await keyOf(west);
   const agent = new TrialAgent("web1.west.example.com");
-  await agent.enrollHere(await tokenOf(east, agent.hostname), patienceMs);
+  await agent.enrollHere(await tokenOf(east, agent.hostname), waitTimeoutMs);
 
   expectRefused(await vigocli(west, renew), "DATA_DIR_BUSY", 6);
   await west.end();

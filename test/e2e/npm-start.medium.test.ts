@@ -4,7 +4,7 @@ import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 
@@ -23,7 +23,7 @@ function startNpm(...args: string[]): Started {
 }
 
 async function says({ output }: Started, text: string): Promise<void> {
-  await eventually(() => Promise.resolve(output().includes(text)), patienceMs, output, 10);
+  await eventually(() => Promise.resolve(output().includes(text)), waitTimeoutMs, output, 10);
 }
 
 /** The processes of servers and agents whose folder the output names. */

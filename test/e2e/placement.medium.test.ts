@@ -4,7 +4,7 @@ import type { VerbInput, VerbName } from "../../src/programs/admin-api/verbs.ts"
 import { StateDir } from "../../src/programs/agent/state-dir.ts";
 import type { Placement } from "../../src/core/fleet-model/placement.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli } from "../support/run-program.ts";
 import { TrialAgent, metricOf, tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
@@ -19,7 +19,7 @@ test("PL-10 PL-11 PL-16 PL-19 DR-1 T38 a dead bolt, its return, a reassign, a dr
   const hostnames = ["web1.west.example.com", "web2.west.example.com", "db1.east.example.com"];
   const agents = hostnames.map((hostname) => new TrialAgent(hostname));
   for (const agent of agents) {
-    await agent.enrollHere(await tokenOf(north, agent.hostname), patienceMs);
+    await agent.enrollHere(await tokenOf(north, agent.hostname), waitTimeoutMs);
     agent.start();
   }
   const [web1, , db1] = agents as [TrialAgent, TrialAgent, TrialAgent];
@@ -70,7 +70,7 @@ test("PL-26 a removed server that runs on tells its agents so, and the others ta
   const [east, west, north] = names.map((name) => fleet.server(name)) as [TrialServer, TrialServer, TrialServer];
   const agents = ["web1", "web2"].map((name) => new TrialAgent(`${name}.west.example.com`));
   for (const agent of agents) {
-    await agent.enrollHere(await tokenOf(north, agent.hostname), patienceMs);
+    await agent.enrollHere(await tokenOf(north, agent.hostname), waitTimeoutMs);
     agent.start();
   }
   const servedBy = (server: TrialServer): Promise<number> => metricOf(server, 'vigo_nodes_total{state="all"}');
@@ -95,7 +95,7 @@ test("PL-11 PL-5 T51 servers killed while they hand envoys over: each is served 
   const [east, west, north] = names.map((name) => fleet.server(name)) as [TrialServer, TrialServer, TrialServer];
   const agents = ["web1", "web2", "web3", "web4"].map((name) => new TrialAgent(`${name}.west.example.com`));
   for (const agent of agents) {
-    await agent.enrollHere(await tokenOf(north, agent.hostname), patienceMs);
+    await agent.enrollHere(await tokenOf(north, agent.hostname), waitTimeoutMs);
     agent.start();
   }
   const settled = (): Promise<void> =>

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, st
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { eventually, expectAnswer, seeEachOther, type TrialServer } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, type Ended } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
@@ -34,7 +34,7 @@ async function versions(server: TrialServer): Promise<(number | null)[]> {
 async function everyoneServes(by: TrialServer, version: number): Promise<void> {
   await eventually(
     async () => (await versions(by)).every((served) => served === version),
-    patienceMs,
+    waitTimeoutMs,
     () => `not everyone serves version ${version}`,
   );
 }
@@ -54,7 +54,7 @@ async function machinesOf(names: readonly string[], at: TrialServer): Promise<Tr
     names.map(async (name) => {
       const agent = new TrialAgent(`web1.${name}.example.com`);
       mkdirSync(join(agent.root, "etc"));
-      await agent.enrollHere(token, patienceMs);
+      await agent.enrollHere(token, waitTimeoutMs);
       agent.start();
       return agent;
     }),
@@ -151,7 +151,7 @@ test("CL-17 EV-6 QU-2 one publishes, all serve it; machines heal, server or not"
   const north = fleet.server("north");
   await eventually(
     () => seeEachOther([east, west, north]),
-    patienceMs,
+    waitTimeoutMs,
     () => "they do not see each other",
   );
   write(east, "hello", "  - command: x\n    rum: y\n");

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { required } from "../../src/core/kernel/assert.ts";
 import { processHost } from "../../src/programs/cli/host.ts";
 import { run } from "../support/cli-world.ts";
-import { longTest, patienceMs } from "../support/patience.ts";
+import { longTest, waitTimeoutMs } from "../support/timeouts.ts";
 import { programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { metricOf, tokenOf, TrialAgent } from "../support/trial-agent.ts";
@@ -40,7 +40,7 @@ test("a bad version halts at its canary and is aborted, and a fix reaches all", 
   for (const folder of ["configcrates", "files"]) mkdirSync(join(home, "stacks", folder), { recursive: true });
   write("envoys.vgo", '- {match: "*", crates: [a]}');
   for (const agent of agents) {
-    await agent.enrollHere(await tokenOf(server("east"), agent.hostname), patienceMs);
+    await agent.enrollHere(await tokenOf(server("east"), agent.hostname), waitTimeoutMs);
     agent.start();
   }
   await expect.poll(() => cli("envoys list --source fanout")).toMatch(/(online.*){3}/su);

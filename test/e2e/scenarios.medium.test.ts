@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { longTest } from "../support/patience.ts";
+import { longTest } from "../support/timeouts.ts";
 import { root, runsOf, vigosim } from "../support/run-vigosim.ts";
 
 /** Every eighth scenario: all would take minutes more, and find what differs between engines no sooner. */

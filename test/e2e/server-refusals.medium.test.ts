@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { connect } from "node:tls";
 import { AdminClient } from "../../src/programs/admin-api/client.ts";
 import { eventually, expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { refusedStart } from "../support/refused-start.ts";
 import { expectRefusalLine, programs } from "../support/run-program.ts";
 import { TrialFleet, sharedFleet } from "../support/trial-fleet.ts";
@@ -62,7 +62,7 @@ test.skipIf(process.geteuid?.() !== 0)(
         return false;
       }
     };
-    await eventually(isReady, patienceMs, () => `the server does not start; exit code ${child.exitCode}`);
+    await eventually(isReady, waitTimeoutMs, () => `the server does not start; exit code ${child.exitCode}`);
   },
 );
 
@@ -91,7 +91,7 @@ test("AM-1 health for all; the token for everything else; a wrong pin is told be
   expect(await good.get("/metrics")).toContain("vigo_roster_rows");
   expect(await good.get("/api/v1/openapi.json")).toContain("/api/v1/spanner/status");
   const pin = server.pin();
-  const stranger = new AdminClient({ server: server.url, trust: { pin }, token: "wrong", timeoutMs: patienceMs });
+  const stranger = new AdminClient({ server: server.url, trust: { pin }, token: "wrong", timeoutMs: waitTimeoutMs });
   expect(await stranger.get("/healthz")).toContain("true");
   expect(await stranger.get("/metrics")).toContain("UNAUTHORISED");
   expect(await stranger.ask("status", {})).toMatchObject({ refusal: { code: "UNAUTHORISED" } });
@@ -100,7 +100,7 @@ test("AM-1 health for all; the token for everything else; a wrong pin is told be
     server: server.url,
     trust: { pin: "0".repeat(64) },
     token: "x",
-    timeoutMs: patienceMs,
+    timeoutMs: waitTimeoutMs,
   });
   await expect(fooled.ask("status", {})).rejects.toMatchObject({ refusal: { code: "PIN_MISMATCH" } });
 });
@@ -116,14 +116,14 @@ test("SV-5 SIGHUP: new patterns become a CLAIM, a broken file changes nothing", 
   server.signal("SIGHUP");
   await eventually(
     async () => (await patterns()).includes("*.orient.example.com"),
-    patienceMs,
+    waitTimeoutMs,
     () => server.log(),
   );
   writeFileSync(server.configFile, text.replace("mode: spanner", "mode: joiner"));
   server.signal("SIGHUP");
   await eventually(
     () => Promise.resolve(server.log().includes("nothing was changed")),
-    patienceMs,
+    waitTimeoutMs,
     () => server.log(),
   );
   expect(await patterns()).toEqual(["*.orient.example.com"]);
@@ -146,7 +146,7 @@ test("SIGHUP: a new certificate is shown at both ports, in identity and in invit
       after = await pinAt(grpcPort);
       return after !== before && (await told().catch(() => before)) === after;
     },
-    patienceMs,
+    waitTimeoutMs,
     () => server.log(),
   );
   const { bundle } = expectAnswer(await server.ask("invite", { ttl: "1h" }), "invited");
@@ -165,7 +165,7 @@ test("SV-5 SIGHUP: a new certificate is shown to nobody while something else is 
   server.signal("SIGHUP");
   await eventually(
     () => Promise.resolve(refusals() > told),
-    patienceMs,
+    waitTimeoutMs,
     () => server.log(),
   );
   expect(await pinAt(server.grpcPort)).toBe(before);
@@ -173,7 +173,7 @@ test("SV-5 SIGHUP: a new certificate is shown to nobody while something else is 
   server.signal("SIGHUP");
   await eventually(
     async () => (await pinAt(server.grpcPort)) !== before,
-    patienceMs,
+    waitTimeoutMs,
     () => server.log(),
   );
 });
@@ -196,7 +196,7 @@ test("T56 SIGHUP: whatever is wrong with TLS or license is logged with code, val
         .find((line) => line.includes(`"${code}"`));
     await eventually(
       () => Promise.resolve(told() !== undefined),
-      patienceMs,
+      waitTimeoutMs,
       () => server.log(),
     );
     expect(JSON.parse(told() ?? "")).toMatchObject({
@@ -215,7 +215,7 @@ test("SV-6 T54 a HUP while it starts is obeyed and not its end, a TERM ends it i
   const says = (text: string): Promise<void> =>
     eventually(
       () => Promise.resolve(server.log().includes(text)),
-      patienceMs,
+      waitTimeoutMs,
       () => server.log(),
       2,
     );

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { fileLimits } from "../../src/core/policy/file-source.ts";
 import { expectAnswer } from "../../src/programs/trial/trial.ts";
 import { digestOf, testFile } from "../support/file-sources.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
@@ -21,7 +21,7 @@ test("FI-10 a file reaches a machine with its publisher gone, and is repaired wi
   writeFileSync(join(stacks, "configcrates/web.vgo"), "resources: [{file: /image, source: files/image}]\n");
   writeFileSync(join(stacks, source.path), bytes);
   const agent = new TrialAgent("web1.west.example.com");
-  await agent.enrollHere(await tokenOf(west, agent.hostname), patienceMs);
+  await agent.enrollHere(await tokenOf(west, agent.hostname), waitTimeoutMs);
   expectAnswer(await east.ask("config-publish", {}), "published");
   await expect.poll(() => existsSync(join(west.dataDir, ".live", source.path))).toBe(true);
   for (const gone of [east, west]) {

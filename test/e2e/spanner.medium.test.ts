@@ -7,7 +7,7 @@ import { replay } from "../../src/core/driver/replay.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import type { BoltReport } from "../../src/core/protocol/status.ts";
 import { eventually, expectAnswer, seeEachOther, type TrialServer } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { refusedStart } from "../support/refused-start.ts";
 import { programs } from "../support/run-program.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
@@ -21,7 +21,7 @@ afterEach(async () => {
 async function fresh(servers: readonly TrialServer[]): Promise<void> {
   await eventually(
     () => seeEachOther(servers),
-    patienceMs,
+    waitTimeoutMs,
     () => servers.map((server) => server.log()).join("\n"),
   );
 }
@@ -44,13 +44,13 @@ test("SV-6 found, join, kill -9, stale, back with the same key, orderly stop", a
   expect(await north.end("SIGKILL")).toBe("SIGKILL");
   await eventually(
     async () => (await seen(east, "north")).marks.includes("link down"),
-    patienceMs,
+    waitTimeoutMs,
     () => "no link down",
     20,
   );
   await eventually(
     async () => (await seen(east, "north")).marks.includes("stale"),
-    patienceMs,
+    waitTimeoutMs,
     () => "not stale by age",
   );
 
@@ -63,7 +63,7 @@ test("SV-6 found, join, kill -9, stale, back with the same key, orderly stop", a
       const { equal, complete } = expectAnswer(await east.ask("verify", {}), "verify");
       return equal && complete;
     },
-    patienceMs,
+    waitTimeoutMs,
     () => "the rosters differ",
   );
 
@@ -123,7 +123,7 @@ test("a server founded anew under the same name shows as foreign at the old memb
     expectAnswer(await at.ask("status", {}), "status").status.foreign;
   await eventually(
     async () => (await foreign(east)).length > 0 && (await foreign(west)).length > 0,
-    patienceMs,
+    waitTimeoutMs,
     () => east.log() + west.log(),
   );
   expect((await foreign(east)).map(({ from }) => from)).toEqual(["127.0.0.1"]);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { required } from "../../src/core/kernel/assert.ts";
 import { expectAnswer } from "../../src/programs/trial/trial.ts";
-import { longTest, patienceMs } from "../support/patience.ts";
+import { longTest, waitTimeoutMs } from "../support/timeouts.ts";
 import { PolicyRepository } from "../support/policy-repository.ts";
 import { runProgram, type Ended } from "../support/run-program.ts";
 import { tokenOf, TrialAgent } from "../support/trial-agent.ts";
@@ -13,7 +13,7 @@ import { sharedFleet } from "../support/trial-fleet.ts";
 const names = ["east", "west", "north"];
 const server = sharedFleet({ names, interval: "2s", checkin: "5s", remotePublish: true });
 /** For what may come only after a whole rollout. */
-const slowly = { interval: 500, timeout: 3 * patienceMs };
+const slowly = { interval: 500, timeout: 3 * waitTimeoutMs };
 
 const crate = (name: string, text: string) => ({
   [`configcrates/${name}.vgo`]: `resources:
@@ -32,7 +32,7 @@ test("ten merges arrive without an order, and the bad one stops at its canary", 
   const agents: TrialAgent[] = [];
   const enroll = async (): Promise<void> => {
     const agent = new TrialAgent(`web${agents.length}.${names[agents.length % 3]}.example.com`);
-    await agent.enrollHere(await tokenOf(east, agent.hostname), patienceMs);
+    await agent.enrollHere(await tokenOf(east, agent.hostname), waitTimeoutMs);
     agent.start();
     agents.push(agent);
   };

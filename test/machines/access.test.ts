@@ -8,7 +8,7 @@ import { processHost, type CliHost } from "../../src/programs/cli/host.ts";
 import { seeEachOther, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { run } from "../support/cli-world.ts";
 import { sampleLines } from "../support/command-tree.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
@@ -21,7 +21,7 @@ async function userWith(role: Role, name: string, asked: VerbName[] = []): Promi
   const homeFolder = tempFolder();
   const connect: CliHost["connect"] = (target) => (verb, input) => {
     asked.push(verb);
-    return processHost.connect(target, patienceMs)(verb, input);
+    return processHost.connect(target, waitTimeoutMs)(verb, input);
   };
   const host = { homeFolder, workingFolder: homeFolder, connect };
   await cli(east, ["auth", "token", "create", name, "--role", role, "--out", join(homeFolder, "token"), "-o", "json"]);
@@ -68,7 +68,7 @@ test("AC-6 T44 a token revoked at one bolt opens nothing at another, also after 
   const west = server("west");
   const token = (await cli(east, ["auth", "token", "create", "bob", "--role", "owner"])).out.trim();
   const opens = async (at: TrialServer): Promise<boolean> => {
-    const client = new AdminClient({ server: at.url, trust: { pin: at.pin() }, token, timeoutMs: patienceMs });
+    const client = new AdminClient({ server: at.url, trust: { pin: at.pin() }, token, timeoutMs: waitTimeoutMs });
     return (await client.ask("status", {})).answer === "status";
   };
   expect([await opens(east), await opens(west)]).toEqual([true, false]);

@@ -7,7 +7,7 @@ import { processHost, type CliHost } from "../../src/programs/cli/host.ts";
 import { fieldsOf } from "../../src/programs/cli/session.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { json, run } from "../support/cli-world.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { programs } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet, TrialFleet } from "../support/trial-fleet.ts";
@@ -17,7 +17,7 @@ const home = (...path: string[]): string => join(server("east").folder, "laptop"
 const stacksOf = (name: string): string => join(server(name).dataDir, "stacks");
 let web1: TrialAgent | undefined;
 const machine = (): TrialAgent => (web1 ??= new TrialAgent("web1.west.example.com", home("machine")));
-const soon = <T>(look: () => T) => expect.poll(look, { timeout: patienceMs });
+const soon = <T>(look: () => T) => expect.poll(look, { timeout: waitTimeoutMs });
 const motd = (): string => readFileSync(home("machine", "motd"), "utf8");
 /** ssh-keygen gets an empty passphrase from `true`, instead of waiting for one from whoever runs the test. */
 const environment = { PATH: process.env["PATH"], USER: "anna", SSH_ASKPASS: "true", SSH_ASKPASS_REQUIRE: "force" };

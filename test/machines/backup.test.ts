@@ -25,14 +25,14 @@ import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { inspectSecrets } from "../../src/adapters/os/secrets.ts";
 import { decodeToken } from "../../src/core/wire/token-text.ts";
 import { expectAnswer, readConfig, seeEachOther, type TrialServer } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, expectRefused, programs, runProgram, vigocli, type Ended } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 import { expectPublished } from "../support/verb-schemas.ts";
 
 const server = sharedFleet({ names: ["east", "west"], multicast: "off", checkin: "1h" });
-const patiently = { timeout: patienceMs, interval: 200 };
+const longWait = { timeout: waitTimeoutMs, interval: 200 };
 /** A bolt takes 40 runs of an envoy in a burst. */
 const agentCount = 100;
 const perSecond = 200;
@@ -78,7 +78,7 @@ async function underLoad(agents: readonly LoadAgent[], work: () => Promise<unkno
       acknowledged.push(`web${at}.east.example.com ${number}`);
     }
   });
-  await Promise.race([...load, expect.poll(() => acknowledged.length, patiently).toBeGreaterThan(2 * perSecond)]);
+  await Promise.race([...load, expect.poll(() => acknowledged.length, longWait).toBeGreaterThan(2 * perSecond)]);
   const before = [...acknowledged];
   await Promise.all([...load, work().finally(() => stop.abort())]);
   expect(acknowledged.length).toBeGreaterThan(before.length);
@@ -118,8 +118,8 @@ test("BK-2 a bolt backed up under 200 runs a second comes back with all it had a
   const kept = new Set(await runsOf(east));
   expect(before.filter((run) => !kept.has(run))).toEqual([]);
   expect(JSON.stringify(await client.ask("audit-log", {}))).toContain("backup-create");
-  await expect.poll(() => seeEachOther([east, west]), patiently).toBe(true);
-  await expect.poll(() => existsSync(join(east.dataDir, ".live/files/motd")), patiently).toBe(true);
+  await expect.poll(() => seeEachOther([east, west]), longWait).toBe(true);
+  await expect.poll(() => existsSync(join(east.dataDir, ".live/files/motd")), longWait).toBe(true);
   expect((await cli(west, ["spanner", "status"])).out).not.toMatch(/forked|duplicate/u);
 });
 
@@ -204,18 +204,18 @@ test("AD-28 a founder without db/ gives no backup, joins again, and ends if db/ 
   rmSync(join(east.dataDir, "db"), { recursive: true });
   expect(await databaseCheck(east)).toMatch(/^DATABASE_LOST/u);
   east.start([], programs.vigosrv);
-  await expect.poll(() => east.log(), patiently).toContain("The database is lost");
+  await expect.poll(() => east.log(), longWait).toContain("The database is lost");
   expect((await vigocli(east, ["spanner", "status"])).out).not.toContain("spanner init");
   expectRefused(await vigocli(east, ["spanner", "init"]), "DATABASE_LOST", 1);
   expectRefused(await backup("create empty"), "DATABASE_LOST", 1);
   expect((await vigocli(east, ["spanner", "bolt", "join", "--again"])).code).toBe(0);
-  await expect.poll(() => seeEachOther([east, west]), patiently).toBe(true);
+  await expect.poll(() => seeEachOther([east, west]), longWait).toBe(true);
   expect((await cli(west, ["spanner", "status"])).out).not.toMatch(/forked|duplicate/u);
 
   renameSync(join(east.dataDir, "db"), join(east.dataDir, "below"));
   mkdirSync(join(east.dataDir, "db"));
-  await expect.poll(() => east.exitCode, patiently).toBe(1);
-  await expect.poll(() => east.log(), patiently).toContain("DATA_DIR_REPLACED");
+  await expect.poll(() => east.exitCode, longWait).toBe(1);
+  await expect.poll(() => east.log(), longWait).toContain("DATA_DIR_REPLACED");
 });
 
 test("BK-6 a crashed server goes to another place and user, and lacks a license there", async () => {

@@ -13,7 +13,7 @@ import { encodeToken } from "../../src/core/wire/token-text.ts";
 import { AgentPort } from "../support/agent-port.ts";
 import { db1, offerOf, released, web1 } from "../support/authors.ts";
 import { held, secondList, served, today, wrongOffers } from "../support/hostile-bolt.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { newSigner, signatures } from "../support/peer-ends.ts";
 import { TrialAgent } from "../support/trial-agent.ts";
 
@@ -65,7 +65,7 @@ async function hostileBolt(digit: string) {
   return bolt;
 }
 
-const timeout = patienceMs + 200 * rounds;
+const timeout = waitTimeoutMs + 200 * rounds;
 
 test(
   "AU-2 AU-16 T13 hostile bolts change no byte, through moves, a removal and another spanner",

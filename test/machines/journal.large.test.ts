@@ -7,14 +7,14 @@ import { loadBinding } from "../../src/adapters/sqlite/binding.ts";
 import type { EntryJson } from "../../src/programs/admin-api/verbs/journal.ts";
 import { expectAnswer, foundTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { Workshop } from "../released/spanner.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { order, Pair, reloadPeers, setPeers, statusOf, until } from "../support/pair.ts";
 import { cli, vigocli } from "../support/run-program.ts";
 import { tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 import { askerOf, own } from "../support/web-server.ts";
 
-const patiently = { timeout: patienceMs, interval: 300 };
+const longWait = { timeout: waitTimeoutMs, interval: 300 };
 
 /** Orders that the bolt never sees; returns the token that was made for them. */
 async function actAsAlice(server: TrialServer): Promise<string> {
@@ -50,7 +50,7 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
   await foundTrial(fleet.servers);
   const verified = async (at: TrialServer): Promise<string> => (await cli(at, ["audit", "verify"])).out;
   for (const at of [east, west])
-    await expect.poll(() => verified(at), patiently).toMatch(/east +intact.*\nold +none.*\nwest +intact.*east to/u);
+    await expect.poll(() => verified(at), longWait).toMatch(/east +intact.*\nold +none.*\nwest +intact.*east to/u);
   const token = await actAsAlice(east);
   expectAnswer(await old.ask("activate", { bolt: "west" }), "drain");
   const settings = readFileSync(east.configFile);
@@ -61,7 +61,7 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
     appendFileSync(east.configFile, text);
     east.signal("SIGHUP");
     await expect
-      .poll(async () => (await cli(west, ["audit", "log", "--verb", "reload", "-o", "json"])).out, patiently)
+      .poll(async () => (await cli(west, ["audit", "log", "--verb", "reload", "-o", "json"])).out, longWait)
       .toContain(result);
   }
   const { code, out, err } = await cli(west, ["audit", "export", "--kind", "order"]);
@@ -164,7 +164,7 @@ test("JO-103 EN-102 orders and tokens are the same after a primary is deleted, p
   await primary.end("SIGKILL");
   pair.loseDatabase(primary);
   await pair.promote();
-  await expect.poll(() => listsAt(standby), patiently).toEqual(before);
+  await expect.poll(() => listsAt(standby), longWait).toEqual(before);
   for (const line of ["envoys token list", "events", "audit verify"])
     expect(await order(standby, line)).toMatch(/the copy on server two.* as of 20/u);
 
@@ -174,7 +174,7 @@ test("JO-103 EN-102 orders and tokens are the same after a primary is deleted, p
   setPeers(third, "standby: two");
   await Promise.all([reloadPeers(standby, "standby_of: [three]"), fleet.start("three")]);
   await pair.join(third, standby);
-  await expect.poll(() => listsAt(third), patiently).toEqual(before);
+  await expect.poll(() => listsAt(third), longWait).toEqual(before);
   const { install } = expectAnswer(await third.ask("token-create", { pattern: "*", dryRun: true }), "voucher");
   expect(await order(third, "envoys token list")).toContain(`followed by the token: ${install ?? "?"}`);
   expect(await order(third, "audit verify")).toMatch(/^the former server one /mu);

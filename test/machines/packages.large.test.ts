@@ -11,7 +11,7 @@ import { bootstrapLine, buildRelease, runningAgents, shellOf, versionIn } from "
 import { canFollowGuides, GuideSite } from "../support/guide-site.ts";
 import { MachineDisk } from "../support/machine-disk.ts";
 import { Network } from "../support/namespaces.ts";
-import { longTest } from "../support/patience.ts";
+import { longTest } from "../support/timeouts.ts";
 import { canRunSystemd } from "../support/systemd-machine.ts";
 import { addCloudInit, hasCloudTools, instanceOf } from "../support/cloud-image.ts";
 

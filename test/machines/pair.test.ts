@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { Workshop } from "../released/spanner.ts";
 import { order, Pair, statusOf, until } from "../support/pair.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, expectRefused } from "../support/run-program.ts";
 import { metricOf, tokenOf, TrialAgent } from "../support/trial-agent.ts";
 
@@ -16,7 +16,7 @@ test("with default times a real agent is served within a minute of a power cut",
     writeFileSync(configFile, readFileSync(configFile, "utf8").replaceAll(/^ *(snapshot|checkin):.*\n/gmu, ""));
   await pair.fleet.start();
   const agent = new TrialAgent("web.example.com");
-  await agent.enrollHere(await tokenOf(primary, agent.hostname), patienceMs);
+  await agent.enrollHere(await tokenOf(primary, agent.hostname), waitTimeoutMs);
   agent.start();
   await until("it is connected", async () => (await metricOf(primary, "vigo_agent_streams")) === 1);
   await pair.join(standby, primary);
@@ -34,7 +34,7 @@ test("EV-4 an agent that never restarted asks the standby calmly, and finds its 
   const pair = await Pair.start();
   const { primary } = pair;
   const agent = new TrialAgent("web.example.com");
-  await agent.enrollHere(await tokenOf(primary, agent.hostname), patienceMs);
+  await agent.enrollHere(await tokenOf(primary, agent.hostname), waitTimeoutMs);
   agent.start();
   await until("it knows the standby", async () => (await statusOf(primary)).pair?.informed === 1);
   await pair.kill(primary);
@@ -62,7 +62,7 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
   // These machines are off from before the loss until the primary is replaced, and the second for good.
   const off = ["late", "never"].map((label) => new TrialAgent(`${label}.example.com`));
   for (const agent of off) {
-    await agent.enrollHere(await tokenOf(primary, agent.hostname), patienceMs);
+    await agent.enrollHere(await tokenOf(primary, agent.hostname), waitTimeoutMs);
     await agent.vigo("run", "--once");
   }
   // An agent reports its last run again, so only an earlier one shows whether runs are fetched.
@@ -103,7 +103,7 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
   said.push(await order(standby, "peer status"), await order(primary, "doctor"));
   expect(said.at(-1)).toMatch(/^unserved +warning .*2 machines of the former server one, which was removed/mu);
   const other = new TrialAgent("never.example.com");
-  await expect(other.enrollHere(await tokenOf(primary, "*"), patienceMs)).rejects.toThrow("IDENTITY_CONFLICT");
+  await expect(other.enrollHere(await tokenOf(primary, "*"), waitTimeoutMs)).rejects.toThrow("IDENTITY_CONFLICT");
   await off[0]?.vigo("run", "--once");
   expect(await order(primary, "envoys show late.example.com")).toMatch(/^bolt: +one$/mu);
   await expect.poll(runsOfLate).toEqual(expect.arrayContaining(earlierRuns));

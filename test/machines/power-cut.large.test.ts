@@ -10,7 +10,7 @@ import { Random } from "../../src/core/kernel/random.ts";
 import { eventually } from "../../src/programs/trial/trial.ts";
 import { hasApt } from "../support/apt-machine.ts";
 import { MachineDisk } from "../support/machine-disk.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli } from "../support/run-program.ts";
 import { offerShop, shopFacts, shopResources } from "../support/shop-machine.ts";
 import { canRunSystemd, type SystemdMachine } from "../support/systemd-machine.ts";
@@ -59,7 +59,7 @@ async function publish(round: number, disk: MachineDisk): Promise<void> {
   writeFileSync(join(stacks, "configcrates", "shop.vgo"), JSON.stringify({ resources: shopResources(round) }));
   expect(await cli(server("east"), ["config", "publish", "--yes"])).toMatchObject({ code: 0 });
   const hasBegun = (): Promise<boolean> => Promise.resolve(existsSync(disk.path(`/srv/begun-${round}`)));
-  await eventually(hasBegun, patienceMs, () => logOf(disk), 20);
+  await eventually(hasBegun, waitTimeoutMs, () => logOf(disk), 20);
 }
 
 function logOf(disk: MachineDisk): string {
@@ -74,7 +74,7 @@ function runsOf(round: number, disk: MachineDisk): readonly LoggedRun[] {
 /** One run puts everything right, the next one changes nothing, and the machine itself says that this is true. */
 async function expectConverged(round: number, disk: MachineDisk, machine: SystemdMachine): Promise<void> {
   const story = (): string => `${readFileSync(disk.path("/var/log/dpkg.log"), "utf8").slice(-3_000)}${logOf(disk)}`;
-  await eventually(() => Promise.resolve(runsOf(round, disk).length >= 2), patienceMs, story);
+  await eventually(() => Promise.resolve(runsOf(round, disk).length >= 2), waitTimeoutMs, story);
   expect(runsOf(round, disk).slice(0, 2), story()).toMatchObject([{ failed: 0 }, { failed: 0, changed: 0 }]);
   for (const [question, answer] of Object.entries(shopFacts(round))) {
     const said = machine.ask("env", "LC_ALL=C", "sh", "-c", `exec 2>&1; ${question}; true`);
@@ -107,5 +107,5 @@ test.skipIf(!canRunSystemd || !hasApt)(
       await expectConverged(round, disk, machine);
     }
   },
-  (cuts + 1) * patienceMs,
+  (cuts + 1) * waitTimeoutMs,
 );

@@ -13,7 +13,7 @@ import type { StatusJson } from "../../src/adapters/status/status-json.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import { foundSpanner, runOn, Site, startOn } from "../support/namespace-site.ts";
 import { Network } from "../support/namespaces.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 
 const cuts = Number(process.env["VIGO_POWER_CUTS"] ?? 1);
@@ -44,7 +44,7 @@ function boltsAt(site: Site): string[] {
 }
 
 async function untilWhole(sites: readonly [Site, ...Site[]], sinceMs: number): Promise<void> {
-  const options = { interval: 3_000, timeout: patienceMs };
+  const options = { interval: 3_000, timeout: waitTimeoutMs };
   const names = sites.map(({ name }) => name);
   const fleet = names.map((name) => `web.${name}.example.com ${name} 0.1 converged online`);
   await expect.poll(() => fleetAt(sites[0], sinceMs), options).toEqual(fleet);

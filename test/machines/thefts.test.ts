@@ -15,7 +15,7 @@ import { issueLicense, makeAuthority } from "../../src/adapters/license/license-
 import { Agents } from "../../transports/grpc/agents.ts";
 import { GrpcPort } from "../../transports/grpc/port.ts";
 import { same } from "../support/agent-port.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { signatures } from "../support/peer-ends.ts";
 import { cli, vigocli } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
@@ -84,12 +84,12 @@ test("the admin token leaves a trace, and ends without a stop", async () => {
 
 test("an enrollment token gives free hostnames that it matches; those that came by it are found", async () => {
   const token = await tokenOf(server("east"), "web*", 5);
-  for (const name of ["web.west", "web9.east"]) await machine(name).enrollHere(token, patienceMs);
-  await machine("db.east").enrollHere(await tokenOf(server("east"), "db*"), patienceMs);
-  await expect(machine("web.west", "twin").enrollHere(token, patienceMs)).rejects.toThrow("IDENTITY_CONFLICT");
-  await expect(machine("vault.east").enrollHere(token, patienceMs)).rejects.toThrow("VOUCHER_REFUSED");
+  for (const name of ["web.west", "web9.east"]) await machine(name).enrollHere(token, waitTimeoutMs);
+  await machine("db.east").enrollHere(await tokenOf(server("east"), "db*"), waitTimeoutMs);
+  await expect(machine("web.west", "twin").enrollHere(token, waitTimeoutMs)).rejects.toThrow("IDENTITY_CONFLICT");
+  await expect(machine("vault.east").enrollHere(token, waitTimeoutMs)).rejects.toThrow("VOUCHER_REFUSED");
   await type(`envoys token revoke ${token} --yes`);
-  await expect(machine("web8.east").enrollHere(token, patienceMs)).rejects.toThrow("VOUCHER_REFUSED");
+  await expect(machine("web8.east").enrollHere(token, waitTimeoutMs)).rejects.toThrow("VOUCHER_REFUSED");
   expect(await type(`envoys token uses ${token} -o name`)).toBe("web.west.example.com\nweb9.east.example.com\n");
   await type("envoys remove web9.east.example.com --yes");
   expect(await type(`envoys token uses ${token} -o name`, "west")).toBe("web.west.example.com\n");

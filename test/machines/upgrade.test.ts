@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { agentFileName } from "../../src/programs/admin-api/bootstrap/agent-files.ts";
 import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
 import { writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { programs } from "../support/run-program.ts";
 import { processHost } from "../../src/programs/cli/host.ts";
 import { run } from "../support/cli-world.ts";
@@ -50,7 +50,7 @@ test("UP-4 UP-6 an agent outlives broken and unsigned programs, and takes a soun
   await east.ask("config-publish", {});
 
   const agent = new TrialAgent("db1.west.example.com");
-  await agent.enrollHere(await tokenOf(west, agent.hostname), patienceMs);
+  await agent.enrollHere(await tokenOf(west, agent.hostname), waitTimeoutMs);
   copyAgent(join(prefix, first), (program) => program.replace(version, older));
   symlinkSync(first, join(prefix, "current"));
   const start = (): void =>

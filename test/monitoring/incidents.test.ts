@@ -10,7 +10,7 @@ import { writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
 import { foundTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { MemoryAgent } from "../support/memory-agent.ts";
 import { order, setPeers, until } from "../support/pair.ts";
-import { longTest, patienceMs } from "../support/patience.ts";
+import { longTest, waitTimeoutMs } from "../support/timeouts.ts";
 import { dashboardQueries, startPrometheus, type Query } from "../support/prometheus.ts";
 import { vigocli } from "../support/run-program.ts";
 import { mountSmall, tempFolder } from "../support/temp-folder.ts";
@@ -19,7 +19,7 @@ import { TrialFleet } from "../support/trial-fleet.ts";
 
 const machines = 50;
 /** A standby has to be a minute behind, and its rule waits another. */
-const patiently = { timeout: patienceMs + 120_000, interval: 2_000 };
+const longWait = { timeout: waitTimeoutMs + 120_000, interval: 2_000 };
 
 /** West is the standby of east, and north lies on a small disk. */
 async function startBolts(): Promise<TrialFleet> {
@@ -99,7 +99,7 @@ async function expectAlerts(query: Query, wanted: readonly string[], incidents: 
         console.log(`${alert} fires after ${Math.round((performance.now() - beganMs) / 1e3)} s`);
     return missing.size === 0 ? {} : { missing: [...missing], active: await alertsOf("ALERTS") };
   };
-  await expect.poll(look, patiently).toEqual({});
+  await expect.poll(look, longWait).toEqual({});
 }
 
 test(
@@ -122,7 +122,7 @@ test(
     const query = await startPrometheus(fleet.servers);
 
     const wasOffForLong = `sum(min_over_time(vigo_nodes{state="offline"}[45s])) == ${machines / 50}`;
-    await expect.poll(() => query(`${wasOffForLong} and count(up offset 45s == 1) == 3`), patiently).toHaveLength(1);
+    await expect.poll(() => query(`${wasOffForLong} and count(up offset 45s == 1) == 3`), longWait).toHaveLength(1);
     // A pending alert is in this series too.
     expect(await query("count_over_time(ALERTS[45s])")).toEqual([]);
     for (const expression of dashboardQueries) expect(await query(expression), expression).not.toEqual([]);

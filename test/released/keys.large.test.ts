@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
@@ -29,7 +29,7 @@ test("KE-2 KE-11 KE-13 a released bolt serves by its pin, follows a signed remov
   await type(ours, `spanner init --recovery-out ${key}`);
   await joinAt(old);
   const agent = new TrialAgent("web.old.example.com");
-  await agent.enrollHere(await tokenOf(old, agent.hostname), patienceMs);
+  await agent.enrollHere(await tokenOf(old, agent.hostname), waitTimeoutMs);
   await agent.vigo("run", "--once");
   expect(agent.status().contact).toMatchObject({ trouble: null });
 

@@ -1,6 +1,6 @@
 /** The scenarios of the releases before the last one, in today's simulator. */
 import { test } from "vitest";
-import { longTest } from "../support/patience.ts";
+import { longTest } from "../support/timeouts.ts";
 import { lastRelease, releases } from "./releases.ts";
 import { expectScenariosPass } from "./scenarios.ts";
 

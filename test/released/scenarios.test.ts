@@ -1,6 +1,6 @@
 /** The scenarios of the last release, in today's simulator. */
 import { test } from "vitest";
-import { longTest } from "../support/patience.ts";
+import { longTest } from "../support/timeouts.ts";
 import { lastRelease } from "./releases.ts";
 import { expectScenariosPass } from "./scenarios.ts";
 

@@ -14,7 +14,7 @@ import { AdminClient } from "../../src/programs/admin-api/client.ts";
 import { writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
 import { expectAnswer, foundTrial } from "../../src/programs/trial/trial.ts";
 import { order, statusOf, until } from "../support/pair.ts";
-import { longTest, patienceMs } from "../support/patience.ts";
+import { longTest, waitTimeoutMs } from "../support/timeouts.ts";
 import { programs } from "../support/run-program.ts";
 import { tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet, TrialFleet } from "../support/trial-fleet.ts";
@@ -170,7 +170,7 @@ test("RL-2 RL-3 today's servers answer from the data of the last release as it d
     server: east.url,
     trust: { pin: east.pin() },
     token: tokens.access,
-    timeoutMs: patienceMs,
+    timeoutMs: waitTimeoutMs,
   });
   expect(await anna.ask("status", {})).toMatchObject({ answer: "status" });
 });

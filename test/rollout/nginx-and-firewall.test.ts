@@ -10,13 +10,13 @@ import { expect, onTestFailed, test } from "vitest";
 import { required } from "../../src/core/kernel/assert.ts";
 import { foundSpanner, Site, startOn } from "../support/namespace-site.ts";
 import { Network, type NamespaceHost } from "../support/namespaces.ts";
-import { longTest, patienceMs } from "../support/patience.ts";
+import { longTest, waitTimeoutMs } from "../support/timeouts.ts";
 import { programs } from "../support/run-program.ts";
 import { sharedMounts, SystemdMachine } from "../support/systemd-machine.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 
 const machinesEach = 4;
-const seldom = { interval: 2_000, timeout: patienceMs };
+const seldom = { interval: 2_000, timeout: waitTimeoutMs };
 const sitePath = "/etc/nginx/conf.d/site.conf";
 
 /** The units of nginx and nftables are Debian's. */
@@ -149,7 +149,7 @@ test("bad versions stop at their canaries and are taken back, and a good one out
   await expect.poll(() => pages().filter((page) => page === "three").length, seldom).toBeGreaterThan(1);
   east.process?.kill("SIGKILL");
   await expect.poll(() => cli(west, "spanner bolt drain east --dead --yes"), seldom).toMatch(/^0 /u);
-  await expect.poll(() => cli(north, "rollout status"), { ...seldom, timeout: 2 * patienceMs }).toMatch(/finished/u);
+  await expect.poll(() => cli(north, "rollout status"), { ...seldom, timeout: 2 * waitTimeoutMs }).toMatch(/finished/u);
   await expect.poll(pages, seldom).toEqual(all("three"));
   tell("a good version finishes without the bolt that published it");
 });

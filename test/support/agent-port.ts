@@ -12,7 +12,7 @@ import { AgentConnection, type AgentConnectionOptions } from "../../transports/g
 import { Agents, type AgentsOptions } from "../../transports/grpc/agents.ts";
 import type { ConnectionTimes } from "../../transports/grpc/connections.ts";
 import { GrpcPort } from "../../transports/grpc/port.ts";
-import { patienceMs } from "./patience.ts";
+import { waitTimeoutMs } from "./timeouts.ts";
 import { genesis, newSigner, newTls, signatures } from "./peer-ends.ts";
 
 export const bolt = boltIdOf(signatures.generate(new Uint8Array(32).fill(7)).publicKey);
@@ -101,7 +101,7 @@ export class AgentPort {
     const order = {
       door: this.door,
       tls: agent.tls,
-      connectMs: patienceMs,
+      connectMs: waitTimeoutMs,
       onPush: () => undefined,
       onDown: () => undefined,
     };

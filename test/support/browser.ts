@@ -4,7 +4,7 @@ import { chromium, type Browser, type BrowserContextOptions, type Page } from "p
 import { afterAll, beforeAll } from "vitest";
 import { required } from "../../src/core/kernel/assert.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "./patience.ts";
+import { waitTimeoutMs } from "./timeouts.ts";
 import { cli } from "./run-program.ts";
 
 export interface OpenPage {
@@ -31,7 +31,7 @@ export function sharedBrowser(): {
     const desk = { ignoreHTTPSErrors: true, viewport: { width: 1400, height: 900 } };
     const context = await required(browser, "the browser is not open yet").newContext({ ...desk, ...options });
     const page = await context.newPage();
-    page.setDefaultTimeout(patienceMs);
+    page.setDefaultTimeout(waitTimeoutMs);
     const troubles: string[] = [];
     page.on("console", (message) => {
       // A refusal is an answer, which the page shows.

@@ -18,7 +18,7 @@ import { shellOf, type RootShell } from "./built-release.ts";
 import { missingLine, stepsOf, type GuideStep } from "./guide-page.ts";
 import { MachineDisk } from "./machine-disk.ts";
 import { Network } from "./namespaces.ts";
-import { patienceMs } from "./patience.ts";
+import { waitTimeoutMs } from "./timeouts.ts";
 import { canRunSystemd, type SystemdMachine } from "./systemd-machine.ts";
 import { tempFolder } from "./temp-folder.ts";
 
@@ -137,7 +137,7 @@ export class GuideSite {
     const mayFail = shows.some((line) => refusal.test(line.trim()));
     const done = change === "" ? { code: 0, screen: "" } : await this.#atTerminal(name, change);
     const canRepeat = look !== "" && (done.code === 0 || mayFail);
-    for (const untilMs = Date.now() + patienceMs; ; await sleep(2_000)) {
+    for (const untilMs = Date.now() + waitTimeoutMs; ; await sleep(2_000)) {
       const seen = canRepeat ? await this.#atTerminal(name, look) : { code: done.code, screen: "" };
       const missing = missingLine(shows, done.screen + seen.screen);
       if (missing === null && (seen.code === 0 || mayFail)) return;
@@ -154,7 +154,7 @@ export class GuideSite {
     const shell = `stty cols 200 rows 50; ${this.#machine(name).entrance.join(" ")} env -i ${environment}`;
     const child = spawn("script", ["-qfec", `${shell} bash -eo pipefail -c "cd; $TYPED"`, "/dev/null"], {
       env: { PATH: process.env["PATH"], TYPED: commands },
-      timeout: 3 * patienceMs,
+      timeout: 3 * waitTimeoutMs,
     });
     let raw = "";
     let answered = 0;

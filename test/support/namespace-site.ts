@@ -9,7 +9,7 @@ import type { StatusReport } from "../../src/core/protocol/status.ts";
 import { eventually } from "../../src/programs/trial/trial.ts";
 import { issueLicense, makeAuthority } from "../../src/adapters/license/license-work.ts";
 import type { NamespaceHost } from "./namespaces.ts";
-import { patienceMs } from "./patience.ts";
+import { waitTimeoutMs } from "./timeouts.ts";
 import { programs } from "./run-program.ts";
 
 type Program = keyof typeof programs;
@@ -123,7 +123,7 @@ export async function foundSpanner(sites: readonly [Site, ...Site[]], folder: st
   }
   const logs = (): string => sites.map((site) => site.log()).join("\n");
   const isReady = (): boolean => sites.every((site) => site.log().includes('"msg":"ready"'));
-  await eventually(() => Promise.resolve(isReady()), patienceMs, logs);
+  await eventually(() => Promise.resolve(isReady()), waitTimeoutMs, logs);
   const [first, ...others] = sites;
   first.cli("spanner", "init", "--yes");
   for (const site of others) {

@@ -10,7 +10,7 @@ import type { AnswerJson } from "../../src/programs/admin-api/verbs.ts";
 import { writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
 import { eventually, expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { MemoryAgent } from "./memory-agent.ts";
-import { patienceMs } from "./patience.ts";
+import { waitTimeoutMs } from "./timeouts.ts";
 import { cli } from "./run-program.ts";
 import { tempFolder } from "./temp-folder.ts";
 import { tokenOf } from "./trial-agent.ts";
@@ -37,7 +37,7 @@ export interface PairOptions {
 export function until(what: string, holds: () => Promise<boolean> | boolean): Promise<void> {
   return eventually(
     async () => holds(),
-    patienceMs,
+    waitTimeoutMs,
     () => `it never came about that ${what}`,
     200,
   );

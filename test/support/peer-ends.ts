@@ -19,7 +19,7 @@ import type { Signer } from "../../src/core/wire/signatures.ts";
 import { signRow } from "../../src/core/wire/rows.ts";
 import { Peers } from "../../transports/grpc/peers.ts";
 import type { PeersOptions } from "../../transports/grpc/peers-options.ts";
-import { patienceMs } from "./patience.ts";
+import { waitTimeoutMs } from "./timeouts.ts";
 import { tempFolder } from "./temp-folder.ts";
 
 export const signatures = createEd25519();
@@ -56,7 +56,7 @@ export class EventRecorder<T> {
       const timer = setTimeout(() => {
         this.#waiters.delete(look);
         reject(new Error(`${what}: not in time, but ${shown(this.all).slice(0, 2_000)}`));
-      }, patienceMs);
+      }, waitTimeoutMs);
       this.#waiters.add(look);
       look();
     });
@@ -70,7 +70,7 @@ function shown(all: readonly unknown[]): string {
 export type PeerEvent =
   | { readonly type: "link"; readonly peer: BoltId; readonly isUp: boolean; readonly why: string }
   | { readonly type: "say"; readonly peer: BoltId; readonly frame: string }
-  | { readonly type: "request"; readonly peer: BoltId; readonly frame: string; readonly patienceMs: number }
+  | { readonly type: "request"; readonly peer: BoltId; readonly frame: string; readonly waitTimeoutMs: number }
   | { readonly type: "shown"; readonly peer: BoltId; readonly row: RowId }
   | { readonly type: "foreign"; readonly tag: string }
   | { readonly type: "trouble"; readonly why: string };
@@ -121,7 +121,7 @@ export class PeerEnd {
         onLink: (peer, isUp, why) => events.add({ type: "link", peer, isUp, why }),
         onMessage: (peer, frame) => events.add({ type: "say", peer, frame: textOf(frame) }),
         onRequest: (peer, frame, timeout, reply) => {
-          events.add({ type: "request", peer, frame: textOf(frame), patienceMs: timeout / 1_000 });
+          events.add({ type: "request", peer, frame: textOf(frame), waitTimeoutMs: timeout / 1_000 });
           const given = answer(frame);
           if (given !== null) reply(given);
         },

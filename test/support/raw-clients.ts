@@ -8,7 +8,7 @@ import { connect as connectTls } from "node:tls";
 import { onTestFinished } from "vitest";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { streamPath } from "../../transports/grpc/service.ts";
-import { patienceMs } from "./patience.ts";
+import { waitTimeoutMs } from "./timeouts.ts";
 import { EventRecorder } from "./peer-ends.ts";
 
 const group = "224.0.0.45";
@@ -73,7 +73,7 @@ export function exchangeBytes(port: number, bytes: Uint8Array | string, overTls 
     const deadline = setTimeout(() => {
       socket.destroy();
       reject(new Error(`the connection stayed open; so far: ${received.slice(0, 200)}`));
-    }, patienceMs);
+    }, waitTimeoutMs);
     socket.setEncoding("latin1").on("data", (text: string) => (received += text));
     // The server is expected to cut the connection.
     socket.on("error", () => undefined);

@@ -41,8 +41,8 @@ export class RawPeer {
     this.#write(create(PeerMessageSchema, { message }));
   }
 
-  carry(call: bigint, frame: Uint8Array, patienceMs = 5_000, isReply = false): void {
-    this.send({ case: "carried", value: create(CarriedSchema, { call, frame, patienceMs, isReply }) });
+  carry(call: bigint, frame: Uint8Array, waitTimeoutMs = 5_000, isReply = false): void {
+    this.send({ case: "carried", value: create(CarriedSchema, { call, frame, patienceMs: waitTimeoutMs, isReply }) });
   }
 
   /** Reads nothing more, as a peer that hangs. */

@@ -1,7 +1,7 @@
 /** Starts of a real vigosrv that end with a refusal. */
 import { rmSync } from "node:fs";
 import { eventually, type TrialServer } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "./patience.ts";
+import { waitTimeoutMs } from "./timeouts.ts";
 import { programs } from "./run-program.ts";
 
 interface RefusedStart {
@@ -18,7 +18,7 @@ export async function refusedStart(server: TrialServer, args: readonly string[] 
   server.start(args, programs.vigosrv);
   await eventually(
     () => Promise.resolve(server.exitCode !== null && /^[A-Z_]+: .*\n/mu.test(server.log())),
-    patienceMs,
+    waitTimeoutMs,
     () => `it did not end with a refusal:\n${server.log()}`,
   );
   const log = server.log();

@@ -6,7 +6,7 @@ import { expect } from "vitest";
 import { runCli } from "../../src/programs/cli/program.ts";
 import { processHost, type CliHost } from "../../src/programs/cli/host.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { patienceMs } from "./patience.ts";
+import { waitTimeoutMs } from "./timeouts.ts";
 import { expectPublished } from "./verb-schemas.ts";
 
 const built = join(import.meta.dirname, "..", "..", ".build", "run");
@@ -32,7 +32,7 @@ export function runProgram(
   name: keyof typeof programs,
   args: readonly string[],
   input = "",
-  { timeout } = { timeout: patienceMs },
+  { timeout } = { timeout: waitTimeoutMs },
 ): Promise<Ended> {
   const options = { timeout, maxBuffer: 64 * 1_024 * 1_024 };
   return new Promise((resolve) => {

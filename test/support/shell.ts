@@ -1,7 +1,7 @@
 /** Real shells on a real terminal, to press keys in. The terminal is made by `script`, which every Linux has. */
 import { execFileSync, spawn } from "node:child_process";
 import { onTestFinished } from "vitest";
-import { patienceMs } from "./patience.ts";
+import { waitTimeoutMs } from "./timeouts.ts";
 
 /** True when the program is installed. Says loudly when not, because what needs it is then skipped. */
 export function hasProgram(name: string): boolean {
@@ -42,7 +42,7 @@ export function openTerminal(command: string, environment: NodeJS.ProcessEnv, fo
       const from = screen.length;
       const end = setTimeout(() => {
         reject(new Error(`no ${JSON.stringify(wanted)} on the screen, only ${JSON.stringify(screen.slice(from))}`));
-      }, patienceMs);
+      }, waitTimeoutMs);
       look = () => {
         if (!screen.includes(wanted, from)) return;
         clearTimeout(end);

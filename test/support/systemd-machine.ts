@@ -9,7 +9,7 @@ import { existsSync, mkdtempSync, readFileSync, readdirSync, rmdirSync } from "n
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import type { Resource } from "../../src/core/policy/resource.ts";
-import { patienceMs } from "./patience.ts";
+import { waitTimeoutMs } from "./timeouts.ts";
 import { scriptArguments } from "./joined-code.ts";
 
 const systemd = "/lib/systemd/systemd";
@@ -39,7 +39,7 @@ export class SystemdMachine {
     const outer = spawn("sh", ["-c", enter, `${mounts}${begin}`], { stdio: ["ignore", "ignore", "pipe"] });
     let said = "";
     outer.stderr.setEncoding("utf8").on("data", (text: string) => (said += text));
-    const until = Date.now() + patienceMs;
+    const until = Date.now() + waitTimeoutMs;
     let ended: Promise<void> | undefined;
     const switchOff = (): Promise<void> => (ended ??= end(outer, group));
     onTestFinished(switchOff);

@@ -5,7 +5,7 @@ import { StateDir } from "../../src/programs/agent/state-dir.ts";
 import { statusText, type AgentStatus } from "../../src/programs/agent/status.ts";
 import { eventually, expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
-import { patienceMs } from "./patience.ts";
+import { waitTimeoutMs } from "./timeouts.ts";
 import { programs, runProgram, type Ended } from "./run-program.ts";
 import { readAgentStatus } from "./verb-schemas.ts";
 import { tempFolder } from "./temp-folder.ts";
@@ -40,7 +40,7 @@ export class TrialAgent extends TrialMachine {
 
   waitForLog(text: string, times = 1): Promise<void> {
     const holds = (): Promise<boolean> => Promise.resolve(this.logCount(text) >= times);
-    return eventually(holds, patienceMs, () => `the agent does not say ${text}:\n${this.log()}`);
+    return eventually(holds, waitTimeoutMs, () => `the agent does not say ${text}:\n${this.log()}`);
   }
 }
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { shippedFolder } from "../../sim/host/files.ts";
 import type { RunReport } from "../../sim/report/verdict-text.ts";
-import { longTest } from "../support/patience.ts";
+import { longTest } from "../support/timeouts.ts";
 import { programs } from "../support/run-program.ts";
 
 /** The longest first, since each waits for its own timers most of the time. */

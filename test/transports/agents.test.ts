@@ -15,7 +15,7 @@ import type { GrpcPort } from "../../transports/grpc/port.ts";
 import { eventLoop } from "../../transports/grpc/agents.ts";
 import { WorkQueue } from "../../src/core/driver/work-queue.ts";
 import { AgentPort, TestAgent, checkIn, enrollment, same, type ReceivedRequest } from "../support/agent-port.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { newTls, signatures } from "../support/peer-ends.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { freePort } from "../../src/programs/trial/trial.ts";
@@ -26,9 +26,9 @@ test("TR-19 T30 who asks is the key that its certificate proves, on a stream and
   const two = new TestAgent(2);
   const ofOne = await port.lineOf(one);
   const ofTwo = await port.lineOf(two);
-  expect(await ofOne.unary("CheckIn", checkIn(), patienceMs)).toMatchObject({ ok: true, reply: same() });
-  expect(await ofTwo.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
-  expect(await ofOne.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
+  expect(await ofOne.unary("CheckIn", checkIn(), waitTimeoutMs)).toMatchObject({ ok: true, reply: same() });
+  expect(await ofTwo.ask(checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
+  expect(await ofOne.ask(checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
   expect(port.requests.map(({ envoy }) => envoy)).toEqual([one.id, two.id, one.id]);
 });
 
@@ -52,7 +52,7 @@ test("TR-19 agents that call two addresses of a bolt from one address and port a
     addresses: [`127.0.0.${at + 1}:${port.port.port}`],
   });
   const streams = await Promise.all(agents.map((agent, at) => port.lineOf(agent, { from, door: doorAt(at) })));
-  for (const stream of streams) expect(await stream.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
+  for (const stream of streams) expect(await stream.ask(checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
   expect(port.requests.map(({ envoy }) => envoy)).toEqual(agents.map(({ id }) => id));
   expect(port.port.connectionCount()).toBe(2);
 });
@@ -93,7 +93,7 @@ test("TR-20 T30 of a bolt with another TLS key than the pinned one nothing is as
 test("TR-21 more than waits at most is refused at once, with times to come back that differ", async () => {
   const port = await AgentPort.open({ turns: new WorkQueue(eventLoop, { waitingMax: 3, sliceMs: 5 }) });
   const line = await port.lineOf(new TestAgent(5));
-  const outcomes = await Promise.all(Array.from({ length: 15 }, () => line.unary("CheckIn", checkIn(), patienceMs)));
+  const outcomes = await Promise.all(Array.from({ length: 15 }, () => line.unary("CheckIn", checkIn(), waitTimeoutMs)));
   const busy = outcomes.flatMap((outcome) => (!outcome.ok && outcome.why === "busy" ? [outcome.retryMs] : []));
   expect(outcomes.filter(({ ok }) => ok).length).toBeGreaterThan(0);
   expect(busy.length).toBeGreaterThan(1);
@@ -107,7 +107,7 @@ test("TR-21 more than waits at most is refused at once, with times to come back 
 test("TR-21 on a stream, who finds no room is told to wait", async () => {
   const turns = new WorkQueue(eventLoop, { waitingMax: 0, sliceMs: 5 });
   const line = await (await AgentPort.open({ turns })).lineOf(new TestAgent(6));
-  const outcome = await line.ask(checkIn(), patienceMs);
+  const outcome = await line.ask(checkIn(), waitTimeoutMs);
   const reply = outcome.ok ? decodeAgentReply(outcome.reply, signatures) : null;
   expect(reply).toMatchObject({ type: "wait", refusal: { code: "BUSY" } });
 });
@@ -116,8 +116,8 @@ test("FI-7 parts of files take no room of check-ins, and never travel on their s
   const turns = new WorkQueue(eventLoop, { waitingMax: 0, sliceMs: 5 });
   const line = await (await AgentPort.open({ turns })).lineOf(new TestAgent(6));
   const part = encodeAgentRequest({ type: "file-part", hostname: "web1" as Hostname, digest: "0".repeat(64), from: 0 });
-  expect(await line.unary("GetFilePart", part, patienceMs)).toMatchObject({ ok: true });
-  expect(await line.ask(part, patienceMs)).toMatchObject({ ok: false });
+  expect(await line.unary("GetFilePart", part, waitTimeoutMs)).toMatchObject({ ok: true });
+  expect(await line.ask(part, waitTimeoutMs)).toMatchObject({ ok: false });
 });
 
 test("TR-21 work is done in slices: other work of the process has its turn before all is done", async () => {
@@ -160,8 +160,8 @@ async function portAndLines(
   const opened = await AgentPort.open({}, times);
   const unary = await opened.lineOf(new TestAgent(7));
   const held = await opened.lineOf(new TestAgent(8));
-  expect(await held.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
-  expect(await unary.unary("CheckIn", checkIn(), patienceMs)).toMatchObject({ ok: true });
+  expect(await held.ask(checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
+  expect(await unary.unary("CheckIn", checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
   return { port: opened.port, held };
 }
 
@@ -178,7 +178,7 @@ test("TR-22 T45 a connection that comes to nothing is cut, one with a stream on 
   await Promise.all(cut);
   expect(port.connections.sweep(performance.now() + times.nextMessage)).toBe(1);
   while (port.connectionCount() > 1) await new Promise((resolve) => setTimeout(resolve, 5));
-  expect(await held.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
+  expect(await held.ask(checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
 });
 
 test("TR-22 T45 the port looks after its connections by itself", async () => {
@@ -228,8 +228,8 @@ test("an enrollment, two fields in one message, and bytes that are none end a st
     expect(error.code).toBe(status.INVALID_ARGUMENT);
   }
   const line = await port.lineOf(new TestAgent(11));
-  expect(await line.unary("CheckIn", two, patienceMs)).toMatchObject({ ok: false });
-  expect(await line.unary("CheckIn", enrollment(), patienceMs)).toMatchObject({ ok: false });
+  expect(await line.unary("CheckIn", two, waitTimeoutMs)).toMatchObject({ ok: false });
+  expect(await line.unary("CheckIn", enrollment(), waitTimeoutMs)).toMatchObject({ ok: false });
   expect(port.requests).toEqual([]);
 });
 
@@ -245,7 +245,7 @@ test("T45 who asks and does not read what it is told makes nothing grow", async 
   const asked = (): number => port.requests.filter(({ envoy }) => envoy === greedy.id).length;
   for (let at = 0; at < 4; at++) stream.write(Buffer.from(checkIn()));
   while (asked() === 0) await new Promise((resolve) => setTimeout(resolve, 5));
-  for (let at = 0; at < 20; at++) expect(await other.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
+  for (let at = 0; at < 20; at++) expect(await other.ask(checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
   expect(asked()).toBeLessThan(4);
   stream.resume();
   while (asked() < 4) await new Promise((resolve) => setTimeout(resolve, 5));
@@ -255,11 +255,11 @@ test("TR-101 the newest stream of an agent stays", async () => {
   const port = await AgentPort.open();
   const agent = new TestAgent(12);
   const older = await port.lineOf(agent);
-  expect(await older.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
+  expect(await older.ask(checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
   const newer = await port.lineOf(agent);
-  expect(await newer.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
+  expect(await newer.ask(checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
   while (!older.isDown) await new Promise((resolve) => setTimeout(resolve, 5));
-  expect(await newer.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
+  expect(await newer.ask(checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
   expect(port.agents.stats()).toMatchObject({ streams: 1 });
 });
 
@@ -267,13 +267,13 @@ test("RW-48 a push is delivered when the agent answers it; without a stream or a
   const port = await AgentPort.open();
   const agent = new TestAgent(13);
   const push = (ms: number): Promise<boolean> => new Promise((resolve) => port.agents.push(agent.id, ms, resolve));
-  expect(await push(patienceMs)).toBe(false);
+  expect(await push(waitTimeoutMs)).toBe(false);
   let pushes = 0;
   const line = await port.lineOf(agent, { onPush: () => void pushes++ });
-  expect(await line.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
-  expect(await push(patienceMs)).toBe(true);
+  expect(await line.ask(checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
+  expect(await push(waitTimeoutMs)).toBe(true);
   expect(pushes).toBe(1);
-  expect(await line.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
+  expect(await line.ask(checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
   const mute = clientOf(port, agent.tls).client.makeBidiStreamRequest<Buffer, Buffer>(agentPath("Stream"), raw, raw);
   mute.on("error", () => undefined).resume();
   mute.write(Buffer.from(checkIn()));
@@ -284,13 +284,13 @@ test("RW-48 a push is delivered when the agent answers it; without a stream or a
 test("TR-25 T5 failed enrollments are few from one source, good ones cost nothing", async () => {
   const port = await AgentPort.open();
   const line = await port.lineOf(new TestAgent(14));
-  const enroll = (): ReturnType<typeof line.unary> => line.unary("Enrol", enrollment(), patienceMs);
+  const enroll = (): ReturnType<typeof line.unary> => line.unary("Enrol", enrollment(), waitTimeoutMs);
   for (let at = 0; at < 25; at++) expect(await enroll()).toMatchObject({ ok: true });
   port.respondWith(({ answer }) => answer(same(), "refused"));
   for (let at = 0; at < 20; at++) expect(await enroll()).toMatchObject({ ok: true });
   const asked = port.requests.length;
   expect(await enroll()).toMatchObject({ ok: false, why: "busy" });
-  expect(await line.unary("CheckIn", checkIn(), patienceMs)).toMatchObject({ ok: true });
+  expect(await line.unary("CheckIn", checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
   expect(port.requests).toHaveLength(asked + 1);
 });
 

@@ -9,7 +9,7 @@ import type { BoltId } from "../../src/core/kernel/id.ts";
 import { AgentConnection, type AgentCallOutcome } from "../../transports/grpc/agent-connection.ts";
 import { AgentConnections } from "../../transports/grpc/agent-connections.ts";
 import { AgentPort, TestAgent, checkIn, enrollment } from "../support/agent-port.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { newSigner, newTls } from "../support/peer-ends.ts";
 
 const self = newSigner();
@@ -18,11 +18,11 @@ const refused = { ok: false, why: "wrong-identity" };
 
 async function ask(at: BoltEndpoint, proven: Set<BoltId>, method: "CheckIn" | "Enrol"): Promise<AgentCallOutcome> {
   const ignore = (): void => undefined;
-  const lines = new AgentConnections({ tls, proven, connectMs: patienceMs, onPush: ignore, onLost: ignore });
+  const lines = new AgentConnections({ tls, proven, connectMs: waitTimeoutMs, onPush: ignore, onLost: ignore });
   const endpoint = { ...at, bolt: self.id };
   const isToOwner = method === "CheckIn";
   const bytes = isToOwner ? checkIn() : enrollment();
-  return lines.send({ endpoint, method, bytes, timeoutMs: patienceMs, isToOwner }).finally(() => lines.close());
+  return lines.send({ endpoint, method, bytes, timeoutMs: waitTimeoutMs, isToOwner }).finally(() => lines.close());
 }
 
 test.each(["CheckIn", "Enrol"] as const)("KE-1 KE-2 T61 %s: the pin counts until the first proof", async (method) => {
@@ -87,7 +87,7 @@ test("an agent waits as long for the proof as for the handshake", async () => {
   const door = { bolt: self.id, tlsPin: pin, addresses: [`127.0.0.1:${(slow.address() as AddressInfo).port}`] };
   const ignore = (): void => undefined;
   const options = { door, tls, proven: new Set<BoltId>(), connectMs: 1_000, onPush: ignore, onDown: ignore };
-  const line = await AgentConnection.connect({ ...options, handshakeMs: patienceMs });
+  const line = await AgentConnection.connect({ ...options, handshakeMs: waitTimeoutMs });
   expect(line).toBeInstanceOf(AgentConnection);
   (line as AgentConnection).close();
 });

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { GrpcClient, type ClientOptions } from "../../transports/grpc/client.ts";
 import { connectionLost, statusCodes, type CallStatus } from "../../transports/grpc/client-call.ts";
 import { TestAgent } from "../support/agent-port.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 
 const { tls } = new TestAgent(1);
 
@@ -22,7 +22,7 @@ function serve(answer: (stream: ServerHttp2Stream) => unknown): Promise<number> 
 }
 
 function dial(port: number, more: Partial<ClientOptions> = {}): ReturnType<typeof GrpcClient.connect> {
-  const times = { connectMs: patienceMs, ping: { everyMs: patienceMs, answerMs: patienceMs } };
+  const times = { connectMs: waitTimeoutMs, ping: { everyMs: waitTimeoutMs, answerMs: waitTimeoutMs } };
   return GrpcClient.connect({
     host: "127.0.0.1",
     port,
@@ -85,7 +85,7 @@ test("an accepted connection gets the longer time for its handshake, and no more
     near.on("error", () => undefined);
     setTimeout(() => near.pipe(far).pipe(near), 1_500);
   });
-  const made = await dial(await portOf(slow), { connectMs: 1_000, handshakeMs: patienceMs });
+  const made = await dial(await portOf(slow), { connectMs: 1_000, handshakeMs: waitTimeoutMs });
   expect(made).toBeInstanceOf(GrpcClient);
   (made as GrpcClient).close();
   const silent = await portOf(createServer((socket) => socket.resume()));

@@ -4,7 +4,7 @@ import { connect, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { Greetings } from "../../transports/grpc/greetings.ts";
 import { AgentPort, TestAgent, checkIn } from "../support/agent-port.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { serveWeb, token } from "../support/web-server.ts";
 
 async function crowd(port: number, ...addresses: readonly string[]): Promise<void> {
@@ -31,11 +31,11 @@ test("T45 agents behind one address get into a crowded gRPC port beyond its shar
   const lines = [];
   for (let seed = 1; seed <= 12; seed++) {
     const line = await port.lineOf(new TestAgent(seed), { from: { localAddress: "127.0.0.9", localPort: 0 } });
-    await line.ask(checkIn(), patienceMs);
+    await line.ask(checkIn(), waitTimeoutMs);
     lines.push(line);
   }
   await crowd(port.port.port, "127.0.0.4", "127.0.0.1");
-  for (const line of lines) expect(await line.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
+  for (const line of lines) expect(await line.ask(checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
 });
 
 test("AC-9 unfinished greetings of one address leave room for those of another bolt", () => {

@@ -4,7 +4,7 @@ import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { LostStreams } from "../../transports/grpc/lost-streams.ts";
 import { AgentPort, TestAgent, checkIn } from "../support/agent-port.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { connectionTimes } from "../../transports/grpc/connections.ts";
 
 test("an agent that stays is missed; one that runs once is not, nor anybody when the bolt stops", async () => {
@@ -12,7 +12,7 @@ test("an agent that stays is missed; one that runs once is not, nor anybody when
   const port = await AgentPort.open({ onVanished: (envoy) => missed.push(envoy) });
   for (const number of [1, 2, 3]) {
     const line = await port.lineOf(new TestAgent(number), { stays: number > 1 });
-    await line.ask(checkIn(), patienceMs);
+    await line.ask(checkIn(), waitTimeoutMs);
     if (number < 3) line.close();
   }
   await expect.poll(() => port.agents.stats().streams).toBe(1);
@@ -45,7 +45,7 @@ test("an agent is missed whose connection stays open while nothing answers", asy
   });
   await once(relay.listen(0, "127.0.0.1"), "listening");
   const door = { ...port.door, addresses: [`127.0.0.1:${(relay.address() as AddressInfo).port}`] };
-  await (await port.lineOf(new TestAgent(1), { door, stays: true })).ask(checkIn(), patienceMs);
+  await (await port.lineOf(new TestAgent(1), { door, stays: true })).ask(checkIn(), waitTimeoutMs);
   for (const socket of sockets) socket.unpipe();
   await expect.poll(() => missed, { timeout: 50_000 }).toEqual([new TestAgent(1).id]);
 });

@@ -14,7 +14,7 @@ import { AdminClient, type ClientRefused } from "../../src/programs/admin-api/cl
 import { AgentConnections } from "../../transports/grpc/agent-connections.ts";
 import { AgentPort, TestAgent, checkIn } from "../support/agent-port.ts";
 import { listening } from "../support/file-server.ts";
-import { patienceMs } from "../support/patience.ts";
+import { waitTimeoutMs } from "../support/timeouts.ts";
 import { newTls } from "../support/peer-ends.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 
@@ -33,7 +33,7 @@ async function forAgents(): Promise<Bolt> {
     const lines = new AgentConnections({
       tls,
       proxySettings: () => environmentSettings,
-      connectMs: patienceMs,
+      connectMs: waitTimeoutMs,
       onPush: ignore,
       onLost: ignore,
     });
@@ -42,7 +42,7 @@ async function forAgents(): Promise<Bolt> {
       endpoint,
       method: "CheckIn",
       bytes: checkIn(),
-      timeoutMs: patienceMs,
+      timeoutMs: waitTimeoutMs,
       isToOwner: true,
     });
     lines.close();
@@ -56,7 +56,7 @@ async function forRest(): Promise<Bolt> {
   const address = await listening(createSecureServer({ cert, key }, (_, response) => response.end("served")));
   const port = Number(address.split(":")[1]);
   const ask = (host: string): Promise<string> =>
-    new AdminClient({ server: `https://${host}:${port}`, trust: { pin }, token: "t", timeoutMs: patienceMs })
+    new AdminClient({ server: `https://${host}:${port}`, trust: { pin }, token: "t", timeoutMs: waitTimeoutMs })
       .get("/")
       .catch(({ refusal }: ClientRefused) => JSON.stringify(refusal));
   return { port, ask };
@@ -139,7 +139,7 @@ describe.each([
       const closed = vi.fn<() => void>();
       const seen = await useProxy((socket) => socket.resume().on("close", closed).write(answer));
       expect([await bolt.ask("127.0.0.1"), await bolt.ask("127.0.0.1"), seen.length]).toEqual(["served", "served", 1]);
-      await vi.waitFor(() => expect(closed).toHaveBeenCalled(), patienceMs / 2);
+      await vi.waitFor(() => expect(closed).toHaveBeenCalled(), waitTimeoutMs / 2);
     },
   );
 });

@@ -164,12 +164,12 @@ export class PeerStream implements Reader {
     return this.#strangerBytes <= strangerBytesMax;
   }
 
-  #serve({ call, frame, patienceMs }: Carried): void {
+  #serve({ call, frame, patienceMs: callerTimeoutMs }: Carried): void {
     // A call counts until the connection has its reply, which bounds the replies in the outbox.
     const underWay = this.#calls.servedCount + this.#outbox.repliesWaiting;
     if (underWay >= servedCallsMax) return this.#refuse(call, this.#options.busyReply);
     if (this.isStranger && !isPresenting(frame)) return this.#refuse(call, this.#options.strangerReply);
-    const timeout = clampTimeout(patienceMs);
+    const timeout = clampTimeout(callerTimeoutMs);
     if (!this.#calls.serve(call, this.#options.nowMs() + timeout))
       return this.#failProtocol("two calls have one number");
     this.#options.events.onRequest(this.identity.peer, frame, ofMs(timeout), (reply) => {

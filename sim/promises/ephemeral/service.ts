@@ -64,15 +64,15 @@ export class Service implements Judge {
   check(): void {
     const { scene } = this.#truth;
     const { world, scenario } = scene;
-    const patienceUs = retryUs + 3 * scenario.bolts.checkin;
-    const fromUs = world.loop.nowUs - patienceUs;
+    const timeoutUs = retryUs + 3 * scenario.bolts.checkin;
+    const fromUs = world.loop.nowUs - timeoutUs;
     for (const [envoy, { sinceUs }] of this.#visits.lives) {
       if (sinceUs > fromUs || 1_000 * (envoy.servedMs ?? 0) > sinceUs - 2_000_000 || !isWelcome(envoy)) continue;
       const owner = envoy.placement()?.owner;
       const asked = owner === undefined ? envoy.enrollment.endpoints.map(({ bolt }) => bolt) : [owner];
       const server = world.processes.find((one) => asked.includes(one.id) && isActive(one));
       const isHindered = world.calm.had(/^(?:cut-off|lost-answer|agent-(?:slow|deaf))$/u, { fromUs, toUs: Infinity });
-      if (server !== undefined && !isHindered && this.#visits.isSteadyFor(patienceUs))
+      if (server !== undefined && !isHindered && this.#visits.isSteadyFor(timeoutUs))
         scene.fail("P6", server, `does not let ${envoy.hostname} in; the last answer was ${envoy.refusal ?? "none"}`);
     }
   }

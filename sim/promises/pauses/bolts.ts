@@ -11,7 +11,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { isMatch } from "../policy/catalog-twin.ts";
-import { serverOf, spareUs } from "../policy/patience.ts";
+import { serverOf, spareUs } from "../policy/timeouts.ts";
 import { Orders } from "./orders.ts";
 import type { Publications } from "../policy/publications.ts";
 import { FrozenNewcomers } from "./newcomers.ts";

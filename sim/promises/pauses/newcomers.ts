@@ -12,7 +12,7 @@ import type { Publications } from "../policy/publications.ts";
 import { ordersFor, type Begun } from "./orders.ts";
 
 /** A bolt may take so many check-in intervals to read the version after its start. */
-const patienceCheckins = 2;
+const timeoutCheckins = 2;
 
 export class FrozenNewcomers {
   readonly #scene: Scene;
@@ -52,7 +52,7 @@ export class FrozenNewcomers {
     const life = `${by.index} ${by.epoch()}`;
     const waiting = this.#waiting.get(envoy);
     if (waiting?.life !== life) this.#waiting.set(envoy, { life, sinceUs: world.loop.nowUs });
-    else if (world.loop.nowUs - waiting.sinceUs > patienceCheckins * scenario.bolts.checkin)
+    else if (world.loop.nowUs - waiting.sinceUs > timeoutCheckins * scenario.bolts.checkin)
       fail(`leaves the new machine ${hostname} without the frozen version`);
   }
 

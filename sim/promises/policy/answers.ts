@@ -16,7 +16,7 @@ import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { fingerprintFor } from "./catalog-twin.ts";
 import { changesBetween, droppedBetween, plainId } from "./changes-twin.ts";
-import { hasSteps, peersOf, runUs, serverOf, spareUs } from "./patience.ts";
+import { hasSteps, peersOf, runUs, serverOf, spareUs } from "./timeouts.ts";
 import { bytesOf, keptVersions, type Publication, type Publications } from "./publications.ts";
 
 type AnswerOf<Type> = Extract<PolicyAnswer, { type: Type }>;

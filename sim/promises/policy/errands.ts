@@ -19,7 +19,7 @@ import type { SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { catalogGap, isCatalogOf, leftOutCount, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";
-import { hasSteps, serverOf } from "./patience.ts";
+import { hasSteps, serverOf } from "./timeouts.ts";
 import type { Publications } from "./publications.ts";
 
 interface Trial {

@@ -13,7 +13,7 @@ import { sampleSecret } from "../../scenario/sample-crates.ts";
 import { stateOf } from "../../world/machine.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import { isMatch, leftOutCount, resourcesFor } from "./catalog-twin.ts";
-import { peersOf } from "./patience.ts";
+import { peersOf } from "./timeouts.ts";
 import type { Publications } from "./publications.ts";
 import { explanationLimits } from "../../../src/core/policy/explanation.ts";
 import { mixesReleases } from "../../scenario/releases.ts";

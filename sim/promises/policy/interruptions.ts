@@ -8,7 +8,7 @@ import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { Followed, isOwnTakeBack } from "./patience.ts";
+import { Followed, isOwnTakeBack } from "./timeouts.ts";
 
 interface Watched {
   /** The life in which it has taken a push that no check-in has followed, and the checks that found it idle since. */

@@ -11,7 +11,7 @@ import { authorsOf } from "../../world/authors.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
-import { peersOf, spareUs, watchedMax } from "./patience.ts";
+import { peersOf, spareUs, watchedMax } from "./timeouts.ts";
 import { bytesOf, described, isPublishing, type Publication, type Publications } from "./publications.ts";
 
 /** A server has served or confirmed a version, which it stored between these moments. */

@@ -20,7 +20,7 @@ import type { Audit, Judge, Scene } from "../judge.ts";
 import type { Ahead } from "./ahead.ts";
 import { appliedOn, fingerprintFor, isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";
-import { Followed, hasSteps, isOwnTakeBack, peersOf, runUs, serverOf, signedPauseUs, spareUs } from "./patience.ts";
+import { Followed, hasSteps, isOwnTakeBack, peersOf, runUs, serverOf, signedPauseUs, spareUs } from "./timeouts.ts";
 import { mayRefuse } from "./signatures.ts";
 import { described, type Publications } from "./publications.ts";
 import { lineUpTo, withdrawnIn } from "./withdrawals-twin.ts";

@@ -13,7 +13,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { isMatch } from "./catalog-twin.ts";
-import { runUs, serverOf, signedPauseUs } from "./patience.ts";
+import { runUs, serverOf, signedPauseUs } from "./timeouts.ts";
 import type { Publications } from "./publications.ts";
 
 /** A machine when a push was ordered. */

@@ -17,7 +17,7 @@ import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import type { Ahead } from "./ahead.ts";
 import { isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
-import { Followed, serverOf, signedPauseUs, spareUs, watchedMax, peersOf } from "./patience.ts";
+import { Followed, serverOf, signedPauseUs, spareUs, watchedMax, peersOf } from "./timeouts.ts";
 import type { Publications } from "./publications.ts";
 
 interface Watched {

@@ -134,8 +134,8 @@ function reachabilityOf({ calm }: Evidence, machine: LoggedMachine, stay: Stay, 
     return isHeard && !mayHaveStopped(machine, lately) ? "online" : undefined;
   }
   const earlier = stay.silences.filter(({ toUs }) => toUs <= silence.fromUs);
-  const patienceUs = 2.75 * stay.longestUs * 1.4 ** earlier.length + 10_000_000;
-  const isLong = span.fromUs > silence.fromUs + patienceUs && span.toUs < silence.toUs - 1_000_000;
+  const timeoutUs = 2.75 * stay.longestUs * 1.4 ** earlier.length + 10_000_000;
+  const isLong = span.fromUs > silence.fromUs + timeoutUs && span.toUs < silence.toUs - 1_000_000;
   const wasListening = calm.wasLeftAlone(stay.server.name, { fromUs: silence.fromUs, toUs: span.toUs });
   return isLong && wasListening && machine.stays[0] === stay ? "offline" : undefined;
 }

@@ -67,6 +67,6 @@ function seenBounds(
   if (reachability === "offline" && silence !== undefined)
     return { least: wallMs(silence.fromUs), most: wallMs(silence.fromUs) };
   // After silences a bolt is more patient with a machine, and a copy is as much rougher.
-  const patienceUs = 2.5 * longestUs * 1.4 ** silences.length + intervalUs;
-  return { least: wallMs(span.fromUs - (isRough ? patienceUs : 2.1 * intervalUs)), most: wallMs(span.toUs) };
+  const timeoutUs = 2.5 * longestUs * 1.4 ** silences.length + intervalUs;
+  return { least: wallMs(span.fromUs - (isRough ? timeoutUs : 2.1 * intervalUs)), most: wallMs(span.toUs) };
 }

@@ -4,7 +4,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf } from "../history.ts";
 import type { Scene } from "../judge.ts";
-import { serverOf } from "../policy/patience.ts";
+import { serverOf } from "../policy/timeouts.ts";
 import { hasGotBack } from "../trouble/restores.ts";
 import { mayRefuse } from "../policy/signatures.ts";
 import { authorsOf } from "../../world/authors.ts";

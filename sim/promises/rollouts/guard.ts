@@ -12,7 +12,7 @@ import type { Suffered } from "../../world/harms.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
-import { isOwnTakeBack, runUs, signedPauseUs } from "../policy/patience.ts";
+import { isOwnTakeBack, runUs, signedPauseUs } from "../policy/timeouts.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Surroundings } from "../trouble/surroundings.ts";
 import type { Course, Courses } from "./courses.ts";

@@ -8,7 +8,7 @@ import type { HaltReport } from "../../../src/core/protocol/rollouts.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit, Scene } from "../judge.ts";
-import { hasSteps, signedPauseUs } from "../policy/patience.ts";
+import { hasSteps, signedPauseUs } from "../policy/timeouts.ts";
 import type { Publications } from "../policy/publications.ts";
 import type { Surroundings } from "../trouble/surroundings.ts";
 import type { Course, Courses } from "./courses.ts";

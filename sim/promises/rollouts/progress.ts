@@ -8,7 +8,7 @@ import type { BoltId } from "../../../src/core/kernel/id.ts";
 import { checksOf } from "../../world/doctor.ts";
 import { shareKey, type SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
-import { signedPauseUs } from "../policy/patience.ts";
+import { signedPauseUs } from "../policy/timeouts.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Surroundings } from "../trouble/surroundings.ts";
 import type { Courses } from "./courses.ts";

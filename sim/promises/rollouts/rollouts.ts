@@ -10,7 +10,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { watchedMax } from "../policy/patience.ts";
+import { watchedMax } from "../policy/timeouts.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Course, Courses } from "./courses.ts";
 import { listedMax, Rollout, type SeenHalt } from "./rollout.ts";

@@ -10,7 +10,7 @@ import { shareKey, type SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Audit, Scene } from "../judge.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
-import { spareUs } from "../policy/patience.ts";
+import { spareUs } from "../policy/timeouts.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Course, Courses } from "./courses.ts";
 import { changedIds } from "./plan-twin.ts";

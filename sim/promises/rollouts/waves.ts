@@ -10,7 +10,7 @@ import type { LimitationId } from "../../invariants/gen/limitations.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { acceptsFrom } from "../policy/last-word.ts";
-import { hasSteps } from "../policy/patience.ts";
+import { hasSteps } from "../policy/timeouts.ts";
 import { keyOf } from "../policy/publications.ts";
 import type { Course, Courses, Stint } from "./courses.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";

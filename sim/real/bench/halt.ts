@@ -11,7 +11,7 @@ import { quantileOf, repeated, type Report } from "../../bench/figure.ts";
 import { LoadAgent } from "./load-agent.ts";
 import { eachOf, enrollmentToken, prepareServers, restart } from "./setup.ts";
 
-const patienceMs = 120_000;
+const timeoutMs = 120_000;
 const askEveryMs = 20;
 const readEveryMs = 200;
 /** A server logs ten halts a minute at most. The pause also keeps flood protection out of the figures. */
@@ -51,7 +51,7 @@ export async function benchHalt(report: Report, { bolts, halts }: { bolts: numbe
 async function lastHaltMs(servers: readonly TrialServer[], sinceMs: number): Promise<number> {
   for (const server of servers) {
     const hasLogged = (): Promise<boolean> => Promise.resolve(loggedHaltMs(server) >= sinceMs);
-    await eventually(hasLogged, patienceMs, () => `${server.name} has logged no halt`, readEveryMs);
+    await eventually(hasLogged, timeoutMs, () => `${server.name} has logged no halt`, readEveryMs);
   }
   return Math.max(...servers.map(loggedHaltMs));
 }
@@ -69,7 +69,7 @@ async function allLinked(servers: readonly TrialServer[]): Promise<void> {
       const { bolts } = expectAnswer(await server.ask("status", {}), "status").status;
       return bolts.filter(({ linkUp }) => linkUp === true).length === servers.length - 1;
     };
-    await eventually(isLinked, patienceMs, () => `${server.name} has no stream to some bolts`);
+    await eventually(isLinked, timeoutMs, () => `${server.name} has no stream to some bolts`);
   }
 }
 
@@ -77,7 +77,7 @@ async function allSay(servers: readonly TrialServer[], state: "running" | "halte
   const says = (server: TrialServer): Promise<void> =>
     eventually(
       async () => expectAnswer(await server.ask("rollout-status", {}), "rollout").rollout?.state === state,
-      patienceMs,
+      timeoutMs,
       () => `the rollout is not ${state} at ${server.name}`,
       askEveryMs,
     );

@@ -12,7 +12,7 @@ import { enrollAll, enrollmentToken, prepareServers, restart, usageOf, writeText
 import { checkInSteadily } from "./steady-load.ts";
 
 const agentCount = 100;
-const patienceMs = 600_000;
+const timeoutMs = 600_000;
 
 export async function benchPublish(report: Report, { times, rate }: { times: number; rate: number }): Promise<void> {
   const [east, second] = await prepareServers({ names: ["east", "west"] });
@@ -58,7 +58,7 @@ function writeStacks({ dataDir }: TrialServer, times: number, key: string): void
 
 /** Returns the digest of the policy. */
 async function publish(server: TrialServer): Promise<string> {
-  const client = server.client(patienceMs);
+  const client = server.client(timeoutMs);
   const { tree, preview } = expectAnswer(
     await client.ask("config-publish", { dryRun: true, force: true }),
     "published",
@@ -70,5 +70,5 @@ async function publish(server: TrialServer): Promise<string> {
 function served({ dataDir, name }: TrialServer, tree: string): Promise<void> {
   const isServed = async (): Promise<boolean> =>
     (await readlink(join(dataDir, ".live")).catch(() => "")).endsWith(tree.slice(0, 16));
-  return eventually(isServed, patienceMs, () => `${name} does not serve the policy`, 20);
+  return eventually(isServed, timeoutMs, () => `${name} does not serve the policy`, 20);
 }

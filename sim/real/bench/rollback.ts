@@ -15,7 +15,7 @@ import { foundedServer, restMs, usageOf } from "./setup.ts";
 
 /** Agents connect at the pace of one in so many milliseconds, which a server and its herds can keep on two cores. */
 const connectMs = 8;
-const patienceMs = 300_000;
+const timeoutMs = 300_000;
 
 export async function benchRollback(report: Report, { agents }: { agents: number }): Promise<void> {
   if (agents > streamsMax()) throw new Error(`the limit of open files lets ${streamsMax()} agents stay connected`);
@@ -25,7 +25,7 @@ export async function benchRollback(report: Report, { agents }: { agents: number
   const good = expectAnswer(await server.ask("config-publish", {}), "published");
   appendFileSync(join(stacks, "configcrates", "welcome.vgo"), "  - directory: /by-mistake\n");
   const bad = expectAnswer(await server.ask("config-publish", {}), "published");
-  const { herds, last } = await prepareHerds(server, agents, patienceMs);
+  const { herds, last } = await prepareHerds(server, agents, timeoutMs);
   const started = await Promise.all(
     herds.map((herd) => ask<HerdResult>(herd, { ...last, spreadMs: agents * connectMs })),
   );
@@ -35,7 +35,7 @@ export async function benchRollback(report: Report, { agents }: { agents: number
   const herdsCpuMs = (): number => herds.reduce((all, herd) => all + usageOf(herd).cpuMs, 0);
   const before = { server: usageOf(server).cpuMs, herds: herdsCpuMs(), atMs: wallMs() };
   expectAnswer(await server.ask("config-rollback", { version: String(good.version) }), "published");
-  const question = { version: bad.version + 1, withinMs: patienceMs };
+  const question = { version: bad.version + 1, withinMs: timeoutMs };
   const gotAtMs = await Promise.all(herds.map((herd) => ask<number[]>(herd, question)));
   const tookS = gotAtMs.flat().map((atMs) => (atMs - before.atMs) / 1_000);
   report("rollback_agents_reached", tookS.length, "agents");

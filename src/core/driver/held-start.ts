@@ -8,7 +8,7 @@ import type { BoltId } from "../kernel/id.ts";
 import { after, between, ofMs, toMs, type Micros } from "../kernel/time.ts";
 import type { StandbyContact } from "./ports.ts";
 
-const patience = ofMs(10_000);
+const timeout = ofMs(10_000);
 const heldMax = 64;
 
 export class HeldStart {
@@ -34,7 +34,7 @@ export class HeldStart {
     this.#own = [{ type: "start", boot }];
     this.hasDatabase = boot.saved.rows.length > 0;
     this.seenMs = wallFloorOf(boot.saved.settings);
-    this.until = after(now, patience);
+    this.until = after(now, timeout);
     const keyring = plan.keyring();
     const knows = (bolt: BoltId): boolean =>
       keyring.departed.has(bolt) || keyring.peers.some((one) => one.bolt === bolt);

@@ -20,7 +20,7 @@ import { isContentOf } from "./resources/files/source-cache.ts";
 
 const timeoutMs = 10_000;
 /** How long a bolt may keep the agent waiting for one part. */
-const patienceMs = 120_000;
+const retryForMs = 120_000;
 /** After so many bolts without an answer, the agent assumes that its own network is down. */
 const silentMax = 3;
 
@@ -88,7 +88,7 @@ export class Downloads {
 
   async #awaitPart(source: FileSource, from: number, endpoint: BoltEndpoint): Promise<PartOutcome> {
     const { shutdown: signal } = this.#options;
-    for (let leftMs = patienceMs; !signal.aborted;) {
+    for (let leftMs = retryForMs; !signal.aborted;) {
       const outcome = await this.#ask(source, from, endpoint);
       if (outcome.type !== "wait") return outcome;
       const waitMs = Math.max(outcome.retryMs, 100);

@@ -31,8 +31,8 @@ export function agentsContract(newWorld: () => World): void {
       const world = newWorld();
       const bolt = await CarriedBolt.start(world);
       const dead = await world.addHost();
-      const whyOf = async (changes: Partial<BoltEndpoint>, isImpatient: boolean): Promise<unknown> => {
-        const agent = world.addAgent(enrollmentAt(bolt, changes), isImpatient);
+      const whyOf = async (changes: Partial<BoltEndpoint>, hasShortTimeout: boolean): Promise<unknown> => {
+        const agent = world.addAgent(enrollmentAt(bolt, changes), hasShortTimeout);
         const news = await entry(world, agent.news, 0);
         agent.kill();
         return news.type === "reply" && !news.outcome.ok ? news.outcome.why : news;

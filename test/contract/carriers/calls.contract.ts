@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { frameBytesMax, type Frame } from "../../../src/core/wire/frame.ts";
 import { encodeFrame } from "../../../src/core/wire/frames.ts";
-import { CarriedBolt, brief, ended, entry, linkedPair, numbered, patient } from "./carried-bolt.ts";
+import { CarriedBolt, brief, ended, entry, linkedPair, numbered, longTimeout } from "./carried-bolt.ts";
 import type { World } from "./world.ts";
 
 const notSent = { why: "unreachable", perhapsDone: false };
@@ -32,7 +32,10 @@ export function callsContract(newWorld: () => World): void {
       const world = newWorld();
       const [a, b] = await linkedPair(world);
       const calls = [1, 2, 3].map((number) => a.call(b, numbered(number)));
-      expect(await entry(world, b.requests, 2)).toMatchObject({ from: { type: "bolt", bolt: a.id }, timeout: patient });
+      expect(await entry(world, b.requests, 2)).toMatchObject({
+        from: { type: "bolt", bolt: a.id },
+        timeout: longTimeout,
+      });
       for (const at of [2, 0, 1]) for (const number of [10, 20]) b.requests[at]?.answer(numbered(number + at));
       await a.roundTrip(b);
       expect(calls).toEqual([10, 11, 12].map((number) => [{ reply: numbered(number) }]));

@@ -17,7 +17,7 @@ import { genesis, signatures } from "../../support/peer-ends.ts";
 import type { Host, World } from "./world.ts";
 
 /** The longest timeout that a call can have. */
-export const patient = ofMs(300_000);
+export const longTimeout = ofMs(300_000);
 export const brief = ofMs(50);
 
 export type Outcome = { readonly reply: Frame } | Pick<CallFailure, "why" | "perhapsDone">;
@@ -90,15 +90,15 @@ export class CarriedBolt {
   }
 
   /** Returns the list to which each outcome of this call is added. */
-  call(to: CarriedBolt, frame: Frame, timeout = patient): Outcome[] {
+  call(to: CarriedBolt, frame: Frame, timeout = longTimeout): Outcome[] {
     return this.#outcomesOf((done) => this.net.call(to.id, packet(frame, encodeFrame), timeout, done));
   }
 
-  join(to: JoinAddress, frame: Frame, timeout = patient): Outcome[] {
+  join(to: JoinAddress, frame: Frame, timeout = longTimeout): Outcome[] {
     return this.#outcomesOf((done) => this.net.join(to, packet(frame, encodeFrame), timeout, done));
   }
 
-  push(to: EnvoyId, timeout = patient): boolean[] {
+  push(to: EnvoyId, timeout = longTimeout): boolean[] {
     const outcomes: boolean[] = [];
     this.net.push(to, timeout, (isDelivered) => outcomes.push(isDelivered));
     expect(outcomes, "an outcome before the push has returned").toEqual([]);

@@ -18,7 +18,7 @@ import { AgentProcess, type AgentHost } from "../../../src/programs/agent/agent-
 import { openNet, type Arrivals } from "../../../src/programs/server/net.ts";
 import { policyFilesOf } from "../../../src/programs/server/policy-files.ts";
 import { AgentConnections } from "../../../transports/grpc/agent-connections.ts";
-import { patienceMs } from "../../support/patience.ts";
+import { waitTimeoutMs } from "../../support/timeouts.ts";
 import { newSigner, newTls, signatures, spannerId } from "../../support/peer-ends.ts";
 import { accessTokens, webOptions } from "../../support/web-options.ts";
 import { Way, openRelay } from "./relay.ts";
@@ -43,7 +43,7 @@ export function realWorld(hasJoinPorts: boolean): World {
     cut: () => way.cut(),
     heal: () => way.heal(),
     until: async (what, isSo, meanwhile) => {
-      for (const endMs = performance.now() + patienceMs; !isSo(); await pause(meanwhile === undefined ? 2 : 50)) {
+      for (const endMs = performance.now() + waitTimeoutMs; !isSo(); await pause(meanwhile === undefined ? 2 : 50)) {
         if (performance.now() > endMs) throw new Error(`${what}: never`);
         meanwhile?.();
       }
@@ -125,7 +125,7 @@ function openJoinPort(tls: TlsMaterial, arrivals: Arrivals): Promise<AdminServer
   });
 }
 
-function startAgent(enrollment: EnrollmentSettings, isImpatient: boolean): RunningAgent {
+function startAgent(enrollment: EnrollmentSettings, hasShortTimeout: boolean): RunningAgent {
   const key = signatures.generate(new Uint8Array(randomBytes(32)));
   const id = envoyIdOf(key.publicKey);
   const news: AgentNews[] = [];
@@ -133,7 +133,7 @@ function startAgent(enrollment: EnrollmentSettings, isImpatient: boolean): Runni
     tls: envoyTlsOf(key),
     stays: true,
     proven: new Set(),
-    connectMs: patienceMs,
+    connectMs: waitTimeoutMs,
     onPush: () => {
       news.push({ type: "pushed" });
       agent.onPush();
@@ -144,7 +144,7 @@ function startAgent(enrollment: EnrollmentSettings, isImpatient: boolean): Runni
     },
   });
   const send: AgentHost["send"] = async (request) => {
-    const response = await connections.send({ ...request, timeoutMs: isImpatient ? 100 : patienceMs });
+    const response = await connections.send({ ...request, timeoutMs: hasShortTimeout ? 100 : waitTimeoutMs });
     if (!response.ok && response.why !== "busy")
       news.push({ type: "reply", outcome: { ok: false, why: response.why } });
     return response;

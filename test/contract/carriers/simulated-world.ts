@@ -7,7 +7,7 @@ import { harnessConfig } from "../../support/bolt-config.ts";
 import { signatures } from "../../support/peer-ends.ts";
 import type { AgentNews, Host, World } from "./world.ts";
 
-const patienceUs = 600_000_000;
+const timeoutUs = 600_000_000;
 /** Delays differ so much that messages would overtake each other if they could. */
 const latencyUs = { min: 200, max: 5_000 };
 
@@ -39,7 +39,7 @@ export function simulatedWorld(inBytes: boolean): World {
       world.conditionsChanged();
     },
     until: (what, isSo, meanwhile) => {
-      const endUs = world.loop.nowUs + patienceUs;
+      const endUs = world.loop.nowUs + timeoutUs;
       // Once is enough: nothing is lost here.
       meanwhile?.();
       while (!isSo()) if (!world.loop.next(endUs)) return Promise.reject(new Error(`${what}: never`));

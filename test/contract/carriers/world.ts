@@ -33,8 +33,8 @@ export interface RunningAgent {
 export interface World {
   /** A machine with a new key, or with that of `original`. */
   addHost(original?: Host): Promise<Host>;
-  /** `isImpatient`: it does not wait long for an answer. */
-  addAgent(enrollment: EnrollmentSettings, isImpatient: boolean): RunningAgent;
+  /** `hasShortTimeout`: it does not wait long for an answer. */
+  addAgent(enrollment: EnrollmentSettings, hasShortTimeout: boolean): RunningAgent;
   /** From now on no connection carries anything, not even its end. */
   cut(): void;
   heal(): void;

@@ -11,7 +11,7 @@ import { withSwitches } from "../../../sim/mutants/switches.ts";
 import type { Scenario } from "../../../sim/scenario/grammar.ts";
 import { problemText } from "../../../src/adapters/yaml/problem.ts";
 import { git } from "../../released/releases.ts";
-import { longTest } from "../../support/patience.ts";
+import { longTest } from "../../support/timeouts.ts";
 
 const root = topFolder();
 const { files } = openScenarios([join(shippedFolder(), "found")]);

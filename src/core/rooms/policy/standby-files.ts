@@ -17,11 +17,11 @@ import type { AwaitedFiles, FilesState, PolicyContext } from "./state.ts";
 const askTimeout = ofMs(5_000);
 const pause = ofMs(200);
 /** How long the standby is waited for. `most` is below the time for which vigocli waits for a publish. */
-const patienceMs = { least: 10_000, perFile: 100, perMebibyte: 1_000, most: 150_000 } as const;
+const timeoutMs = { least: 10_000, perFile: 100, perMebibyte: 1_000, most: 150_000 } as const;
 
 export function answerPublished(files: FilesState, call: CallId, answer: Published, ctx: PolicyContext): void {
   const left = answer.dryRun ? [] : [...(files.named.get(answer.tree) ?? [])];
-  const { least, perFile, perMebibyte, most } = patienceMs;
+  const { least, perFile, perMebibyte, most } = timeoutMs;
   const ms = left.reduce<number>((sum, { size }) => sum + perFile + (perMebibyte * size) / 1_048_576, least);
   const until = after(ctx.world.now, ofMs(Math.ceil(Math.min(most, ms))));
   askStandby(files, call, { answer, left, until, retryAt: null }, ctx);

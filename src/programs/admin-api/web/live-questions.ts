@@ -52,7 +52,7 @@ interface Followed {
 /** The shortest pause between two polls of one question. */
 const soonestMs = 1_000;
 /** After a poll that took long, the pause is `pausePerDuration` times as long, but for that reason at most this. */
-const patienceMs = 5_000;
+const pauseMaxMs = 5_000;
 const pausePerDuration = 20;
 /** The longest pause, however much work a question is. */
 const latestMs = 60_000;
@@ -149,7 +149,7 @@ export class LiveQuestions {
     // A follower may have left while it was called.
     if (question.followers.size === 0) return;
     const costMs = this.#costSince(begun, usualLoad);
-    const slownessPauseMs = Math.min(patienceMs, pausePerDuration * (question.askedMs - fromMs));
+    const slownessPauseMs = Math.min(pauseMaxMs, pausePerDuration * (question.askedMs - fromMs));
     // The share of time is divided equally among all questions, hence their number as a factor.
     const pauseMs = Math.max(soonestMs, slownessPauseMs, (costMs * this.#questions.size) / shareOfTime);
     this.#later(address, question, Math.min(latestMs, pauseMs));

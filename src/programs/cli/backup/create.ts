@@ -32,7 +32,7 @@ import { checkUnpackedBackup, temporaryFolder } from "./restore.ts";
 import { deleteOld, keptName } from "./retention.ts";
 
 /** The timeout for the whole download, unless --timeout is given. */
-const patienceMs = 3_600_000;
+const defaultTimeoutMs = 3_600_000;
 
 export interface CreateOptions extends PassphraseOptions {
   readonly keep?: string;
@@ -176,7 +176,7 @@ function requireFree(path: string): void {
 /** The unencrypted archive, downloaded from the server. If the local server is stopped, it is made from its files. */
 async function* archiveOf(session: Session): AsyncGenerator<Uint8Array> {
   const { options, host } = session;
-  const timeoutMs = session.hasTimeout ? session.timeoutMs : patienceMs;
+  const timeoutMs = session.hasTimeout ? session.timeoutMs : defaultTimeoutMs;
   try {
     yield* new AdminClient({ ...targetOf(options, host), timeoutMs }).download("/api/v1/backup");
   } catch (caught) {

@@ -17,7 +17,7 @@ import { rowLimits } from "../../../core/roster/row.ts";
 import { isServerAway, showOutcome } from "../actions.ts";
 import { readOwnStacks } from "../authors/live.ts";
 import { tooOldToQueue, type Published, type PublishOptions } from "../policy/publish-output.ts";
-import { rebootMs } from "../rollout/patience.ts";
+import { rebootMs } from "../rollout/stall-timer.ts";
 import { Wait, type Look } from "../rollout/wait.ts";
 import {
   isOf,
@@ -147,15 +147,15 @@ class QueuedJob implements Job {
     const isUnpublished = carrier === null;
     if (rollout === null || !isOf(rollout, live) || !isUnderWay(rollout))
       return { progress: `Waiting for the status of version ${live.version}.`, isUnpublished };
-    const { patience } = this.#wait;
-    patience.see(rollout);
-    const isStopped = patience.hasStopped(haltShownMs) || patience.hasLostCanary();
+    const { stallTimer } = this.#wait;
+    stallTimer.see(rollout);
+    const isStopped = stallTimer.hasStopped(haltShownMs) || stallTimer.hasLostCanary();
     if (mayPublish && (isStopped || (isUnpublished && this.#mayBoard(history, rollout)))) return this.#takeTurn(seen);
     if (mayPublish)
-      return { progress: `Waiting for version ${live.version}. ${progressOf(rollout, patience)}`, isUnpublished };
+      return { progress: `Waiting for version ${live.version}. ${progressOf(rollout, stallTimer)}`, isUnpublished };
     if (live.commit === this.checkout.commit)
       await this.#wait.restageIfDue(rollout, () => this.#publisher.restage(this.#options, live));
-    const look = sitOut(rollout, patience);
+    const look = sitOut(rollout, stallTimer);
     return { ...look, progress: `Version ${live.version} contains this commit. ${look.progress}` };
   }
 

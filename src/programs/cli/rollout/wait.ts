@@ -10,7 +10,7 @@ import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { everyMs, isServerAway, isTemporary } from "../actions.ts";
 import type { Published } from "../policy/publish-output.ts";
 import { refusalIn, type Session } from "../session.ts";
-import { Patience } from "./patience.ts";
+import { StallTimer } from "./stall-timer.ts";
 
 export interface Progress {
   readonly progress: string;
@@ -23,13 +23,13 @@ export type Look<Result> = { readonly result: Result } | Progress;
 
 export class Wait {
   readonly session: Session;
-  readonly patience: Patience;
+  readonly stallTimer: StallTimer;
   readonly #untilMs: number;
   #hasRestaged = false;
 
   constructor(session: Session) {
     this.session = session;
-    this.patience = new Patience(session.host.nowMs);
+    this.stallTimer = new StallTimer(session.host.nowMs);
     this.#untilMs = session.hasTimeout ? session.host.nowMs() + session.timeoutMs : Infinity;
   }
 
@@ -53,7 +53,7 @@ export class Wait {
 
   /** Has other canaries chosen, once, if one stays off. Returns the new version, or null if the wait goes on as before. */
   async restageIfDue(rollout: RolloutJson, restage: () => Promise<Published | null>): Promise<Published | null> {
-    if (this.#hasRestaged || !this.patience.hasLostCanary()) return null;
+    if (this.#hasRestaged || !this.stallTimer.hasLostCanary()) return null;
     const lost = `The canary ${rollout.unfitCanaries.join(", ")} went off before it got version ${rollout.version}`;
     const outcome = await restage().catch((caught: unknown) => {
       if (isServerAway(caught) || refusalIn(caught).code === "BUSY") throw caught;
@@ -74,7 +74,7 @@ export class Wait {
   /** The refusal, if a later look may succeed. Anything else is thrown again. */
   #passing(caught: unknown, isFirst: boolean): Refusal {
     const refusal = refusalIn(caught);
-    if (isServerAway(caught)) this.patience.forget();
+    if (isServerAway(caught)) this.stallTimer.forget();
     else if (errorOf(refusal.code).retry !== "later" && (isFirst || !isTemporary(refusal.code))) throw caught;
     return refusal;
   }

@@ -1,5 +1,5 @@
 /**
- * `--wait`: follows one version until the machines have it, and sits out what ends by itself (patience.ts). It throws
+ * `--wait`: follows one version until the machines have it, and sits out what ends by itself (stall-timer.ts). It throws
  * `Refused` at any other halt, and when the version is replaced.
  */
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -21,7 +21,7 @@ import { missingIn, unanswered } from "../actions.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
 import { pauseWords } from "../../../adapters/wording/pause-text.ts";
 import type { Published } from "../policy/publish-output.ts";
-import { isStillSilent, rebootMs, type Patience } from "./patience.ts";
+import { isStillSilent, rebootMs, type StallTimer } from "./stall-timer.ts";
 import { Wait, type Progress } from "./wait.ts";
 
 export const waitHelp = "wait until the machines have it; exit 7 if its rollout halts";
@@ -92,7 +92,7 @@ interface Finished {
 }
 
 export function waitForRollout(wait: Wait, first: Named, restage?: Restage): Promise<Finished> {
-  const { session, patience } = wait;
+  const { session, stallTimer } = wait;
   let named = first;
   return wait.until<Finished>("vigocli rollout status --wait", async () => {
     const { rollout } = await session.ask("rollout-status", {});
@@ -106,9 +106,9 @@ export function waitForRollout(wait: Wait, first: Named, restage?: Restage): Pro
     const { version, state } = rollout;
     if (state === "finished") return { result: { version, status: rollout } };
     if (state === "aborted" || state === "superseded") throw rolloutEnded(version, state);
-    patience.see(rollout);
+    stallTimer.see(rollout);
     if (restage !== undefined) named = (await wait.restageIfDue(rollout, restage)) ?? named;
-    return sitOut(rollout, patience);
+    return sitOut(rollout, stallTimer);
   });
 }
 
@@ -126,9 +126,9 @@ export function rolloutEnded(version: number, state: "aborted" | "superseded"): 
   return new Refused({ code: "ROLLOUT_ENDED", message, next: "vigocli config history" });
 }
 
-/** The progress of a rollout under way, which `patience` has seen. Throws `Refused` at a halt that will not end by itself. */
-export function sitOut(rollout: RolloutJson, patience: Patience): Progress {
-  const progress = progressOf(rollout, patience);
+/** The progress of a rollout under way, which `stallTimer` has seen. Throws `Refused` at a halt that will not end by itself. */
+export function sitOut(rollout: RolloutJson, stallTimer: StallTimer): Progress {
+  const progress = progressOf(rollout, stallTimer);
   if (rollout.state !== "halted") return { progress };
   const message = `The rollout of version ${rollout.version} is ${progressText(rollout)}.`;
   const halt: Refusal = {
@@ -137,14 +137,14 @@ export function sitOut(rollout: RolloutJson, patience: Patience): Progress {
     details: remarksOf(rollout),
     next: nextStepOf(rollout) ?? "",
   };
-  if (patience.hasLastingHalt()) throw new Refused(halt);
+  if (stallTimer.hasLastingHalt()) throw new Refused(halt);
   return { progress, halt };
 }
 
-export function progressOf(rollout: RolloutJson, patience: Patience): string {
+export function progressOf(rollout: RolloutJson, stallTimer: StallTimer): string {
   if (rollout.state !== "halted") return pauseLine(rollout) ?? runningText(rollout);
   const halted = `The rollout is ${progressText(rollout)}: ${rollout.halts.map(haltText).join("; ")}.`;
-  if (patience.hasLastingHalt()) return halted;
+  if (stallTimer.hasLastingHalt()) return halted;
   return rollout.halts.some((halt) => isStillSilent(halt, rollout))
     ? `${halted} Waiting up to ${spanText(rebootMs(rollout))}, in case it is a reboot.`
     : `${halted} The silence is over, and the halt ends after the bake.`;

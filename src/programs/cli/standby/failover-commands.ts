@@ -71,7 +71,7 @@ async function promote(session: Session, options: PromoteOptions, [bolt]: readon
   const { withoutCopy, dryRun } = options;
   // A dry run comes first: it finds the primary, and whether a takeover is allowed.
   const check = { bolt: bolt ?? null, withoutCopy, dryRun: true };
-  const checked = await askPatiently(session, () => session.ask("promote", check));
+  const checked = await askWithRetries(session, () => session.ask("promote", check));
   const status = await askPair(session);
   const { target } = checked;
   const name = nameOf(status, target);
@@ -106,7 +106,7 @@ function policyLines({ policy }: PairStatus, { copy }: PrimaryJson, name: string
 }
 
 /** Repeats a request for some seconds while it is refused for now, as it is right after a power cut or a start. */
-async function askPatiently<Result>(session: Session, ask: () => Promise<Result>): Promise<Result> {
+async function askWithRetries<Result>(session: Session, ask: () => Promise<Result>): Promise<Result> {
   for (let tries = 1; ; tries++) {
     try {
       return await ask();
@@ -196,7 +196,7 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
   await awaitAgreement(session);
   const status = await askPair(session);
   const { marks = [] } = boltIn(status, bolt) ?? {};
-  if (marks.includes("fenced")) await askPatiently(session, () => session.ask("return", { bolt, dryRun }));
+  if (marks.includes("fenced")) await askWithRetries(session, () => session.ask("return", { bolt, dryRun }));
   if (marks.includes("draining")) await session.ask("activate", { bolt, dryRun });
   if (!dryRun) {
     await awaitUnmarked(session, bolt, ["fenced", "draining"]);

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { eventually } from "../../../../src/programs/trial/trial.ts";
 import { lockDataDir, lockDataDirSoon, lockHolder, lockStopped } from "../../../../src/adapters/os/lockfile.ts";
 import { scriptArguments } from "../../../support/joined-code.ts";
-import { patienceMs } from "../../../support/patience.ts";
+import { waitTimeoutMs } from "../../../support/timeouts.ts";
 import { refusalOf } from "../../../support/refusal-of.ts";
 import { canMount, smallDisk, tempFolder } from "../../../support/temp-folder.ts";
 
@@ -79,7 +79,7 @@ test("SY-12 a killed process that its parent leaves on the list as a zombie hold
   // Its first thread can be a zombie while another still ends.
   await eventually(
     () => Promise.resolve(/^\d+ \(.*\) Z (?:\S+ ){16}1 /u.test(readFileSync(`/proc/${holder}/stat`, "utf8"))),
-    patienceMs,
+    waitTimeoutMs,
     () => readFileSync(`/proc/${holder}/stat`, "utf8"),
   );
   lockDataDir(folder).release();
@@ -160,7 +160,7 @@ test("SY-12 a holder touches its file for as long as it holds it", async () => {
   utimesSync(path, 1, 1);
   await eventually(
     () => Promise.resolve(touched() > 1_000),
-    patienceMs,
+    waitTimeoutMs,
     () => "it was not touched",
   );
   lock.release();
@@ -173,7 +173,7 @@ test("SY-12 a holder that stood still takes the directory again when another one
   rmSync(join(folder, "lock.1"));
   await eventually(
     () => Promise.resolve(existsSync(join(folder, "lock.3"))),
-    patienceMs,
+    waitTimeoutMs,
     () => readdirSync(folder).join(),
   );
   expect(refusalOf(() => lockDataDir(folder)).message).toContain(String(process.pid));
@@ -190,7 +190,7 @@ test("SY-12 AG-1 who keeps in memory what the directory holds is told that anoth
   rmSync(join(folder, "lock.1"));
   await eventually(
     () => Promise.resolve(lost > 0),
-    patienceMs,
+    waitTimeoutMs,
     () => "it was not told",
   );
   lock.release();

@@ -19,7 +19,7 @@ import { eventually, expectAnswer } from "../../../../src/programs/trial/trial.t
 import type { AdminAnswer, AdminRequest } from "../../../../src/core/protocol/admin.ts";
 import { decodeBundle } from "../../../../src/core/wire/bundle.ts";
 import { accessTokens, webOptions } from "../../../support/web-options.ts";
-import { patienceMs } from "../../../support/patience.ts";
+import { waitTimeoutMs } from "../../../support/timeouts.ts";
 import { keyOf } from "../../../support/toy-signatures.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { policyFilesOf } from "../../../../src/programs/server/policy-files.ts";
@@ -81,7 +81,7 @@ async function serve(answer: (request: AdminRequest) => AdminAnswer, connections
       server: url,
       trust: { pin: given.pin ?? tls.pin },
       token: given.token ?? token,
-      timeoutMs: patienceMs,
+      timeoutMs: waitTimeoutMs,
     });
   return { url, tls, asked, broken, wrong, client };
 }
@@ -385,7 +385,7 @@ test("SV-18 T45 connections above the bound are closed unread, and places come f
       ask()
         .then(({ status }) => status === 200)
         .catch(() => false),
-    patienceMs,
+    waitTimeoutMs,
     () => "no place came free",
   );
 });

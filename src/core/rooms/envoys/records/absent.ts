@@ -48,7 +48,7 @@ export function startAbsent(room: Room, world: World): void {
   const { absent } = room;
   for (const envoy of absent.awaited.keys()) {
     const silentMs = world.wallMs - (absent.heard.get(envoy)?.seenMs ?? 0);
-    absent.awaited.set(envoy, silentMs > toMs(patienceOf(world)) ? world.now : after(world.now, patienceOf(world)));
+    absent.awaited.set(envoy, silentMs > toMs(timeoutOf(world)) ? world.now : after(world.now, timeoutOf(world)));
   }
   absent.dueAt = world.now;
   listOverdue(room, world);
@@ -89,7 +89,7 @@ export function noteAbsent(room: Room, entry: LedgerEntry, world: World): void {
   if (heard?.seenMs === 0) absent.heard.delete(envoy);
   else if (heard !== null) absent.heard.set(envoy, heard);
   if (isKnown && isEnrolling(record.state) && !served.absent().has(envoy)) {
-    const dueAt = after(world.now, patienceOf(world));
+    const dueAt = after(world.now, timeoutOf(world));
     absent.awaited.set(envoy, dueAt);
     absent.dueAt = micros(Math.min(absent.dueAt ?? dueAt, dueAt));
   } else if (absent.awaited.delete(envoy) && absent.awaited.size === 0) absent.dueAt = null;
@@ -117,6 +117,6 @@ export function listOverdue({ absent, served, ownFleet }: Room, { now }: World):
   return true;
 }
 
-function patienceOf({ config }: World): Micros {
+function timeoutOf({ config }: World): Micros {
   return micros(Math.ceil(silentCadences * config.checkinUs));
 }

@@ -229,7 +229,7 @@ export class ServedEnvoys {
     if (entry === undefined) return undefined;
     const nowMs = wholeMs(now);
     const intervalMs = wholeMs(interval);
-    const patience = patienceOf(entry, intervalMs);
+    const timeout = timeoutOf(entry, intervalMs);
     const gap = nowMs - entry.seenAt;
     if (entry.seenAt !== never && gap * 2 >= intervalMs) {
       // The cadence is a moving average. Each gap has a quarter of the weight, and is capped so that an outage adds
@@ -240,7 +240,7 @@ export class ServedEnvoys {
     // A longer interval holds from this answer on.
     if (entry.cadence < intervalMs) entry.cadence = intervalMs;
     entry.seenAt = nowMs;
-    if (patienceOf(entry, intervalMs) !== patience) this.#changed(envoy);
+    if (timeoutOf(entry, intervalMs) !== timeout) this.#changed(envoy);
     if (entry.isOffline) this.#change(entry, () => (entry.isOffline = false));
     if (entry.dueAt === never) this.#watch(entry);
     if (!entry.isDirty) this.#markDirty(entry, now);
@@ -372,7 +372,7 @@ export class ServedEnvoys {
       agent: entry.software,
       facts: entry.facts,
       seenMs,
-      withinMs: entry.isOffline ? 0 : patienceOf(entry, wholeMs(interval)),
+      withinMs: entry.isOffline ? 0 : timeoutOf(entry, wholeMs(interval)),
     };
   }
 
@@ -471,7 +471,7 @@ export class ServedEnvoys {
 }
 
 /** The silence after which an envoy is offline, rounded up to whole intervals so that it seldom changes; 0 if unheard. */
-function patienceOf({ seenAt, cadence }: ServedEnvoyEntry, intervalMs: number): number {
+function timeoutOf({ seenAt, cadence }: ServedEnvoyEntry, intervalMs: number): number {
   return seenAt === never ? 0 : Math.ceil((cadence * silentCadences) / intervalMs) * intervalMs;
 }
 

@@ -180,11 +180,11 @@ async function unlessSilent(
   signal: AbortSignal,
   open: (signal: AbortSignal) => Promise<Socket>,
 ): Promise<Socket> {
-  const patience = AbortSignal.timeout(silenceMs);
+  const timeout = AbortSignal.timeout(silenceMs);
   try {
-    return await open(AbortSignal.any([signal, patience]));
+    return await open(AbortSignal.any([signal, timeout]));
   } catch (caught) {
-    throw patience.aborted ? silence(to) : caught;
+    throw timeout.aborted ? silence(to) : caught;
   }
 }
 

@@ -3,14 +3,14 @@ import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { roles } from "../../../../../src/core/protocol/access.ts";
 import { AdminClient } from "../../../../../src/programs/admin-api/client.ts";
-import { patienceMs } from "../../../../support/patience.ts";
+import { waitTimeoutMs } from "../../../../support/timeouts.ts";
 import { own, serveWeb, signedIn, tokenFor, type WebServer } from "../../../../support/web-server.ts";
 
 const path = "/api/v1/backup";
 
 function download({ port, pin }: WebServer, token: string): AsyncGenerator<Uint8Array> {
   const server = `https://127.0.0.1:${port}`;
-  return new AdminClient({ server, trust: { pin }, token, timeoutMs: patienceMs }).download(path);
+  return new AdminClient({ server, trust: { pin }, token, timeoutMs: waitTimeoutMs }).download(path);
 }
 
 function results({ entries }: WebServer): string[] {

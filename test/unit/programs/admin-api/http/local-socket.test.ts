@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { AdminClient } from "../../../../../src/programs/admin-api/client.ts";
 import { localSocketPath } from "../../../../../src/programs/admin-api/http/local-socket.ts";
-import { patienceMs } from "../../../../support/patience.ts";
+import { waitTimeoutMs } from "../../../../support/timeouts.ts";
 import { tempFolder } from "../../../../support/temp-folder.ts";
 import { serveWeb, token } from "../../../../support/web-server.ts";
 
@@ -16,7 +16,7 @@ test.each([1, 120])(
     mkdirSync(dirname(socket), { recursive: true, mode: 0o755 });
     writeFileSync(socket, "left by a crash");
     const tls = { server: `https://127.0.0.1:${server.port}`, trust: { pin: server.pin }, token };
-    const client = new AdminClient({ socket, user: "bob", otherwise: () => tls, timeoutMs: patienceMs });
+    const client = new AdminClient({ socket, user: "bob", otherwise: () => tls, timeoutMs: waitTimeoutMs });
     expect(await client.ask("whoami", {})).toMatchObject({ name: "admin" });
     await server.openLocal(socket);
     expect(await client.ask("whoami", {})).toMatchObject({ name: "local:bob", role: "owner", credential: "socket" });

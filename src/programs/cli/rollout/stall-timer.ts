@@ -21,7 +21,7 @@ export function rebootMs(rollout: RolloutJson | null): number {
   return Math.max(scaled, reboot.leastMs, reboot.leastCheckins * checkinMs);
 }
 
-export class Patience {
+export class StallTimer {
   readonly #nowMs: () => number;
   #rollout: RolloutJson | null = null;
   /** Since when each trouble of that rollout has been seen without a break. */
