@@ -4,7 +4,7 @@
  */
 import { readFileSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
-import { readStacksFolder } from "../../src/adapters/config/stacks-folder.ts";
+import { readStacksFolder } from "../../src/adapters/compiler/folder.ts";
 import type { Complaint, Path, Problem } from "../../src/adapters/yaml/problem.ts";
 import { filesOf } from "../../src/core/policy/file-source.ts";
 import type { Scenario } from "./grammar.ts";

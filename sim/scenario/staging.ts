@@ -1,6 +1,6 @@
 /** The fields by which a step that publishes says whether its version goes in waves. */
 import { z } from "zod";
-import { planOf, rolloutFile } from "../../src/adapters/config/stacks-rollout.ts";
+import { planOf, rolloutFile } from "../../src/adapters/compiler/rollout.ts";
 import { durationText } from "../../src/adapters/yaml/units.ts";
 import { ofMs } from "../../src/core/kernel/time.ts";
 import { planFault, planPath, type Plan, type Wave } from "../../src/core/policy/plan.ts";

@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { repeated, type Report } from "../../sim/bench/figure.ts";
 import { scratchFolder, writeText } from "../../sim/real/bench/setup.ts";
-import { readStacksFolder } from "../../src/adapters/config/stacks-folder.ts";
+import { readStacksFolder } from "../../src/adapters/compiler/folder.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 
 const crate = `

@@ -22,7 +22,7 @@ test("a pull names the folder in stacks/ that root has made", () => {
   chownSync(stacks, user, user);
   mkdirSync(join(stacks, "configcrates"));
   const policy = JSON.stringify({ lines: [], crates: [], sources: [{ path: "configcrates/a.vgo", text: "" }] });
-  const refusal = refusalAsUser("adapters/config/stacks-pull.ts", `await own.fillStacks("${stacks}", ${policy});`);
+  const refusal = refusalAsUser("adapters/compiler/pull.ts", `await own.fillStacks("${stacks}", ${policy});`);
   expect(refusal).toMatchObject({
     code: "STORAGE_DENIED",
     next: `chown -R ${user} ${stacks}/configcrates, and pull again`,

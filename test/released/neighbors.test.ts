@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { readStacksFolder } from "../../src/adapters/config/stacks-folder.ts";
+import { readStacksFolder } from "../../src/adapters/compiler/folder.ts";
 import { loadText } from "../../src/adapters/os/files.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
 import { softwareLevel, versionOfLevel } from "../../src/core/kernel/software-version.ts";

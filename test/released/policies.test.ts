@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "nod
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readStacksFolder } from "../../src/adapters/config/stacks-folder.ts";
+import { readStacksFolder } from "../../src/adapters/compiler/folder.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { decodePolicy, policyLevel } from "../../src/core/policy/codec.ts";

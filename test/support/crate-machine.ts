@@ -1,7 +1,7 @@
 /** Takes a crate from its YAML through a publish and a bolt's catalog to a root of the test's own. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { readStacksFolder } from "../../src/adapters/config/stacks-folder.ts";
+import { readStacksFolder } from "../../src/adapters/compiler/folder.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { readOrThrow } from "../../src/core/kernel/bytes.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";

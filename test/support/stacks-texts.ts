@@ -6,7 +6,7 @@ import { decodeCatalog, decodePolicy } from "../../src/core/policy/codec.ts";
 import { LivePolicy } from "../../src/core/policy/live.ts";
 import type { Resource } from "../../src/core/policy/resource.ts";
 import { policyFault } from "../../src/core/policy/validity.ts";
-import { readStacks, type StacksReadResult } from "../../src/adapters/config/stacks.ts";
+import { readStacks, type StacksReadResult } from "../../src/adapters/compiler/stacks.ts";
 import { problemText, warningText } from "../../src/adapters/yaml/problem.ts";
 
 /** By path. Unless envoys.vgo is among them, every machine gets the crate `app`. */

@@ -38,6 +38,7 @@ export const ladder: readonly (readonly string[])[] = [
   ["src/adapters/checks"],
   ["src/adapters/os", "src/adapters/store", "src/adapters/template", "src/adapters/terminal", "src/adapters/yaml"],
   ["src/adapters/config", "src/adapters/crypto", "src/adapters/sqlite"],
+  ["src/adapters/compiler"],
   ["src/adapters/backup", "src/adapters/license", "transports/grpc", "transports/join", "transports/udp-multicast"],
   ["sim/loop"],
   ["sim/world"],

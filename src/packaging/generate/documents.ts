@@ -1,8 +1,8 @@
 /** The generated documents: JSON Schemas for editors and scripts, and the pages of the reference. */
 import { scenarioJsonSchema } from "../../../sim/scenario/grammar.ts";
 import { serverJsonSchema } from "../../adapters/config/schema.ts";
-import { rolloutJsonSchema } from "../../adapters/config/stacks-rollout.ts";
-import { crateJsonSchema, envoysJsonSchema } from "../../adapters/config/stacks-schema.ts";
+import { rolloutJsonSchema } from "../../adapters/compiler/rollout.ts";
+import { crateJsonSchema, envoysJsonSchema } from "../../adapters/compiler/schema.ts";
 import { vigocliSchemaText, vigoSchemaText } from "./output-schemas.ts";
 import { referencePages } from "./reference.ts";
 

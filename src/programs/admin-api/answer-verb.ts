@@ -2,7 +2,7 @@
  * Answers one verb, the same for a REST request and for a live query of a page: checks the role, writes the journal,
  * carries the verb out, and hides what the caller may not see.
  */
-import { withWarnings } from "../../adapters/config/stacks-rollout.ts";
+import { withWarnings } from "../../adapters/compiler/rollout.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { quotesPolicy } from "../../adapters/status/finding.ts";
 import type { RolloutBriefJson } from "../../adapters/status/rollout-json.ts";

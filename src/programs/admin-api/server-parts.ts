@@ -1,8 +1,8 @@
 /** The parts of a running server that verbs use. src/programs/server provides them. */
 import type { DiskReadings } from "../../adapters/checks/disk-readings.ts";
 import type { BackupReport } from "../../adapters/backup/last-backups.ts";
-import type { FileReader, FolderChanges } from "../../adapters/config/stacks-pull.ts";
-import type { FolderWarnings } from "../../adapters/config/stacks-rollout.ts";
+import type { FileReader, FolderChanges } from "../../adapters/compiler/pull.ts";
+import type { FolderWarnings } from "../../adapters/compiler/rollout.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
 import type { Outcome, Refusal } from "../../core/kernel/refusal.ts";
 import type { Policy } from "../../core/policy/policy.ts";

@@ -5,8 +5,8 @@
 import { existsSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readWithDigest } from "../../adapters/config/stacks-pull.ts";
-import { unsafeStacks } from "../../adapters/config/stacks-writers.ts";
+import { readWithDigest } from "../../adapters/compiler/pull.ts";
+import { unsafeStacks } from "../../adapters/compiler/writers.ts";
 import { makeFolder } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { countText } from "../../adapters/wording/amount-text.ts";

@@ -1,7 +1,7 @@
 /** Compiles a folder as a publish does, for an author who has no server and perhaps no secrets/. */
 import { resolve } from "node:path";
-import { readCheckout } from "../../adapters/config/stacks-folder.ts";
-import { missingName } from "../../adapters/config/stacks-stand-ins.ts";
+import { readCheckout } from "../../adapters/compiler/folder.ts";
+import { missingName } from "../../adapters/compiler/stand-ins.ts";
 import type { FolderFlags } from "../../adapters/input/folder-options.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { problemText, summaryOfProblems, warningText, type Problem } from "../../adapters/yaml/problem.ts";

@@ -1,5 +1,5 @@
 /** What a machine would get from a folder: the catalog of a bolt, decided, ordered and rendered by the agent's code. */
-import { readWithDigest } from "../../adapters/config/stacks-pull.ts";
+import { readWithDigest } from "../../adapters/compiler/pull.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { decodeUtf8 } from "../../core/kernel/utf8.ts";
 import type { Hostname } from "../../core/pattern/hostname.ts";

@@ -10,7 +10,7 @@ import { createHash } from "node:crypto";
 import { createReadStream, existsSync, readdirSync, rmSync } from "node:fs";
 import { open, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { readWithDigest } from "../../adapters/config/stacks-pull.ts";
+import { readWithDigest } from "../../adapters/compiler/pull.ts";
 import { hasRoomFor, makeFolder, secretFileMode, secretFolderMode } from "../../adapters/os/files.ts";
 import { NotPlain, openPlainFile } from "../../adapters/os/plain-file.ts";
 import { Refused, storageRefusal, systemCode } from "../../adapters/os/refused.ts";

@@ -11,7 +11,7 @@ import type { LivePolicy } from "../../core/policy/live.ts";
 import { filesOf } from "../../core/policy/file-source.ts";
 import { hasRoomFor } from "../../adapters/os/files.ts";
 import { digestAt, fileStoreFolder, spareBytes, syncPath } from "./file-store.ts";
-import { hideSecrets } from "../../adapters/config/hide-secrets.ts";
+import { hideSecrets } from "../../adapters/compiler/hide-secrets.ts";
 import { hasSecrets } from "../../core/policy/codec.ts";
 import type { SourceFile } from "../../core/policy/policy.ts";
 import { inThread } from "./stacks-thread.ts";

@@ -1,7 +1,7 @@
 /** The files of policies for the REST API: read by digest, sent by authors, and written to stacks/ by a pull. */
 import { readdir, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { fillStacks, readWithDigest, stacksReader, type FileReader } from "../../adapters/config/stacks-pull.ts";
+import { fillStacks, readWithDigest, stacksReader, type FileReader } from "../../adapters/compiler/pull.ts";
 import { hasRoomFor, makeFolder, secretFileMode, secretFolderMode } from "../../adapters/os/files.ts";
 import { Refused, storageRefusal, systemCode } from "../../adapters/os/refused.ts";
 import { sha256Hex } from "../../core/kernel/digest.ts";

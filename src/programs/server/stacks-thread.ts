@@ -1,7 +1,7 @@
 /** Runs a job on the YAML of a policy in a thread of its own (stacks-worker.ts). */
 import { Worker } from "node:worker_threads";
-import type { StacksPrint } from "../../adapters/config/stacks-sources.ts";
-import type { PlanFile } from "../../adapters/config/stacks-rollout.ts";
+import type { StacksPrint } from "../../adapters/compiler/sources.ts";
+import type { PlanFile } from "../../adapters/compiler/rollout.ts";
 import { collectLateInNewThreads } from "../../adapters/os/garbage-collector.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { SourceFile } from "../../core/policy/policy.ts";

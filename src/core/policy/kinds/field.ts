@@ -31,7 +31,7 @@ export interface FieldOptions {
   readonly merge?: "union" | "exact";
   /** It names a user or group that the resource needs, or a list of them. */
   readonly account?: "user" | "group";
-  /** Editors accept a list too, which a publish reads as `each` (adapters/config/stacks-lists.ts). */
+  /** Editors accept a list too, which a publish reads as `each` (adapters/compiler/lists.ts). */
   readonly takesList?: true;
   /** Checked after its variables are filled in. The message follows "With the values of its variables". */
   readonly whenFilled?: TextTest;

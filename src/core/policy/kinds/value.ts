@@ -1,6 +1,6 @@
 /**
  * The values that fields of resources can have: texts, flags, numbers and lists. A value has a codec for its bytes, and
- * a form that says how it is written in YAML. Forms are plain data, which adapters/config turns into a schema.
+ * a form that says how it is written in YAML. Forms are plain data, which adapters/compiler turns into a schema.
  *
  * Only a publish runs the checks of a form. Decoding checks sizes alone, so a stricter form refuses no stored policy.
  */

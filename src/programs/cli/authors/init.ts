@@ -4,7 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { readStacksFolder } from "../../../adapters/config/stacks-folder.ts";
+import { readStacksFolder } from "../../../adapters/compiler/folder.ts";
 import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { sshFields } from "../../../core/authors/ssh-signature.ts";

@@ -4,9 +4,9 @@
  */
 import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { readStacksFolder } from "../../../adapters/config/stacks-folder.ts";
-import type { FolderWarnings } from "../../../adapters/config/stacks-rollout.ts";
-import { unsafeStacks } from "../../../adapters/config/stacks-writers.ts";
+import { readStacksFolder } from "../../../adapters/compiler/folder.ts";
+import type { FolderWarnings } from "../../../adapters/compiler/rollout.ts";
+import { unsafeStacks } from "../../../adapters/compiler/writers.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { isUnderWay } from "../../../adapters/status/rollout-text.ts";
 import { problemText, summaryOfProblems, warningText } from "../../../adapters/yaml/problem.ts";

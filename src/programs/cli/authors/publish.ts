@@ -2,9 +2,9 @@
  * `config publish`, `propose` and `rollback` while authors are on. Each finds the policy to sign (in the user's folder,
  * in an old version, or in a proposal), checks it, and passes it to release.ts.
  */
-import { readStacksFolder } from "../../../adapters/config/stacks-folder.ts";
-import { stacksReader } from "../../../adapters/config/stacks-pull.ts";
-import { withWarnings } from "../../../adapters/config/stacks-rollout.ts";
+import { readStacksFolder } from "../../../adapters/compiler/folder.ts";
+import { stacksReader } from "../../../adapters/compiler/pull.ts";
+import { withWarnings } from "../../../adapters/compiler/rollout.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { isUnderWay } from "../../../adapters/status/rollout-text.ts";
 import { signersOf, followsOnly } from "../../../core/authors/list.ts";

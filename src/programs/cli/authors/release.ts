@@ -5,8 +5,8 @@
  *   dry run at the bolt --> changes, computed here --> confirmation --> upload of files --> signing --> publish
  */
 import { randomInt } from "node:crypto";
-import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
-import { withWarnings, type FolderWarnings } from "../../../adapters/config/stacks-rollout.ts";
+import type { FileReader } from "../../../adapters/compiler/pull.ts";
+import { withWarnings, type FolderWarnings } from "../../../adapters/compiler/rollout.ts";
 import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";

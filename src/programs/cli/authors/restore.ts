@@ -2,8 +2,8 @@
  * `authors restore` gives a server that has lost its data the lists of authors that vigocli remembers, and publishes
  * the user's stacks/ under them. Machines need no reset, because they follow those lists already.
  */
-import { stacksReader } from "../../../adapters/config/stacks-pull.ts";
-import { withWarnings } from "../../../adapters/config/stacks-rollout.ts";
+import { stacksReader } from "../../../adapters/compiler/pull.ts";
+import { withWarnings } from "../../../adapters/compiler/rollout.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { pinText } from "../../../core/authors/release.ts";
 import { relationOf } from "../../../core/authors/standing.ts";

@@ -3,7 +3,7 @@
  * Names of commits may come from a server, so only full names in hex reach git's command line.
  */
 import { spawnSync } from "node:child_process";
-import { isPolicyPath } from "../../../adapters/config/stacks-layout.ts";
+import { isPolicyPath } from "../../../adapters/compiler/layout.ts";
 import { Refused, systemCode } from "../../../adapters/os/refused.ts";
 import { filesFolder } from "../../../core/policy/kinds/files.ts";
 import { policyFolders, secretsFolder } from "../../../core/policy/validity.ts";

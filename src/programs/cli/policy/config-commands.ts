@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { findServerConfig, loadServerConfig } from "../../../adapters/config/find-config.ts";
-import type { StacksRead } from "../../../adapters/config/stacks.ts";
+import type { StacksRead } from "../../../adapters/compiler/stacks.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { problemText, summaryOfProblems, warningText, type Problem } from "../../../adapters/yaml/problem.ts";
@@ -152,7 +152,7 @@ async function validateStacks(
   folder: string,
   shown: string = folder,
 ): Promise<Validation> {
-  const { readCheckout, readStacksFolder } = await import("../../../adapters/config/stacks-folder.ts");
+  const { readCheckout, readStacksFolder } = await import("../../../adapters/compiler/folder.ts");
   const answer =
     (standIn ?? withoutSecrets) === undefined
       ? { ...readStacksFolder(folder, shown), standIns: [] }
@@ -176,7 +176,7 @@ async function validateStacks(
 async function planWarnings({ options, host }: Session, { policy, planFile }: StacksRead): Promise<readonly Problem[]> {
   const read = planFile && loadServerConfig(configSources(options, host));
   if (planFile === undefined || policy.plan === undefined || read?.ok !== true) return [];
-  const { fitWarnings, patternsBesideLines } = await import("../../../adapters/config/stacks-rollout.ts");
+  const { fitWarnings, patternsBesideLines } = await import("../../../adapters/compiler/rollout.ts");
   const fit = { checkinMs: toMs(read.config.checkinUs), idlePatterns: patternsBesideLines(policy.plan, policy.lines) };
   return fitWarnings(planFile, fit, read.config.file === null ? "with the default checkin.interval" : undefined);
 }
@@ -219,7 +219,7 @@ function isFolder(path: string): boolean {
 
 /** The Debian package installs an empty stacks/, which is no mistake on a server that has no policy yet. */
 async function holdsNoPolicy(path: string): Promise<boolean> {
-  const { findFiles } = await import("../../../adapters/config/stacks-sources.ts");
+  const { findFiles } = await import("../../../adapters/compiler/sources.ts");
   const { files, problems, warnings } = findFiles(path, path);
   return files.length + problems.length + warnings.length === 0;
 }

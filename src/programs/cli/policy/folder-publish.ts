@@ -4,8 +4,8 @@
  *
  *   dry run at the bolt --> confirmation --> upload of files --> publish
  */
-import { stacksReader, type FileReader } from "../../../adapters/config/stacks-pull.ts";
-import { withWarnings } from "../../../adapters/config/stacks-rollout.ts";
+import { stacksReader, type FileReader } from "../../../adapters/compiler/pull.ts";
+import { withWarnings } from "../../../adapters/compiler/rollout.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { encodePolicy } from "../../../core/policy/codec.ts";
 import { filesOf } from "../../../core/policy/file-source.ts";

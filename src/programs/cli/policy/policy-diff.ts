@@ -1,5 +1,5 @@
 /** Diffs in the terminal: that of a publish, which an operator reads before confirming it, and that of a version. */
-import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
+import type { FileReader } from "../../../adapters/compiler/pull.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { changeName } from "../../../adapters/wording/publish-text.ts";
 import { sha256Hex } from "../../../core/kernel/digest.ts";

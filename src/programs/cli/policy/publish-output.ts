@@ -12,7 +12,7 @@
 import { changingLines, unableText, unmatchedText } from "../../../adapters/wording/applied-text.ts";
 import { previewLines } from "../../../adapters/status/rollout-text.ts";
 import type { Command } from "commander";
-import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
+import type { FileReader } from "../../../adapters/compiler/pull.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";

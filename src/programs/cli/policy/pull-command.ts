@@ -33,7 +33,7 @@ export function addPull(group: Command, host: CliHost): void {
 
 async function pullHere(session: Session, folder: string, named: string | undefined, dryRun: boolean): Promise<Pulled> {
   const { fetchLive, fetchVersion } = await import("../authors/live.ts");
-  const { fillStacks } = await import("../../../adapters/config/stacks-pull.ts");
+  const { fillStacks } = await import("../../../adapters/compiler/pull.ts");
   const live = await fetchLive(session);
   const { version, tree, policy, unseen } = named === undefined ? live : await fetchVersion(session, named);
   if (unseen !== null) throw new Refused(versionNotHere(unseen));

@@ -25,7 +25,7 @@ import { localConfig, localPin, configSources } from "./local-server.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
 import type { CliHost } from "../host.ts";
-import { inspectStacks } from "../../../adapters/config/stacks-writers.ts";
+import { inspectStacks } from "../../../adapters/compiler/writers.ts";
 
 export interface Outputs {
   readonly doctor: {

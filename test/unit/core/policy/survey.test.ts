@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { readStacksFolder } from "../../../../src/adapters/config/stacks-folder.ts";
+import { readStacksFolder } from "../../../../src/adapters/compiler/folder.ts";
 import { problemText } from "../../../../src/adapters/yaml/problem.ts";
 import type { FleetRow } from "../../../../src/core/fleet-model/fleet-row.ts";
 import { readOrThrow } from "../../../../src/core/kernel/bytes.ts";

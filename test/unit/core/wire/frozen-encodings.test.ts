@@ -1,7 +1,7 @@
 /** What is encoded by position has the bytes that a release made of it, and is read from them as before. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { readStacks } from "../../../../src/adapters/config/stacks.ts";
+import { readStacks } from "../../../../src/adapters/compiler/stacks.ts";
 import { decodeRows, encodeRows, fleetRow } from "../../../../src/core/fleet-model/fleet-row.ts";
 import { decodeHealth, decodeRun, encodeHealth, encodeRun } from "../../../../src/core/fleet-model/run-codec.ts";
 import { decodeCatalog, decodePolicy, encodeCatalog, encodePolicy } from "../../../../src/core/policy/codec.ts";

@@ -12,7 +12,7 @@ import { Harness } from "../../../support/harness.ts";
 import { envoyReport } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { serveWeb, tokenFor } from "../../../support/web-server.ts";
-import { readStacks } from "../../../../src/adapters/config/stacks.ts";
+import { readStacks } from "../../../../src/adapters/compiler/stacks.ts";
 import { encodePolicy } from "../../../../src/core/policy/codec.ts";
 
 /** The bolt east with the machines web0, web1 and so on. The other bolts were never heard. */

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { readStacks, type StacksReadResult } from "../../../../src/adapters/config/stacks.ts";
+import { readStacks, type StacksReadResult } from "../../../../src/adapters/compiler/stacks.ts";
 import { problemText } from "../../../../src/adapters/yaml/problem.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import { factNames, isFactText } from "../../../../src/core/policy/facts.ts";

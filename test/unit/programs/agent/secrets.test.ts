@@ -2,8 +2,8 @@
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { hideSecrets } from "../../../../src/adapters/config/hide-secrets.ts";
-import { readStacks } from "../../../../src/adapters/config/stacks.ts";
+import { hideSecrets } from "../../../../src/adapters/compiler/hide-secrets.ts";
+import { readStacks } from "../../../../src/adapters/compiler/stacks.ts";
 import { problemText } from "../../../../src/adapters/yaml/problem.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import { decodePolicy, encodePolicy, levelOf, policyLevel } from "../../../../src/core/policy/codec.ts";

@@ -14,7 +14,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readStacks } from "../../../../src/adapters/config/stacks.ts";
+import { readStacks } from "../../../../src/adapters/compiler/stacks.ts";
 import { decodeCatalog, encodeCatalog, levelOf } from "../../../../src/core/policy/codec.ts";
 import type { Resource } from "../../../../src/core/policy/resource.ts";
 import { sweepWithoutPolicy } from "../../../../src/programs/agent/run.ts";

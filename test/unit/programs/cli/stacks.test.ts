@@ -2,8 +2,8 @@
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { fillStacks, stacksReader } from "../../../../src/adapters/config/stacks-pull.ts";
-import { unsafeStacks } from "../../../../src/adapters/config/stacks-writers.ts";
+import { fillStacks, stacksReader } from "../../../../src/adapters/compiler/pull.ts";
+import { unsafeStacks } from "../../../../src/adapters/compiler/writers.ts";
 import { changedTexts } from "../../../../src/core/policy/changed-texts.ts";
 import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
 import { diffText } from "../../../../src/programs/cli/policy/policy-diff.ts";

@@ -1,6 +1,6 @@
 /** A publish warns of the machines that cannot do what it asks. */
 import { expect, test } from "vitest";
-import { readStacks } from "../../../../../src/adapters/config/stacks.ts";
+import { readStacks } from "../../../../../src/adapters/compiler/stacks.ts";
 import { unableText } from "../../../../../src/adapters/wording/applied-text.ts";
 import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import { needsPackageManager } from "../../../../../src/core/policy/kinds/needs.ts";

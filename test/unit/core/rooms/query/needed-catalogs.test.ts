@@ -1,6 +1,6 @@
 /** Which catalogs a bolt works out for the policy states of its rows, and how many in one step. */
 import { afterEach, expect, test, vi } from "vitest";
-import { readStacks } from "../../../../../src/adapters/config/stacks.ts";
+import { readStacks } from "../../../../../src/adapters/compiler/stacks.ts";
 import { Bolt } from "../../../../../src/core/bolt/bolt.ts";
 import { LivePolicy } from "../../../../../src/core/policy/live.ts";
 import type { AdminAnswer } from "../../../../../src/core/protocol/admin.ts";

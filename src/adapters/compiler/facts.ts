@@ -1,0 +1,60 @@
+/**
+ * Marks the resources of a policy that use a fact, in their own texts or through a variable. The mark is a field of the
+ * level of that fact, so bolts and agents that do not know it keep their last policy (FA-102).
+ */
+import { factVariables, laterFactVariables } from "../../core/policy/facts.ts";
+import { namesIn, namesUsedBy } from "../../core/policy/fill.ts";
+import type { Crate, PolicyLine } from "../../core/policy/policy.ts";
+import type { Resource } from "../../core/policy/resource.ts";
+import { namesOfCondition } from "./entries.ts";
+import { filledSizeIn } from "../../core/policy/weight.ts";
+import { usesEdition } from "../../core/policy/edition.ts";
+import { resourceLimits } from "../../core/policy/resource-limits.ts";
+
+export function withFactsMarked(crates: readonly Crate[], lines: readonly PolicyLine[]): readonly Crate[] {
+  const telling = namesOfFacts(factVariables, [...crates, ...lines]);
+  const later = namesOfFacts(laterFactVariables, [...crates, ...lines]);
+  return crates.map((crate) => ({
+    ...crate,
+    resources: crate.resources.map((resource) => {
+      // Most resources have no variable at all, and testing for that costs much less than finding their names.
+      const names = JSON.stringify(resource).includes("{{") ? [...namesUsedBy(resource)] : [];
+      const marked: Resource = names.some((name) => telling.has(name)) ? { ...resource, usesFacts: true } : resource;
+      const isLater = names.some((name) => later.has(name)) || testsLaterFact(resource);
+      return isLater ? { ...marked, usesLaterFacts: true } : marked;
+    }),
+  }));
+}
+
+/** The same for the templates and conditions of edition 2, and those that may get a value too long for older agents. */
+export function withValuesMarked(crates: readonly Crate[], lines: readonly PolicyLine[]): readonly Crate[] {
+  const sizeOf = filledSizeIn([...crates, ...lines]);
+  const isLater = (one: Resource): boolean => {
+    const given = [one.whenValues, ...(one.kind === "file" ? [one.values, one.notations] : [])];
+    return usesEdition(one) || given.some((texts) => texts?.some((text) => sizeOf(text) > resourceLimits.textBytes));
+  };
+  return crates.map((crate) => ({
+    ...crate,
+    resources: crate.resources.map((one): Resource => (isLater(one) ? { ...one, usesLaterValues: true } : one)),
+  }));
+}
+
+/** Every agent that reads a condition knows the other facts. A variable with the name `envoy` hides the facts. */
+function testsLaterFact({ when, whenValues = [] }: Resource): boolean {
+  if (when === undefined || whenValues.some((entry) => entry.startsWith("envoy="))) return false;
+  return namesOfCondition({ when }).some((name) => laterFactVariables.includes(name));
+}
+
+/** The variables of these facts, and all variables that have a value which leads to one of them. */
+function namesOfFacts(facts: readonly string[], owners: readonly Pick<Crate, "variables">[]): ReadonlySet<string> {
+  const users = new Map<string, Set<string>>();
+  for (const { variables } of owners) {
+    for (const [name, value] of variables) {
+      for (const used of namesIn(value)) users.set(used, (users.get(used) ?? new Set<string>()).add(name));
+    }
+  }
+  const names = new Set(facts);
+  // A loop over a set also visits what is added on the way.
+  for (const name of names) for (const user of users.get(name) ?? []) names.add(user);
+  return names;
+}

@@ -1,0 +1,44 @@
+/** Collects the keys of the items of an `each`, and finds those that its condition tests and no item has on any line. */
+import { closestWord } from "../../core/kernel/text.ts";
+import type { Complaint } from "../yaml/problem.ts";
+import { namesOfCondition, type Written } from "./entries.ts";
+import { isItemName, type Place, type Scope, type Value } from "./values.ts";
+
+/** The most keys among which a suggestion is looked for. */
+const keysMax = 200;
+const message =
+  "No item has this key, so it is empty for all of them. Correct it; if it is optional, write it out in one item.";
+
+export class ItemKeys {
+  /** The keys of the items, each with a place where it stands. */
+  readonly given: Map<string, Place> = new Map();
+  readonly #lacking: Set<string>;
+  readonly #seen = new Set<string>();
+  #hasItems = false;
+
+  constructor(written: Written) {
+    this.#lacking = new Set(namesOfCondition(written).filter(isItemName));
+  }
+
+  see(item: Value | undefined, scope: Scope): void {
+    const own =
+      item?.type === "map" && [...item.entries.keys()].join() === "key,value" ? item.entries.get("value") : item;
+    for (const [key, { place }] of own?.type === "map" && this.given.size < keysMax ? own.entries : [])
+      if (!this.given.has(key)) this.given.set(key, place);
+    if (item === undefined || this.#lacking.size === 0) return;
+    this.#hasItems = true;
+    for (const name of this.#lacking)
+      if (scope.find(scope.edition === 2 ? name.replace(/\.(?:size|first|last)\b.*/u, "") : name, item) !== undefined)
+        this.#lacking.delete(name);
+    if (item.type === "map" && this.#seen.size < keysMax)
+      for (const key of item.entries.keys()) this.#seen.add(`item.${key}`);
+  }
+
+  /** They are no refusals, since a crate may test a key that only some of its users give. */
+  warnings(): Complaint[] {
+    return [...(this.#hasItems ? this.#lacking : [])].map((value) => {
+      const suggestion = closestWord(value, [...this.#seen].slice(0, keysMax));
+      return { message, value, ...(suggestion === undefined ? {} : { suggestion }) };
+    });
+  }
+}

@@ -1,0 +1,18 @@
+/** Refuses a `version` that no package can have, such as `latest` or `1.22.*`: it would fail on every machine. */
+import type { Reviewer } from "./reviewer.ts";
+
+/** See deb-version(7); rpm also has `_` and `^`. */
+const exactVersion = /^\d[\w.+:~^-]*$/u;
+
+export const packageVersionReviewer: Reviewer = {
+  concerns: (written) => written.kind === "package" && written.version !== null,
+  review: (resource) => {
+    if (resource.kind !== "package" || resource.version === null || resource.ensure === "absent") return [];
+    // Facts are filled in later, and may be any part of a version.
+    if (exactVersion.test(resource.version.replaceAll(/\{\{.*?\}\}/gu, "0"))) return [];
+    const message =
+      "This has to be one exact version, such as 1.22.1-9, and no pattern, range or word. " +
+      "Take it from `apt-cache madison NAME` or `dnf list --showduplicates NAME`, or leave `version` out to accept any.";
+    return [{ field: ["version"], message, value: resource.version, refuses: true }];
+  },
+};

@@ -1,0 +1,38 @@
+/**
+ * Reviews templates and their facts before a publish. Each finding may be intended, so these only warn.
+ */
+import { textsOf } from "../../../core/kernel/text.ts";
+import { namesIn, unescapeBraces } from "../../../core/policy/fill.ts";
+import type { Resource } from "../../../core/policy/resource.ts";
+import type { Remark, Reviewer } from "./reviewer.ts";
+
+/** Neither `${#list[@]}` of the shell nor `{#NAME}` of Zabbix is one. */
+export const jinjaComment: RegExp = /(?<!\$)\{#(?:(?!\{#)[^]){0,2000}?#\}/u;
+export const verbatim: RegExp = /\{%-?\s*(raw|comment)\s*-?%\}[^]*?\{%-?\s*end\1\s*-?%\}/gu;
+
+/** The remark quotes nothing, since the file may be private. */
+function commentRemarks(resource: Resource): Remark[] {
+  if (resource.kind !== "file" || resource.template === undefined || !resource.content.includes("{#")) return [];
+  if (!jinjaComment.test(unescapeBraces(resource.content).replace(verbatim, ""))) return [];
+  const message =
+    "{# ... #} is no comment in Liquid, and stays in the file. Write {% # ... %} for a comment, or put it between " +
+    "{% raw %} and {% endraw %} if it is to stay.";
+  return [{ message, field: [resource.source === undefined ? "content" : "source"] }];
+}
+
+/** A resource that mentions x64 shows that its author knows the values of `envoy.arch`. */
+function mayMistakeArch(resource: Resource): boolean {
+  const texts = textsOf(resource);
+  return texts.flatMap(namesIn).includes("envoy.arch") && !texts.some((text) => text.includes("x64"));
+}
+
+const archRemark: Remark = {
+  message:
+    "envoy.arch is x64 on the machines that Debian calls amd64 and uname x86_64. For Debian's names, " +
+    "write envoy.architecture.",
+};
+
+export const templateReviewers: readonly Reviewer[] = [
+  { concerns: (written) => commentRemarks(written).length > 0, review: commentRemarks },
+  { concerns: mayMistakeArch, review: (resource) => (mayMistakeArch(resource) ? [archRemark] : []) },
+];
