@@ -36,7 +36,8 @@ describe.each(["bookworm", "trixie"] as const)("%s", (suite) => {
       const version = versionIn(releases[release]);
       expect(sh("vigosrv --version; vigocli --version; vigo --version")).toBe([version, version, version].join("\n"));
       await expect.poll(() => sh("vigocli envoys list -o wide"), { interval: 2_000 }).toContain(version);
-      expect([sh(keys), sh(runningAgents)]).toEqual([before, "/usr/bin/vigo"]);
+      expect(sh(keys)).toEqual(before);
+      expect(sh(runningAgents)).toBe("/usr/bin/vigo");
     }
   });
 

@@ -99,7 +99,8 @@ test.each([
   expect(sh("apt-config dump")).toContain('Package-Blacklist:: "postgresql"');
 
   const sudo = (password: string): string => sh(`echo ${password} | runuser -u bob -- sudo -Skp '' whoami || true`);
-  expect([sudo("sesame"), sudo("wrong")]).toEqual(["root", expect.stringContaining("Sorry")]);
+  expect(sudo("sesame")).toBe("root");
+  expect(sudo("wrong")).toEqual(expect.stringContaining("Sorry"));
   expect(sh("faillock --user bob")).toContain("sudo");
   expect(sh("stat -c %a /usr/local/bin/open /home/bob; find /home /root -name .rhosts -o -name .netrc")).toBe(
     "755\n700",

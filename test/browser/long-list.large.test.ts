@@ -60,7 +60,8 @@ test("a long list has the right rows wherever it is scrolled to, and in a filter
   await page.getByRole("checkbox", { name: `Select ${fitting[1]}` }).check();
   await page.getByLabel("Filter by hostname").fill("web-1, web-2");
   await page.getByText("No hostname can match this search.").waitFor();
-  expect([await page.locator(".roster").count(), await page.getByText("Retrying").count()]).toEqual([0, 0]);
+  expect(await page.locator(".roster").count()).toBe(0);
+  expect(await page.getByText("Retrying").count()).toBe(0);
   await page.getByRole("link", { name: "Clear all filters" }).click();
   await page.getByText("520 envoys", { exact: true }).waitFor();
   expect(await exported(page)).toEqual(all);

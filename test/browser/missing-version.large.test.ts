@@ -58,7 +58,8 @@ test("a lost version, a rollout that is not served and a lost base are shown, an
   await ann.visit("/policy");
   await ann.sees("no bolt has supplied this version");
   await expect.poll(() => stateOf(3)).toMatch(/missing/u);
-  expect([await stateOf(2), await stateOf(1)]).toEqual(["2 gone", "1 kept"]);
+  expect(await stateOf(2)).toBe("2 gone");
+  expect(await stateOf(1)).toBe("1 kept");
   await ann.sees("If that bolt has lost it, review stacks/");
   await ann.sees("Version 3 was published in waves, and this server does not serve it yet.");
   await ann.expectSound();

@@ -88,7 +88,10 @@ test("keys lead to pages, are listed, and stay switched off", async () => {
   await page.reload();
   await page.getByRole("heading", { name: "Policy", level: 1 }).waitFor();
   await page.keyboard.type("?gl");
-  expect([await dialog.isVisible(), new URL(page.url()).pathname]).toEqual([false, "/policy"]);
+  expect({ isVisible: await dialog.isVisible(), pathname: new URL(page.url()).pathname }).toEqual({
+    isVisible: false,
+    pathname: "/policy",
+  });
   await page.getByText("Account").click();
   await page.getByRole("button", { name: "Keyboard shortcuts" }).click();
   expect(await dialog.getByRole("checkbox").isChecked()).toBe(false);

@@ -46,7 +46,12 @@ async function failedEnvoy(at: TrialServer): Promise<string> {
 async function expectHarmless(page: Page, troubles: readonly string[]): Promise<void> {
   const strange = await page.locator("body img, body script, body b b").count();
   const widest = await page.evaluate<number>("document.documentElement.scrollWidth");
-  expect([page.url(), strange, widest, troubles]).toEqual([page.url(), 0, 390, []]);
+  expect({ url: page.url(), strange, widest, troubles }).toEqual({
+    url: page.url(),
+    strange: 0,
+    widest: 390,
+    troubles: [],
+  });
   expect(await page.title()).not.toBe("taken");
   expect(await page.locator("body").innerText()).not.toContain(rightToLeft);
 }

@@ -58,7 +58,10 @@ test("AC-21 AC-23 one login opens two bolts and vigocli, for as long as a rule c
   await heading(page, "Overview");
   await begin(page, east, "/audit");
   await ann.sees("<img src=x>");
-  expect([page.url(), await page.locator("img[src=x]").count()]).toEqual([`${east.url}/audit`, 0]);
+  expect({ url: page.url(), count: await page.locator("img[src=x]").count() }).toEqual({
+    url: `${east.url}/audit`,
+    count: 0,
+  });
 
   const environment = { XDG_CONFIG_HOME: tempFolder() };
   const login = spawn(process.execPath, [programs.vigocli, "login", east.url, "--pin", east.pin(), "--sso"], {

@@ -70,5 +70,7 @@ test("SM-15 T43 a report of 100,000 events leads from the violation to its cause
     expect(await page.evaluate("window.shapes")).toSatisfy((shapes: number) => shapes > 100 && shapes < 10_000);
   }
   expect(await page.locator(".panels *").count()).toBeLessThan(1_000);
-  expect([await page.locator("img").count(), troubles, await faultsOf(page)]).toEqual([0, [], []]);
+  expect(await page.locator("img").count()).toBe(0);
+  expect(troubles).toEqual([]);
+  expect(await faultsOf(page)).toEqual([]);
 });

@@ -141,7 +141,9 @@ test.each([
   const path = join(tempFolder(), "vigo.db");
   for (const [end, text] of Object.entries({ [file]: "old", [wal]: "wal", ".restored": "new" }))
     writeFileSync(path + end, text);
-  expect([adoptRestored(path), adoptRestored(path), existsSync(`${path}-wal`)]).toEqual([true, false, false]);
+  expect(adoptRestored(path)).toBe(true);
+  expect(adoptRestored(path)).toBe(false);
+  expect(existsSync(`${path}-wal`)).toBe(false);
   expect(["", ".previous", ".previous-wal"].map((end) => readFileSync(path + end, "utf8"))).toEqual([
     "new",
     "old",

@@ -115,7 +115,9 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     commitAll(opened.store, [settingWrite("a", "1"), { type: "reset" }, third]);
     const saved = await reopened(disk, opened);
     expect(saved.rows).toEqual(rows.slice(2, 3));
-    expect([saved.profiles, saved.highWater.length, saved.settings.get("a")]).toEqual([[], 1, "1"]);
+    expect(saved.profiles).toEqual([]);
+    expect(saved.highWater.length).toBe(1);
+    expect(saved.settings.get("a")).toBe("1");
   });
 
   test(`ST-2 ${name}: a high-water mark only rises (T16)`, async () => {

@@ -168,7 +168,10 @@ test("AG-2 T51 a spoilt file falls back to its other copy and this is said; key 
   };
   spoil("place", "work", "work.previous", "cadence", "contact");
   const healed = await agent.vigo("run", "--once");
-  expect([healed.code, healed.err]).toEqual([0, expect.stringContaining("work cannot be read; the policy is fetched")]);
+  expect({ code: healed.code, err: healed.err }).toEqual({
+    code: 0,
+    err: expect.stringContaining("work cannot be read; the policy is fetched"),
+  });
   expect(agent.status()).toMatchObject({ hostname: before.hostname, owner: before.owner, placement: before.placement });
   spoil("place", "place.previous");
   expectRefused(await agent.vigo("run", "--once"), "STATE_CORRUPT", 1);

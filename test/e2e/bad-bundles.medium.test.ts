@@ -50,7 +50,7 @@ async function expectUntouched(east: TrialServer, west: TrialServer, invites: re
   const founder = expectAnswer(await east.ask("status", {}), "status").status;
   expect(founder.bolts.map(({ name }) => name)).toEqual(["east"]);
   const joiner = expectAnswer(await west.ask("status", {}), "status").status;
-  expect([joiner.phase, joiner.rows]).toEqual(["unadmitted", 0]);
+  expect({ phase: joiner.phase, rows: joiner.rows }).toEqual({ phase: "unadmitted", rows: 0 });
   const listed = expectAnswer(await east.ask("invite-list", {}), "invites").invites;
   expect(listed.map(({ state }) => state).sort()).toEqual([...invites].sort());
 }

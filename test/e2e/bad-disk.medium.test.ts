@@ -99,7 +99,8 @@ test.skipIf(!canMount)("SV-13 T52 a disk that fills up under a running server", 
   expectRefused(joining, "STORAGE_READONLY", 1);
   await servesOn(east, west);
   const doctor = await cli(east, ["doctor", "--filter", "check=disk"]);
-  expect([doctor.code, doctor.err.includes("CHECKS_FAILED")]).toEqual([1, true]);
+  expect(doctor.code).toBe(1);
+  expect(doctor.err.includes("CHECKS_FAILED")).toBe(true);
   expect(doctor.out).toMatch(/^disk +failed +is full: .*df -h .*The server then resumes automatically$/mu);
   expect(existsSync(join(disk.path, "data", ".reserve"))).toBe(false);
   expect(await east.end()).toBe(0);
@@ -112,7 +113,7 @@ test.skipIf(!canMount)("SV-13 T52 a disk that fills up under a running server", 
   await fleet.start("east");
   expect(existsSync(join(east.dataDir, ".reserve"))).toBe(true);
   const { status } = expectAnswer(await east.ask("status", {}), "status");
-  expect([status.bolts.length, status.storeFailed]).toEqual([2, null]);
+  expect({ bolts: status.bolts.length, storeFailed: status.storeFailed }).toEqual({ bolts: 2, storeFailed: null });
   expectAnswer(await east.ask("invite", {}), "invited");
   expectAnswer(await north.ask("join", { code: code ?? "", from: [east.url] }), "joined");
 });
@@ -143,7 +144,10 @@ test.skipIf(!canMount)("SV-33 T52 T53 disks that take writes again: the servers 
     const log = server.log();
     // Once: none began anew on a disk that was still bad.
     expect([name, log.split("restarting with the state on it").length - 1]).toEqual([name, 1]);
-    expect([name, log]).toEqual([name, expect.stringMatching(/"why":"[^"]+","msg":"the disk takes no more writes"/u)]);
+    expect({ name, log }).toEqual({
+      name,
+      log: expect.stringMatching(/"why":"[^"]+","msg":"the disk takes no more writes"/u),
+    });
   }
   await eventually(
     () => seeEachOther([east, west]),
@@ -211,13 +215,15 @@ test.skipIf(!canMount)("SV-13 T52 nothing starts on a full disk or a read-only o
   fill(disk);
   const full = await refusedStart(east);
   expectRefusalLine(full.log, "STORAGE_READONLY");
-  expect([full.code, full.err.includes("disk is full")]).toEqual([1, true]);
+  expect(full.code).toBe(1);
+  expect(full.err.includes("disk is full")).toBe(true);
   rmSync(join(disk.path, "filler"));
   const files = readdirSync(disk.path, { recursive: true }).sort();
   disk.remount("ro");
   const readOnly = await refusedStart(east);
   expectRefusalLine(readOnly.log, "STORAGE_READONLY");
-  expect([readOnly.code, readOnly.err.includes("findmnt")]).toEqual([1, true]);
+  expect(readOnly.code).toBe(1);
+  expect(readOnly.err.includes("findmnt")).toBe(true);
   expect(readdirSync(disk.path, { recursive: true }).sort()).toEqual(files);
   disk.remount("rw");
   rmSync(east.logFile);
@@ -237,10 +243,10 @@ test("SY-5 T50 each secret that others could read is refused by its name, and wh
   for (const name of [...secrets, ...folders]) {
     const path = join(east.dataDir, name);
     const mode = statSync(path).mode & 0o777;
-    expect([name, mode]).toEqual([name, folders.includes(name) ? 0o700 : 0o600]);
+    expect({ name, mode }).toEqual({ name, mode: folders.includes(name) ? 0o700 : 0o600 });
     chmodSync(path, mode | 0o040);
     const { code, next = "" } = await refusedOpening(east);
-    expect([code, next]).toEqual(["SECRET_MODE", expect.stringMatching(/^chmod /u)]);
+    expect({ code, next }).toEqual({ code: "SECRET_MODE", next: expect.stringMatching(/^chmod /u) });
     expect([name, next.includes(path)]).toEqual([name, true]);
     expect(statSync(path).mode & 0o777).toBe(mode | 0o040);
     execFileSync("sh", ["-c", next]);

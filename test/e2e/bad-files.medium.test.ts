@@ -77,8 +77,8 @@ function badFiles(): ReadonlyMap<string, string> {
 
 /** What was said of this file says what is wrong with it. */
 function expectComplaint(name: string, file: string, { code, out, err }: Ended, refusal: string): void {
-  expect([name, code, out]).toEqual([name, 2, ""]);
-  expect([name, err]).toEqual([name, expect.stringContaining(badYaml[name]?.[1] ?? "?")]);
+  expect({ name, code, out }).toEqual({ name, code: 2, out: "" });
+  expect({ name, err }).toEqual({ name, err: expect.stringContaining(badYaml[name]?.[1] ?? "?") });
   expect([name, expectProblems(err, file, refusal).length > 0]).toEqual([name, true]);
 }
 
@@ -101,7 +101,7 @@ test("T43 every mistake of a server.yaml at once: place, value escaped, word mea
   const file = join(tempFolder(), "server.yaml");
   writeFileSync(file, wrongConfig);
   const { code, out, err } = await runProgram("vigosrv", ["--config", file]);
-  expect([code, out]).toEqual([2, ""]);
+  expect({ code, out }).toEqual({ code: 2, out: "" });
   const lines = expectProblems(err, file, "CONFIG_INVALID");
   const places = ["2:3", "3:15", "4:30", "6:9", "7:3", "8:3", "9:9", "10:14", "11:30", "12:14", "12:28", "13:1"];
   expect(lines.map((line) => placeOf(line, file))).toEqual(places);
@@ -110,7 +110,7 @@ test("T43 every mistake of a server.yaml at once: place, value escaped, word mea
   expect(err).toContain("bad\\u001b[2Jname");
   // The same from vigocli.
   const shown = await cliHere(["config", "validate", file]);
-  expect([shown.code, shown.out]).toEqual([2, ""]);
+  expect({ code: shown.code, out: shown.out }).toEqual({ code: 2, out: "" });
   expect(shown.err).toBe(err);
   expect(readdirSync(join(file, ".."))).toEqual(["server.yaml"]);
 });
@@ -140,12 +140,12 @@ test("RD-2 T47 files that are huge, endless or no files are refused unread", asy
   };
   for (const [name, code] of Object.entries(codes)) {
     const { err, ...ended } = await runProgram("vigosrv", ["--config", at(`${name}.yaml`)]);
-    expect([name, ended]).toEqual([name, { code: 2, out: "" }]);
+    expect({ name, ended }).toEqual({ name, ended: { code: 2, out: "" } });
     expectRefusalLine(err, code);
   }
   for (const [name, code] of Object.entries({ large: "CONFIG_INVALID", missing: "CONFIG_MISSING" })) {
     const { err, ...ended } = await runProgram("vigosrv", ["--config", at(`${name}.yaml`)]);
-    expect([name, ended]).toEqual([name, { code: 2, out: "" }]);
+    expect({ name, ended }).toEqual({ name, ended: { code: 2, out: "" } });
     expectProblems(err, at(`${name}.yaml`), code);
   }
 });
@@ -178,7 +178,11 @@ test("SV-5 T47 a running server given any of them goes on with the config it has
   const texts = [...Object.values(badYaml).map(([text]) => text), `a: ${"x".repeat(3_000_000)}\n`, wrongConfig];
   for (const text of texts) await reloadRefused(east, text);
   const after = await statusOf();
-  expect([after.phase, after.digest, after.rows]).toEqual([before.phase, before.digest, before.rows]);
+  expect({ phase: after.phase, digest: after.digest, rows: after.rows }).toEqual({
+    phase: before.phase,
+    digest: before.digest,
+    rows: before.rows,
+  });
   writeFileSync(east.configFile, good.replace("*.east.example.com", "*.orient.example.com"));
   east.signal("SIGHUP");
   await eventually(
@@ -202,7 +206,7 @@ test("SM-5 T48 every mistake of a scenario at once; it can name no file, run not
   const file = join(tempFolder(), "wrong.yaml");
   writeFileSync(file, wrongScenario);
   const { code, out, err } = await runProgram("vigosim", ["run", file]);
-  expect([code, out]).toEqual([2, ""]);
+  expect({ code, out }).toEqual({ code: 2, out: "" });
   const lines = expectProblems(err, file, "SCENARIO_INVALID");
   expect(lines.map((line) => placeOf(line, file))).toEqual(["2:16", "2:28", "4:18", "5:18", "6:33", "7:9", "8:1"]);
   for (const meant of ["found", "expect"]) expect(err).toContain(`Did you mean ${meant}?`);
@@ -230,7 +234,9 @@ test("SM-5 T42 T48 scenarios that are huge, endless, elsewhere or none are refus
   symlinkSync(at("good.yaml"), at("linked/good.yaml"));
   const names = ["huge", "many", "endless", "pipe", "none", "linked", "missing"];
   const played = await runProgram("vigosim", ["run", ...names.map(at)]);
-  expect([played.code, played.out, played.err.length < 65_536]).toEqual([2, "", true]);
+  expect(played.code).toBe(2);
+  expect(played.out).toBe("");
+  expect(played.err.length < 65_536).toBe(true);
   for (const name of names) {
     const file = name === "linked" ? at("linked/good.yaml") : at(name);
     const own = played.err.split(/^(?=\/)/mu).filter((line) => line.startsWith(`${file}:`));
@@ -241,7 +247,7 @@ test("SM-5 T42 T48 scenarios that are huge, endless, elsewhere or none are refus
   writeFileSync(at("empty"), "");
   for (const name of ["noise", "empty", "endless", "pipe", "none", "missing"]) {
     const { err, ...ended } = await runProgram("vigosim", ["replay", at(name)]);
-    expect([name, ended]).toEqual([name, { code: 2, out: "" }]);
+    expect({ name, ended }).toEqual({ name, ended: { code: 2, out: "" } });
     expectRefusalLine(err, name === "noise" ? "RECORDING_UNREADABLE" : "RECORDING_MISSING");
   }
 });
@@ -252,9 +258,12 @@ test("T43 a scenario's name cannot steer a terminal, and a report that cannot be
   writeFileSync(file, `name: "bad\\u001b[2J\\u202e"\nbolts: {count: 1}\n${steps}`);
   for (const form of ["text", "json", "jsonl"]) {
     const { code, out } = await runProgram("vigosim", ["run", file, "-o", form]);
-    expect([form, code]).toEqual([form, 0]);
+    expect({ form, code }).toEqual({ form, code: 0 });
     // eslint-disable-next-line no-control-regex -- looking for them is the point
-    expect([form, out]).toEqual([form, expect.not.stringMatching(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202e]/u)]);
+    expect({ form, out }).toEqual({
+      form,
+      out: expect.not.stringMatching(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202e]/u),
+    });
   }
   // Before anything is played: a campaign of hours would end in nothing.
   for (const option of ["--junit", "--trace", "--report"]) {

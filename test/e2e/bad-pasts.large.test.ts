@@ -60,10 +60,10 @@ test("LI-6 T56 licenses that are forged, cut, of another machine or not enough a
   };
   for (const [what, text] of Object.entries(bad)) {
     onlyLicense(east, text);
-    expect([what, (await refusedOpening(east)).code]).toEqual([what, "LICENSE_REFUSED"]);
+    expect({ what, code: (await refusedOpening(east)).code }).toEqual({ what, code: "LICENSE_REFUSED" });
     if (!["by another authority", "with control characters"].includes(what)) continue;
     const { code, err } = await refusedStart(east);
-    expect([what, code]).toEqual([what, 4]);
+    expect({ what, code }).toEqual({ what, code: 4 });
     expectRefusalLine(err, "LICENSE_REFUSED");
   }
   // A bad one beside it does no harm.
@@ -162,7 +162,11 @@ test("LI-7 T28 T56 an expired license, then a clock set back: the server starts 
     west.start([], atAnotherTime(ahead));
     await west.ready();
     const { status } = expectAnswer(await west.ask("status", {}), "status");
-    expect([status.phase, status.self, status.rows]).toEqual(["member", before.self, before.rows]);
+    expect({ phase: status.phase, self: status.self, rows: status.rows }).toEqual({
+      phase: "member",
+      self: before.self,
+      rows: before.rows,
+    });
     // Peers are shown what the clock shows, whatever counts here.
     // A server that was away for less than stale_after is fresh at once, with what was heard before it stopped.
     await eventually(
@@ -189,7 +193,7 @@ test("SV-6 T54 a second signal ends a server at once, and it comes back as it wa
   expect(acknowledged.length > 0).toBe(given);
   await fleet.start("east");
   const { status } = expectAnswer(await east.ask("status", {}), "status");
-  expect([status.phase, status.self]).toEqual(["member", before.self]);
+  expect({ phase: status.phase, self: status.self }).toEqual({ phase: "member", self: before.self });
   const kept = expectAnswer(await east.ask("invite-list", {}), "invites").invites.map(({ id }) => id);
   for (const id of acknowledged) expect(kept).toContain(id);
 });
@@ -230,7 +234,7 @@ test("T55 a server put back from a backup learns what it wrote since, and is no 
   await agree(west, [east, west]);
   for (const server of [east, west]) {
     const { status } = expectAnswer(await server.ask("status", {}), "status");
-    expect([status.rows, status.alarms]).toEqual([rows, []]);
+    expect({ rows: status.rows, alarms: status.alarms }).toEqual({ rows, alarms: [] });
     expect(status.bolts.flatMap(({ marks }) => marks)).not.toContain("duplicate");
   }
   expectAnswer(await east.ask("invite", {}), "invited");

@@ -84,7 +84,8 @@ test("a copy of an ephemeral machine becomes another, and a crash before the del
   give(copy, token);
   writeFileSync(join(copy.state, "enrolling"), `${sha256Hex(token)} ${template.status().envoy}\n`);
   expect(await copy.vigo("run", "--once")).toMatchObject({ code: 0 });
-  expect([copy.status().hostname, existsSync(fileOf(copy))]).toEqual([hostname, false]);
+  expect(copy.status().hostname).toEqual(hostname);
+  expect(existsSync(fileOf(copy))).toBe(false);
   expect(await copy.vigo("enroll", "--check", "--token", token)).toMatchObject({ code: 0 });
   expectRefused(await copy.enroll(token, "--new-key"), "BAD_USAGE", 2);
   expectRefused(await copy.vigo("rename", "db1.east.example.com", "--token", token), "BAD_USAGE", 2);

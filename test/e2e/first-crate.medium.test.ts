@@ -27,6 +27,8 @@ test("the first crate goes as its page says, and only vigo apply has the compile
       env,
       encoding: "utf8",
     });
-    expect([status, stderr, missingLine(shows, stdout)], stdout).toEqual([0, "", null]);
+    expect(status, stdout).toBe(0);
+    expect(stderr, stdout).toBe("");
+    expect(missingLine(shows, stdout), stdout).toBe(null);
   }
 });

@@ -42,11 +42,13 @@ test("GR-3 a standalone server keeps its key in a spanner, and server.yaml gets 
   edit(east, "mode: spanner", "mode: standalone");
   await fleet.start("east");
   const key = await keyOf(east);
-  expect([key?.length, await phaseOf(east)]).toEqual([64, "standalone"]);
+  expect(key?.length).toBe(64);
+  expect(await phaseOf(east)).toBe("standalone");
   await east.end();
   edit(east, "mode: standalone", "mode: spanner");
   await fleet.start("east");
-  expect([await keyOf(east), await phaseOf(east)]).toEqual([key, "unadmitted"]);
+  expect(await keyOf(east)).toEqual(key);
+  expect(await phaseOf(east)).toBe("unadmitted");
   expectAnswer(await east.ask("init", {}), "founded");
   await east.end();
   await fleet.start("east");
@@ -62,7 +64,8 @@ test("GR-3 a standalone server keeps its key in a spanner, and server.yaml gets 
   const prepare = (id: string) => vigocli(east, ["spanner", "prepare", "--spanner-id", id]);
   expect((await prepare("other")).err).toMatch(/^SPANNER_CHANGED.*--spanner-id trial/u);
   const { code, err } = await prepare("trial");
-  expect([code, err.includes("spanner init")]).toEqual([0, false]);
+  expect(code).toBe(0);
+  expect(err.includes("spanner init")).toBe(false);
 });
 
 test("GR-2 GR-5 PO-14 from one server to two: agents and policy come along, and go where they belong", async () => {
@@ -84,7 +87,8 @@ test("GR-2 GR-5 PO-14 from one server to two: agents and policy come along, and 
   edit(east, "mode: standalone", "mode: spanner");
   await fleet.start("east");
   await streams(east, 2);
-  expect([await phaseOf(east), placements(agents)]).toEqual(["unadmitted", [1, 1]]);
+  expect(await phaseOf(east)).toBe("unadmitted");
+  expect(placements(agents)).toEqual([1, 1]);
   await foundTrial([east]);
   await expect.poll(() => placements(agents)).toEqual([2, 2]);
   await fleet.start("west");

@@ -52,7 +52,7 @@ test("AC-25 --queue and --wait outlast a restart if the job gets a new token, an
       environment,
       pause,
     });
-    expect([ended.code, events.length], ended.err).toEqual([code, 0]);
+    expect({ code: ended.code, events: events.length }, ended.err).toEqual({ code, events: 0 });
     expect(ended.err.trim().split("\n").at(-1)?.startsWith("JOB_SIGNED_OUT")).toBe(code === 5);
   }
   expect((await cli(east, ["audit", "log", "--verb", "publish"])).out).toContain("job:policy");

@@ -46,7 +46,8 @@ test("SY-14 PL-26 a removed server gets a new key, is unadmitted and joins; a me
   expectRefused(await vigocli(west, renew), "KEY_STILL_GOOD", 4);
   expectRefused(await vigocli(west, [...renew, "--lost"]), "KEY_STILL_GOOD", 4);
   await fleet.start("west");
-  expect([await phaseOf(west), await keyOf(west)]).toEqual(["member", old]);
+  expect(await phaseOf(west)).toBe("member");
+  expect(await keyOf(west)).toEqual(old);
 
   expect((await cli(east, ["spanner", "bolt", "remove", "west", "--yes"])).code).toBe(0);
   await becomes(west, "removed");
@@ -68,7 +69,8 @@ test("SY-14 PL-26 a removed server gets a new key, is unadmitted and joins; a me
   expect(key).not.toBe(old);
   for (const name of ["bolt/identity.wrapped", "db/vigo.db"]) expect(existsSync(join(keptIn, name))).toBe(true);
   await fleet.start("west");
-  expect([await phaseOf(west), await keyOf(west)]).toEqual(["unadmitted", key]);
+  expect(await phaseOf(west)).toBe("unadmitted");
+  expect(await keyOf(west)).toEqual(key);
   expect(west.log()).not.toContain("this key has no database");
 
   const line = ["spanner", "bolt", "invite", "--for", key, "--name", "west", "--patterns", "*.west.example.com"];

@@ -115,13 +115,13 @@ test("npm start shows its options, refuses others, and starts nothing for either
     spawnSync("npm", ["start", "--silent", "--", option], { cwd: root, encoding: "utf8" });
   for (const option of ["--help", "-h"]) {
     const help = start(option);
-    expect([help.status, help.stderr]).toEqual([0, ""]);
+    expect({ status: help.status, stderr: help.stderr }).toEqual({ status: 0, stderr: "" });
     expect(help.stdout).toContain("npm start -- --once");
     expect(help.stdout).not.toContain("Three servers in");
   }
   for (const mistake of ["--onec", "once", "--once=1"]) {
     const refused = start(mistake);
-    expect([refused.status, refused.stdout]).toEqual([2, ""]);
+    expect({ status: refused.status, stdout: refused.stdout }).toEqual({ status: 2, stdout: "" });
     expect(refused.stderr).toMatch(/^BAD_USAGE: [A-Z].*\. Value: ".+"\. Next: npm start -- --help\n$/u);
     expect(refused.stderr).toContain(`"${mistake}"`);
   }

@@ -162,9 +162,15 @@ test("CL-17 EV-6 QU-2 one publishes, all serve it; machines heal, server or not"
 
   write(east, "hello");
   const dry = await cli(east, ["config", "publish", "--dry-run"]);
-  expect([dry.code, dry.out]).toEqual([0, expect.stringContaining("would publish version 1")]);
+  expect({ code: dry.code, out: dry.out }).toEqual({
+    code: 0,
+    out: expect.stringContaining("would publish version 1"),
+  });
   const published = await cli(east, ["config", "publish", "--yes", "--message", "first"]);
-  expect([published.code, published.out]).toEqual([0, expect.stringContaining("motd: file /etc/motd")]);
+  expect({ code: published.code, out: published.out }).toEqual({
+    code: 0,
+    out: expect.stringContaining("motd: file /etc/motd"),
+  });
   await everyoneServes(north, 1);
   for (const server of fleet.servers) await expect.poll(() => Object.keys(liveFiles(server))).toHaveLength(2);
   for (const server of [west, north]) expect(liveFiles(server)).toEqual(liveFiles(east));
@@ -243,8 +249,8 @@ test("PO-30 a rollback ends a run of the withdrawn version, which stacks/ cannot
   await expect.poll(() => read(motdOf(agent))).toBe("good");
   expect(existsSync(join(agent.root, "harm"))).toBe(false);
   const again = await cli(east, ["config", "publish", "--yes"]);
-  expect([again.code, again.err]).toEqual([
-    6,
-    expect.stringMatching(/Version 2 was rolled back by user \S+ on server east/u),
-  ]);
+  expect({ code: again.code, err: again.err }).toEqual({
+    code: 6,
+    err: expect.stringMatching(/Version 2 was rolled back by user \S+ on server east/u),
+  });
 });

@@ -21,6 +21,7 @@ test("a warning has its place in the file, is in tables and JSON, and stops no p
   expect(await run("config publish --dry-run")).toMatchObject({ code: 0, out: warning });
   for (const line of [`config validate ${stacks}`, "config publish --yes"]) {
     const { code, out } = await run(`${line} -o json`);
-    expect([code, JSON.parse(out)]).toMatchObject([0, { warnings: [warning] }]);
+    expect(code).toBe(0);
+    expect(JSON.parse(out)).toMatchObject({ warnings: [warning] });
   }
 });

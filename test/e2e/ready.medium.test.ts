@@ -167,7 +167,8 @@ function lockText(): string {
 
 test("TI-19 two started at once in a bare checkout install once and both run", async () => {
   const [one, other] = await Promise.all([start(), start()]);
-  expect([one.code, other.code]).toEqual([0, 0]);
+  expect(one.code).toBe(0);
+  expect(other.code).toBe(0);
   expect(installs()).toBe(1);
   const compiled = [one, other].filter(({ err }) => err.includes("compiling"));
   expect(compiled).toHaveLength(1);

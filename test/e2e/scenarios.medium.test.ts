@@ -43,17 +43,18 @@ test(
       second.map(({ fingerprint }) => fingerprint),
       where,
     ).toEqual(second.map(({ file }) => told.get(file)));
-    expect([one.code, two.code]).toEqual([0, 0]);
+    expect(one.code).toBe(0);
+    expect(two.code).toBe(0);
     expect(one.stderr).not.toMatch(/warning/iu);
     for (const run of first) {
       const { scenario, seed, ok, violations, events, simulated_ms, wall_ms, fingerprint } = run;
-      expect([typeof scenario, typeof seed, typeof ok, Array.isArray(violations)]).toEqual([
-        "string",
-        "number",
-        "boolean",
-        true,
-      ]);
-      expect([typeof events, typeof simulated_ms, typeof wall_ms]).toEqual(["number", "number", "number"]);
+      expect(typeof scenario).toBe("string");
+      expect(typeof seed).toBe("number");
+      expect(typeof ok).toBe("boolean");
+      expect(Array.isArray(violations)).toBe(true);
+      expect(typeof events).toBe("number");
+      expect(typeof simulated_ms).toBe("number");
+      expect(typeof wall_ms).toBe("number");
       expect(fingerprint).toMatch(/^[0-9a-f]{16}$/u);
     }
   },

@@ -19,6 +19,7 @@ function reaches(entry: string, imports: RegExp): boolean {
 test("the libraries are bundled with the server, which loads them on demand, and not with vigocli or the agent", () => {
   const atStart = /(?:from|import) "([^"]*server-\w+\.js)"/gu;
   const ever = /"(\.[^"]*server-\w+\.js)"/gu;
-  expect([reaches(programs.vigosrv, atStart), reaches(programs.vigosrv, ever)]).toEqual([false, true]);
+  expect(reaches(programs.vigosrv, atStart)).toBe(false);
+  expect(reaches(programs.vigosrv, ever)).toBe(true);
   for (const main of [programs.vigocli, programs.vigo]) expect(reaches(join(main, "../program.cjs"), ever)).toBe(false);
 });

@@ -88,7 +88,7 @@ test("without an authority a license is told as undamaged and not as good", () =
   const issued = run(folder, ...issueArgs({ nodes: "1", out: "one.lic" }));
   expect(issued.err).toContain(": 1 node until ");
   const looked = run(folder, "inspect", "one.lic");
-  expect([looked.code, looked.err]).toEqual([0, ""]);
+  expect({ code: looked.code, err: looked.err }).toEqual({ code: 0, err: "" });
   expect(looked.out).toContain("undamaged. To check that it is valid");
   expect(looked.out).not.toMatch(/license is (NOT )?valid/u);
   expect(JSON.parse(run(folder, "inspect", "one.lic", "-o", "json").out)).toMatchObject({ judged: false });
@@ -128,7 +128,7 @@ test("bad input: a code, a sentence, the next step, exit code 2, and no file", (
   ];
   for (const [code, args] of cases) {
     const ended = run(folder, ...args);
-    expect([args, ended.code, ended.out]).toEqual([args, 2, ""]);
+    expect({ args, code: ended.code, out: ended.out }).toEqual({ args, code: 2, out: "" });
     expect(ended.err).toMatch(new RegExp(`^${code}: [A-Z].*\\.\n(  value: .*\n)?  next:  .+\n$`));
     expect(ended.err).not.toContain("\u001b");
   }
@@ -145,7 +145,7 @@ test("a private key that others could read is refused, and bad usage shows where
   });
   for (const args of [["issu"], ["keygen"], issueArgs({ nodes: null }), []]) {
     const ended = run(folder, ...args);
-    expect([args, ended.code, ended.out]).toEqual([args, 2, ""]);
+    expect({ args, code: ended.code, out: ended.out }).toEqual({ args, code: 2, out: "" });
     expect(ended.err).toContain("help");
   }
   for (const args of [["--help"], ["issue", "--help"]]) {

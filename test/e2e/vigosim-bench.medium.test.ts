@@ -19,7 +19,10 @@ test("a part that fails says so, the parts before and after it print, and the ex
 
 test("a spanner of real bolts links up and is measured", () => {
   const { status, stdout } = bench("admission --size bolts=3 --size rows=2");
-  expect([status, stdout]).toEqual([0, expect.stringMatching(/^admission_to_3_ms_p50 .* ms\nadmission_to_3_ms_p99 /u)]);
+  expect({ status, stdout }).toEqual({
+    status: 0,
+    stdout: expect.stringMatching(/^admission_to_3_ms_p50 .* ms\nadmission_to_3_ms_p99 /u),
+  });
 });
 
 test("parts that take long or need more than the package run only when they are named", () => {
@@ -34,5 +37,7 @@ test.each([
   ["loop hundred", "SCENARIO_LARGE"],
 ])("bench %s is refused before anything is measured", (args, code) => {
   const { status, stdout, stderr } = bench(args, { ...process.env, NODE_OPTIONS: "--max-old-space-size=1024" });
-  expect([status, stdout, stderr.split(":")[0]]).toEqual([2, "", code]);
+  expect(status).toBe(2);
+  expect(stdout).toBe("");
+  expect(stderr.split(":")[0]).toEqual(code);
 });

@@ -33,14 +33,19 @@ test("a killed shard goes on where it was saved, and ends as if it had never sto
   const { played, coverage } = saved();
   expect(played).toBeGreaterThan(before);
   const whole = vigosim(cwd, `${common} --seeds 1..${played} --out whole -o json`);
-  expect([whole.status, (JSON.parse(whole.stdout) as Summary).coverage]).toEqual([0, coverage]);
+  expect({ status: whole.status, coverage: (JSON.parse(whole.stdout) as Summary).coverage }).toEqual({
+    status: 0,
+    coverage,
+  });
 
   expect(vigosim(cwd, `${common} --seeds 1..5`).stderr).toMatch(/^CAMPAIGN_DIFFERS: .* --seeds 1\.\.9999 /u);
   expect(saved().played).toBe(played);
   writeFileSync(file, "{");
   for (const args of [`${common} --seeds 1..9999`, "merge campaign"]) {
     const { status, stderr } = vigosim(cwd, args);
-    expect([status, stderr.split(":")[0], readFileSync(file, "utf8")]).toEqual([2, "SHARD_UNREADABLE", "{"]);
+    expect(status).toBe(2);
+    expect(stderr.split(":")[0]).toBe("SHARD_UNREADABLE");
+    expect(readFileSync(file, "utf8")).toBe("{");
   }
 });
 
@@ -61,7 +66,8 @@ test("a shard does not overwrite another campaign that came meanwhile, and merge
   expect(await err).toMatch(/^CAMPAIGN_DIFFERS: /mu);
   mkdirSync(join(cwd, "out", "lost+found"));
   writeFileSync(join(cwd, "out", "lost+found", "shard-1-of-1.json"), "{");
-  expect([vigosim(cwd, "merge out").status, existsSync(join(cwd, "campaign"))]).toEqual([0, false]);
+  expect(vigosim(cwd, "merge out").status).toBe(0);
+  expect(existsSync(join(cwd, "campaign"))).toBe(false);
   mkdirSync(join(cwd, "links"));
   symlinkSync(join(cwd, "other"), join(cwd, "links", "first"));
   expect(vigosim(cwd, "merge links").status).toBe(0);
@@ -74,7 +80,8 @@ test("one bug in two shards is one cause, with a file that fails", () => {
   for (const shard of [1, 2])
     expect(vigosim(cwd, `campaign --seeds 1..6 --about membership --jobs 1 --shard ${shard}/3`, cwd).status).toBe(1);
   const { status, stdout } = vigosim(cwd, "merge campaign --out merged --junit merged.xml");
-  expect([status, stdout.match(/^FAIL {2}I9/gmu)?.length]).toEqual([1, 1]);
+  expect(status).toBe(1);
+  expect(stdout.match(/^FAIL {2}I9/gmu)?.length).toBe(1);
   expect(stdout).toMatch(
     /^unfinished, 2 seeds left: .* --shard 3\/3 .* --out campaign\n[^]*^4 seeds .* 4 failed, 1 cause$/mu,
   );

@@ -22,33 +22,46 @@ function copyOfBuild(): string {
 test("when the time is over the exit code is 0, unless nothing ran", () => {
   const cwd = tempFolder();
   const { status, stdout } = vigosim(cwd, "fuzz --about convergence --minutes 0.01 --seed 5 --jobs 1");
-  expect([status, stdout]).toEqual([0, expect.stringMatching(/^played: .* --seeds 5\.\.\d+\ntried: \d+00 histories/u)]);
+  expect({ status, stdout }).toEqual({
+    status: 0,
+    stdout: expect.stringMatching(/^played: .* --seeds 5\.\.\d+\ntried: \d+00 histories/u),
+  });
   expect(stdout).toMatch(/^tiers: \d+ [^]*^\d+ passed, 0 failed\n$/mu);
   const idle = vigosim(cwd, "fuzz --minutes 0.00000000001");
-  expect([idle.status, idle.stderr]).toEqual([1, expect.stringMatching(/from seed \d+\.\nNo seed was played/u)]);
+  expect({ status: idle.status, stderr: idle.stderr }).toEqual({
+    status: 1,
+    stderr: expect.stringMatching(/from seed \d+\.\nNo seed was played/u),
+  });
 });
 
 test("a bug in merging shrinks to a few steps, which the printed command replays", () => {
   const cwd = copyOfBuild();
   plantInBuild(cwd, /this\.#digester\.forgetProfiles\(\);/u, "");
   const { status, stdout } = vigosim(cwd, "fuzz --about convergence --seed 1", cwd);
-  expect([status, stdout]).toEqual([1, expect.stringContaining("differs in its digest")]);
+  expect({ status, stdout }).toEqual({ status: 1, stdout: expect.stringContaining("differs in its digest") });
   const file = join(cwd, "history-1.yaml");
   expect(readFileSync(file, "utf8").match(/do: /gu)?.length).toBeLessThan(8);
   // As PowerShell saves it.
   writeFileSync(file, `\uFEFF${readFileSync(file, "utf8").replaceAll("\n", "\r\n")}`, "utf16le");
   const again = /again: vigosim (.*)/u.exec(stdout)?.[1] ?? "";
-  expect([vigosim(cwd, again, cwd).status, vigosim(cwd, again).status]).toEqual([1, 0]);
+  expect(vigosim(cwd, again, cwd).status).toBe(1);
+  expect(vigosim(cwd, again).status).toBe(0);
   writeFileSync(file, "seed: 1\nhistory: [{by: z}]\n");
   const refused = vigosim(cwd, again);
-  expect([refused.status, refused.stderr]).toEqual([2, expect.stringContaining("SCENARIO_INVALID")]);
+  expect({ status: refused.status, stderr: refused.stderr }).toEqual({
+    status: 2,
+    stderr: expect.stringContaining("SCENARIO_INVALID"),
+  });
 });
 
 test("--until does not show a moment of the exercise as if there were none", () => {
   const cwd = tempFolder();
   writeFileSync(join(cwd, "a.yaml"), "{name: a, bolts: {count: 1}, settle: 1m, steps: [], exercise: [list]}");
   const { status, stderr } = vigosim(cwd, "run a.yaml --until 61s --show b1");
-  expect([status, stderr]).toEqual([2, expect.stringContaining("does not reach into the exercise")]);
+  expect({ status, stderr }).toEqual({
+    status: 2,
+    stderr: expect.stringContaining("does not reach into the exercise"),
+  });
 });
 
 test("a run ends at its first violation, since a broken bolt may never come to rest", () => {

@@ -56,5 +56,8 @@ test("faults names all on one screen, and explains those that are asked for", ()
   expect(stdout.split("\n").length).toBeLessThan(40);
   expect(vigosim("faults partition found").stdout.match(/(?<=^ {2})\S+(?=:)/gmu)).toEqual(["found", "partition"]);
   const { status, stderr } = vigosim("faults partiton");
-  expect([status, stderr]).toEqual([2, expect.stringMatching(/BAD_USAGE[^]*vigosim faults partition/u)]);
+  expect({ status, stderr }).toEqual({
+    status: 2,
+    stderr: expect.stringMatching(/BAD_USAGE[^]*vigosim faults partition/u),
+  });
 });

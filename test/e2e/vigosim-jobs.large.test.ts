@@ -37,7 +37,8 @@ test("a violation in another thread is told, with exit 1", () => {
   writeFileSync(join(folder, "wrong.yaml"), wrong);
   const args = ["run", folder, "--seeds", "1..3", "--jobs", "2"];
   const ended = spawnSync(process.execPath, [program, ...args], { encoding: "utf8" });
-  expect([ended.status, ended.stdout.match(/^FAIL/gmu)?.length]).toEqual([1, 3]);
+  expect(ended.status).toBe(1);
+  expect(ended.stdout.match(/^FAIL/gmu)?.length).toBe(3);
 });
 
 test("the report is the same, whoever played what it tells", () => {
@@ -61,7 +62,7 @@ test("Ctrl-C ends all of it at once, and what was told stands", async () => {
   await once(child.stdout, "data");
   child.kill("SIGINT");
   const [code, signal] = (await once(child, "close")) as [number | null, string | null];
-  expect([code, signal]).toEqual([null, "SIGINT"]);
+  expect({ code, signal }).toEqual({ code: null, signal: "SIGINT" });
   expect(existsSync(`/proc/${child.pid}`)).toBe(false);
 });
 
@@ -77,7 +78,7 @@ test.each(["1", "2"])("Ctrl-C ends fuzz in order, with %s at once: what was foun
   await once(child.stdout, "data");
   child.kill("SIGINT");
   const [code, signal] = (await once(child, "close")) as [number | null, string | null];
-  expect([code, signal]).toEqual([null, "SIGINT"]);
+  expect({ code, signal }).toEqual({ code: null, signal: "SIGINT" });
   expect(err).toContain("Ctrl-C again ends at once");
   const seeds = out
     .trimEnd()
@@ -90,7 +91,8 @@ test.each(["1", "2"])("Ctrl-C ends fuzz in order, with %s at once: what was foun
 test("a number of jobs that is none: exit 2", () => {
   for (const jobs of ["0", "-1", "1.5", "257", "many"]) {
     const ended = spawnSync(process.execPath, [program, "run", "x.yaml", "--jobs", jobs], { encoding: "utf8" });
-    expect([ended.status, ended.stderr.includes("Jobs are a whole number from 1 to 256.")]).toEqual([2, true]);
+    expect(ended.status).toBe(2);
+    expect(ended.stderr.includes("Jobs are a whole number from 1 to 256.")).toBe(true);
   }
 });
 
@@ -100,5 +102,5 @@ test.each([
   ["1..10000001", "At most 10,000,000 seeds"],
 ])("the seeds %s are refused with the reason", (seeds, said) => {
   const ended = spawnSync(process.execPath, [program, "campaign", "--seeds", seeds], { encoding: "utf8" });
-  expect([ended.status, ended.stderr]).toEqual([2, expect.stringContaining(said)]);
+  expect({ status: ended.status, stderr: ended.stderr }).toEqual({ status: 2, stderr: expect.stringContaining(said) });
 });

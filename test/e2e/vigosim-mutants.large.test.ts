@@ -25,14 +25,18 @@ test("MU-2 SM-9 oracles kill planted bugs, which reach no file", () => {
   const { status, stdout } = mutants(...Object.keys(oracles), "--seeds", "1..20", "--jobs", "2", "-o", "json");
   expect(Object.fromEntries(reportsIn(stdout).map(({ name, oracle }) => [name, oracle]))).toEqual(oracles);
   for (const report of reportsIn(stdout)) expect(report.seeds_to_kill).toBe(report.seed);
-  expect([status, files.map((file) => statSync(file).mtimeMs)]).toEqual([0, before]);
+  expect(status).toBe(0);
+  expect(files.map((file) => statSync(file).mtimeMs)).toEqual(before);
 });
 
 test("SM-9 the topic convergence kills the bugs of merging, views, invites and freshness", () => {
   const { status, stdout } = mutants(
     ..."merge view tokens freshness --about convergence --seeds 1..50 --jobs 2".split(" "),
   );
-  expect([status, stdout]).toEqual([0, expect.stringMatching(/first-profile-stays .* I6 equal-digests: a replica/u)]);
+  expect({ status, stdout }).toEqual({
+    status: 0,
+    stdout: expect.stringMatching(/first-profile-stays .* I6 equal-digests: a replica/u),
+  });
 });
 
 test.for([[], ["--together"]])("a mutant that survives, does not compile or throws is not killed %s", (more) => {
@@ -56,5 +60,8 @@ test("areas and names choose mutants, and a misspelled one is refused", () => {
   const listed = reportsIn(mutants("tokens", "no-jump", "--list", "-o", "json").stdout);
   expect(new Set(listed.map(({ area }) => area))).toEqual(new Set(["tokens", "gossip"]));
   const { status, stderr } = mutants("tokns");
-  expect([status, stderr]).toEqual([2, expect.stringMatching(/^BAD_USAGE: .*Next: vigosim mutants tokens/u)]);
+  expect({ status, stderr }).toEqual({
+    status: 2,
+    stderr: expect.stringMatching(/^BAD_USAGE: .*Next: vigosim mutants tokens/u),
+  });
 });

@@ -41,7 +41,8 @@ test("HO-6 the same: exit 0, and how much of it", () => {
   expect(one.stdout).toMatch(/^same {2}\d+ steps in 1 segment\n$/u);
   const many = replayed(recording(20_000));
   expect(many.stdout).toMatch(/^same {2}\d+ steps in (?:[2-9]|\d\d) segments\n$/u);
-  expect([one.code, many.code]).toEqual([0, 0]);
+  expect(one.code).toBe(0);
+  expect(many.code).toBe(0);
 });
 
 test("HO-6 a later segment with another image: exit 1, the line, the place and both sides", () => {
@@ -62,10 +63,11 @@ test("what is no recording: exit 2, and how to make one", () => {
   const [file = ""] = readdirSync(folder);
   writeFileSync(join(folder, file), '{"segment":2,"at":1,"image":{}}\n');
   const damaged = replayed(folder);
-  expect([damaged.code, damaged.stdout]).toEqual([2, ""]);
+  expect({ code: damaged.code, stdout: damaged.stdout }).toEqual({ code: 2, stdout: "" });
   expect(damaged.stderr).toContain("RECORDING_UNREADABLE: Line 1:");
   writeFileSync(join(folder, file), '{"segment":5,"at":1,"image":{}}\n');
   expect(replayed(folder).stderr).toContain("of another version. Next: git checkout 91571c5, then vigosim replay");
   const missing = replayed(join(folder, "none"));
-  expect([missing.code, missing.stderr.startsWith("RECORDING_MISSING")]).toEqual([2, true]);
+  expect(missing.code).toBe(2);
+  expect(missing.stderr.startsWith("RECORDING_MISSING")).toBe(true);
 });

@@ -10,7 +10,8 @@ test("compare names the first event that differs, with the inputs of both runs",
   const log = join(tempFolder(), "log.jsonl");
   const compare = ["compare", "scenarios/admission/found-and-join.yaml"];
   const [twice] = await Promise.all([vigosim(compare), vigosim([...compare, "--save", log])]);
-  expect([twice.code, twice.stdout.slice(0, 4)]).toEqual([0, "same"]);
+  expect(twice.code).toBe(0);
+  expect(twice.stdout.slice(0, 4)).toBe("same");
   const saved = readFileSync(log, "utf8");
   const equal = saved.split("\n").findIndex((line) => line.includes('"dialled"'));
   writeFileSync(log, saved.replaceAll('"dialled"', '"planted"'));
@@ -18,7 +19,8 @@ test("compare names the first event that differs, with the inputs of both runs",
     vigosim([...compare, "--with", log]),
     vigosim([...compare, "--with", "README.md"]),
   ]);
-  expect([other.code, wrong.code]).toEqual([1, 2]);
+  expect(other.code).toBe(1);
+  expect(wrong.code).toBe(2);
   expect(other.stdout).toContain(`after ${equal} equal events`);
   expect(other.stdout).toMatch(/first: event .*\n +inputs: .*dialled.*\n +second: event .*\n +inputs: .*planted/u);
   expect(other.stdout).toContain("they differ in inputs.0.why");
@@ -75,7 +77,8 @@ test("a bad scenario: exit 2, every problem with its line", async () => {
   expect(ended.code).toBe(2);
   expect(ended.stderr).toMatch(/bad\.yaml:4:\d+ SCENARIO_INVALID/u);
   const missing = await vigosim(["validate", join(tempFolder(), "none.yaml")]);
-  expect([missing.code, missing.stderr.includes("SCENARIO_MISSING")]).toEqual([2, true]);
+  expect(missing.code).toBe(2);
+  expect(missing.stderr.includes("SCENARIO_MISSING")).toBe(true);
 });
 
 test("a scenario that takes more memory than there is: left out of its folder, refused by its name", async () => {
@@ -87,16 +90,22 @@ test("a scenario that takes more memory than there is: left out of its folder, r
   writeFileSync(large, `name: large\nheap: 600MiB\n${text}`);
   const heap = (mebibytes: number): string[] => [`--max-old-space-size=${mebibytes}`];
   const ofFolder = await vigosim(["run", folder, "-o", "json"], heap(300));
-  expect([ofFolder.code, runsOf(ofFolder).map(({ scenario }) => scenario)]).toEqual([0, ["small"]]);
+  expect(ofFolder.code).toBe(0);
+  expect(runsOf(ofFolder).map(({ scenario }) => scenario)).toEqual(["small"]);
   expect(ofFolder.stderr).toContain(`Next: NODE_OPTIONS=--max-old-space-size=600 vigosim run ${large}`);
   const onlyLarge = join(folder, "of its own");
   mkdirSync(onlyLarge);
   renameSync(large, join(onlyLarge, "large.yaml"));
   const nothingLeft = await vigosim(["run", onlyLarge], heap(300));
-  expect([nothingLeft.code, nothingLeft.stderr]).toEqual([2, expect.stringContaining(`'${onlyLarge}/large.yaml'`)]);
+  expect({ code: nothingLeft.code, stderr: nothingLeft.stderr }).toEqual({
+    code: 2,
+    stderr: expect.stringContaining(`'${onlyLarge}/large.yaml'`),
+  });
   renameSync(join(onlyLarge, "large.yaml"), large);
   const named = await vigosim(["run", small, large], heap(300));
-  expect([named.code, named.stdout, named.stderr.split(":")[0]]).toEqual([2, "", "SCENARIO_LARGE"]);
+  expect(named.code).toBe(2);
+  expect(named.stdout).toBe("");
+  expect(named.stderr.split(":")[0]).toBe("SCENARIO_LARGE");
   expect((await vigosim(["run", folder], heap(600))).stdout).toContain("2 passed");
 });
 
@@ -111,7 +120,10 @@ test("more agents than fit are refused at once, and clones that do not fit when 
   ]) {
     writeFileSync(file, `name: many\nbolts: {count: 1}\nsteps:\n- {at: 0s, do: found, on: b1}\n${steps}`);
     const { code, stderr } = await vigosim(["run", file], ["--max-old-space-size=64"]);
-    expect([code, stderr]).toEqual([2, expect.stringMatching(new RegExp(`^SCENARIO_LARGE: .*${words}`, "u"))]);
+    expect({ code, stderr }).toEqual({
+      code: 2,
+      stderr: expect.stringMatching(new RegExp(`^SCENARIO_LARGE: .*${words}`, "u")),
+    });
   }
 });
 
@@ -126,7 +138,7 @@ test("new writes a scenario that passes; a file that is there stays as it is", a
     [join(folder, "none", "first.yaml"), "It cannot be written (ENOENT)."],
   ] as const) {
     const refused = await vigosim(["new", path]);
-    expect([refused.code, refused.stdout]).toEqual([2, ""]);
+    expect({ code: refused.code, stdout: refused.stdout }).toEqual({ code: 2, stdout: "" });
     expect(refused.stderr).toBe(`FILE_NOT_WRITTEN: ${why} Value: "${path}". Next: vigosim new ANOTHER-NAME.yaml\n`);
   }
   expect(readFileSync(file, "utf8")).toBe("mine");
@@ -135,7 +147,7 @@ test("new writes a scenario that passes; a file that is there stays as it is", a
 test("a bolt's status in the middle of a story", async () => {
   const file = "scenarios/gossip/stale-peer-and-recovery.yaml";
   const during = await vigosim(["run", file, "--until", "90s", "--show", "b1"]);
-  expect([during.code, during.stderr]).toEqual([0, ""]);
+  expect({ code: during.code, stderr: during.stderr }).toEqual({ code: 0, stderr: "" });
   expect(during.stdout).toMatch(/^b3 .*stale, link down/mu);
   const before = await vigosim(["run", file, "--until", "50s", "--show", "b1", "-o", "json"]);
   const bolts = (JSON.parse(before.stdout) as { bolts: { name: string; marks: string[] }[] }).bolts;
@@ -145,7 +157,8 @@ test("a bolt's status in the middle of a story", async () => {
     [["--until", "90s"], "USAGE_INVALID"],
   ] as const) {
     const refused = await vigosim(["run", file, ...args]);
-    expect([refused.code, refused.stderr.includes(code)]).toEqual([2, true]);
+    expect(refused.code).toBe(2);
+    expect(refused.stderr.includes(code)).toBe(true);
   }
 });
 
@@ -157,7 +170,8 @@ test("random scenarios are judged like files, the same way in one thread as in t
   expect(runsOf(one).map(({ scenario }) => scenario)).toEqual([1, 2, 3, 4].map((seed) => `fuzz membership ${seed}`));
   expect(runsOf(two).map(({ fingerprint }) => fingerprint)).toEqual(runsOf(one).map(({ fingerprint }) => fingerprint));
   const refused = await vigosim(["fuzz", "--seed", "1", "--out", join(root, "package.json")]);
-  expect([refused.code, refused.stderr.split(":")[0]]).toEqual([2, "REPORT_UNWRITTEN"]);
+  expect(refused.code).toBe(2);
+  expect(refused.stderr.split(":")[0]).toBe("REPORT_UNWRITTEN");
   expect((await vigosim(["fuzz", "--seed", "1", "--out", "/proc/none/below"])).code).toBe(2);
   expect((await vigosim(["fuzz", "--about", "weather"])).code).toBe(2);
 });
@@ -177,14 +191,16 @@ test("a rehearsal prints how far each version gets, and writes scenarios that pa
     { version: "fails", state: "halted", reached: 1, harmed: 1 },
     { version: "cuts-off", state: "halted", reached: 1, harmed: 1 },
   ];
-  expect([code, JSON.parse(stdout)]).toMatchObject([0, { cases }]);
+  expect(code).toBe(0);
+  expect(JSON.parse(stdout)).toMatchObject({ cases });
   expect(runsOf(await vigosim(["run", join(folder, "cases"), "-o", "json"])).map(({ ok }) => ok)).toEqual([
     true,
     true,
     true,
   ]);
   const wrong = await vigosim([...args, "--regions", "east"]);
-  expect([wrong.code, wrong.stderr.split(":")[0]]).toEqual([2, "USAGE_INVALID"]);
+  expect(wrong.code).toBe(2);
+  expect(wrong.stderr.split(":")[0]).toBe("USAGE_INVALID");
 });
 
 test("a live spanner is imported with the trust that vigocli has, and the scenario passes", async () => {
@@ -193,9 +209,10 @@ test("a live spanner is imported with the trust that vigocli has, and the scenar
   const file = join(tempFolder(), "ours.yaml");
   try {
     const imported = await vigosim(["import", "--hostnames", "--config", east.configFile, "--out", file]);
-    expect([imported.code, imported.stderr]).toEqual([0, ""]);
+    expect({ code: imported.code, stderr: imported.stderr }).toEqual({ code: 0, stderr: "" });
     const again = await vigosim(["import", "--config", east.configFile, "--out", file]);
-    expect([again.code, again.stderr.split(":")[0]]).toEqual([2, "FILE_NOT_WRITTEN"]);
+    expect(again.code).toBe(2);
+    expect(again.stderr.split(":")[0]).toBe("FILE_NOT_WRITTEN");
   } finally {
     await fleet.end();
   }
@@ -206,5 +223,6 @@ test("a live spanner is imported with the trust that vigocli has, and the scenar
   expect(gone.stderr).toContain("UNREACHABLE");
   writeFileSync(file, "no status");
   const wrong = await vigosim(["import", "--status", file]);
-  expect([wrong.code, wrong.stderr.split(":")[0]]).toEqual([2, "STATUS_INVALID"]);
+  expect(wrong.code).toBe(2);
+  expect(wrong.stderr.split(":")[0]).toBe("STATUS_INVALID");
 });

@@ -39,7 +39,7 @@ test.each(roles)("AC-1 every command is forbidden to the role %s exactly when it
     const { code, out, err } = await run(line, undefined, host);
     const isForbidden = asked.some((verb) => !allows(role, verbs[verb].role));
     expect([line, (path === "doctor" ? out : err).includes("FORBIDDEN")]).toEqual([line, isForbidden]);
-    if (isForbidden) expect([line, code]).toEqual([line, path === "doctor" ? 1 : 4]);
+    if (isForbidden) expect({ line, code }).toEqual({ line, code: path === "doctor" ? 1 : 4 });
   }
 });
 
@@ -71,7 +71,8 @@ test("AC-6 T44 a token revoked at one bolt opens nothing at another, also after 
     const client = new AdminClient({ server: at.url, trust: { pin: at.pin() }, token, timeoutMs: waitTimeoutMs });
     return (await client.ask("status", {})).answer === "status";
   };
-  expect([await opens(east), await opens(west)]).toEqual([true, false]);
+  expect(await opens(east)).toBe(true);
+  expect(await opens(west)).toBe(false);
   west.signal("SIGSTOP");
   expect(await cli(east, ["auth", "token", "revoke", "bob", "--yes", "-o", "json"])).toMatchObject({ code: 0 });
   await east.end("SIGKILL");
@@ -80,6 +81,7 @@ test("AC-6 T44 a token revoked at one bolt opens nothing at another, also after 
   east.start([], programs.vigosrv);
   await east.ready();
   await expect.poll(() => seeEachOther([east, west])).toBe(true);
-  expect([await opens(east), await opens(west)]).toEqual([false, false]);
+  expect(await opens(east)).toBe(false);
+  expect(await opens(west)).toBe(false);
   expect((await cli(east, ["auth", "token", "list"])).out).toMatch(/^bob +owner +revoked/mu);
 });

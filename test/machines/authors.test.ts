@@ -191,7 +191,7 @@ async function loseAllKeys(): Promise<void> {
   write(home("stacks"), "five");
   expect(await cli("config publish --key new")).toMatch(/^0 /u);
   await spread();
-  expect([(await machine().vigo("run", "--once")).code, motd()]).toEqual([1, "four"]);
+  expect({ code: (await machine().vigo("run", "--once")).code, motd: motd() }).toEqual({ code: 1, motd: "four" });
   expect((await machine().vigo("authors", "reset", "--authors", pin)).code).toBe(0);
   machine().start();
   await soon(motd).toBe("five");
@@ -225,7 +225,7 @@ async function loseDatabase(): Promise<void> {
   expect(await cli("authors restore --key new -o json")).toMatch(/^0 .*rollouts\.yaml/su);
   rmSync(home("stacks", "rollouts.yaml"));
   expect((await machine().vigo("enroll", "--again", "--token", await tokenOf(east, "*"))).code).toBe(0);
-  expect([(await machine().vigo("run", "--once")).code, motd()]).toEqual([0, "five"]);
+  expect({ code: (await machine().vigo("run", "--once")).code, motd: motd() }).toEqual({ code: 0, motd: "five" });
   expect(machine().status().authors).toMatchObject({ list: { number: 3 } });
 }
 

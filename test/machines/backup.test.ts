@@ -74,7 +74,8 @@ async function underLoad(agents: readonly LoadAgent[], work: () => Promise<unkno
     for (let number = 1; number <= runsMax && !stop.signal.aborted; number++) {
       const dueMs = startMs + (((number - 1) * agentCount + at) * 1_000) / perSecond;
       await setTimeout(Math.max(0, dueMs - performance.now()));
-      expect([await agent.checkIn("stream"), await agent.report(number)]).toEqual(["served", true]);
+      expect(await agent.checkIn("stream")).toBe("served");
+      expect(await agent.report(number)).toBe(true);
       acknowledged.push(`web${at}.east.example.com ${number}`);
     }
   });
@@ -179,7 +180,10 @@ test("a damaged database gives no backup, running or stopped, and doctor names t
   const east = server("east");
   for (const name of readdirSync(join(east.dataDir, "db/files"))) rmSync(join(east.dataDir, "db/files", name));
   const sound = await backup("create sound");
-  expect([sound.code, sound.err]).toEqual([0, expect.stringContaining("was damaged or missing on the server")]);
+  expect({ code: sound.code, err: sound.err }).toEqual({
+    code: 0,
+    err: expect.stringContaining("was damaged or missing on the server"),
+  });
   east.start([], programs.vigosrv);
   await east.ready();
   rot(east);

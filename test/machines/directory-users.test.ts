@@ -35,7 +35,8 @@ test.skipIf(!canMount)("a name that the directory had gets no local twin while i
   const tables = sh("touch down; cat /etc/passwd /etc/group");
   expect(await run(erik, devs, owned, local)).toEqual([down, down, down, "ok"]);
   const others = [a("user", { name: "VT-Erik", system: true }), a("user", { name: "vt-devs" })];
-  expect([await run(...others), sh("cat /etc/passwd /etc/group")]).toEqual([[down, down], tables]);
+  expect(await run(...others)).toEqual([down, down]);
+  expect(sh("cat /etc/passwd /etc/group")).toEqual(tables);
 
   sh("sed -i 's/ ldap//' /etc/nsswitch.conf");
   expect(await run(devs)).toEqual(["changed"]);
@@ -55,7 +56,8 @@ test.skipIf(!canMount)("without a memory, a directory that is set up has to answ
 test.skipIf(!canMount)("a name is found as the directory finds it, with a blank or in another case", async () => {
   const { folder, run, sh } = await withDirectory();
   const owned = a("file", { path: `${folder}/owned`, owner: "VT-Erik", group: "domain users" });
-  expect([await run(owned), sh("stat -c %u:%g owned")]).toEqual([["changed"], "20002:20000"]);
+  expect(await run(owned)).toEqual(["changed"]);
+  expect(sh("stat -c %u:%g owned")).toBe("20002:20000");
   for (const owner of ["4294967296", "+0", " 0"])
     expect(await run({ ...owned, owner })).toEqual(["failed USER_UNKNOWN"]);
 });
@@ -66,11 +68,14 @@ test.skipIf(!canMount)("what only the directory can change fails, and keeps no k
   const alice = a("user", { home, groups: ["vt-devs"], authorizedKeys: [] });
   expect(await run(alice)).toEqual(conflict);
   await run(a("user", { home, authorizedKeys: [keyOf("a")] }));
-  expect([await run(alice), await run(alice), sh("cat alice/.ssh/*")]).toEqual([["changed"], conflict, ""]);
+  expect(await run(alice)).toEqual(["changed"]);
+  expect(await run(alice)).toEqual(conflict);
+  expect(sh("cat alice/.ssh/*")).toBe("");
   sh("useradd vt-listed; sed -i 's/^adm:.*:/&vt-erik,/' /etc/group; sed -i '/^adm:/s/,$//' /etc/group");
   expect(await run({ ...alice, name: "vt-listed", home: "/" })).toEqual(["changed"]);
   expect(await run(a("user", { name: "VT-Erik", groups: ["adm", "domain users"] }))).toEqual(["ok"]);
   expect(await run({ ...erik, shell: "/bin/bash" })).toEqual(conflict);
   expect(await run({ ...devs, ensure: "absent" })).toEqual(conflict);
-  expect([await run({ ...erik, ensure: "absent" }), sh("grep -c vt-erik /etc/group || true")]).toEqual([conflict, "0"]);
+  expect(await run({ ...erik, ensure: "absent" })).toEqual(conflict);
+  expect(sh("grep -c vt-erik /etc/group || true")).toBe("0");
 });

@@ -86,7 +86,9 @@ test(
     expect((await agent.vigo("enroll", "--again", "--token", second.token)).code).toBe(0);
     agent.start();
     await expect.poll(() => second.answers, { timeout }).toBeGreaterThan(rounds);
-    expect([before[0], motd(), agent.status().hostname]).toEqual(["web 50", before, web1]);
+    expect(before[0]).toBe("web 50");
+    expect(motd()).toEqual(before);
+    expect(agent.status().hostname).toEqual(web1);
     expect(agent.log()).toContain("POLICY_NOT_SIGNED");
     second.honest = served(offerOf(released(51, today)));
     await expect.poll(() => motd()[0], { timeout }).toBe("web 51");

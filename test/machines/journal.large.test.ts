@@ -34,7 +34,8 @@ async function actAsAlice(server: TrialServer): Promise<string> {
   await ask("POST", "/api/v1/spanner/bolts/west/activate", page, {});
   await ask("DELETE", "/api/v1/web/session", page);
   const { body } = await ask("GET", "/api/v1/events", bearer);
-  expect([body.includes("started"), body.includes("alice")]).toEqual([true, false]);
+  expect(body.includes("started")).toBe(true);
+  expect(body.includes("alice")).toBe(false);
   return token;
 }
 
@@ -65,12 +66,10 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
       .toContain(result);
   }
   const { code, out, err } = await cli(west, ["audit", "export", "--kind", "order"]);
-  expect([code, err, out.includes(token), out.includes("vigo1-")]).toEqual([
-    0,
-    expect.stringContaining(": old."),
-    false,
-    false,
-  ]);
+  expect(code).toBe(0);
+  expect(err).toEqual(expect.stringContaining(": old."));
+  expect(out.includes(token)).toBe(false);
+  expect(out.includes("vigo1-")).toBe(false);
   const entries = out
     .trimEnd()
     .split("\n")
@@ -100,11 +99,11 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
   database.close();
   await fleet.start("west");
   const broken = await cli(west, ["audit", "verify", "--bolt", "west"]);
-  expect([broken.code, broken.out, broken.err]).toEqual([
-    1,
-    expect.stringContaining("entries are missing"),
-    expect.stringMatching(/^JOURNAL_BROKEN/u),
-  ]);
+  expect({ code: broken.code, out: broken.out, err: broken.err }).toEqual({
+    code: 1,
+    out: expect.stringContaining("entries are missing"),
+    err: expect.stringMatching(/^JOURNAL_BROKEN/u),
+  });
   expect((await cli(west, ["doctor"])).out).toMatch(/journal of west +warning/u);
   const advised = /run `vigocli (audit verify --since \S+)` on every bolt/u.exec(broken.err)?.[1] ?? "";
   await expect.poll(async () => (await cli(west, advised.split(" "))).code).toBe(0);
@@ -124,7 +123,10 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
   const misspelled = await vigocli(east, ["audit", "export", "--from", west.dataDir, "--verb", "drainn"]);
   expect(misspelled.code).toBe(2);
   const compared = await vigocli(east, ["audit", "verify", "--from", west.dataDir]);
-  expect([compared.code, compared.out]).toEqual([1, expect.stringMatching(/east to \d+ +entries are missing/u)]);
+  expect({ code: compared.code, out: compared.out }).toEqual({
+    code: 1,
+    out: expect.stringMatching(/east to \d+ +entries are missing/u),
+  });
 
   // A damaged file is named, without the advice to restore the server.
   const cut = join(west.dataDir, "cut.db");
@@ -178,7 +180,8 @@ test("JO-103 EN-102 orders and tokens are the same after a primary is deleted, p
   const { install } = expectAnswer(await third.ask("token-create", { pattern: "*", dryRun: true }), "voucher");
   expect(await order(third, "envoys token list")).toContain(`followed by the token: ${install ?? "?"}`);
   expect(await order(third, "audit verify")).toMatch(/^the former server one /mu);
-  expect([await enroll("after"), await enroll("spent")]).toEqual([true, false]);
+  expect(await enroll("after")).toBe(true);
+  expect(await enroll("spent")).toBe(false);
   const [newest] = expectAnswer(await third.ask("token-list", {}), "vouchers").vouchers;
   await order(third, `envoys token revoke ${newest?.id ?? ""} --yes`);
   expect(await order(standby, "envoys token list")).toMatch(/revoked +last\.example/u);

@@ -33,7 +33,8 @@ test.skipIf(!hasApt).each([
   machine.apt("install", name);
   leave(machine, name, status);
   expect(await machine.apply([resource])).toEqual([expect.stringMatching(/^changed/u)]);
-  expect([machine.installed(), statesOn(machine)]).toEqual([installed, new Set(["ok installed"])]);
+  expect(machine.installed()).toEqual(installed);
+  expect(statesOn(machine)).toEqual(new Set(["ok installed"]));
 });
 
 test.skipIf(!hasApt)("AG-22 a change that was cut off when its own package was done is finished too", async () => {
@@ -54,7 +55,9 @@ test.skipIf(!hasApt)("AG-22 a change that was cut off when its own package was d
     expect(await resultsIn(null, [shop], { run, refreshes })).toEqual(["ok"]);
     refreshes.save(owed);
     expect(await resultsIn(null, [shop], { run, refreshes })).toEqual(["changed"]);
-    expect([readdirSync(journal), statesOn(machine), refreshes.ids()]).toEqual([[], new Set(["ok installed"]), []]);
+    expect(readdirSync(journal)).toEqual([]);
+    expect(statesOn(machine)).toEqual(new Set(["ok installed"]));
+    expect(refreshes.ids()).toEqual([]);
   }
   refreshes.save(owed);
   expect(await resultsIn(null, [shop], { run, refreshes })).toEqual(["ok"]);

@@ -170,7 +170,8 @@ test("KE-4 T11 of a backup nothing opens anything once the bolt is removed and h
   const receipt = signReceipt(made, signerOf(signatures, key));
   stateOf(thief).savePlace({ ...place, assignment, receipt });
   expect(await troubleOf(thief)).toContain("ENVOY_UNCONFIRMED");
-  expect([existsSync(join(thief.root, "password")), await troubleOf(own)]).toEqual([false, null]);
+  expect(existsSync(join(thief.root, "password"))).toBe(false);
+  expect(await troubleOf(own)).toBe(null);
   expect((await cli(server("east"), ["doctor"])).out).toMatch(/^unconfirmed +warning .*vault/mu);
   expect(await type("envoys expected")).toMatch(/vault.west.example.com .*unconfirmed/u);
   expect(await type("envoys list --bolt east -o name")).toBe(machines);

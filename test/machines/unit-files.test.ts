@@ -36,17 +36,16 @@ test.skipIf(!canRunSystemd)("a service that would reload restarts when its unit 
   machine.apply([], false, 60, "undo");
   expect(running()).toBe("sleep 1002");
   const edit = a("command", { run: `sed -i s/1002/1004/ ${own.path}`, notify: own.notify });
-  expect([machine.apply([edit, ...services]), running()]).toEqual([told, "sleep 1004"]);
+  expect(machine.apply([edit, ...services])).toEqual(told);
+  expect(running()).toBe("sleep 1004");
 });
 
 test.skipIf(!canRunSystemd)("a timer gets the new command of its job, whoever has changed it", async () => {
   const units = { "job.service": job("one"), "job.timer": "[Timer]\nOnActiveSec=1d\n" };
   const { machine, sh } = await machineWith(units, "systemctl start job.timer");
   const word = (): string | undefined => /echo (\w+)/u.exec(sh("systemctl show -p ExecStart job"))?.[1];
-  expect([machine.apply([unitFile("job.service", job("two"), "job"), service("job")])[1], word()]).toEqual([
-    "ok",
-    "two",
-  ]);
+  expect(machine.apply([unitFile("job.service", job("two"), "job"), service("job")])[1]).toBe("ok");
+  expect(word()).toBe("two");
   machine.apply([unitFile("job.service", job("three"))], false, 60, "keep");
   expect(word()).toBe("three");
   machine.apply([], false, 60, "undo");

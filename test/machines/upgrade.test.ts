@@ -69,7 +69,8 @@ test("UP-4 UP-6 an agent outlives broken and unsigned programs, and takes a soun
   };
   const expectFailure = async (why: string, more = ""): Promise<void> => {
     expect(await upgrade(more)).toMatchObject({ code: 1, out: expect.stringContaining(why) as string });
-    expect([readlinkSync(join(prefix, "current")), readdirSync(join(prefix, "releases")).length]).toEqual([first, 1]);
+    expect(readlinkSync(join(prefix, "current"))).toEqual(first);
+    expect(readdirSync(join(prefix, "releases")).length).toBe(1);
   };
   serve(() => "no program");
   await expectFailure("SyntaxError");
@@ -96,5 +97,5 @@ test("UP-4 UP-6 an agent outlives broken and unsigned programs, and takes a soun
   });
   expect(readlinkSync(join(prefix, "current"))).toBe(`releases/${digest}`);
   expect(JSON.parse((await upgrade("-o json")).out)).toMatchObject({ envoys: [{ state: "current", from: version }] });
-  expect([await agent.end(), agent.status().process]).toEqual([0, null]);
+  expect({ end: await agent.end(), process: agent.status().process }).toEqual({ end: 0, process: null });
 });

@@ -46,10 +46,11 @@ test("RS-1 a second run finds ok what the first made, and a third what the secon
         const third = await resultsById(root, resources);
         for (const [id, result] of second) {
           // A folder that an earlier resource needed may be there only after the first run.
-          if (first.get(id) !== "failed") expect([id, result]).toEqual([id, "ok"]);
+          if (first.get(id) !== "failed") expect({ id, result }).toEqual({ id, result: "ok" });
         }
         expect(third.size).toBe(first.size);
-        for (const [id, result] of third) if (second.get(id) === "ok") expect([id, result]).toEqual([id, "ok"]);
+        for (const [id, result] of third)
+          if (second.get(id) === "ok") expect({ id, result }).toEqual({ id, result: "ok" });
       });
     }),
     { numRuns: sampled(100) },

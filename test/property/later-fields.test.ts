@@ -83,7 +83,8 @@ const policyOf = (...resources: readonly FileResource[]): Policy => ({
 });
 
 test("SK-2 SK-4 the check of a file raises the level of its catalog, and costs the others no byte", () => {
-  expect([levelOf([plain]), levelOf([plain, checked])]).toEqual([1, 2]);
+  expect(levelOf([plain])).toBe(1);
+  expect(levelOf([plain, checked])).toBe(2);
   expect(decodeCatalog(encodeCatalog([plain, checked]))).toEqual([plain, checked]);
   const marked = encodeCatalog([checked]);
   // The same fields by position, the mark at the kind, and the field behind them.
@@ -95,7 +96,8 @@ test("SK-2 SK-4 the check of a file raises the level of its catalog, and costs t
 test("SK-2 SK-4 what a line says of its place comes back, and costs lines without one no byte", () => {
   const bare = a("line", { line: "x" });
   const placed = { ...bare, multiple: true, after: "[a]", before: "[", check: "true %s" } as const;
-  expect([levelOf([bare]), levelOf([placed])]).toEqual([1, 2]);
+  expect(levelOf([bare])).toBe(1);
+  expect(levelOf([placed])).toBe(2);
   expect(decodeCatalog(encodeCatalog([bare, placed]))).toEqual([bare, placed]);
   expect(encodeCatalog([placed]).length).toBeGreaterThan(encodeCatalog([bare]).length);
   expect(encodeCatalog([bare])[1]).toBeLessThan(128);
@@ -103,7 +105,8 @@ test("SK-2 SK-4 what a line says of its place comes back, and costs lines withou
 
 test("SK-2 SK-4 packages that may go with another raise the level of a catalog, and come back from its bytes", () => {
   const later = a("package", { ensure: "absent", mayRemove: ["shop", "till:i386"] });
-  expect([levelOf([later]), decodeCatalog(encodeCatalog([plain, later]))]).toEqual([2, [plain, later]]);
+  expect(levelOf([later])).toBe(2);
+  expect(decodeCatalog(encodeCatalog([plain, later]))).toEqual([plain, later]);
 });
 
 test("SK-6 a policy that uses something new stands in an envelope, and whatever is changed in it is refused", () => {

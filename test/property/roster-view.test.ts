@@ -220,7 +220,10 @@ test("VI-15 VI-16 VI-22 owners, contests and overlaps are what a scan of all cla
       const others = active.filter(({ bolt }) => bolt !== keyOf("a"));
       const pattern = wanted.find((text) => others.some((one) => one.pattern === text));
       const overlap = routing.overlapping(wanted, keyOf("a"));
-      expect([overlap?.pattern, overlap?.bolt]).toEqual([pattern, others.find((one) => one.pattern === pattern)?.bolt]);
+      expect({ pattern: overlap?.pattern, bolt: overlap?.bolt }).toEqual({
+        pattern,
+        bolt: others.find((one) => one.pattern === pattern)?.bolt,
+      });
     }),
     { numRuns: sampled(400) },
   );

@@ -18,7 +18,8 @@ test("SE-3 both hash a text as its UTF-8, a lone surrogate as U+FFFD", () => {
   fc.assert(
     fc.property(fc.string({ unit }), (text) => {
       const expected = portableSha256.hex(new TextEncoder().encode(text));
-      expect([nodeSha256.hex(text), portableSha256.hex(text)]).toEqual([expected, expected]);
+      expect(nodeSha256.hex(text)).toEqual(expected);
+      expect(portableSha256.hex(text)).toEqual(expected);
     }),
   );
 });

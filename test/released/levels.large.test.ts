@@ -196,7 +196,8 @@ test("old agents apply merged and split stacks, and an old bolt follows after a 
   write("configcrates/more.vgo", 'resources: [{directory: /etc, mode: "0750"}, {cron: job, ensure: absent}]');
   expect(await publish()).toMatchObject({ bolts: ["west"], machines: [] });
   await greet([machine], "Now");
-  expect([statSync(join(machine.root, "etc")).mode & 0o777, existsSync(job)]).toEqual([0o750, false]);
+  expect(statSync(join(machine.root, "etc")).mode & 0o777).toEqual(0o750);
+  expect(existsSync(job)).toBe(false);
   await expect.poll(oldHistory, { timeout: waitMs }).toContain("this policy needs a newer vigosrv");
 
   for (const name of ["a", "b", "c"]) write(`configcrates/${name}.vgo`, `resources: [] # ${"x".repeat(1_500_000)}`);

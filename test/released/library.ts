@@ -103,7 +103,8 @@ export function libraryTests(installed: string): void {
 
   test("the examples of the manual have the right types, and pass under node:test and vitest", () => {
     const tests = Object.keys(examples).filter((name) => name.endsWith(".test.mjs"));
-    expect([tests.length, page.match(/^```js/gmu)?.length]).toEqual([3, 3]);
+    expect(tests.length).toBe(3);
+    expect(page.match(/^```js/gmu)?.length).toBe(3);
     expect(examples["rollback.test.mjs"]?.split("\n").length).toBeLessThan(40);
     const node = project(installed, examples, ["fast-check", "@types/node"]);
     node(...strictly, "--module", "nodenext", "--types", "node", "--allowJs", "--checkJs", ...tests);
@@ -127,7 +128,8 @@ export function libraryTests(installed: string): void {
     const rows = [...page.matchAll(/^\| a [^|]+ \| `(.+?)` \| `(.+)` \|$/gmu)];
     const edits = rows.map(([, replace, other]) => ({ replace, with: other }));
     const plants = `await (await import("vigo-spanner/sim")).plantBug(...${JSON.stringify(edits)});`;
-    expect([edits.length, project(installed, { "plants.mjs": plants })("plants.mjs")]).toEqual([4, ""]);
+    expect(edits.length).toBe(4);
+    expect(project(installed, { "plants.mjs": plants })("plants.mjs")).toBe("");
   });
 
   test("the library shrinks and reports what an own oracle finds, and refuses a bug that does not fit", () => {

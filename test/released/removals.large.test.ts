@@ -25,12 +25,14 @@ test("RL-4 UP-9 PL-102 an older bolt obeys a removal, enrolls above it, and that
   };
   const checkIn = (): string => agent("run", "--once");
   const token = await tokenOf(west, "*", 5);
-  expect([agent("enroll", "--token", token, "--hostname", envoy), checkIn()]).toEqual(["done", "done"]);
+  expect(agent("enroll", "--token", token, "--hostname", envoy)).toBe("done");
+  expect(checkIn()).toBe("done");
   // A removal asks only the bolts to which a stream is open.
   await expect.poll(() => east.ask("status", {})).toMatchObject({ status: { bolts: [{}, { linkUp: true }] } });
   expect(await east.ask("envoy-remove", { envoy })).toMatchObject({ answer: "taken-out", missing: [] });
   expect(checkIn()).toContain("ENVOY_REMOVED");
-  expect([agent("enroll", "--token", token, "--again"), checkIn()]).toEqual(["done", "done"]);
+  expect(agent("enroll", "--token", token, "--again")).toBe("done");
+  expect(checkIn()).toBe("done");
   await restart(west, programs);
   await expect.poll(() => west.ask("status", {})).toMatchObject({ status: { bolts: [{ linkUp: true }, {}] } });
   await expect.poll(checkIn).toBe("done");

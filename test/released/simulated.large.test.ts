@@ -21,7 +21,7 @@ const played = (scenario: Scenario): Verdict =>
 
 test.each([1, 2, 3, 4])("RL-4 the random scenario %i of two releases passes, and ends upgraded", (seed) => {
   const { violations, run } = played(loadGenerated(generateScenario("releases", seed)));
-  expect([violations, run.world.installer?.isMixed()]).toEqual([[], false]);
+  expect({ violations, isMixed: run.world.installer?.isMixed() }).toEqual({ violations: [], isMixed: false });
 });
 
 test("the example of the manual passes, and its order upgrades the agents", () => {
@@ -32,7 +32,8 @@ test("the example of the manual passes, and its order upgrades the agents", () =
   const { scenario } = loaded;
   const earlierIn = ({ run }: Verdict): boolean[] => run.world.envoys.map(({ build }) => build.release !== "current");
   const whole = played(scenario);
-  expect([whole.violations, earlierIn(whole)]).toEqual([[], [true, true, true, true, false, false]]);
+  expect(whole.violations).toEqual([]);
+  expect(earlierIn(whole)).toEqual([true, true, true, true, false, false]);
   const upgraded = played({ ...scenario, steps: scenario.steps.slice(0, -1) });
   expect(earlierIn(upgraded)).toEqual([false, false, true, true, false, false]);
 });
@@ -115,7 +116,7 @@ test("RL-3 RL-4 planted breaks of compatibility are found", async () => {
   const { mutants, problems } = readCatalog(join(root, "sim", "mutants", "releases.yaml"), root);
   const results: string[] = [];
   for (const mutant of mutants) results.push((await tryMutant(root, mutant, [1, 40])).result);
-  expect([problems, results]).toEqual([[], ["killed", "killed", "killed"]]);
+  expect({ problems, results }).toEqual({ problems: [], results: ["killed", "killed", "killed"] });
 });
 
 test("the host facts reach every upgraded bolt past relays of 0.2.0, and its agents keep their other facts", () => {

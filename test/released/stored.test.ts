@@ -144,8 +144,10 @@ beforeAll(async () => {
   await until("west has the policy", async () => (await statusOf(server("west"))).policy?.version === 1);
   // Each bolt counts the uses of a token by itself.
   for (const name of ["open", "spent", "revoked"] as const) tokens[name] = await tokenOf(east, "*", 2);
-  for (const machine of ["db1.east", "db2.west", "gone.east"])
-    expect([await enroll(before, machine, tokens.spent), await vigo(before, machine)]).toEqual(["done", "done"]);
+  for (const machine of ["db1.east", "db2.west", "gone.east"]) {
+    expect(await enroll(before, machine, tokens.spent)).toBe("done");
+    expect(await vigo(before, machine)).toBe("done");
+  }
   await order(east, "envoys remove gone.east.example.com --yes");
   await order(east, `envoys token revoke ${tokens.revoked} --yes`);
   await order(east, "config freeze --pattern shop*.example.com --reason sale");
@@ -176,8 +178,10 @@ test("RL-2 RL-3 today's servers answer from the data of the last release as it d
 });
 
 test("RL-3 upgraded agents change nothing, and the rollout stays in its wave", async () => {
-  expect([await vigo(programs, "db1.east"), await vigo(programs, "db2.west")]).toEqual(["done", "done"]);
-  expect([changeTimes(), said("db2.west")]).toEqual([applied, "base"]);
+  expect(await vigo(programs, "db1.east")).toBe("done");
+  expect(await vigo(programs, "db2.west")).toBe("done");
+  expect(changeTimes()).toEqual(applied);
+  expect(said("db2.west")).toBe("base");
 });
 
 test("RL-3 its removals and tokens hold, and its backup is restored", async () => {

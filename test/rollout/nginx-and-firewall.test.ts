@@ -142,7 +142,7 @@ test("bad versions stop at their canaries and are taken back, and a good one out
   expect(onEach("nft list ruleset | grep -o 'policy [a-z]*'")).toEqual(all("policy accept"));
   process.stdout.write(await cli(north, "rollout status"));
   expect(await cli(north, "rollout abort --wait")).toMatch(/^0 /u);
-  expect([others, closed()]).toEqual([[], [canary]]);
+  expect({ others, closed: closed() }).toEqual({ others: [], closed: [canary] });
   tell("a version that closes the firewall is taken back and aborted");
 
   expect(await publish({ page: "three" }, "")).toMatch(/^0 /u);

@@ -85,7 +85,8 @@ test("RW-8 a scenario that passes is reported for both worlds in every form, and
   await once(child.stdout, "data");
   await expect.poll(() => readdirSync(tmp)).not.toEqual([]);
   const { code, out, err } = await ended;
-  expect([code, readdirSync(tmp)]).toEqual([0, []]);
+  expect(code).toBe(0);
+  expect(readdirSync(tmp)).toEqual([]);
   expect(err).toMatch(/^(?:a pair: .* of at most .* played on loopback\n)+$/u);
   expect(readFileSync(join(folder, "runs.html"), "utf8")).not.toMatch(/ [0-9a-f]{64}\b/u);
   expect(out).toMatch(/^pass {2}a pair .* simulated.*\npass {2}a pair .*real on loopback.*\n2 passed, 0 failed\n$/u);
@@ -182,7 +183,8 @@ test("a bug in the core fails in both worlds", async () => {
   const failure: unknown = expect.arrayContaining([
     expect.stringContaining("does not hold at the end: bolt b2, is removed"),
   ]);
-  expect([ended.code, violationsIn(ended)]).toEqual([1, [failure, failure]]);
+  expect(ended.code).toBe(1);
+  expect(violationsIn(ended)).toEqual([failure, failure]);
 });
 
 test("a bug in a carrier fails in the real world alone, whose logs are kept", async () => {
@@ -191,7 +193,8 @@ test("a bug in a carrier fails in the real world alone, whose logs are kept", as
   const failure: unknown = expect.arrayContaining([
     expect.stringContaining("expect: does not hold then: on b1, multicast works"),
   ]);
-  expect([ended.code, violationsIn(ended)]).toEqual([1, [[], failure]]);
+  expect(ended.code).toBe(1);
+  expect(violationsIn(ended)).toEqual([[], failure]);
   const { runs } = JSON.parse(ended.out) as { runs: RunReport[] };
   expect(existsSync(join(runs[1]?.folder ?? "", "servers", "b1", "vigosrv.log"))).toBe(true);
 });
@@ -222,8 +225,14 @@ test.each([
   const { code } = await ended;
   await expect.poll(() => processesWith(tmp)).toEqual([]);
   expect(readFileSync("/proc/mounts", "utf8")).not.toContain(tmp);
-  if (signal === "SIGINT") expect([code, readdirSync(tmp)]).toEqual([130, []]);
-  if (signal === "SIGHUP") expect([code, readdirSync(tmp)]).toEqual([129, []]);
+  if (signal === "SIGINT") {
+    expect(code).toBe(130);
+    expect(readdirSync(tmp)).toEqual([]);
+  }
+  if (signal === "SIGHUP") {
+    expect(code).toBe(129);
+    expect(readdirSync(tmp)).toEqual([]);
+  }
 });
 
 test("a file that cannot be played starts nothing; in a folder it is left out", async () => {
@@ -235,9 +244,9 @@ test("a file that cannot be played starts nothing; in a folder it is left out", 
   });
   expect(readdirSync(tmp)).toEqual([]);
   const { code, out, err } = await start(pair, [folder, "--check"]).ended;
-  expect([code, out, err]).toEqual([
-    0,
-    expect.stringMatching(/^\S+ can be played on loopback\n$/u),
-    expect.stringMatching(/^Left out: /u),
-  ]);
+  expect({ code, out, err }).toEqual({
+    code: 0,
+    out: expect.stringMatching(/^\S+ can be played on loopback\n$/u),
+    err: expect.stringMatching(/^Left out: /u),
+  });
 });

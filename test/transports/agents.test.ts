@@ -149,7 +149,8 @@ test("TR-21 T24 what was done is let go of, also while others never stop asking"
   for (let slice = 0; slice < 10; slice++) await new Promise((resolve) => setImmediate(resolve));
   setFlagsFromString("--expose-gc");
   runInNewContext("gc()");
-  expect([turns.waiting, asked.deref() === undefined]).toEqual([2, true]);
+  expect(turns.waiting).toBe(2);
+  expect(asked.deref() === undefined).toBe(true);
   isOver = true;
 });
 

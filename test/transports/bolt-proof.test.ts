@@ -36,7 +36,9 @@ test.each(["CheckIn", "Enrol"] as const)("KE-1 KE-2 T61 %s: the pin counts until
   const renewed = { ...real.door, tlsPin: "ab".repeat(32) };
   const proven = new Set<BoltId>();
   for (const { door } of others) expect(await ask(door, proven, method)).toMatchObject({ ok: true });
-  expect([await ask(real.door, proven, method), [...proven], signed]).toMatchObject([{ ok: true }, [self.id], 1]);
+  expect(await ask(real.door, proven, method)).toMatchObject({ ok: true });
+  expect([...proven]).toMatchObject([self.id]);
+  expect(signed).toBe(1);
   for (const { door } of others) expect(await ask(door, proven, method)).toMatchObject(refused);
   expect(await ask(renewed, proven, method)).toMatchObject({ ok: true });
 });
@@ -57,7 +59,8 @@ test.each(["CheckIn", "Enrol"] as const)(
     for (const { door, requests } of [await AgentPort.open(), await AgentPort.open({ self: newSigner() })])
       expect([await ask({ ...door, tlsPin }, proven, method), requests, proven.size]).toMatchObject([refused, [], 0]);
     const { door } = await AgentPort.open({ self });
-    expect([await ask({ ...door, tlsPin }, proven, method), [...proven]]).toMatchObject([{ ok: true }, [self.id]]);
+    expect(await ask({ ...door, tlsPin }, proven, method)).toMatchObject({ ok: true });
+    expect([...proven]).toMatchObject([self.id]);
   },
 );
 

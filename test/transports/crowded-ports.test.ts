@@ -43,8 +43,10 @@ test("AC-9 unfinished greetings of one address leave room for those of another b
   const codes = new Set<number>();
   const call = new EventEmitter().setMaxListeners(0).on("error", ({ code }: { code: number }) => codes.add(code));
   const ends = Array.from({ length: 300 }, () => greetings.begin("10.0.0.1:4000", call));
-  expect([greetings.count, greetings.begin("10.0.0.2:4000", call) === null]).toEqual([128, false]);
+  expect(greetings.count).toBe(128);
+  expect(greetings.begin("10.0.0.2:4000", call) === null).toBe(false);
   expect([...codes]).toEqual([8]);
   for (const end of ends) end?.();
-  expect([greetings.count, greetings.begin("10.0.0.1:4000", call) === null]).toEqual([1, false]);
+  expect(greetings.count).toBe(1);
+  expect(greetings.begin("10.0.0.1:4000", call) === null).toBe(false);
 });

@@ -175,7 +175,7 @@ test("RW-34 a removed key is shown the row, once it has proven itself", async ()
   const stranger = await dialRaw(east.port);
   await stranger.handshake(west.self, { signer: newSigner() });
   const { value: refusal } = await stranger.wait("refused");
-  expect([refusal.code, refusal.row]).toEqual(["KEY_REJECTED", undefined]);
+  expect({ code: refusal.code, row: refusal.row }).toEqual({ code: "KEY_REJECTED", row: undefined });
 });
 
 test("RW-34 a bolt that is removed while its stream is open is shown the row and loses the stream", async () => {
@@ -209,7 +209,8 @@ test("TR-30 T15 who knows the name of a spanner does not learn its genesis from 
   const raw = await dialRaw(east.port);
   raw.send({ case: "hello", value: makeHello(newSigner().id, otherGenesis, spannerId, drawProcess()) });
   const { value } = await raw.wait("refused");
-  expect([value.code, JSON.stringify(value).includes(genesis.slice(0, 12))]).toEqual(["FOREIGN_SPANNER", false]);
+  expect(value.code).toBe("FOREIGN_SPANNER");
+  expect(JSON.stringify(value).includes(genesis.slice(0, 12))).toBe(false);
 });
 
 test("a server in no spanner refuses, and does not call", async () => {

@@ -86,7 +86,7 @@ test("TR-12 T9 only https without credentials, and no link-local address, is cal
   ];
   for (const url of urls) {
     const outcome = await callJoinPort({ url, pin: null, linkLocal: false, frame, timeout });
-    expect([url, outcome]).toMatchObject([url, { ok: false, why: "unreachable", perhapsDone: false }]);
+    expect({ url, outcome }).toMatchObject({ url, outcome: { ok: false, why: "unreachable", perhapsDone: false } });
   }
 });
 
@@ -109,7 +109,7 @@ test("a busy server did nothing; any other status leaves it open", async () => {
   ] as const) {
     const port = await joinPort((_request, response) => response.writeHead(status).end("x"));
     const outcome = await callJoinPort({ url: port.url, pin: port.pin, linkLocal: false, frame, timeout });
-    expect([status, outcome]).toEqual([status, { ok: false, why: "refused", perhapsDone }]);
+    expect({ status, outcome }).toEqual({ status, outcome: { ok: false, why: "refused", perhapsDone } });
   }
 });
 

@@ -22,7 +22,8 @@ test("an agent that stays is missed; one that runs once is not, nor anybody when
 
 test("CV-8 an older agent is missed after a long stream, and nobody after the bolt stood still", () => {
   const lost = new LostStreams(200_000);
-  expect([lost.counts(undefined, 190_000, 200_000), lost.counts(undefined, 0, 200_000)]).toEqual([false, true]);
+  expect(lost.counts(undefined, 190_000, 200_000)).toBe(false);
+  expect(lost.counts(undefined, 0, 200_000)).toBe(true);
   expect([300_000, 305_000, 310_000].map((nowMs) => lost.counts("1", 0, nowMs))).toEqual([false, false, true]);
 });
 

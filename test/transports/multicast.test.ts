@@ -182,7 +182,8 @@ test("interfaces are named, given by address, or left to the machine, and an unk
   expect(interfaceAddress("192.0.2.2", all)).toEqual({ ok: true, value: "192.0.2.2" });
   expect(interfaceAddress("127.0.0.9", all)).toEqual({ ok: true, value: "127.0.0.9" });
   expect(["lo", "127.0.0.1", "eth99", "127.0.0.0"].map(hasInterface)).toEqual([true, true, false, false]);
-  expect([candidates("eth0", all), candidates("eth9", all)]).toEqual([["192.0.2.2"], []]);
+  expect(candidates("eth0", all)).toEqual(["192.0.2.2"]);
+  expect(candidates("eth9", all)).toEqual([]);
   expect(interfaceAddress("eth9", all)).toMatchObject({ ok: false, refusal: { code: "INTERFACE_UNKNOWN" } });
   expect(candidates("192.0.2.2", all)).toEqual(["192.0.2.2"]);
   expect(candidates(undefined, all)).toEqual([undefined, "192.0.2.2", "127.0.0.1"]);

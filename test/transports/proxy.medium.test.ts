@@ -95,9 +95,11 @@ describe.each([
   test.for(["a%40b:1%2F%23%40%C3%A4", "a@b:1/#@ä"])("leaves the name to the proxy, as %s", async (account) => {
     const bolt = await open();
     const seen = await useProxy(leadingTo(bolt), `${account}@`);
-    expect([await bolt.ask("bolt.invalid"), seen]).toEqual(["served", [`bolt.invalid:${bolt.port} a@b:1/#@ä`]]);
+    expect(await bolt.ask("bolt.invalid")).toBe("served");
+    expect(seen).toEqual([`bolt.invalid:${bolt.port} a@b:1/#@ä`]);
     vi.stubEnv("NO_PROXY", "127.0.0.0/8");
-    expect([await bolt.ask("127.0.0.1"), seen.length]).toEqual(["served", 1]);
+    expect(await bolt.ask("127.0.0.1")).toBe("served");
+    expect(seen.length).toBe(1);
   });
 
   test.for([
@@ -138,7 +140,9 @@ describe.each([
       const bolt = await open();
       const closed = vi.fn<() => void>();
       const seen = await useProxy((socket) => socket.resume().on("close", closed).write(answer));
-      expect([await bolt.ask("127.0.0.1"), await bolt.ask("127.0.0.1"), seen.length]).toEqual(["served", "served", 1]);
+      expect(await bolt.ask("127.0.0.1")).toBe("served");
+      expect(await bolt.ask("127.0.0.1")).toBe("served");
+      expect(seen.length).toBe(1);
       await vi.waitFor(() => expect(closed).toHaveBeenCalled(), waitTimeoutMs / 2);
     },
   );
@@ -164,7 +168,9 @@ test("the agent reads what the bootstrap line keeps, after its environment and b
   keep({ HTTPS_PROXY: proxy });
   writeFileSync(`${kept}.typed`, "\uFEFFexport NO_PROXY = 'a, b' # ours\r\nhttps_proxy=other\r\n");
   const settings = machineSettings([kept, `${kept}.typed`]);
-  expect([settings("https_proxy"), settings("no_proxy"), statSync(kept).mode & 0o777]).toEqual([proxy, "a, b", 0o600]);
+  expect(settings("https_proxy")).toEqual(proxy);
+  expect(settings("no_proxy")).toBe("a, b");
+  expect(statSync(kept).mode & 0o777).toEqual(0o600);
   vi.stubEnv("https_proxy", "");
   expect(settings("https_proxy")).toBe("");
 });

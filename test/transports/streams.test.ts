@@ -363,7 +363,8 @@ test("a swapped certificate is shown to new connections, and open streams go on"
   const before = await dialRaw(east.port);
   east.peers.swapTls({ certChain: fresh.certPem, key: fresh.keyPem });
   const after = await dialRaw(east.port);
-  expect([before.tlsPin, after.tlsPin]).toEqual([east.tls.pin, fresh.pin]);
+  expect(before.tlsPin).toEqual(east.tls.pin);
+  expect(after.tlsPin).toEqual(fresh.pin);
   // A hello that began under the old certificate still holds.
   for (const raw of [before, after]) {
     await raw.handshake(newSigner());

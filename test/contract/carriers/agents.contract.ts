@@ -58,7 +58,7 @@ export function agentsContract(newWorld: () => World): void {
       const addresses = [...dead.address.grpc, ...bolt.host.address.grpc];
       const agent = world.addAgent(enrollmentAt(bolt, { addresses }), false);
       await world.until("it asks or fails", () => bolt.questions.length + agent.news.length > 0);
-      expect([bolt.questions.length, agent.news]).toEqual([1, []]);
+      expect({ questions: bolt.questions.length, news: agent.news }).toEqual({ questions: 1, news: [] });
     });
 
     test("RW-48 a push is delivered when the agent has acknowledged it, and only then", async () => {
@@ -71,7 +71,7 @@ export function agentsContract(newWorld: () => World): void {
       const toUnknown = await ended(world, bolt.push(envoyIdOfName("unknown")));
       world.cut();
       const onCutWay = await ended(world, bolt.push(agent.id, brief));
-      expect([delivered, toUnknown, onCutWay]).toEqual([[true], [false], [false]]);
+      expect({ delivered, toUnknown, onCutWay }).toEqual({ delivered: [true], toUnknown: [false], onCutWay: [false] });
     });
 
     test("RW-49 a bolt is told when an agent that it serves dies, and pushes to it fail", async () => {
@@ -79,7 +79,8 @@ export function agentsContract(newWorld: () => World): void {
       const { bolt, agent } = await servedAgent(world);
       agent.kill();
       await ended(world, bolt.vanished);
-      expect([await ended(world, bolt.push(agent.id)), bolt.vanished]).toEqual([[false], [agent.id]]);
+      expect(await ended(world, bolt.push(agent.id))).toEqual([false]);
+      expect(bolt.vanished).toEqual([agent.id]);
     });
 
     test("RW-49 an agent is told when the bolt that serves it dies", async () => {

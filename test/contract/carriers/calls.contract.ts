@@ -50,7 +50,7 @@ export function callsContract(newWorld: () => World): void {
       const outcomes = await ended(world, a.call(b, numbered(1), brief));
       (await entry(world, b.requests, 0)).answer(numbered(2));
       await a.roundTrip(b);
-      expect([outcomes, a.links.length]).toEqual([[{ why: "late", perhapsDone: true }], 1]);
+      expect({ outcomes, links: a.links.length }).toEqual({ outcomes: [{ why: "late", perhapsDone: true }], links: 1 });
     });
 
     test("RW-40 without a link a call is not sent, and nothing is kept for a later link", async () => {
@@ -64,7 +64,11 @@ export function callsContract(newWorld: () => World): void {
       a.send(b, numbered(3));
       await a.sees(b, "up");
       await a.roundTrip(b);
-      expect([toUnknown, toDialled, b.order]).toEqual([[notSent], [notSent], ["up", "request"]]);
+      expect({ toUnknown, toDialled, order: b.order }).toEqual({
+        toUnknown: [notSent],
+        toDialled: [notSent],
+        order: ["up", "request"],
+      });
     });
 
     test("of more than 64 open calls the last is refused as busy; answered ones make room", async () => {
@@ -118,7 +122,7 @@ export function sizeContract(newWorld: () => World): void {
     const unanswered = a.call(b, numbered(1));
     (await entry(world, b.requests, 0)).answer(tooLarge);
     await a.roundTrip(b);
-    expect([unanswered, b.order]).toEqual([[], ["up", "request", "request"]]);
+    expect({ unanswered, order: b.order }).toEqual({ unanswered: [], order: ["up", "request", "request"] });
   });
 }
 

@@ -13,7 +13,7 @@ export function joinContract(newWorld: () => World): void {
     for (const [at, pin] of [b.host.joinPort.pin, null].entries()) {
       const outcomes = a.join({ ...b.host.joinPort, pin }, numbered(at));
       const { from, frame, answer } = await entry(world, b.requests, at);
-      expect([from.type, frame]).toEqual(["anonymous", numbered(at)]);
+      expect({ type: from.type, frame }).toEqual({ type: "anonymous", frame: numbered(at) });
       answer(numbered(10 + at));
       calls.push(await ended(world, outcomes));
     }

@@ -21,7 +21,8 @@ export function linksContract(newWorld: () => World): void {
       await a.sees(b, "up");
       a.send(b, numbered(1));
       await entry(world, b.messages, 0);
-      expect([a.links, b.links]).toEqual([[{ peer: b.id, isUp: true }], [{ peer: a.id, isUp: true }]]);
+      expect(a.links).toEqual([{ peer: b.id, isUp: true }]);
+      expect(b.links).toEqual([{ peer: a.id, isUp: true }]);
       expect(b.order).toEqual(["up", "message"]);
     });
 
@@ -48,12 +49,12 @@ export function linksContract(newWorld: () => World): void {
       await entry(world, b.requests, 0);
       b.host.kill();
       await a.sees(b, "down");
-      expect([open, a.order]).toEqual([[lost], ["up", "outcome", "down"]]);
+      expect({ open, order: a.order }).toEqual({ open: [lost], order: ["up", "outcome", "down"] });
       const again = await CarriedBolt.start(world, b.host);
       again.follow([a.withoutAddress]);
       await a.sees(again, "up");
       await a.roundTrip(again);
-      expect([open, again.requests]).toEqual([[lost], []]);
+      expect({ open, requests: again.requests }).toEqual({ open: [lost], requests: [] });
     });
 
     test("RW-32 a restart that nobody saw is told as down and up", async () => {
@@ -68,7 +69,7 @@ export function linksContract(newWorld: () => World): void {
       again.follow([b.host.address]);
       await again.sees(b, "up");
       await again.roundTrip(b);
-      expect([open, b.order]).toEqual([[lost], ["up", "outcome", "down", "up", "request"]]);
+      expect({ open, order: b.order }).toEqual({ open: [lost], order: ["up", "outcome", "down", "up", "request"] });
     });
 
     test("RW-33 a link that carries nothing ends at both ends, and comes back without what was sent", async () => {
@@ -82,7 +83,7 @@ export function linksContract(newWorld: () => World): void {
       world.heal();
       await a.sees(b, "up");
       await a.roundTrip(b);
-      expect([open, b.requests]).toEqual([[lost], []]);
+      expect({ open, requests: b.requests }).toEqual({ open: [lost], requests: [] });
     });
   });
 
@@ -112,7 +113,10 @@ export function linksContract(newWorld: () => World): void {
       await a.sees(b, "up");
       a.send(b, numbered(1));
       await world.until("it arrives", () => [b, otherKey, otherSpanner].some(({ messages }) => messages.length > 0));
-      expect([a.order, b.order, otherKey.order, otherSpanner.order]).toEqual([["up"], ["up", "message"], [], []]);
+      expect(a.order).toEqual(["up"]);
+      expect(b.order).toEqual(["up", "message"]);
+      expect(otherKey.order).toEqual([]);
+      expect(otherSpanner.order).toEqual([]);
     });
 
     test("RW-101 two servers with one key take turns at a peer, less and less often", async () => {
@@ -146,7 +150,10 @@ export function linksContract(newWorld: () => World): void {
       b.follow([stranger.withoutAddress]);
       await b.sees(stranger, "up");
       await stranger.roundTrip(b);
-      expect([b.order, stranger.links.length]).toEqual([["request", "up", "request"], 1]);
+      expect({ order: b.order, links: stranger.links.length }).toEqual({
+        order: ["request", "up", "request"],
+        links: 1,
+      });
     });
   });
 }

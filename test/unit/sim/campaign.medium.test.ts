@@ -73,7 +73,8 @@ test("a fault of agents meets nothing before there is one", () => {
   const fault = eventSchema.parse({ at: "10s", fault: "agent-crash", envoys: "*", until: "20s" });
   const enrolled = (at: string) => eventSchema.parse({ at, do: "enrol", on: "b1", hostname: "web.example.com" });
   const met = (at: string) => cellsMet({ steps: [enrolled(at), fault] }, [{ phase: "admit", bolt: "b1", atUs: 15e6 }]);
-  expect([met("5s"), met("30s")]).toEqual([["agent-crash/admit"], []]);
+  expect(met("5s")).toEqual(["agent-crash/admit"]);
+  expect(met("30s")).toEqual([]);
 });
 
 test("a fault meets what its own bolt is doing at the time", () => {

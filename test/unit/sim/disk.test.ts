@@ -125,7 +125,7 @@ test("a disk reports a rewind, and not the content that it gets from elsewhere",
   const disk = new SimDisk((toUs) => reported.push(toUs));
   disk.restore(emptyDisk);
   disk.rewind({ image: emptyDisk, takenUs: 7 });
-  expect([reported, disk.restores]).toEqual([[7], 2]);
+  expect({ reported, restores: disk.restores }).toEqual({ reported: [7], restores: 2 });
 });
 
 test("disks share equal settings, and each keeps its own value", () => {

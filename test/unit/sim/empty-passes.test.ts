@@ -145,7 +145,8 @@ test.each([
 ])("a run says when no oracle judged its end: %j, %s", (faults, settle, why) => {
   const lines = [...two.map((line) => line.replace("60s", settle)), ...faults.map((fault) => `  - ${fault}`)];
   const report = reportOf("two.yaml", playLines(lines), 1);
-  expect([report.ok, /no oracle judged the end: (.*)/u.exec(linesOf(report, ""))?.[1]]).toEqual([true, why]);
+  expect(report.ok).toBe(true);
+  expect(/no oracle judged the end: (.*)/u.exec(linesOf(report, ""))?.[1]).toEqual(why);
 });
 
 test("a bolt that was restored to when it was standalone leaves the other bolts and their machines judged", () => {
@@ -191,5 +192,6 @@ test("an invite and a license that have expired by a jump of the clock are refus
     "  - {at: 33s, fault: clock-jump, bolt: b1, by: 366d}",
     "  - {at: 33100ms, do: enrol, on: b1, hostname: late.b1.example.com}",
   ]);
-  expect([run.answers.get("late"), run.envoys.get("late.b1.example.com")?.saved]).toEqual(["TOKEN_EXPIRED", null]);
+  expect(run.answers.get("late")).toBe("TOKEN_EXPIRED");
+  expect(run.envoys.get("late.b1.example.com")?.saved).toBe(null);
 });

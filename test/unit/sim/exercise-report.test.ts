@@ -15,7 +15,7 @@ function scenarioOf(steps: object[], exercise: string[]): Scenario {
 test("the report has the steps of an exercise, each as an event", () => {
   const scenario = scenarioOf([found], ["enroll", "remove"]);
   const { verdict, history } = recordHistory(scenario, options, play(scenario, options));
-  expect([verdict.warnings, history.limits]).toEqual([[], []]);
+  expect({ warnings: verdict.warnings, limits: history.limits }).toEqual({ warnings: [], limits: [] });
   for (const { steps } of [history, timelineOf(scenario, verdict)])
     expect(steps.map(({ label }) => label)).toEqual(["found", "pin", "enrol", "take-out"]);
   expect(history.texts).toContainEqual(expect.stringMatching(/^step: take-out/u));

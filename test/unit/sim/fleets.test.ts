@@ -65,7 +65,8 @@ test("SM-9 I13 answers that differ at one vector are reported", () => {
     "  - {at: 60s, do: compare-answers, on: b1, id: agreed}",
     "settle: 30s",
   ]);
-  expect([verdict.violations, verdict.run.answers.get("agreed")]).toEqual([[], "equal"]);
+  expect(verdict.violations).toEqual([]);
+  expect(verdict.run.answers.get("agreed")).toBe("equal");
   const { run } = verdict;
   const [asked] = run.world.processes;
   const told = run.world.ask.bind(run.world);

@@ -35,7 +35,10 @@ test("RP-1 a recorded run is the same run, and its history holds no secret", () 
   const inBytes = { ...options, inBytes: true };
   const first = play(scenario, inBytes);
   const { verdict, history } = recordHistory(scenario, inBytes, first);
-  expect([verdict.fingerprint, verdict.violations]).toEqual([first.fingerprint, first.violations]);
+  expect({ fingerprint: verdict.fingerprint, violations: verdict.violations }).toEqual({
+    fingerprint: first.fingerprint,
+    violations: first.violations,
+  });
   const secret = toHex(openSecret(required(verdict.run.recovery, "nobody founded").seed));
   expect(JSON.stringify(history).includes(secret)).toBe(false);
 });

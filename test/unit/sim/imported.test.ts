@@ -87,5 +87,9 @@ test.each([undefined, [{ hostname: "mail", boltName: "alone" }]])("a standalone 
   const loaded = loadScenario("status" in read ? importedScenario(read.status, envoys) : "", "imported.yaml");
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
   const { violations, run } = play(loaded.scenario, { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 });
-  expect([violations, run.bolt("b1").status()?.phase, run.envoys.size]).toEqual([[], "standalone", 1]);
+  expect({ violations, phase: run.bolt("b1").status()?.phase, envoys: run.envoys.size }).toEqual({
+    violations: [],
+    phase: "standalone",
+    envoys: 1,
+  });
 });

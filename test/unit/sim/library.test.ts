@@ -89,7 +89,8 @@ test("a fault follows the event that makes its condition true, and only an oracl
   expect(scenario.steps.slice(4)).toMatchObject([
     { fault: "pause", at: expect.stringMatching(/^10s\d+ms/u) as string },
   ]);
-  expect([Math.floor(simulatedMs / 1_000), violations[1]?.atMs]).toEqual([70, simulatedMs]);
+  expect(Math.floor(simulatedMs / 1_000)).toBe(70);
+  expect(violations[1]?.atMs).toEqual(simulatedMs);
 });
 
 test("a file keeps its folder of stacks, which must not change during a run", () => {
@@ -181,7 +182,10 @@ test("a condition that never comes about is a warning, unless it waits for a rep
     );
   };
   const { ok, warnings, summary } = play(fleet, { setup });
-  expect([ok, warnings]).toEqual([true, [expect.stringMatching(/never came about: .*bolt\("b2"\)/u)]]);
+  expect({ ok, warnings }).toEqual({
+    ok: true,
+    warnings: [expect.stringMatching(/never came about: .*bolt\("b2"\)/u)],
+  });
   expect(summary).toContain(`Warning: ${warnings[0]}`);
 });
 

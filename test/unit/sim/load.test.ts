@@ -65,16 +65,22 @@ test("own work goes before that for agents, and a change of speed or a pause hol
 test("TR-21 a full queue refuses with times that differ, and what waits on a stream is paid although it is late", () => {
   const { loop, processor, overload, seen, ask } = harness();
   ask(2_052, "report");
-  expect([overload.refusals, seen.waitsMs.size, Math.min(...seen.waitsMs) >= 5_000]).toEqual([4, 4, true]);
+  expect(overload.refusals).toBe(4);
+  expect(seen.waitsMs.size).toBe(4);
+  expect(Math.min(...seen.waitsMs) >= 5_000).toBe(true);
   loop.run(300_000_000);
-  expect([seen.requests, overload.timeouts, processor.busyUs()]).toEqual([2_048, 2_048 - 99, 2_049 * 100_000]);
+  expect({ requests: seen.requests, timeouts: overload.timeouts, busyUs: processor.busyUs() }).toEqual({
+    requests: 2_048,
+    timeouts: 2_048 - 99,
+    busyUs: 2_049 * 100_000,
+  });
 });
 
 test("a call that its agent has cancelled never reaches the bolt", () => {
   const { loop, overload, seen, ask } = harness();
   ask(200, "enroll");
   loop.run(300_000_000);
-  expect([seen.requests, overload.timeouts]).toEqual([101, 100]);
+  expect({ requests: seen.requests, timeouts: overload.timeouts }).toEqual({ requests: 101, timeouts: 100 });
 });
 
 test("agents give up on a handshake after five seconds, and the bolt pays a part of those that were in its backlog", () => {
@@ -83,7 +89,7 @@ test("agents give up on a handshake after five seconds, and the bolt pays a part
   for (let at = 0; at < 1_000; at++) port.connect(5_000, (isOpen) => (open += Number(isOpen)));
   loop.run(300_000_000);
   // 50 handshakes are begun in time. The backlog has room for 511, and for those that knock again after 1 s and 3 s.
-  expect([open, overload.timeouts]).toEqual([49, 951]);
+  expect({ open, timeouts: overload.timeouts }).toEqual({ open: 49, timeouts: 951 });
   expect(processor.busyUs() / 100_000).toBeCloseTo(50 + 0.27 * (511 + 30 - 50), 0);
 });
 

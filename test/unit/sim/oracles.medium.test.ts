@@ -106,7 +106,8 @@ test("SM-9 I1 a machine that knows no member is excused, if the members came aft
     "  - {at: 21s, do: remove, on: b2, bolt: b1, recovery: true}",
     "settle: 60s",
   ]);
-  expect([violations, [...run.checker.excused]]).toEqual([[], expect.arrayContaining(["agent-knows-no-member"])]);
+  expect(violations).toEqual([]);
+  expect([...run.checker.excused]).toEqual(expect.arrayContaining(["agent-knows-no-member"]));
 });
 
 test("SM-9 I1 beside a clone, the machines of the other bolts are judged", () => {
@@ -156,7 +157,8 @@ test("SM-9 I2 a row that only the disk of a switched off machine has is missed b
     "  - {at: 50s, fault: power-cut, bolt: b3}",
   ];
   const { run, violations } = playLines(off);
-  expect([run.answers.get("late"), violations]).toEqual(["invited", []]);
+  expect(run.answers.get("late")).toBe("invited");
+  expect(violations).toEqual([]);
 });
 
 test("SM-9 I8 a bolt that counts who is elsewhere, or does not count who is there, is reported by name", () => {
@@ -233,7 +235,7 @@ test("PL-19 no bolt counts an envoy whose disk was put back to before its remova
     '- {at: 70s, fault: agent-old-image, envoys: "*", copy: served}',
     '- {at: 120s, fault: agent-old-image, envoys: "*", copy: removed}',
   ]);
-  expect([violations, run.bolt("b1").bolt()?.counters().envoys]).toEqual([[], 0]);
+  expect({ violations, envoys: run.bolt("b1").bolt()?.counters().envoys }).toEqual({ violations: [], envoys: 0 });
 });
 
 test("SM-9 I21 a restored bolt that lacks a machine which its peers know is reported, unless there was a fault", () => {

@@ -111,7 +111,11 @@ test("a state that does not hold says what a machine has, and no report has a se
     expect.stringContaining("not shown because it has secrets"),
   ]);
   const traced = recordHistory(scenario, { ...options, keepRecords: 100_000 }, verdict);
-  const report = JSON.stringify([verdict.violations, traced.history, replayedTimeline(scenario, options, verdict, wrong.join())]);
+  const report = JSON.stringify([
+    verdict.violations,
+    traced.history,
+    replayedTimeline(scenario, options, verdict, wrong.join()),
+  ]);
   expect([secret, btoa(secret)].filter((one) => report.includes(one))).toEqual([]);
 });
 
@@ -130,11 +134,9 @@ test("a harm begins after its delay, on its machines, and lasts while its state 
   ]);
   expect(failuresOf(verdict)).toEqual([]);
   const [entry, ...others] = verdict.run.envoys.get(web1)?.machine.harmLog() ?? [];
-  expect([entry?.resource, (entry?.sinceUs ?? 0) - (entry?.placedUs ?? 0), others]).toEqual([
-    "file /etc/page",
-    30e6,
-    [],
-  ]);
+  expect(entry?.resource).toBe("file /etc/page");
+  expect((entry?.sinceUs ?? 0) - (entry?.placedUs ?? 0)).toEqual(30e6);
+  expect(others).toEqual([]);
 });
 
 test("a machine that is cut off hears of no rollback, and one whose service stops diverges", () => {

@@ -34,7 +34,7 @@ test("SM-9 I14 a copy with a record that its primary never had is reported", () 
   const run = playUntil(shippedScenario("standby/disk-lost.yaml"), options, 30_000_000);
   const pair = required(run.pairs[0], "the scenario has no pair");
   pair.finish([], 0);
-  expect([pair.state(), run.checker.violations()]).toEqual(["current", []]);
+  expect({ state: pair.state(), violations: run.checker.violations() }).toEqual({ state: "current", violations: [] });
   pair.standby.copies.stored.whole.get(pair.primary.id)?.apply([{ type: "setting", name: "planted", value: "1" }]);
   pair.finish([], 0);
   expect(run.checker.violations()).toMatchObject([{ oracle: "I14", bolt: "b2" }]);
@@ -50,11 +50,9 @@ test("SM-9 I14 a reseed that was refused excuses no later loss", () => {
     "- {at: 129s, fault: isolate, bolts: b2, until: 200s}\n- {at: 130s, fault: old-image, bolt: b1, image: old}",
     "- {at: 190s, do: publish, on: b1, says: other}",
   ]);
-  expect([run.answers.get("early"), run.pairs[0]?.state(), run.checker.violations()]).toEqual([
-    "STANDBY_AWAITED",
-    "diverged",
-    [],
-  ]);
+  expect(run.answers.get("early")).toBe("STANDBY_AWAITED");
+  expect(run.pairs[0]?.state()).toBe("diverged");
+  expect(run.checker.violations()).toEqual([]);
   // Past the scenario, so that no order is on record.
   run.world.ask(run.bolt("b1"), { type: "peer-reseed", dryRun: false }, () => undefined);
   run.world.run(run.world.loop.nowUs + 30_000_000);

@@ -34,7 +34,8 @@ test("SM-3 in bytes with real signatures the same members see the same roster", 
   const story = [...three, "expect:", "  - {finally: {members: [b1, b2, b3]}}", "settle: 30s"];
   const fast = playLines(story);
   const real = playLines(story, { inBytes: true, realCrypto: true });
-  expect([fast.ok, real.ok]).toEqual([true, true]);
+  expect(fast.ok).toBe(true);
+  expect(real.ok).toBe(true);
   expect(real.run.world.multicast.sentBytes).toBeGreaterThan(1_000);
 });
 

@@ -16,12 +16,12 @@ test("SM-2 events come by their moment, and of one moment in the order in which 
         expect(queue.nextUs()).toBe(first?.atUs ?? Infinity);
         expect(queue.pop()).toBe(first !== undefined);
         if (first === undefined) return;
-        expect([queue.timeUs, queue.sequence, queue.kind, queue.payload]).toEqual([
-          first.atUs,
-          first.number,
-          first.number % 200,
-          `event ${first.number}`,
-        ]);
+        expect({ timeUs: queue.timeUs, sequence: queue.sequence, kind: queue.kind, payload: queue.payload }).toEqual({
+          timeUs: first.atUs,
+          sequence: first.number,
+          kind: first.number % 200,
+          payload: `event ${first.number}`,
+        });
         waiting = others;
       };
       for (const { spans, takes } of rounds) {

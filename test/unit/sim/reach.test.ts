@@ -8,9 +8,11 @@ test("what no seed has reached is named, and so is a request that was always ref
   const [first, ...others] = coveragePoints;
   const reached = { "step pin": 2, "fault crash": 1, [`mark ${first}`]: 1, "excuse a limit": 3 };
   const never = neverReached({ ...reached, "request pin": 2, "success pin": 1, "request leave": 1 });
-  expect([never.steps.includes("pin"), never.steps.includes("drain")]).toEqual([false, true]);
-  expect([never.faults.includes("crash"), never.faults.includes("wipe")]).toEqual([false, true]);
-  expect([never.marks, never.successes]).toEqual([others, ["leave"]]);
+  expect(never.steps.includes("pin")).toBe(false);
+  expect(never.steps.includes("drain")).toBe(true);
+  expect(never.faults.includes("crash")).toBe(false);
+  expect(never.faults.includes("wipe")).toBe(true);
+  expect({ marks: never.marks, successes: never.successes }).toEqual({ marks: others, successes: ["leave"] });
   expect(excusesIn(reached)).toEqual({ "a limit": 3 });
 });
 

@@ -45,21 +45,23 @@ test("a good version passes its waves one after the other, each after its bake",
   const good = played({ version: "good", cut: null });
   expect(good).toMatchObject({ state: "finished", machines: 8, changed: 6, reached: 6, harmed: 0 });
   const [first = 0, second = 0] = good.waves.map(({ passedAfterMs }) => passedAfterMs ?? 0);
-  expect([first > 60_000, second > first + 60_000, good.afterMs]).toEqual([true, true, second]);
+  expect(first > 60_000).toBe(true);
+  expect(second > first + 60_000).toBe(true);
+  expect(good.afterMs).toEqual(second);
   const text = rehearsalText({ spanner: "ours", seed: 1, checkinMs: 20_000, notes: [], cases: [good] });
   expect(text).toMatch(/^1 +3 in \*\.b1\.example\.com +1m +\dm/mu);
 });
 
 test("a bad version is halted in the first wave that it harms", () => {
   const early = played({ version: "cuts-off", cut: null });
-  expect([early.state, early.wave, early.harmed === early.reached, early.reached <= 3]).toEqual([
-    "halted",
-    1,
-    true,
-    true,
-  ]);
+  expect(early.state).toBe("halted");
+  expect(early.wave).toBe(1);
+  expect(early.harmed === early.reached).toBe(true);
+  expect(early.reached <= 3).toBe(true);
   const late = played({ version: "fails", cut: null }, "*.b2.example.com");
-  expect([late.state, late.wave, late.reached - late.harmed]).toEqual(["halted", 2, 3]);
+  expect(late.state).toBe("halted");
+  expect(late.wave).toBe(2);
+  expect(late.reached - late.harmed).toBe(3);
 });
 
 test("a bolt that is cut off before the publish is left out, and one that is cut off later holds the rollout", () => {

@@ -128,7 +128,10 @@ test("of a long run the stretch around its first violation is told, and quiet st
     "settle: 600s",
   ];
   const { story: timeline, page } = told(long);
-  expect([timeline.isWhole, timeline.messages.length]).toEqual([false, 1_500]);
+  expect({ isWhole: timeline.isWhole, messages: timeline.messages.length }).toEqual({
+    isWhole: false,
+    messages: 1_500,
+  });
   expect(timeline.fromUs).toBeLessThan(300_000_000);
   expect(timeline.untilUs).toBeGreaterThan(301_000_000);
   expect(timeline.processEvents.map(({ type }) => type)).toContain("crash");

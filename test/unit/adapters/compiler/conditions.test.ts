@@ -222,7 +222,8 @@ resources:
       expect(dry.outcomes.find(({ result }) => result === "skipped")?.detail).toContain(`envoy.release is ${release}`);
       const first = await applyIn(root, catalog, options);
       expect(first).toMatchObject({ error: null, counts: { changed: 1, failed: 0, skipped: 0 } });
-      expect([readdirSync(root), readFileSync(join(root, "site"), "utf8")]).toEqual([["site"], content]);
+      expect(readdirSync(root)).toEqual(["site"]);
+      expect(readFileSync(join(root, "site"), "utf8")).toEqual(content);
       expect((await applyIn(root, catalog, options)).counts.changed).toBe(0);
     }
   });

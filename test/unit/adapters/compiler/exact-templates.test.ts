@@ -101,7 +101,9 @@ test.each([
   ["[{a: 1}, {a: 1}]", "{{ v | uniq | size }}", "1", "2"],
 ])("RS-39 with %s, %j makes %j from the next publish on, and %j until then", async (value, text, exact, first) => {
   const policy = policyOf(stacks(`v: ${value}`, text));
-  expect([policyLevel(policy), await written(policy), await written(asStored(policy))]).toEqual([5, exact, first]);
+  expect(policyLevel(policy)).toBe(5);
+  expect(await written(policy)).toEqual(exact);
+  expect(await written(asStored(policy))).toEqual(first);
 });
 
 test.each([
@@ -122,7 +124,9 @@ test.each([
 ])("RS-39 with %s, %j makes %j both ways, and stays at its level", async (value, text, content) => {
   const read = stacks(`v: ${value}`, text);
   const policy = policyOf(read);
-  expect([policyLevel(policy), await written(policy), warningsOf(read)]).toEqual([3, content, []]);
+  expect(policyLevel(policy)).toBe(3);
+  expect(await written(policy)).toEqual(content);
+  expect(warningsOf(read)).toEqual([]);
   expect(policy).toEqual(asStored(policy));
 });
 

@@ -262,7 +262,8 @@ resources:
   - {package: "{{ item }}", each: "{{ unset }}", when: tls}
   - {service: s, depends_on: [file /tls, user bob], when: label == "web-1"}`;
   const policy = policyOf(crate, lineOf("db1", "role: db") + everywhere);
-  expect([idsOf(policy), idsOf(policy, "db1")]).toEqual([["user ann", "service s"], ["user ann"]]);
+  expect(idsOf(policy)).toEqual(["user ann", "service s"]);
+  expect(idsOf(policy, "db1")).toEqual(["user ann"]);
   expect(
     live(policy)
       .leftOutFor("web1" as Hostname)
@@ -338,7 +339,8 @@ test("EX-106 each machine gets its own file, and may fetch no other", () => {
     ...Object.fromEntries(hosts.map((host) => [`files/${host}.conf`, host])),
   };
   const policy = policyIn(readFolder(files));
-  expect([policy.crates.map(({ name }) => name), policy.crates[0]?.resources.length]).toEqual([["c"], 1_202]);
+  expect(policy.crates.map(({ name }) => name)).toEqual(["c"]);
+  expect(policy.crates[0]?.resources.length).toBe(1_202);
   expect(catalogOf(policy, "h7")).toMatchObject([
     { name: "git" },
     { source: { path: "files/h7.conf" } },
@@ -373,7 +375,8 @@ test("EX-106 a change of one line's list is told for that line, under the crate'
     { hostnames: ["web1"], changes: ['users: ["bob","joe"]', "added user joe", "removed user eve"] },
   ]);
   const { stays } = leavingOf(live(before), after, new Map(hostnames.map((one) => [one, true])));
-  expect([stays.machines, stays.resources.map(({ resource }) => resource)]).toEqual([1, ["user eve"]]);
+  expect(stays.machines).toBe(1);
+  expect(stays.resources.map(({ resource }) => resource)).toEqual(["user eve"]);
   expect(atOnce(irreversibleChanges(before, after))).toEqual(["c: user joe (for web1)"]);
   expect(explain(live(after), "web1" as Hostname).crates).toMatchObject([
     { name: "c", resources: 2, variables: [{ name: "pw" }, { name: "users", value: '["bob","joe"]', from: "line" }] },

@@ -94,7 +94,8 @@ test("a policy names any bytes, or none, by digest and size, and tells which fil
   for (const { source, bytes } of files) writeFileSync(join(folder, source.path), bytes);
   const before = policyIn(folder);
   expect(filesOf(before)).toEqual(files.map(({ source }) => source));
-  expect([policyLevel(before), decodePolicy(encodePolicy(before))]).toEqual([3, before]);
+  expect(policyLevel(before)).toBe(3);
+  expect(decodePolicy(encodePolicy(before))).toEqual(before);
   writeFileSync(join(folder, "files/.hushlogin"), "{{ x");
   expect(policyDifference(before, policyIn(folder)).changes.slice(1)).toEqual([
     { what: "changed", of: "resource", name: "web: file /f1" },

@@ -79,7 +79,8 @@ test("the packages of `each` share a call too, and the new fields take variables
 test("mode and owner merge into a file with content, in either order, and stand beside its lines", () => {
   const both = ["{file: /x, mode: '600', if_missing: skip}", "{file: /x, content: text, owner: app}"];
   const whole = catalogOf("{file: /x, content: text, owner: app, mode: '600'}");
-  expect([catalogOf(both.join()), catalogOf(both.toReversed().join())]).toEqual([whole, whole]);
+  expect(catalogOf(both.join())).toEqual(whole);
+  expect(catalogOf(both.toReversed().join())).toEqual(whole);
   expect(catalogOf("{line: a, in: /x}, {file: /x, mode: '600'}")).toHaveLength(2);
 });
 

@@ -137,7 +137,8 @@ test("a look-up within one entry of a map concerns only the machines that pick t
     },
     resources: [{ file: "/a", content: "{{ os.name }} {{ os.port | json }}" }],
   });
-  expect([await contents(texts), await contents(texts, rocky)]).toEqual([["php8.2 1"], ['php "2"']]);
+  expect(await contents(texts)).toEqual(["php8.2 1"]);
+  expect(await contents(texts, rocky)).toEqual(['php "2"']);
   expect(() => applied(texts, { release: "10", major: "10" })).toThrow("versions.debian has no key 10");
   expect(() => applied(texts, { family: "suse" })).toThrow("systems has no key suse");
 });
@@ -161,7 +162,8 @@ test("a variable that is omitted leaves its field out, and is empty in a templat
     variables: { x: "{{ y | default: omit }}" },
     resources: [{ file: "/a", owner: "{{ x }}", template: true, content: "{{ x }}" }],
   });
-  expect([applied(texts)[0], await contents(texts)]).toMatchObject([{ owner: null }, [""]]);
+  expect(applied(texts)[0]).toMatchObject({ owner: null });
+  expect(await contents(texts)).toMatchObject([""]);
 });
 
 test.each(["{{ 1 == 2 }}\n", "{% if 1 == 2 %} yes {% else %} no {% endif %}", "{% if 1 == 2 %}a{% endif %}\n"])(
@@ -217,12 +219,14 @@ test("an assertion stops the publish for its line, and leaves no trace where it 
     "stacks/configcrates/app.vgo:7:12 CONFIG_INVALID assert[0].that: This does not hold for b at stacks/envoys.vgo:2: Port 8080 is too high.",
   ]);
   expect(applied(withPort(81), {}, "b").map(resourceId)).toEqual(["directory /81"]);
-  expect([said(withPort(81)), served(withPort(81)).level]).toEqual(["", 5]);
+  expect(said(withPort(81))).toBe("");
+  expect(served(withPort(81)).level).toBe(5);
 });
 
 test("an assertion on facts stops the machines that break it", () => {
   const texts = first({ assert: [{ that: "envoy.system == 'debian'", message: "Not for {{ envoy.system }}." }] });
-  expect([applied(texts), served(texts).level]).toEqual([[], 6]);
+  expect(applied(texts)).toEqual([]);
+  expect(served(texts).level).toBe(6);
   expect(() => applied(texts, rocky)).toThrow("Not for rocky.");
 });
 
@@ -309,7 +313,8 @@ test("layers that differ only in quotes keep them", async () => {
     ...second({ resources: [{ file: "/a", content: "{{ n | json }}" }] }),
     "envoys.vgo": '[{match: "{s}", crates: [app]}, {layer: s=a, variables: {n: "5"}}, {layer: s=b, variables: {n: 5}}]',
   };
-  expect([await contents(texts, {}, "a"), await contents(texts, {}, "b")]).toEqual([['"5"'], ["5"]]);
+  expect(await contents(texts, {}, "a")).toEqual(['"5"']);
+  expect(await contents(texts, {}, "b")).toEqual(["5"]);
 });
 
 test("a key that is missing in its message does not turn an assertion round", () => {

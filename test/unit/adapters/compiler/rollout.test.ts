@@ -51,7 +51,8 @@ test.each([
   ["tolerate: 150%", /:1:11 .*100%/u],
 ])("%j is refused at its place", (wrong, says) => {
   const { plan: read, problems } = readPlan({ ...file, text: wrong });
-  expect([read, problems.map(problemText)]).toEqual([undefined, [expect.stringMatching(says)]]);
+  expect(read).toBe(undefined);
+  expect(problems.map(problemText)).toEqual([expect.stringMatching(says)]);
 });
 
 test("patterns that take no machine, and bakes below two check-ins, are warned of at their places", () => {

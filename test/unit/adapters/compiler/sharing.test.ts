@@ -40,7 +40,8 @@ resources: [{file: /app, content: "{{ user }} {{ url }} {{ port }}"}]`,
     const root = tempFolder();
     await applyIn(root, sentTo(live, "db1"));
     expect(readFileSync(join(root, "limits"), "utf8")).toBe('{"files":"3"}');
-    expect([live.level, live.levelFor(web)]).toEqual([5, 1]);
+    expect(live.level).toBe(5);
+    expect(live.levelFor(web)).toBe(1);
   });
 
   test("PO-46 a secret reaches only the machines that use it, and nothing shows it", () => {

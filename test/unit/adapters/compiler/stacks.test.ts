@@ -305,13 +305,11 @@ test("a variable has the digits that were written", () => {
   );
   if (!read.ok) throw new Error(read.problems.map(problemText).join("\n"));
   const { crates, lines } = read.policy;
-  expect([crates[0]?.variables, lines[0]?.variables]).toEqual([
-    [
-      ["mask", "0027"],
-      ["python", "3.10"],
-    ],
-    [["mask", "0x1F"]],
+  expect(crates[0]?.variables).toEqual([
+    ["mask", "0027"],
+    ["python", "3.10"],
   ]);
+  expect(lines[0]?.variables).toEqual([["mask", "0x1F"]]);
 });
 
 test("what one resource would undo of another in every run is refused", () => {

@@ -40,7 +40,8 @@ function catalogOf(read: StacksReadResult): readonly Resource[] {
 async function contentBy(read: StacksReadResult): Promise<string> {
   const root = tempFolder();
   const catalog = catalogOf(read);
-  expect([await resultsIn(root, catalog), await resultsIn(root, catalog)]).toEqual([["changed"], ["ok"]]);
+  expect(await resultsIn(root, catalog)).toEqual(["changed"]);
+  expect(await resultsIn(root, catalog)).toEqual(["ok"]);
   return readFileSync(join(root, "f"), "utf8");
 }
 
@@ -103,7 +104,8 @@ test("RS-40 a template that fails only on a machine leaves its file, and the run
     catalogOf(stacks(`${fileOf("\n {{ limits[envoy.os] }}")}\n  - directory: /d`)),
   );
   expect(outcomes[0]?.detail).toMatch(/^TEMPLATE_FAILED: .* line 2, column 5: limits.linux has no value/u);
-  expect([outcomes[1]?.result, readFileSync(join(root, "f"), "utf8")]).toEqual(["changed", "old"]);
+  expect(outcomes[1]?.result).toBe("changed");
+  expect(readFileSync(join(root, "f"), "utf8")).toBe("old");
 });
 
 test("an unknown name is told where it stands, also in a branch that is not taken", () => {

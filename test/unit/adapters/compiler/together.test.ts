@@ -38,7 +38,9 @@ test("declarations that agree are one, which older agents read and older bolts d
   const live = served(read(a, b));
   const folder = { mode: "0755", owner: "www", group: "root", notify: ["service a", "service b"] };
   expect(catalogOf(live)).toMatchObject([{ name: "curl" }, folder, { name: "a" }, { name: "b" }]);
-  expect([live.level, live.levelFor(host), served(read(a, "")).level]).toEqual([3, 1, 1]);
+  expect(live.level).toBe(3);
+  expect(live.levelFor(host)).toBe(1);
+  expect(served(read(a, "")).level).toBe(1);
   expect(served(read("{directory: /x}", "{directory: '/{{ v }}'}", withValues("y", "x"))).level).toBe(3);
 });
 
@@ -113,7 +115,8 @@ test("True stays True, and a section may be commented out", () => {
 test("lines of envoys.d come first, by name, and a file that is too large names it", () => {
   const split = { "envoys.d/2.vgo": "- {match: h*, crates: [a]}", "envoys.d/1.vgo": "- {match: h1, crates: [b]}" };
   const live = served(read("{package: aa}", "{package: bb}", both, split));
-  expect([live.level, catalogOf(live)]).toMatchObject([3, [{ name: "bb" }]]);
+  expect(live.level).toBe(3);
+  expect(catalogOf(live)).toMatchObject([{ name: "bb" }]);
   expect(told(read("", "", "- {match: h1}", split))).toContain("matches first, at s/envoys.d/1.vgo:1.");
   expect(told(read("", "", " ".repeat(3_000_000)))).toContain("2097152 are read. Split it into files envoys.d/");
 });
@@ -122,7 +125,8 @@ test("a catalog of over 1,000 resources reaches only agents that read it", () =>
   const many = Array.from({ length: 1_001 }, (_, at) => `{directory: /${at}}`).join();
   const live = served(read(many, "", "[{match: h1, crates: [a]}, {match: h2, crates: [b]}]"));
   expect(catalogOf(live)).toHaveLength(1_001);
-  expect([live.levelFor(host), live.levelFor("h2" as Hostname)]).toEqual([3, 1]);
+  expect(live.levelFor(host)).toBe(3);
+  expect(live.levelFor("h2" as Hostname)).toBe(1);
   // An older bolt cannot decode such a crate, used or not.
   expect(served(read(many, "", "- {match: h1, crates: [b]}")).level).toBe(3);
 });
@@ -149,7 +153,8 @@ test("what leaves is told with lines that can be published, after which nothing 
   const b = "{package: curl}, {directory: '/srv/{{ v }}'}";
   const before = served(read(a, b, withValues("x", "y")));
   const next = served(read("", b, withValues("x", "z"))).policy;
-  expect([mayLeave(before.policy, next), mayLeave(next, next)]).toEqual([true, false]);
+  expect(mayLeave(before.policy, next)).toBe(true);
+  expect(mayLeave(next, next)).toBe(false);
   const { stays, jobs } = leavingOf(before, next, machines);
   const all = [...stays.resources, ...jobs.resources];
   expect(all.map((one) => `${one.machines} ${one.resource}`)).toEqual([
@@ -169,7 +174,8 @@ test("what leaves is told with lines that can be published, after which nothing 
 
 test("PO-2 of a pattern and a plain hostname the earlier line counts", () => {
   const first = (envoys: string): unknown => served(read("", "", envoys)).lineFor(host)?.match;
-  expect([first("[{match: h*}, {match: h1}]"), first("[{match: H1}, {match: h*}]")]).toEqual(["h*", "h1"]);
+  expect(first("[{match: h*}, {match: h1}]")).toBe("h*");
+  expect(first("[{match: H1}, {match: h*}]")).toBe("h1");
 });
 
 const key = "'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB'";

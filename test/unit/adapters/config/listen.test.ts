@@ -53,15 +53,15 @@ test("IP addresses are the ones that the operating system takes", () => {
     expect(isIPv6(text)).toBe(false);
   }
   for (const text of ["01.2.3.4", "1.2.3", "1.2.3.256", "0x1.2.3.4", "1.2.3.4 "]) expect(isIpv4(text)).toBe(false);
-  expect([isIPv6("fe80::1%eth0"), isIpv6("fe80::1%eth0")]).toEqual([true, false]);
+  expect(isIPv6("fe80::1%eth0")).toBe(true);
+  expect(isIpv6("fe80::1%eth0")).toBe(false);
   fc.assert(fc.property(fc.ipV4(), (text) => isIpv4(text) && !isIpv6(text)));
   fc.assert(fc.property(fc.ipV6(), (text) => isIpv6(text)));
-  expect([isMulticastGroup("224.0.0.45"), isMulticastGroup("239.255.255.255")]).toEqual([true, true]);
-  expect([isMulticastGroup("223.0.0.1"), isMulticastGroup("240.0.0.1"), isMulticastGroup("ff02::1")]).toEqual([
-    false,
-    false,
-    false,
-  ]);
+  expect(isMulticastGroup("224.0.0.45")).toBe(true);
+  expect(isMulticastGroup("239.255.255.255")).toBe(true);
+  expect(isMulticastGroup("223.0.0.1")).toBe(false);
+  expect(isMulticastGroup("240.0.0.1")).toBe(false);
+  expect(isMulticastGroup("ff02::1")).toBe(false);
 });
 
 test("listeners collide on one port when an address is the same or all", () => {

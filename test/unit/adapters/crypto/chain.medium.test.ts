@@ -87,7 +87,7 @@ test("names that a root does not forbid stay, and later ones are added under any
 test("a server that is known by its address alone is taken under constraints on host names", async () => {
   const { open, isTaken, problems } = site({ extensions: constrained("permitted;DNS:example.com") });
   await open([], Date.now(), "192.0.2.1");
-  expect([isTaken(), problems()]).toEqual([true, []]);
+  expect({ isTaken: isTaken(), problems: problems() }).toEqual({ isTaken: true, problems: [] });
 });
 
 test.each<[string, Order, Order]>([
@@ -104,7 +104,10 @@ test.each<[string, Order, Order]>([
 ])("the certificate fails when the CA %s", async (says, root, middle) => {
   const { open, isTaken, problems } = site(root, middle);
   await open();
-  expect([isTaken(), problems()]).toEqual([false, [expect.stringContaining(`failed: the CA ${says}`)]]);
+  expect({ isTaken: isTaken(), problems: problems() }).toEqual({
+    isTaken: false,
+    problems: [expect.stringContaining(`failed: the CA ${says}`)],
+  });
   expect((await open()).notes).toEqual([]);
 });
 
@@ -132,7 +135,7 @@ test("a chain that keeps its limits is ok", async () => {
   const root = { extensions: `${isCa},pathlen:1\n${limits}`, options: "-sha1" };
   const { open, isTaken, problems } = site(root, { extensions: `${isCa},pathlen:0\n${limits}` });
   await open();
-  expect([isTaken(), problems()]).toEqual([true, []]);
+  expect({ isTaken: isTaken(), problems: problems() }).toEqual({ isTaken: true, problems: [] });
 });
 
 test("the end of a root bounds the certificate, is told, and is cured by renewing the root", async () => {
@@ -145,12 +148,14 @@ test("the end of a root bounds the certificate, is told, and is cured by renewin
   const lateMs = endMs + dayMs;
   // For clients that have a renewed root already.
   expect(endOf((await open([], lateMs)).certPem)).toBeGreaterThan(lateMs);
-  expect([isTaken(lateMs), problems(lateMs)]).toEqual([false, [expect.stringMatching(/^failed: CN=root expired at/u)]]);
+  expect(isTaken(lateMs)).toBe(false);
+  expect(problems(lateMs)).toEqual([expect.stringMatching(/^failed: CN=root expired at/u)]);
   shell("cp root old");
   issue("root", "root", {});
   shell("cat middle old root > ca");
   await open([], lateMs);
-  expect([isTaken(lateMs), problems(lateMs)]).toEqual([true, []]);
+  expect(isTaken(lateMs)).toBe(true);
+  expect(problems(lateMs)).toEqual([]);
 });
 
 test("a renewed intermediate is sent from the next start on", async () => {
@@ -167,7 +172,10 @@ test("an operator's own certificate is judged with the chain in its file", () =>
   const named = `subjectAltName=DNS:${hostname}`;
   issue("leaf", "middle", { extensions: named });
   shell("cp leaf cert");
-  expect([isTaken(), problems()]).toEqual([false, [expect.stringContaining("CN=middle is not sent with it")]]);
+  expect({ isTaken: isTaken(), problems: problems() }).toEqual({
+    isTaken: false,
+    problems: [expect.stringContaining("CN=middle is not sent with it")],
+  });
   issue("other", "other", {});
   shell("cat leaf middle > cert; cp other ca; rm middle.key");
   const endMs = endOf(text("middle"));
@@ -180,7 +188,10 @@ test("an operator's own certificate is judged with the chain in its file", () =>
   for (const usage of ["extendedKeyUsage=clientAuth", "keyUsage=nonRepudiation"]) {
     issue("leaf", "root", { extensions: `${named}\n${usage}` });
     shell("cp leaf cert");
-    expect([isTaken(), problems()]).toEqual([false, [expect.stringMatching(/^failed: it /u)]]);
+    expect({ isTaken: isTaken(), problems: problems() }).toEqual({
+      isTaken: false,
+      problems: [expect.stringMatching(/^failed: it /u)],
+    });
   }
 });
 
@@ -193,5 +204,8 @@ test("a root whose time has not begun fails", async () => {
     openssl ca -batch -config conf -selfsign -keyfile root.key -md sha256 -outdir . -extfile extensions \\
       ${dates} -in request -out root; cat middle root > ca`);
   await open();
-  expect([isTaken(), problems()]).toEqual([false, [expect.stringMatching(/^failed: CN=root is not valid until/u)]]);
+  expect({ isTaken: isTaken(), problems: problems() }).toEqual({
+    isTaken: false,
+    problems: [expect.stringMatching(/^failed: CN=root is not valid until/u)],
+  });
 });

@@ -11,7 +11,9 @@ const other = buildEdge({ seed: 22, keyTorsion: 0, rTorsion: 1 });
 test("SE-4 beyond its slow checks a key's odd signatures are deferred, other keys' are not", () => {
   const signatures = createEd25519({ slowPerKey: 2, now: () => 0 });
   const judge = (edge: typeof odd) => signatures.judge(edge.publicKey, edge.bytes, edge.signature);
-  expect([judge(odd), judge(odd), judge(odd)]).toEqual(["valid", "valid", "deferred"]);
+  expect(judge(odd)).toBe("valid");
+  expect(judge(odd)).toBe("valid");
+  expect(judge(odd)).toBe("deferred");
   expect(signatures.verify(odd.publicKey, odd.bytes, odd.signature)).toBe(false);
   expect(judge(other)).toBe("valid");
   expect(signatures.counts()).toEqual({ fast: 0, slow: 3, deferred: 2 });
@@ -30,11 +32,13 @@ test("SE-4 a new window brings the budget back", () => {
   let nowUs = 5_000_000;
   const signatures = createEd25519({ slowPerKey: 1, windowUs: 1_000, now: () => nowUs });
   const judge = () => signatures.judge(odd.publicKey, odd.bytes, odd.signature);
-  expect([judge(), judge()]).toEqual(["valid", "deferred"]);
+  expect(judge()).toBe("valid");
+  expect(judge()).toBe("deferred");
   nowUs += 999;
   expect(judge()).toBe("deferred");
   nowUs += 1;
-  expect([judge(), judge()]).toEqual(["valid", "deferred"]);
+  expect(judge()).toBe("valid");
+  expect(judge()).toBe("deferred");
 });
 
 test("SE-4 many keys together are bounded too", () => {
@@ -60,5 +64,8 @@ test("SE-4 keys are remembered within a bound", () => {
   cache.put("b", 2);
   expect(cache.get("a")).toBe(1);
   cache.put("c", 3);
-  expect([cache.get("a"), cache.get("b"), cache.get("c"), cache.size]).toEqual([1, undefined, 3, 2]);
+  expect(cache.get("a")).toBe(1);
+  expect(cache.get("b")).toBe(undefined);
+  expect(cache.get("c")).toBe(3);
+  expect(cache.size).toBe(2);
 });

@@ -61,7 +61,11 @@ test("SY-8 changed names re-issue the certificate under the same key and CA, so 
   const after = await openTls(paths, { ...order, sans: ["new.example.com"] });
   expect(after.notes.join()).toContain("names");
   expect(after.certPem).not.toBe(before.certPem);
-  expect([after.pin, after.caPin, after.caPem]).toEqual([before.pin, before.caPin, before.caPem]);
+  expect({ pin: after.pin, caPin: after.caPin, caPem: after.caPem }).toEqual({
+    pin: before.pin,
+    caPin: before.caPin,
+    caPem: before.caPem,
+  });
   const leaf = new X509Certificate(after.certPem);
   expect(leaf.checkHost("new.example.com")).toBeDefined();
   expect(leaf.checkIP("10.0.0.7")).toBeUndefined();
@@ -183,7 +187,10 @@ test("a client that trusts the CA connects and sees the pinned key, others are r
   const port = typeof address === "object" && address !== null ? address.port : 0;
   const client = connect({ port, host: "127.0.0.1", servername: "localhost", ca: made.caPem });
   await once(client, "secureConnect");
-  expect([client.authorized, client.getProtocol()]).toEqual([true, "TLSv1.3"]);
+  expect({ authorized: client.authorized, getProtocol: client.getProtocol() }).toEqual({
+    authorized: true,
+    getProtocol: "TLSv1.3",
+  });
   expect(pinOf(client.getPeerCertificate().raw)).toBe(made.pin);
   client.destroy();
   const stranger = connect({ port, host: "127.0.0.1", servername: "localhost" });
@@ -209,6 +216,7 @@ test("the advice for an empty file keeps the license, and the pin where its key 
     const { next = "" } = await refusalOfAsync(() => openTls(paths, order));
     for (const path of next.match(/\/\S+\w/gu) ?? []) rmSync(path);
     const { pin, caPin } = await openTls(paths, order);
-    expect([caPin, pin === made.pin], name).toEqual([made.caPin, name !== "keyFile"]);
+    expect(caPin, name).toEqual(made.caPin);
+    expect(pin === made.pin, name).toEqual(name !== "keyFile");
   }
 });

@@ -52,14 +52,17 @@ test("a path that no shell expanded is refused before anything is asked, unless 
     "/\u200bx",
   ]) {
     const { code, err, asked } = await runAt(`spanner bolt invite --out=${path}`);
-    expect([code, err, asked]).toEqual([2, expect.stringMatching(/^BAD_USAGE: --out /u), []]);
+    expect({ code, err, asked }).toEqual({ code: 2, err: expect.stringMatching(/^BAD_USAGE: --out /u), asked: [] });
   }
   expect(["-", "./~", "a~", "/Bob's files/Süd", "/mnt/c$/x", "100%"].filter(lintPath)).toEqual([]);
   const workingFolder = tempFolder();
   mkdirSync(join(workingFolder, "~"));
   writeFileSync(join(workingFolder, "~/server.yaml"), "");
   const { code, err } = await run("config validate ~/server.yaml", undefined, { workingFolder });
-  expect([code, err]).toEqual([0, expect.stringContaining(`Warning: path means '${workingFolder}/~/server.yaml'`)]);
+  expect({ code, err }).toEqual({
+    code: 0,
+    err: expect.stringContaining(`Warning: path means '${workingFolder}/~/server.yaml'`),
+  });
 });
 
 test.each(["01-12", "1-20", "001-100", "0-199", "00:99", "7..1234", "10-10", "1:3"])(

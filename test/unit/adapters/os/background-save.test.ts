@@ -9,13 +9,15 @@ test("it takes the place of the old file only if it is still wanted, and leaves 
   const folder = tempFolder();
   const path = join(folder, "file");
   await saveInBackground(path, Buffer.from("first"), 0o600, () => true);
-  expect([readFileSync(path, "utf8"), statSync(path).mode & 0o777]).toEqual(["first", 0o600]);
+  expect(readFileSync(path, "utf8")).toBe("first");
+  expect(statSync(path).mode & 0o777).toEqual(0o600);
   let isWanted = true;
   const saving = saveInBackground(path, Buffer.from("outdated"), 0o600, () => isWanted);
   writeFileSync(path, "newer");
   isWanted = false;
   await saving;
-  expect([readFileSync(path, "utf8"), readdirSync(folder)]).toEqual(["newer", ["file"]]);
+  expect(readFileSync(path, "utf8")).toBe("newer");
+  expect(readdirSync(folder)).toEqual(["file"]);
   await expect(
     saveInBackground(join(folder, "gone/file"), Buffer.alloc(1), 0o600, () => true),
   ).resolves.toBeUndefined();

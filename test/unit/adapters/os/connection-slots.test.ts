@@ -30,7 +30,8 @@ const open = (visitors: readonly Visitor[]): number => visitors.filter(({ isOpen
 test("AC-9 one source gets half of an empty port and a quarter of a busy one, with all of its /64", () => {
   const slots = new ConnectionSlots(80);
   const first = come(slots, 200, "2001:db8::N", "talking");
-  expect([open(first), open(come(slots, 200, "10.0.0.1", "silent"))]).toEqual([40, 20]);
+  expect(open(first)).toBe(40);
+  expect(open(come(slots, 200, "10.0.0.1", "silent"))).toBe(20);
   for (const visitor of first) visitor.destroy();
   expect(open(come(slots, 200, "2001:db8::1", "talking"))).toBe(20);
   const addresses = ["::ffff:10.0.0.1", "::ffff:127.0.0.1", "2001::1:2:3:4:5"];
@@ -52,5 +53,6 @@ test("AC-9 known callers of one address fill all but the slots of localhost, and
   come(slots, 200, "10.1.0.N", "talking");
   const agents = come(slots, 80, "10.0.0.1", "known");
   expect(open(come(slots, 200, "10.2.0.N", "silent"))).toBe(0);
-  expect([open(come(slots, 20, "::1", "talking")), open(agents)]).toEqual([10, 70]);
+  expect(open(come(slots, 20, "::1", "talking"))).toBe(10);
+  expect(open(agents)).toBe(70);
 });

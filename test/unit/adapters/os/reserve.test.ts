@@ -48,9 +48,11 @@ test.skipIf(!canMount)("what is given up is free at once, also while a backup re
 test.skipIf(!canMount)("holding and releasing twice is fine, and a restarted server knows it holds", () => {
   const disk = smallDisk("4m");
   const reserve = new Reserve(disk.path);
-  expect([reserve.hold(), reserve.hold()]).toEqual([true, true]);
+  expect(reserve.hold()).toBe(true);
+  expect(reserve.hold()).toBe(true);
   expect(new Reserve(disk.path).isHeld).toBe(true);
-  expect([reserve.release(), reserve.release()]).toEqual([true, false]);
+  expect(reserve.release()).toBe(true);
+  expect(reserve.release()).toBe(false);
   expect(readdirSync(disk.path)).toEqual([]);
 });
 

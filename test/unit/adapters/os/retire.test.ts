@@ -67,7 +67,8 @@ test.each(Object.keys(crashes))("SY-14 T51 a crash that leaves %s is finished by
     const dataDir = dataDirOf("old");
     writeFileSync(join(dataDir, "retiring"), "1\n");
     crashes[moment]?.(dataDir);
-    expect([isRetiring(dataDir), nextRetired(dataDir)]).toEqual([true, join(dataDir, "retired", "1")]);
+    expect(isRetiring(dataDir)).toBe(true);
+    expect(nextRetired(dataDir)).toEqual(join(dataDir, "retired", "1"));
     expect(finish(dataDir)).toBe(join(dataDir, "retired", "1"));
     expectRetired(dataDir);
     expect(finishRetiring(dataDir)).toBeNull();

@@ -153,7 +153,11 @@ test("RL-3 an older layout gets the tables it lacks, and keeps what it holds", a
   withFile(path, `DROP TABLE envoy; ${since}; PRAGMA user_version = 1`);
   const saved = await contentsOf(path);
   expect(saved.rows).toEqual(rows);
-  expect([saved.envoys, saved.health, saved.presence]).toEqual([[], [], []]);
+  expect({ envoys: saved.envoys, health: saved.health, presence: saved.presence }).toEqual({
+    envoys: [],
+    health: [],
+    presence: [],
+  });
   withFile(path, `${since}; PRAGMA user_version = 2`);
   expect((await contentsOf(path)).rows).toEqual(rows);
   withFile(path, `DROP TABLE policy; ${later}; PRAGMA user_version = 3`);

@@ -117,7 +117,7 @@ test.each([
 test("ST-21 a reading finds a damaged run, a damaged setting, and an older file, while commits go on", async () => {
   const { dataDir, path, database } = await running();
   const [reading, failure] = await Promise.all([database.read(true), commit(database, settingWrite("b", ""))]);
-  expect([reading, failure]).toEqual([{ type: "read", damagedRecords: 0 }, null]);
+  expect({ reading, failure }).toEqual({ reading: { type: "read", damagedRecords: 0 }, failure: null });
   expect(await database.look()).toMatchObject({ foreignWrites: 0 });
   flip(path, (bytes) => bytes.lastIndexOf("a failure"));
   expect(await database.read(false)).toEqual({ type: "read", damagedRecords: 1 });
@@ -127,7 +127,8 @@ test("ST-21 a reading finds a damaged run, a damaged setting, and an older file,
     why: expect.stringContaining("of setting") as string,
   });
   writeFileSync(path, readFileSync(join(dataDir, "older")), { flag: "r+" });
-  expect([await database.read(false), await database.isMixed()]).toEqual([{ type: "older" }, true]);
+  expect(await database.read(false)).toEqual({ type: "older" });
+  expect(await database.isMixed()).toBe(true);
 });
 
 test("ST-21 SB-11 a reading does not take the room that a standby's copies need to go on", async () => {

@@ -32,19 +32,15 @@ test("durations as text are the ones people write", () => {
 });
 
 test("shares and sizes need their units, too", () => {
-  expect([parsePercent("20%"), parsePercent("0.5%"), parsePercent("20"), parsePercent("-1%")]).toEqual([
-    0.2,
-    0.005,
-    undefined,
-    undefined,
-  ]);
-  expect([parseSize("64KiB"), parseSize("1.5MB"), parseSize("1200B"), parseSize("64"), parseSize("0.3B")]).toEqual([
-    65_536,
-    1_500_000,
-    1_200,
-    undefined,
-    undefined,
-  ]);
+  expect(parsePercent("20%")).toBe(0.2);
+  expect(parsePercent("0.5%")).toBe(0.005);
+  expect(parsePercent("20")).toBe(undefined);
+  expect(parsePercent("-1%")).toBe(undefined);
+  expect(parseSize("64KiB")).toBe(65_536);
+  expect(parseSize("1.5MB")).toBe(1_500_000);
+  expect(parseSize("1200B")).toBe(1_200);
+  expect(parseSize("64")).toBe(undefined);
+  expect(parseSize("0.3B")).toBe(undefined);
 });
 
 test("what is out of bounds says the bounds", () => {

@@ -160,7 +160,10 @@ test("T52 an agent that was taken out asks nobody to adopt it when its owner die
     const questions = harness.sent.length;
     harness.answer(takenOut);
     // Told once is enough: it rests, and knocks where its owner is by now.
-    expect([harness.sent.length, harness.agent.saved()?.isRemoved]).toEqual([questions, true]);
+    expect({ sent: harness.sent.length, isRemoved: harness.agent.saved()?.isRemoved }).toEqual({
+      sent: questions,
+      isRemoved: true,
+    });
     expect(harness.next().door).toEqual(door);
     harness.answer(takenOut);
     for (let round = 0; round < 9; round++) {
@@ -189,7 +192,8 @@ test("whatever it is told, also a newer list each time, it leaves a tenth of a s
     harness.answer({ ...same, nextMs: 0, fallback: unsigned({ ...fallback.message, rank }, east, bytes) });
   }
   const gaps = harness.sentAt.slice(1).map((at, before) => at - required(harness.sentAt[before], "a question before"));
-  expect([harness.sent.length, Math.min(...gaps) >= 100_000]).toEqual([48, true]);
+  expect(harness.sent.length).toBe(48);
+  expect(Math.min(...gaps) >= 100_000).toBe(true);
 });
 
 test("PL-26 without another bolt to turn to an agent asks one that is out less and less often", () => {
@@ -387,7 +391,9 @@ test("in a hurry an agent whose owner is gone asks all others in a row, and is d
   }
   expect(harness.agent.isSettled()).toBe(false);
   harness.end(lost);
-  expect([harness.agent.isSettled(), harness.sent.length, new Set(harness.sentAt).size]).toEqual([true, 3, 1]);
+  expect(harness.agent.isSettled()).toBe(true);
+  expect(harness.sent.length).toBe(3);
+  expect(new Set(harness.sentAt).size).toBe(1);
   // Not the last chance: it begins anew.
   expect(harness.next().door.bolt).toBe(east);
   harness.end(lost);
@@ -405,7 +411,8 @@ test("in a hurry it goes on to the next when told to wait, and to its owner's ne
   const ownerAt = { addresses: ["moved:1530"], tlsPin: "ab" };
   harness.answer({ type: "wait", retryMs: 300_000, refusal, ownerAt });
   expect(harness.sent.at(-1)).toMatchObject({ door: { bolt: east, ...ownerAt }, adoption: null });
-  expect([harness.agent.isSettled(), new Set(harness.sentAt).size]).toEqual([false, 1]);
+  expect(harness.agent.isSettled()).toBe(false);
+  expect(new Set(harness.sentAt).size).toBe(1);
   harness.end(lost);
   expect(harness.agent.isSettled()).toBe(true);
 });

@@ -51,14 +51,23 @@ test("an agent that signs off asks at once, waits and moves as told, runs nothin
   expect(harness.sent).toMatchObject(
     [east, east, west].map((to) => ({ door: { bolt: to }, request: { isLeaving: true } })),
   );
-  expect([harness.agent.hasEnded(), harness.applied, harness.work]).toEqual([true, [], work]);
+  expect({ hasEnded: harness.agent.hasEnded(), applied: harness.applied, work: harness.work }).toEqual({
+    hasEnded: true,
+    applied: [],
+    work,
+  });
 });
 
 test("a bolt that serves it instead ends the attempt, and its policy is not taken", () => {
   const harness = leaving();
   harness.respond = bolt("2");
   harness.pass(3_600_000);
-  expect([harness.sent.length, harness.agent.hasEnded(), harness.applied, harness.work]).toEqual([1, true, [], work]);
+  expect({
+    sent: harness.sent.length,
+    hasEnded: harness.agent.hasEnded(),
+    applied: harness.applied,
+    work: harness.work,
+  }).toEqual({ sent: 1, hasEnded: true, applied: [], work });
 });
 
 test("no bolt can end an agent that has not asked to leave", () => {

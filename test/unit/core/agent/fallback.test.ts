@@ -36,7 +36,8 @@ test("a reported endpoint of the owner is tried next if only a former owner's li
   const moved = savedAt(firstPlacement(west));
   const endpoints = new OwnerEndpoints();
   expect(endpoints.owner(moved).addresses).toEqual(moved.assignment.message.addresses);
-  expect([endpoints.learn(moved, door(west)), endpoints.owner(moved)]).toEqual([true, door(west)]);
+  expect(endpoints.learn(moved, door(west))).toBe(true);
+  expect(endpoints.owner(moved)).toEqual(door(west));
   expect(endpoints.learn(moved, door(west))).toBe(false);
   expect(new OwnerEndpoints().learn(savedAt(firstPlacement(east)), door(east))).toBe(false);
 });

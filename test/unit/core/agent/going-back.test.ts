@@ -34,7 +34,8 @@ test("WV-117 an older version is refused aloud, and a push takes it only once th
     /^POLICY_OLDER: .* version 5 and serves version 3, .*force-push/u,
   );
   work.onNoted(1);
-  expect([takes(work, older), takes(work, { ...older, push: 2 })]).toEqual([false, true]);
+  expect(takes(work, older)).toBe(false);
+  expect(takes(work, { ...older, push: 2 })).toBe(true);
 });
 
 test.each<[string, Work, Served, typeof ours]>([

@@ -92,10 +92,13 @@ test("a version that closes the firewall is taken back after the time, and stays
   site.served = { version: 2, digit: "b" };
   site.restart();
   site.pass(silenceMs);
-  expect([site.runs.at(-1), site.refused?.version]).toEqual(["1 undo", 2]);
+  expect(site.runs.at(-1)).toBe("1 undo");
+  expect(site.refused?.version).toBe(2);
   site.stage(3, "3");
   site.pass(2 * intervalMs);
-  expect([site.runs.at(-1), site.refused, site.reported.at(-1)?.refusedPolicy]).toEqual(["3 keep", null, undefined]);
+  expect(site.runs.at(-1)).toBe("3 keep");
+  expect(site.refused).toBe(null);
+  expect(site.reported.at(-1)?.refusedPolicy).toBe(undefined);
 });
 
 test("an agent that a timer starts takes it back too", () => {
@@ -110,7 +113,8 @@ test("an agent that a timer starts takes it back too", () => {
     }
     return starts;
   };
-  expect([startsUntil("b keep"), startsUntil("1 undo")]).toEqual([1, 10]);
+  expect(startsUntil("b keep")).toBe(1);
+  expect(startsUntil("1 undo")).toBe(10);
 });
 
 test("when the bolt is down, the version is taken again, tried ever less often, and never blamed", () => {
@@ -136,7 +140,7 @@ test("a machine whose own bolt is down asks all others before it goes back", () 
   site.pass(2 * intervalMs);
   site.isBoltDown = site.isOtherUp = true;
   site.pass(10 * intervalMs);
-  expect([site.runs, site.refused]).toEqual([["1 plain", "2 keep"], null]);
+  expect({ runs: site.runs, refused: site.refused }).toEqual({ runs: ["1 plain", "2 keep"], refused: null });
 });
 
 test("an agent waits ever longer for a handshake, but not while its guard asks all bolts", () => {
@@ -160,7 +164,8 @@ test("a failing test of health takes the version back at once, and an operator's
   site.harm = null;
   site.served = { ...site.served, push: 1 };
   site.agent.onPush();
-  expect([site.runs.at(-1), site.refused]).toEqual(["b keep", null]);
+  expect(site.runs.at(-1)).toBe("b keep");
+  expect(site.refused).toBe(null);
 });
 
 test("a guarded agent says at its check-ins that it has a run to report", () => {
@@ -181,7 +186,10 @@ test("a test of health that failed before says nothing of the version", () => {
   site.apply = (request) => AgentHarness.prototype.apply.call(site, request);
   site.stage(3, "3", "b");
   site.pass(3 * intervalMs);
-  expect([site.applied.at(-1)?.version, site.work?.guard?.phase]).toEqual([3, "proven"]);
+  expect({ version: site.applied.at(-1)?.version, phase: site.work?.guard?.phase }).toEqual({
+    version: 3,
+    phase: "proven",
+  });
 });
 
 test.each([
@@ -199,7 +207,8 @@ test.each([
   expect(site.work?.guard).toMatchObject({ since: 2, before: { version: 1 } });
   site.served = served;
   site.pass(3 * intervalMs);
-  expect([site.runs.slice(3), site.work?.guard]).toEqual([runs, undefined]);
+  expect(site.runs.slice(3)).toEqual(runs);
+  expect(site.work?.guard).toBe(undefined);
 });
 
 test("with authors on, the guard goes back to no catalog that they have not signed", () => {

@@ -46,7 +46,8 @@ test("an agent whose bolt is silent and does not even refuse goes on after five 
   const harness = restarted(true);
   harness.respond = null;
   harness.pass(4_999);
-  expect([digits(harness), harness.sentAt.length]).toEqual(["", 1]);
+  expect(digits(harness)).toBe("");
+  expect(harness.sentAt.length).toBe(1);
   harness.pass(2);
   expect(digits(harness)).toBe("1");
 });

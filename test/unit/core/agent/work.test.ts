@@ -59,7 +59,7 @@ test("SK-5 a catalog that cannot be read replaces none that can, and each run sa
   expect(last).toMatchObject({ error: null, policyVersion: 1, refusedPolicy: 2, counts: { failed: 1 } });
   harness.respond = told;
   harness.pass(3 * intervalMs);
-  expect([harness.refused, harness.work?.last?.counts.failed]).toEqual([null, 0]);
+  expect({ refused: harness.refused, failed: harness.work?.last?.counts.failed }).toEqual({ refused: null, failed: 0 });
 });
 
 test("SK-5 without a catalog to keep an agent takes the one it cannot read, so that its runs say why", () => {
@@ -77,7 +77,9 @@ test("runs that take longer than an interval leave the machine in peace between 
   harness.outcome = counts(1);
   // The bolt is told, and then there is nothing left to wait for.
   harness.pass(1_000);
-  expect([harness.applied.length, harness.reports(), harness.agent.isSettled()]).toEqual([1, [1], true]);
+  expect({ applied: harness.applied.length, reports: harness.reports(), isSettled: harness.agent.isSettled() }).toEqual(
+    { applied: 1, reports: [1], isSettled: true },
+  );
   harness.pass(30 * intervalMs);
   expect(harness.applied.length).toBeLessThanOrEqual(1 + 30 / 2.5);
   const rests = harness.begunAt.slice(1).map((at, before) => at - required(harness.begunAt[before], "one before"));
@@ -233,13 +235,16 @@ test("EV-8 an agent that is put off has settled, with the runs that nobody took 
     harness.outcome = counts(1);
     harness.respond = () => (says === "wait" ? { type: says, retryMs: 5_000, refusal } : { type: says, refusal });
     harness.pass(0);
-    expect([harness.agent.isSettled(), harness.work?.queue.length]).toEqual([true, 1]);
+    expect({ isSettled: harness.agent.isSettled(), queue: harness.work?.queue.length }).toEqual({
+      isSettled: true,
+      queue: 1,
+    });
   }
   const late = servedAgent();
   late.respond = (request) =>
     request.type === "report" ? { type: "wait", retryMs: 5_000, refusal } : bolt("1")(request);
   late.pass(1);
-  expect([late.agent.isSettled(), late.work?.queue.length]).toEqual([true, 1]);
+  expect({ isSettled: late.agent.isSettled(), queue: late.work?.queue.length }).toEqual({ isSettled: true, queue: 1 });
 });
 
 test("EV-8 a run that ends while the oldest of 20 is being told costs no other one its turn", () => {

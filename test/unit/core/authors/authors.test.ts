@@ -124,5 +124,6 @@ test("AU-6 a proposed list that would also follow the list of another fleet is n
   const production = listOf([], [anna, spare]);
   const isOurs = (other: typeof ours): boolean =>
     followsOnly([firstList, ours, other, listOf([ours, other], [anna, bob], [])], [firstList.hash, ours.hash]);
-  expect([isOurs(theirs), isOurs(production)]).toEqual([true, false]);
+  expect(isOurs(theirs)).toBe(true);
+  expect(isOurs(production)).toBe(false);
 });

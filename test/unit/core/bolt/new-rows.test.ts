@@ -126,7 +126,8 @@ test("BO-5 GS-16 what waited goes to disk with the row it waited for, and merged
   expect(written(storing)).toEqual([first, second, third].map(({ message }) => message.id));
   expect(bolt.roster.get(third.message.id)).toBeUndefined();
   const again = bolt.step(offered(1, [third]), micros(40));
-  expect([written(again), isAnswered(again)]).toEqual([[], false]);
+  expect(written(again)).toEqual([]);
+  expect(isAnswered(again)).toBe(false);
   const [ticket, empty] = [...ticketsOf(storing), ...ticketsOf(again)];
   expect(isAnswered(bolt.step({ type: "stored", ticket: required(ticket, "stored"), signed: [] }, micros(50)))).toBe(
     false,

@@ -77,7 +77,7 @@ test("BO-3 T28 what counts never falls below the floor, which rises while the se
   life.run(2 * hourMs);
   life.offMs = -24 * hourMs;
   life.run(hourMs);
-  expect([life.aheadHours, life.toldHours]).toEqual([0, -24]);
+  expect({ aheadHours: life.aheadHours, toldHours: life.toldHours }).toEqual({ aheadHours: 0, toldHours: -24 });
   life.restart();
   expect(life.aheadHours).toBe(0);
   life.run(hourMs);
@@ -97,7 +97,8 @@ test("BO-14 a clock that was years ahead for less than six hours is forgotten, a
   expect(life.aheadHours).toBe(0);
   life.run(24 * hourMs);
   life.restart();
-  expect([life.aheadHours, wallFloorOf(life.disk) < startMs + 48 * hourMs]).toEqual([0, true]);
+  expect(life.aheadHours).toBe(0);
+  expect(wallFloorOf(life.disk) < startMs + 48 * hourMs).toBe(true);
 });
 
 test("BO-14 T28 what a server was off for counts after six hours of running, however short its lives", () => {
@@ -131,7 +132,10 @@ test("BO-15 T28 a floor that is ahead of a right clock goes by an operator's wor
   const life = new Life(startMs + 2 * yearMs);
   life.run(24 * hourMs);
   life.restart();
-  expect([life.aheadHours, life.toldHours]).toEqual([(2 * yearMs) / hourMs, 0]);
+  expect({ aheadHours: life.aheadHours, toldHours: life.toldHours }).toEqual({
+    aheadHours: (2 * yearMs) / hourMs,
+    toldHours: 0,
+  });
   life.trust();
   expect(life.aheadHours).toBe(0);
   life.run(hourMs);

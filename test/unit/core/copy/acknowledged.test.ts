@@ -112,7 +112,8 @@ test("SB-39 a publish whose files do not arrive says so, also when repeated, unt
   const pair = new HarnessPair();
   pair.harness.cut(pair.standby, pair.primary);
   const request = publishing(pair.primary);
-  expect([pair.order(request), pair.order(request)]).toEqual(["STANDBY_AWAITED", "STANDBY_AWAITED"]);
+  expect(pair.order(request)).toBe("STANDBY_AWAITED");
+  expect(pair.order(request)).toBe("STANDBY_AWAITED");
   const told = pair.primary.ask(request);
   pair.harness.run(1_000);
   pair.setSync(false);

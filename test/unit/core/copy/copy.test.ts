@@ -163,7 +163,7 @@ test("SB-13 SB-25 a standby refuses a bolt that it does not name, whose writes d
   ends.reload(ends.standby, { standbyOf: [] }).reload(ends.primary, { standby: "two" });
   const commit = ends.commit(set("a"));
   expect(ends.pass(100).sending).toMatchObject({ isSynchronous: false, problem: { code: "COPY_REFUSED" } });
-  expect([commit.isStored, ends.copy]).toEqual([true, undefined]);
+  expect({ isStored: commit.isStored, copy: ends.copy }).toEqual({ isStored: true, copy: undefined });
   expectEqual(ends.reload(ends.standby, { standbyOf: ["one"] }).pass(500));
   expect(ends.sending.isSynchronous).toBe(true);
 });

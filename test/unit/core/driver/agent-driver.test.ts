@@ -39,7 +39,7 @@ test("EV-15 a run that has the agent itself restarted stays on disk as unfinishe
   let isOver = false;
   harness.apply = () => (isOver = true);
   harness.pass(0);
-  expect([isOver, harness.unfinished]).toEqual([true, 1]);
+  expect({ isOver, unfinished: harness.unfinished }).toEqual({ isOver: true, unfinished: 1 });
 });
 
 test("PL-9 an agent signs its request to be adopted into the check-in with that bolt, and into no other", () => {

@@ -173,7 +173,10 @@ test("a damaged request of an agent reaches no room: it is told to wait, and the
   bytes[10] = (bytes[10] ?? 0) ^ 1;
   const replies: AgentReply[] = [];
   driver.onAgent(envoyOf("web1"), { bytes }, ({ message }) => replies.push(message));
-  expect([machine.inputs, replies]).toMatchObject([[], [{ type: "wait", refusal: { code: "BUSY" } }]]);
+  expect({ inputs: machine.inputs, replies }).toMatchObject({
+    inputs: [],
+    replies: [{ type: "wait", refusal: { code: "BUSY" } }],
+  });
   expect(notes).toEqual([{ what: "message-damaged", detail: `from the agent ${envoyOf("web1")}` }]);
 });
 

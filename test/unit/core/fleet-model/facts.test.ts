@@ -43,7 +43,8 @@ test("FA-101 any text becomes a word that means nothing to a shell, to JSON or i
       fc.constantFrom("", "-rf ", "../", "=", "$("),
       (text, start) => {
         const word = asFactWord(start + text);
-        expect([/^[a-z\d][\w.+-]{0,63}$/iu.test(word), isFactText("system", word)]).toEqual([true, true]);
+        expect(/^[a-z\d][\w.+-]{0,63}$/iu.test(word)).toBe(true);
+        expect(isFactText("system", word)).toBe(true);
       },
     ),
   );
@@ -120,10 +121,8 @@ test.each([
   ["release=unknown", false],
 ])("%s is %s, and never holds for a machine without facts", (filter, holds) => {
   expect(parseFactFilter(filter).ok).toBe(true);
-  expect([factTestOf(filter).fits(usual), factTestOf(filter).fits(untold)]).toEqual([
-    holds,
-    filter.includes("unknown"),
-  ]);
+  expect(factTestOf(filter).fits(usual)).toEqual(holds);
+  expect(factTestOf(filter).fits(untold)).toEqual(filter.includes("unknown"));
 });
 
 test.each([
@@ -198,7 +197,8 @@ test("after any changes of a table, its index, its bytes and its pages on disk h
 test("a change that leaves the facts as they are writes no page, and keeps the index", () => {
   const table = withEntries(noAgents, [entry(1, 1, 12), entry(2, 2, 12)], 2);
   const seenAgain = withEntries(table, [entry(1, 3, 12)], 3);
-  expect([changedPages("own", table, seenAgain), factIndexOf(seenAgain) === factIndexOf(table)]).toEqual([[], true]);
+  expect(changedPages("own", table, seenAgain)).toEqual([]);
+  expect(factIndexOf(seenAgain) === factIndexOf(table)).toBe(true);
   expect(changedPages("own", table, withEntries(table, [entry(1, 3, 13)], 3))).toHaveLength(2);
 });
 

@@ -103,7 +103,8 @@ test("of large catalogs the newest are held, and the others are the same when ma
   const last = live.catalogFor(host("h16"));
   expect(live.catalogFor(host("h16")) === last).toBe(true);
   const again = live.catalogFor(host("h0"));
-  expect([again === first, again?.fingerprint]).toEqual([false, first?.fingerprint]);
+  expect(again === first).toBe(false);
+  expect(again?.fingerprint).toEqual(first?.fingerprint);
 });
 
 test("BO-6 a live policy is written down as its bytes and comes back the same", () => {

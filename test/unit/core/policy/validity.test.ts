@@ -84,5 +84,5 @@ test("what is published is told as lines, crates and resources that came, went a
   expect(turned.changes).toEqual([{ what: "changed", of: "line", name: "order" }]);
   const many = Array.from({ length: 205 }, (_, at) => line(`h${at}`, "web"));
   const told = policyDifference(null, policy({ lines: many }));
-  expect([told.changes.length, told.more]).toEqual([200, 7]);
+  expect({ changes: told.changes.length, more: told.more }).toEqual({ changes: 200, more: 7 });
 });

@@ -57,7 +57,9 @@ test("QU-120 machines that died before a maintenance, or never checked in, keep 
     }
     const status = statusOf(verdict, on);
     const byBolt = [...listedByBolt(status).values()].map(({ name, counters }) => `${name} ${counters.envoys}`);
-    expect([byBolt.sort(), status.machines?.pending, seatsOf(status)]).toEqual([["b1 1", "b2 0", "b3 3"], 3, 4]);
+    expect(byBolt.sort()).toEqual(["b1 1", "b2 0", "b3 3"]);
+    expect(status.machines?.pending).toBe(3);
+    expect(seatsOf(status)).toBe(4);
   }
 });
 
@@ -95,7 +97,8 @@ test("EN-120 a crowd with one token hides no other refusal, and its retries are 
     "{at: 45s, do: enrol, on: b1, hostname: web2.b3.example.com}",
   );
   const { refusedEnrollments: shown = [] } = statusOf(verdict, "b2");
-  expect([shown.length, shown.filter(({ code }) => code === "IDENTITY_CONFLICT").length]).toEqual([32, 2]);
+  expect(shown.length).toBe(32);
+  expect(shown.filter(({ code }) => code === "IDENTITY_CONFLICT").length).toBe(2);
   const notes: string[] = [];
   verdict.run.world.onNote = ({ note }) => notes.push(note.what);
   advance(verdict, 120);

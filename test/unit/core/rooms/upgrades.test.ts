@@ -38,7 +38,9 @@ test("an upgrade ends with a check-in, its agent's word, a lost push, or silence
   const { harness, west, ask, tell } = spanner();
   for (const name of ["a", "b", "c", "d"]) {
     tell(name, older);
-    expect([ask(name, true), ask(name), ask(name)]).toEqual(["started", "started", "started"]);
+    expect(ask(name, true)).toBe("started");
+    expect(ask(name)).toBe("started");
+    expect(ask(name)).toBe("started");
   }
   expect(west.pushes.map(({ dryRun }) => dryRun)).toEqual(Array(4).fill(upgradeJob));
   for (const [at, push] of [...west.pushes].entries()) push.end(at !== 2);
@@ -47,7 +49,8 @@ test("an upgrade ends with a check-in, its agent's word, a lost push, or silence
   expect(["b", "stranger"].map((name) => west.askAsAgent(envoyOf(name), failure).type)).toEqual(["noted", "refused"]);
   expect(ask()).toBe("upgraded failed skipped started");
   harness.run(upgradeLimits.silenceMs + 1_000);
-  expect([ask(), ask("b")]).toEqual(["upgraded failed skipped failed", "started"]);
+  expect(ask()).toBe("upgraded failed skipped failed");
+  expect(ask("b")).toBe("started");
 });
 
 test("an upgrade that ends while the program is looked for is refused as ended", () => {
@@ -66,14 +69,17 @@ test("a dry run of an upgrade pushes nothing, and leaves no upgrade under way", 
   const { west, ask, tell } = spanner();
   tell("a", older);
   expect(ask("a", true)).toBe("started");
-  expect([west.pushes, ask()]).toEqual([[], ""]);
+  expect({ pushes: west.pushes, ask: ask() }).toEqual({ pushes: [], ask: "" });
 });
 
 test("UP-7 nothing is pushed to agents that are too old, newer or unknown, nor to more than 50", () => {
   const { west, ask, tell } = spanner();
   tell("old", "0.1.0");
   tell("ahead", "0.2.0+1.g0");
-  expect([ask("old"), ask("ahead"), ask("nobody"), west.pushes]).toEqual(["skipped", "skipped", "skipped", []]);
+  expect(ask("old")).toBe("skipped");
+  expect(ask("ahead")).toBe("skipped");
+  expect(ask("nobody")).toBe("skipped");
+  expect(west.pushes).toEqual([]);
   const names = Array.from({ length: upgradeLimits.underWay + 1 }, (_, at) => `web${at}`);
   for (const name of names) tell(name, older);
   expect(names.map((name) => ask(name)).slice(-2)).toMatchObject(["started", { refusal: { code: "BUSY" } }]);

@@ -28,7 +28,10 @@ class Spanner extends RosterScript {
       stepwise.view();
     }
     backwards.merge(this.rows.toReversed());
-    expect([backwards.digest(), backwards.size()]).toEqual([stepwise.digest(), this.rows.length]);
+    expect({ digest: backwards.digest(), backwards: backwards.size() }).toEqual({
+      digest: stepwise.digest(),
+      backwards: this.rows.length,
+    });
     const { recoveryKey, members } = stepwise.view();
     const key = ["recovery", "second", "third"].find((name) => keyOf(name) === recoveryKey);
     return `${key}: ${members.map(({ name }) => name).join(" ")}`;

@@ -83,7 +83,8 @@ test("VI-16 who is removed, left or orphaned claims nothing", () => {
   script.remove("a", "b", [head]);
   script.leave("c");
   const routing = routingOf(script);
-  expect([claims(routing, "web-1"), claims(routing, "db-1")]).toEqual([[], []]);
+  expect(claims(routing, "web-1")).toEqual([]);
+  expect(claims(routing, "db-1")).toEqual([]);
 });
 
 test("VI-16 a pattern that cannot be read matches nothing and harms no other", () => {

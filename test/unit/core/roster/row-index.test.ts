@@ -82,11 +82,9 @@ test("RO-1 heads, twins and rows by what they name", () => {
   expect(index.admitsByMint(script.mintOf("token of b"))).toEqual(index.admitsOf(keyOf("b")));
   expect(index.revokesOf(script.mintOf("token of b"))).toHaveLength(1);
   expect(index.successionsOf(keyOf("c"))).toEqual([gone]);
-  expect([index.knowsKey(keyOf("a")), index.knowsKey(keyOf("c")), index.knowsKey(keyOf("d"))]).toEqual([
-    true,
-    true,
-    false,
-  ]);
+  expect(index.knowsKey(keyOf("a"))).toBe(true);
+  expect(index.knowsKey(keyOf("c"))).toBe(true);
+  expect(index.knowsKey(keyOf("d"))).toBe(false);
   expect(index.admitKeys()).toEqual([keyOf("b")]);
   expect(index.last()).toBe(gone);
 });

@@ -122,7 +122,9 @@ test("T11 a key whose admission falls beyond a cut is an orphan, told the REMOVE
   const removes = [script.remove("a", "b", [headOfB]), script.remove("a", "c", [headOfC])].map((row) => row.message.id);
   script.remove("a", "b", [headOfB]);
   const { orphans, byId } = read(script);
-  expect([byId.has(keyOf("d")), byId.has(keyOf("e")), orphans.size]).toEqual([false, false, 2]);
+  expect(byId.has(keyOf("d"))).toBe(false);
+  expect(byId.has(keyOf("e"))).toBe(false);
+  expect(orphans.size).toBe(2);
   expect(orphans.get(keyOf("d"))).toEqual({
     id: keyOf("d"),
     admit: admit.message.id,
@@ -145,7 +147,8 @@ test("an orphan comes back with a new invite", () => {
   script.mint("a", "again", { name: "d" });
   script.admit("a", "again", "d");
   const view = read(script);
-  expect([members(view), view.orphans.size]).toEqual(["ad", 0]);
+  expect(members(view)).toBe("ad");
+  expect(view.orphans.size).toBe(0);
 });
 
 test("T3 who lost a token is told the ADMIT that stands, also after an ADMIT without any right", () => {
@@ -182,7 +185,9 @@ test("VI-13 T12 two rows with one (incarnation, seq) raise an alarm, both count,
     { kind: "twin-rows", origin: keyOf("b"), rows: [one, two] },
     { kind: "fork", origin: keyOf("b"), heads: [one, two] },
   ]);
-  expect([members(view), view.counts(one), view.counts(two)]).toEqual(["ab", true, true]);
+  expect(members(view)).toBe("ab");
+  expect(view.counts(one)).toBe(true);
+  expect(view.counts(two)).toBe(true);
 });
 
 test("VI-13 T14 a log forked by another incarnation is a fork and no twin, also behind a cut", () => {

@@ -30,7 +30,8 @@ test("VI-102 a successor is taken right after, and inherits name, addresses, age
   ]);
   const later = script.claim("d", ["b-*", "mine-*"]);
   const view = read(script);
-  expect([taken(view), members(view)]).toEqual(["abdc", "adc"]);
+  expect(taken(view)).toBe("abdc");
+  expect(members(view)).toBe("adc");
   expect(takenAs(view, "b").standing).toEqual({ status: "left", row: leave.message.id, successor: keyOf("d") });
   expect(takenAs(view, "d")).toMatchObject({
     name: "b",
@@ -121,10 +122,13 @@ test("VI-9 T24 past 1,024 members neither removed nor left, later ones are orpha
   const full = read(script);
   const standing = (name: string, view = full): string => takenAs(view, name).standing.status;
   expect(full.members).toHaveLength(1_024);
-  expect([standing("n1023"), standing("n1024"), standing("n1025")]).toEqual(["member", "orphaned", "orphaned"]);
+  expect(standing("n1023")).toBe("member");
+  expect(standing("n1024")).toBe("orphaned");
+  expect(standing("n1025")).toBe("orphaned");
   expect(takenAs(full, "n1025").standing).toEqual({ status: "orphaned", why: "over-cap" });
   script.leave("n5", null, { seen });
-  expect([standing("n1024", read(script)), standing("n1025", read(script))]).toEqual(["member", "orphaned"]);
+  expect(standing("n1024", read(script))).toBe("member");
+  expect(standing("n1025", read(script))).toBe("orphaned");
   script.remove("a", "n6", undefined, { seen });
   const freed = read(script);
   expect(standing("n1025", freed)).toBe("member");

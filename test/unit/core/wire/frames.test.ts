@@ -60,20 +60,25 @@ test("WI-101 T23 T24 a frame that is too large is refused before a byte of it is
 
 test("WI-101 T24 lists, texts and numbers have their bounds, and the last that fits is read", () => {
   const ids = (count: number): string => asks({ case: "fetch", value: { ids: times(count, id), locators: [] } });
-  expect([ids(256), ids(257)]).toEqual(["read", "a list of 257 items"]);
+  expect(ids(256)).toBe("read");
+  expect(ids(257)).toBe("a list of 257 items");
   const locators = (count: number): string =>
     asks({ case: "fetch", value: { ids: [], locators: times(count, { author: id, ids: [] }) } });
-  expect([locators(exchangeLimits.fetchAuthors), locators(65)]).toEqual(["read", "a list of 65 items"]);
+  expect(locators(exchangeLimits.fetchAuthors)).toBe("read");
+  expect(locators(65)).toBe("a list of 65 items");
   const cut = (count: number): string =>
     asks({ case: "remove", value: { target: id, cut: { rows: times(count, id) } } });
-  expect([cut(64), cut(65)]).toEqual(["read", "a list of 65 items"]);
+  expect(cut(64)).toBe("read");
+  expect(cut(65)).toBe("a list of 65 items");
   // Empty items are the cheapest to send: the list is refused, not the first of them.
   expect(asks({ case: "offer", value: { rows: times(listMax + 1, {}), profiles: [] } })).toBe("a list of 4097 items");
   const held = (heldMs: bigint): string => says({ case: "beacon", value: { heldMs } });
-  expect([held(1_000_000_000_000n), held(1_000_000_000_001n)]).toEqual(["read", expect.stringContaining("held")]);
+  expect(held(1_000_000_000_000n)).toBe("read");
+  expect(held(1_000_000_000_001n)).toEqual(expect.stringContaining("held"));
   const message = (length: number): string =>
     says({ case: "refused", value: { code: "NO", message: "x".repeat(length) } });
-  expect([message(2_048), message(2_049)]).toEqual(["read", "a text of 2049 characters"]);
+  expect(message(2_048)).toBe("read");
+  expect(message(2_049)).toBe("a text of 2049 characters");
 });
 
 test("WI-6 a code is a code, ids have 32 bytes, signatures 64, and what is missing is missed", () => {
@@ -129,7 +134,8 @@ test("WI-6 T45 nesting without end and lengths that lie give Malformed", () => {
 test("T5 T22 a present with anything behind it is none, however it is decoded", () => {
   const present = encodeFrame({ type: "request", request: { type: "present-ancestry", rows: [], more: true } });
   const status = encodeFrame({ type: "request", request: { type: "peer-view" } });
-  expect([isPresenting(present), isPresenting(status)]).toEqual([true, false]);
+  expect(isPresenting(present)).toBe(true);
+  expect(isPresenting(status)).toBe(false);
   // Of two requests in one frame the last is decoded: a stranger would ask whatever it likes.
   const smuggled = concat(present, status);
   expect(decodeFrame(smuggled, toySignatures)).toMatchObject({ request: { type: "peer-view" } });

@@ -138,8 +138,9 @@ test("WI-1 T23 what is over 1,200 bytes is neither made nor read, down to the by
   while (claim(1, patterns(length)).length < datagramBytesMax) length++;
   const fits = claim(1, patterns(length));
   const over = claim(1, patterns(length + 1));
-  expect([fits.length, over.length]).toEqual([datagramBytesMax, datagramBytesMax + 1]);
-  expect([judge(fits), judge(over)]).toEqual(["row", "oversize"]);
+  expect({ fits: fits.length, over: over.length }).toEqual({ fits: datagramBytesMax, over: datagramBytesMax + 1 });
+  expect(judge(fits)).toBe("row");
+  expect(judge(over)).toBe("oversize");
   expect(fits.length - 85).toBe(pushedRowBytesMax);
   const row = { header: rowHead, body: { kind: "claim" as const, patterns: patterns(length + 1) } };
   expect(datagramOf({ row: signRow(row, east, toySignatures) }, keys)).toBeUndefined();
@@ -164,7 +165,9 @@ test("WI-1 T15 a kind nobody knows, and a beacon as a row or a row as a beacon, 
     const judged = new DatagramGate().readDatagram(bytes, keys, marks, toySignatures, ofMs(0));
     return judged.ok ? "taken" : judged.why;
   };
-  expect([why(sent), why(of(0, sent)), why(of(4, sent))]).toEqual(["taken", "malformed", "malformed"]);
+  expect(why(sent)).toBe("taken");
+  expect(why(of(0, sent))).toBe("malformed");
+  expect(why(of(4, sent))).toBe("malformed");
   // The kind is under the MAC.
   expect(why(of(2, sent))).toBe("mac");
   expect(why(frameDatagram("row", signedBytesOf(signBeacon(beacon(1), east)), keys))).toBe("signature");
@@ -180,6 +183,12 @@ test("a profile passes with the last of its parts, in any order, and not with a 
     if (lastByte !== undefined) part.payload.fill(lastByte, -1);
     return judge(frameDatagram("profile", part, keys));
   };
-  expect([send(2), send(0), send(0), send(1)]).toEqual(["incomplete", "incomplete", "incomplete", "profile"]);
-  expect([send(0), send(1, 7), send(2), send(3)]).toEqual(["incomplete", "incomplete", "signature", "malformed"]);
+  expect(send(2)).toBe("incomplete");
+  expect(send(0)).toBe("incomplete");
+  expect(send(0)).toBe("incomplete");
+  expect(send(1)).toBe("profile");
+  expect(send(0)).toBe("incomplete");
+  expect(send(1, 7)).toBe("incomplete");
+  expect(send(2)).toBe("signature");
+  expect(send(3)).toBe("malformed");
 });

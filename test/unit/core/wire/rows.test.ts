@@ -47,7 +47,8 @@ const flipped = (bytes: Uint8Array): Uint8Array => bytes.map((byte, at) => (at =
 const inert = { kind: "inert", why: "a proof in it does not hold" };
 
 test("WI-2 T13 a body whose inner proof does not hold counts as nothing, though its row is signed", () => {
-  expect([readBody(admit).kind, readBody(leave).kind]).toEqual(["admit", "leave"]);
+  expect(readBody(admit).kind).toBe("admit");
+  expect(readBody(leave).kind).toBe("leave");
   const bodies: RowDraft["body"][] = [
     { ...admit, keyProof: flipped(admit.keyProof) },
     { ...admit, tokenProof: flipped(admit.tokenProof) },

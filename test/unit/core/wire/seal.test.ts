@@ -50,7 +50,8 @@ test("the bytes of a reply are used again only for an equal one, and only while 
 test("every flipped bit in the request of an agent is found", () => {
   const bytes = sealAgentRequest(request);
   const flipped = withEachBitFlipped(bytes).slice(0, 8 * encodeAgentRequest(request).length);
-  expect([isDamaged(bytes), flipped.every(isDamaged)]).toEqual([false, true]);
+  expect(isDamaged(bytes)).toBe(false);
+  expect(flipped.every(isDamaged)).toBe(true);
 });
 
 test("a message without a seal is read, and one at its limit gets none", () => {

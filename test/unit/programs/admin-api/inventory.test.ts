@@ -64,11 +64,14 @@ test("FA-107 without the list of a bolt the file stays, unless a partial invento
   const file = join(tempFolder(), "targets.json");
   writeFileSync(file, "[]", { mode: 0o600 });
   const refused = await api.cli(`envoys inventory prometheus --out ${file}`);
-  expect([refused.code, refused.err, readFileSync(file, "utf8")]).toEqual([3, expect.stringContaining("west"), "[]"]);
+  expect(refused.code).toBe(3);
+  expect(refused.err).toEqual(expect.stringContaining("west"));
+  expect(readFileSync(file, "utf8")).toBe("[]");
   expect((await api.cli(`envoys inventory prometheus --out ${file} --partial`)).err).toContain(
     "may lack machines of west",
   );
-  expect([targetsIn(readFileSync(file, "utf8")), statSync(file).mode & 0o777]).toEqual([["192.0.2.10:9100"], 0o600]);
+  expect(targetsIn(readFileSync(file, "utf8"))).toEqual(["192.0.2.10:9100"]);
+  expect(statSync(file).mode & 0o777).toEqual(0o600);
 });
 
 test("FA-107 a URL joins all pages with each name once, and is cut off if a later page is refused", async () => {

@@ -143,7 +143,7 @@ test("AM-1 every route refuses the anonymous and the wrong token", async () => {
     const target = `${url}${path.replace(/\{\w+\}/gu, "x")}`;
     for (const headers of [{}, { authorization: "Bearer wrong" }, { authorization: `Basic ${token}` }]) {
       const { status, body } = await raw(target, { method, headers, localAddress });
-      expect([path, status]).toEqual([path, 401]);
+      expect({ path, status }).toEqual({ path, status: 401 });
       expect(body).toContain("UNAUTHORISED");
     }
   }
@@ -355,10 +355,10 @@ test("T45 what is no request, or too much of one, is told what is wrong with it"
     const { body } = await answer;
     expect(body).toContain(sentence);
     const { answer: kind, refusal: told } = JSON.parse(body) as { answer: string; refusal: Refusal };
-    expect([kind, told.code]).toEqual(["refused", "REQUEST_INVALID"]);
+    expect({ kind, code: told.code }).toEqual({ kind: "refused", code: "REQUEST_INVALID" });
     expect(told.next).toMatch(/\S/u);
   }
-  expect([asked, broken]).toEqual([[], []]);
+  expect({ asked, broken }).toEqual({ asked: [], broken: [] });
 });
 
 const bodyOf = (text: string): { readonly body: string } => ({ body: text.slice(text.indexOf("\r\n\r\n") + 4) });
@@ -411,5 +411,5 @@ test("AM-11 AM-1 the script of bootstrap is open to all, names pin and hash, and
   expect(script.body).not.toContain(token);
   expect(spawnSync("sh", ["-n"], { input: script.body }).status).toBe(0);
   const agent = await raw(`${url}/bootstrap/agent.tgz`, { method: "GET" });
-  expect([agent.status, agent.body]).toEqual([200, "\u0001\u0002\u0003"]);
+  expect({ status: agent.status, body: agent.body }).toEqual({ status: 200, body: "\u0001\u0002\u0003" });
 });

@@ -57,10 +57,12 @@ test.skipIf(!hasApt)("a repository brings its package in one run, and a broken o
   const { machine, url, asked, read, pinned, repository } = await site();
   const suite = 'suite: "{{ envoy.codename }}", components: [main]';
   const catalog = catalogOf(`${repository(`${suite}, ${pinned("good.gpg")}`)}, {package: shop}`);
-  expect([await machine.apply(catalog, true), asked]).toEqual([["changed", "unknown"], []]);
+  expect(await machine.apply(catalog, true)).toEqual(["changed", "unknown"]);
+  expect(asked).toEqual([]);
   expect((await machine.details(...catalog)).map(({ detail }) => detail)).toEqual(["new repository", "installed"]);
   asked.length = 0;
-  expect([await machine.apply(catalog), asked]).toEqual([["ok", "ok"], []]);
+  expect(await machine.apply(catalog)).toEqual(["ok", "ok"]);
+  expect(asked).toEqual([]);
 
   const state = (): string => machine.sh("cat /etc/apt/sources.list.d/* /etc/apt/keyrings/*; ls /var/lib/apt/lists");
   const before = state();

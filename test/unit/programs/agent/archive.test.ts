@@ -53,8 +53,12 @@ test.for([
 ])("%s is unpacked once, without set-user-id or writing for others", async (pack) => {
   const { root, sh, asked, archive, apply } = await machine();
   const one = archive(packed(`${app}${pack}`), { path: "/opt/app", strip: 1, mode: "0750" });
-  expect([await resultsIn(root, [one], { dryRun: true }), sh("ls -A"), asked.length]).toEqual([["changed"], "", 0]);
-  expect([await apply(one), await apply(one), asked.length]).toEqual([["changed"], ["ok"], 1]);
+  expect(await resultsIn(root, [one], { dryRun: true })).toEqual(["changed"]);
+  expect(sh("ls -A")).toBe("");
+  expect(asked.length).toBe(0);
+  expect(await apply(one)).toEqual(["changed"]);
+  expect(await apply(one)).toEqual(["ok"]);
+  expect(asked.length).toBe(1);
   const seen = `ls -A opt; cd opt/app; stat -c %a . bin/tool empty; readlink run; cat twin; seq 99999 | cmp - ${long}/${long}ä`;
   expect(sh(seen).split("\n")).toEqual(["app", "750", "755", "755", "bin/tool", "tool"]);
 });
@@ -70,7 +74,9 @@ test("a new archive replaces the old one's files and keeps those of others, as d
   const theirs = ["./app/extra.vigo-old:mine", "./app/lib/data:data"];
   expect(list()).toEqual([theirs[0], "./app/extra:2", theirs[1], "./app/tool:2"]);
   const gone = a("archive", { ensure: "absent" });
-  expect([await apply(gone), await apply(gone), list()]).toEqual([["changed"], ["ok"], theirs]);
+  expect(await apply(gone)).toEqual(["changed"]);
+  expect(await apply(gone)).toEqual(["ok"]);
+  expect(list()).toEqual(theirs);
   expect(await apply(archive(first()))).toEqual(["failed FOLDER_NOT_EMPTY"]);
 });
 
@@ -78,10 +84,8 @@ test("what is changed or missing comes back, unless another resource manages it"
   const { root, sh, archive, apply, list } = await machine();
   const all = [a("line", { path: "/app/lib/old" }), archive(first())];
   expect(await resultsIn(root, all, { dryRun: true })).toEqual(["changed", "unknown"]);
-  expect([await apply(...all), await apply(...all)]).toEqual([
-    ["changed", "changed"],
-    ["ok", "ok"],
-  ]);
+  expect(await apply(...all)).toEqual(["changed", "changed"]);
+  expect(await apply(...all)).toEqual(["ok", "ok"]);
   for (const harm of ["rm app/tool", "echo more >> app/tool"]) {
     sh(harm);
     expect(await apply(...all)).toEqual(["changed", "changed"]);
@@ -98,7 +102,9 @@ test.for([
   const next = archive(second());
   await apply(archive(first()), { ...next, path: "/ready" });
   sh(`W=${workName("app")}; mkdir -m 700 $W; echo data > app/data; ${crash}; rm -rf ready`);
-  expect([await apply(next), await apply(next), sh("ls -A")]).toEqual([["changed"], ["ok"], "app"]);
+  expect(await apply(next)).toEqual(["changed"]);
+  expect(await apply(next)).toEqual(["ok"]);
+  expect(sh("ls -A")).toBe("app");
   expect(list()).toEqual(["./app/data:data", "./app/extra:2", "./app/tool:2"]);
 });
 
@@ -138,7 +144,8 @@ test("a wrong checksum touches nothing, and a strip that leaves nothing is refus
   expect(await apply(archive(first(), { path: "/opt/app", sha256: "0".repeat(64) }))).toEqual([
     "failed DOWNLOAD_CHECKSUM",
   ]);
-  expect([await apply(archive(second(), { strip: 1 })), sh("ls -A")]).toEqual([["failed ARCHIVE_BAD"], ""]);
+  expect(await apply(archive(second(), { strip: 1 }))).toEqual(["failed ARCHIVE_BAD"]);
+  expect(sh("ls -A")).toBe("");
 });
 
 test.skipIf(process.geteuid?.() !== 0)("the owner is the policy's, and never the archive's", async () => {
@@ -148,9 +155,12 @@ test.skipIf(process.geteuid?.() !== 0)("the owner is the policy's, and never the
   await apply(archive(bytes));
   expect(sh(owners)).toBe("0:0");
   const given = archive(bytes, { owner: "4242", group: "4243" });
-  expect([await apply(given), await apply(given), sh(owners)]).toEqual([["changed"], ["ok"], "4242:4243"]);
+  expect(await apply(given)).toEqual(["changed"]);
+  expect(await apply(given)).toEqual(["ok"]);
+  expect(sh(owners)).toBe("4242:4243");
   sh("chown -R 4242 app");
-  expect([await apply(given), sh("find app -name '*.vigo-old'")]).toEqual([["failed PATH_UNSAFE"], ""]);
+  expect(await apply(given)).toEqual(["failed PATH_UNSAFE"]);
+  expect(sh("find app -name '*.vigo-old'")).toBe("");
   sh("chown 0 app/.vigo-archive");
   expect(await apply(given)).toEqual(["ok"]);
 });
@@ -205,17 +215,14 @@ test("what `except` names is left out, and comes back without it", async () => {
   const bytes = packed(`${files}; cd ..; tar cf out --sort=name v`);
   const without = (...more: string[]) => archive(bytes, { strip: 1, except: ["pipe", "etc", ...more] });
   await apply(without());
-  expect([await apply(without("demo", "**/*.bat")), sh("ls app"), list()]).toEqual([
-    ["changed"],
-    "lib",
-    ["./app/lib/a:1"],
-  ]);
+  expect(await apply(without("demo", "**/*.bat"))).toEqual(["changed"]);
+  expect(sh("ls app")).toBe("lib");
+  expect(list()).toEqual(["./app/lib/a:1"]);
   expect(await apply(without("**/*.bat", "/app/demo"))).toEqual(["ok"]);
-  expect([await apply(without("*")), await apply(without("/demo"))]).toEqual([
-    ["failed ARCHIVE_BAD"],
-    ["failed PATH_BAD"],
-  ]);
-  expect([await apply(without()), list().length]).toEqual([["changed"], 3]);
+  expect(await apply(without("*"))).toEqual(["failed ARCHIVE_BAD"]);
+  expect(await apply(without("/demo"))).toEqual(["failed PATH_BAD"]);
+  expect(await apply(without())).toEqual(["changed"]);
+  expect(list().length).toBe(3);
 });
 
 test("links that lead out can be allowed, and nothing is written or removed through them", async () => {
@@ -233,9 +240,12 @@ test("links that lead out can be allowed, and nothing is written or removed thro
   sh("touch app/lib/theirs");
   const bytes = packed(link);
   const one = archive(bytes, { allowOutsideLinks: true });
-  expect([await apply(one), await apply(one), sh("ls app/lib/")]).toEqual([["changed"], ["ok"], "old"]);
+  expect(await apply(one)).toEqual(["changed"]);
+  expect(await apply(one)).toEqual(["ok"]);
+  expect(sh("ls app/lib/")).toBe("old");
   expect(await apply(archive(bytes))).toEqual(["failed ARCHIVE_UNSAFE"]);
-  expect([await apply(archive(first())), sh("find other -type f -empty")]).toEqual([["changed"], "other/old"]);
+  expect(await apply(archive(first()))).toEqual(["changed"]);
+  expect(sh("find other -type f -empty")).toBe("other/old");
 });
 
 const linked = () => packed("mkdir -p lib/deep; touch tool lib/deep/a; ln tool twin; ln -s tool run; tar cf out *");
@@ -249,13 +259,12 @@ test.for(["ln -sfn /etc app/run", "chmod 777 app/tool", "chmod u+s app/tool", "c
     await apply(one);
     const before = sh(attributes);
     const harmed = sh(`${harm}; ${attributes}`);
-    expect([await resultsIn(root, [one], { dryRun: true }), sh(attributes)]).toEqual([["changed"], harmed]);
-    expect([await apply(one), await apply(one), sh(attributes), asked.length]).toEqual([
-      ["changed"],
-      ["ok"],
-      before,
-      1,
-    ]);
+    expect(await resultsIn(root, [one], { dryRun: true })).toEqual(["changed"]);
+    expect(sh(attributes)).toEqual(harmed);
+    expect(await apply(one)).toEqual(["changed"]);
+    expect(await apply(one)).toEqual(["ok"]);
+    expect(sh(attributes)).toEqual(before);
+    expect(asked.length).toBe(1);
   },
 );
 
@@ -283,7 +292,9 @@ test.for<readonly [string, readonly Resource[]]>([
   expect(await apply(...all)).toEqual(quiet);
   sh("find app -type f ! -name '.*' -exec chmod 777 {} +");
   await apply(...all);
-  expect([sh(attributes), await apply(...all), asked.length]).toEqual([before, quiet, 1]);
+  expect(sh(attributes)).toEqual(before);
+  expect(await apply(...all)).toEqual(quiet);
+  expect(asked.length).toBe(1);
 });
 
 test.skipIf(process.geteuid?.() !== 0)(
@@ -293,10 +304,8 @@ test.skipIf(process.geteuid?.() !== 0)(
     const given = a("paths", { name: "/app/**", owner: "4242" });
     for (const one of [archive(first()), archive(linked())]) {
       await apply(one, given);
-      expect([await apply(one, given), sh("find app ! -type l ! -uid 4242")]).toEqual([
-        ["ok", "ok"],
-        "app/.vigo-archive",
-      ]);
+      expect(await apply(one, given)).toEqual(["ok", "ok"]);
+      expect(sh("find app ! -type l ! -uid 4242")).toBe("app/.vigo-archive");
     }
   },
 );
@@ -313,7 +322,9 @@ test.skipIf(process.geteuid?.() !== 0)(
       ["chown 7 app/twin", 2],
     ] as const) {
       sh(harm);
-      expect([await apply(one), sh(attributes), asked.length]).toEqual([["changed"], before, downloads]);
+      expect(await apply(one)).toEqual(["changed"]);
+      expect(sh(attributes)).toEqual(before);
+      expect(asked.length).toEqual(downloads);
     }
   },
 );
@@ -354,9 +365,11 @@ test("a record that others can write to decides no mode", async () => {
   const one = archive(first());
   await apply(one);
   sh("chmod g+w app/.vigo-archive");
-  expect([await apply(one), asked.length]).toEqual([["ok"], 1]);
+  expect(await apply(one)).toEqual(["ok"]);
+  expect(asked.length).toBe(1);
   sh(`sed -i 's/"mode":${0o644}/"mode":${0o666}/g' app/.vigo-archive`);
-  expect([await apply(one), sh("stat -c %a app/tool app/.vigo-archive")]).toEqual([["changed"], "644\n600"]);
+  expect(await apply(one)).toEqual(["changed"]);
+  expect(sh("stat -c %a app/tool app/.vigo-archive")).toBe("644\n600");
 });
 
 test.skipIf(process.geteuid?.() !== 0).for(["chown -R 4242 app", "chmod -R g+w app"])(
@@ -365,7 +378,8 @@ test.skipIf(process.geteuid?.() !== 0).for(["chown -R 4242 app", "chmod -R g+w a
     const { sh, archive, apply } = await machine();
     const all = [archive(first()), a("command", { run: `${run}; touch done`, creates: "/done" })];
     await apply(...all);
-    expect([await apply(...all), sh("stat -c %u:%a app/.vigo-archive")]).toEqual([["ok", "ok"], "0:600"]);
+    expect(await apply(...all)).toEqual(["ok", "ok"]);
+    expect(sh("stat -c %u:%a app/.vigo-archive")).toBe("0:600");
   },
 );
 
@@ -381,7 +395,9 @@ test.skipIf(process.geteuid?.() !== 0)("a record that a pattern gave away under 
   expect(await resultsIn(root, all, { dryRun: true })).toContain("failed PATH_UNSAFE");
   sh("chown 4242 app/.vigo-archive");
   for (const dryRun of [true, false]) expect(await resultsIn(root, all, { dryRun })).toEqual(["changed", "ok", "ok"]);
-  expect([await apply(...all), asked.length, sh("stat -c %a app/tool")]).toEqual([["ok", "ok", "ok"], 1, "644"]);
+  expect(await apply(...all)).toEqual(["ok", "ok", "ok"]);
+  expect(asked.length).toBe(1);
+  expect(sh("stat -c %a app/tool")).toBe("644");
   sh("chown 4242 app/.vigo-archive");
   await apply(archive(second()), given);
   expect(list()).toEqual(["./app/extra:2", "./app/kept:0", "./app/tool:2"]);

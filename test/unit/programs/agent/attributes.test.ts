@@ -57,7 +57,8 @@ test.skipIf(!canSet).each(changes)(
     const before = statSync(path).ino;
     expect(await resultsIn(root, [resource])).toEqual(["changed"]);
     expect(statSync(path).ino).not.toBe(before);
-    expect([readFileSync(path, "utf8"), (statSync(path).mode & 0o7777).toString(8)]).toEqual([content, mode.slice(1)]);
+    expect(readFileSync(path, "utf8")).toEqual(content);
+    expect((statSync(path).mode & 0o7777).toString(8)).toEqual(mode.slice(1));
     expect(attributesOf(path)).toEqual({ [listName]: listWith(mode), "user.origin": "6d" });
     expect(readdirSync(root)).toEqual(["file"]);
     expect(await resultsIn(root, [resource])).toEqual(["ok"]);
@@ -81,5 +82,6 @@ test.runIf(canSet && process.geteuid?.() === 0)("a file that the guard puts back
     guard: { type: "keep", key: "k", before: () => [] },
   });
   await applyIn(root, [], { stateFolder, guard: { type: "undo", key: "k" } });
-  expect([readFileSync(path, "utf8"), attributesOf(path)]).toEqual(["old", before]);
+  expect(readFileSync(path, "utf8")).toBe("old");
+  expect(attributesOf(path)).toEqual(before);
 });

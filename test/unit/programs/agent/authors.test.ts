@@ -155,7 +155,8 @@ test("AU-13 T51 no crash between the writes and no damaged file brings an older 
   }
   for (const lose of [(path: string) => writeFileSync(path, ""), rmSync]) {
     for (const name of names.slice(0, 2)) lose(machine.path(name));
-    expect([await machine.after(unsigned), await machine.after(served(offerOf(held)))]).toEqual([null, null]);
+    expect(await machine.after(unsigned)).toBe(null);
+    expect(await machine.after(served(offerOf(held)))).toBe(null);
     expect(machine.status()).toContain("AUTHORS_LOST");
   }
   savePin(machine.state, { list: secondList.hash, number: 50 });

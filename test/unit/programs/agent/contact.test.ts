@@ -94,7 +94,8 @@ test("HN-3 a name that was asked for counts under the hostname of that time, and
   state.saveAskedNames("web1", ["db1"]);
   const notes = new ContactRecorder(state);
   notes.onReply(wait);
-  expect([state.loadAskedNames("web1"), state.loadAskedNames("db1")]).toEqual([["db1"], []]);
+  expect(state.loadAskedNames("web1")).toEqual(["db1"]);
+  expect(state.loadAskedNames("db1")).toEqual([]);
   notes.onReply(served);
   expect(state.loadAskedNames("web1")).toEqual([]);
 });

@@ -26,7 +26,8 @@ test("a file is fetched once, and not for another mode or by a dry run", async (
   const root = tempFolder();
   const { asked, offer } = await fileServer();
   const file = (mode: string) => a("file", { ...offer(Buffer.from("tool")), mode });
-  expect([await resultsIn(root, [file("0700")], { dryRun: true }), asked]).toEqual([["changed"], []]);
+  expect(await resultsIn(root, [file("0700")], { dryRun: true })).toEqual(["changed"]);
+  expect(asked).toEqual([]);
   for (const [mode, result] of [
     ["0700", "changed"],
     ["0700", "ok"],
@@ -34,11 +35,10 @@ test("a file is fetched once, and not for another mode or by a dry run", async (
   ] as const)
     expect(await resultsIn(root, [file(mode)])).toEqual([result]);
   const other = { ...file("0755"), sha256: digestOf("other") };
-  expect([asked.length, await resultsIn(root, [other])]).toEqual([1, ["failed DOWNLOAD_CHECKSUM"]]);
-  expect([readFileSync(join(root, "file"), "utf8"), statSync(join(root, "file")).mode & 0o777]).toEqual([
-    "tool",
-    0o755,
-  ]);
+  expect(asked.length).toBe(1);
+  expect(await resultsIn(root, [other])).toEqual(["failed DOWNLOAD_CHECKSUM"]);
+  expect(readFileSync(join(root, "file"), "utf8")).toBe("tool");
+  expect(statSync(join(root, "file")).mode & 0o777).toEqual(0o755);
 });
 
 test("a password goes to its own origin only, and no report has it", async () => {
@@ -76,10 +76,8 @@ test("a server that goes round, breaks off, offers too much or never ends change
   const root = tempFolder();
   const slow = a("archive", { url: `http://${address}/slow`, sha256 });
   expect((await outcomeIn(root, { ...slow, timeoutS: 1 }))?.detail).toContain("longer than 1 s");
-  expect([await resultsIn(root, [slow], { cancel: AbortSignal.timeout(100) }), readdirSync(root)]).toEqual([
-    ["skipped"],
-    [],
-  ]);
+  expect(await resultsIn(root, [slow], { cancel: AbortSignal.timeout(100) })).toEqual(["skipped"]);
+  expect(readdirSync(root)).toEqual([]);
 });
 
 test("https is checked against the machine's authorities, also through a proxy", async () => {

@@ -131,7 +131,9 @@ test.each([
   [3, file("{{ envoy.release }}", true), { envoy: { release: "1.31" } }],
 ])("FA-102 the level is %i for the machines that get %j with %j, and 1 for others", (level, crate, variables) => {
   const live = liveOf(stacks(crate, variables));
-  expect([live.level, live.levelFor(web), live.levelFor("db1" as Hostname)]).toEqual([level, level, 1]);
+  expect(live.level).toEqual(level);
+  expect(live.levelFor(web)).toEqual(level);
+  expect(live.levelFor("db1" as Hostname)).toBe(1);
 });
 
 test.each([

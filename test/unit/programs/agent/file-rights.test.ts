@@ -43,8 +43,9 @@ test("the file itself gets the mode, and keeps its content", async () => {
   const { file, run, state } = machine();
   writeFileSync(file, "mine", { mode: 0o604 });
   const { ino } = statSync(file);
-  expect([await run(rights()), await run(rights())]).toEqual([["changed"], ["ok"]]);
-  expect([state(), statSync(file).ino]).toEqual(["640 mine", ino]);
+  expect(await run(rights())).toEqual(["changed"]);
+  expect(await run(rights())).toEqual(["ok"]);
+  expect({ state: state(), ino: statSync(file).ino }).toEqual({ state: "640 mine", ino });
 });
 
 test("a missing file fails, is passed over or is made, and a link is not followed", async () => {
@@ -53,7 +54,8 @@ test("a missing file fails, is passed over or is made, and a link is not followe
   const skipped = ["/file", "/no/file"].map((path) => rights({ path, ifMissing: "skip" }));
   expect(await run(rights(), rights({ path: "/link" }))).toEqual(["failed FILE_NOT_THERE", "failed PATH_TAKEN"]);
   expect(await run(...skipped)).toEqual(["ok", "ok"]);
-  expect([await run(rights({ ifMissing: "create" })), state()]).toEqual([["changed"], "640 "]);
+  expect(await run(rights({ ifMissing: "create" }))).toEqual(["changed"]);
+  expect(state()).toBe("640 ");
 });
 
 test.for([true, false])("it goes together with lines, in either order (file there: %s)", async (isThere) => {
@@ -64,7 +66,8 @@ test.for([true, false])("it goes together with lines, in either order (file ther
     const { file, run, state } = machine();
     if (isThere) writeFileSync(file, "", { mode: 0o600 });
     await run(...resources);
-    expect([state(), await run(...resources)]).toEqual(["640 line\n", ["ok", "ok"]]);
+    expect(state()).toBe("640 line\n");
+    expect(await run(...resources)).toEqual(["ok", "ok"]);
   }
 });
 
@@ -93,7 +96,8 @@ test.skipIf(!isRoot)("a new owner ends set-user-id, and in a folder of others no
   const { root, file, run, state } = machine();
   writeFileSync(file, "x");
   chmodSync(file, 0o4755);
-  expect([await run(rights({ mode: null, owner: "4242" })), state()]).toEqual([["changed"], "755 x"]);
+  expect(await run(rights({ mode: null, owner: "4242" }))).toEqual(["changed"]);
+  expect(state()).toBe("755 x");
   mkdirSync(join(root, "open"));
   chmodSync(join(root, "open"), 0o777);
   linkSync(file, join(root, "open/second"));

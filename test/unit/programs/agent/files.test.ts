@@ -64,7 +64,8 @@ test("RS-28 a file with a check replaces the old one only when the command accep
   expect(standing()).toEqual(before);
   const sees = 'test "$(stat -c %a %s)" = 640 && test "$(dirname %s)" = "$VIGO_ROOT" && grep -q good %s';
   expect(await resultsIn(root, [named(sees, "good")])).toEqual(["changed"]);
-  expect([readFileSync(path, "utf8"), readdirSync(root)]).toEqual(["good", ["it's a file"]]);
+  expect(readFileSync(path, "utf8")).toBe("good");
+  expect(readdirSync(root)).toEqual(["it's a file"]);
   // What is as it should be is not asked about.
   expect(await resultsIn(root, [named("false %s", "good")])).toEqual(["ok"]);
 });
@@ -110,14 +111,20 @@ test.skipIf(!isRoot)("owners are given by name or number, kept when not given, a
   const path = join(root, "file");
   const told = await outcomeIn(root, a("file", { owner: "nobody", group: "1234", mode: "6755" }));
   expect(told?.result).toBe("changed");
-  expect([statSync(path).uid, statSync(path).gid, modeOf(path)]).toEqual([65_534, 1_234, 0o6755]);
+  expect(statSync(path).uid).toBe(65_534);
+  expect(statSync(path).gid).toBe(1_234);
+  expect(modeOf(path)).toEqual(0o6755);
   await resultsIn(root, [a("file", { content: "new" })]);
-  expect([statSync(path).uid, statSync(path).gid, modeOf(path)]).toEqual([65_534, 1_234, 0o6755]);
+  expect(statSync(path).uid).toBe(65_534);
+  expect(statSync(path).gid).toBe(1_234);
+  expect(modeOf(path)).toEqual(0o6755);
   const back = await outcomeIn(root, a("file", { content: "new", owner: "root" }));
   expect(back?.detail).toBe("owner 65534 -> 0");
   expect(modeOf(path)).toBe(0o6755);
   await resultsIn(root, [a("line", { line: "more" })]);
-  expect([statSync(path).uid, statSync(path).gid, modeOf(path)]).toEqual([0, 1_234, 0o6755]);
+  expect(statSync(path).uid).toBe(0);
+  expect(statSync(path).gid).toBe(1_234);
+  expect(modeOf(path)).toEqual(0o6755);
 });
 
 test.each([

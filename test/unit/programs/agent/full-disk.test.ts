@@ -35,7 +35,8 @@ test("AG-19 T52 what the disk did not take is told once, and its newest state is
   expect(unsaved.catchUp()).toMatchObject({ code: "STORAGE_READONLY" });
   isFull = false;
   unsaved.save("the interval", write("interval 2"));
-  expect([unsaved.catchUp(), unsaved.catchUp()]).toEqual([null, null]);
+  expect(unsaved.catchUp()).toBe(null);
+  expect(unsaved.catchUp()).toBe(null);
   expect(disk).toEqual(["interval 2", "policy 2"]);
   const broken = (): void => unsaved.save("the policy", () => expect.fail("a fault of the program"));
   expect(broken).toThrow("a fault of the program");
@@ -139,10 +140,8 @@ test.skipIf(!canMount).each([10, 300])(
       );
     expect(await results("false")).toEqual(["changed", "failed COMMAND_FAILED"]);
     expect(readdirSync(disk.path)).toHaveLength(length === 10 ? 1 : 0);
-    expect([await results("true"), await results("true")]).toEqual([
-      ["ok", "changed"],
-      ["ok", "ok"],
-    ]);
+    expect(await results("true")).toEqual(["ok", "changed"]);
+    expect(await results("true")).toEqual(["ok", "ok"]);
     expect(readdirSync(disk.path)).toEqual([]);
   },
 );

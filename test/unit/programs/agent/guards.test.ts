@@ -103,7 +103,10 @@ test.each([true, false])("a program that is not found is told, and counts as no;
 
 test("a command that is not run for want of that program is counted as ok", async () => {
   const { counts, outcomes } = await applyIn(tempFolder(), [a("command", { onlyIf: "gerp" })]);
-  expect([counts, outcomes.length]).toEqual([{ ok: 1, changed: 0, failed: 0, skipped: 0 }, 1]);
+  expect({ counts, outcomes: outcomes.length }).toEqual({
+    counts: { ok: 1, changed: 0, failed: 0, skipped: 0 },
+    outcomes: 1,
+  });
 });
 
 test("a program that may not be executed counts as no where the command makes it executable", async () => {
@@ -141,7 +144,8 @@ test.each<[string, readonly Resource[], string]>([
     const { outcomes } = await applyIn(root, [...others, restart], { refreshes, dryRun });
     expect(outcomes.at(-1)).toMatchObject({ result: "skipped", detail: `its refresh is postponed, since ${why}` });
   }
-  expect([existsSync(join(root, "restarts")), refreshes.ids()]).toEqual([false, notify]);
+  expect(existsSync(join(root, "restarts"))).toBe(false);
+  expect(refreshes.ids()).toEqual(notify);
   for (const result of ["changed", "ok"])
     expect(await resultsIn(root, [key, restart], { refreshes })).toEqual(["ok", result]);
   expect(readFileSync(join(root, "restarts"), "utf8")).toBe("\n");

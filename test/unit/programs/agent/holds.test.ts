@@ -17,9 +17,10 @@ test("a clock that is set forward ends no hold of a running agent, and a release
   files.saveOwn(hold);
   expect(files.changedOwn()).toMatchObject({ id: hold.id });
   writeFileSync(join(folder, "hold"), encodePauses({ wallMs: 1, pauses: [hold], isRunning: false }));
-  expect([files.own(), files.changedOwn()]).toEqual([null, undefined]);
+  expect({ own: files.own(), changedOwn: files.changedOwn() }).toEqual({ own: null, changedOwn: undefined });
   files.saveOwn(null);
-  expect([files.changedOwn(), files.changedOwn()]).toEqual([null, undefined]);
+  expect(files.changedOwn()).toBe(null);
+  expect(files.changedOwn()).toBe(undefined);
 });
 
 test("vigo hold does not say that a machine is held whose hold ended during the wait", async () => {
@@ -37,7 +38,13 @@ test("a hold whose file is damaged stays in force until vigo release", () => {
   state.loadPlace = () => savedAt(firstPlacement(east));
   writeFileSync(join(folder, "hold"), "damaged");
   expect(state.holds.changedOwn()?.reason).toContain("cannot be read");
-  expect([state.holds.isHeld(), state.holds.changedOwn()]).toEqual([true, undefined]);
+  expect({ isHeld: state.holds.isHeld(), changedOwn: state.holds.changedOwn() }).toEqual({
+    isHeld: true,
+    changedOwn: undefined,
+  });
   expect(release(state, false)).toContain("The hold is ended.");
-  expect([state.holds.isHeld(), state.holds.changedOwn()]).toEqual([false, null]);
+  expect({ isHeld: state.holds.isHeld(), changedOwn: state.holds.changedOwn() }).toEqual({
+    isHeld: false,
+    changedOwn: null,
+  });
 });

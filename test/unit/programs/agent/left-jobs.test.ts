@@ -27,7 +27,8 @@ test("a job goes after an hour that the machine has run, which begins anew when 
   expect(await apply([], { ...at(10, "third"), dryRun: true })).toEqual(["changed"]);
   expect(jobsIn(root)).toEqual(["vigo-a"]);
   expect(await apply([], at(10, "third"))).toEqual(["changed"]);
-  expect([jobsIn(root), readdirSync(stateFolder)]).toEqual([[], []]);
+  expect(jobsIn(root)).toEqual([]);
+  expect(readdirSync(stateFolder)).toEqual([]);
 });
 
 test("a job stays while a guard has no catalog to go back to", async () => {

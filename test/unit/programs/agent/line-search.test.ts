@@ -27,7 +27,8 @@ test.for([
   const machine = new CrateMachine({ f: before });
   const catalog = catalogOf(`{in: /f, ${fields}}`);
   expect(await machine.thrice(catalog)).toEqual(["changed", "changed", "ok"]);
-  expect([machine.read("f"), levelOf(catalog)]).toEqual([after, 6]);
+  expect(machine.read("f")).toEqual(after);
+  expect(levelOf(catalog)).toBe(6);
 });
 
 test.for([
@@ -37,7 +38,8 @@ test.for([
   ["line: x, regexp: 'a.{999}b'", "a\n".repeat(99_000), "failed FILE_TOO_LARGE"],
 ] as const)("%s leaves the file alone", async ([fields, before, result]) => {
   const machine = new CrateMachine({ f: before });
-  expect([await machine.run(catalogOf(`{in: /f, ${fields}}`)), machine.read("f")]).toEqual([result, before]);
+  expect(await machine.run(catalogOf(`{in: /f, ${fields}}`))).toEqual(result);
+  expect(machine.read("f")).toEqual(before);
 });
 
 test("in a file of ssh, the line that counts is replaced, and none is put into a section by chance", async () => {

@@ -216,7 +216,8 @@ async function expectSettled(says: Partial<LineResource>, before: string, after:
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, before);
   await resultsIn(root, [resource]);
-  expect([readFileSync(path, "utf8"), await resultsIn(root, [resource])]).toEqual([after, ["ok"]]);
+  expect(readFileSync(path, "utf8")).toEqual(after);
+  expect(await resultsIn(root, [resource])).toEqual(["ok"]);
 }
 
 const inSection = { line: "p=2", replaces: "p", section: "a" };

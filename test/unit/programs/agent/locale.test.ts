@@ -35,7 +35,8 @@ test.skipIf(!canGenerate)("a locale is generated, and the guard puts the list ba
   machine.sh("mount -t tmpfs none /usr/lib/locale; echo '# none' > /etc/locale.gen");
   const german = a("locale", { name: "de_DE" });
   await machine.guarded("keep", german);
-  expect([await machine.run(german), machine.sh("LC_ALL=de_DE locale decimal_point")]).toEqual([["ok"], ","]);
+  expect(await machine.run(german)).toEqual(["ok"]);
+  expect(machine.sh("LC_ALL=de_DE locale decimal_point")).toBe(",");
   await machine.guarded("undo");
   expect(machine.sh("cat /etc/locale.gen")).toBe("# none");
   machine.sh("rm /usr/lib/locale/*; echo 'de_DE ISO-8859-1' > /etc/locale.gen");

@@ -50,20 +50,20 @@ test.skipIf(!isRoot)("it is mounted before what lies in it, remounted, mended an
   const all = [a("file", { path: "/mnt/a/f" }), tmpfs("/mnt/a", "noexec", "mode=755")];
   expect(await machine.apply(all, true)).toEqual(["changed", "unknown"]);
   expect(machine.state()).toBe("");
-  expect([await machine.apply(all), await machine.run(...all)]).toEqual([
-    ["changed", "changed"],
-    ["ok", "ok"],
-  ]);
+  expect(await machine.apply(all)).toEqual(["changed", "changed"]);
+  expect(await machine.run(...all)).toEqual(["ok", "ok"]);
   expect(machine.state()).toBe("/mnt/a rw,noexec,relatime\ntmpfs /mnt/a tmpfs noexec,mode=755 0 0");
   expect(await machine.run(tmpfs("/mnt/a", "nodev"))).toEqual(["changed"]);
   machine.sh("mount -o remount,dev /mnt/a");
   expect(await machine.run(a("mount", { name: "/mnt/a", options: ["nodev"] }))).toEqual(["changed"]);
   expect(machine.state()).toBe("/mnt/a rw,nodev,relatime\ntmpfs /mnt/a tmpfs nodev 0 0");
   const bound = a("mount", { name: "/mnt/b", device: "/mnt/a", type: "none", options: ["bind", "ro"] });
-  expect([await machine.run(bound), await machine.run(bound)]).toEqual([["changed"], ["ok"]]);
+  expect(await machine.run(bound)).toEqual(["changed"]);
+  expect(await machine.run(bound)).toEqual(["ok"]);
   expect(machine.sh("ls /mnt/b; touch /mnt/a/g; touch /mnt/b/h 2>&- || echo refused")).toBe("f\nrefused");
   const gone = ["/mnt/b", "/mnt/a", "/mnt"].map((name) => a("mount", { name, ensure: "absent" }));
-  expect([await machine.run(...gone), machine.state()]).toEqual([["changed", "changed", "ok"], ""]);
+  expect(await machine.run(...gone)).toEqual(["changed", "changed", "ok"]);
+  expect(machine.state()).toBe("");
 });
 
 test.skipIf(!isRoot)("nothing is stored that fails, hides files, or lies where others decide", async () => {
@@ -99,7 +99,8 @@ test.skipIf(!isRoot)("the guard takes back a new mount, new options and an unmou
   expect(machine.state()).toMatch(/^\/mnt\/a rw,noexec,relatime\n\/mnt\/c\/d /u);
   const told = await machine.guarded("undo");
   expect(told.filter(({ result }) => result !== "changed")).toEqual([]);
-  expect([machine.state(), machine.sh("ls /mnt")]).toEqual([before, "a\nb"]);
+  expect(machine.state()).toEqual(before);
+  expect(machine.sh("ls /mnt")).toBe("a\nb");
 });
 
 test("a name that a variable has left empty reaches neither the root nor the folder above", async () => {
@@ -115,7 +116,8 @@ test.skipIf(!isRoot)("further options lift no restriction that they do not name"
   machine.sh(`mkdir /mnt/a; echo 'tmpfs /mnt/a tmpfs rw,noexec,exec' >> /etc/fstab
     mount -t tmpfs -o ro,nosuid tmpfs /mnt/a`);
   const add = (option: string) => machine.run(a("mount", { name: "/mnt/a", options: [option] }));
-  expect([await add("nodev"), await add("nodev")]).toEqual([["changed"], ["ok"]]);
+  expect(await add("nodev")).toEqual(["changed"]);
+  expect(await add("nodev")).toEqual(["ok"]);
   expect(machine.state()).toContain("/mnt/a ro,nosuid,nodev,relatime\n");
   await add("suid");
   machine.sh("mount -o remount,ro,nosuid /mnt/a");
@@ -131,8 +133,10 @@ test.skipIf(!isRoot)("a mistyped device or type is not stored for a disk that is
   for (const device of [`UUID=${randomUUID()}`, "/dev/no-such-disk", "sdb1", "/etc/passwd"])
     expect(await store(device), device).toEqual(["failed MOUNT_CONFLICT"]);
   expect(await store("/mnt/disk", "ext3")).toEqual(["failed MOUNT_CONFLICT"]);
-  for (const device of ["/mnt/disk", machine.sh("findmnt -no SOURCE /mnt/a"), `UUID=${uuid}`])
-    expect([await store(device), await store(device)], device).toEqual([["changed"], ["ok"]]);
+  for (const device of ["/mnt/disk", machine.sh("findmnt -no SOURCE /mnt/a"), `UUID=${uuid}`]) {
+    expect(await store(device), device).toEqual(["changed"]);
+    expect(await store(device), device).toEqual(["ok"]);
+  }
 });
 
 test.skipIf(!isRoot)("no entry is stored whose folder or source another user could replace by a link", async () => {
@@ -159,13 +163,12 @@ test.skipIf(!isRoot)("a type whose helper mounts another one is found right, and
     echo '! /bin/mountpoint -q "$2" && /bin/mount -t tmpfs 127.0.0.1:/ "$2"' >> up/mount.cloud; cp up/mount.cloud up/mount.nfs
     mount -t overlay -o lowerdir=/sbin/,upperdir=up,workdir=work overlay /sbin/`);
   const share = a("mount", { name: "/mnt/a", device: "one:/", type: "cloud", options: ["tls", "nodev"] });
-  expect([await machine.run(share), await machine.run(share)]).toEqual([["changed"], ["ok"]]);
+  expect(await machine.run(share)).toEqual(["changed"]);
+  expect(await machine.run(share)).toEqual(["ok"]);
   expect(await machine.run({ ...share, options: ["tls", "noexec"] })).toEqual(["changed"]);
   expect(machine.state()).toBe("/mnt/a rw,noexec,relatime\none:/ /mnt/a cloud tls,noexec 0 0");
   for (const other of [{ device: "two:/" }, { type: "nfs" }])
     expect(await machine.run({ ...share, ...other })).toEqual(["failed MOUNT_CONFLICT"]);
-  expect([await machine.run(a("mount", { name: "/mnt/a", ensure: "absent" })), machine.state()]).toEqual([
-    ["changed"],
-    "",
-  ]);
+  expect(await machine.run(a("mount", { name: "/mnt/a", ensure: "absent" }))).toEqual(["changed"]);
+  expect(machine.state()).toBe("");
 });

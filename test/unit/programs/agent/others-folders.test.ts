@@ -161,5 +161,6 @@ test("RS-9 T42 a command begins in the folder that was looked up, whatever has i
     return run(["/bin/sh", "-c", "touch here"], { timeoutS: 60, cwd });
   });
   expect(ended).toMatchObject({ type: "exit", code: 0 });
-  expect([readdirSync(join(root, "moved")), readdirSync(join(root, "elsewhere"))]).toEqual([["here"], []]);
+  expect(readdirSync(join(root, "moved"))).toEqual(["here"]);
+  expect(readdirSync(join(root, "elsewhere"))).toEqual([]);
 });

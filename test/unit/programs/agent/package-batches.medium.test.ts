@@ -39,7 +39,10 @@ test.skipIf(!hasApt)("a list takes one call of apt, and each package has its out
   expect(await machine.apply(all)).toEqual(all.map(() => "ok"));
   const gone = list("lib old shop", { ensure: "absent" });
   expect(await machine.apply(gone)).toEqual(gone.map(() => "changed: removed, it was 1.0"));
-  expect([calls, machine.installed()]).toEqual([["install shop lib till", "remove lib old shop"], "till 1.0"]);
+  expect({ calls, installed: machine.installed() }).toEqual({
+    calls: ["install shop lib till", "remove lib old shop"],
+    installed: "till 1.0",
+  });
 });
 
 test.skipIf(!hasApt)(

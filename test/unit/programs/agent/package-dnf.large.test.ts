@@ -36,7 +36,10 @@ describe.skipIf(!hasDnf)("with dnf", () => {
     expect
       .soft(await machine.apply([drop("perl(A::B)"), want("vim", { hold: true })]))
       .toEqual(["ok", like(/PACKAGE_VIRTUAL/u)]);
-    expect([calls, machine.installed()]).toEqual([1, "NetworkManager 1, lib 1, mod_ssl 1, vim-enhanced 1"]);
+    expect({ calls, installed: machine.installed() }).toEqual({
+      calls: 1,
+      installed: "NetworkManager 1, lib 1, mod_ssl 1, vim-enhanced 1",
+    });
   });
 
   test("versions go up and down, with and without epoch, release and hold", async () => {
@@ -79,7 +82,8 @@ describe.skipIf(!hasDnf)("with dnf", () => {
         "changed: removed, it was 1-1.el9_4",
         `changed: purged, it was 1-1.el9_4; also removes ${shop} 1-1.el9_4`,
       ]);
-    expect([machine.installed(), existsSync(machine.path("etc/lib.conf.rpmsave"))]).toEqual(["", false]);
+    expect(machine.installed()).toBe("");
+    expect(existsSync(machine.path("etc/lib.conf.rpmsave"))).toBe(false);
   });
 
   test("RS-25 a conflict needs `may_remove`, and a package that is obsoleted does not", async () => {

@@ -26,7 +26,10 @@ test.skipIf(!hasApt)("a version that its source has replaced is looked for again
   machine.withdraw("lib 1.0");
   machine.offer("lib 1.1", "");
   expect(await machine.apply([wanted("tool"), wanted("other")])).toEqual([installed, installed]);
-  expect([machine.installed(), updates()]).toEqual(["lib 1.1, other 1.0, tool 1.0", 1]);
+  expect({ installed: machine.installed(), updates: updates() }).toEqual({
+    installed: "lib 1.1, other 1.0, tool 1.0",
+    updates: 1,
+  });
   machine.withdraw("late 1.0");
   expect((await machine.apply([wanted("late")]))[0]).toMatch(/^failed: PACKAGE_UNKNOWN: /);
 });
@@ -47,7 +50,7 @@ test.skipIf(!hasApt)("a package on hold is left at its version, and apt's reason
   execFileSync("apt-mark", ["hold", "db"], { env: { ...process.env, ...machine.env }, stdio: "pipe" });
   const [told] = await machine.apply([a("package", { name: "db", version: "2.0" })]);
   expect(told).toMatch(/^failed: PACKAGE_FAILED: .*; next: apt-mark showhold\n.*Held packages /su);
-  expect([machine.installed(), updates()]).toEqual(["db 1.0", 0]);
+  expect({ installed: machine.installed(), updates: updates() }).toEqual({ installed: "db 1.0", updates: 0 });
 });
 
 test.skipIf(!hasApt)("a source that does not answer keeps back no package of the others, and is told", async () => {
@@ -186,7 +189,8 @@ test.skipIf(!hasApt)("RS-3 what a package notifies is refreshed though apt fails
   const refreshes = refreshesInMemory();
   const catalog = [a("package", { name: "tool", notify: ["command restart"] }), restart];
   const first = await resultsIn(null, catalog, { run, refreshes });
-  expect([first[0], machine.installed()]).toEqual(["failed PACKAGE_FAILED", "tool 1.0"]);
+  expect(first[0]).toBe("failed PACKAGE_FAILED");
+  expect(machine.installed()).toBe("tool 1.0");
   machine.dpkg("--configure", "-a");
   const second = await resultsIn(null, catalog, { run, refreshes });
   expect([first[1], second[1]].filter((result) => result === "changed")).toHaveLength(1);

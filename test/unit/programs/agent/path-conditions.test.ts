@@ -32,7 +32,8 @@ test.for([
 test("each item asks for its own path, and a variable may still be named exists", async () => {
   const each = `{file: "/{{ item }}/f", content: x, each: [a, b], when: 'exists and exists("/{{ item }}")'}`;
   const machine = new CrateMachine({ "b/x": "" });
-  expect([await machine.run(catalogOf(each, "exists: true")), machine.read("b/f")]).toEqual(["changed", "x"]);
+  expect(await machine.run(catalogOf(each, "exists: true"))).toBe("changed");
+  expect(machine.read("b/f")).toBe("x");
 });
 
 test("it is decided at its turn, and what depends on one that is left out is applied", async () => {
@@ -54,10 +55,13 @@ test("a dry run does not guess what a command makes, unless the answer does not 
 test("one resource has a declaration for each case, and the guard reverts either", async () => {
   const catalog = catalogOf(`${file("/f", 'exists("/m")', "a")}, ${file("/f", 'not exists("/m")', "b")}`);
   const machine = new CrateMachine();
-  expect([await machine.run(catalog, keeping), machine.read("f")]).toEqual(["changed", "b"]);
+  expect(await machine.run(catalog, keeping)).toBe("changed");
+  expect(machine.read("f")).toBe("b");
   machine.write({ m: "" });
-  expect([await machine.run(catalog, keeping), machine.read("f")]).toEqual(["changed", "a"]);
-  expect([await machine.run([], reverting), machine.read("f")]).toEqual(["changed", null]);
+  expect(await machine.run(catalog, keeping)).toBe("changed");
+  expect(machine.read("f")).toBe("a");
+  expect(await machine.run([], reverting)).toBe("changed");
+  expect(machine.read("f")).toBe(null);
 });
 
 test("a false condition removes no job, and leaves no refresh owed", async () => {

@@ -80,7 +80,8 @@ test("absent removes files and links, and neither folders nor what the policy ha
 test("an entry that is refused keeps no other from being changed, and then fails the resource", async () => {
   const { modes, run, sh } = rootWith("mkdir srv; touch secret srv/z; ln secret srv/a");
   const tight = paths("/srv/*", { mode: "o=" });
-  expect([await run(tight), await run(tight)]).toEqual([["changed"], ["failed PATH_UNSAFE"]]);
+  expect(await run(tight)).toEqual(["changed"]);
+  expect(await run(tight)).toEqual(["failed PATH_UNSAFE"]);
   expect(modes()).toBe("secret 666,srv 777,srv/a 666,srv/z 660");
   sh(String.raw`rm srv/a; touch "$(printf 'srv/\377')"`);
   expect(await run(tight)).toEqual(["failed PATH_REFUSED"]);
@@ -113,14 +114,16 @@ test.skipIf(!isRoot)(
     expect(state()).toBe("app 7 755,app/disk 0 755,app/disk/x 0 644,app/sub 7 755,app/tool 7 755");
     machine.sh("echo new > app/tool");
     await machine.guarded("undo");
-    expect([state(), machine.sh("cat app/sub/a.tmp app/tool")]).toEqual([before, "old\nnew"]);
+    expect(state()).toEqual(before);
+    expect(machine.sh("cat app/sub/a.tmp app/tool")).toBe("old\nnew");
   },
 );
 
 test("a line with `if_missing: skip` makes no file", async () => {
   const { run, modes } = rootWith("touch there");
   const lines = ["/there", "/missing", "/no/folder"].map((path) => a("line", { path, ifMissing: "skip" }));
-  expect([await run(...lines), modes()]).toEqual([["changed", "ok", "ok"], "there 666"]);
+  expect(await run(...lines)).toEqual(["changed", "ok", "ok"]);
+  expect(modes()).toBe("there 666");
 });
 
 /** Calls one function right before, and one right after the first time that a file of this name is opened. */
@@ -168,7 +171,8 @@ test("a hard link opens nothing, also once its folder is closed, and is left alo
   const { modes, run } = rootWith(`mkdir srv; mkdir -m 1777 tmp; mkdir -m 755 bin; touch bin/a; ln bin/a bin/b
     install -m 600 /dev/null secret; ln secret srv/a; install -m 4755 /dev/null sudo; ln sudo tmp/a`);
   const open = paths("/srv/**", { mode: "go=rX" });
-  expect([await run(open), await run(open)]).toEqual([["changed"], ["failed PATH_UNSAFE"]]);
+  expect(await run(open)).toEqual(["changed"]);
+  expect(await run(open)).toEqual(["failed PATH_UNSAFE"]);
   expect(await run(paths("/tmp/*", { mode: "a-s" }), paths("/bin/*", { mode: "go-w" }))).toEqual([
     "failed PATH_UNSAFE",
     "changed",
@@ -198,7 +202,8 @@ test("an exception holds under another name of its folder, as /bin is one of /us
 test("one folder that is too deep keeps no other from being changed", async () => {
   const { run } = rootWith(`umask 22; mkdir -p home/${"d/".repeat(101)}; touch home/.netrc`);
   const gone = paths("/home/**/.netrc", { ensure: "absent" });
-  expect([await run(gone), await run(gone)]).toEqual([["changed"], ["failed PATHS_TOO_MANY"]]);
+  expect(await run(gone)).toEqual(["changed"]);
+  expect(await run(gone)).toEqual(["failed PATHS_TOO_MANY"]);
 });
 
 test("a name that a variable has left empty does not widen a pattern", async () => {

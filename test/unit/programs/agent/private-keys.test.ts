@@ -61,7 +61,8 @@ test.each([
   'if grep -q -- "-----BEGIN PRIVATE KEY-----" "$1"; then\n  exit\nfi\n',
   "PrivateKey = /etc/ssl/private/some/deep/folder/of/this/machine/server.key\n",
 ])("SC-10 this is none: %j", (text) => {
-  expect([holdsPrivateKey(Buffer.from(text)), hidePrivateKeys(text)]).toEqual([false, text]);
+  expect(holdsPrivateKey(Buffer.from(text))).toBe(false);
+  expect(hidePrivateKeys(text)).toEqual(text);
 });
 
 test("SC-10 a command between the first and the last line of a key is shown", () => {
@@ -117,7 +118,8 @@ test.each<[string, object, object]>([
     JSON.stringify(await applyIn(root, [a("command", { run: "tail -3 key; false" })])),
   ];
   expect(told.join("\n")).not.toMatch(/QQQ|BEGIN/u);
-  expect([readFileSync(join(root, "key"), "utf8"), statSync(join(root, "key")).mode & 0o777]).toEqual([pem, 0o600]);
+  expect(readFileSync(join(root, "key"), "utf8")).toEqual(pem);
+  expect(statSync(join(root, "key")).mode & 0o777).toEqual(0o600);
   expect(warningsOf(folder)).toMatch(/^stacks\/configcrates\/a\.vgo:1:\d+ .*holds a private key and has no mode/u);
   expect(warningsOf(stacksWith(crate({ mode: "0640" })))).toBe("");
 });

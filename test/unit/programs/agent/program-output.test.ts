@@ -21,13 +21,16 @@ test("the lines that are left out are counted, also those that were never held",
   for (const count of [21, 50_000]) {
     const lines = await linesOf(`seq 1 ${count}`);
     expect(lines[0]).toMatch(new RegExp(String.raw`^\[${count - 20} earlier lines? left out\]$`, "u"));
-    expect([lines[1], lines.at(-1)]).toEqual([String(count - 19), String(count)]);
+    expect(lines[1]).toEqual(String(count - 19));
+    expect(lines.at(-1)).toEqual(String(count));
   }
 });
 
 test("long lines give way from the first on, and the end of the last one stays", async () => {
   const lines = await linesOf("for n in $(seq 1 30); do printf '%0500d\\n' $n; done");
-  expect([lines[0], lines.length, Number(lines.at(-1))]).toEqual(["[27 earlier lines left out]", 4, 30]);
+  expect(lines[0]).toBe("[27 earlier lines left out]");
+  expect(lines.length).toBe(4);
+  expect(Number(lines.at(-1))).toBe(30);
   expect(await linesOf("echo first; printf 'ä%.0s' $(seq 1 3000); echo end")).toEqual([
     "[1 earlier line left out]",
     expect.stringMatching(/^\.\.\.ä+end$/u),

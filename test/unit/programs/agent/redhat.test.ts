@@ -44,7 +44,10 @@ test("a label that could not be set fails its resource until it is set", async (
   const results: string[] = [];
   for (const run of [saying("no", 1), saying("no", 1), over.run, over.run])
     results.push(...(await resultsIn(root, [a("file")], { ...over, refreshes, run })));
-  expect([results, labeled]).toEqual([["failed LABEL_FAILED", "failed LABEL_FAILED", "ok", "ok"], ["/file"]]);
+  expect({ results, labeled }).toEqual({
+    results: ["failed LABEL_FAILED", "failed LABEL_FAILED", "ok", "ok"],
+    labeled: ["/file"],
+  });
 });
 
 test("a folder that the guard puts back gets its label", async () => {

@@ -41,7 +41,9 @@ test("RS-102 of too many outcomes failures stay first, then changes, then skips"
   for (let at = 0; at < 300; at++)
     fewer.add(`r${at}`, at % 3 === 0 ? "failed" : at % 3 === 1 ? "changed" : "skipped", "");
   const count = (result: ResourceResult): number => fewer.outcomes().filter((one) => one.result === result).length;
-  expect([count("failed"), count("changed"), count("skipped")]).toEqual([100, 100, 0]);
+  expect(count("failed")).toBe(100);
+  expect(count("changed")).toBe(100);
+  expect(count("skipped")).toBe(0);
 });
 
 test.each([

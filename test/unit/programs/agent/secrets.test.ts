@@ -52,7 +52,8 @@ test("a secret reaches files, templates, lines and commands as it was written", 
   for (const name of ["conf", "env", "made", "said"])
     expect(readFileSync(join(root, name), "utf8").trim()).toBe(`pw=${value}`);
   const unused = policyOf(filesOf("0123", ""));
-  expect([policyLevel(unused), decodePolicy(encodePolicy(unused))]).toEqual([4, unused]);
+  expect(policyLevel(unused)).toBe(4);
+  expect(decodePolicy(encodePolicy(unused))).toEqual(unused);
 });
 
 test.each([

@@ -263,7 +263,8 @@ test.skipIf(!canRunSystemd)(
       "changed: restart",
       expect.stringMatching(/^failed: SERVICE_FAILED/),
     ]);
-    expect([invocation(), machine.ask("ls", "/run/reloaded")]).toEqual([before, "/run/reloaded"]);
+    expect(invocation()).toEqual(before);
+    expect(machine.ask("ls", "/run/reloaded")).toBe("/run/reloaded");
   },
 );
 
@@ -277,7 +278,8 @@ test.skipIf(!canRunSystemd)("a service is masked, also before it is there, and a
   expect(machine.apply([], false, 60, "undo")).toEqual(["changed: unmask; enable; start", "changed: unmask"]);
   machine.ask("sh", "-c", "systemctl mask --runtime probe 2>&1");
   const on = service({ masked: false, running: true });
-  expect([machine.apply([on]), machine.apply([on])]).toEqual([["changed: unmask"], ["ok"]]);
+  expect(machine.apply([on])).toEqual(["changed: unmask"]);
+  expect(machine.apply([on])).toEqual(["ok"]);
 });
 
 test.skipIf(!canRunSystemd)("masking another name of a target leaves the target itself usable", async () => {

@@ -111,7 +111,8 @@ test("FI-10 a wait and a lost part cost nothing, silent bolts are asked once, an
   const wait = { type: "wait", retryMs: 1, refusal: sourceUnavailable("it is still fetching it") } as const;
   let asked = 0;
   const halting: Answering = (digest, at) => (++asked === 1 ? wait : asked === 4 ? null : sound(digest, at));
-  expect([await resultsIn(tempFolder(), [fileOf(large)], from([halting])), asked]).toEqual([["changed"], 7]);
+  expect(await resultsIn(tempFolder(), [fileOf(large)], from([halting]))).toEqual(["changed"]);
+  expect(asked).toBe(7);
   const counted: Answering = () => (++asked > 0 ? null : wait);
   await resultsIn(tempFolder(), [large, text].map(fileOf), from(Array.from({ length: 9 }, () => counted)));
   expect(asked).toBe(10);

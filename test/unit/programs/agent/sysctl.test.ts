@@ -32,16 +32,15 @@ test.skipIf(!isRoot)("a value is set and stored, mended, refused, and taken back
   await machine.guarded("undo");
   expect(machine.sh(state)).toBe("64");
   const all = [ttl("71"), a("sysctl", { name: "net/ipv4/ip_local_port_range", value: "20000  30000" })];
-  expect([await machine.run(...all), await machine.run(...all)]).toEqual([
-    ["changed", "changed"],
-    ["ok", "ok"],
-  ]);
+  expect(await machine.run(...all)).toEqual(["changed", "changed"]);
+  expect(await machine.run(...all)).toEqual(["ok", "ok"]);
   machine.sh("echo 9 > /proc/sys/net/ipv4/ip_default_ttl");
   expect(await machine.details(ttl("71"))).toEqual([{ result: "changed", detail: "9 -> 71" }]);
   for (const value of ["999", "0x20", "many"])
     expect(await machine.apply([ttl(value)])).toEqual(["failed SYSCTL_REFUSED"]);
   expect(machine.sh(state)).toBe("71\nnet.ipv4.ip_default_ttl = 71");
-  expect([await machine.run(ttl("", { ensure: "absent" })), machine.sh(state)]).toEqual([["changed"], "71"]);
+  expect(await machine.run(ttl("", { ensure: "absent" }))).toEqual(["changed"]);
+  expect(machine.sh(state)).toBe("71");
 });
 
 test.skipIf(!isRoot)("a key that is missing or read-only fails, unless it is optional", async () => {
@@ -65,16 +64,19 @@ const boot = `cd /proc/sys/net/ipv4; echo 0 > ip_forward
 test.skipIf(!canBoot)("a boot sets the values in the order of the policy, whatever earlier files say", async () => {
   const machine = await accountsMachine("--net");
   await machine.run(forward, butOne);
-  expect([machine.sh(boot), await machine.run(forward, butOne)]).toEqual(["1 0", ["ok", "ok"]]);
+  expect(machine.sh(boot)).toBe("1 0");
+  expect(await machine.run(forward, butOne)).toEqual(["ok", "ok"]);
   machine.sh("printf 'net/ipv4/conf/lo/forwarding=0\\nnet.ipv4.ip_forward=0' > /etc/sysctl.d/10-own.conf");
-  expect([await machine.run(forward, butOne), machine.sh(boot)]).toEqual([["ok", "ok", "changed"], "1 0"]);
+  expect(await machine.run(forward, butOne)).toEqual(["ok", "ok", "changed"]);
+  expect(machine.sh(boot)).toBe("1 0");
   const sweep = a("paths", { name: "/etc/sysctl.d/99-v*", ensure: "absent" });
   expect(await machine.run(forward, butOne, sweep)).toEqual(["ok", "ok", "ok"]);
   for (const rest of [[ttl("70"), forward], [butOne, ttl("70")], []]) {
     await machine.run(...rest);
     expect(machine.sh(boot), "a setting that has left the policy keeps its place").toBe("1 0");
   }
-  expect([await machine.run(butOne, forward), machine.sh(boot)]).toEqual([["ok", "ok", "changed"], "1 1"]);
+  expect(await machine.run(butOne, forward)).toEqual(["ok", "ok", "changed"]);
+  expect(machine.sh(boot)).toBe("1 1");
 });
 
 test.skipIf(!canBoot)("the order goes back with a version, and no command meets a link to a removed file", async () => {
@@ -83,7 +85,8 @@ test.skipIf(!canBoot)("the order goes back with a version, and no command meets 
   await machine.run(forward, butOne);
   await machine.guarded("keep", ttl("70"), butOne, forward);
   const told = await machine.guarded("undo", read, forward, butOne);
-  expect([told.map(({ result }) => result), machine.sh(boot)]).toEqual([["changed", "changed", "ok", "ok"], "1 0"]);
+  expect(told.map(({ result }) => result)).toEqual(["changed", "changed", "ok", "ok"]);
+  expect(machine.sh(boot)).toBe("1 0");
   expect(await machine.run({ ...forward, ensure: "absent" }, read)).toEqual(["changed", "changed"]);
   expect(machine.sh("cd /etc/sysctl.d; ls 99-vigo-*")).toBe("99-vigo-net.ipv4.conf.lo.forwarding.conf");
 });

@@ -84,7 +84,10 @@ test.each([
   machine.base = base;
   await machine.keep([machine.file("bad"), a("command", { refreshOnly: true }), next]);
   expect(machine.state).toBe("failed");
-  expect([(await machine.undo()).counts.failed, machine.state]).toEqual([0, "active"]);
+  expect({ failed: (await machine.undo()).counts.failed, state: machine.state }).toEqual({
+    failed: 0,
+    state: "active",
+  });
 });
 
 test("a failed service that the version has started stays up, since the version may have made it fail", async () => {
@@ -99,7 +102,10 @@ test("a service is unmasked before its start, also if the earlier catalog would 
   const machine = new Machine();
   machine.base = [{ ...service, masked: false }];
   await machine.keep([{ ...service, masked: true, running: false }]);
-  expect([(await machine.undo()).counts.failed, machine.state]).toEqual([0, "active"]);
+  expect({ failed: (await machine.undo()).counts.failed, state: machine.state }).toEqual({
+    failed: 0,
+    state: "active",
+  });
 });
 
 test("a stopped service is not forgotten when a run of the version finishes an undo that was cut off", async () => {

@@ -125,7 +125,8 @@ test.each(names.flatMap((old) => names.filter((next) => next !== old).map((next)
     for (const one of [kinds[old]("absent"), kinds[next]("present")])
       expect((await machine.keep([one])).counts.changed).toBe(1);
     expect((await machine.undo()).outcomes).toMatchObject([{ result: "changed" }]);
-    expect([lstatSync(machine.path("it")).mode, machine.read("hosts")]).toEqual([mode, "one\n"]);
+    expect(lstatSync(machine.path("it")).mode).toEqual(mode);
+    expect(machine.read("hosts")).toBe("one\n");
     expect((await machine.plain([kinds[old]("present")])).counts.ok).toBe(1);
   },
 );
@@ -254,7 +255,8 @@ test.each([
   const machine = await machineAfterRemoval();
   if (content !== null) writeFileSync(machine.path("it"), content);
   for (const one of versions) expect((await machine.keep([one])).counts.changed).toBe(1);
-  expect([(await machine.undo()).counts.failed, machine.read("it")]).toEqual([0, "mine"]);
+  expect((await machine.undo()).counts.failed).toBe(0);
+  expect(machine.read("it")).toBe("mine");
 });
 
 test.each([
@@ -265,7 +267,8 @@ test.each([
   symlinkSync("hosts", machine.path("it"));
   await machine.keep([kinds.link("absent")]);
   symlinkSync(target, machine.path("it"));
-  expect([(await machine.undo()).counts.failed, readlinkSync(machine.path("it"))]).toEqual([failed, target]);
+  expect((await machine.undo()).counts.failed).toEqual(failed);
+  expect(readlinkSync(machine.path("it"))).toEqual(target);
 });
 
 test.each([
@@ -277,7 +280,8 @@ test.each([
   rmSync(machine.path("it"));
   writeFileSync(machine.path("it"), "theirs\n");
   await machine.keep([one]);
-  expect([(await machine.undo()).counts.failed, machine.read("it")]).toEqual([0, "theirs\n"]);
+  expect((await machine.undo()).counts.failed).toBe(0);
+  expect(machine.read("it")).toBe("theirs\n");
 });
 
 const inner = (ensure: "present" | "absent") => a("file", { path: "/it/deep/conf", ensure, content: "new" });
@@ -308,7 +312,7 @@ test.each([
   ];
   for (const one of versions) expect((await machine.keep([one])).counts.changed).toBe(1);
   const { counts } = await machine.undo();
-  expect([machine.confs(), counts.failed]).toEqual([["it", "other"], 0]);
+  expect({ confs: machine.confs(), failed: counts.failed }).toEqual({ confs: ["it", "other"], failed: 0 });
 });
 
 test("a file comes back where it was changed, although a later version has turned the link to it elsewhere", async () => {
@@ -316,7 +320,8 @@ test("a file comes back where it was changed, although a later version has turne
   symlinkSync("one", machine.path("it"));
   for (const one of [linkTo("two"), inner("present"), linkTo("three")]) await machine.keep([one]);
   await machine.undo();
-  expect([machine.confs(), readlinkSync(machine.path("it"))]).toEqual([["one", "two", "three"], "one"]);
+  expect(machine.confs()).toEqual(["one", "two", "three"]);
+  expect(readlinkSync(machine.path("it"))).toBe("one");
 });
 
 test.each(["changed", "added"])("no %s file is reverted through a link that others have made", async (what) => {
@@ -352,7 +357,8 @@ test("an undo that is cut off again and again leaves its commands out", async ()
   await machine.keep([a("file", { content: "x", notify: ["command new"] }), reload("new")]);
   for (let tries = 0; tries < 3; tries++) await machine.undo({ cancel: AbortSignal.abort() });
   expect((await machine.plain()).outcomes).toMatchObject([{ id: "command new", result: "failed" }]);
-  expect([(await machine.plain()).outcomes, machine.read("log")]).toEqual([[], "new\n"]);
+  expect((await machine.plain()).outcomes).toEqual([]);
+  expect(machine.read("log")).toBe("new\n");
 });
 
 test("a file that its check has refused is not taken back", async () => {
@@ -393,7 +399,8 @@ test("the copies of a rollout have a limit, beyond which a file is changed witho
   const run = await machine.keep([a("file", { path: "/hosts", content: "two" })]);
   expect(JSON.stringify(run)).toContain("it cannot be taken back: The copies of one rollout may take 256 MiB");
   await machine.undo();
-  expect([machine.read("rules"), machine.read("hosts")]).toEqual(["open", "two"]);
+  expect(machine.read("rules")).toBe("open");
+  expect(machine.read("hosts")).toBe("two");
 });
 
 test("an undo that goes on does not repeat its steps, whose paths may lead elsewhere by now", async () => {
@@ -428,7 +435,8 @@ test.each([
   const many = Array.from({ length: 200 }, (_, at) => a("file", { path: `/missing/${at}` }));
   const all = [a("command", { name: "cause", run: "false" }), ...many, a("health", { run, dependsOn })];
   const { outcomes } = await applyIn(tempFolder(), all);
-  expect([outcomes[0], outcomes.at(-1)]).toMatchObject([{ id: "command cause" }, { id: "health health", result }]);
+  expect(outcomes[0]).toMatchObject({ id: "command cause" });
+  expect(outcomes.at(-1)).toMatchObject({ id: "health health", result });
 });
 
 test("a command that the version added runs after the earlier command that notifies it", async () => {

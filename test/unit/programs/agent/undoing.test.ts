@@ -84,12 +84,14 @@ test("once the cause is gone the resource holds again, and notifies", async () =
   rmSync(join(machine.root, "var"));
   mkdirSync(join(machine.root, "var"));
   expect((await machine.run(2)).counts.failed).toBe(0);
-  expect([machine.text("run/x"), machine.text("restarts")]).toEqual(["one\n", "\n\n"]);
+  expect(machine.text("run/x")).toBe("one\n");
+  expect(machine.text("restarts")).toBe("\n\n");
   for (const anew of [{ isRetry: true }, { fingerprint: "2" }]) {
     const other = new Machine([file, { ...edit, unless: "grep two run/x", creates: "/mended" }]);
     await other.run(2);
     writeFileSync(join(other.root, "mended"), "");
     expect((await other.run(1, anew)).counts.failed).toBe(0);
-    expect([other.text("run/x"), other.text("restarts")]).toEqual(["one\n", "\n\n\n"]);
+    expect(other.text("run/x")).toBe("one\n");
+    expect(other.text("restarts")).toBe("\n\n\n");
   }
 });

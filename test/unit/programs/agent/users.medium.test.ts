@@ -16,7 +16,8 @@ test.skipIf(!canMount)("accounts come before what they own, in a dry run as in a
     a("group", { gid: 4_800 }),
   ];
   expect(await apply(all, true)).toEqual(["changed", "changed", "changed"]);
-  expect([existsSync(home), sh("getent group vt-staff || true")]).toEqual([false, ""]);
+  expect(existsSync(home)).toBe(false);
+  expect(sh("getent group vt-staff || true")).toBe("");
   expect(await apply(all)).toEqual(["changed", "changed", "changed"]);
   expect(await apply(all)).toEqual(["ok", "ok", "ok"]);
   expect(sh("getent passwd vt-alice")).toBe(`vt-alice:x:4711:4711:-A $(x):${home}:/bin/sh`);
@@ -63,7 +64,8 @@ test.skipIf(!canMount)("RS-46 keys come and go with the policy, and those of oth
   const limited = `command="echo \\"a b\\"",no-pty ${key("c")}`;
   const next = [a("user", { authorizedKeys: [key("b"), limited, key("e")] })];
   expect([...(await apply(next)), ...(await apply(next))]).toEqual(["changed", "ok"]);
-  expect([keysIn(home), sh("stat -c %a alice/.ssh")]).toEqual([[key("b"), limited, key("d"), key("e")], "755"]);
+  expect(keysIn(home)).toEqual([key("b"), limited, key("d"), key("e")]);
+  expect(sh("stat -c %a alice/.ssh")).toBe("755");
   await apply([a("user", { authorizedKeys: [] })]);
   expect(keysIn(home)).toEqual([key("d")]);
   await apply([a("user", { authorizedKeys: [key("a")], exclusiveKeys: true })]);
@@ -81,7 +83,8 @@ test.skipIf(!canMount)("keys are written through no link", async () => {
     ["rm -r alice/.ssh; ln -s ../other alice/.ssh", "PATH_TAKEN"],
   ] as const) {
     sh(script);
-    expect([await apply(user), sh("cat other/*")]).toEqual([[`failed ${code}`], "mine"]);
+    expect(await apply(user)).toEqual([`failed ${code}`]);
+    expect(sh("cat other/*")).toBe("mine");
   }
 });
 
@@ -90,11 +93,9 @@ test.skipIf(!canMount)("keys in a home that everybody can write in are kept up, 
   await apply([a("user", { home, authorizedKeys: [key("a")] })]);
   sh("chmod 777 alice");
   const next = [a("user", { authorizedKeys: [key("b")] })];
-  expect([await apply(next), await apply(next), keysIn(home)]).toEqual([
-    ["changed"],
-    ["failed KEYS_UNSAFE"],
-    [key("b")],
-  ]);
+  expect(await apply(next)).toEqual(["changed"]);
+  expect(await apply(next)).toEqual(["failed KEYS_UNSAFE"]);
+  expect(keysIn(home)).toEqual([key("b")]);
 });
 
 const gone = a("user", { ensure: "absent" });
@@ -110,9 +111,12 @@ test.skipIf(!canMount)("an absent user with a process is closed, and is as befor
   const open = sh(account);
   const end = await occupy("vt-alice");
   expect([await run(gone), await run(gone)]).toEqual(Array(2).fill(["failed ACCOUNT_FAILED"]));
-  expect([sh(account), keysIn(home)]).toEqual(["!$6$salt$hash:2\nvt-alice", [key("b")]]);
-  expect([await run(alice), await run(alice)]).toEqual([["changed"], ["ok"]]);
-  expect([sh(account), keysIn(home)]).toEqual([open, [key("b"), key("a")]]);
+  expect(sh(account)).toBe("!$6$salt$hash:2\nvt-alice");
+  expect(keysIn(home)).toEqual([key("b")]);
+  expect(await run(alice)).toEqual(["changed"]);
+  expect(await run(alice)).toEqual(["ok"]);
+  expect(sh(account)).toEqual(open);
+  expect(keysIn(home)).toEqual([key("b"), key("a")]);
 
   sh("usermod -L -e 1 vt-alice");
   const shutByHand = sh(account);
@@ -123,7 +127,9 @@ test.skipIf(!canMount)("an absent user with a process is closed, and is as befor
 
   await run(gone);
   await end();
-  expect([await run(gone), await run(gone), keysIn(home)]).toEqual([["changed"], ["ok"], []]);
+  expect(await run(gone)).toEqual(["changed"]);
+  expect(await run(gone)).toEqual(["ok"]);
+  expect(keysIn(home)).toEqual([]);
 });
 
 test.skipIf(!canMount)("the next user of a name gets no key of the last one, and none is lost", async () => {
@@ -134,32 +140,36 @@ test.skipIf(!canMount)("the next user of a name gets no key of the last one, and
   const addOwn = `echo '${key("b")}' | tee -a alice/.ssh/authorized_keys > alice/.ssh/authorized_keys2`;
   await run(alice);
   sh(addOwn);
-  expect([await run(gone), await run(other), sh(read)]).toEqual([["changed"], ["changed"], ""]);
+  expect(await run(gone)).toEqual(["changed"]);
+  expect(await run(other)).toEqual(["changed"]);
+  expect(sh(read)).toBe("");
   expect(sh("cat alice/.ssh/*.removed")).toBe(`${key("b")}\n${key("b")}`);
 
   await run(alice);
   sh(`${addOwn}; userdel vt-alice`);
-  expect([await run({ ...gone, home }), await run({ ...gone, home }), sh(read)]).toEqual([["changed"], ["ok"], ""]);
+  expect(await run({ ...gone, home })).toEqual(["changed"]);
+  expect(await run({ ...gone, home })).toEqual(["ok"]);
+  expect(sh(read)).toBe("");
   expect(sh("ls alice/.ssh/*.removed* | wc -l")).toBe("4");
 
   // Without `absent` nothing says that the home is not the new user's own, as on a disk that was moved here.
   await run(alice);
   sh(`${addOwn}; userdel vt-alice`);
-  expect([await run(other), keysIn(home)]).toEqual([["changed"], [key("b")]]);
+  expect(await run(other)).toEqual(["changed"]);
+  expect(keysIn(home)).toEqual([key("b")]);
 
   sh("mv alice/.ssh alice/keys; ln -s keys alice/.ssh");
-  expect([await run(gone), existsSync(`${home}/.ssh`), sh("cat alice/keys/authorized_keys")]).toEqual([
-    ["changed"],
-    false,
-    key("b"),
-  ]);
+  expect(await run(gone)).toEqual(["changed"]);
+  expect(existsSync(`${home}/.ssh`)).toBe(false);
+  expect(sh("cat alice/keys/authorized_keys")).toEqual(key("b"));
 });
 
 test.skipIf(!canMount)("the keys in a home stay while another user has it", async () => {
   const { home, run, sh } = await machine();
   await run(a("user", { home, uid: 4_711, authorizedKeys: [key("a")] }));
   sh(`useradd -o -u 4711 -d ${home} vt-bob`);
-  expect([await run(a("user", { name: "vt-bob", ensure: "absent" })), keysIn(home)]).toEqual([["changed"], [key("a")]]);
+  expect(await run(a("user", { name: "vt-bob", ensure: "absent" }))).toEqual(["changed"]);
+  expect(keysIn(home)).toEqual([key("a")]);
 });
 
 test.skipIf(!canMount)("RS-46 a key that goes or is restricted goes from authorized_keys2 too", async () => {
@@ -168,29 +178,33 @@ test.skipIf(!canMount)("RS-46 a key that goes or is restricted goes from authori
   await run(a("user", { home, authorizedKeys: [key("a"), key("b")] }));
   sh(`printf '%s\\n' '${key("a")}' '${key("b")}' '${key("c")}' > ${second}`);
   const next = a("user", { authorizedKeys: [`restrict ${key("b")}`] });
-  expect([await run(next), await run(next), sh(`cat ${second}`)]).toEqual([["changed"], ["ok"], key("c")]);
+  expect(await run(next)).toEqual(["changed"]);
+  expect(await run(next)).toEqual(["ok"]);
+  expect(sh(`cat ${second}`)).toEqual(key("c"));
   const only = a("user", { authorizedKeys: [], exclusiveKeys: true });
-  expect([await run(only), await run(only), sh(`cat ${second}`)]).toEqual([["changed"], ["ok"], ""]);
+  expect(await run(only)).toEqual(["changed"]);
+  expect(await run(only)).toEqual(["ok"]);
+  expect(sh(`cat ${second}`)).toBe("");
   sh(`ln -sf authorized_keys ${second}`);
   expect(await run(only)).toEqual(["ok"]);
   sh(`echo '${key("c")}' > alice/mine; ln -sf ../mine ${second}`);
-  expect([await run(only), sh("ls alice/.ssh; cat alice/mine")]).toEqual([["changed"], `authorized_keys\n${key("c")}`]);
+  expect(await run(only)).toEqual(["changed"]);
+  expect(sh("ls alice/.ssh; cat alice/mine")).toBe(`authorized_keys\n${key("c")}`);
 });
 
 test.skipIf(!canMount)("a line that works is not replaced by one that sshd passes over", async () => {
   const { home, run, sh } = await machine();
   await run(a("user", { home, authorizedKeys: [key("a"), key("b")] }));
   const unquoted = a("user", { authorizedKeys: [`from=10.0.0.1 ${key("a")}`] });
-  expect([await run(unquoted), await run(unquoted), keysIn(home)]).toEqual([
-    ["changed"],
-    ["failed ACCOUNT_BAD"],
-    [key("a")],
-  ]);
+  expect(await run(unquoted)).toEqual(["changed"]);
+  expect(await run(unquoted)).toEqual(["failed ACCOUNT_BAD"]);
+  expect(keysIn(home)).toEqual([key("a")]);
   const unknown = a("user", { authorizedKeys: [`no-such ${key("a")}`] });
   sh("echo OpenSSH_9.2p1 > /usr/local/sbin/sshd");
   expect(await run(unknown)).toEqual(["failed ACCOUNT_BAD"]);
   sh("echo OpenSSH_99.0p1 > /usr/local/sbin/sshd");
-  expect([await run(unknown), keysIn(home)]).toEqual([["changed"], unknown.authorizedKeys]);
+  expect(await run(unknown)).toEqual(["changed"]);
+  expect(keysIn(home)).toEqual(unknown.authorizedKeys);
 });
 
 test.skipIf(!canMount)("a home is unsafe as sshd judges it", async () => {
@@ -234,16 +248,21 @@ test.skipIf(!canMount)("a user without a password has none that could run out", 
   const { home, run, sh } = await machine();
   const maxDays = "getent shadow vt-alice | cut -d: -f5";
   sh("echo PASS_MAX_DAYS 60 >> /etc/login.defs");
-  expect([await run(a("user", { home })), sh(maxDays)]).toEqual([["changed"], ""]);
+  expect(await run(a("user", { home }))).toEqual(["changed"]);
+  expect(sh(maxDays)).toBe("");
   const alice = a("user", { authorizedKeys: [key("a")] });
   await run(alice);
   sh("chage -M 60 vt-alice");
-  expect([await run(alice), sh(maxDays)]).toEqual([["changed"], ""]);
+  expect(await run(alice)).toEqual(["changed"]);
+  expect(sh(maxDays)).toBe("");
   const own = a("command", { run: "chage -M 60 vt-alice", onlyIf: "false" });
   sh("chage -M 60 vt-alice");
-  expect([await run(alice, own), sh(maxDays)], "the policy's own").toEqual([["ok", "ok"], "60"]);
+  expect(await run(alice, own), "the policy's own").toEqual(["ok", "ok"]);
+  expect(sh(maxDays), "the policy's own").toBe("60");
   sh("chage -M 30 vt-alice");
-  expect([await run(alice), sh(maxDays)], "an administrator's own").toEqual([["ok"], "30"]);
+  expect(await run(alice), "an administrator's own").toEqual(["ok"]);
+  expect(sh(maxDays), "an administrator's own").toBe("30");
   sh("usermod -p '$6$salt$hash' vt-alice; chage -M 60 vt-alice");
-  expect([await run(alice), sh(maxDays)]).toEqual([["ok"], "60"]);
+  expect(await run(alice)).toEqual(["ok"]);
+  expect(sh(maxDays)).toBe("60");
 });

@@ -54,9 +54,12 @@ test.each(changes)("RS-92 %s is checked in its place, and taken back if that fai
   ];
   const { outcomes } = await applyIn(root, catalog("false"), { stateFolder, dryRun: true });
   expect(outcomes[0]?.detail).toContain("is taken back unless then accepted by: cat");
-  expect([readdirSync(root), filesOf(root)]).toEqual([["conf.d"], before]);
+  expect(readdirSync(root)).toEqual(["conf.d"]);
+  expect(filesOf(root)).toEqual(before);
   expect(await resultsIn(root, catalog("false"), { stateFolder, refreshes })).toEqual(["failed CHECK_FAILED", "ok"]);
-  expect([readFileSync(join(root, "seen"), "utf8"), filesOf(root), refreshes.ids()]).toEqual([seen, before, []]);
+  expect(readFileSync(join(root, "seen"), "utf8")).toEqual(seen);
+  expect(filesOf(root)).toEqual(before);
+  expect(refreshes.ids()).toEqual([]);
   expect(await resultsIn(root, catalog("true"), { stateFolder })).toEqual(["changed", "changed"]);
   expect(await resultsIn(root, catalog("false"), { stateFolder })).toEqual(["ok", "ok"]);
   expect(readdirSync(stateFolder)).toEqual([]);
@@ -80,7 +83,8 @@ test.each(changes)(
     expect(await resultsIn(root, [change("false")], { stateFolder, dryRun: true })).toEqual(["changed", "changed"]);
     expect(filesOf(root)).toEqual(left);
     expect(await resultsIn(root, [], { stateFolder })).toEqual(["changed"]);
-    expect([filesOf(root), readdirSync(stateFolder)]).toEqual([filesOf(machine().root), []]);
+    expect(filesOf(root)).toEqual(filesOf(machine().root));
+    expect(readdirSync(stateFolder)).toEqual([]);
   },
 );
 
@@ -91,14 +95,16 @@ test("RS-92 a machine that has lost its policy since puts the file back too", as
   const logged: string[] = [];
   const log = (text: string): void => void logged.push(text);
   sweepWithoutPolicy({ root, stateFolder, hostname: "web-1", refreshesFile: "" }, { info: log, warn: log });
-  expect([filesOf(root), logged]).toEqual([filesOf(machine().root), [expect.stringContaining("put back")]]);
+  expect(filesOf(root)).toEqual(filesOf(machine().root));
+  expect(logged).toEqual([expect.stringContaining("put back")]);
 });
 
 test("RS-92 a file that was mended by hand since is not put back", async () => {
   const { root, stateFolder } = await cutOff(changed);
   writeFileSync(join(root, path), "mended\n");
   expect(await resultsIn(root, [], { stateFolder })).toEqual([]);
-  expect([readFileSync(join(root, path), "utf8"), readdirSync(stateFolder)]).toEqual(["mended\n", []]);
+  expect(readFileSync(join(root, path), "utf8")).toBe("mended\n");
+  expect(readdirSync(stateFolder)).toEqual([]);
 });
 
 test("RS-92 a file that cannot be put back does not pass for checked, and is put back later", async () => {
@@ -117,7 +123,8 @@ test("RS-92 a file that cannot be put back does not pass for checked, and is put
 test("RS-92 nothing is changed when the old file cannot be saved", async () => {
   const { root, stateFolder } = machine();
   const results = await resultsIn(root, [changed("true")], { stateFolder: join(stateFolder, "gone") });
-  expect([results, filesOf(root)]).toEqual([["failed STORAGE_FAILED"], filesOf(machine().root)]);
+  expect(results).toEqual(["failed STORAGE_FAILED"]);
+  expect(filesOf(root)).toEqual(filesOf(machine().root));
 });
 
 test("RS-92 a removed file comes back with its attributes", async () => {
@@ -141,7 +148,8 @@ test.each([
   const crate = { path: "configcrates/a.vgo", text: `resources: [${resource}]` };
   const read = readStacks([crate, { path: "envoys.vgo", text: '- {match: "*", crates: [a]}' }], "stacks");
   const resources = read.ok ? (read.policy.crates[0]?.resources ?? []) : [];
-  expect([levelOf(resources), decodeCatalog(encodeCatalog(resources))]).toEqual([level, resources]);
+  expect(levelOf(resources)).toEqual(level);
+  expect(decodeCatalog(encodeCatalog(resources))).toEqual(resources);
 });
 
 test("RS-28 the new file is checked beside the old one, with its extension, and no * finds it", async () => {
@@ -171,7 +179,8 @@ test.each([
       "failed CHECK_FAILED",
       "ok",
     ]);
-    expect([readFileSync(join(root, "seen"), "utf8"), links()]).toEqual([seen, ["old"]]);
+    expect(readFileSync(join(root, "seen"), "utf8")).toEqual(seen);
+    expect(links()).toEqual(["old"]);
     expect(await resultsIn(root, [], { stateFolder, guard: { type: "undo", key: "k" } })).toEqual([]);
 
     const crashed = tempFolder();

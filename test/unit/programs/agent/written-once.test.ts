@@ -13,15 +13,14 @@ test.for(["content: first", "source: files/f", "template: true, content: \"{{ 'f
     const machine = new CrateMachine();
     expect(levelOf(catalog)).toBe(6);
     expect(await machine.thrice(catalog, { ...keeping, download })).toEqual(["changed", "changed", "ok"]);
-    expect([machine.read("f"), await machine.run([], reverting), machine.read("f")]).toEqual([
-      "first",
-      "changed",
-      null,
-    ]);
+    expect(machine.read("f")).toBe("first");
+    expect(await machine.run([], reverting)).toBe("changed");
+    expect(machine.read("f")).toBe(null);
     await machine.run(catalog, { ...keeping, download });
     machine.write({ f: "own" });
     expect(await machine.run(catalog, keeping)).toBe("ok");
-    expect([await machine.run([], reverting), machine.read("f")]).toEqual(["skipped", "own"]);
+    expect(await machine.run([], reverting)).toBe("skipped");
+    expect(machine.read("f")).toBe("own");
   },
 );
 
@@ -30,10 +29,12 @@ test("of a file that exists, only the mode is set and reverted, and a link stays
   symlinkSync("f", `${machine.root}/l`);
   const { mode } = statSync(`${machine.root}/f`);
   const catalog = catalogOf('{file: "/{{ item }}", each: [f, l], once: true, content: x, mode: "0700"}');
-  expect([await machine.run(catalog, keeping), machine.read("f")]).toEqual(["changed, ok", "own"]);
+  expect(await machine.run(catalog, keeping)).toBe("changed, ok");
+  expect(machine.read("f")).toBe("own");
   machine.write({ f: "newer" });
   await machine.run([], reverting);
-  expect([machine.read("f"), statSync(`${machine.root}/f`).mode]).toEqual(["newer", mode]);
+  expect(machine.read("f")).toBe("newer");
+  expect(statSync(`${machine.root}/f`).mode).toEqual(mode);
 });
 
 test("it comes before its lines", async () => {

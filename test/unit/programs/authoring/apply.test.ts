@@ -71,9 +71,11 @@ test("a stand-in replaces only its own file and reaches no command, unless that 
   writeFileSync(join(root, "a"), "two=real");
   for (const flags of [{}, {}, { dryRun: true as const }])
     expect((await apply(folderOf("two"), root, flags)).out).toContain("STAND_IN_UNSAFE");
-  expect([text(), existsSync(join(root, "ran"))]).toEqual(["two=real", false]);
+  expect(text()).toBe("two=real");
+  expect(existsSync(join(root, "ran"))).toBe(false);
   await apply(folderOf("two"), root, { forceStandIns: true });
-  expect([text().includes("STANDIN"), existsSync(join(root, "ran"))]).toEqual([true, true]);
+  expect(text().includes("STANDIN")).toBe(true);
+  expect(existsSync(join(root, "ran"))).toBe(true);
 });
 
 test.each(["token | downcase", "real | append: token | downcase", "alias"])(
@@ -111,7 +113,8 @@ test("a stopped agent is locked out, and no resource reaches its state", async (
     () => void (holder = agent.lockHolder()),
   );
   expect(out).toContain("PATH_OWN");
-  expect([holder, readdirSync(agent.folder)]).toEqual([process.pid, before]);
+  expect(holder).toEqual(process.pid);
+  expect(readdirSync(agent.folder)).toEqual(before);
 });
 
 test("a running agent has to be held, and the run ends with the hold", async () => {
@@ -135,7 +138,9 @@ test("a running agent has to be held, and the run ends with the hold", async () 
   const { end } = await apply(folder, root, flags, (out) => {
     if (out.includes("changed  file /a")) agent.holds.saveOwn(null);
   });
-  expect([end, existsSync(join(root, "a")), existsSync(join(root, "b"))]).toEqual([1, true, false]);
+  expect(end).toBe(1);
+  expect(existsSync(join(root, "a"))).toBe(true);
+  expect(existsSync(join(root, "b"))).toBe(false);
 });
 
 test("a new file gets its stand-in when its condition comes true during the run", async () => {
@@ -160,5 +165,6 @@ test("a file that is written once gets a stand-in in a root, and keeps a real se
   await apply(folder, root);
   expect(readFileSync(join(root, "a"), "utf8")).toMatch(/^STANDIN/u);
   writeFileSync(join(root, "a"), "real");
-  expect([(await apply(folder, root)).end, readFileSync(join(root, "a"), "utf8")]).toEqual([0, "real"]);
+  expect((await apply(folder, root)).end).toBe(0);
+  expect(readFileSync(join(root, "a"), "utf8")).toBe("real");
 });

@@ -106,5 +106,6 @@ test("converged machines that lack the live policy, or a bolt, are mentioned", (
 test("an inherited token that is good comes with the install line of this server", () => {
   const token = { issuer: west, issuerName: "west-1", keptBy: "east-1", heir: "east-1" };
   const notes = (isRevoked: boolean) => tokenNotes({ vouchers: [{ ...token, isRevoked }], install: "LINE" }).join();
-  expect([notes(false).includes("LINE"), notes(true).includes("LINE")]).toEqual([true, false]);
+  expect(notes(false).includes("LINE")).toBe(true);
+  expect(notes(true).includes("LINE")).toBe(false);
 });

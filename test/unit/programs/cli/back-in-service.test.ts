@@ -59,7 +59,9 @@ test.each([
     return answers(verb, input);
   };
   const { code } = await runAt(`${command} west-1`, noting, { pause: async () => ++pauses > 0 });
-  expect([code, pauses, early.includes("rebalance")]).toEqual([0, 3, false]);
+  expect(code).toBe(0);
+  expect(pauses).toBe(3);
+  expect(early.includes("rebalance")).toBe(false);
 });
 
 test.each([

@@ -69,14 +69,16 @@ test.each([
 
 test("--wait ends with 0 once all envoys have arrived, and shows only the end", async () => {
   const { code, out, err } = await runAt("spanner bolt drain west-1 --wait", looks({}, { left: 1 }, drained), on);
-  expect([code, out.match(/state:/gu)?.length]).toEqual([0, 1]);
+  expect(code).toBe(0);
+  expect(out.match(/state:/gu)?.length).toBe(1);
   expect(out).toMatch(/state: +drained\n/u);
   expect(err).toContain("all envoys have arrived");
 });
 
 test("--watch shows each change until the drain is done", async () => {
   const { code, out } = await runAt("spanner bolt drain west-1 --watch", looks({}, {}, { left: 1 }, drained), on);
-  expect([code, out.match(/state:/gu)?.length]).toEqual([0, 3]);
+  expect(code).toBe(0);
+  expect(out.match(/state:/gu)?.length).toBe(3);
 });
 
 test("waiting ends with 5 at its time, with 3 when interrupted, with 6 when it was stopped", async () => {
@@ -95,9 +97,11 @@ test("waiting ends with 5 at its time, with 3 when interrupted, with 6 when it w
   const gone = await runAt("spanner bolt drain-status west-1", looks({ underway: 9, stragglers: absent }));
   expect(gone.out).toMatch(/not arrived: +db0\.example\.com, .*db4\.example\.com, 4 more, see -o json\n/u);
   const interrupted = await runAt("spanner bolt drain west-1 --wait", looks({}));
-  expect([interrupted.code, interrupted.err.includes("continues in the background")]).toEqual([3, true]);
+  expect(interrupted.code).toBe(3);
+  expect(interrupted.err.includes("continues in the background")).toBe(true);
   const paused = await runAt("spanner bolt drain west-1 --wait", looks({}, { state: "paused" }), on);
-  expect([paused.code, paused.err.includes("DRAIN_STOPPED")]).toEqual([6, true]);
+  expect(paused.code).toBe(6);
+  expect(paused.err.includes("DRAIN_STOPPED")).toBe(true);
 });
 
 test("a dry run of fencing says whether the bolt is fenced already", async () => {
@@ -126,7 +130,8 @@ test("a server that restarts does not end the waiting", async () => {
 test("pause, resume, cancel and activate are orders to that bolt", async () => {
   for (const verb of ["drain-pause", "drain-resume", "drain-cancel", "activate"] as const) {
     const { code, asked, out } = await runAt(`spanner bolt ${verb} west-1 --dry-run`, looks());
-    expect([code, asked[0]]).toEqual([0, { verb, input: { bolt: "west-1", dryRun: true } }]);
+    expect(code).toBe(0);
+    expect(asked[0]).toEqual({ verb, input: { bolt: "west-1", dryRun: true } });
     expect(out).toContain("dry run");
   }
   const done = { code: "DRAIN_DONE", message: "Every envoy has moved." } as const;
@@ -137,7 +142,7 @@ test("pause, resume, cancel and activate are orders to that bolt", async () => {
 test("a rate is a whole number a second", async () => {
   for (const rate of ["0", "fast", "1001/s", "2/min"]) {
     const { code, asked, err } = await runAt(`spanner bolt drain west-1 --rate ${rate}`, looks());
-    expect([code, asked]).toEqual([2, []]);
+    expect({ code, asked }).toEqual({ code: 2, asked: [] });
     expect(err).toContain("--rate 20/s");
   }
 });
@@ -153,7 +158,7 @@ test("T36 reassign says where the envoy goes, and ends with 6 when another bolt 
   expect(done.out).toMatch(/to: +west-1 /u);
   const refusal = { code: "PLACEMENT_CHANGED", message: "east-1 does not serve this envoy (any more)." } as const;
   const lost = await runAt(line, () => json({ type: "refused", refusal, row: null }));
-  expect([lost.code, lost.out]).toEqual([6, ""]);
+  expect({ code: lost.code, out: lost.out }).toEqual({ code: 6, out: "" });
 });
 
 test("a rebalance that finds nobody to move says so, and one that does is under way", async () => {
@@ -163,7 +168,7 @@ test("a rebalance that finds nobody to move says so, and one that does is under 
     return (verb) => (verb === "status" ? statusAnswer() : json({ type: "rebalance", bolts, complete: true }));
   };
   const idle = await runAt("spanner rebalance", order(0));
-  expect([idle.code, idle.err]).toEqual([0, "No misplaced envoy was found.\n"]);
+  expect({ code: idle.code, err: idle.err }).toEqual({ code: 0, err: "No misplaced envoy was found.\n" });
   expect((await runAt("spanner rebalance", order(1))).err).toContain("The rebalance is under way");
 });
 
@@ -177,10 +182,8 @@ test("a rebalance is called stopped only if one ran", async () => {
     };
     return (await runAt("spanner rebalance --stop", answers)).err;
   };
-  expect([await stop("active"), await stop("rebalancing")]).toEqual([
-    "No rebalance is under way.\n",
-    "The rebalance is stopped.\n",
-  ]);
+  expect(await stop("active")).toBe("No rebalance is under way.\n");
+  expect(await stop("rebalancing")).toBe("The rebalance is stopped.\n");
 });
 
 test("pins are set, shown with what they mean now, and taken away", async () => {
@@ -200,11 +203,14 @@ test("pins are set, shown with what they mean now, and taken away", async () => 
     return json({ type: "pinned", hostname, bolt, row: genesis, dryRun: false });
   };
   const set = await runAt("spanner pin db1.west.example.com --to west-1", answers);
-  expect([set.code, set.asked[0]?.input]).toEqual([0, { hostname, to: "west-1", dryRun: false }]);
+  expect({ code: set.code, input: set.asked[0]?.input }).toEqual({
+    code: 0,
+    input: { hostname, to: "west-1", dryRun: false },
+  });
   expect(set.err).toContain("rebalance");
   expect((await runAt("spanner route pins", answers)).out).toMatch(/west-1 +draining: patterns decide +east-1/u);
   const gone = await runAt("spanner unpin db1.west.example.com", answers);
-  expect([gone.code, gone.asked[0]?.verb]).toEqual([0, "unpin"]);
+  expect({ code: gone.code, verb: gone.asked[0]?.verb }).toEqual({ code: 0, verb: "unpin" });
 });
 
 test.each([0, 1])("a rebalance that is waited for says what moved, unless it was stopped (%i left)", async (left) => {

@@ -300,7 +300,7 @@ test.each(outputFormats)("a dry run as %s says what it would do, and nothing as 
     const lock = line === "license update" || line === "config reload" ? lockDataDir(join(folder, "data")) : null;
     const { code, out, err } = await go(`${line} --dry-run -o ${format}`, answers, { workingFolder: folder });
     lock?.release();
-    expect([line, code]).toEqual([line, 0]);
+    expect({ line, code }).toEqual({ line, code: 0 });
     expect(err).toMatch(new RegExp(`^Dry run, nothing was changed: would ${would}\\.$`, "mu"));
     if (format === "json" || format === "jsonl" || format === "yaml") {
       const value: unknown = format === "yaml" ? parse(out) : JSON.parse(out);

@@ -55,7 +55,8 @@ test.each(["", "--yes --rate 0", "--yes --rate 1/d", "--yes --max-failures 0", "
   "'%s' is refused before any order",
   async (options) => {
     const { code, begun } = await upgrade(options);
-    expect([code > 1, begun]).toEqual([true, []]);
+    expect(code > 1).toBe(true);
+    expect(begun).toEqual([]);
   },
 );
 

@@ -79,7 +79,7 @@ test("envoys count shows the total and each axis, and sends the filters of a lis
   expect(JSON.parse((await runAt("envoys count -o json", () => counts())).out)).toMatchObject(envoyCounts);
   const gone = { ...old, source: "missing", ageMs: null, why: "nothing is held of it" } as const;
   const partial = await runAt("envoys count", () => counts({ complete: false, bolts: [live, gone] }));
-  expect([partial.code, partial.err]).toEqual([3, expect.stringContaining("west-1")]);
+  expect({ code: partial.code, err: partial.err }).toEqual({ code: 3, err: expect.stringContaining("west-1") });
 });
 
 test("runs failures shows resources with their number of envoys, and says when there are more", async () => {
@@ -93,7 +93,10 @@ test("runs failures shows resources with their number of envoys, and says when t
   const answered = (over: object = {}): AnswerJson =>
     json({ type: "run-failures", failures, failing: 13, more: false, complete: true, bolts: [live], ...over });
   const { code, out, err } = await runAt("runs failures", () => answered());
-  expect([code, err]).toEqual([0, "To see the first example, run vigocli runs show web-1.east.example.com 7\n"]);
+  expect({ code, err }).toEqual({
+    code: 0,
+    err: "To see the first example, run vigocli runs show web-1.east.example.com 7\n",
+  });
   expect(out).toMatch(/^failing: +13 envoys\n/u);
   expect(out).toMatch(/\n12 +file:\/etc\/motd +20514 d +web-1\.east\.example\.com 7 +read-only/u);
   expect(out).toMatch(/\n1 +\(nothing was applied\) .* no catalog\n/u);
@@ -144,7 +147,10 @@ test("runs of two statuses share a page, missing runs are named, and a program's
   const torn = await runAt("runs list", () =>
     json({ ...page, runs: [at(9), at(2)], next: null, gaps, complete: false }),
   );
-  expect([torn.code, torn.err]).toEqual([3, expect.stringContaining("Runs 3 to 8 are missing")]);
+  expect({ code: torn.code, err: torn.err }).toEqual({
+    code: 3,
+    err: expect.stringContaining("Runs 3 to 8 are missing"),
+  });
   const outcomes = [{ id: "command x", result: "failed", detail: "It failed.\n  at a\nstatus: ok\u001b[2J" }] as const;
   const shown = await runAt("runs show web-1", () => json({ ...page, type: "run", run: runReport(4, { outcomes }) }));
   expect(shown.out).toMatch(/command x: It failed\.\n +\| {3}at a\n +\| status: ok\\u001b\[2J\n/u);
@@ -153,7 +159,7 @@ test("runs of two statuses share a page, missing runs are named, and a program's
 test("envoys are rows with status, drift, reachability and where they are served", async () => {
   const lastSeen = { [envoyReport(1).envoy]: Date.UTC(2026, 2, 1, 21) };
   const { code, out, err } = await runAt("envoys list", listing({ lastSeen }));
-  expect([code, err]).toEqual([0, ""]);
+  expect({ code, err }).toEqual({ code: 0, err: "" });
   expect(out).toMatch(/^HOSTNAME[^]*\n\nshown: +2 envoys\n$/u);
   expect(out).toMatch(/HOSTNAME +BOLT +STATUS +DRIFT +REACHABILITY +LAST RUN +LAST SEEN +REMARK/u);
   expect(out).toMatch(/web-1\.east\.example\.com +east-1 +converged +none +online +24 h +3 h +-\n/u);
@@ -178,7 +184,7 @@ test("a list remarks who lacks the policy, and the words of its filters add up",
   expect((await runAt("envoys list -o wide", answers)).out).toContain(" no-policy ");
   expect((await runAt("envoys list --status failed,broken", answers)).code).toBe(2);
   const twice = await runAt("envoys list --bolt east --bolt west", answers);
-  expect([twice.code, twice.err]).toEqual([2, expect.stringContaining("only once")]);
+  expect({ code: twice.code, err: twice.err }).toEqual({ code: 2, err: expect.stringContaining("only once") });
 });
 
 test("a list of several pages is live only where all of them were", async () => {
@@ -228,7 +234,7 @@ test("a part that is not live is named with its age, and one that is not good en
   expect(partial.out).toMatch(/^cache: +the data from server west-1 \(unreachable\) is 95 s old$/mu);
   expect(partial.err).toMatch(/^ANSWERS_MISSING: .*did not answer: west-1\./u);
   const cached = await runAt("envoys list", listing({ bolts: [live, old] }));
-  expect([cached.code, cached.err]).toEqual([0, ""]);
+  expect({ code: cached.code, err: cached.err }).toEqual({ code: 0, err: "" });
   expect(cached.out).toContain("95 s old");
 });
 
@@ -278,12 +284,10 @@ test("T5 a token is revoked by its text, which does not leave this machine, and 
   const elsewhere = await new HarnessApi(harness, harness.bolt("east")).cli(`envoys token revoke ${text} --yes`);
   expect(elsewhere.out + elsewhere.err).toMatch(/^VOUCHER_UNKNOWN: Nothing was revoked/u);
   expect(done.err).toContain("The token may still work on west-1");
-  expect([done.code, done.asked.map(({ input }) => input)]).toEqual([
-    0,
-    [{}, { token: id, terms: { id, ...said }, dryRun: false }],
-  ]);
+  expect(done.code).toBe(0);
+  expect(done.asked.map(({ input }) => input)).toEqual([{}, { token: id, terms: { id, ...said }, dryRun: false }]);
   const spoilt = await runAt(`envoys token revoke ${text.slice(0, -9)} --yes`, () => revoked);
-  expect([spoilt.code, spoilt.asked]).toEqual([2, []]);
+  expect({ code: spoilt.code, asked: spoilt.asked }).toEqual({ code: 2, asked: [] });
   expect(spoilt.err).toContain("TOKEN_CORRUPT");
 });
 
@@ -299,10 +303,10 @@ test("a list of all envoys says that others enrolled and never came; a filtered 
   expect((await runAt("envoys expected", () => nobody)).err).toBe("No envoys are expected.\n");
   const busy = json({ type: "refused", refusal: { code: "BUSY", message: "Too much is asked." }, row: null });
   const listed = await runAt("envoys list", (verb) => (verb === "expected" ? busy : envoys()));
-  expect([listed.code, listed.err]).toEqual([
-    0,
-    "Could not check for machines that are still expected to check in (BUSY).\n",
-  ]);
+  expect({ code: listed.code, err: listed.err }).toEqual({
+    code: 0,
+    err: "Could not check for machines that are still expected to check in (BUSY).\n",
+  });
 });
 
 test("what is typed is what is asked; the bolt puts envoys in order", async () => {
@@ -332,7 +336,7 @@ test("what is typed is what is asked; the bolt puts envoys in order", async () =
     },
   ]);
   const wrong = await runAt("envoys list --sort-by color", () => envoys());
-  expect([wrong.code, wrong.asked]).toEqual([2, []]);
+  expect({ code: wrong.code, asked: wrong.asked }).toEqual({ code: 2, asked: [] });
   expect((await runAt("envoys list --status odd", () => envoys())).code).toBe(2);
   const of = await runAt("spanner bolt envoys west-1", () => envoys());
   expect(of.asked).toMatchObject([{ verb: "envoys", input: { bolt: "west-1" } }]);
@@ -395,7 +399,8 @@ test("runs are rows, one run is its facts with what became of each resource", as
   expect(of.asked).toMatchObject([{ input: { bolt: "west-1", beforeMs: Date.UTC(2026, 2, 1) } }]);
   const gone: EnvoySource = { ...old, source: "missing", ageMs: null, version: null };
   const partial = await runAt("runs", () => list({ complete: false, bolts: [live, gone] }));
-  expect([partial.code, partial.err.includes("west-1")]).toEqual([3, true]);
+  expect(partial.code).toBe(3);
+  expect(partial.err.includes("west-1")).toBe(true);
   const outcomes = [{ id: "file:/etc/motd", result: "failed", detail: "no space\u001b[2J" }];
   const one = await runAt("runs show web-1 4", () =>
     json({ type: "run", run: runReport(4, { outcomes } as Partial<RunReport>), complete: true, bolts: [live] }),
@@ -421,7 +426,7 @@ test("envoys list --fact sends its conditions, shows their facts, and tells of e
   const { code, out, err, asked } = await runAt("envoys list --fact kernel<6.2 --fact addresses=10.*", (verb) =>
     verb === "envoys" ? envoys({ envoys: [envoyReport(1, { facts })] }) : untold,
   );
-  expect([code, asked[0]?.input]).toMatchObject([0, { fact: "kernel<6.2 addresses=10.*" }]);
+  expect({ code, input: asked[0]?.input }).toMatchObject({ code: 0, input: { fact: "kernel<6.2 addresses=10.*" } });
   expect(out).toMatch(/KERNEL +ADDRESSES\n.* 6\.1\.0-30-amd64 +10\.0\.0\.1,10\.0\.0\.2\n/u);
   expect(err).toContain("No facts are known for 3 more envoys");
 });

@@ -82,5 +82,7 @@ test.each([
   ["envoys constructor", "envoys"],
 ])("%s runs nothing, and points to %s", async (typed, meant) => {
   const { code, out, err } = await run(typed);
-  expect([code, out, err.match(/(?<=vigocli )[a-z -]+?(?= --help)/gu)?.join(", ")]).toEqual([2, "", meant]);
+  expect(code).toBe(2);
+  expect(out).toBe("");
+  expect(err.match(/(?<=vigocli )[a-z -]+?(?= --help)/gu)?.join(", ")).toEqual(meant);
 });

@@ -45,7 +45,8 @@ test.each(["standalone", "spanner"])(
     expect(`${refused.code} ${refused.err}`).toMatch(/^6 AUTHORS_OFF.*policy\.remote_publish/u);
     await expect(api.ask("config-upload", { bytes: "00" })).rejects.toThrow("AUTHORS_OFF");
     api.remotePublish = true;
-    expect([(await remote("two")).code, (await remote("three")).code]).toEqual([0, 0]);
+    expect((await remote("two")).code).toBe(0);
+    expect((await remote("three")).code).toBe(0);
     east.restart();
     expect((await own("hotfix")).err).toMatch(/STACKS_BEHIND.*Version 3 .* from another machine's folder/su);
     expect((await own("hotfix", "--force")).code).toBe(0);

@@ -33,7 +33,8 @@ test("--watch prints each entry once, and goes on where it was after the server 
   const away = new ClientRefused({ code: "UNREACHABLE", message: "It is down." });
   const host = { pause: async () => pages.length > 0 };
   const { out, err, asked } = await runAt("events --watch -o name", () => pages.shift() ?? Promise.reject(away), host);
-  expect([out.match(/\d$/gmu), err]).toEqual([["1", "2", "3"], "UNREACHABLE: It is down.\n"]);
+  expect(out.match(/\d$/gmu)).toEqual(["1", "2", "3"]);
+  expect(err).toBe("UNREACHABLE: It is down.\n");
   expect(asked).toMatchObject([null, "a", "a", "a", "b"].map((cursor) => ({ input: { cursor } })));
 });
 
@@ -129,7 +130,7 @@ test.each([
   ["events --verb started", 0, "No entry matches"],
 ])("%s, which finds nothing", async (line, code, says) => {
   const outcome = await runAt(line, () => page([], "a"));
-  expect([outcome.code, outcome.err]).toEqual([code, expect.stringContaining(says)]);
+  expect({ code: outcome.code, err: outcome.err }).toEqual({ code, err: expect.stringContaining(says) });
 });
 
 test.each([

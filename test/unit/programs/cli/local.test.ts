@@ -49,31 +49,36 @@ test("with --config and --data-dir the port is of the one and the files of the o
 
 test("where no server ever ran nothing is asked, and the way out is named", async () => {
   const { code, err, targets } = await run("spanner status", undefined, { workingFolder: tempFolder() });
-  expect([code, targets]).toEqual([1, []]);
+  expect({ code, targets }).toEqual({ code: 1, targets: [] });
   expect(err).toContain("NO_LOCAL_SERVER");
   const missing = await run("spanner status --config /nonexistent/server.yaml");
-  expect([missing.code, missing.err.split(":")[0]]).toEqual([2, "CONFIG_MISSING"]);
+  expect(missing.code).toBe(2);
+  expect(missing.err.split(":")[0]).toBe("CONFIG_MISSING");
 });
 
 test("a server elsewhere needs a login, and a URL is https with a host alone", async () => {
   const { code, err, targets } = await run("spanner status --server https://far.test:8443", undefined, {
     homeFolder: tempFolder(),
   });
-  expect([code, targets]).toEqual([2, []]);
+  expect({ code, targets }).toEqual({ code: 2, targets: [] });
   expect(err).toContain("NO_LOGIN");
   expect(err).toContain("vigocli login https://far.test:8443 --pin");
   const here = await run("spanner status --server https://127.0.0.1:9443", undefined, {
     homeFolder: tempFolder(),
     workingFolder: tempFolder(),
   });
-  expect([here.code, here.targets, here.err.split(":")[0]]).toEqual([2, [], "NO_LOGIN"]);
+  expect(here.code).toBe(2);
+  expect(here.targets).toEqual([]);
+  expect(here.err.split(":")[0]).toBe("NO_LOGIN");
   expect(here.err).toContain("vigocli login https://127.0.0.1:9443 --pin");
   // Beside a server of this host: its key and token are not those of a second one.
   const { folder } = await serverFolder();
   const second = await run(`spanner status --server https://127.0.0.1:9444 --config ${folder}/server.yaml`, undefined, {
     homeFolder: tempFolder(),
   });
-  expect([second.code, second.targets, second.err.split(":")[0]]).toEqual([2, [], "NO_LOGIN"]);
+  expect(second.code).toBe(2);
+  expect(second.targets).toEqual([]);
+  expect(second.err.split(":")[0]).toBe("NO_LOGIN");
   for (const url of ["http://far.test", "https://far.test/path", "https://u:p@far.test", "https://"]) {
     expect((await run(`spanner status --server ${url}`)).err).toContain("BAD_USAGE");
   }
@@ -122,9 +127,11 @@ test("CL-6 T50 a login that fails, or is a dry run, keeps nothing, and a file ot
   const tried = tempFolder();
   writeFileSync(join(tried, "token"), "t0ken");
   const dry = await run(`${line} --dry-run`, identity, { homeFolder: tried, workingFolder: tried });
-  expect([dry.code, dry.targets.length, existsSync(join(tried, ".config"))]).toEqual([0, 1, false]);
+  expect(dry.code).toBe(0);
+  expect(dry.targets.length).toBe(1);
+  expect(existsSync(join(tried, ".config"))).toBe(false);
   const pinless = await run("login https://new.test --token-file token", identity, host);
-  expect([pinless.code, pinless.targets]).toEqual([2, []]);
+  expect({ code: pinless.code, targets: pinless.targets }).toEqual({ code: 2, targets: [] });
 });
 
 test("the fingerprint is this machine's, and makes the TLS CA when there is none", async () => {
@@ -132,7 +139,7 @@ test("the fingerprint is this machine's, and makes the TLS CA when there is none
   writeFileSync(join(folder, "server.yaml"), "server: {data_dir: data, hostname: east-1.example.com}\n");
   const host = { workingFolder: folder, nowMs: () => Date.now() };
   const first = await run("license fingerprint", undefined, host);
-  expect([first.code, first.targets]).toEqual([0, []]);
+  expect({ code: first.code, targets: first.targets }).toEqual({ code: 0, targets: [] });
   const caPem = readFileSync(join(folder, "data/tls/ca"), "utf8");
   expect(first.out).toBe(`${machineFingerprint(gatherFingerprint({ caPem }))}\n`);
   expect(pinOf(caPem)).toHaveLength(64);
@@ -147,7 +154,10 @@ test("a good license is installed and in force; one that is not good here is ref
   writeFileSync(join(folder, "good.lic"), signedFile({ machine }));
   writeFileSync(join(folder, "other.lic"), signedFile({ id: "other" }));
   const early = await run("license install good.lic", undefined, host);
-  expect([early.code, early.err]).toEqual([4, expect.stringContaining("add --authority authority.pub")]);
+  expect({ code: early.code, err: early.err }).toEqual({
+    code: 4,
+    err: expect.stringContaining("add --authority authority.pub"),
+  });
   mkdirSync(join(folder, "data/license"));
   writeFileSync(join(folder, "data/license/authority.pub"), authorityText(authorityKey.publicKey));
   const other = await run("license install other.lic", undefined, host);
@@ -166,7 +176,7 @@ test("before the first start, without a data directory, status says what a serve
   const folder = tempFolder();
   writeFileSync(join(folder, "server.yaml"), "server: {data_dir: data, hostname: east-1.example.com}\n");
   const { code, out, err } = await run("license status", undefined, { workingFolder: folder });
-  expect([code, err]).toEqual([0, ""]);
+  expect({ code, err }).toEqual({ code: 0, err: "" });
   expect(out).toContain("built in: free, 100 nodes");
 });
 
@@ -184,7 +194,7 @@ test("config validate shows every problem with its line and ends with 2, a good 
   const folder = tempFolder();
   writeFileSync(join(folder, "bad.yaml"), "server: {data_dirr: x}\nspanner: {mode: both}\n");
   const bad = await run("config validate bad.yaml", undefined, { workingFolder: folder });
-  expect([bad.code, bad.out]).toEqual([2, ""]);
+  expect({ code: bad.code, out: bad.out }).toEqual({ code: 2, out: "" });
   expect(bad.err).toContain("bad.yaml:1:");
   expect(bad.err).toContain("bad.yaml:2:");
   expect(bad.err).toContain("Did you mean data_dir?");
@@ -193,7 +203,7 @@ test("config validate shows every problem with its line and ends with 2, a good 
   expect(JSON.parse(shown.err)).toMatchObject({ error: { code: "CONFIG_INVALID" } });
   writeFileSync(join(folder, "server.yaml"), "server: {hostname: east-1.example.com}\n");
   const good = await run("config validate", undefined, { workingFolder: folder });
-  expect([good.code, good.err]).toEqual([0, ""]);
+  expect({ code: good.code, err: good.err }).toEqual({ code: 0, err: "" });
 });
 
 test("config validate --strict fails on a warning", async () => {
@@ -367,7 +377,7 @@ test("PO-17 doctor names a version that no bolt may serve, why, and what agents 
   expect(out).toMatch(
     /^policy +failed +no bolt may serve version 7, so agents get version 6: a text .* config publish$/mu,
   );
-  expect([code, err]).toEqual([1, expect.stringContaining("checks failed: policy.")]);
+  expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining("checks failed: policy.") });
   const policy = { version: 8, row: null, tree: version.tree };
   const mended = await run("doctor", doctored({ policy }, [refused, { ...live, version: 8 }]), {
     workingFolder: folder,

@@ -79,7 +79,7 @@ test("logins are listed without tokens, and after a logout no other becomes the 
   expect((await run("logout -o json", undefined, host)).out).toContain("c.test");
   expect(await asked("", host)).toBe("NO_LOCAL_SERVER");
   for (const line of ["logout", "logout c.test", "logout a.test --server b.test", "logout a.test --all"]) {
-    expect([line, (await run(line, undefined, host)).code]).toEqual([line, 2]);
+    expect({ line, code: (await run(line, undefined, host)).code }).toEqual({ line, code: 2 });
   }
   await run("logout a.test", undefined, host);
   expect((await run("logins -o name", undefined, host)).out).toBe("https://b.test:8443\n");

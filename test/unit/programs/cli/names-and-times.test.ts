@@ -84,7 +84,7 @@ test("moments get their text at any depth, and spans none", async () => {
 
 test("help goes to any depth and names allowed values; status and version stand at the top", async () => {
   const { code, out } = await run("help envoys list");
-  expect([code, out]).toEqual([0, (await run("envoys list --help")).out]);
+  expect({ code, out }).toEqual({ code: 0, out: (await run("envoys list --help")).out });
   expect(out.replace(/\s+/gu, " ")).toContain("allowed: no-data, converged, degraded, failed");
   expect(out).not.toContain("how long to wait");
   expect((await run("help nonsense")).code).toBe(2);

@@ -34,7 +34,7 @@ test("a key that was never admitted is refused; with --lost it is replaced, and 
   const { dataDir, key, type } = await stopped();
   const old = key();
   const refused = await type("spanner identity --new --yes");
-  expect([refused.code, refused.out, refused.asked]).toEqual([4, "", []]);
+  expect({ code: refused.code, out: refused.out, asked: refused.asked }).toEqual({ code: 4, out: "", asked: [] });
   expect(refused.err).toMatch(
     /^KEY_STILL_GOOD: .* it is unadmitted\. .*Next: run `vigocli spanner bolt join`.* with --lost/u,
   );
@@ -85,7 +85,8 @@ test("a damaged key is replaced with --lost alone", async () => {
   const { dataDir, key, type } = await stopped();
   for (const path of [identityPath(dataDir), `${identityPath(dataDir)}.previous`]) writeFileSync(path, "spoilt");
   const refused = await type("spanner identity --new --yes");
-  expect([refused.code, refused.err.includes("remove this bolt from the spanner, then")]).toEqual([4, true]);
+  expect(refused.code).toBe(4);
+  expect(refused.err.includes("remove this bolt from the spanner, then")).toBe(true);
   const { out } = await type("spanner identity --new --lost --yes");
   expect(out).toMatch(new RegExp(`^new key: ${key()}\nold key: -\nphase: +unreadable: `, "u"));
 });
@@ -104,27 +105,29 @@ test("it is refused while a server runs, elsewhere, in standalone mode, and wher
   const lock = lockDataDir(dataDir);
   const busy = await type("spanner identity --new --lost --yes");
   lock.release();
-  expect([busy.code, busy.err.includes("DATA_DIR_BUSY"), busy.err.includes("Next: stop vigosrv, then")]).toEqual([
-    6,
-    true,
-    true,
-  ]);
+  expect(busy.code).toBe(6);
+  expect(busy.err.includes("DATA_DIR_BUSY")).toBe(true);
+  expect(busy.err.includes("Next: stop vigosrv, then")).toBe(true);
   const far = await runAt("spanner identity --new --yes", undefined, { workingFolder: folder });
-  expect([far.code, far.err.includes("run on that server's host")]).toEqual([2, true]);
+  expect(far.code).toBe(2);
+  expect(far.err.includes("run on that server's host")).toBe(true);
   writeFileSync(join(folder, "server.yaml"), "server: {data_dir: data, hostname: east-1.example.com}\n");
   expect((await type("spanner identity --new --yes")).err).toContain("NOT_IN_SPANNER_MODE");
   const yaml = "server: {data_dir: nowhere, hostname: a.example.com}\nspanner: {mode: spanner, spanner_id: prod}\n";
   const empty = tempFolder();
   writeFileSync(join(empty, "server.yaml"), yaml);
   const never = await run("spanner identity --new --yes", undefined, { workingFolder: empty });
-  expect([never.code, never.err.includes("NO_LOCAL_SERVER")]).toEqual([1, true]);
+  expect(never.code).toBe(1);
+  expect(never.err.includes("NO_LOCAL_SERVER")).toBe(true);
   expect(existsSync(join(empty, "nowhere"))).toBe(false);
 });
 
 test("the options of --new without it are bad usage", async () => {
   for (const option of ["--lost", "--dry-run", "--yes"]) {
     const { code, err, asked } = await runAt(`spanner identity ${option}`);
-    expect([code, asked, err.includes("can only be used with --new")]).toEqual([2, [], true]);
+    expect(code).toBe(2);
+    expect(asked).toEqual([]);
+    expect(err.includes("can only be used with --new")).toBe(true);
   }
 });
 

@@ -143,8 +143,8 @@ test.skipIf(!isRoot)("CL-18 what is said names who can write there, and how to u
   expect(err).toContain(`ls -ld ${folder}). If you trust them, add --config ${folder}/server.yaml`);
   // Its text can be judged, whoever wrote it.
   const validations = await run("config validate", undefined, host);
-  expect([validations.code, validations.out]).toEqual([
-    0,
-    expect.stringContaining("is used only when --config names it"),
-  ]);
+  expect({ code: validations.code, out: validations.out }).toEqual({
+    code: 0,
+    out: expect.stringContaining("is used only when --config names it"),
+  });
 });

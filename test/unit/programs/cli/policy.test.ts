@@ -38,9 +38,9 @@ test("what changes is shown and asked about, and published when it is confirmed"
   expect(done.err).toContain("changed resource motd: file /etc/motd\\u001b[2J");
   expect(done.err).toContain("Version 4 is published");
   const unsure = await runAt("config rollback 3", published(), { canConfirm: true, input: piped() });
-  expect([unsure.code, unsure.asked.length]).toEqual([2, 1]);
+  expect({ code: unsure.code, asked: unsure.asked.length }).toEqual({ code: 2, asked: 1 });
   const blind = await runAt("config publish", published());
-  expect([blind.code, blind.asked.length]).toEqual([2, 0]);
+  expect({ code: blind.code, asked: blind.asked.length }).toEqual({ code: 2, asked: 0 });
   expect(blind.err).toContain("This change goes to the whole fleet");
   const same = await runAt("config publish --yes", published({ isNew: false, changes: [], row }));
   expect(same.err).toContain("has the same content and is already live");
@@ -158,11 +158,11 @@ test("stacks are judged without a server, by themselves or beside server.yaml", 
   writeFileSync(join(stacks, "envoys.vgo"), '- match: "*"\n  crates: [motd]\n');
   writeFileSync(join(stacks, "configcrates", "motd.vgo"), "resources: [{file: /etc/motd, content: hi}]\n");
   const good = await run("config validate", undefined, { workingFolder });
-  expect([good.code, good.err]).toEqual([0, ""]);
+  expect({ code: good.code, err: good.err }).toEqual({ code: 0, err: "" });
   expect(good.out).toMatch(/server\.yaml: +valid\n.*stacks: +valid: 1 line, 1 crate\n/u);
   writeFileSync(join(stacks, "configcrates", "motd.vgo"), "resources: [{file: etc/motd, content: hi}]\n");
   const bad = await run("config validate data/stacks", undefined, { workingFolder });
-  expect([bad.code, bad.out]).toEqual([2, ""]);
+  expect({ code: bad.code, out: bad.out }).toEqual({ code: 2, out: "" });
   expect(bad.err).toContain("data/stacks/configcrates/motd.vgo:1:20 CONFIG_INVALID resources[0].file: A path begins");
   for (const file of ["envoys.vgo", "configcrates/motd.vgo"]) {
     expect(await run(`config validate data/stacks/${file}`, undefined, { workingFolder })).toMatchObject({ code: 2 });
@@ -170,7 +170,7 @@ test("stacks are judged without a server, by themselves or beside server.yaml", 
   writeFileSync(join(stacks, "configcrates", "motd.vgo"), "resources: [{file: /etc/motd, content: hi}]\n");
   expect((await run("config validate data/stacks/envoys.vgo", undefined, { workingFolder })).code).toBe(0);
   const typo = await run("config validate data/stacks/evnoys.vgo", undefined, { workingFolder });
-  expect([typo.code, typo.out]).toEqual([2, ""]);
+  expect({ code: typo.code, out: typo.out }).toEqual({ code: 2, out: "" });
   writeFileSync(join(stacks, "configcrates", "motd.vgo"), "resources: [{file: etc/motd, content: hi}]\n");
   const both = await run("config validate -o json", undefined, { workingFolder });
   expect(JSON.parse(both.out)).toMatchObject({ valid: false, problems: [{ line: 1, column: 20 }] });

@@ -46,7 +46,8 @@ test("one command licenses a server and sets spanner mode, and a second run chan
   expect((await cli("license status")).out).toMatch(/mode: +spanner[^]*own-east-1 +commercial.*in force/u);
   const before = yaml();
   expect((await cli(`${withKey} --nodes 500`)).out).toContain("500 nodes");
-  expect([yaml(), readdirSync(at("data/license"))]).toEqual([before, ["authority.pub", "own-east-1.lic"]]);
+  expect(yaml()).toEqual(before);
+  expect(readdirSync(at("data/license"))).toEqual(["authority.pub", "own-east-1.lic"]);
 });
 
 test.each([
@@ -62,7 +63,8 @@ test.each([
   const { at, cli, yaml } = await server();
   const before = yaml();
   expect(await cli(line)).toMatchObject({ code, err: expect.stringContaining(says) as string });
-  expect([yaml(), existsSync(at("data/license"))]).toEqual([before, false]);
+  expect(yaml()).toEqual(before);
+  expect(existsSync(at("data/license"))).toBe(false);
 });
 
 test("a license that was issued elsewhere is installed with its authority, which no other then replaces", async () => {
@@ -129,10 +131,8 @@ test("server.yaml keeps its link and mode, and the server's user can read what r
   chmodSync(at("real.yaml"), 0o640);
   if (process.geteuid?.() === 0) chownSync(at("data"), 1530, 1530);
   expect((await cli(withKey)).code).toBe(0);
-  expect([lstatSync(at("server.yaml")).isSymbolicLink(), statSync(at("real.yaml")).mode & 0o777]).toEqual([
-    true,
-    0o640,
-  ]);
+  expect(lstatSync(at("server.yaml")).isSymbolicLink()).toBe(true);
+  expect(statSync(at("real.yaml")).mode & 0o777).toEqual(0o640);
   for (const name of ["", "authority.pub", "own-east-1.lic"])
     expect(statSync(at(`data/license/${name}`)).uid).toBe(statSync(at("data")).uid);
 });

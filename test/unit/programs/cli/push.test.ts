@@ -52,7 +52,8 @@ test("a dry run says whom it would push", async () => {
 test("bolts that did not answer end it as partial, unknown names as failed", async () => {
   const missing = [{ bolt: "c".repeat(64), name: "west-1", why: "UNREACHABLE" }];
   const partial = await run("envoys push web1.example.com", () => pushed({ missing } as unknown as Partial<Pushed>));
-  expect([partial.code, partial.out.includes("web1.example.com")]).toEqual([3, true]);
+  expect(partial.code).toBe(3);
+  expect(partial.out.includes("web1.example.com")).toBe(true);
   expect(partial.err).toContain("west-1 (UNREACHABLE)");
   const report = { ...pushed().report, unknown: ["web9.example.com"] };
   const unknown = await run("envoys push web1.example.com web9.example.com", () => pushed({ report }));
@@ -64,7 +65,10 @@ test("bolts that did not answer end it as partial, unknown names as failed", asy
 test("a push without envoys, and one that is watched, is refused before anything is asked", async () => {
   const nobody = await run("envoys push", () => pushed());
   const watched = await run("spanner bolt push east-1 --watch", () => pushed());
-  expect([nobody.code, nobody.asked, watched.code, watched.asked]).toEqual([2, [], 2, []]);
+  expect(nobody.code).toBe(2);
+  expect(nobody.asked).toEqual([]);
+  expect(watched.code).toBe(2);
+  expect(watched.asked).toEqual([]);
 });
 
 test("a pattern given as a name points to --pattern", async () => {

@@ -147,7 +147,7 @@ test("PO-120 a job follows a successor that its clone lacks, and undoes nothing 
   expect(await site.publish(job, "--queue --dry-run")).toMatch(/^0 .*would publish nothing/su);
   expect(await site.publish(job, "--queue --force -o json")).toMatch(/^0 \{\s+"version": 4,.*"isNew": false/su);
   expect(await site.publish(site.main)).toMatch(/^0 .*already live/su);
-  expect([(await site.versions()).length, site.upToDate()]).toEqual([2, 3]);
+  expect({ versions: (await site.versions()).length, upToDate: site.upToDate() }).toEqual({ versions: 2, upToDate: 3 });
 });
 
 test("after the first minute a job waits its turn, and --now names what rides along", async () => {
@@ -214,7 +214,8 @@ test.each(["db", "web"])(
     const both = /withdraws: +version 3 "leaver" \(commit \w+\), by ann.*withdraws: +version 4 "tune"/su;
     expect(await site.cli("rollout abort --dry-run")).toMatch(both);
     const declined = await site.cli("rollout abort", {}, { canConfirm: true });
-    expect([declined[0], declined]).toEqual(["2", expect.stringMatching(both)]);
+    expect(declined[0]).toBe("2");
+    expect(declined).toEqual(expect.stringMatching(both));
     expect(await site.cli("rollout abort -o json")).toMatch(/^0 .*"withdraws".*"leaver".*"by": "ann".*"tune"/su);
     expect(await site.publish(good)).toMatch(/^7 ROLLOUT_ENDED.*withdrawn/u);
     expect(await site.publish(site.main.commit(plan("3m")))).toMatch(/^6 .*from version 3.*STACKS_BEHIND/su);

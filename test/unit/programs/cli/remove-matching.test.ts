@@ -42,12 +42,14 @@ const removedIn = (asked: readonly { verb: string; input: unknown }[]): readonly
 test("those that were silent for so long are taken out, on all pages, and no others", async () => {
   const line = "envoys remove --reachability offline --since 7d";
   const { code, out, err, asked } = await runAt(`${line} --yes`, fleet([8, 6.9, null, 30, 7, 90], 5));
-  expect([code, removedIn(asked)]).toEqual([0, [0, 3, 4]]);
+  expect(code).toBe(0);
+  expect(removedIn(asked)).toEqual([0, 3, 4]);
   expect(asked[0]).toMatchObject({ verb: "envoys", input: { reachability: "offline", source: "fanout" } });
   expect(out).toMatch(/^web-3\.east\.example\.com +east-1 +30 d +-$/mu);
   expect(err).toContain("Taken out of the fleet: 3 envoys.");
   const none = await runAt(`${line} --yes -o json`, fleet([1]));
-  expect([none.code, JSON.parse(none.out)]).toEqual([0, { envoys: [], dryRun: false, would: null }]);
+  expect(none.code).toBe(0);
+  expect(JSON.parse(none.out)).toEqual({ envoys: [], dryRun: false, would: null });
 });
 
 test("a dry run asks the server what would go, and needs no confirmation", async () => {
@@ -67,7 +69,8 @@ test("the dead bolt of unserved envoys is not missed when they are removed", asy
     return verb === "envoys" ? ({ ...answer, complete: false, bolts: [source] } as AnswerJson) : answer;
   };
   const codeOf = async (filter: string) => (await runAt(`envoys remove ${filter} --yes`, answers)).code;
-  expect([await codeOf("--unserved"), await codeOf("--failing")]).toEqual([0, 3]);
+  expect(await codeOf("--unserved")).toBe(0);
+  expect(await codeOf("--failing")).toBe(3);
 });
 
 test("CL-3 without a filter, with a name beside one, or unconfirmed nothing is asked", async () => {
@@ -81,7 +84,7 @@ test("CL-3 without a filter, with a name beside one, or unconfirmed nothing is a
   };
   for (const [line, refusal] of Object.entries(lines)) {
     const { code, err, asked } = await runAt(line, fleet([9]));
-    expect([line, code, asked]).toEqual([line, 2, []]);
+    expect({ line, code, asked }).toEqual({ line, code: 2, asked: [] });
     expect(err).toContain(refusal);
   }
 });
@@ -96,7 +99,8 @@ test("CL-3 at a terminal the question says whom it is about, and no leaves all o
     canConfirm: true,
     confirm,
   });
-  expect([code, removedIn(asked)]).toEqual([2, []]);
+  expect(code).toBe(2);
+  expect(removedIn(asked)).toEqual([]);
   expect(questions).toEqual([
     expect.stringMatching(/^Take web-0\S+, web-1\S+, web-2\S+ and 2 more out of the fleet\?/u),
   ]);
@@ -112,12 +116,14 @@ test("one refusal does not keep the others; a server that is gone ends it with w
     };
   const refused = new Refused({ code: "OWNER_UNAVAILABLE", message: "west-1 does not answer." });
   const one = await runAt("envoys remove --since 7d --yes", failing(refused));
-  expect([one.code, removedIn(one.asked)]).toEqual([5, [0, 1, 2]]);
+  expect(one.code).toBe(5);
+  expect(removedIn(one.asked)).toEqual([0, 1, 2]);
   expect(one.out).toMatch(/^web-1\S+ .* OWNER_UNAVAILABLE$/mu);
   expect(one.err).toMatch(/OWNER_UNAVAILABLE: 1 envoy of 3 could not be removed\. .*web-1\./su);
   const gone = new ClientRefused({ code: "NO_ANSWER", message: "The server does not answer." });
   const all = await runAt("envoys remove --since 7d --yes", failing(gone));
-  expect([all.code, removedIn(all.asked)]).toEqual([5, [0, 1]]);
+  expect(all.code).toBe(5);
+  expect(removedIn(all.asked)).toEqual([0, 1]);
   expect(all.out).toContain("web-0");
 });
 
@@ -131,7 +137,8 @@ test("QU-120 a moving envoy is removed once it is overdue, and those that are sk
       ? json({ type: "envoys", envoys, next: null, complete: true, vector: "", bolts: [] })
       : fleet([9, 9, null])(verb, input);
   const { code, out, err, asked } = await runAt("envoys remove --since 7d --yes -o json", answers);
-  expect([code, removedIn(asked)]).toEqual([0, [0]]);
+  expect(code).toBe(0);
+  expect(removedIn(asked)).toEqual([0]);
   expect(JSON.parse(out)).toMatchObject({ skipped: [{ why: "moving" }, { why: "last-seen-unknown" }] });
   expect(err).toMatch(/Skipped 1 envoy \(web-1.*\nSkipped 1 envoy \(web-2/u);
 });

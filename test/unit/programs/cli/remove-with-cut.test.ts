@@ -21,17 +21,18 @@ function undone(...envoys: (typeof web)[]): Answers {
 test("the second order names the removed key, the cut and the time, and its machines are shown", async () => {
   const { code, out, err, asked } = await runAt(`${line} --removals-since 2026-03-01T12:00:00Z -o json`, undone(web));
   const input = { bolt: target, cut: [row], sinceMs: Date.UTC(2026, 2, 1, 12), dryRun: false };
-  expect([code, asked.slice(2, 3)]).toEqual([0, [{ verb: "removals-undo", input }]]);
+  expect(code).toBe(0);
+  expect(asked.slice(2, 3)).toEqual([{ verb: "removals-undo", input }]);
   expect(JSON.parse(out)).toEqual({ ...removed, would: null, undoneRemovals: { count: 1, envoys: [web] } });
   expect(err).toContain("is let in again");
 });
 
 test("a dry run is one in both orders, and says who stays out", async () => {
   const { code, err, asked } = await runAt(`${line} --dry-run`, undone({ ...web, isNameTaken: true }));
-  expect([code, asked]).toMatchObject([
-    0,
-    [{ input: { dryRun: true } }, { input: { dryRun: true, sinceMs: null } }, { verb: "status" }],
-  ]);
+  expect({ code, asked }).toMatchObject({
+    code: 0,
+    asked: [{ input: { dryRun: true } }, { input: { dryRun: true, sinceMs: null } }, { verb: "status" }],
+  });
   expect(err).toContain("stays out");
   expect(err).toContain("Their machines are then no longer listed");
 });
@@ -54,7 +55,9 @@ test.each([
   "RL-4 a script sees the exit code and the fields of the removal alone if the server %s",
   async (_, answers, warns) => {
     const { code, out, err } = await runAt(`${line} -o json`, answers);
-    expect([code, JSON.parse(out), err.includes("Warning")]).toEqual([0, { ...removed, would: null }, warns]);
+    expect(code).toBe(0);
+    expect(JSON.parse(out)).toEqual({ ...removed, would: null });
+    expect(err.includes("Warning")).toEqual(warns);
   },
 );
 
@@ -101,11 +104,9 @@ test.each([
 
 test("a cut that puts this server out but leaves a member is carried out, and says so", async () => {
   const { code, err } = await runAt(line, puttingOut(1));
-  expect([code, err.includes("this server has lost its membership too"), err.includes("upgraded")]).toEqual([
-    0,
-    true,
-    false,
-  ]);
+  expect(code).toBe(0);
+  expect(err.includes("this server has lost its membership too")).toBe(true);
+  expect(err.includes("upgraded")).toBe(false);
 });
 
 test("a list of runs does not call the removed bolt silent", async () => {
@@ -137,13 +138,13 @@ test("a removal says what stays valid, and what to do about bolts that did not a
 
 test("a time in the future is warned of, and the exit code stays", async () => {
   const future = await runAt(`${line} --removals-since 2099-01-01T00:00:00Z`, undone());
-  expect([future.code, future.err]).toEqual([0, expect.stringContaining("is in the future")]);
+  expect({ code: future.code, err: future.err }).toEqual({ code: 0, err: expect.stringContaining("is in the future") });
   expect((await runAt(`${line} --removals-since 1970-01-01`, undone())).err).not.toContain("future");
 });
 
 test("a shortened cut is refused with the way to the full id", async () => {
   const { code, err, asked } = await runAt("spanner bolt remove west-1 --cut a20ff0d684 --yes", undone());
-  expect([code, asked]).toEqual([2, []]);
+  expect({ code, asked }).toEqual({ code: 2, asked: [] });
   expect(err).toMatch(/^REQUEST_INVALID: .*audit export \| grep -o 'a20ff0d684/u);
 });
 

@@ -88,7 +88,10 @@ function waitFor(...statuses: (RolloutStatus | "away")[]): Promise<Run> {
 
 test("--wait outlasts a restart of its server, and ends with 0 only for its own finished rollout", async () => {
   const finished = await waitFor(running, "away", running, { ...running, state: "finished" });
-  expect([finished.code, finished.asked[0]?.input]).toMatchObject([0, { staging: "staged" }]);
+  expect({ code: finished.code, input: finished.asked[0]?.input }).toMatchObject({
+    code: 0,
+    input: { staging: "staged" },
+  });
   expect(finished.err.match(/Wave 2 of 3: 38 of 412 applied, 30 healthy so far \(the bake takes \d/gu)).toHaveLength(1);
   const halted = await waitFor(running, haltedRollout);
   expect(`${halted.code} ${halted.err}`).toMatch(/^7 .*ssl_sesion_cache.*ROLLOUT_HALTED.*rollout abort/su);
@@ -110,7 +113,9 @@ test("the check fails at a halt without quoting a machine, and warns of a bolt t
   const [halt, hold, calm] = [haltedRollout, { ...running, heldBy: ["west-1"] }, running].flatMap((rollout) =>
     rolloutFindings(statusReport({ rollout })),
   );
-  expect([halt?.result, hold?.result, calm?.result]).toEqual(["failed", "warning", "ok"]);
+  expect(halt?.result).toBe("failed");
+  expect(hold?.result).toBe("warning");
+  expect(calm?.result).toBe("ok");
   expect(halt?.says).toBe("version 12 is halted in wave 2 of 3: web7.west.example.com and 1 more failed");
   expect(hold?.next).toContain("vigocli rollout skip west-1");
 });
@@ -263,7 +268,8 @@ test("a rollback, which would reach all machines at once, does not take --staged
   expect(await runAt("config rollback 3 --staged --yes")).toMatchObject({ code: 2, asked: [] });
   const isTaken = (staging: string): boolean =>
     verbs["config-rollback"].input.safeParse({ version: "3", staging }).success;
-  expect([isTaken("staged"), isTaken("now")]).toEqual([false, true]);
+  expect(isTaken("staged")).toBe(false);
+  expect(isTaken("now")).toBe(true);
 });
 
 test.each([0, 1])("a finished rollout says so if it left out frozen machines (%i)", async (paused) => {

@@ -90,7 +90,7 @@ test("an existing recovery file is refused before anything is founded, and a ref
     expect(again.err).toMatch(new RegExp(`^FILE_EXISTS.*${says}`, "u"));
   }
   const nowhere = await runAt("spanner init --recovery-out none/r.key", founding, { workingFolder: folder });
-  expect([nowhere.code, nowhere.asked]).toEqual([2, []]);
+  expect({ code: nowhere.code, asked: nowhere.asked }).toEqual({ code: 2, asked: [] });
   expect(nowhere.err).toContain("FILE_MISSING: The folder of this file does not exist.");
   const refusal = { code: "ALREADY_MEMBER", message: "This server is a member." } as const;
   const refused: Answers = () => json({ type: "refused", refusal, row: null });
@@ -121,7 +121,7 @@ const left: Answers = () => json({ type: "left", row: genesis, dryRun: false });
 test("CL-3 without a terminal and without --yes leave, remove and revoke are refused unasked", async () => {
   for (const line of ["spanner leave", "spanner bolt remove west-1", "spanner invite revoke 4f2a"]) {
     const { code, err, asked, out } = await runAt(line, left);
-    expect([code, asked, out]).toEqual([2, [], ""]);
+    expect({ code, asked, out }).toEqual({ code: 2, asked: [], out: "" });
     expect(err).toContain("CONFIRMATION_NEEDED");
   }
 });
@@ -138,7 +138,7 @@ test("CL-3 with --yes it is done, on a terminal it is asked, and a no changes no
   });
   expect((await runAt("spanner leave", left, asking(true))).code).toBe(0);
   const no = await runAt("spanner leave", left, asking(false));
-  expect([no.code, no.asked]).toEqual([2, []]);
+  expect({ code: no.code, asked: no.asked }).toEqual({ code: 2, asked: [] });
   expect(questions).toHaveLength(2);
 });
 
@@ -161,7 +161,7 @@ test("CL-3 a removal takes cuts and the recovery key from a file that only its o
   writeFileSync(join(folder, "r.key"), `${seed}\n`, { mode: 0o600 });
   const line = `spanner bolt remove west-1 --yes --cut ${genesis.toUpperCase()} --recovery-key-file`;
   const open = await runAt(`${line} open.key`, answers, { workingFolder: folder });
-  expect([open.code, open.asked]).toEqual([4, []]);
+  expect({ code: open.code, asked: open.asked }).toEqual({ code: 4, asked: [] });
   expect(open.err).toContain("SECRET_MODE");
   const { asked, out } = await runAt(`${line} r.key --dry-run`, answers, { workingFolder: folder });
   expect(asked[0]?.input).toEqual({
@@ -175,7 +175,7 @@ test("CL-3 a removal takes cuts and the recovery key from a file that only its o
 
 test("leaving with half a successor is bad usage", async () => {
   const { code, err, asked } = await runAt(`spanner leave --successor ${west}`, left);
-  expect([code, asked]).toEqual([2, []]);
+  expect({ code, asked }).toEqual({ code: 2, asked: [] });
   expect(err).toContain("--successor and --consent must be used together");
   const json = await runAt(`spanner leave --yes --successor ${west} --consent ${"ab".repeat(64)}`, left);
   expect(json.asked[0]?.input).toMatchObject({ successor: { key: west, consent: "ab".repeat(64) } });
@@ -192,7 +192,7 @@ const minted: Answers = () => ({
 
 test("an invite is its text on stdout and nothing else there", async () => {
   const { out, err, asked, code } = await runAt("spanner bolt invite --ttl 2h", minted);
-  expect([code, out]).toEqual([0, "vigo1-abc\n"]);
+  expect({ code, out }).toEqual({ code: 0, out: "vigo1-abc\n" });
   expect(err).not.toContain("vigo1-abc");
   expect(asked[0]?.input).toEqual({ ttl: "2h", bound: null, dryRun: false });
 });
@@ -237,14 +237,14 @@ test("T24 an invite on stdin or in a file that does not end is refused, and no m
     }
   }
   const { code, err, out, asked } = await runAt("spanner bolt join --code-file -", joined, { input: endless() });
-  expect([code, out, asked, read]).toEqual([2, "", [], 65]);
+  expect({ code, out, asked, read }).toEqual({ code: 2, out: "", asked: [], read: 65 });
   expect(err).toMatch(/^INPUT_TOO_LARGE: The input on stdin exceeds the limit of 65536 bytes\. Next: /u);
   const json = await runAt("spanner bolt join --code-file -", joined, { input: piped("x".repeat(65_536)) });
   expect(json.code).toBe(0);
   const folder = tempFolder();
   writeFileSync(join(folder, "i.txt"), "x".repeat(65_537));
   const file = await runAt("spanner bolt join --code-file i.txt", joined, { workingFolder: folder });
-  expect([file.code, file.asked]).toEqual([2, []]);
+  expect({ code: file.code, asked: file.asked }).toEqual({ code: 2, asked: [] });
   expect(file.err).toContain("FILE_TOO_LARGE");
 });
 
@@ -323,7 +323,7 @@ test("CL-2 refusals go to stderr with code, value and next, or as JSON, and deci
   } as const;
   const answers: Answers = () => json({ type: "refused", refusal, row: null });
   const text = await runAt("spanner bolt show n", answers);
-  expect([text.code, text.out]).toEqual([2, ""]);
+  expect({ code: text.code, out: text.out }).toEqual({ code: 2, out: "" });
   expect(text.err).toBe('BOLT_UNKNOWN: No such bolt. Value: "n\\u001b[2J". Next: vigocli spanner bolt list\n');
   const shown = await runAt("spanner bolt show n -o json", answers);
   expect(JSON.parse(shown.err)).toEqual({ error: refusal });
@@ -346,7 +346,7 @@ test("CL-2 usage errors are refusals with exit 2, and name the help to read", as
     "--timeout 30 spanner status",
   ]) {
     const { code, err, out } = await runAt(line);
-    expect([code, out]).toEqual([2, ""]);
+    expect({ code, out }).toEqual({ code: 2, out: "" });
     expect(err).toMatch(/^BAD_USAGE: .* Next: /u);
   }
   const { err } = await runAt("spanner bogus -o json");
@@ -361,7 +361,10 @@ test("an input that the server refuses names the help of the command that was ty
   const refusal = { code: "REQUEST_INVALID", message: "ttl: This duration is too short; allowed: 1m to 30d." } as const;
   const answers: Answers = () => ({ answer: "refused", refusal: { ...refusal, next: apiDescription }, row: null });
   const { code, err } = await runAt("spanner bolt invite --ttl 5s", answers);
-  expect([code, err]).toEqual([2, `REQUEST_INVALID: ${refusal.message} Next: vigocli spanner bolt invite --help\n`]);
+  expect({ code, err }).toEqual({
+    code: 2,
+    err: `REQUEST_INVALID: ${refusal.message} Next: vigocli spanner bolt invite --help\n`,
+  });
 });
 
 test("CL-2 --quiet leaves out remarks, never errors", async () => {
@@ -371,7 +374,7 @@ test("CL-2 --quiet leaves out remarks, never errors", async () => {
 
 test.each(["drain", "spanner drain", "envoys drain"])("%s names the group that has the command", async (line) => {
   const { code, err } = await runAt(`${line} west-1`);
-  expect([code, err]).toEqual([2, expect.stringContaining("Next: vigocli spanner bolt drain --help")]);
+  expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining("Next: vigocli spanner bolt drain --help") });
 });
 
 test("an empty list says so on stderr", async () => {

@@ -61,7 +61,7 @@ test("a pull makes the same policy, keeps what gives way, and does all or nothin
   await expect(fillStacks(ours, policy, reader, false)).rejects.toThrow("STACKS_UNSAFE");
   rmSync(join(ours, "files"));
   const { written, removed, keptIn } = await fillStacks(ours, policy, reader, false);
-  expect([written, removed]).toEqual([["configcrates/a.vgo", "files/a"], ["configcrates/b.vgo"]]);
+  expect({ written, removed }).toEqual({ written: ["configcrates/a.vgo", "files/a"], removed: ["configcrates/b.vgo"] });
   expect(readOwnStacks(ours).policy).toEqual(policy);
   expect(readFileSync(join(keptIn ?? "", "configcrates/a.vgo"), "utf8")).toBe("mine");
   expect(readdirSync(join(ours, ".git"))).toEqual(["HEAD"]);

@@ -15,7 +15,7 @@ import {
 
 test("status shows every bolt with key, marks, age, path and envoys below the state of this one", async () => {
   const { code, out, err } = await runAt("spanner status", () => statusAnswer());
-  expect([code, err]).toEqual([0, ""]);
+  expect({ code, err }).toEqual({ code: 0, err: "" });
   expect(out).toMatch(/^server: +east-1 \(eaeaeaeaea\)\nkey: +(ea){32}\nmode: +spanner\nphase: +member\n/u);
   expect(out).toContain("alexander4-prod (genesis 9e9e9e9e9e)");
   expect(out).toContain("(checksum of the list: 0123456789abcdef0123456789abcdef");
@@ -167,7 +167,7 @@ function verified(equal: boolean, missing: string | null): AnswerJson {
 
 test("verify ends with 0 when equal, 1 naming the first differing row, 3 when a bolt did not answer", async () => {
   const equal = await runAt("spanner status --verify", () => verified(true, null));
-  expect([equal.code, equal.err]).toEqual([0, "The member lists of all bolts are equal.\n"]);
+  expect({ code: equal.code, err: equal.err }).toEqual({ code: 0, err: "The member lists of all bolts are equal.\n" });
   const differing = await runAt("spanner status --verify", () => verified(false, null));
   expect(differing.code).toBe(1);
   expect(differing.err).toContain(genesis);
@@ -236,7 +236,7 @@ test("evidence is listed with its time and the bolt it is about, of all or of on
   const none = await runAt("spanner evidence", (verb) =>
     verb === "evidence" ? json({ type: "evidence", evidence: [] }) : statusAnswer(),
   );
-  expect([none.code, none.out, none.err]).toEqual([0, "", "No security events.\n"]);
+  expect({ code: none.code, out: none.out, err: none.err }).toEqual({ code: 0, out: "", err: "No security events.\n" });
 });
 
 test("counts that are not known are no zeros", async () => {
@@ -249,5 +249,5 @@ test("a bolt that is no member any more is said to be none", async () => {
   const { code, err } = await runAt("spanner bolt show west-1", () =>
     json({ type: "bolt", status: { ...statusReport(), bolts: [] }, bolt: west }),
   );
-  expect([code, err]).toEqual([2, expect.stringMatching(/^BOLT_UNKNOWN: This bolt is not a member/u)]);
+  expect({ code, err }).toEqual({ code: 2, err: expect.stringMatching(/^BOLT_UNKNOWN: This bolt is not a member/u) });
 });

@@ -84,7 +84,7 @@ test("what only looks is looked at again until interrupted, and shown once while
     const isLocal = (await runAt(line, answers, { workingFolder })).err.includes("works on a server's own files");
     const runIt = isLocal ? run : runAt;
     const watched = await runIt(`${line} --watch`, answers, { workingFolder, pause });
-    expect([line, watched.code, pauses]).toEqual([line, 0, 3]);
+    expect({ line, code: watched.code, pauses }).toEqual({ line, code: 0, pauses: 3 });
     // Nobody sees remarks while watching, so what they need is not asked for.
     const once = await runIt(`${line} --quiet`, answers, { workingFolder });
     expect(watched.asked).toHaveLength(3 * once.asked.length);
@@ -96,7 +96,7 @@ test("what only looks is looked at again until interrupted, and shown once while
 test("CL-13 on every other command --watch is refused before anything is asked", async () => {
   for (const line of [...deeds, "spanner identity --new --yes"]) {
     const { code, asked, err, out } = await runAt(`${line} --watch`, answers, { workingFolder: folderHere() });
-    expect([line, code, asked, out]).toEqual([line, 2, [], ""]);
+    expect({ line, code, asked, out }).toEqual({ line, code: 2, asked: [], out: "" });
     expect(err).toMatch(/^BAD_USAGE: --watch is for commands that only read\. .*Next: vigocli .*--help$/mu);
   }
 });
@@ -110,7 +110,7 @@ test("a server that goes away and comes back is told once each, and its answer i
   const { code, out, err } = await runAt("spanner bolt list --watch -o name", away, {
     pause: async () => ++round < 5,
   });
-  expect([code, out, err]).toEqual([0, "west-1\n\nwest-1\n", "UNREACHABLE: It is down.\n"]);
+  expect({ code, out, err }).toEqual({ code: 0, out: "west-1\n\nwest-1\n", err: "UNREACHABLE: It is down.\n" });
 });
 
 test("on a terminal the remark is part of what is redrawn", async () => {
@@ -118,7 +118,7 @@ test("on a terminal the remark is part of what is redrawn", async () => {
   const views: Answers = () => json({ type: "all-views", views: [silent], names: {}, complete: false });
   const host = { outIsTerminal: true, pause: async () => false };
   const { code, out, err } = await runAt("spanner status --all-views --watch --color never", views, host);
-  expect([code, err]).toEqual([0, ""]);
+  expect({ code, err }).toEqual({ code: 0, err: "" });
   expect(out).toContain("ANSWERS_MISSING");
 });
 
@@ -139,7 +139,7 @@ test("sorting or filtering one thing is refused before anything is asked", async
   for (const line of single) {
     for (const option of ["--sort-by name", "--filter name=x"]) {
       const { code, asked, err, out } = await runAt(`${line} ${option}`, answers);
-      expect([line, code, asked, out]).toEqual([line, 2, [], ""]);
+      expect({ line, code, asked, out }).toEqual({ line, code: 2, asked: [], out: "" });
       expect(err).toContain("no rows to sort or filter");
     }
   }

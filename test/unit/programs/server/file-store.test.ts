@@ -54,7 +54,8 @@ test("disk and memory answer alike, and only whole files outlast a restart", asy
   ];
   for (const operation of operations) expect(await perform(operation)).toEqual(memory.perform(operation));
   const whole = [empty.source.digest, far.source.digest].sort();
-  expect([new FileStore(dataDir).saved, readdirSync(fileStoreFolder(dataDir)).sort()]).toEqual([whole, whole]);
+  expect(new FileStore(dataDir).saved).toEqual(whole);
+  expect(readdirSync(fileStoreFolder(dataDir)).sort()).toEqual(whole);
 });
 
 test("PO-9 a damaged file is given to nobody, and an import brings it back unless it has changed", async () => {

@@ -114,7 +114,10 @@ test("a restart neither repeats the event nor ends it before all bolts are heard
   expect(events).toEqual([]);
   const later = journal(unended());
   later.see(0, {});
-  expect([later.events, later.unended()]).toEqual([["check-ok convergence is ok again"], []]);
+  expect({ events: later.events, unended: later.unended() }).toEqual({
+    events: ["check-ok convergence is ok again"],
+    unended: [],
+  });
 });
 
 test.each([

@@ -222,7 +222,11 @@ test("SY-8 a running server renews its certificate and its own CA under their ke
   for (const pem of [tls.certPem, tls.caPem]) {
     clock.ms = endOf(pem) - dayMs;
     active = await renewTls(options, active, clock.ms);
-    expect([problems(), active.tls.pin, active.tls.caPin]).toEqual([[], tls.pin, tls.caPin]);
+    expect({ problems: problems(), pin: active.tls.pin, caPin: active.tls.caPin }).toEqual({
+      problems: [],
+      pin: tls.pin,
+      caPin: tls.caPin,
+    });
   }
 });
 
@@ -249,7 +253,8 @@ test("a drain is forgotten after an hour, restarts between or not, or when the d
   clock.ms += 3_600_000;
   const restarted = await start();
   expect(problems(beside(drained), restarted)).toEqual(forgotten);
-  expect([problems({}, restarted), problems(beside(drained), restarted)]).toEqual([[], []]);
+  expect(problems({}, restarted)).toEqual([]);
+  expect(problems(beside(drained), restarted)).toEqual([]);
 });
 
 test("the clock that differs from most is named, also when it is this server's", async () => {
@@ -264,7 +269,10 @@ test("refused patterns stay an error until claimed, and are found while the serv
   expect(problems()).toEqual(
     like(/^patterns failed: .*of west-1 both match "db.west.example.com".*Still in use: \*.east/u),
   );
-  expect([lines, monitor.standingPatterns()]).toEqual([like(/ error /u), own.patterns]);
+  expect({ lines, standingPatterns: monitor.standingPatterns() }).toEqual({
+    lines: like(/ error /u),
+    standingPatterns: own.patterns,
+  });
   await monitor.settled();
   const validate = (): ReturnType<typeof run> => run("config validate", undefined, { workingFolder: folder });
   expect((await validate()).err).toMatch(/^server.yaml:5:14 PATTERN_OVERLAP .*route explain db.west.example.com/mu);
@@ -330,7 +338,7 @@ test("AC-2 the event of a failed check, which viewers read, does not quote the p
   const details: string[] = [];
   const log = new FindingLog(logs.of("bolt"), (_verb, detail) => details.push(detail));
   log.follow([{ check: "policy", result: "failed", title: "A file is missing", says: "files/payroll", next: "" }], 0);
-  expect([details, lines]).toEqual([["A file is missing"], like(/payroll/u)]);
+  expect({ details, lines }).toEqual({ details: ["A file is missing"], lines: like(/payroll/u) });
 });
 
 test("an orphan is told how to come back, and its peer is not sent to the network", async () => {

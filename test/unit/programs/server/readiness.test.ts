@@ -9,5 +9,6 @@ test("a server is ready while its disk takes writes, one by itself once it has f
   expect(readinessOf("full", { mode: "spanner", rows: 9 }).why).toContain("the disk failed: full");
   const ready = (commitWaitMs: number): boolean =>
     readinessOf(null, { mode: "spanner", rows: 9 }, { commitWaitMs }).ready;
-  expect([ready(9_000), ready(11_000)]).toEqual([true, false]);
+  expect(ready(9_000)).toBe(true);
+  expect(ready(11_000)).toBe(false);
 });

@@ -15,7 +15,8 @@ test("files of any size and name come out of tar as they went in, and equal file
   ];
   const folder = tempFolder();
   const done = spawnSync("tar", ["-xf", "-", "-C", folder], { input: tarOf(files) });
-  expect([done.status, String(done.stderr)]).toEqual([0, ""]);
+  expect(done.status).toBe(0);
+  expect(String(done.stderr)).toBe("");
   for (const { name, bytes } of files) expect(new Uint8Array(readFileSync(join(folder, name)))).toEqual(bytes);
   expect(tarOf(files)).toEqual(tarOf(files));
   expect(() => tarOf([{ name: "x".repeat(300), bytes: new Uint8Array(0) }])).toThrow("no tar takes");

@@ -33,7 +33,8 @@ test.each([
 test("faults of links are refused on loopback alone", () => {
   const lines = ["network: {latency: 50ms..60ms}", ...two, "- {at: 1s, fault: isolate, bolts: b1}"];
   expect(problemsOf(lines, "loopback")).toEqual([expect.stringMatching(/^2:.*netns/u), expect.stringMatching(/^6:/u)]);
-  expect([problemsOf(lines, "netns"), problemsOf(lines)]).toEqual([[], []]);
+  expect(problemsOf(lines, "netns")).toEqual([]);
+  expect(problemsOf(lines)).toEqual([]);
 });
 
 test("actions keep their order however long each takes, and lost time is not made up for", async () => {
@@ -59,13 +60,14 @@ test("work is waited for without the scenario's time passing, and its failure en
   const schedule = new Schedule(new AbortController().signal);
   schedule.begin(schedule.pause(30).then(() => Promise.reject(new Error("broken"))));
   await schedule.finishWork(Infinity);
-  expect([schedule.isBusy, schedule.nowUs]).toEqual([false, 0]);
+  expect({ isBusy: schedule.isBusy, nowUs: schedule.nowUs }).toEqual({ isBusy: false, nowUs: 0 });
   await expect(schedule.advance(1)).rejects.toThrow("broken");
 });
 
 test("the winner of a race is not compared, and what all seeds agree on is", () => {
   const { finalState } = rehearse(shippedScenario("admission/two-holders-one-minter.yaml"), 1);
-  expect([finalState.get("the phase of b1"), finalState.has("the members on b1")]).toEqual(["member", false]);
+  expect(finalState.get("the phase of b1")).toBe("member");
+  expect(finalState.has("the members on b1")).toBe(false);
   const real = new Map([...finalState, ["the phase of b1", "down"], ["the members on b1", "whoever"]]);
   expect(differences(finalState, real)).toEqual(["the phase of b1: down; in the simulator: member"]);
 });

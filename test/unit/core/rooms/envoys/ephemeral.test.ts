@@ -61,7 +61,8 @@ function machineOf(key: string, token: SignedEnrollmentToken) {
 
 function served(bolt: HarnessBolt, key: string, token: SignedEnrollmentToken): ReturnType<typeof machineOf> {
   const machine = machineOf(key, token);
-  expect([said(machine.enroll(bolt)), machine.checkIn(bolt)]).toEqual(["enrolled", "same"]);
+  expect(said(machine.enroll(bolt))).toBe("enrolled");
+  expect(machine.checkIn(bolt)).toBe("same");
   return machine;
 }
 
@@ -126,7 +127,8 @@ test("EP-103 only an ephemeral machine is forgotten, its time begins anew at a s
   harness.run(8_000);
   expect(recordsAt(first)).toBe(3);
   harness.run(4_000);
-  expect([recordsAt(first), first.machine.license().counted]).toEqual([1, 1]);
+  expect(recordsAt(first)).toBe(1);
+  expect(first.machine.license().counted).toBe(1);
   expect(first.notes.filter(({ what }) => what === "envoy-forgotten")).toHaveLength(2);
   expect(machine.checkIn(first)).toBe("same");
 });
@@ -152,23 +154,20 @@ test("EP-104 a ban at any bolt keeps out a forgotten machine, or all of a token,
   const b = served(first, "b", token);
   const other = served(first, "c", tokenFor(first, "b0-{id}.web"));
   harness.run(12_000);
-  expect([recordsAt(first), ban("b0-{id}.web"), ban("b0-db"), ban(a.name)]).toEqual([
-    0,
-    "PATTERN_INVALID",
-    "PATTERN_INVALID",
-    "banned",
-  ]);
-  expect([a.checkIn(first), said(a.enroll(first)), b.checkIn(first)]).toEqual([
-    "ENVOY_REMOVED",
-    "ENVOY_REMOVED",
-    "same",
-  ]);
+  expect(recordsAt(first)).toBe(0);
+  expect(ban("b0-{id}.web")).toBe("PATTERN_INVALID");
+  expect(ban("b0-db")).toBe("PATTERN_INVALID");
+  expect(ban(a.name)).toBe("banned");
+  expect(a.checkIn(first)).toBe("ENVOY_REMOVED");
+  expect(said(a.enroll(first))).toBe("ENVOY_REMOVED");
+  expect(b.checkIn(first)).toBe("same");
   ban(token.message.pattern);
   harness.run(20);
   expect(recordsAt(first)).toBe(0);
   first.restart();
   harness.run(100);
-  expect([b.checkIn(first), other.checkIn(first)]).toEqual(["ENVOY_REMOVED", "same"]);
+  expect(b.checkIn(first)).toBe("ENVOY_REMOVED");
+  expect(other.checkIn(first)).toBe("same");
 });
 
 test("EP-104 a bolt that cannot delete a banned machine does not serve it", () => {
@@ -176,7 +175,8 @@ test("EP-104 a bolt that cannot delete a banned machine does not serve it", () =
   const machine = served(first, "a", token);
   first.breakDisk("full");
   second.execute({ type: "envoy-ban", name: machine.name, dryRun: false });
-  expect([recordsAt(first), machine.checkIn(first)]).toEqual([1, "ENVOY_REMOVED"]);
+  expect(recordsAt(first)).toBe(1);
+  expect(machine.checkIn(first)).toBe("ENVOY_REMOVED");
 });
 
 test("a machine that has signed off and is still on record alarms no bolt", () => {
@@ -194,11 +194,9 @@ test("a removed machine keeps its tombstone, and its token does not let it in ag
   const machine = served(first, "a", token);
   first.execute({ type: "take-out", envoy: machine.name, kind: "remove", dryRun: false });
   harness.run(12_000);
-  expect([recordsAt(first), machine.checkIn(first), said(machine.enroll(first))]).toEqual([
-    1,
-    "ENVOY_REMOVED",
-    "ENVOY_REMOVED",
-  ]);
+  expect(recordsAt(first)).toBe(1);
+  expect(machine.checkIn(first)).toBe("ENVOY_REMOVED");
+  expect(said(machine.enroll(first))).toBe("ENVOY_REMOVED");
 });
 
 test("the machines of a dead bolt give up their seats, and a restart does not bring them back", () => {
@@ -235,6 +233,7 @@ test.each([
     return ephemeralFindings(first.machine.checkInputs().ephemeral)[0]?.result;
   };
   if (leave) for (const machine of machines.slice(0, gone)) machine.checkIn(first, { isLeaving: true });
-  expect([resultWith(machines.slice(gone), 25), recordsAt(first)]).toEqual([result, all - gone]);
+  expect(resultWith(machines.slice(gone), 25)).toEqual(result);
+  expect(recordsAt(first)).toEqual(all - gone);
   expect(resultWith(machines, 2)).toBe("ok");
 });

@@ -35,7 +35,7 @@ test("local counts own envoys, aggregate all that are known, those of a silent b
   ];
   const verdict = playLines(story);
   const { counted, bolts, mode } = licenseOf(verdict, "b2");
-  expect([mode, counted]).toEqual(["aggregate", 7]);
+  expect({ mode, counted }).toEqual({ mode: "aggregate", counted: 7 });
   expect(bolts.map(({ name, weighed }) => [name, weighed])).toEqual([
     ["b2", 4],
     ["b1", 3],

@@ -70,5 +70,6 @@ test("T24 while a disk keeps too many waiting, who is served is served on and ot
   harness.run(31_000);
   expect(bolt.machine.image().rooms.envoys.writing.length).toBeGreaterThan(envoysLimits.writing);
   expect(asking("late")).toMatchObject([{ type: "wait", refusal: { code: "BUSY" } }]);
-  expect([asking("served"), early]).toMatchObject([[{ type: "same" }], []]);
+  expect(asking("served")).toMatchObject([{ type: "same" }]);
+  expect(early).toMatchObject([]);
 });

@@ -80,7 +80,8 @@ test("PL-18 PL-21 whom others took before a disk was put back takes no seat ther
   ]);
   expect(verdict.violations).toEqual([]);
   const { ledger } = required(verdict.run.bolt("b2").bolt(), "it is up");
-  expect([ledger.enrolling(), ledger.holderOf("web1.b2.example.com" as never)]).toEqual([0, undefined]);
+  expect(ledger.enrolling()).toBe(0);
+  expect(ledger.holderOf("web1.b2.example.com" as never)).toBe(undefined);
 });
 
 test("a machine that was replaced while its bolt was away comes in there with the token it had", () => {
@@ -98,7 +99,8 @@ test("a machine that was replaced while its bolt was away comes in there with th
   const { enrollment } = required(world.envoys[0], "it");
   const installedAnew = world.addEnvoy(enrollment, verdict.run.bolt("b1"));
   advance(verdict, 60);
-  expect([installedAnew.refusal, serversOf(verdict, installedAnew)]).toEqual([null, ["b2"]]);
+  expect(installedAnew.refusal).toBe(null);
+  expect(serversOf(verdict, installedAnew)).toEqual(["b2"]);
 });
 
 test("EN-3 PL-10 who asks for its place anew while its bolt is away waits for it, wherever routing leads", () => {
@@ -113,7 +115,7 @@ test("EN-3 PL-10 who asks for its place anew while its bolt is away waits for it
   const envoy = required(verdict.run.world.envoys[0], "it");
   startWith(envoy);
   advance(verdict, 60);
-  expect([envoy.saved, envoy.refusal]).toEqual([null, "OWNER_UNAVAILABLE"]);
+  expect({ saved: envoy.saved, refusal: envoy.refusal }).toEqual({ saved: null, refusal: "OWNER_UNAVAILABLE" });
   verdict.run.bolt("b2").start();
   advance(verdict, 120);
   expect(serversOf(verdict, envoy)).toEqual(["b2"]);
@@ -139,7 +141,8 @@ test("PL-19 who was let in again while all who remember its removal were away st
   for (const name of ["b1", "b2"]) verdict.run.bolt(name).start();
   advance(verdict, 60);
   fenceAndReturn(verdict, envoy);
-  expect([envoy.saved?.isRemoved, serversOf(verdict, envoy)]).toEqual([false, ["b3"]]);
+  expect(envoy.saved?.isRemoved).toBe(false);
+  expect(serversOf(verdict, envoy)).toEqual(["b3"]);
 });
 
 test("PL-19 who is let in again and again while some are away always begins above what they remember", () => {

@@ -207,7 +207,8 @@ test("PL-26 PL-18 a bolt whose removal is undone hears of it, and counts those a
   const verdict = playLines([...story, "settle: 60s"]);
   expect(verdict.violations).toEqual([]);
   expect(verdict.run.bolt("b3").status()?.phase).toBe("member");
-  expect([heldAt(verdict, "b1"), heldAt(verdict, "b3")]).toEqual([9, 1]);
+  expect(heldAt(verdict, "b1")).toBe(9);
+  expect(heldAt(verdict, "b3")).toBe(1);
   const before = playLines([...story.slice(0, -1), "settle: 60s"]);
   expect(before.run.bolt("b3").status()?.phase).toBe("removed");
 });
@@ -221,5 +222,6 @@ test("PL-18 a bolt put back to before its drain sees others tell of its envoys, 
     "settle: 60s",
   ]);
   expect(verdict.violations).toEqual([]);
-  expect([heldAt(verdict, "b1"), heldAt(verdict, "b2")]).toEqual([0, 10]);
+  expect(heldAt(verdict, "b1")).toBe(0);
+  expect(heldAt(verdict, "b2")).toBe(10);
 });

@@ -50,9 +50,11 @@ test("GS-14 T12 two clones and a witness: all three show it, and it goes when th
     east.receiveBeacon(beacon);
     harness.run(1_000);
   }
-  expect([isMarked(west, east), isMarked(east, east)]).toEqual([true, true]);
+  expect(isMarked(west, east)).toBe(true);
+  expect(isMarked(east, east)).toBe(true);
   harness.run(70_000);
-  expect([isMarked(west, east), isMarked(east, east)]).toEqual([false, false]);
+  expect(isMarked(west, east)).toBe(false);
+  expect(isMarked(east, east)).toBe(false);
 });
 
 test("GS-14 two different beacons under one number are proof at once", () => {

@@ -265,7 +265,8 @@ test.each([true, false])("pages give each entry once although a clock went back 
     page = list(west, { isForward, limit: 2, cursor: page.next });
     seen.push(...page.entries);
   }
-  expect([seen.length, new Set(seen.map(({ bolt, seq }) => `${bolt} ${seq}`)).size]).toEqual([21, 21]);
+  expect(seen.length).toBe(21);
+  expect(new Set(seen.map(({ bolt, seq }) => `${bolt} ${seq}`)).size).toBe(21);
   note(west, 1);
   expect(list(east, { cursor: page.follow }).entries).toHaveLength(1);
   expect(() => list(east, { cursor: "f.nonsense" })).toThrow("CURSOR_INVALID");
@@ -360,7 +361,8 @@ test("JO-102 after a restore only the lost entries are superseded, and later one
   harness.run(1_000);
   remove(harness, east, west);
   const superseded = list(east).entries.filter((entry) => entry.superseded);
-  expect([hashesAt(east, west).length, superseded.map((entry) => entry.seq)]).toEqual([9, [seq + 1, seq + 2]]);
+  expect(hashesAt(east, west).length).toBe(9);
+  expect(superseded.map((entry) => entry.seq)).toEqual([seq + 1, seq + 2]);
 });
 
 test("JO-103 a bolt that leaves hands on its journal, with that order, and the one that it keeps of a removed bolt", () => {

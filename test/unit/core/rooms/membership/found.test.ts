@@ -71,7 +71,8 @@ test("a standalone server is alone in a roster of its own, found again after a r
   const lone = harness.bolt("lone", { mode: "standalone" });
   harness.settle();
   expect(isStandalone(lone.roster.view())).toBe(true);
-  expect([lone.phase, lone.machine.image().world.phase]).toEqual(["standalone", "member"]);
+  expect(lone.phase).toBe("standalone");
+  expect(lone.machine.image().world.phase).toBe("member");
   expect(lone.roster.routing().route("any.host" as Hostname)?.owner.bolt).toBe(lone.id);
   lone.restart();
   harness.settle();
@@ -85,12 +86,12 @@ test("GR-3 in spanner mode its roster counts as none, until what it founds takes
   const before = east.roster.view().genesis;
   east.config = { ...east.config, mode: "spanner" };
   east.restart();
-  expect([east.phase, east.roster.view().genesis]).toEqual(["unadmitted", before]);
+  expect({ phase: east.phase, genesis: east.roster.view().genesis }).toEqual({ phase: "unadmitted", genesis: before });
   east.breakDisk("full");
   expect(codeOf(east.execute(init))).toBe("STORAGE_READONLY");
   east.disk.fault = "none";
   east.restart();
-  expect([east.phase, east.roster.view().genesis]).toEqual(["unadmitted", before]);
+  expect({ phase: east.phase, genesis: east.roster.view().genesis }).toEqual({ phase: "unadmitted", genesis: before });
   expect(codeOf(east.execute(init))).toBe("founded");
   expect(isStandalone(east.roster.view())).toBe(false);
   expect(east.roster.profile(east.id)?.message.genesis).toBe(east.roster.view().genesis);

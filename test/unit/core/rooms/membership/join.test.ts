@@ -216,7 +216,8 @@ test("a bolt whose admission stopped counting is orphaned and returns with a key
   const cut = [required(west.roster.view().byId.get(west.id), "no member").admittedBy];
   expect(codeOf(east.execute({ type: "remove", bolt: "west", cut, recovery: null, dryRun: false }))).toBe("removed");
   harness.gossip();
-  expect([west.phase, one.phase]).toEqual(["removed", "orphaned"]);
+  expect(west.phase).toBe("removed");
+  expect(one.phase).toBe("orphaned");
   expect(codeOf(west.execute(joinRequest(invite(east), east)))).toBe("REMOVED");
   expect(one.execute(joinRequest(inviteFor(east, one), east))).toMatchObject({ type: "joined", sponsor: east.id });
   expect(one.phase).toBe("member");

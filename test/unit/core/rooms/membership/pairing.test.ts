@@ -58,9 +58,15 @@ test("SB-13 a pair stands while both name each other, follows reloads, and a res
   expect(a.roster.size()).toBe(rows);
   a.execute(reload(["a-*"], naming("c")));
   harness.run(40_000);
-  expect([c.roster.view().standbys.size, a.status().pair?.standby?.state]).toEqual([0, "one-sided"]);
+  expect({ standbys: c.roster.view().standbys.size, state: a.status().pair?.standby?.state }).toEqual({
+    standbys: 0,
+    state: "one-sided",
+  });
   const wary = three({ policyAccept: ["c"] }).a;
-  expect([wary.roster.view().standbys.size, wary.status().pair?.standby?.state]).toEqual([0, "not-accepted"]);
+  expect({ standbys: wary.roster.view().standbys.size, state: wary.status().pair?.standby?.state }).toEqual({
+    standbys: 0,
+    state: "not-accepted",
+  });
   expect([a, wary].map(({ machine }) => machine.copyPlan().standby)).toEqual([c.id, null]);
 });
 
@@ -78,11 +84,13 @@ test("SB-14 SB-30 the standby alone is promoted, once no stream is open, and has
   expect(b.execute({ ...promote, dryRun: true })).toMatchObject({ type: "promoted", row: null });
   expect(b.execute(promote)).toEqual(b.execute(promote));
   harness.run(5_000);
-  expect([ownerOf(c, "a-web"), ownerOf(c, "pinned")]).toEqual(["b", "b"]);
+  expect(ownerOf(c, "a-web")).toBe("b");
+  expect(ownerOf(c, "pinned")).toBe("b");
   a.boot();
   meet(harness);
   a.execute({ type: "return", bolt: "a", dryRun: false });
-  expect([ownerOf(a, "a-web"), ownerOf(a, "pinned")]).toEqual(["a", "a"]);
+  expect(ownerOf(a, "a-web")).toBe("a");
+  expect(ownerOf(a, "pinned")).toBe("a");
 });
 
 test("SB-15 a third bolt has an agent come back soon, then sends it to the standby, and adopts it last", () => {
@@ -175,15 +183,19 @@ test("a standalone pair has two seats and one count of machines, and a fenced se
   const first = joinRequest(invite(a));
   const second = joinRequest(invite(a));
   expect(codeOf(c.execute(first))).toBe("PEER_UNEXPECTED");
-  expect([b.execute(first).type, codeOf(c.execute(second))]).toEqual(["joined", "PAIR_FULL"]);
+  expect(b.execute(first).type).toBe("joined");
+  expect(codeOf(c.execute(second))).toBe("PAIR_FULL");
   harness.link(a, b);
   checkIn(a, "web");
   harness.run(40_000);
-  expect([ownerOf(b, "any"), b.status().phase, b.status().licence.counted]).toEqual(["a", "standalone", 1]);
+  expect(ownerOf(b, "any")).toBe("a");
+  expect(b.status().phase).toBe("standalone");
+  expect(b.status().licence.counted).toBe(1);
   cutOff(harness, a);
   b.execute(promote);
   b.execute(reload([], standingBy("c")));
-  expect([c.execute(joinRequest(invite(b))).type, ownerOf(b, "any")]).toEqual(["joined", "b"]);
+  expect(c.execute(joinRequest(invite(b))).type).toBe("joined");
+  expect(ownerOf(b, "any")).toBe("b");
   // The replacement claims the hostnames even while its writes wait for the first copy.
   const sending = {
     standby: b.id,
@@ -201,8 +213,6 @@ test("a standalone pair has two seats and one count of machines, and a fenced se
   a.boot();
   meet(harness);
   harness.run(100_000);
-  expect([ownerOf(b, "any"), codeOf(a.execute({ type: "return", bolt: "a", dryRun: false }))]).toEqual([
-    "c",
-    "PAIR_FULL",
-  ]);
+  expect(ownerOf(b, "any")).toBe("c");
+  expect(codeOf(a.execute({ type: "return", bolt: "a", dryRun: false }))).toBe("PAIR_FULL");
 });

@@ -29,7 +29,8 @@ test("the oldest bolt replaces a lost key, which can then only remove that bolt 
   expect(b.notes.map(({ what }) => what)).toContain("recovery-replaced");
   const draft = (key: string, bolt: string, cut: RowId[] | null = null): string =>
     outcome(b, { type: "remove", bolt, cut, recovery: { publicKey: keyOf(key), seed: null }, dryRun: false });
-  expect([draft("recovery", "a"), draft("recovery", "b")]).toEqual(["KEY_REJECTED", "KEY_REJECTED"]);
+  expect(draft("recovery", "a")).toBe("KEY_REJECTED");
+  expect(draft("recovery", "b")).toBe("KEY_REJECTED");
   expect(draft("second", "a")).toBe("removal-draft");
   expect(outcome(b, { type: "remove-signed", row: harness.script.recover("a"), dryRun: false })).toBe("removed");
   expect(b.execute({ type: "recovery-show" })).toMatchObject({ key: keyOf("recovery"), oldest: { name: "b" } });

@@ -160,7 +160,8 @@ test("crossed removals: the elder's counts, and the younger is removed", () => {
   harness.gossip(west, north);
   expect(north.phase).toBe("removed");
   harness.gossip();
-  expect([west.phase, north.phase]).toEqual(["removed", "member"]);
+  expect(west.phase).toBe("removed");
+  expect(north.phase).toBe("member");
 });
 
 test("AD-25 a removal by an elder is acknowledged when its row is here too, with its cut", () => {

@@ -112,10 +112,14 @@ test("AU-15 AU-17 what no machine would take is refused, until authors sign that
   const proposed = Array.from({ length: 9 }, () => spanner.publish(released(6, { by: [] }), { sent: "proposal" }));
   expect([...proposed.slice(-2), spanner.says()]).toEqual(["published", "TOO_MANY_PROPOSALS", "5"]);
   spanner.publish(released(5, { lists: [firstList, listOf([firstList], [], [anna], 0)] }), { sent: "release" });
-  expect([spanner.publish(policySaying("plain")), spanner.says()]).toEqual(["published", "plain"]);
+  expect(spanner.publish(policySaying("plain"))).toBe("published");
+  expect(spanner.says()).toBe("plain");
   expect(spanner.bolt.machine.policy?.policy.signing?.lists).toHaveLength(2);
   spanner.bolt.execute({ type: "config-rollback", version: "1", comment: "", dryRun: false });
-  expect([spanner.says(), spanner.bolt.machine.policy?.policy.signing?.release]).toEqual(["5", null]);
+  expect({ says: spanner.says(), release: spanner.bolt.machine.policy?.policy.signing?.release }).toEqual({
+    says: "5",
+    release: null,
+  });
 });
 
 test("PO-25 a publish of other files, or over another version, than were shown is refused", () => {
@@ -135,7 +139,9 @@ test("PO-27 what was published elsewhere is undone only by force, also after a r
     spanner.publish(policySaying(says), { stacks });
   spanner.hear(policySaying("theirs"));
   spanner.bolt.restart();
-  expect([publish("a"), publish("a", "forced"), publish("b")]).toEqual(["STACKS_BEHIND", "published", "published"]);
+  expect(publish("a")).toBe("STACKS_BEHIND");
+  expect(publish("a", "forced")).toBe("published");
+  expect(publish("b")).toBe("published");
   spanner.bolt.restart();
   expect(publish("c")).toBe("published");
   spanner.hear(policySaying("theirs, from the other side of a split"));

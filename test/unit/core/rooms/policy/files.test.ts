@@ -51,7 +51,8 @@ test("FI-3 a dry run, a file that has changed and a full disk store and publish 
   expect(publish(first, long, { ...short, bytes: long.bytes })).toMatchObject(refused("SOURCE_CHANGED"));
   first.breakDisk("full");
   expect(publish(first, long)).toMatchObject(refused("STORAGE_READONLY"));
-  expect([heldBy(first), first.machine.policy]).toEqual([[], null]);
+  expect(heldBy(first)).toEqual([]);
+  expect(first.machine.policy).toBe(null);
   first.disk.fault = "none";
   expect(publish(first, long)).toMatchObject({ version: 1 });
 });
@@ -65,7 +66,8 @@ test("FI-3 a crash at any step of a publish leaves the version with its files, o
     first.crash(0);
     first.boot();
     harness.run(100);
-    expect([first.machine.policy !== null, heldBy(first)]).toEqual([isAnswered, isAnswered ? digests(short) : []]);
+    expect(first.machine.policy !== null).toEqual(isAnswered);
+    expect(heldBy(first)).toEqual(isAnswered ? digests(short) : []);
   }
 });
 
@@ -81,7 +83,8 @@ test("FI-3 a publish keeps its files when another version goes live while they a
     isLive = first.machine.policy !== null;
     lastReply.perform();
     harness.run(100);
-    expect([told.answer?.type, heldBy(first)]).toEqual(["published", digests(short)]);
+    expect(told.answer?.type).toBe("published");
+    expect(heldBy(first)).toEqual(digests(short));
   }
 });
 
@@ -95,7 +98,8 @@ test("a start knows the files of large policies without their bytes, and a polic
     const { policies, settings } = bolt.disk.saved();
     const { named } = initialFiles({ policies, settings: new Map() }, []);
     const blank = policies.map((one) => ({ ...one, bytes: new Uint8Array() }));
-    expect([named.size, initialFiles({ policies: blank, settings }, []).named]).toEqual([2, named]);
+    expect(named.size).toBe(2);
+    expect(initialFiles({ policies: blank, settings }, []).named).toEqual(named);
     bolt.restart();
     harness.settle();
     expect(heldBy(bolt)).toEqual(digests(...many, long, short));
@@ -137,7 +141,8 @@ test("a version waits for files that are on their way", () => {
   expect(Bolt.restore(second.machine.image()).image()).toEqual(second.machine.image());
   part.perform();
   harness.settle();
-  expect([second.machine.policy?.version, heldBy(second)]).toEqual([1, digests(long)]);
+  expect(second.machine.policy?.version).toBe(1);
+  expect(heldBy(second)).toEqual(digests(long));
 });
 
 test("PO-9 wrong bytes are not taken: the version is served without that file, which comes later", () => {
@@ -145,7 +150,8 @@ test("PO-9 wrong bytes are not taken: the version is served without that file, w
   first.disk.files.held.set(long.source.digest, new Uint8Array(long.source.size));
   publish(first, long, short);
   harness.run(1_000);
-  expect([second.machine.policy?.version, heldBy(second)]).toEqual([1, digests(short)]);
+  expect(second.machine.policy?.version).toBe(1);
+  expect(heldBy(second)).toEqual(digests(short));
   const lacks = { files: 1, first: "files/long", why: "no bolt that it reaches has a sound copy" };
   expect(second.execute({ type: "config-history" })).toMatchObject({ versions: [{ isHeld: false, lacks }] });
   checkIn(second, "web1");
@@ -177,7 +183,8 @@ test("after publishes, crashes and cut links at any moment, all bolts serve one 
     harness.link();
     harness.run(30_000);
     for (const bolt of bolts) {
-      expect([bolt.machine.policy?.row, heldBy(bolt)]).toEqual([first.machine.policy?.row, heldBy(first)]);
+      expect(bolt.machine.policy?.row).toEqual(first.machine.policy?.row);
+      expect(heldBy(bolt)).toEqual(heldBy(first));
       expect(JSON.stringify(bolt.execute({ type: "config-history" }))).not.toContain('"isHeld":false');
     }
   });
@@ -250,5 +257,6 @@ test("a file that the disk has lost is fetched anew while the agent waits", () =
   checkIn(first, "web1");
   harness.run(1_000);
   first.disk.files.held.clear();
-  expect([ask(first, "web1", short).type, ask(first, "web1", short).type]).toEqual(["wait", "file-part"]);
+  expect(ask(first, "web1", short).type).toBe("wait");
+  expect(ask(first, "web1", short).type).toBe("file-part");
 });

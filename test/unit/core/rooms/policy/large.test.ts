@@ -54,7 +54,11 @@ test("PO-110 a bolt goes on during a large publish, whose report is made anew if
   for (let next = harness.pending[0]; next !== undefined; next = harness.pending[0]) harness.perform(next);
   // The second report begins while the first version is still being read.
   b.wake();
-  expect([first.answer?.type, second.answer, b.machine.policy]).toEqual(["published", null, null]);
+  expect({ type: first.answer?.type, answer: second.answer, policy: b.machine.policy }).toEqual({
+    type: "published",
+    answer: null,
+    policy: null,
+  });
   harness.settle();
   const changes: unknown = expect.arrayContaining([{ what: "removed", of: "resource", name: "one: file /one" }]);
   expect(second.answer).toMatchObject({ version: 2, changes });

@@ -180,7 +180,8 @@ test("PO-103 after a takeover an older agent is asked for its last run, and keep
   expect(warningsAt(west)).toEqual([]);
   report("later", 3);
   report("earlier", 1);
-  expect([ask("later").type, ask("earlier").type]).toEqual(["same", "policy"]);
+  expect(ask("later").type).toBe("same");
+  expect(ask("earlier").type).toBe("policy");
   expect(warningsAt(west)).toHaveLength(1);
   publish(west, "fix");
   expect(ask("later")).toMatchObject({ type: "policy", version: 4 });

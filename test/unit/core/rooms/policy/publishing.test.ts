@@ -118,7 +118,7 @@ test("PO-8 only policies of accepted bolts are applied and fetched, and the last
   bolt.restart();
   link(bolt, "a", "c");
   hear(stage, "c", first, 4);
-  expect([bolt.machine.policy?.version, asked]).toEqual([3, []]);
+  expect({ version: bolt.machine.policy?.version, asked }).toEqual({ version: 3, asked: [] });
 });
 
 test("PO-9 bytes come in pages, and wrong ones cost only the bolt that sent them its turn", () => {
@@ -193,10 +193,8 @@ test("what a version changed is told against what was served before it, while bo
   expect(diff("4")).toMatchObject({ before: 3, changes: [...others, ...told("removed")] });
   expect(diff("9")).toMatchObject({ refusal: { code: "VERSION_UNKNOWN" } });
   for (let at = 5; at < 26; at++) take(stage, "a", somePolicy(String(at)), at);
-  expect([diff("4"), diff("6")]).toMatchObject([
-    { refusal: { code: "VERSION_GONE" } },
-    { refusal: { code: "VERSION_GONE" } },
-  ]);
+  expect(diff("4")).toMatchObject({ refusal: { code: "VERSION_GONE" } });
+  expect(diff("6")).toMatchObject({ refusal: { code: "VERSION_GONE" } });
   expect(diff("25")).toMatchObject({ before: 24, changes: [] });
 });
 

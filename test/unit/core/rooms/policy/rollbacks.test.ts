@@ -90,7 +90,8 @@ test("PO-30 what was withdrawn is refused after a restart, a pull and a correcti
   const tree = policyDigest(encodePolicy(saying("good")));
   const report = { version: 3, tree, folder: "", written: [], removed: [], keptIn: null, dryRun: false };
   expect(bolt.execute({ type: "config-pull", report, wantsLive: true })).toMatchObject({ isLive: true });
-  expect([publish(bolt, saying("better")), publish(bolt, saying("bad"))]).toEqual(["published", byAnn]);
+  expect(publish(bolt, saying("better"))).toBe("published");
+  expect(publish(bolt, saying("bad"))).toEqual(byAnn);
   expect(publish(bolt, saying("bad"), { stacks: "forced" })).toBe("published");
   bolt.restart();
   expect(publish(bolt, saying("bad", "edited"))).toBe("published");
@@ -131,11 +132,10 @@ test("PO-30 an edit of a file in files/ is a correction only where it meets the 
   for (const text of ["one\ngood\n", "one\nbad\n"]) publishFile(text);
   rollBack(harness, bolt, 1);
   expect(publishFile("two\nbad\n")).toBe(byAnn);
-  expect([publishFile("two\nbetter\n"), publishFile("\0\nbad\n")]).toEqual(["published", "published"]);
-  expect([publishFile("two\nbad\n", { stacks: "forced" }), publishFile("one\nbad\n")]).toEqual([
-    "published",
-    "published",
-  ]);
+  expect(publishFile("two\nbetter\n")).toBe("published");
+  expect(publishFile("\0\nbad\n")).toBe("published");
+  expect(publishFile("two\nbad\n", { stacks: "forced" })).toBe("published");
+  expect(publishFile("one\nbad\n")).toBe("published");
 });
 
 test("PO-30 a rollback withdraws all versions that it passes, and a rollback of it gives them back", () => {
@@ -164,10 +164,8 @@ test("PO-30 a rollback at a bolt of an earlier release is known by its comment",
   const { harness, east, west } = spanner();
   publish(west, saying("good"), { stacks: undefined, comment: "back to version 1" });
   harness.run(1_000);
-  expect([publish(east, saying("bad")), publish(east, saying("better"))]).toEqual([
-    refusedFor(2, "on server west"),
-    "published",
-  ]);
+  expect(publish(east, saying("bad"))).toEqual(refusedFor(2, "on server west"));
+  expect(publish(east, saying("better"))).toBe("published");
 });
 
 test("PO-30 a rollback holds in the spanner that its server founds", () => {
@@ -215,7 +213,8 @@ test("PO-30 with authors a signed folder is held to a signed rollback", () => {
   release(1, "good", { sent: "first" });
   release(2, "bad");
   release(3, "good", { stacks: undefined, rollback: { to: 1, push: true } });
-  expect([release(4, "bad"), release(5, "better")]).toEqual([refusedFor(2, "on server east"), "published"]);
+  expect(release(4, "bad")).toEqual(refusedFor(2, "on server east"));
+  expect(release(5, "better")).toBe("published");
 });
 
 test("PO-27 own versions that came after a backup are undone only by force", () => {
@@ -284,7 +283,8 @@ test("a bolt that hears of a rollback only with a later version pushes all the s
   west.boot();
   harness.link(east, west);
   harness.run(60_000);
-  expect([west.machine.policy?.version, west.pushes.map(({ to }) => to)]).toEqual([6, [envoyOf("web2")]]);
+  expect(west.machine.policy?.version).toBe(6);
+  expect(west.pushes.map(({ to }) => to)).toEqual([envoyOf("web2")]);
 });
 
 test("the push goes at 1,500 agents a second, whether they acknowledge or not", () => {

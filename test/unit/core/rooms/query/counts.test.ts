@@ -86,7 +86,7 @@ test("counts are those of the lists that each choice in an axis would give, at e
   for (const on of ["b1", "b3"]) {
     for (const filter of filters) {
       const { type: _type, ...counts } = countsOf(verdict, on, filter);
-      expect([on, filter, counts]).toEqual([on, filter, listed(verdict, on, filter)]);
+      expect({ on, filter, counts }).toEqual({ on, filter, counts: listed(verdict, on, filter) });
     }
   }
   expect(countsOf(verdict, "b2")).toMatchObject({
@@ -121,7 +121,7 @@ test("no bolt is asked for counts: one that hears no other answers at once, and 
   const began = verdict.run.world.loop.nowUs;
   const { total, complete, bolts } = countsOf(verdict, "b1");
   expect(verdict.run.world.loop.nowUs - began).toBeLessThan(200_000);
-  expect([total, complete]).toEqual([18, true]);
+  expect({ total, complete }).toEqual({ total: 18, complete: true });
   expect(bolts.map(({ source, why }) => [source, why])).toEqual([
     ["live", null],
     ["cache", null],
@@ -136,9 +136,7 @@ test("a pattern, a bolt or a vector that is none is refused with its code", () =
     const answer = askSim(verdict, "b1", { type: "envoy-counts", bolt: null, filter: allEnvoys, at: null, ...over });
     return answer.type === "refused" ? answer.refusal.code : answer.type;
   };
-  expect([
-    code({ filter: { ...allEnvoys, hostname: "web[" } }),
-    code({ bolt: "nobody" }),
-    code({ at: "b1:x" }),
-  ]).toEqual(["PATTERN_INVALID", "BOLT_UNKNOWN", "VECTOR_INVALID"]);
+  expect(code({ filter: { ...allEnvoys, hostname: "web[" } })).toBe("PATTERN_INVALID");
+  expect(code({ bolt: "nobody" })).toBe("BOLT_UNKNOWN");
+  expect(code({ at: "b1:x" })).toBe("VECTOR_INVALID");
 });

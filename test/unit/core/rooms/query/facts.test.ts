@@ -49,7 +49,8 @@ test("FA-105 any bolt filters and counts by the facts of a bolt that is down, al
     "settle: 10s",
   );
   for (const on of ["b1", "b2"]) {
-    expect([having(verdict, on, "release=13"), having(verdict, on, "kernel<6.12").length]).toEqual([[db1], 5]);
+    expect(having(verdict, on, "release=13")).toEqual([db1]);
+    expect(having(verdict, on, "kernel<6.12").length).toBe(5);
     expect(
       askSim(verdict, on, { type: "envoy-counts", bolt: null, filter: allEnvoys, at: null, by: ["system", "release"] }),
     ).toMatchObject({
@@ -92,7 +93,8 @@ test("FA-103 an agent tells its facts once for each change", () => {
   expect(told).toEqual([]);
   for (const agent of verdict.run.world.envoys.slice(0, 1)) agent.allFacts = [{ ...sampleFacts, reboot_due: "true" }];
   advance(verdict, 60);
-  expect([told.length, having(verdict, "b2", "reboot_due=true").length]).toEqual([1, 1]);
+  expect(told.length).toBe(1);
+  expect(having(verdict, "b2", "reboot_due=true").length).toBe(1);
 });
 
 test("FA-104 a machine whose facts change with every check-in gets few changes through, and its last one arrives", () => {

@@ -22,7 +22,11 @@ test("FT-9 the envoys of a dead bolt outlive a restart of all others, and reach 
   for (const name of ["b1", "b2", "b4"]) {
     const status = verdict.run.bolt(name).status();
     const dead = status?.bolts.find((bolt) => bolt.name === "b3");
-    expect([name, dead?.counters.envoys, status?.licence.counted]).toEqual([name, 3, 3]);
+    expect({ name, envoys: dead?.counters.envoys, counted: status?.licence.counted }).toEqual({
+      name,
+      envoys: 3,
+      counted: 3,
+    });
     expect(dead?.marks).toEqual(["stale", "link down"]);
     expect(dead?.ageMs).toBeGreaterThan(115_000);
     expect(listOf(verdict, name).envoys).toHaveLength(3);

@@ -42,7 +42,12 @@ test("a page at an offset is that part of the list, in every order, with every f
       const whole = listOf(verdict, "b2", { ...order, ...given, readPreference: local }).envoys;
       for (const offset of [0, 1, 7, whole.length - 1, whole.length, 1_000]) {
         const page = listOf(verdict, "b2", { ...order, ...given, readPreference: local, offset, limit: 5 });
-        expect([order, given, offset, page.envoys]).toEqual([order, given, offset, whole.slice(offset, offset + 5)]);
+        expect({ order, given, offset, envoys: page.envoys }).toEqual({
+          order,
+          given,
+          offset,
+          envoys: whole.slice(offset, offset + 5),
+        });
         const next = listOf(verdict, "b1", { ...order, ...given, readPreference: local, cursor: page.next, limit: 5 });
         if (page.next !== null) expect(next.envoys).toEqual(whole.slice(offset + 5, offset + 10));
         else expect(offset + 5).toBeGreaterThanOrEqual(whole.length);
@@ -58,16 +63,14 @@ test("for an offset no bolt is asked, and envoys of a dead one are where they ar
   const began = verdict.run.world.loop.nowUs;
   const page = listOf(verdict, "b1", { offset: 30, readPreference: { source: null, maxAgeMs: null, fresh: false } });
   expect(verdict.run.world.loop.nowUs - began).toBeLessThan(200_000);
-  expect([page.envoys.length, page.complete, page.bolts.map(({ source }) => source)]).toEqual([
-    6,
-    true,
-    ["live", "cache", "cache"],
-  ]);
+  expect(page.envoys.length).toBe(6);
+  expect(page.complete).toBe(true);
+  expect(page.bolts.map(({ source }) => source)).toEqual(["live", "cache", "cache"]);
   askSim(verdict, "b1", { type: "takeover", bolt: verdict.run.bolt("b3").id, dryRun: false });
   for (let second = 0; second < 90; second += 5) {
     const whole = listOf(verdict, "b1", { sort: "policy", readPreference: local }).envoys;
     const half = listOf(verdict, "b1", { sort: "policy", readPreference: local, offset: 18 }).envoys;
-    expect([whole.length, half]).toEqual([36, whole.slice(18)]);
+    expect({ whole: whole.length, half }).toEqual({ whole: 36, half: whole.slice(18) });
     advance(verdict, 5);
   }
   expect(listOf(verdict, "b1", { readPreference: local }).envoys.some(({ boltName }) => boltName === "b3")).toBe(false);

@@ -13,7 +13,7 @@ function expectEqualCopies(verdict: Verdict, among: readonly string[] = names): 
     const own = required(verdict.run.bolt(author).bolt()?.fleetRows, "a bolt has told its fleet");
     for (const holder of among.filter((name) => name !== author)) {
       const copy = verdict.run.bolt(holder).bolt()?.replicaOf(verdict.run.bolt(author).id);
-      expect([holder, author, copy?.tree.root()]).toEqual([holder, author, own.tree.root()]);
+      expect({ holder, author, root: copy?.tree.root() }).toEqual({ holder, author, root: own.tree.root() });
     }
   }
 }
@@ -88,7 +88,7 @@ test("QU-1 a bolt of which nothing is held yet is asked itself, also by who want
   world.run(world.loop.nowUs + 3_000_000);
   const held = listOf(verdict, "b1", { readPreference: local });
   expect(held.bolts.map(({ source }) => source)).toEqual(["live", "live", "live"]);
-  expect([held.complete, held.envoys.length]).toEqual([true, 120]);
+  expect({ complete: held.complete, envoys: held.envoys.length }).toEqual({ complete: true, envoys: 120 });
 });
 
 test("FT-6 a bolt that only hears another through a third holds its fleet all the same", () => {

@@ -101,7 +101,7 @@ test("an envoy is counted however many runs others have reported since, and howe
   verdict.run.bolt("b1").start();
   advance(verdict, 20);
   const { more, failures, failing } = failuresOf(verdict, "b2");
-  expect([more, failures.length, failing]).toEqual([false, 21, 2]);
+  expect({ more, failures: failures.length, failing }).toEqual({ more: false, failures: 21, failing: 2 });
   expect(failures.filter(({ sinceMs }) => sinceMs === runOf(3).startedMs)).toHaveLength(20);
 });
 

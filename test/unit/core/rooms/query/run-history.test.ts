@@ -90,7 +90,7 @@ test("a series outlasts the runs that are kept, a restart, and the bolt at which
   advance(verdict, 10);
   restart(verdict, "b2");
   const after = runsOf(verdict, "b3");
-  expect([after.complete, after.bolts.length]).toEqual([true, 2]);
+  expect({ complete: after.complete, bolts: after.bolts.length }).toEqual({ complete: true, bolts: 2 });
   expect(after.runs.map(({ number, heldMs }) => [number, heldMs])).toEqual(before);
   report(verdict, web1, "b2", failingRun(111, ["file:/a", "file:/b"]));
   expect(sinceOf(verdict, "b3")).toEqual(since);
@@ -226,7 +226,7 @@ test("failing envoys are listed by resource and by the start of their failure, p
   expect([...first.envoys, ...second.envoys].map(({ hostname }) => hostname.slice(0, 4)).join()).toBe(
     "web1,web2,web3,web4",
   );
-  expect([first.total, second.next]).toEqual([4, null]);
+  expect({ total: first.total, next: second.next }).toEqual({ total: 4, next: null });
   expect(answerTo(verdict, "b2", { ...anyFailing, since: runOf(2).startedMs })).toMatchObject({
     total: 1,
     envoys: [{ resource: "file:/new", resources: 2, detail: "file:/new in run 2", boltName: "b1" }],
@@ -255,5 +255,6 @@ test("the trend has each hour as it ended, also after a crash", () => {
   restart(verdict, "b1");
   expect(lastSteps()).toEqual(steps);
   const week = answerTo(verdict, "b3", { type: "run-trend", span: "week" });
-  expect([week.complete, week.steps.reduce((sum, { runs }) => sum + runs, 0)]).toEqual([true, 5]);
+  expect(week.complete).toBe(true);
+  expect(week.steps.reduce((sum, { runs }) => sum + runs, 0)).toBe(5);
 });

@@ -149,7 +149,8 @@ test("a standby's copy is read by the beginning of a known key, and counts as mi
   const known = required(verdict.run.envoys.get(hostname), "an agent").id.slice(0, 12);
   for (const on of ["b2", "b3"]) {
     const found = runs(verdict, on, { envoy: known });
-    expect([found.bolts[0]?.source, found.runs.map(({ number }) => number)]).toEqual(["cache", [1]]);
+    expect(found.bolts[0]?.source).toBe("cache");
+    expect(found.runs.map(({ number }) => number)).toEqual([1]);
     expect(runs(verdict, on, { envoy: "0123456789ab" }).bolts[0]).toMatchObject({ name: "b1", source: "missing" });
   }
 });

@@ -27,7 +27,8 @@ test("QU-13 the envoys of a dead bolt are told by who took them alone, in any or
       expect([sort, tellers({ sort }).length, tellers({ sort }).includes("b3")]).toEqual([sort, 5, false]);
     }
     const withPolicy = (policyVersion: number): number => tellers({ filter: { ...allEnvoys, policyVersion } }).length;
-    expect([withPolicy(1), withPolicy(2)]).toEqual([0, 5]);
+    expect(withPolicy(1)).toBe(0);
+    expect(withPolicy(2)).toBe(5);
   }
 });
 
@@ -60,7 +61,7 @@ test("QU-13 envoys that have just gone to others are told once, by bolts that di
       for (const { envoy } of page.envoys) seen.add(envoy);
       cursor = page.next;
     } while (cursor !== null);
-    expect([limit, seen.size]).toEqual([limit, 5]);
+    expect({ limit, seen: seen.size }).toEqual({ limit, seen: 5 });
   }
   const adopted = playLines([
     ...five,

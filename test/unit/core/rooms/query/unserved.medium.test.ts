@@ -103,7 +103,8 @@ test("FT-10 those of a removed bolt are at every bolt, keep their hostnames, and
   expect(warning(verdict, "b2")).toBeUndefined();
   advance(verdict, 60);
   for (const on of ["b1", "b2", "b4"]) {
-    expect([warning(verdict, on), listOf(verdict, on).bolts.length]).toEqual([undefined, 3]);
+    expect(warning(verdict, on)).toBe(undefined);
+    expect(listOf(verdict, on).bolts.length).toBe(3);
     expect(listed(verdict, on)[0]).toBe("web1 b4");
   }
 });
@@ -121,7 +122,8 @@ test("FT-10 a machine that is adopted, renamed and removed does not come back un
     "  - {at: 80s, do: rename, on: b1, envoys: web.b2.example.com, to: app.b1.example.com}",
     "  - {at: 100s, do: take-out, on: b1, envoy: app.b1.example.com}",
   ]);
-  expect([listed(verdict, "b1"), warning(verdict, "b1")]).toEqual([[], undefined]);
+  expect(listed(verdict, "b1")).toEqual([]);
+  expect(warning(verdict, "b1")).toBe(undefined);
 });
 
 test("FT-10 a machine that was handed to a bolt after its last heartbeat is not lost with it", () => {
@@ -138,7 +140,8 @@ test("FT-10 a machine that was handed to a bolt after its last heartbeat is not 
     "  - {at: 163s, fault: power-cut, bolt: b3}",
     "  - {at: 164s, do: remove, on: b1, bolt: b3}",
   ]);
-  expect([listed(verdict, "b1"), listed(verdict, "b2")]).toEqual([["web1 removed"], ["web1 removed"]]);
+  expect(listed(verdict, "b1")).toEqual(["web1 removed"]);
+  expect(listed(verdict, "b2")).toEqual(["web1 removed"]);
 });
 
 /** The machines come after the last heartbeat of b1, so only the copy at b2 has them. */
@@ -209,7 +212,8 @@ test("FT-10 a machine that only the copy knows as renamed is listed and counted 
     "  - {at: 310s, do: promote, on: b2}",
   ]);
   const counts = askSim(verdict, "b2", { type: "envoy-counts", bolt: null, filter: allEnvoys, at: null });
-  expect([listed(verdict, "b2"), counts]).toMatchObject([["app dead"], { total: 1 }]);
+  expect(listed(verdict, "b2")).toMatchObject(["app dead"]);
+  expect(counts).toMatchObject({ total: 1 });
 });
 
 test("a standby warns of the machines that it still serves for a primary that takes machines", () => {

@@ -237,7 +237,8 @@ test("WV-108 a machine that fails on a version which its bolt has lost was faili
   fleet.pass(2);
   fleet.publish("west", "new", inOrder);
   fleet.pass(10);
-  expect([fleet.status("west").state, fleet.holding("new")]).toEqual(["finished", ["a", "b"]]);
+  expect(fleet.status("west").state).toBe("finished");
+  expect(fleet.holding("new")).toEqual(["a", "b"]);
 });
 
 test("WV-109 a latecomer and the machines of a bolt that was left out go with the last wave", () => {
@@ -297,7 +298,7 @@ test("WV-111 a halt that a cut-off bolt has written undoes the finish", () => {
   const late = fleet.add("b", "west");
   fleet.harness.gossip();
   fleet.pass(3);
-  expect([fleet.status("west").state, late.says]).toEqual(["halted", "old"]);
+  expect({ state: fleet.status("west").state, says: late.says }).toEqual({ state: "halted", says: "old" });
 });
 
 test("WV-112 a resume by a bolt that is not accepted does not count, and such a bolt's publish does not wait", () => {
@@ -318,7 +319,8 @@ test("WV-113 an abort, and a rollback to a finished version, reach all machines 
     rollback: { to: 2 },
   });
   fleet.pass(1);
-  expect([fleet.holding("good"), fleet.status("west").state]).toEqual([["a", "b"], "aborted"]);
+  expect(fleet.holding("good")).toEqual(["a", "b"]);
+  expect(fleet.status("west").state).toBe("aborted");
   fleet.publish("west", "other", null);
   fleet.bolt("west").execute({ type: "config-rollback", version: "2", comment: "", dryRun });
   expect(fleet.bolt("west").status().rollout).toBeUndefined();
@@ -452,7 +454,8 @@ test("WV-118 after a halt for silence the change may not even go in waves, since
   fleet.machine("a").does = (says) => (says === "bad" ? "dies" : "well");
   fleet.publish("west", "bad", inOrder);
   fleet.pass(8);
-  expect([publishBeside(fleet, "bad"), publishBeside(fleet, "fixed")]).toEqual([undecided, "published"]);
+  expect(publishBeside(fleet, "bad")).toEqual(undecided);
+  expect(publishBeside(fleet, "fixed")).toBe("published");
 });
 
 test("WV-119 a machine whose run never ends is named at every bolt, and a hold goes on without it", () => {

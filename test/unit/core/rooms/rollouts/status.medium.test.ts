@@ -80,11 +80,16 @@ test("a bolt without a list is named, and polling asks it once a heartbeat until
       : serve(from, request, answer);
   fleet.publish("west", "new", tolerant);
   finish(fleet);
-  expect([fleet.status("west").unlistedOn, asked]).toEqual([["east"], 1]);
+  expect({ unlistedOn: fleet.status("west").unlistedOn, asked }).toEqual({ unlistedOn: ["east"], asked: 1 });
   for (let polls = 0; polls < 2; polls++) {
     fleet.pass(1);
     const { missing, unlistedOn } = fleet.status("west");
-    expect([missing?.machines, missing?.first.length, unlistedOn, asked]).toEqual([12, 10, undefined, 2]);
+    expect({ machines: missing?.machines, first: missing?.first.length, unlistedOn, asked }).toEqual({
+      machines: 12,
+      first: 10,
+      unlistedOn: undefined,
+      asked: 2,
+    });
   }
 });
 

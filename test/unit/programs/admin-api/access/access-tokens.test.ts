@@ -45,7 +45,9 @@ test("AC-3 a token is kept as a hash, with role, end and last use", async () => 
     .poll(() => reopen().list()[1])
     .toMatchObject({ state: "active", lastUsedMs: 999, lastUsedFrom: "10.0.0.7" });
   clock.nowMs = 1_000;
-  expect([caller?.isValid(), tokens.use(text, "a"), tokens.list()[1]?.state]).toEqual([false, null, "expired"]);
+  expect(caller?.isValid()).toBe(false);
+  expect(tokens.use(text, "a")).toBe(null);
+  expect(tokens.list()[1]?.state).toBe("expired");
 });
 
 test("names are given once, tokens are bounded, and a dry run changes nothing", () => {
@@ -53,9 +55,10 @@ test("names are given once, tokens are bounded, and a dry run changes nothing", 
   for (const name of ["alice", "admin", "local"])
     expect(() => tokens.create({ ...alice, name })).toThrow("AUTH_TOKEN_EXISTS");
   const dry = { ...alice, dryRun: true };
-  expect([tokens.create({ ...dry, name: "bob" }).token, tokens.rotate(dry).token]).toEqual([null, null]);
+  expect(tokens.create({ ...dry, name: "bob" }).token).toBe(null);
+  expect(tokens.rotate(dry).token).toBe(null);
   tokens.revoke(dry);
-  expect([tokens.list().length, tokens.use(text, "a")?.isValid()]).toEqual([2, true]);
+  expect({ list: tokens.list().length, isValid: tokens.use(text, "a")?.isValid() }).toEqual({ list: 2, isValid: true });
   const file = loadTokenFile(dataDir, "east");
   const many = file.tokens.flatMap((one) =>
     Array.from({ length: accessTokensMax }, (_, at) => ({ ...one, name: `t${at}` })),
@@ -111,7 +114,9 @@ test("the admin token is an owner's, and is replaced in its file but never revok
   expect(() => tokens.revoke(admin)).toThrow("but not revoked");
   const { token } = tokens.rotate(admin);
   expect(loadAdminToken(dataDir)).toBe(token);
-  expect([old?.isValid(), local.isValid(), tokens.use(token ?? "", "a")?.isValid()]).toEqual([false, false, true]);
+  expect(old?.isValid()).toBe(false);
+  expect(local.isValid()).toBe(false);
+  expect(tokens.use(token ?? "", "a")?.isValid()).toBe(true);
 });
 
 test("no token is named as the id of another, which would take its revocation", () => {

@@ -65,10 +65,10 @@ test("a revocation names all that the token made, and --cascade revokes that and
     ["bob", "bobs.*", "invite", "alices.*"].map((one) => `${state} ${one} at east`);
   expect(await east.made({ cascade: true, dryRun: true })).toEqual(all("revoked"));
   const { code, err } = await east.cli("auth token revoke alice --yes");
-  expect([code, err]).toEqual([
-    0,
-    expect.stringMatching(/stay valid:\n.*bob.*\n.*bobs.*\n.*invite.*\n.*\n.*--cascade/u),
-  ]);
+  expect({ code, err }).toEqual({
+    code: 0,
+    err: expect.stringMatching(/stay valid:\n.*bob.*\n.*bobs.*\n.*invite.*\n.*\n.*--cascade/u),
+  });
   expect(await east.revoke()).toMatchObject({ created: ["bob"], gaps: [] });
   expect((await east.cli("auth token revoke alice --cascade --yes -o json")).code).toBe(0);
   expect(await east.made()).toEqual([]);
@@ -137,7 +137,8 @@ test.each(["standalone", "spanner"] as const)("a new server in %s mode misses no
   await alone.owner("admin", "alice");
   await alone.envoyToken("alice", "*");
   const { made, gaps } = await alone.revoke({ cascade: true });
-  expect([made?.map(({ state }) => state), gaps]).toEqual([mode === "standalone" ? ["revoked"] : [], []]);
+  expect(made?.map(({ state }) => state)).toEqual(mode === "standalone" ? ["revoked"] : []);
+  expect(gaps).toEqual([]);
 });
 
 test("what has no entry in the journal is named as unknown, and is not revoked", async () => {
@@ -145,7 +146,10 @@ test("what has no entry in the journal is named as unknown, and is not revoked",
   east.bolt.execute({ type: "token-create", pattern: "*", count: 1, ttlMs: 60_000, dryRun: false });
   east.bolt.execute({ type: "invite", ttlMs: 60_000, bound: null, dryRun: false });
   const { code, err } = await east.cli("auth token revoke alice --cascade --yes");
-  expect([code, err]).toEqual([3, expect.stringMatching(/who made these invites: \w+\.\n.*enrollment tokens: \w+\./u)]);
+  expect({ code, err }).toEqual({
+    code: 3,
+    err: expect.stringMatching(/who made these invites: \w+\.\n.*enrollment tokens: \w+\./u),
+  });
   expect((await east.cli("envoys token list")).out).toMatch(/ open .* \?\n/u);
 });
 

@@ -195,7 +195,10 @@ test("AC-5 an order whose token is revoked while its body comes is refused", asy
   await expect.poll(() => server.tokens.list()[1]?.lastUsedFrom).toBe("127.0.0.1");
   server.tokens.revoke({ name: "owner", dryRun: false });
   const [response] = (await once(sent.end('"role": "owner"}'), "response")) as [IncomingMessage];
-  expect([response.resume().statusCode, server.tokens.list().length]).toEqual([401, 2]);
+  expect({ statusCode: response.resume().statusCode, list: server.tokens.list().length }).toEqual({
+    statusCode: 401,
+    list: 2,
+  });
 });
 
 test("a viewer who signs in again and again signs nobody else out", async () => {
@@ -248,7 +251,8 @@ test("JO-12 tokens and sessions change only after their entry, and a file is rea
     const before = state();
     const count = server.entries.length;
     const { info } = JSON.parse((await ask("POST", `/api/v1/${path}`, owner, body)).body) as { info?: { id: string } };
-    expect([atEntry, state() === before]).toEqual([before, false]);
+    expect(atEntry).toEqual(before);
+    expect(state() === before).toBe(false);
     expect(server.entries.slice(count)).toMatchObject([{ result: "done", detail: info ? `token:${info.id}` : "" }]);
   }
   await ask("GET", `/api/v1/config/files/${"ab".repeat(32)}`, owner);

@@ -36,15 +36,18 @@ test.each([
   [4 * hourMs, 2 * hourMs],
 ])("a token for %d ms warns, and its holder is told, %d ms before its end", (ttlMs, noticeMs) => {
   const { at, told } = tokenFor(ttlMs);
-  expect([at(ttlMs - noticeMs - 1), told()]).toEqual([expect.stringMatching(/^ok: token ci expires at 1970/u), null]);
-  expect([at(ttlMs - noticeMs), told()]).toEqual([expect.stringMatching(/^warning: ci expires at 1970/u), noticeMs]);
+  expect(at(ttlMs - noticeMs - 1)).toEqual(expect.stringMatching(/^ok: token ci expires at 1970/u));
+  expect(told()).toBe(null);
+  expect(at(ttlMs - noticeMs)).toEqual(expect.stringMatching(/^warning: ci expires at 1970/u));
+  expect(told()).toEqual(noticeMs);
 });
 
 test("a token for one job never warns, and one for a day does not after its end", () => {
   expect(tokenFor(hourMs - 1).at(hourMs - 2)).toMatch(/^ok/u);
   const { at, told } = tokenFor(dayMs);
   at(dayMs - 1);
-  expect([told(), at(dayMs)]).toEqual([1, ""]);
+  expect(told()).toBe(1);
+  expect(at(dayMs)).toBe("");
 });
 
 test("a token that has ended warns on only if it was in use, and no token does once it is rotated or revoked", () => {
@@ -52,9 +55,11 @@ test("a token that has ended warns on only if it was in use, and no token does o
   const { tokens, at, told } = tokenFor(90 * dayMs);
   at(89 * dayMs);
   told();
-  expect([at(105 * dayMs), at(104 * dayMs)]).toEqual(["", "warning: ci expired at 1970-04-01T00:00:00Z"]);
+  expect(at(105 * dayMs)).toBe("");
+  expect(at(104 * dayMs)).toBe("warning: ci expired at 1970-04-01T00:00:00Z");
   tokens.rotate({ ...ci, ttlMs: undefined, graceMs: 0 });
-  expect([at(104 * dayMs).slice(0, 3), at(190 * dayMs).slice(0, 7)]).toEqual(["ok:", "warning"]);
+  expect(at(104 * dayMs).slice(0, 3)).toBe("ok:");
+  expect(at(190 * dayMs).slice(0, 7)).toBe("warning");
   tokens.revoke(ci);
   expect(at(190 * dayMs)).toBe("");
 });

@@ -103,7 +103,10 @@ test("a file is sent whole or from where it is asked for", async () => {
   const parts = { "2-": "cdef", "1-2": "bc", "-2": "ef", "4-99": "ef", "0-1,3-4": "abcdef", x: "abcdef" };
   for (const [range, body] of Object.entries(parts)) {
     const reply = await app.inject({ url, headers: { range: `bytes=${range}` } });
-    expect([reply.statusCode, reply.body]).toEqual([body.length === 6 ? 200 : 206, body]);
+    expect({ statusCode: reply.statusCode, body: reply.body }).toEqual({
+      statusCode: body.length === 6 ? 200 : 206,
+      body,
+    });
   }
   expect((await app.inject({ url, headers: { range: "bytes=6-" } })).statusCode).toBe(416);
   expect((await app.inject({ url, headers: { range: "bytes=2-", "if-range": '"ab"' } })).body).toBe("abcdef");
@@ -182,7 +185,9 @@ test("a Node outside of engines is taken only where it works and there is no oth
   for (const version of ["20.18.3", "20.19.0", "21.7.3", "22.12.0", "22.13.0", "23.11.0", "24.0.0"])
     expect([version, await isTaken(version)]).toEqual([version, semver.satisfies(version, engines.node)]);
   files.pop();
-  expect([await isTaken("21.7.3"), await isTaken("22.2.0"), await isTaken("22.3.0")]).toEqual([false, false, true]);
+  expect(await isTaken("21.7.3")).toBe(false);
+  expect(await isTaken("22.2.0")).toBe(false);
+  expect(await isTaken("22.3.0")).toBe(true);
 });
 
 test("the line ends with 0 only when the machine is enrolled", async () => {

@@ -19,6 +19,7 @@ test("without a number, the run that was reported last is shown, at any bolt", a
   for (const bolt of [east, west]) {
     const shown = async (number: number | null): Promise<number> =>
       (await new HarnessApi(harness, bolt).ask("run-show", { envoy: hostOf("db1"), number })).run.number;
-    expect([await shown(null), await shown(1)]).toEqual([2, 1]);
+    expect(await shown(null)).toBe(2);
+    expect(await shown(1)).toBe(1);
   }
 });

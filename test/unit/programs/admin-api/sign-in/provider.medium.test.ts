@@ -84,7 +84,7 @@ test("AC-20 each wrong proof is refused, with its cause in the log and no secret
   const refuses = async (cause: RegExp, coming: Promise<Reply>): Promise<void> => {
     const { status, body } = await coming;
     const said = log.splice(0).join("\n");
-    expect([status, said]).toEqual([401, expect.stringMatching(cause)]);
+    expect({ status, said }).toEqual({ status: 401, said: expect.stringMatching(cause) });
     expect(said + body).not.toMatch(new RegExp(`eyJ|[\\w-]{32}|${clientSecret}`, "u"));
   };
   const changed = (changes: Claims) => (claims: Claims) => provider.sign({ ...claims, ...changes });
@@ -190,7 +190,7 @@ test("the provider is reached by its CA and through a proxy, and its keys may ro
   reload({ client_auth: "post" });
   for (let round = 0; round < 2; round++) {
     provider.rotateKey();
-    expect([(await job()).status, (await code()).length]).toEqual([200, 32]);
+    expect({ status: (await job()).status, code: (await code()).length }).toEqual({ status: 200, code: 32 });
   }
   expect([...tunnels]).toEqual([`localhost:${provider.port}`]);
   for (const [people, said] of [

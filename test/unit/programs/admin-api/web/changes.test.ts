@@ -79,5 +79,6 @@ test("ages that only went on are no change, and go on without one", () => {
   });
   const shown = aged(from, 60_000);
   expect(shown.bolts[1]?.ageMs).toBe(60_900);
-  expect([shown.bolts[0] === from.bolts[0], shown.source === from.source]).toEqual([true, true]);
+  expect(shown.bolts[0] === from.bolts[0]).toBe(true);
+  expect(shown.source === from.source).toBe(true);
 });

@@ -265,10 +265,8 @@ test("AC-2 AC-5 T44 a page is not told the answer of another role; its socket en
     page.send({ follow: 1, address: "/runs/failures" });
     await expect.poll(() => heldOf(page, 1)).not.toBeNull();
   }
-  expect([heldOf(owner, 1), heldOf(viewer, 1)]).toMatchObject([
-    { answer: "status" },
-    { refusal: { code: "FORBIDDEN" } },
-  ]);
+  expect(heldOf(owner, 1)).toMatchObject({ answer: "status" });
+  expect(heldOf(viewer, 1)).toMatchObject({ refusal: { code: "FORBIDDEN" } });
   expect(server.entries.map(({ verb }) => verb)).toEqual(["sign-in", "sign-in"]);
   await server.ask("POST", "/api/v1/auth/tokens/viewer/revoke", { authorization: `Bearer ${token}` }, {});
   expect(await viewer.closed).toBe(4_401);

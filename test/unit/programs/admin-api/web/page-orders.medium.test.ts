@@ -56,11 +56,11 @@ test("OR-1 each role gives the orders of pages that it allows, and a session no 
     for (const [name, verb] of Object.entries(verbs).filter(([, { method }]) => method === "POST")) {
       const code = await post(verb.path.replace(/\{\w+\}/gu, "x"), { unknown: true });
       const ofRole = allows(role, verb.role) ? "REQUEST_INVALID" : "FORBIDDEN";
-      expect([role, name, code]).toEqual([
+      expect({ role, name, code }).toEqual({
         role,
         name,
-        role !== "metrics" && isPageOrder(name) ? ofRole : "UNAUTHORISED",
-      ]);
+        code: role !== "metrics" && isPageOrder(name) ? ofRole : "UNAUTHORISED",
+      });
     }
   }
 });
@@ -72,7 +72,8 @@ test("an order without a preview, with another input, or after a long time is re
   expect(await post(push, { pattern: "*" })).toBe("PLAN_UNKNOWN");
   world.nowMs += planLimits.keptMs;
   await signIn();
-  expect([await post(push), world.done]).toEqual(["PLAN_UNKNOWN", 0]);
+  expect(await post(push)).toBe("PLAN_UNKNOWN");
+  expect(world.done).toBe(0);
 });
 
 test("OR-3 of two orders at once, the one whose preview is no longer true does nothing", async () => {
@@ -80,7 +81,8 @@ test("OR-3 of two orders at once, the one whose preview is no longer true does n
   const both = [headers, { ...headers, "vigo-plan": randomUUID() }];
   for (const sent of both) await post(push, dry, sent);
   const codes = await Promise.all(both.map((sent) => post(push, {}, sent)));
-  expect([codes.sort(), world.done]).toEqual([["PLAN_CHANGED", "ok"], 1]);
+  expect(codes.sort()).toEqual(["PLAN_CHANGED", "ok"]);
+  expect(world.done).toBe(1);
 });
 
 test.each([
@@ -90,9 +92,11 @@ test.each([
   const { world, signIn, post } = await browser();
   world.nowMs += ageMs;
   await post(path, { ...input, ...dry });
-  expect([await post(path, input), world.done]).toEqual(["SIGN_IN_AGAIN", 0]);
+  expect(await post(path, input)).toBe("SIGN_IN_AGAIN");
+  expect(world.done).toBe(0);
   await signIn();
-  expect([await post(path, input), world.done]).toEqual(["ok", 1]);
+  expect(await post(path, input)).toBe("ok");
+  expect(world.done).toBe(1);
 });
 
 test("OR-5 the same order again gets the first answer, and only for who gave it", async () => {
@@ -100,7 +104,8 @@ test("OR-5 the same order again gets the first answer, and only for who gave it"
   await post(push, dry);
   expect(await Promise.all([post(push), post(push)])).toEqual(["ok", "ok"]);
   await post(push, dry);
-  expect([await post(push), world.done]).toEqual(["ok", 1]);
+  expect(await post(push)).toBe("ok");
+  expect(world.done).toBe(1);
   await signIn(tokenFor(server, "owner"));
   expect(await post(push)).toBe("PLAN_UNKNOWN");
 });

@@ -36,9 +36,11 @@ test("a browser is signed in at two servers behind one address, and out of one a
     return reply.status;
   };
   for (const at of [0, 1]) await visit(at, "POST", { token });
-  expect([await visit(0, "GET"), await visit(1, "GET")]).toEqual([200, 200]);
+  expect(await visit(0, "GET")).toBe(200);
+  expect(await visit(1, "GET")).toBe(200);
   await visit(1, "DELETE");
-  expect([await visit(0, "GET"), await visit(1, "GET")]).toEqual([200, 401]);
+  expect(await visit(0, "GET")).toBe(200);
+  expect(await visit(1, "GET")).toBe(401);
 });
 
 test("AM-101 a link signs one browser in, and an admin sees and ends what it began", async () => {
@@ -81,7 +83,8 @@ test("AM-16 T42 pages and their files are served by exact names, compressed, und
     expect(await ask("GET", path)).toMatchObject({ status: 200, body: "a page" });
   }
   const page = await ask("GET", "/spanner", { "accept-encoding": "gzip, br" });
-  expect([page.headers["content-encoding"], page.body]).toEqual(["br", "br"]);
+  expect(page.headers["content-encoding"]).toBe("br");
+  expect(page.body).toBe("br");
   expect(page.headers["content-security-policy"]).toMatch(/^default-src 'none'; script-src 'self'; style-src 'self';/u);
   expect((await ask("GET", "/assets/app-1.js")).headers["cache-control"]).toContain("immutable");
   for (const path of ["/assets/..%2f..%2fetc%2fpasswd", "/assets/app-2.js", "/assets/", "/assets/constructor"]) {
@@ -97,7 +100,8 @@ test("AM-101 T49 sessions and codes end by their time, and the one used longest 
   const idle = sessions.begin(by, "a", "");
   const busy = sessions.begin(by, "b", "");
   for (; nowMs < webSessionLimits.longestMs; nowMs += webSessionLimits.idleMs - 1) expect(opens(busy)).toBe(true);
-  expect([opens(idle), opens(busy)]).toEqual([false, false]);
+  expect(opens(idle)).toBe(false);
+  expect(opens(busy)).toBe(false);
   const code = sessions.makeCode(by);
   nowMs += webSessionLimits.codeMs;
   expect(sessions.spendCode(code)).toBeNull();
@@ -106,7 +110,8 @@ test("AM-101 T49 sessions and codes end by their time, and the one used longest 
     nowMs++;
     sessions.begin(by, "d", "");
   }
-  expect([opens(first), sessions.list().length]).toEqual([false, webSessionLimits.open]);
+  expect(opens(first)).toBe(false);
+  expect(sessions.list().length).toEqual(webSessionLimits.open);
 });
 
 test("AM-12 T49 guesses at the sign-in page wait ever longer, by token and by code", async () => {
@@ -132,7 +137,10 @@ test("pages at an address of their own have the questions of the API there, for 
   port = await server.openPages();
   const ask = askerOf(port);
   const sign = await server.ask("GET", "/envoys?status=failed");
-  expect([sign.status, sign.headers.location]).toEqual([307, `https://localhost:${port}/envoys?status=failed`]);
+  expect({ status: sign.status, location: sign.headers.location }).toEqual({
+    status: 307,
+    location: `https://localhost:${port}/envoys?status=failed`,
+  });
   expect(sign.body).toContain(`The pages of this server are at https://localhost:${port}.`);
   expect((await server.ask("POST", "/api/v1/web/session", own, { token })).status).toBe(404);
   const authorization = `Bearer ${token}`;
@@ -166,7 +174,8 @@ test("AM-23 no answer of the API is kept by a browser or a proxy; files of the p
   for (const path of ["/api/v1/spanner/status", "/api/v1/none", "/api/v1/web/server", "/metrics", "/healthz"]) {
     for (const headers of [{}, { authorization }]) {
       const kept = (await ask("GET", path, headers)).headers;
-      expect([kept["cache-control"], kept["x-content-type-options"]]).toEqual(["no-store", "nosniff"]);
+      expect(kept["cache-control"]).toBe("no-store");
+      expect(kept["x-content-type-options"]).toBe("nosniff");
     }
   }
   expect((await ask("GET", "/assets/app-1.js")).headers["cache-control"]).toContain("immutable");
@@ -182,7 +191,8 @@ test("a browser that goes astray gets a page, and a program JSON", async () => {
   ] as const;
   for (const [path, headers, status, text] of astray) {
     const page = await ask("GET", path, { ...headers, accept });
-    expect([page.status, page.headers["content-type"]]).toEqual([status, "text/html; charset=utf-8"]);
+    expect(page.status).toEqual(status);
+    expect(page.headers["content-type"]).toBe("text/html; charset=utf-8");
     expect(page.body).toContain(text);
     expect(JSON.parse((await ask("GET", path, headers)).body)).toMatchObject({ answer: "refused" });
   }

@@ -36,7 +36,8 @@ test("PL-21 T55 once it knows its fleet it serves, and a forgotten envoy keeps i
   expect(east.machine.ledger.held()).toBe(1);
   expect(checkIn(east, "new", { receipt: null })).toMatchObject({ type: "show" });
   expect(checkIn(east, "new")).toMatchObject({ type: "same" });
-  expect([checkIn(east, "old"), east.machine.ledger.held()]).toMatchObject([{ type: "same" }, 2]);
+  expect(checkIn(east, "old")).toMatchObject({ type: "same" });
+  expect(east.machine.ledger.held()).toBe(2);
 });
 
 test("PL-21 a bolt that was put back asks who has gone, though no peer has its fleet any more", () => {

@@ -52,11 +52,9 @@ function admit(bolt: HarnessBolt, envoy: string, dryRun = false): string {
 
 test("a bolt that left is believed, with a note, until it is removed", () => {
   const { north } = spanner("left");
-  expect([ask(north, "web"), ask(north, "late"), ask(north, "thief", "db")]).toEqual([
-    "placed",
-    "placed",
-    "IDENTITY_CONFLICT",
-  ]);
+  expect(ask(north, "web")).toBe("placed");
+  expect(ask(north, "late")).toBe("placed");
+  expect(ask(north, "thief", "db")).toBe("IDENTITY_CONFLICT");
   expect(north.notes.filter(({ what }) => what === "envoy-of-former-bolt")).toHaveLength(1);
   expect(north.execute({ type: "remove", bolt: "west", cut: null, recovery: null, dryRun: false }).type).toBe(
     "removed",
@@ -83,16 +81,17 @@ test("KE-4 EN-4 T11 only its last fleet is taken over, also after a restart", ()
 test("an operator sees who waits and admits one key, at any bolt", () => {
   const { north, east } = spanner();
   for (const key of ["late", "thief"]) ask(north, key, "late");
-  expect([north.status().unconfirmed?.length, east.status().unconfirmed]).toEqual([2, undefined]);
+  expect(north.status().unconfirmed?.length).toBe(2);
+  expect(east.status().unconfirmed).toBe(undefined);
   const waiting = { hostname: hostOf("late"), why: "unconfirmed", boltName: "west" };
   const unserved = { hostname: hostOf("web"), unserved: "removed" };
   expect(east.execute({ type: "expected" })).toMatchObject({ envoys: [waiting, waiting, unserved] });
-  expect([admit(east, hostOf("late")), admit(east, hostOf("db"))]).toEqual(["ENVOY_AMBIGUOUS", "ENVOY_UNKNOWN"]);
-  expect([admit(north, envoyOf("late"), true), ask(north, "late")]).toEqual(["envoy-admitted", "ENVOY_UNCONFIRMED"]);
-  expect([admit(east, envoyOf("late")), admit(east, envoyOf("thief"))]).toEqual([
-    "envoy-admitted",
-    "IDENTITY_CONFLICT",
-  ]);
+  expect(admit(east, hostOf("late"))).toBe("ENVOY_AMBIGUOUS");
+  expect(admit(east, hostOf("db"))).toBe("ENVOY_UNKNOWN");
+  expect(admit(north, envoyOf("late"), true)).toBe("envoy-admitted");
+  expect(ask(north, "late")).toBe("ENVOY_UNCONFIRMED");
+  expect(admit(east, envoyOf("late"))).toBe("envoy-admitted");
+  expect(admit(east, envoyOf("thief"))).toBe("IDENTITY_CONFLICT");
   north.restart();
   expect(ask(north, "late")).toBe("placed");
   for (let at = 0; at < 1_010; at++) ask(north, `stranger${at}`);
@@ -127,7 +126,8 @@ test("a machine that came in its bolt's last moments is served once it is admitt
     "  - {at: 121s, fault: stop, bolt: b3}",
   ];
   const verdict = playLines(lines, { inBytes: true });
-  expect([verdict.violations, ownersOf(verdict)]).toEqual([[], [expect.stringMatching(/^b[12]$/u), ""]]);
+  expect(verdict.violations).toEqual([]);
+  expect(ownersOf(verdict)).toEqual([expect.stringMatching(/^b[12]$/u), ""]);
 });
 
 test.each([
@@ -157,7 +157,9 @@ test("KE-15 the runs of one agent have a pace, which holds up no other", () => {
     bolt.askAsAgent(envoyOf(name), reportOf(bolt, name, runOf(number))).type;
   for (const name of ["web", "db"]) checkIn(bolt, name);
   for (let number = 1; number <= 40; number++) expect(report("web", number)).toBe("noted");
-  expect([report("web", 41), report("db", 1)]).toEqual(["wait", "noted"]);
+  expect(report("web", 41)).toBe("wait");
+  expect(report("db", 1)).toBe("noted");
   harness.run(10_000);
-  expect([report("web", 41), report("web", 42)]).toEqual(["noted", "wait"]);
+  expect(report("web", 41)).toBe("noted");
+  expect(report("web", 42)).toBe("wait");
 });

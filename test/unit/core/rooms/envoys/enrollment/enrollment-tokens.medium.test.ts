@@ -52,8 +52,10 @@ test("EN-7 a token is listed and revoked at any bolt, and lets nobody in, also a
     advance(verdict, 20);
     return agent.saved !== null;
   };
-  expect([revoke(true), comes("web2.b1.example.com")]).toEqual(["token-revoked", true]);
-  expect([revoke(false), revoke(false)]).toEqual(["token-revoked", "token-revoked"]);
+  expect(revoke(true)).toBe("token-revoked");
+  expect(comes("web2.b1.example.com")).toBe(true);
+  expect(revoke(false)).toBe("token-revoked");
+  expect(revoke(false)).toBe("token-revoked");
   advance(verdict, 10);
   expect(comes("web3.b1.example.com")).toBe(false);
   expect(run.bolt("b1").bolt()?.ledger.held()).toBe(2);
@@ -79,7 +81,10 @@ test("EN-7 T24 T28 of revoked tokens that have expired a bolt remembers the newe
   const tokens = Array.from({ length: 300 }, (_, at) => token(at));
   const kept = rememberedTokens({ tokens } as never, { wallMs: 2, roster: Roster.create() } as never);
   const revoked = kept.filter(({ isRevoked }) => isRevoked);
-  expect([revoked.length, kept.length]).toEqual([enrollmentTokenLimits.revoked, enrollmentTokenLimits.revoked + 1]);
+  expect({ revoked: revoked.length, kept: kept.length }).toEqual({
+    revoked: enrollmentTokenLimits.revoked,
+    kept: enrollmentTokenLimits.revoked + 1,
+  });
   expect(revoked.at(-1)?.id).toBe("299");
   expect(revoked.filter(({ expiresMs }) => expiresMs === Infinity)).toHaveLength(29);
 });
@@ -190,14 +195,16 @@ test("who enrolled and never came is named at any bolt, holds a seat, and uses i
     more: false,
     missing: [],
   });
-  expect([seatsAt("b1"), seatsAt("b2")]).toMatchObject([{ licence: { expected: 1 } }, { licence: { expected: 0 } }]);
+  expect(seatsAt("b1")).toMatchObject({ licence: { expected: 1 } });
+  expect(seatsAt("b2")).toMatchObject({ licence: { expected: 0 } });
   expect(listAt(verdict, "b3").tokens.map(({ used }) => used)).toEqual([1, 1]);
   // Once it is overdue, it holds its seat as an offline machine.
   const counted = run.bolt("b1").license()?.counted ?? 0;
   advance(verdict, 10);
   expect(seatsAt("b1")).toMatchObject({ licence: { counted: counted + 1, expected: 0 } });
   askSim(verdict, "b2", { type: "take-out", envoy: hostname, kind: "remove", dryRun: false });
-  expect([expectedAt("b1"), seatsAt("b1")]).toMatchObject([{ envoys: [] }, { licence: { expected: 0 } }]);
+  expect(expectedAt("b1")).toMatchObject({ envoys: [] });
+  expect(seatsAt("b1")).toMatchObject({ licence: { expected: 0 } });
 });
 
 test("as many of a bolt as one answer holds are named, and only beyond that there are said to be more", () => {
@@ -213,9 +220,7 @@ test("as many of a bolt as one answer holds are named, and only beyond that ther
     if (answer.type !== "expected") throw new Error(answer.type);
     return [answer.envoys.length, answer.more];
   };
-  expect([told(0), told(expectedMax - 1), told(expectedMax)]).toEqual([
-    [0, false],
-    [expectedMax - 1, false],
-    [expectedMax - 1, true],
-  ]);
+  expect(told(0)).toEqual([0, false]);
+  expect(told(expectedMax - 1)).toEqual([expectedMax - 1, false]);
+  expect(told(expectedMax)).toEqual([expectedMax - 1, true]);
 });

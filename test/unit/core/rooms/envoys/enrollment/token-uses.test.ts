@@ -46,7 +46,8 @@ test("a use at the standby is listed once, whether or not the standby answers", 
 test("EN-2 a use at the standby stays spent when the standby is removed", () => {
   const removal = "at: 200s, do: remove, on: b1, bolt: b2";
   const verdict = played(pair, 1, [...usedAtStandby, standbyLost, removal, enroll(220, 1, "b1")]);
-  expect([enrolled(verdict), usedAt(verdict, "b1")]).toEqual([1, 1]);
+  expect(enrolled(verdict)).toBe(1);
+  expect(usedAt(verdict, "b1")).toBe(1);
 });
 
 test("EN-2 a standby that is promoted without a copy counts the uses that its primary has logged", () => {
@@ -57,7 +58,8 @@ test("EN-2 a standby that is promoted without a copy counts the uses that its pr
     "at: 70s, do: promote, on: b2, without_copy: true",
     enroll(90, 1, "b1", "b2"),
   ]);
-  expect([enrolled(verdict), usedAt(verdict, "b2")]).toEqual([1, 1]);
+  expect(enrolled(verdict)).toBe(1);
+  expect(usedAt(verdict, "b2")).toBe(1);
 });
 
 test("EN-102 the new primary of a pair allows exactly the uses that are left", () => {
@@ -72,7 +74,8 @@ test("EN-102 the new primary of a pair allows exactly the uses that are left", (
     "at: 160s, do: rebalance, on: b2",
     enroll(200, 3, "b3"),
   ]);
-  expect([enrolled(verdict), usedAt(verdict, "b3")]).toEqual([5, 5]);
+  expect(enrolled(verdict)).toBe(5);
+  expect(usedAt(verdict, "b3")).toBe(5);
 });
 
 test("a token for many machines that was used up is listed so after a restore", () => {

@@ -13,5 +13,6 @@ test("machines that never come keep no other from being seen at their target", (
 test("thousands that have arrived are seen at once, and few questions an interval are asked then", () => {
   const { harness, bolt } = boltAfterHandOvers(4_000, ["west"]);
   harness.run(30_000);
-  expect([bolt.machine.ledger.underway(), bolt.count("arrived")]).toEqual([0, 10]);
+  expect(bolt.machine.ledger.underway()).toBe(0);
+  expect(bolt.count("arrived")).toBe(10);
 });

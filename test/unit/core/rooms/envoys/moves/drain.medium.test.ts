@@ -117,7 +117,8 @@ test("DR-3 machines that one bolt refuses hold up no others, and where nobody cl
     ],
     { skipsAudit: true },
   );
-  expect([served(verdict, "b1"), served(verdict, "b2") + served(verdict, "b3")]).toEqual([30, 30]);
+  expect(served(verdict, "b1")).toBe(30);
+  expect(served(verdict, "b2") + served(verdict, "b3")).toBe(30);
   const { stragglers } = report(verdict);
   expect(stragglers).toHaveLength(30);
   expect(new Set(stragglers.map(({ hostname, why }) => `${hostname.slice(0, 3)} ${why}`))).toEqual(
@@ -162,7 +163,8 @@ test("paused and resumed at another bolt, at the rate ordered, and activated aga
   const late = cancel.replace("100s", "130s").replace("id: cancel", "id: late");
   const cancelled = playLines([...four, drain(", rate: 2"), pause, resume, cancel, late, "settle: 120s"]);
   expect(report(cancelled)).toMatchObject({ state: "active" });
-  expect([cancelled.run.answers.get("cancel"), cancelled.run.answers.get("late")]).toEqual(["drain", "NOT_DRAINING"]);
+  expect(cancelled.run.answers.get("cancel")).toBe("drain");
+  expect(cancelled.run.answers.get("late")).toBe("NOT_DRAINING");
   const done = playLines([...four, drain(", rate: 50"), late.replace("130s", "200s"), "settle: 120s"]);
   expect(done.run.answers.get("late")).toBe("DRAIN_DONE");
 });
@@ -257,7 +259,9 @@ test("a plan made in pieces counts everyone once", () => {
   });
   if (answer.type !== "drain") throw new Error(answer.type);
   const { left, plan } = answer.report;
-  expect([left, plan.reduce((sum, { envoys }) => sum + envoys, 0), plan.length]).toEqual([1_100, 1_100, 2]);
+  expect(left).toBe(1_100);
+  expect(plan.reduce((sum, { envoys }) => sum + envoys, 0)).toBe(1_100);
+  expect(plan.length).toBe(2);
 });
 
 test("AD-13 a bolt leaves no envoys behind: it is drained first, or goes when it is the last one", () => {

@@ -83,7 +83,9 @@ test("whom an operator reassigned stays, until a pin says otherwise", () => {
   const pin = "  - {at: 60s, do: pin, on: b1, hostname: web1.b1.example.com, to: b2}";
   const moved = playLines([...three, request, pin, go, "settle: 60s"]);
   expect(moved.violations).toEqual([]);
-  expect([servedBy(moved, "b3"), servedBy(moved, "b2"), servedBy(moved, "b1")]).toEqual([0, 1, 19]);
+  expect(servedBy(moved, "b3")).toBe(0);
+  expect(servedBy(moved, "b2")).toBe(1);
+  expect(servedBy(moved, "b1")).toBe(19);
 });
 
 test("DR-3 a bolt that is down is named, and who belongs there is served on and named until it is back", () => {
@@ -114,7 +116,7 @@ test("a bolt that is drained has no part in a rebalance", () => {
   const told = ask(verdict, "b2", dry);
   if (told.type !== "rebalance") throw new Error(JSON.stringify(told));
   const [drained] = told.bolts.filter(({ missing }) => missing !== null);
-  expect([drained?.name, drained?.missing]).toEqual(["b1", "DRAINING"]);
+  expect({ name: drained?.name, missing: drained?.missing }).toEqual({ name: "b1", missing: "DRAINING" });
 });
 
 test("any bolt says where an envoy is, whoever has moved it, and names who did not answer", () => {
@@ -154,7 +156,7 @@ test("DR-1 an order that comes while the one before ends is on disk once it was 
   const told = bolt.ask(again);
   bolt.wake();
   harness.settle();
-  expect([told.answer?.type, onDisk()]).toEqual(["rebalance", { perS: 5 }]);
+  expect({ type: told.answer?.type, onDisk: onDisk() }).toEqual({ type: "rebalance", onDisk: { perS: 5 } });
   harness.run(2_000);
   expect(onDisk()).toBeNull();
 });

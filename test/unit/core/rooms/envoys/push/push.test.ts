@@ -82,7 +82,7 @@ test.each(["push", "hand-over"])(
     took.perform();
     if (first === "hand-over") north.ask(all);
     const { writing, pushes } = north.machine.image().rooms.envoys;
-    expect([writing.length, pushes.storing.size]).toEqual([1, 1]);
+    expect({ writing: writing.length, storing: pushes.storing.size }).toEqual({ writing: 1, storing: 1 });
     harness.settle();
     expect(north.machine.ledger.get(envoyOf("web1"))?.record.state).toMatchObject({ type: "moved", agent: "pushed" });
   },
@@ -225,7 +225,8 @@ test("envoys are chosen by name or pattern, and names that nobody knows are name
 test("a dry run counts who is meant, and changes nothing", () => {
   const { bolt } = served("web1", "web2");
   const { report, dryRun } = toldOf(bolt.execute(orderOf({ type: "pattern", pattern: "web1.*" }, true)));
-  expect([pushedOnDisk(bolt), bolt.pushes]).toEqual([0, []]);
+  expect(pushedOnDisk(bolt)).toBe(0);
+  expect(bolt.pushes).toEqual([]);
   expect(dryRun).toBe(true);
   expect(report.envoys.map(({ hostname }) => hostname)).toEqual([hostOf("web1")]);
   expect(checkIn(bolt, "web1")).toMatchObject({ push: 0 });

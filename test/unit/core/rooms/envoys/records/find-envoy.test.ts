@@ -31,9 +31,13 @@ test("whether a whole key or a hostname is on record is one look-up, however man
     const one = findEnvoy(ledger, text);
     return one.ok ? one.value : one.refusal.code;
   };
-  expect([found(web.envoy), found("DB.example.com")]).toEqual([web, db]);
-  expect([found(envoyIdOfName("nobody")), found("nobody.example.com")]).toEqual(["ENVOY_UNKNOWN", "ENVOY_UNKNOWN"]);
-  expect([recordsOf(ledger, envoyIdOfName("nobody"), 9), recordsOf(ledger, db.hostname, 9)]).toEqual([[], [db]]);
+  expect(found(web.envoy)).toEqual(web);
+  expect(found("DB.example.com")).toEqual(db);
+  expect(found(envoyIdOfName("nobody"))).toBe("ENVOY_UNKNOWN");
+  expect(found("nobody.example.com")).toBe("ENVOY_UNKNOWN");
+  expect(recordsOf(ledger, envoyIdOfName("nobody"), 9)).toEqual([]);
+  expect(recordsOf(ledger, db.hostname, 9)).toEqual([db]);
   expect(ledger.looks).toBe(0);
-  expect([found(web.envoy.slice(0, 10)), ledger.looks]).toEqual([web, 1]);
+  expect(found(web.envoy.slice(0, 10))).toEqual(web);
+  expect(ledger.looks).toBe(1);
 });

@@ -27,5 +27,7 @@ test("EN-2 a record that is written again takes neither a second use of its toke
     pending.remove(record.envoy);
   }
   expect(taken()).toEqual([2, 2]);
-  expect([pending.size(), pending.usesOf(token), pending.enrolling()]).toEqual([0, 0, 0]);
+  expect(pending.size()).toBe(0);
+  expect(pending.usesOf(token)).toBe(0);
+  expect(pending.enrolling()).toBe(0);
 });

@@ -46,7 +46,8 @@ test("without the serving bolt nothing is changed; another one that is away lear
   const crash = (bolt: string): string => `  - {at: 65s, fault: crash, bolt: ${bolt}, until: 90s}`;
   const without = playLines([...three, moved, crash("b3"), out("80s", "b2", "out"), "settle: 60s"]);
   expect(without.violations).toEqual([]);
-  expect([codes(without, "out"), ownersOf(without)]).toEqual([["UNREACHABLE"], ["b3"]]);
+  expect(codes(without, "out")).toEqual(["UNREACHABLE"]);
+  expect(ownersOf(without)).toEqual(["b3"]);
   const late = [out("80s", "b2", "out"), another("95s"), "settle: 120s"];
   const rest = playLines([...three, moved, crash("b1"), ...late]);
   expect(rest.violations).toEqual([]);
@@ -67,7 +68,8 @@ test("a machine that was installed anew comes in with the token it had, once its
     const request = { type: "take-out", envoy: first.id, kind, dryRun: kind === "remove" } as const;
     world.ask(verdict.run.bolt("b3"), request, ({ type: answer }) => told.push(answer));
     world.run(world.loop.nowUs + 60_000_000);
-    expect([told, anew.saved === null]).toEqual([["taken-out"], kind === "remove"]);
+    expect(told).toEqual(["taken-out"]);
+    expect(anew.saved === null).toEqual(kind === "remove");
   }
   expect(ownersOf(verdict)).toEqual(["", "b1"]);
 });
@@ -154,7 +156,8 @@ test("PL-19 who was off when it was taken out of a dead bolt is told so by every
   const [envoy] = world.envoys;
   envoy?.start();
   world.run(world.loop.nowUs + 300_000_000);
-  expect([ownersOf(verdict), envoy?.refusal]).toEqual([[""], "ENVOY_REMOVED"]);
+  expect(ownersOf(verdict)).toEqual([""]);
+  expect(envoy?.refusal).toBe("ENVOY_REMOVED");
 });
 
 test("PL-19 who was taken out of a dead bolt stays out when bolts restart, all at once or one by one", () => {

@@ -127,7 +127,8 @@ test("PL-105 a cut with a time undoes all that a thief has signed, except what a
   offer(north, east, honest);
   offer(west, east, ...forged, removalOf("twice", east), removalOf("twice", east, higher), honest);
   const undo = cutWest(east);
-  expect([undo(null), undo(0)]).toMatchObject([{ count: 0 }, { count: 3 }]);
+  expect(undo(null)).toMatchObject({ count: 0 });
+  expect(undo(0)).toMatchObject({ count: 3 });
   expect(names.map((name) => said(checkIn(east, name)))).toEqual(["placed", "placed", "placed", out]);
 });
 
@@ -168,7 +169,8 @@ test("PL-104 a peer without a log ends the wait, and the check stays on while an
   answerFor(harness, west, withoutLog);
   harness.link(east, west);
   harness.run(2_000);
-  expect([said(checkIn(east, "web")), east.status().removalsUnchecked]).toEqual(["same", true]);
+  expect(said(checkIn(east, "web"))).toBe("same");
+  expect(east.status().removalsUnchecked).toBe(true);
   harness.link(east, north);
   harness.run(2_000);
   expect(east.status().removalsUnchecked).toBeUndefined();
@@ -182,7 +184,8 @@ test("PL-104 a bolt that starts alone waits five minutes at most", () => {
   harness.run(299_000);
   expect(east.status().removalsUnchecked).toBeUndefined();
   harness.run(2_000);
-  expect([said(checkIn(east, "web")), east.status().removalsUnchecked]).toEqual(["same", true]);
+  expect(said(checkIn(east, "web"))).toBe("same");
+  expect(east.status().removalsUnchecked).toBe(true);
 });
 
 test("PL-102 a bolt without a log is given the removal although it had no record of the machine", () => {

@@ -60,7 +60,9 @@ test("entries are stored and read back, and one of an unknown kind is passed ove
     signed(concat(header, later, ...entries.map((one) => encodeEntry(one, writer)))),
   );
   const [[slot, page] = [0, pageOf()]] = savedPages({ settings: new Map([[name, value]]) });
-  expect([slot, isPage(page.payload), [...entriesOf(page.payload)]]).toEqual([4, true, entries]);
+  expect(slot).toBe(4);
+  expect(isPage(page.payload)).toBe(true);
+  expect([...entriesOf(page.payload)]).toEqual(entries);
 });
 
 test("PL-103 a longer page replaces a shorter one, a rewritten one is kept beside it, in any order", () => {

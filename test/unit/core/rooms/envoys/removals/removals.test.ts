@@ -54,7 +54,8 @@ test("PL-102 the answer names who has not heard, and a third bolt passes the rem
   expect(takeOut(east, hostOf("web"))).toMatchObject({ type: "taken-out", missing: ["north"] });
   expect(said(checkIn(west, "web"))).toBe("ENVOY_REMOVED");
   harness.run(500);
-  expect([north.machine.counters().envoys, said(checkIn(north, "web", adopted))]).toEqual([0, "ENVOY_REMOVED"]);
+  expect(north.machine.counters().envoys).toBe(0);
+  expect(said(checkIn(north, "web", adopted))).toBe("ENVOY_REMOVED");
 });
 
 test("PL-19 a bolt whose disk has failed refuses a removed machine that it cannot strike from its records", () => {
@@ -82,10 +83,13 @@ test("PL-104 a restored bolt keeps an agent waiting for a peer, and warns while 
   const image = east.disk.image();
   takeOut(east, hostOf("web"));
   restoreDisk(east, image);
-  expect([ask(9_000), checksOf(east).includes("removals")]).toEqual(["REMEMBERING", false]);
-  expect([ask(1_100), checksOf(east).includes("removals")]).toEqual(["same", true]);
+  expect(ask(9_000)).toBe("REMEMBERING");
+  expect(checksOf(east).includes("removals")).toBe(false);
+  expect(ask(1_100)).toBe("same");
+  expect(checksOf(east).includes("removals")).toBe(true);
   restoreDisk(east, image);
-  expect([ask(100, () => harness.link()), checksOf(east).includes("removals")]).toEqual(["ENVOY_REMOVED", false]);
+  expect(ask(100, () => harness.link())).toBe("ENVOY_REMOVED");
+  expect(checksOf(east).includes("removals")).toBe(false);
 });
 
 test("the tombstones of an older database enter the log, and end no later enrollment", () => {
@@ -114,7 +118,8 @@ test.each(["east", "west"] as const)(
     expect(checksOf(east)).not.toContain("hostnames");
     serveAs(bolts[at], "new", "web");
     harness.run(5_000);
-    expect([east.status().sharedHostnames, checksOf(east).includes("hostnames")]).toEqual([[hostOf("web")], true]);
+    expect(east.status().sharedHostnames).toEqual([hostOf("web")]);
+    expect(checksOf(east).includes("hostnames")).toBe(true);
     expect(takeOut(east, hostOf("web"))).toMatchObject({ refusal: { code: "ENVOY_AMBIGUOUS" } });
     takeOut(east, envoyOf("new"));
     expect(east.status().sharedHostnames).toBeUndefined();
@@ -145,8 +150,10 @@ test("PL-105 a cut lists the thief's removals by time, and leaves out whose host
   ];
   const told = (): unknown[] => ["early", "late", "taken", "own"].map((name) => said(checkIn(east, name)));
   const out = "ENVOY_REMOVED";
-  expect([east.execute({ ...order, dryRun: true }), told()]).toMatchObject([{ envoys }, [out, out, out, out]]);
-  expect([east.execute({ ...order, dryRun: false }), told()]).toMatchObject([{ envoys }, [out, "placed", out, out]]);
+  expect(east.execute({ ...order, dryRun: true })).toMatchObject({ envoys });
+  expect(told()).toMatchObject([out, out, out, out]);
+  expect(east.execute({ ...order, dryRun: false })).toMatchObject({ envoys });
+  expect(told()).toMatchObject([out, "placed", out, out]);
 });
 
 test("PL-105 a cut does not list a machine that has enrolled again and has another hostname by now", () => {
@@ -167,5 +174,8 @@ test("PL-105 a cut does not list a machine that has enrolled again and has anoth
   const removed = askSim(verdict, "b2", { type: "remove", bolt: "b3", cut: null, recovery: null, dryRun: false });
   const cut = removed.type === "removed" ? removed.cut : [];
   const undone = askSim(verdict, "b2", { type: "removals-undo", bolt: "b3", cut, sinceMs: 0, dryRun: true });
-  expect([verdict.violations, undone]).toMatchObject([[], { envoys: [{ hostname: "web2.b1.example.com" }] }]);
+  expect({ violations: verdict.violations, undone }).toMatchObject({
+    violations: [],
+    undone: { envoys: [{ hostname: "web2.b1.example.com" }] },
+  });
 });
