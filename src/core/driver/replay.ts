@@ -39,6 +39,8 @@ export type ReplayResult =
 /**
  * Replays the lines of a recording; `restore` builds a machine from an image. Each segment must begin with the state in
  * which the previous one ended, unless its first input is `start`, which marks a new process.
+ *
+ * `lines` come from a file that may be damaged, so whatever is wrong with them is a result and never an assertion.
  */
 export function replay(
   lines: readonly string[],
@@ -47,31 +49,35 @@ export function replay(
   unseal?: Cipher,
 ): ReplayResult {
   let machine: StateMachine<unknown> | null = null;
-  let before: SegmentEnd | null = null;
+  // Set only between the head of a later segment and its first step, which says whether the states have to agree.
+  let boundary: SegmentEnd | null = null;
   let steps = 0;
   let segments = 0;
   for (const [at, text] of lines.entries()) {
     const line = at + 1;
     if (text === "") continue;
-    const read = parse(text, verifier, unseal);
-    if (read instanceof Malformed) return { type: "unreadable", line, why: read.message };
-    if ("segment" in read) {
-      if (read.segment !== recordingVersion) {
-        const commit = replayedBy.get(read.segment);
+    const parsed = parse(text, verifier, unseal);
+    if (parsed instanceof Malformed) return { type: "unreadable", line, why: parsed.message };
+    if ("segment" in parsed) {
+      // Images and effects differ between versions, so going on would report a divergence that is no bug.
+      if (parsed.segment !== recordingVersion) {
+        const commit = replayedBy.get(parsed.segment);
         return { type: "unreadable", line, why: "a recording of another version", commit };
       }
-      before = machine === null ? null : { machine, line, image: read.image };
-      const restored = restoredFrom(read.image, restore);
+      boundary = machine === null ? null : { machine, line, image: parsed.image };
+      // Each segment runs from its own image, so state that images omit can show as a divergence.
+      const restored = restoredFrom(parsed.image, restore);
       if (restored === null) return { type: "unreadable", line, why: "an image that no machine can be made of" };
       machine = restored;
       segments++;
       continue;
     }
     if (machine === null) return { type: "unreadable", line, why: "a step before the first segment" };
-    const parted = before === null || read.input.type === "start" ? null : partedAt(before);
+    // A new process has lost the memory of the old one, so its image need not equal that of `boundary.machine`.
+    const parted = boundary === null || parsed.input.type === "start" ? null : partedAt(boundary);
     if (parted !== null) return parted;
-    before = null;
-    const diverged = divergedAt(machine, read, line);
+    boundary = null;
+    const diverged = divergedAt(machine, parsed, line);
     if (diverged !== null) return diverged;
     steps++;
   }

@@ -24,6 +24,7 @@ import { HeldStart } from "./held-start.ts";
 import type { CopyContext } from "./keeper-driver.ts";
 import { KeptCopies } from "./kept-copies.ts";
 import { SenderDriver } from "./sender-driver.ts";
+import { invariant } from "../kernel/assert.ts";
 
 export interface ReplicationParts extends CopyContext {
   /** Queues an input for the machine. */
@@ -140,31 +141,44 @@ export class Replication {
 
   /**
    * Looks at each input before the machine does, and returns whether the machine should get it now. While the start is
-   * delayed, it keeps the input for later, answers it, or drops it.
+   * delayed (`#start` is set) the machine gets nothing, and every request is answered here, since it may never start:
+   *
+   *   input                   answer                  afterwards
+   *   `stop`                  `ports.stopped()`       the machine never starts
+   *   a reload with `peers`   `reconfigured`          `#start` holds it
+   *   a journal entry         `journal-recorded`      `#start` holds it, if it has room
+   *   any other request       `whyNotStarted()`       it is dropped
+   *   anything else           none                    `HeldStart.hold` keeps or drops it
    */
   screen(input: Input): boolean {
+    // Links and `newPeers` take effect even before the start, because they are what can end the wait for the standby.
     if (input.type === "link") this.#onLink(input.peer, input.up);
     const admin = input.type === "request" && "admin" in input.request ? input.request.admin : null;
-    const peers = admin?.type === "reconfigure" && !admin.dryRun ? admin.settings.peers : undefined;
-    if (peers !== undefined) this.stopWaiting(peers);
+    const newPeers = admin?.type === "reconfigure" && !admin.dryRun ? admin.settings.peers : undefined;
+    if (newPeers !== undefined) this.stopWaiting(newPeers);
     const refusal = this.whyNotStarted();
     if (refusal === null) {
+      // `goOn` reports mere progress only once in `statusEvery`. An operator should not have to wait for that.
       if (admin !== null && this.#isStale) this.#report(this.#reported.summary);
-      const asked = input.type === "request" && "agent" in input.request ? input.request.agent.type : null;
-      if (input.type === "request" && (asked === "report" || asked === "check-in")) this.agentCalls.add(input.call);
+      // These calls may come to wait for a commit. `#deferAgents` answers them if the standby stalls it.
+      const agentAsks = input.type === "request" && "agent" in input.request ? input.request.agent.type : null;
+      if (input.type === "request" && (agentAsks === "report" || agentAsks === "check-in"))
+        this.agentCalls.add(input.call);
       return true;
     }
     const { ports, respond } = this.#parts;
     if (input.type === "stop") {
       this.stop();
       ports.stopped();
-    } else if (input.type !== "request" || peers !== undefined || admin?.type === "journal-record") {
-      // A reload and an entry of the journal are answered now, and carried out after the start.
-      this.#start?.hold(input, ports.clock.now());
+    } else if (input.type !== "request" || newPeers !== undefined || admin?.type === "journal-record") {
+      // The answer below promises that the request is carried out, which only `#begin` can do.
+      invariant(this.#start !== null, "an input is held back although the start is not delayed");
+      this.#start.hold(input, ports.clock.now());
       // The start may never come, and only so many entries wait for it.
       if (admin?.type === "journal-record") ports.note({ what: "not-journaled", detail: JSON.stringify(admin.draft) });
       const reloaded = { type: "reconfigured", claimed: false, dryRun: false } as const;
-      if (input.type === "request") respond(input.call, peers === undefined ? { type: "journal-recorded" } : reloaded);
+      if (input.type === "request")
+        respond(input.call, newPeers === undefined ? { type: "journal-recorded" } : reloaded);
     } else respond(input.call, refusedAnswer("agent" in input.request, refusal));
     return false;
   }

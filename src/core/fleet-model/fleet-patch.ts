@@ -9,6 +9,7 @@ import { fleetRow, reachabilities, rowPlacedByAll, type FleetRowFields, type Fle
 import type { FleetTree } from "./fleet-tree.ts";
 import { drifts, statuses } from "./run-codec.ts";
 import { readHeight } from "./statement.ts";
+import { invariant } from "../kernel/assert.ts";
 
 export interface RowPatch {
   /** Place of the row in the version before; rising from patch to patch. */
@@ -49,30 +50,41 @@ export function patchSize({ changes }: RowPatch): number {
 const has = { state: 1, run: 2, policy: 4, samePolicy: 8, placement: 16 } as const;
 const fingerprintBytes = 16;
 
-/** Encodes patches; a value shared with the patch before is left out. */
+/**
+ * Encodes patches, whose `at` must rise. Each is written relative to `last`, which `decodePatches` rebuilds with the
+ * same function `after`. A patch is the number of rows skipped, a mask, and the groups that the mask names:
+ *
+ *   has.state        placedBy, status, drift and reachability, in one byte
+ *   has.run          lastRun, then the sign and size of `lastRunMs - last.lastRunMs`
+ *   has.policy       policyVersion, fingerprint
+ *   has.samePolicy   nothing; after a publish many rows change to the policy in `last`
+ *   has.placement    fence, generation
+ *
+ * Groups have no lengths. One that the mask names but that is not written would shift all the bytes after it.
+ */
 export function encodePatches(patches: readonly RowPatch[]): Uint8Array {
   const writer = new Writer();
   let last: PatchContext = none;
   for (const { at, changes } of patches) {
     const { placedBy, status, drift, reachability, lastRun, lastRunMs, policyVersion, fingerprint } = changes;
     const isSamePolicy = fingerprint === last.fingerprint && policyVersion === last.policyVersion;
-    const policy = fingerprint === undefined ? 0 : isSamePolicy ? has.samePolicy : has.policy;
-    const known = (status === undefined ? 0 : has.state) + (lastRun === undefined ? 0 : has.run) + policy;
-    writer.varint(at - last.at - 1).byte(known + (changes.fence === undefined ? 0 : has.placement));
+    const policyBit = fingerprint === undefined ? 0 : isSamePolicy ? has.samePolicy : has.policy;
+    const mask = (status === undefined ? 0 : has.state) + (lastRun === undefined ? 0 : has.run) + policyBit;
+    writer.varint(at - last.at - 1).byte(mask + (changes.fence === undefined ? 0 : has.placement));
     if (placedBy !== undefined && status !== undefined && drift !== undefined && reachability !== undefined) {
       // The state is one byte. From the top: 3 bits of placedBy, 2 of status, 2 of drift, and 1 of reachability.
       const codes = [rowPlacedByAll.indexOf(placedBy), statuses.indexOf(status), drifts.indexOf(drift)] as const;
       writer.byte(codes[0] * 32 + codes[1] * 8 + codes[2] * 2 + reachabilities.indexOf(reachability));
-    }
+    } else invariant(status === undefined, "a patch has a status without the rest of its state");
     if (lastRun !== undefined && lastRunMs !== undefined) {
-      // The time of the run is written as a sign and a distance from the last time that was written.
-      const step = lastRunMs - last.lastRunMs;
+      // Recent runs are close in time, so `deltaMs` is short. It needs a sign, because rows are ordered by hostname.
+      const deltaMs = lastRunMs - last.lastRunMs;
       writer
         .varint(lastRun)
-        .byte(step < 0 ? 1 : 0)
-        .varint(Math.abs(step));
-    }
-    if (policy === has.policy) writer.varint(policyVersion ?? 0).blob(fromHex(fingerprint ?? ""));
+        .byte(deltaMs < 0 ? 1 : 0)
+        .varint(Math.abs(deltaMs));
+    } else invariant(lastRun === undefined, "a patch has a run without its time");
+    if (policyBit === has.policy) writer.varint(policyVersion ?? 0).blob(fromHex(fingerprint ?? ""));
     if (changes.fence !== undefined) writer.varint(changes.fence).varint(changes.generation ?? 0);
     last = after(last, at, changes);
   }

@@ -1,4 +1,5 @@
 /** Converts UTF-8, because the core has no TextEncoder. Surrogates and overlong forms are refused (RFC 3629). */
+import { invariant } from "./assert.ts";
 
 /** The bytes of a text; a lone surrogate becomes U+FFFD. */
 export function encodeUtf8(text: string): Uint8Array {
@@ -38,38 +39,53 @@ function encodeAny(text: string): Uint8Array {
 /** The high bits of a first byte, by the number of bytes that follow it. */
 const leads = [0, 0xc0, 0xe0, 0xf0] as const;
 
-/** The text of well-formed UTF-8, or undefined. */
+/**
+ * The text of well-formed UTF-8, or undefined. Each character has one accepted form, so equal texts have equal bytes.
+ *
+ *   lead     length   code
+ *   00..7f   1        0..7f
+ *   80..c1   refused  80..bf only continue a character; c0 and c1 begin overlong forms of ASCII
+ *   c2..df   2        80..7ff
+ *   e0..ef   3        800..ffff, without the surrogates d800..dfff
+ *   f0..f4   4        10000..10ffff
+ *   f5..ff   refused  would be above 10ffff
+ */
 export function decodeUtf8(bytes: Uint8Array): string | undefined {
   let at = plainPrefix(bytes);
   let text = plainText(bytes, at);
   if (at === bytes.length) return text;
   // Characters are appended in batches, because appending each one takes thirty times the memory.
-  let count = 0;
+  // `text` followed by the first `unitCount` of `units` is always the decoding of the bytes before `at`.
+  let unitCount = 0;
   while (at < bytes.length) {
-    if (count >= argumentsMax) {
-      text += textOf(units.subarray(0, count));
-      count = 0;
+    if (unitCount >= argumentsMax) {
+      // A typed array ignores a write beyond its end, which would lose half of a surrogate pair without an error.
+      invariant(unitCount <= units.length, "a batch of UTF-16 has overrun its buffer");
+      text += textOf(units.subarray(0, unitCount));
+      unitCount = 0;
     }
-    const first = bytes[at] ?? 0;
-    if (first < 0x80) {
-      units[count++] = first;
+    const lead = bytes[at] ?? 0;
+    if (lead < 0x80) {
+      units[unitCount++] = lead;
       at++;
       continue;
     }
-    const length = first < 0xc2 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : first < 0xf5 ? 4 : 0;
+    const length = lead < 0xc2 ? 0 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : lead < 0xf5 ? 4 : 0;
     if (length === 0 || at + length > bytes.length) return undefined;
-    let code = first & (0x7f >> length);
-    for (let more = 1; more < length; more++) {
-      const next = bytes[at + more] ?? 0;
-      if ((next & 0xc0) !== 0x80) return undefined;
-      code = (code << 6) | (next & 0x3f);
+    let code = lead & (0x7f >> length);
+    for (let offset = 1; offset < length; offset++) {
+      const continuation = bytes[at + offset] ?? 0;
+      if ((continuation & 0xc0) !== 0x80) return undefined;
+      code = (code << 6) | (continuation & 0x3f);
     }
+    // The leads e0, ed, f0 and f4 begin both valid and invalid forms, so only the whole `code` can decide.
     if (isIllFormed(code, length)) return undefined;
-    if (length === 4) units[count++] = 0xd7c0 + (code >> 10);
-    units[count++] = length === 4 ? 0xdc00 | (code & 0x3ff) : code;
+    // The high surrogate is 0xd800 + ((code - 0x10000) >> 10), with the constants folded: 1f600 gives d83d de00.
+    if (length === 4) units[unitCount++] = 0xd7c0 + (code >> 10);
+    units[unitCount++] = length === 4 ? 0xdc00 | (code & 0x3ff) : code;
     at += length;
   }
-  return text + textOf(units.subarray(0, count));
+  return text + textOf(units.subarray(0, unitCount));
 }
 
 function textOf(codes: Uint8Array | Uint16Array): string {

@@ -5,7 +5,7 @@
  * VI-13 and VI-20 to VI-22.
  */
 import { append } from "../kernel/collections.ts";
-import { required } from "../kernel/assert.ts";
+import { invariant, required } from "../kernel/assert.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { RowIndex } from "./row-index.ts";
@@ -214,30 +214,41 @@ export class ComputedView implements RosterView {
   }
 
   /**
-   * The rows that have lost their effect, each with the row that caused it: ADMITs whose invite was already used, rows
-   * beyond the cut of a removed bolt or of a replaced recovery key, and rows of keys whose admission was undone or that
-   * lost their place as the recovery key.
+   * The rows that have lost their effect, each with the row to blame. This only reports what the walk has decided.
+   *
+   *   row                                              by
+   *   an ADMIT whose invite was already used           the ADMIT that used it first
+   *   of a removed bolt, beyond a cut                  the first REMOVE whose cut excludes it
+   *   of a replaced recovery key, beyond its cut       `replacedBy`
+   *   a REMOVE by a recovery key that is void          see `#voidRecoveryKeys`
+   *   of an orphan                                     see `#orphanedBy`
    */
   #findUndone(): readonly UndoneRow[] {
     const undone: UndoneRow[] = [...this.#walk.supersededAdmits].map(([row, by]) => ({ row, by }));
     for (const { member, removes } of this.#walk.admitted.values()) {
       if (removes.length === 0) continue;
       for (const { message } of this.#index.ofAuthor(member.id)) {
+        // A bolt with a key-bound invite may have signed `admittedBy` itself. No cut undoes that row (`ownRowCounts`).
         if (!reportedKinds.has(message.body.kind) || message.id === member.admittedBy) continue;
         const by = excludingRemove(message.id, removes, this.#index)?.message.id;
-        if (by !== undefined) undone.push({ row: message.id, by });
+        if (by === undefined) continue;
+        invariant(!this.counts(message.id), "a row that counts is reported as beyond a cut");
+        undone.push({ row: message.id, by });
       }
     }
+    // `by` is null for the current recovery key, which has no cut.
     for (const [key, { replacedBy: by }] of this.recoveryKeys) {
       for (const { message } of this.#index.ofAuthor(key))
         if (by !== null && !this.counts(message.id)) undone.push({ row: message.id, by });
     }
+    // These keys are not among the members, `recoveryKeys` or `orphans`, so no other loop finds their removals.
     for (const [key, by] of this.#voidRecoveryKeys()) {
       for (const { message } of this.#index.ofAuthor(key))
         if (message.body.kind === "remove") undone.push({ row: message.id, by });
     }
     for (const orphan of this.orphans.values()) {
       const by = this.#orphanedBy(orphan);
+      // No row took this admission away: it was not authorized in the first place.
       if (by === null) continue;
       for (const { message } of this.#index.ofAuthor(orphan.id))
         if (reportedKinds.has(message.body.kind)) undone.push({ row: message.id, by });

@@ -116,25 +116,38 @@ function patternsOf({ input }: EntryReport): string[] {
   );
 }
 
+/**
+ * How `entry` concerns `envoy`, or null if it does not. A mention (name, key, earlier name) wins over an inference
+ * (pattern, bolt). "any freeze" and "cut list" mean that the entry says too little to rule the machine out.
+ *
+ * This sees only what the bolts have sent, so each way to match needs a piece in `envoyPieces` that finds its entries.
+ */
 function matchOf(entry: EntryReport, envoy: SoughtEnvoy, world: World): EnvoyMatch | null {
   const { hostname, key, bolt } = envoy;
   // Every role may search events, and a match would confirm a guess at a hidden detail. A dry run names only its machine.
   if (entry.kind === "event" && isGuarded(entry) && entry.verb !== "dry-run") return null;
-  // A push is relayed to every bolt, and each writes it down.
+  // A push is relayed to every bolt, and each writes it down. Of those copies, only the one at `bolt` is relevant.
   if (entry.verb === "envoys-push" && entry.via !== null && bolt !== null && entry.bolt !== bolt) return null;
   const patterns = patternsOf(entry);
+  // An unfreeze without a pattern does not say which machines it freed.
   if (entry.verb === "config-unfreeze" && patterns.length === 0) return "any freeze";
   const values = valuesOf(entry, envoyInputs);
+  // Whole words are compared, so that a search for web1 does not find web10.
   const words = [...values, ...patterns, ...(entry.detail.match(/[\da-z-]+(?:\.[\da-z-]+)*/gu) ?? [])];
+  // Without a `key` no bolt knows the machine, and `hostname` may be short: web1 then finds web1.example.com.
   if (hostname !== null && words.some((word) => word === hostname || (key === null && word.startsWith(`${hostname}.`))))
     return "name";
   if (key !== null && words.some((word) => word === key || (isKeyBeginning(word) && key.startsWith(word))))
     return "key";
+  // After `untilMs`, a former name may belong to another machine.
   const earlier = envoy.earlier.filter(({ untilMs }) => entry.wallMs <= untilMs);
-  if (earlier.some((one) => words.includes(one.hostname))) return "earlier name";
+  if (earlier.some((former) => words.includes(former.hostname))) return "earlier name";
   const pattern = byPattern.has(entry.verb) ? parsePattern(patterns[0] ?? "") : null;
+  // A pattern acted on the name at `entry.wallMs`. `earlier` has the oldest first, so that is the first one left.
   const nameThen = earlier[0]?.hostname ?? hostname;
   if (pattern?.ok === true && nameThen !== null && matches(pattern.value, nameThen)) return "pattern";
+  // Such a push names no machines. `bolt` serves this one today, which is taken to have been so then.
   if (entry.verb === "bolt-push" && bolt !== null && boltsOf(entry, world).includes(bolt)) return "bolt";
+  // The name may have been in the part of the list that the journal cut off.
   return entry.verb === "envoys-push" && values.some((value) => value.endsWith(cutEnd)) ? "cut list" : null;
 }

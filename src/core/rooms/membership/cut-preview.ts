@@ -44,7 +44,13 @@ export function previewCut(
   return { bolts, membersLeft: seated.length - bolts.length, statements, statementCount: rows.length };
 }
 
-/** The target's rows beyond the cut, the keys that only those let in, the rows of these keys, and so on. */
+/**
+ * Predicts the rows that the removal would undo (`lost`), and the keys that would lose their authority (`out`). Every
+ * row in `lost` is in force today and has its author in `out`. Every key in `out` but `target` is named by a lost row.
+ *
+ * For example, `target` admitted A within `cut` and B beyond it, and B admitted C. Then `out` is `target`, B and C, and
+ * `lost` has the ADMIT of B and the rows of B and C. A is not affected.
+ */
 function lossesBy(
   target: BoltId,
   by: BoltId | null,
@@ -55,21 +61,26 @@ function lossesBy(
   const view = roster.view();
   const undone = new Set(view.undone.map(({ row }) => row));
   const lost = new Map<RowId, SignedRow>();
-  const holds = ({ message: { id } }: SignedRow): boolean => view.counts(id) && !undone.has(id) && !lost.has(id);
+  const isInForce = ({ message: { id } }: SignedRow): boolean => view.counts(id) && !undone.has(id) && !lost.has(id);
   // A recovery key cannot undo the replacements that led to it (recovery-keys.ts).
   const keys = [...view.recoveryKeys.keys()];
   const safeKeys = by === null ? [] : keys.slice(0, keys.indexOf(by) + 1);
   const out = new Set([target]);
+  // `out` is also the work list: iterating a Set visits the keys added meanwhile, each once, so cycles end.
   for (const author of out) {
     for (const row of index.ofAuthor(author)) {
       const { id, body } = row.message;
-      if (!holds(row) || (author === target && isWithinHeads(id, cut, index))) continue;
+      // Only `target` keeps its rows within `cut`. The other authors would never have had the right to sign.
+      if (!isInForce(row) || (author === target && isWithinHeads(id, cut, index))) continue;
       if (body.kind === "recovery" && safeKeys.includes(body.key)) continue;
       lost.set(id, row);
+      // A recovery key falls only with the row that installed it (`since`), not with another that names it.
       if (body.kind === "recovery" && view.recoveryKeys.get(body.key)?.since === id) out.add(body.key);
       const key = body.kind === "admit" ? body.key : body.kind === "leave" ? body.successor?.key : undefined;
+      // The founder is its own `sponsor`, and owes its place to no ADMIT or LEAVE.
       if (key === undefined || view.byId.get(key)?.sponsor === key) continue;
-      if (!index.admitsOf(key).some(holds) && !index.successionsOf(key).some(holds)) out.add(key);
+      // Several rows may let `key` in. Each is tested after it enters `lost`, so the last one puts `key` in `out`.
+      if (!index.admitsOf(key).some(isInForce) && !index.successionsOf(key).some(isInForce)) out.add(key);
     }
   }
   return { lost, out };

@@ -23,6 +23,7 @@ import type { CallId, CallOutcome, World } from "../context.ts";
 import { queryLimits, type HeldTable, type QueryContext, type QueryRoom, type TablePull } from "./state.ts";
 import { isOlderVersion, versionOfLevel } from "../../kernel/software-version.ts";
 import { facts } from "../../policy/facts.ts";
+import { invariant } from "../../kernel/assert.ts";
 
 const timeout = ofMs(5_000);
 /** Peers asked in one interval. */
@@ -143,27 +144,42 @@ function hasLostFacts({ entries }: TablePart, relay: BoltId, author: BoltId, { r
   return lacksThem(relay) && !lacksThem(author) && entries.some(({ agent }) => (agent?.level ?? level) >= level);
 }
 
-/** False if the part is of no use. */
+/**
+ * Applies `part`, which has the changes after `above` up to `serial`. Returns false, and changes nothing, if it is of
+ * no use. `before` is the table held of this incarnation, and a part must join it without a gap:
+ *
+ *   above                          from         the table
+ *   `before.serial`                any peer     is continued, or begun if that is 0
+ *   0, below `before.serial`       `author`     is begun anew
+ *   anything else                               stays as it is
+ */
 function takePart(room: QueryRoom, peer: BoltId, { author, incarnation }: TableRequest, part: TablePart): boolean {
   const { above, entries, serial } = part;
   const fleet = room.replicas.get(author)?.history;
+  // Serials compare only within an incarnation, which may have changed since the request. Or the peer holds no table.
   if (fleet?.version.incarnation !== incarnation || (part.version === null && entries.length === 0)) return false;
   const held = room.tables.get(author);
   const before = held?.incarnation === incarnation && held.table.serial > 0 ? held.table : noAgents;
   // Only the author may have a table begun anew, which mends one that a relay has spoiled.
   if (above !== before.serial && (above > 0 || peer !== author)) return false;
+  // `withEntries` relies on `above < entry.serial <= serial`. The peer chose these numbers, so this is no assertion.
   if ((entries[0]?.serial ?? Infinity) <= above || (entries.at(-1)?.serial ?? above) > serial) return false;
-  const first = part.version === null && held !== undefined ? held.table : noAgents;
-  let table = withEntries(above === 0 ? begunAnew(first) : before, entries, serial);
+  // While more pages are to come, the old facts stay known. `completed` drops those that no page has renewed.
+  const carriedOver = part.version === null && held !== undefined ? held.table : noAgents;
+  let table = withEntries(above === 0 ? begunAnew(carriedOver) : before, entries, serial);
   if (part.version !== null && held?.version === null) table = completed(table);
+  // Nothing announces that an entry is gone. Finding such entries reads the whole fleet, so a quarter more may stay.
   const surplus = table.byKey.length - 1.25 * fleet.tree.size;
   // A relay's table may be ahead of the version that it names, so its latest entries may be for rows still to come.
   const mayDrop = peer === author ? surplus > 0 : surplus > relayedSurplusMax && typeof held?.version === "number";
+  // Only at the same version does a missing row in `fleet.tree` mean that the envoy has gone.
   if (part.version === fleet.version.version && mayDrop) {
     const served = new Set(Array.from(fleet.tree.rows(), ({ envoy }) => entryKeyOf(envoy)));
     if (peer !== author) for (const { key } of entries) served.add(key);
     table = keepingOnly(table, (key) => served.has(key));
   }
+  // The next request asks for what is above `table.serial`. Any other value would skip entries or repeat the page.
+  invariant(table.serial === serial, "an agent table does not end where its last part does");
   // A version that no beacon has shown yet is not believed.
   const version = part.version === null ? null : Math.min(part.version, fleet.version.version);
   room.tables.set(author, { incarnation, version, table });

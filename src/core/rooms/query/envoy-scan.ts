@@ -28,14 +28,15 @@ import {
   type EnvoySort,
 } from "../../protocol/envoys.ts";
 import { fleetLimits } from "../../protocol/fleet.ts";
+import { invariant } from "../../kernel/assert.ts";
 
-/**
- * The progress of a scan. `at` is the last row seen. `kept` has one row more than a page if further rows follow.
- * `takenOut` collects the rows of removed envoys, so that the merge can hide their outdated rows in other fleets.
- */
+/** What a scan carries from one step to the next. */
 export interface ScanProgress {
+  /** The last row seen, whether or not it matched. The next step begins after it. */
   readonly at: FleetKey | null;
+  /** The candidates. Once `isDone`, they are in page order and at most `limit + 1`; the extra one means `more`. */
   readonly kept: readonly FleetRow[];
+  /** At most `takenOutMax` rows of removed envoys, by which the merge hides their outdated rows in other fleets. */
   readonly takenOut: readonly FleetRow[];
   readonly isDone: boolean;
 }
@@ -123,10 +124,14 @@ export function rowMatcher(
 }
 
 /**
- * Continues a scan until it is done or has used up the budget. The tree yields rows in the order of their hostnames.
- * When sorting by hostname, the scan therefore starts at the cursor and ends with the first full page. For any other
- * order it reads all rows, collects candidates, and cuts them back to one page whenever they exceed four pages. Rows
- * with equal sort values arrive in page order.
+ * Continues a scan until it is done or has used up `budget`. `tree` yields its rows by hostname, which gives two cases:
+ *
+ *   sort        begins at        ends at                `kept` on the way
+ *   hostname    `query.after`    match `limit + 1`      is in page order
+ *   any other   the first row    the last row           is sorted and cut to `limit + 1` when it exceeds `4 * limit`
+ *
+ * In both, `kept` includes the best `limit + 1` matches after the cursor among the rows up to `at`. Letting it grow to
+ * four pages spreads the cost of one sort over many rows.
  */
 export function continueScan(
   progress: ScanProgress,
@@ -136,23 +141,30 @@ export function continueScan(
   budget: number,
 ): { readonly progress: ScanProgress; readonly cost: number } {
   const { sort, descending, after, limit } = query;
+  invariant(!progress.isDone, "a scan is continued after its end");
+  // Otherwise `takenOutOf` would get a negative count, which `slice` reads as "all but so many".
+  invariant(progress.takenOut.length <= takenOutMax, "a scan has more removed envoys than a page may carry");
   const start = progress.at ?? (sort === "hostname" ? after : null);
   const kept = [...progress.kept];
   const takenOut = [...progress.takenOut];
-  const isAfter = followsPosition(query);
-  // The sort value of the worst row that is kept; null until more than a page has been collected.
-  let last = sort === "hostname" ? null : keepFirstPage(kept, query);
+  const isAfterCursor = followsPosition(query);
+  // Unless `cutoff` is null, `kept` has `limit + 1` rows whose sort value is `cutoff` or better.
+  let cutoff = sort === "hostname" ? null : keepFirstPage(kept, query);
   let left = budget;
   let at = progress.at;
   for (const { chunk, rows } of tree.chunksFrom(start, descending)) {
+    // A chunk is skipped whole or not at all. If `left` does not cover that, the loop below still advances `at`.
     if (rows.length <= left && matcher.excludes(chunk)) {
       left -= rows.length;
+      // An outdated row in another fleet may match by policy state or facts although nothing here does, so the merge
+      // still needs the removals. A hostname that rules out a row here rules it out there too.
       if (query.filter.policyState !== null || query.filter.facts !== undefined)
         takenOut.push(...takenOutOf(chunk, takenOutMax - takenOut.length));
       at = rows.at(-1) ?? at;
       continue;
     }
     for (const row of rows) {
+      // The test precedes the charge, so any positive `budget` advances `at`, and `cost` may exceed it by one row.
       if (left <= 0) return { progress: { at, kept, takenOut, isDone: false }, cost: budget - left };
       left -= matcher.cost;
       at = row;
@@ -163,9 +175,9 @@ export function continueScan(
         continue;
       }
       const value = sortValueOf(row, sort);
-      // The page is full. A row whose value equals that of its last row sorts after it, so it is skipped too.
-      if (last !== null && (descending ? value <= last : value >= last)) continue;
-      if (isAfter(row, value) && kept.push(row) > 4 * limit) last = keepFirstPage(kept, query);
+      // A tie with `cutoff` loses too: hostnames break ties, and this row comes after all of `kept` by hostname.
+      if (cutoff !== null && (descending ? value <= cutoff : value >= cutoff)) continue;
+      if (isAfterCursor(row, value) && kept.push(row) > 4 * limit) cutoff = keepFirstPage(kept, query);
     }
   }
   if (sort !== "hostname") keepFirstPage(kept, query);

@@ -24,6 +24,7 @@ import { compareByPlacement, type SourcedRow } from "./merging.ts";
 import { heldFleets } from "./replicas.ts";
 import { positionOf } from "./runs.ts";
 import type { QueryContext, QueryRoom, RunReading } from "./state.ts";
+import { invariant } from "../../kernel/assert.ts";
 
 type Status = NonNullable<RunReading["status"]>;
 
@@ -60,12 +61,21 @@ function queryOf(status: Status | null, after: RunPosition | null): RunQuery {
   return { envoy: null, number: null, sinceMs: null, beforeMs: null, status, after, outcomes: true, limit: runPageMax };
 }
 
-/** Takes rows or a page of runs, and asks for what comes next. Returns true if another reply is to come. */
+/**
+ * Takes rows or a page of runs, and asks for what comes next. Returns true exactly if it has asked, so that the query
+ * waits for another reply. `reading.status` only moves forward, after at most `pagesMax` pages of runs each:
+ *
+ *   status       fills       pages left unread       then
+ *   "failed"     `newest`    set `isCut`             "degraded"
+ *   "degraded"   `newest`    set `isCut`             null, if a series in `newest` is not traced to its beginning
+ *   null         `earlier`   only shorten a series   the end
+ */
 export function takeRuns(room: QueryRoom, reading: RunReading, reply: PeerReply, ctx: QueryContext): boolean {
   const { call, bolt, newest } = reading;
   const members = ctx.world.roster.view().members.map(({ id }) => [id, null] as const);
   const fleets = heldFleets(room, members, ctx.world);
   if (reply.type === "envoys") {
+    // An envoy with a higher placement in another fleet has moved, and would otherwise be counted at both bolts.
     const rows = reply.rows.filter((row) => isServedRow(row) && highestRow(row, { row, bolt }, fleets)?.row === row);
     reading.rows = new Map(rows.map((row) => [row.envoy, row]));
     reading.listed += rows.length;
@@ -73,16 +83,19 @@ export function takeRuns(room: QueryRoom, reading: RunReading, reply: PeerReply,
     ctx.askAgain(call, bolt, { type: "runs", query: queryOf(reading.status, null) });
     return true;
   }
+  // A refusal ends the reading. What was read so far stays in `reading`.
   if (reply.type !== "runs") return false;
   for (const { envoy, hostname, run } of reply.runs) {
-    const known = newest.get(envoy)?.run.number ?? 0;
+    // This is 0 for an envoy that is not in `newest`, so `earlier` gets runs of failing envoys only.
+    const highest = newest.get(envoy)?.run.number ?? 0;
     if (reading.status === null) {
-      if (run.number < known) append(reading.earlier, envoy, failuresOf(run));
-    } else if (hostname !== null && run.number >= known && isNewest(reading, { envoy, hostname }, run.number, fleets))
+      if (run.number < highest) append(reading.earlier, envoy, failuresOf(run));
+    } else if (hostname !== null && run.number >= highest && isNewest(reading, { envoy, hostname }, run.number, fleets))
       newest.set(envoy, { envoy, hostname, run });
   }
   const last = reply.runs.at(-1);
   const hasMore = reply.more && lacksSome(reading);
+  // Null ends this status: nothing is lacking or left, `pagesMax` is reached, or an empty page gives no cursor.
   const after = hasMore && ++reading.page < pagesMax && last !== undefined ? positionOf(last) : null;
   if (after === null) {
     if (reading.status === null) return false;
@@ -91,11 +104,14 @@ export function takeRuns(room: QueryRoom, reading: RunReading, reply: PeerReply,
     reading.page = 0;
     if (reading.status === null && !lacksSome(reading)) return false;
   }
+  invariant((after === null) === (reading.page === 0), "the cursor of a reading disagrees with its page number");
+  // A copy selects the newest runs itself (`newestOnly`), so it is never asked for rows.
   if (reading.rows === null) {
     const isAsked = askForCopiedRuns(reading, after, ctx);
     reading.isCut ||= !isAsked;
     return isAsked;
   }
+  // An older bolt cannot, so "degraded" begins with its rows too: `isNewest` needs their `lastRun`.
   if (after === null && reading.status !== null) askForRows(reading, ctx);
   else ctx.askAgain(call, bolt, { type: "runs", query: queryOf(reading.status, after) });
   return true;

@@ -6,12 +6,13 @@ import { reachabilities, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { policyStates, type PolicyState } from "../../fleet-model/policy-state.ts";
 import { drifts, statuses } from "../../fleet-model/run-codec.ts";
-import { required } from "../../kernel/assert.ts";
+import { invariant, required } from "../../kernel/assert.ts";
 import { isAmong, type EnvoyCounts, type EnvoyFilter } from "../../protocol/envoys.ts";
 import type { RowMatcher } from "./envoy-scan.ts";
 
 /** Progress through the chunks of a fleet, and the rows counted so far by their group. */
 export interface Tally {
+  /** The first chunk that is not in `counts`. The tally is done when this is the number of chunks. */
   chunk: number;
   readonly counts: Map<number, number>;
   /** In a count by facts, the common facts that have been met, with their numbers (facts.ts). */
@@ -25,7 +26,7 @@ export function startTally(): Tally {
 /** The size of a small array cache in front of the map of counts, which is slower to update. */
 const slots = 512;
 
-/** The group in which a row is counted, given its chunk and its place in it; null if it is not counted. */
+/** A row's group, given its chunk and its place in it: a whole number from 0, or null if the row is not counted. */
 export type GroupOf = (row: FleetRow, chunk: number, place: number, policyState: PolicyState) => number | null;
 
 export interface Grouping {
@@ -36,7 +37,13 @@ export interface Grouping {
 
 /**
  * Counts the matching rows of as many whole chunks as the budget allows, and returns the cost. If the next chunk does
- * not fit, the rest of the budget counts as spent.
+ * not fit, the rest of the budget counts as spent, so that the caller ends its step.
+ *
+ * Updating a Map for each row is slow, so a count passes through two buffers, and is in one place at a time:
+ *
+ *   take --> runSize --addRun--> slotSizes --flushSlot--> tally.counts
+ *
+ * The buffers are flushed before returning. `counts` then covers exactly the chunks before `tally.chunk`.
  */
 export function continueTally(
   tally: Tally,
@@ -48,39 +55,43 @@ export function continueTally(
   const { counts } = tally;
   let left = budget;
   // Neighboring rows are mostly in the same group, so each such run is added at once.
-  let group = 0;
-  let size = 0;
+  let runGroup = 0;
+  let runSize = 0;
   // Runs are first added up in a cache: slot `group % slots` holds one group and its count, and is written to `counts`
   // when another group needs the slot.
-  const groups = new Float64Array(slots);
-  const sizes = new Uint32Array(slots);
+  const slotGroups = new Float64Array(slots);
+  const slotSizes = new Uint32Array(slots);
+  let unflushed = 0;
   const flushSlot = (slot: number): void => {
-    const slotGroup = groups[slot] ?? 0;
-    const count = sizes[slot] ?? 0;
+    const slotGroup = slotGroups[slot] ?? 0;
+    const count = slotSizes[slot] ?? 0;
     if (count > 0) counts.set(slotGroup, (counts.get(slotGroup) ?? 0) + count);
-    sizes[slot] = 0;
+    unflushed -= count;
+    slotSizes[slot] = 0;
   };
   const addRun = (): void => {
-    const slot = group % slots;
-    if (groups[slot] !== group) flushSlot(slot);
-    groups[slot] = group;
-    sizes[slot] = (sizes[slot] ?? 0) + size;
+    const slot = runGroup % slots;
+    if (slotGroups[slot] !== runGroup) flushSlot(slot);
+    slotGroups[slot] = runGroup;
+    slotSizes[slot] = (slotSizes[slot] ?? 0) + runSize;
+    unflushed += runSize;
   };
   // Every sample row matches then, and reading them all would be most of the work.
   const takesAll = isByState && isGroupedByState && takesAnyState;
   const take = (row: FleetRow, place: number, policyState: PolicyState, times: number): void => {
-    const next = takesAll || matches(row) ? groupOf(row, tally.chunk, place, policyState) : null;
-    if (next === null) return;
-    if (next !== group) {
+    const group = takesAll || matches(row) ? groupOf(row, tally.chunk, place, policyState) : null;
+    if (group === null) return;
+    if (group !== runGroup) {
       addRun();
-      group = next;
-      size = 0;
+      runGroup = group;
+      runSize = 0;
     }
-    size += times;
+    runSize += times;
   };
   for (; tally.chunk < chunks.length; tally.chunk++) {
     const chunk = required(chunks[tally.chunk], "no chunk at this place");
     const { rows } = chunk;
+    // `tally` has no position within a chunk, so a chunk is counted whole or left for the next step.
     if (rows.length * cost > left) {
       left = 0;
       break;
@@ -90,20 +101,23 @@ export function continueTally(
       continue;
     }
     left -= rows.length * cost;
-    const { groups: alike, byPlace } = states.ofChunk(chunk);
-    const common = alike[0]?.policyState ?? "unknown";
+    const { groups: samples, byPlace } = states.ofChunk(chunk);
+    // `byPlace` is null when all rows of the chunk have the same policy state.
+    const sharedState = samples[0]?.policyState ?? "unknown";
     let place = 0;
     // If only the state matters, one sample row stands for all rows of the chunk that have its state.
     if (isByState && isGroupedByState)
-      for (const { row, policyState, count } of alike) take(row, 0, policyState, count);
+      for (const { row, policyState, count } of samples) take(row, 0, policyState, count);
     else
       for (const row of rows) {
-        take(row, place, byPlace?.[place] ?? common, 1);
+        take(row, place, byPlace?.[place] ?? sharedState, 1);
         place++;
       }
   }
   addRun();
   for (let slot = 0; slot < slots; slot++) flushSlot(slot);
+  // A negative or fractional group has no slot, and a typed array would drop its rows without an error.
+  invariant(unflushed === 0, "a tally has lost rows in its cache");
   return budget - left;
 }
 

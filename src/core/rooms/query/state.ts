@@ -181,6 +181,7 @@ export interface RunReading {
   readonly bolt: BoltId;
   /** Null while earlier runs are read, of any status. */
   status: "failed" | "degraded" | null;
+  /** The page of runs being read, from 0 for each `status`. Only page 0 is asked for without a cursor. */
   page: number;
   /** The bolt's own rows of the envoys with that status; null for a copy. */
   rows: ReadonlyMap<EnvoyId, FleetRow> | null;
