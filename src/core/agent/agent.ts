@@ -14,7 +14,7 @@
  * from then on each contact also sends an adoption request to the next bolt of the fallback list. An owner that is back
  * serves the agent again within an interval, even from a new address, which the fallback bolts pass on.
  */
-import { required } from "../kernel/assert.ts";
+import { invariant, required } from "../kernel/assert.ts";
 import { ofMs, toMs, type Micros } from "../kernel/time.ts";
 import { Random } from "../kernel/random.ts";
 import {
@@ -73,11 +73,13 @@ const failuresMax = 3;
 const redirectsMax = 3;
 
 export class Agent implements AgentMachine {
+  /** One contact is under way at a time. It is "reporting" only while `#enrollment` is "enrolled". */
   #contact: Contact = idle;
   /** The usual time, in whole ms: no timer is finer, and V8 keeps a small whole number in the object itself. */
   #dueMs: number;
   /** The planned reconnection after a start or a lost connection; null again from the next usual time on. */
   #reconnect: Reconnect | null;
+  /** It never goes back to "unenrolled": a removed envoy has `saved.isRemoved` instead. */
   #enrollment: Enrollment;
   readonly #work: Work;
   /** The last regular check-in, kept to be sent again unchanged. Null after a change of owner, endpoint or disk. */
@@ -160,7 +162,10 @@ export class Agent implements AgentMachine {
   step(input: AgentInput, now: Micros): readonly AgentEffect[] {
     switch (input.type) {
       case "due":
+        // `deadline` is the earlier of a contact and a run. If both are due the contact goes first, since it may bring
+        // a newer policy, and `#endContact` then starts the run.
         if (this.#contact.phase === "idle") {
+          // The regular check-in opens a connection too, so from `#dueMs` on `#reconnect` is needless.
           if (!this.#isEarly(now)) this.#reconnect = null;
           const isDue = this.#reconnect === null ? !this.#isEarly(now) : ofMs(this.#reconnect.atMs) <= now;
           if (isDue) return this.#startContact();
@@ -169,28 +174,35 @@ export class Agent implements AgentMachine {
       case "reply": {
         const contact = this.#contact;
         if (contact.phase !== "reporting" && contact.phase !== "requesting") return [];
+        invariant(contact.phase !== "reporting" || this.saved() !== null, "an agent reports before it has enrolled");
+        // Any reply, even a refusal, shows the guard that a bolt can be reached, so no further one is asked for it.
         this.#isAskingAll &&= !input.outcome.ok;
-        const guarding = this.#work.onOutcome(input.outcome.ok, now, this.#interval);
-        const next =
+        // The guard learns the outcome first, because it has a say in what the contact does next.
+        const guardEffects = this.#work.onOutcome(input.outcome.ok, now, this.#interval);
+        const contactEffects =
           contact.phase === "reporting"
             ? this.#onReportOutcome(input.outcome, now)
             : this.#onOutcome(input.outcome, contact, now);
-        return guarding.length === 0 ? next : [...guarding, ...next];
+        return guardEffects.length === 0 ? contactEffects : [...guardEffects, ...contactEffects];
       }
       case "saved":
         return this.#onSaved(input.saved, now);
       case "save-failed":
-        // After a redirect that was not saved, the next check-in brings another one.
+        // The earlier enrollment still holds (AG-19). Unless the agent was being redirected, the contact can go on.
         if (this.#redirects === 0) return this.#reportIfServed(now);
+        // An unsaved redirect does not count towards `redirectsMax`. The next check-in brings it again, and one at once
+        // would only meet the same full disk.
         this.#redirects--;
         return this.#waitFor(this.#interval, now);
       case "applied":
         return [...this.#work.onApplied(input.applied, now), ...this.#afterRun(now)];
       case "hold":
+        // `PausingAgent` has dealt with it.
         return [];
       case "pushed":
         return this.#onPush();
       case "disconnected":
+        // Pushes need an open connection. A request that is under way learns of the loss by its own outcome.
         if (this.#contact.phase === "idle") this.#reconnectLater(now);
         return [];
     }

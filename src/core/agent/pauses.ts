@@ -12,6 +12,7 @@ import { ofMs, toMs, type Micros } from "../kernel/time.ts";
 import { byClock, fromMessage, isInForce, longest, type Pause } from "../roster/pause-rows.ts";
 import { Agent } from "./agent.ts";
 import type { AgentBoot, AgentEffect, AgentInput } from "./machine.ts";
+import { invariant } from "../kernel/assert.ts";
 
 /** Pauses as on an agent's disk: their ends are counted from `wallMs`. */
 export interface SavedPauses {
@@ -32,11 +33,18 @@ const answerWaitMs = 10_000;
 
 export class PausingAgent extends Agent {
   readonly #isOnce: boolean;
+  /**
+   * Set only by `#take`, which keeps the pause of runs in step. While it is `none`, `#saved` and `#shown` are empty.
+   */
   #pauses = none;
-  /** What was last saved, and the holds that its bolt was last shown or is about to be. */
+  /** The ids and `isRunning` of the last "save-pauses". The time left is no part of it, or every step would write. */
   #saved = "";
+  /** The ids of the holds that its bolt was last shown, or is about to be. */
   #shown = "";
-  /** Set from the end of the last hold until a later check-in is served. A run before that would undo manual work. */
+  /**
+   * Set from the end of the last hold until a later check-in is served, or `untilMs`. A run before that would undo
+   * manual work. `isAsked`: a check-in has been sent since the hold ended.
+   */
   #awaited: { readonly untilMs: number; isAsked: boolean } | null = null;
 
   constructor(boot: AgentBoot, now: Micros) {
@@ -48,19 +56,33 @@ export class PausingAgent extends Agent {
     this.#shown = idsOf(this.#pauses.filter(isHold));
   }
 
+  /**
+   * Updates `#pauses` before `super.step`, so that the input which brings a hold starts no run. Saves and shows them
+   * after it, when it is known whether a run is under way. For example:
+   *
+   *   1. A hold comes during a run. It is saved with `isRunning`, and not shown.
+   *   2. The run ends. `holds` now differs from `#shown`, so the agent checks in with them.
+   *   3. The hold ends (`isReleased`). `#awaited` keeps runs paused, and the agent checks in again.
+   *   4. The reply brings the version that the bolt has kept back. `#awaited` is cleared, and runs go on.
+   */
   override step(input: AgentInput, now: Micros): readonly AgentEffect[] {
     const reply = input.type === "reply" && input.outcome.ok ? input.outcome.reply : null;
     const served = reply?.type === "same" || reply?.type === "policy" ? reply : null;
-    if (this.#pauses === none && this.#awaited === null && input.type !== "hold" && served?.pauses === undefined)
+    if (this.#pauses === none && this.#awaited === null && input.type !== "hold" && served?.pauses === undefined) {
+      // Nearly every step ends here, where nothing is saved or shown, so neither may be owed.
+      invariant(this.#saved === "" && this.#shown === "", "the end of a pause was not saved or shown");
       return super.step(input, now);
+    }
     const nowMs = toMs(now);
     const wasHeld = this.#pauses.some(isHold);
     // With `--once` no further check-in follows one that has failed.
     const hasOutcome = served !== null || (this.#isOnce && input.type === "reply" && reply === null);
+    // Without `isAsked`, the reply is to a check-in that still showed the hold, and may lack the new version.
     if (this.#awaited !== null && ((hasOutcome && this.#awaited.isAsked) || nowMs >= this.#awaited.untilMs))
       this.#awaited = null;
     if (served !== null) this.#take(afterAnswer(this.#pauses, served.pauses, nowMs));
     if (input.type === "hold") {
+      // This input replaces or ends only the machine's own hold. What a bolt has ordered stays.
       const others = this.#pauses.filter(({ kind }) => kind !== "own-hold");
       this.#take(input.hold === null ? others : [fromMessage(input.hold, nowMs), ...others]);
     }
@@ -72,7 +94,10 @@ export class PausingAgent extends Agent {
     const pauses = leftAt(this.#pauses, nowMs);
     const isRunning = this.isApplying() && pauses.some(isHold);
     if (isRunning) cover("a hold met a run");
+    // A hold that is shown tells the operator that the agent leaves the machine alone, which is untrue during a run.
     const holds = isRunning ? [] : pauses.filter(isHold);
+    // "pushed" makes the agent check in now, or after its current request. `isReleased` needs that even for a hold that
+    // was never shown, since `#awaited` waits for the reply.
     const checkIn = idsOf(holds) === this.#shown && !isReleased ? [] : super.step({ type: "pushed" }, now);
     const saved = `${idsOf(pauses)}${isRunning ? " running" : ""}`;
     const save = saved === this.#saved ? [] : [{ type: "save-pauses", pauses, isRunning } as const];

@@ -94,7 +94,7 @@ export interface HaltReport {
 }
 
 /**
- * `excused`: a resume has gone on in spite of it. `unfit`: it cannot give good news, because it is offline, was failing
+ * `excused`: a resume has gone on in spite of it. `unfit`: it cannot test the version, since it is offline, was failing
  * before, cannot read the version, or no bolt has it.
  */
 export const canaryStates = ["waiting", "baking", "healthy", "troubled", "excused", "unfit"] as const;

@@ -193,8 +193,9 @@ export interface World {
   lacksFile(): boolean;
   /** What this bolt lacks of the base of that rollout; null if nothing. */
   baseLack(): BaseLack | null;
-  /** Whether a freeze holds that rollout, or a canary that cannot give good news. A new publish goes round both. */
+  /** Whether that rollout waits for a freeze, or for one of `unfitCanaries`. A new publish gets past both. */
   isRolloutStuck(): boolean;
+  /** The canaries that cannot show the version to be harmless; `canaryStates` lists the causes. */
   unfitCanaries(): readonly Hostname[];
   /** The acts about versions that this server has published without rows. */
   standaloneActs(): readonly RecordedAct[];

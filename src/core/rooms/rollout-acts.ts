@@ -8,6 +8,7 @@ import type { Hostname } from "../pattern/hostname.ts";
 import { shortKey, type Act, type Halt } from "../roster/rollout-rows.ts";
 import { accepts } from "./accepted-bolts.ts";
 import type { World } from "./context.ts";
+import { invariant } from "../kernel/assert.ts";
 
 export type RecordedHalt = RecordedAct & { readonly act: Halt };
 
@@ -46,25 +47,42 @@ export function ordersOf(version: Version, world: World): Orders {
   return ordersIn(actsOf(version, world), world);
 }
 
-/** Any member may halt. Acts that let the version go further count only from bolts that this one accepts (WV-112). */
+/**
+ * Folds the acts about one version. Stopping is safe, so any member may halt. Acts that let the version go further
+ * count only from bolts that this one accepts (WV-112), except that a bolt may end its own halt.
+ *
+ *   act      counts from                         effect
+ *   halt     any member                          stands until it is resumed or has lapsed
+ *   resume   accepted, or the halt's author      ends the halts that it names, and excuses their machines
+ *   lapse    accepted, or the halt's author      takes machines out of a halt for silence, and excuses nobody
+ *   skip     accepted                            the rollout goes on without that bolt
+ *   finish   accepted                            `isFinished`, while no halt stands
+ */
 export function ordersIn(acts: readonly RecordedAct[], world: World): Orders {
-  const all = new Map(acts.filter((one): one is RecordedHalt => one.act.type === "halt").map((one) => [one.id, one]));
-  const standing = new Map(all);
+  // Halts are collected first, so that a resume or lapse finds its halt wherever the two stand in `acts`.
+  const halts = acts.filter((one): one is RecordedHalt => one.act.type === "halt");
+  const haltsById = new Map(halts.map((halt) => [halt.id, halt]));
+  const standing = new Map(haltsById);
+  // This is a set, so a halt that two bolts resume counts once in `excused`.
   const resumed = new Set<Halt>();
   const skipped = new Set<BoltId>();
   let hasFinish = false;
   for (const { author, act } of acts) {
+    // An act without an `author` is a standalone server's own.
     const isAccepted = author === null || accepts(world, author);
-    const mayEnd = (id: RowId): boolean => isAccepted || all.get(id)?.author === author;
+    const mayEnd = (id: RowId): boolean => isAccepted || haltsById.get(id)?.author === author;
     if (act.type === "finish") hasFinish ||= isAccepted;
     if (act.type === "skip" && isAccepted) skipped.add(act.bolt);
     if (act.type === "lapse" && mayEnd(act.halt)) lapse(standing, act.halt, new Set(act.envoys));
     for (const id of act.type === "resume" ? act.halts.filter(mayEnd) : []) {
       standing.delete(id);
-      const halt = all.get(id);
+      // The halt is taken as written: in `standing`, whom it excuses would depend on whether a lapse came first.
+      const halt = haltsById.get(id);
       if (halt !== undefined) resumed.add(halt.act);
     }
   }
+  // `standing` and `resumed` are disjoint parts of `haltsById`. The rest has lapsed.
+  invariant(standing.size + resumed.size <= haltsById.size, "a halt stands although it was resumed");
   if (hasFinish && standing.size > 0) cover("a finish of a rollout met a halt");
   const machines = [...resumed].flatMap((halt) => halt.machines);
   const excused = new Map<EnvoyId, number>();
@@ -79,6 +97,7 @@ export function ordersIn(acts: readonly RecordedAct[], world: World): Orders {
     // WV-111: no finish counts while a halt stands.
     isFinished: hasFinish && standing.size === 0,
     finishers: acts.flatMap(({ author, act }) => (act.type === "finish" ? (author ?? []) : [])),
+    // Every act that counts has had its effect, so one that would still change something was not accepted.
     ignored: {
       endsHalt: acts.some(({ act }) => wouldEnd(act, standing)),
       skips: acts.flatMap(({ act }) => (act.type === "skip" && !skipped.has(act.bolt) ? act.bolt : [])),

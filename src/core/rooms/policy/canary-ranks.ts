@@ -26,7 +26,7 @@ export interface EarlierRollouts {
   /** The newest of their versions with a halt that stands, and the machines of all such halts. */
   readonly halted: number | null;
   readonly halters: ReadonlySet<EnvoyId>;
-  /** The canaries of the present candidate, and those of them that can give no good news. */
+  /** The canaries of the present candidate, and those of them that cannot test it. */
   readonly canaries: ReadonlySet<Hostname>;
   readonly unfit: ReadonlySet<Hostname>;
 }

@@ -49,7 +49,7 @@ import {
 import { displacedBy, isAwaitingFiles, missingFiles } from "./kept-files.ts";
 import { filesOf } from "../../policy/file-source.ts";
 import type { FileOutcome } from "../../protocol/files.ts";
-import { required } from "../../kernel/assert.ts";
+import { invariant, required } from "../../kernel/assert.ts";
 import { atOnce, followedBy } from "../../kernel/slices.ts";
 import { packed, unpacked } from "../../kernel/packed.ts";
 import { advanceHeld, initialAuthors, learnSigning, mayServe, whyNotSigned } from "./authors.ts";
@@ -93,10 +93,18 @@ const digestOf = memoized(policyDigest);
 
 /**
  * Validates a policy and publishes it; a dry run only answers with the changes. A step that has to wait puts the
- * request aside and calls this function again later, so all checks are repeated against the state of that moment.
+ * request aside and calls this function again from the top, because another version may have come meanwhile. So every
+ * check has passed in the very step that calls `finish`.
  *
- * `readers` is what the other bolts have answered about their levels. `stored` is given only in the step in which the
- * files were stored: they are not kept while a publish waits for other bolts again, so it stores them anew afterwards.
+ *   waits for                      in                       comes back with
+ *   the withdrawn versions         `room.withdrawnChecks`   the finding, in `request`
+ *   the machines of other bolts    `room.censuses`          `request.census`
+ *   the levels of other bolts      `room.readers`           `readers`
+ *   the report, if it is large     `room.computing`         `request.reported`
+ *   the file store                 `room.files.importing`   `stored`
+ *
+ * `stored` is given only in the step in which the files were stored: they are not kept while a publish waits again, so
+ * it stores them anew afterwards.
  */
 export function publish(
   room: PolicyRoom,
@@ -112,11 +120,11 @@ export function publish(
   const validated = validate(room, tree, bytes, world);
   if (!validated.ok) return refuse(call, validated.refusal, ctx);
   const history = historyOf(world, room.standaloneHistory);
-  const unwanted =
+  const refusal =
     whyNotItsTurn(room, request, world) ??
     whyNotSigned(room.authors, validated.value, request, acceptedOf(world, history)) ??
     whyNotAsMeant(room, tree, request, world);
-  if (unwanted !== null) return refuse(call, unwanted, ctx);
+  if (refusal !== null) return refuse(call, refusal, ctx);
   if (needsWithdrawnCheck(room, tree, request, world)) return startWithdrawnCheck(room, call, tree, request, ctx);
   // A dry run shows an outdated folder in its preview. If it gets no preview, it names the cause that the order would.
   const whyOutdated = (): Refusal | null => whyBehind(room, tree, request, world);
@@ -126,41 +134,48 @@ export function publish(
   // If machines may lose resources, the answer says how many do. That takes a census: a list of all machines.
   const isCounted = live !== null && (request.census !== undefined || mayLeave(live.policy, validated.value));
   const newest = acceptedOf(world, history).at(-1);
+  // `isLive`: a new version would change nothing, so none is made. Equal bytes are not enough: `newest` may be about to
+  // replace `live`, and only a new version settles a dispute or restages a rollout.
   const isLive =
     live?.digest === tree && newest?.tree === tree && !isDisputed(room, world) && !isRestaged(request, world);
   const plan = isLive ? null : planOf(room, validated.value, tree, request, world);
   const needsCensus = isCounted || request.withMachines === true || plan !== null;
   const census = needsCensus ? (request.census ?? startCensus(room, call, request, ctx)) : undefined;
-  // Other bolts are being asked for their machines.
+  // For `census` and `levels`, undefined means "not needed", and null "asked for": the answers resume the publish.
   if (census === null) return;
+  // Storing the files may have completed a version that is not live yet, so `onImported` has looked before that.
   const unseen = stored === null ? unseenVersion(room, world) : stored.unseen;
   // A policy above level 1 uses features that older software cannot read, so the bolts are asked for their levels.
   const level = policyLevel(validated.value);
-  const known = readers ?? (isLive || level === 1 ? undefined : askReaders(room, call, request, validated.value, ctx));
-  // Other bolts are being asked for their levels.
-  if (known === null) return;
-  const behind = known === undefined ? null : leftBehind(known, validated.value);
+  const levels = readers ?? (isLive || level === 1 ? undefined : askReaders(room, call, request, validated.value, ctx));
+  if (levels === null) return;
+  const behind = levels === undefined ? null : leftBehind(levels, validated.value);
   if (behind !== null && behind.bolts.length > 0 && request.leaveBehind !== true) {
     return refuse(call, whyOutdated() ?? refusals.boltsBehind(behind.bolts, level), ctx);
   }
-  const answers = { census, takers: known?.takers ?? [], older: known?.older ?? [], behind };
+  const answers = { census, takers: levels?.takers ?? [], older: levels?.older ?? [], behind };
   const isLarge = isLargeWithServed(world, bytes) || hasLargeFleet(world);
+  // A large report would block check-ins, so it is made in slices while the world moves on. It is valid only `at` the
+  // moment that it was begun for, and is made anew for any other.
   const at = isLarge ? momentOf(room, plan, world) : null;
   const reported = request.reported?.at === at ? request.reported.report : null;
   if (at !== null && reported === null) {
-    room.computing.set(call, { request, readers: known ?? null });
+    room.computing.set(call, { request, readers: levels ?? null });
     const work = packed(reportOf(room, validated.value, plan, request, answers, world));
     return ctx.compute(followedBy(work, (report) => ({ type: "reported", call, reported: { at, report } }) as const));
   }
   const files = filesOf(validated.value);
-  // The files of the live policy are stored too, which brings back any that the store has lost.
+  // Files are on disk before the version that names them. They are stored even if `isLive`, which brings back any that
+  // the store has lost.
   if (files.length > 0 && !dryRun && stored === null) {
     room.files.named.set(tree, files);
-    room.files.importing.set(call, { tree, request, readers: known ?? null });
+    room.files.importing.set(call, { tree, request, readers: levels ?? null });
     return ctx.file({ type: "import", files }, { type: "file", step: "imported", call });
   }
   const report =
     reported === null ? atOnce(reportOf(room, validated.value, plan, request, answers, world)) : unpacked(reported);
+  // A report without a survey would send a version with a `plan` to all machines at once.
+  invariant((report.survey === null) === (plan === null), "a publish and its report disagree about waves");
   const staging =
     report.survey === null ? done(null) : draftStaging(room, report.survey, { tree, files }, answers, world);
   if (!staging.ok) return refuse(call, whyOutdated() ?? staging.refusal, ctx);
@@ -179,6 +194,7 @@ function unseenVersion(room: PolicyRoom, world: World): number | null {
 interface Checked extends Pick<PendingPublish, "tree" | "unseen" | "behind"> {
   readonly policy: Policy;
   readonly report: PublishReport;
+  /** The policy is served already, and needs no new version. `staging` is then null. */
   readonly isLive: boolean;
   /** Null for a version that is immediate. */
   readonly staging: Staging | null;
@@ -191,10 +207,12 @@ interface Checked extends Pick<PendingPublish, "tree" | "unseen" | "behind"> {
 function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked: Checked, ctx: PolicyContext): void {
   const { bytes, comment, dryRun, rollback } = request;
   const { tree, policy, report, isLive, unseen, behind, staging } = checked;
+  invariant(!isLive || staging === null, "a publish that makes no version has waves");
   const { world } = ctx;
   const live = world.policy;
   const history = historyOf(world, room.standaloneHistory);
   const number = nextNumber(history, world);
+  // Only a real publish of a folder renews its `base`. A rollback leaves the folder as outdated as it was (PO-27).
   const isFromFolder = request.stacks !== undefined && !dryRun;
   if (isFromFolder && !isLive) noteLacking(room, request, tree, ctx);
   const base = isFromFolder ? baseOf(room, request, policy, world) : null;
@@ -210,6 +228,7 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
     ...(pauses && { pauses }),
   };
   if (isLive || dryRun) {
+    // The folder equals the live policy, so it lacks nothing. For a new version, `base` waits for `onPublished`.
     if (base !== null) saveBase(room, base, ctx);
     const { version, row } = isLive && live !== null ? live : { version: number, row: null };
     const answer: Published = {
@@ -230,12 +249,15 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
     if (request.on === undefined) return answerPublished(room.files, call, answer, ctx);
     return orderDryRun(room.dryRuns, call, { on: request.on, policy, answer, signing: request.onSigning }, ctx);
   }
+  // A standalone server rewrites its whole history, so of two writes under way the second would drop the first version.
+  invariant(!isStandaloneServer(world) || room.publishing.size === 0, "a standalone server stores two versions");
   room.publishing.set(call, { tree, length: bytes.length, difference, unseen, behind, displaced, base, rollback });
   learnSigning(room, tree, bytes);
   if (isStandaloneServer(world)) return publishStandalone(room, call, { tree, number, staging }, request, ctx);
-  const shown = world.ahead().versions.flatMap(({ published }) => published?.row ?? []);
-  const preface = draftPreface(world.roster, required(world.self, "a member has no key"), tree, shown);
-  // Without a preface, a number says that its publisher had the one before.
+  // Machines may hold versions that this bolt lacks. They would keep those unless the preface named them (PO-103).
+  const rowsAhead = world.ahead().versions.flatMap(({ published }) => published?.row ?? []);
+  const preface = draftPreface(world.roster, required(world.self, "a member has no key"), tree, rowsAhead);
+  // Without a preface, `number` claims that this bolt had `number - 1`. So one that skips numbers needs a preface too.
   const isPlain = saysNothing(preface) && number === nextVersion(history);
   const announced = [
     ...(staging === null ? [] : [staging.stage]),

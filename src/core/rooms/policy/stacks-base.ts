@@ -63,21 +63,23 @@ type Folder = Pick<PublishOptions, "isRemote">;
 /** The base after a folder has been published or pulled as `policy`: that folder has all versions known now. */
 export function baseOf({ base }: PolicyRoom, { isRemote }: Folder, policy: Policy, world: World): StacksBase {
   const renewed = { rows: lastRows(world.roster), body: signedBody(policy) };
+  // The other kind of folder has not changed, and keeps its base. `renewed` has neither `lacks` nor `restoredAt`.
   if (isRemote === true) return { ...(base ?? renewed), remote: renewed };
   return base?.remote === undefined ? renewed : { ...renewed, remote: base.remote };
 }
 
 /** Notes that the other kind of folder lacks a policy. This is stored before the policy is, so no crash loses it. */
 export function noteLacking(room: PolicyRoom, { isRemote }: Folder, tree: string, ctx: PolicyContext): void {
-  const lacking = (one: StacksBase): StacksBase => ({
-    ...one,
-    lacks: [...(one.lacks ?? []), tree].slice(-keptPolicies),
+  const lacking = (folder: StacksBase): StacksBase => ({
+    ...folder,
+    lacks: [...(folder.lacks ?? []), tree].slice(-keptPolicies),
   });
   const { base } = room;
   if (isRemote === true) saveBase(room, lacking(base ?? { rows: lastRows(ctx.world.roster), body: null }), ctx);
   else if (base?.remote !== undefined) saveBase(room, { ...base, remote: lacking(base.remote) }, ctx);
 }
 
+/** The last POLICY row of each bolt: in the map, a later row replaces an earlier one of its `author`. */
 function lastRows(roster: World["roster"]): readonly string[] {
   return [...new Map(roster.view().policies.map(({ author, row }) => [author, row])).values()];
 }
@@ -88,6 +90,7 @@ export function saveBase(room: PolicyRoom, base: StacksBase, ctx: PolicyContext)
   if (ctx.world.storeFailed === null) ctx.store([baseWrite(base)], [], null);
 }
 
+/** Identifies a signed policy whoever has signed it; null for an unsigned one. */
 function signedBody(policy: Policy): string | null {
   return policy.signing === undefined ? null : toHex(bodyDigest(policy));
 }
@@ -99,12 +102,13 @@ function signedBody(policy: Policy): string | null {
  */
 export function noteForgotten(room: PolicyRoom, rows: readonly SignedRow[], ctx: PolicyContext): void {
   const { self, ownIncarnations, roster } = ctx.world;
-  const numbers = rows.flatMap(({ message: { origin, incarnation, body } }) =>
+  const versionsBefore = rows.flatMap(({ message: { origin, incarnation, body } }) =>
     body.kind === "policy" && origin === self && !ownIncarnations.has(incarnation) ? [body.version - 1] : [],
   );
-  if (numbers.length === 0) return;
+  if (versionsBefore.length === 0) return;
   const base = room.base ?? { rows: lastRows(roster), body: null };
-  const restoredAt = numbers.reduce((a, b) => Math.min(a, b), base.restoredAt ?? Infinity);
+  // `restoredAt` only falls until `baseOf` renews the base: the folder is older than every forgotten version.
+  const restoredAt = versionsBefore.reduce((a, b) => Math.min(a, b), base.restoredAt ?? Infinity);
   saveBase(room, { ...base, restoredAt }, ctx);
 }
 
@@ -116,31 +120,44 @@ export function noteForgottenSince(room: PolicyRoom, { rows }: StacksBase, ctx: 
   if (row !== undefined) noteForgotten(room, [row], ctx);
 }
 
-/** The newest version whose changes stacks/ lacks, and which a publish would undo; null when there is none. */
+/**
+ * The newest version whose changes the folder lacks, and which a publish would undo; null when there is none.
+ *
+ * `base.rows` is a version vector: the folder has each bolt's versions up to that bolt's row in it. One number would
+ * not do, since bolts publish concurrently. For example, at bolt A with `base.rows` = [v3 of B]:
+ *
+ *   v4 of A   in the folder, as A's own; but not if `base.lacks` has its tree, or `base.restoredAt` is below 4
+ *   v3 of B   in the folder, as are all earlier versions of B
+ *   v2 of C   lacking: it reached A only after a partition, so `base.rows` has no row of C
+ */
 export function publishedElsewhere(
   room: PolicyRoom,
   { isRemote, sent }: PublishOptions,
   world: World,
 ): Elsewhere | null {
+  // Older software kept no base. Refusing on a guess would block the first publish after an upgrade.
   if (room.base === null) return null;
   // The first remote folder is taken for a copy of the server's own.
   const base: StacksBase = isRemote === true ? (room.base.remote ?? { ...room.base, lacks: [] }) : room.base;
-  const judged = judgedByContent(room, world);
-  // With authors only the live release counts, and a rollback must not hide the one that it goes back to.
-  const counting = new Set(judged.length === 0 ? countingVersions(room, world) : servedVersions(room, world));
-  for (const one of judged) counting.delete(one);
-  // The history is walked from the newest version back. `known` has the bolts whose versions, from here on back, the
-  // folder contains: this bolt, and each other one once the walk reaches its row in the base.
-  const known = new Set([world.self]);
+  const leftToContent = judgedByContent(room, world);
+  // Only a version in `counting` is a reason to refuse. With authors, `countingVersions` has only the live release. If
+  // that is a rollback, deleting it would hide the release that it goes back to, which `servedVersions` still has.
+  const counting = new Set(leftToContent.length === 0 ? countingVersions(room, world) : servedVersions(room, world));
+  for (const one of leftToContent) counting.delete(one);
+  // The walk goes from newest to oldest. The folder has all remaining versions of `coveredAuthors`, unless `base.lacks`
+  // or `base.restoredAt` says otherwise.
+  const coveredAuthors = new Set([world.self]);
   for (const one of historyOf(world, room.standaloneHistory).toReversed()) {
-    const isHere = one.author === null || one.author === world.self;
-    // An author's folder may be of either kind.
-    if (isHere && sent === undefined && counting.has(one) && base.lacks?.includes(one.tree) === true)
+    const isOwn = one.author === null || one.author === world.self;
+    // This server's version may be from the other kind of folder. An author's folder (`sent`) may be of either kind, so
+    // `base.lacks` says nothing about it.
+    if (isOwn && sent === undefined && counting.has(one) && base.lacks?.includes(one.tree) === true)
       return { ...elsewhereOf(one, world), from: isRemote === true ? "own" : "remote" };
+    // A version without a row was published here, by a standalone server.
     if (one.row === null) continue;
-    if (base.rows.includes(one.row)) known.add(one.author);
+    if (base.rows.includes(one.row)) coveredAuthors.add(one.author);
     const isAfterBackup = one.version > (base.restoredAt ?? Infinity);
-    if ((known.has(one.author) && !isAfterBackup) || !counting.has(one)) continue;
+    if ((coveredAuthors.has(one.author) && !isAfterBackup) || !counting.has(one)) continue;
     // The newer version may be this folder's own policy, to which other authors have only added signatures.
     if (base.body !== null && world.policy !== null && base.body === signedBody(world.policy.policy)) return null;
     return { ...elsewhereOf(one, world), ...(isAfterBackup ? { isAfterBackup } : {}) };
@@ -151,6 +168,7 @@ export function publishedElsewhere(
 /** Rollbacks and the versions that they have withdrawn. withdrawn-check.ts compares a folder with their content. */
 function judgedByContent(room: PolicyRoom, world: World): readonly PolicyVersion[] {
   const versions = withdrawalsIn(recentVersions(room, world)).flatMap(({ version, rollback }) => [version, rollback]);
+  // Content can be compared only while `room.held` has all of it. Otherwise these count like any other version.
   return versions.every(({ tree }) => room.held.has(tree)) ? versions : [];
 }
 

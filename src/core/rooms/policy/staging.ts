@@ -30,6 +30,7 @@ import { canaryRank, earlierRollouts, type EarlierRollouts } from "./canary-rank
 import { historyOf, rollbackTarget } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { Census, PolicyRoom, PublishRequest, Survey } from "./state.ts";
+import { invariant } from "../../kernel/assert.ts";
 
 /** The hostnames that a preview shows of each wave. */
 const namedMax = 10;
@@ -146,11 +147,13 @@ interface Surveyed {
   readonly base: LivePolicy | null;
   /** The rows of each bolt, in parts. */
   readonly bolts: readonly {
+    /** It can read the policy and accepts this bolt, so it will give the version to its machines. */
     readonly isTaker: boolean;
     readonly judgesByResource: boolean;
     readonly parts: readonly (readonly FleetRow[])[];
   }[];
   readonly earlier: EarlierRollouts;
+  /** The hostnames whose agents cannot read the policy. */
   readonly tooOld: ReadonlySet<string>;
   readonly pauses: Pick<PausesView, "isPaused">;
   readonly checkinMs: number;
@@ -178,25 +181,30 @@ export function surveyOf(
   });
 }
 
-/** Goes through the machines of all bolts. Canaries of one rank are always taken in the same order. */
+/**
+ * Sorts the machines of all bolts into waves, and chooses the canaries. Each served row counts once, in `unchanged` or
+ * in `changed`. `halters` and the canaries are among `changed`, and every canary counts in `waves[0]`.
+ */
 export function* survey(
   plan: Plan,
   policy: Policy,
   { base, bolts, earlier, tooOld, pauses, checkinMs }: Surveyed,
 ): Sliced<Survey> {
-  const first = plan.waves[0]?.machines;
+  const firstWave = plan.waves[0]?.machines;
   const groups = new ChangeGroups(base, new LivePolicy(policy, 0, ""));
+  // The canaries are not known yet. `wavesOf` moves them out of the waves that they get here.
   const waveOf = waveFinder(plan, []);
   const changed: Changed[] = [];
   const halters: Changed[] = [];
-  const isEnd = sliceEnds();
+  const isSliceEnd = sliceEnds();
   let unchanged = 0;
   for (const { isTaker, judgesByResource, parts } of bolts) {
     for (const row of parts.flat().filter(isServedRow)) {
       const { envoy, hostname, status, reachability } = row;
       const { compared } = groups;
       const group = groups.groupOf(hostname);
-      if (isEnd() || groups.compared > compared) yield;
+      // If `groups.compared` has risen, `groupOf` has built catalogs, which is work enough for one slice.
+      if (isSliceEnd() || groups.compared > compared) yield;
       if (group === null) {
         unchanged++;
         continue;
@@ -206,18 +214,21 @@ export function* survey(
       const isPaused = pauses.isPaused(row);
       const machine = { hostname, status, reachability, wave, isPaused };
       changed.push(machine);
+      // Such a machine counts in its wave, but would not run the version now. As a canary it would stall the rollout.
       if (reachability !== "online" || isPaused || !isTaker || tooOld.has(hostname)) continue;
       if (earlier.halters.has(envoy)) halters.push(machine);
       const rank = canaryRank(row, wave, judgesByResource, earlier);
-      if (first?.type === "canaries" && rank !== null)
-        addCandidate(group, { hostname, rank: rank * wholeShare + place }, first.count);
+      // `place < wholeShare`, so it only breaks ties within a `rank`, and does so alike for every version.
+      if (firstWave?.type === "canaries" && rank !== null)
+        addCandidate(group, { hostname, rank: rank * wholeShare + place }, firstWave.count);
     }
   }
   const canaries =
-    first?.type === "canaries"
-      ? yield* chooseCanaries(groups.groups, first.count, rolloutRowLimits.namesBytes)
+    firstWave?.type === "canaries"
+      ? yield* chooseCanaries(groups.groups, firstWave.count, rolloutRowLimits.namesBytes)
       : { chosen: [], unwitnessed: [] };
   const waves = yield* wavesOf(plan, canaries, changed, checkinMs);
+  invariant(canaries.chosen.length <= (waves[0]?.machines ?? 0), "a canary is not counted in the first wave");
   const resources = yield* irreversibleChanges(base?.policy ?? null, policy, groups.origins);
   const irreversible = { resources: resources.slice(0, namedMax), count: resources.length };
   const paused = changed.filter(({ isPaused }) => isPaused).length;

@@ -24,6 +24,7 @@ import type { World } from "../context.ts";
 import { assertionNeeds, assertionOf, assertionsLevel } from "../../policy/edition.ts";
 import { fillText, unescapeBraces } from "../../policy/fill.ts";
 import { hidePrivateKeys } from "../../policy/private-keys.ts";
+import { invariant } from "../../kernel/assert.ts";
 
 const namedMax = 5;
 const groupsMax = 20;
@@ -35,12 +36,14 @@ interface Fleet {
 
 type Report = { readonly unable?: readonly UnableMachines[] };
 
-/** A platform that lacks something for the policy, with the resources that fail on it for each line met so far. */
+/** A platform on which some resource of the policy may fail. All its machines share one such object. */
 interface Lacking {
   readonly platform: Platform;
+  /** For each line met so far, exactly those of its resources for which `needOf(resource, platform)` is not null. */
   readonly byLine: Map<PolicyLine, readonly Resource[]>;
 }
 
+/** The `machines` of one `system` with the same unmet need. `ids` has resource ids, or the messages of assertions. */
 type Group = Pick<UnableMachines, "system" | "needs"> & { readonly ids: Set<string>; readonly machines: Set<Hostname> };
 
 /** Takes the snapshot now, and returns the work; null if no resource needs anything. */
@@ -54,38 +57,49 @@ export function unableReport(policy: Policy, world: World): Sliced<Report> | nul
   );
 }
 
+/**
+ * Groups the machines that would fail by system and cause. Trying every resource on every machine would take too long
+ * in a large fleet, so each question is asked only of what the one before has left:
+ *
+ *   once for each        question                                       answered by
+ *   platform             may any resource of the policy fail on it?     `lackingOf`
+ *   platform and line    which resources of that line?                  `byLine`
+ *   machine              do its facts meet their conditions?            `isWanted`
+ */
 function* findUnable(policy: Policy, fleets: readonly Fleet[]): Sliced<Report> {
   const lackingOf = lackFinder(policy);
   const groups = new Map<string, Group>();
   const lines = tableOf(policy.lines);
   for (const { tree, agents } of fleets) {
     // In most fleets no machine lacks anything, and then no row is looked at.
-    const suspects = new Map<AgentEntry | undefined, Lacking>();
+    const lackingByAgent = new Map<AgentEntry | undefined, Lacking>();
     yield* eachInSlices(agents.byKey, (entry) => {
       const lacking = lackingOf(entry);
-      if (lacking !== null) suspects.set(entry, lacking);
+      if (lacking !== null) lackingByAgent.set(entry, lacking);
     });
-    for (const { rows } of suspects.size === 0 ? [] : (tree?.chunks ?? [])) {
+    for (const { rows } of lackingByAgent.size === 0 ? [] : (tree?.chunks ?? [])) {
       for (const { envoy, hostname } of rows.filter(isServedRow)) {
         const entry = entryOf(agents, envoy);
-        const lacking = suspects.get(entry);
+        const lacking = lackingByAgent.get(entry);
         const line = lacking && lines.find(hostname);
         if (lacking === undefined || line === undefined || entry?.facts === undefined) continue;
         const { platform, byLine } = lacking;
         if (!byLine.has(line)) {
           byLine.set(
             line,
-            declaredBy(policy, line).filter((one) => needOf(one, platform) !== null),
+            declaredBy(policy, line).filter((resource) => needOf(resource, platform) !== null),
           );
           yield;
         }
         const known = knownOf(hostname, entry.facts);
-        for (const one of byLine.get(line) ?? [])
-          if (isWanted(one, known) === true) add(groups, one, platform, hostname, known);
+        // A condition that the facts leave open is no reason to warn: it may well keep the resource off this machine.
+        for (const resource of byLine.get(line) ?? [])
+          if (isWanted(resource, known) === true) addToGroup(groups, resource, platform, hostname, known);
       }
       yield;
     }
   }
+  // Only `groupsMax` are shown, so the largest go first. The key breaks ties, whatever the order of `fleets`.
   const sorted = [...groups].sort(
     ([a, one], [b, other]) => other.machines.size - one.machines.size || compareText(a, b),
   );
@@ -99,13 +113,14 @@ function* findUnable(policy: Policy, fleets: readonly Fleet[]): Sliced<Report> {
   return unable.length === 0 ? {} : { unable };
 }
 
+/** What `platform` lacks for `resource`, or null. An assertion may fail anywhere: its condition decides. */
 function needOf(resource: Resource, platform: Platform): string | null {
   // An agent that cannot read an assertion does not tell all facts either.
   if (assertionOf(resource) !== undefined) return platform.level < assertionsLevel ? null : assertionNeeds;
   return kindOf(resource).needs?.(platform, resource) ?? null;
 }
 
-function add(
+function addToGroup(
   groups: Map<string, Group>,
   resource: Resource,
   platform: Platform,
@@ -113,7 +128,8 @@ function add(
   known: Known,
 ): void {
   const { system } = platform;
-  const needs = needOf(resource, platform) ?? "";
+  const needs = needOf(resource, platform);
+  invariant(needs !== null, "a resource is reported for a platform that can apply it");
   const group: Group = groups.get(`${system} ${needs}`) ?? { system, needs, ids: new Set(), machines: new Set() };
   groups.set(`${system} ${needs}`, group);
   const message = assertionOf(resource);

@@ -37,7 +37,10 @@ const pushTimeout = ofMs(2_000);
 const restUs = 10;
 const restMinUs = 50_000;
 
-/** Has the next round come as soon as the bolt has rested from the last. */
+/**
+ * Brings `roundAt` forward, but no nearer to `lastRoundAt` than `restOf(state)`. The cost of a round grows with
+ * `watches` and `waiters`, so one for every event would leave no time for check-ins.
+ */
 export function roundSoon(state: RolloutsState, { now }: World): void {
   const at = Math.max(now, (state.lastRoundAt ?? 0) + restOf(state));
   if (state.roundAt === null || at < state.roundAt) state.roundAt = micros(at);

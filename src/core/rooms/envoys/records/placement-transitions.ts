@@ -65,15 +65,24 @@ export interface PlacementContext {
 }
 
 /**
- * Decides a check-in by comparing the placement that the agent holds with the one on record; `order` is positive when
- * the agent's is higher. A record is `granted` (the agent has yet to present the placement), `held` (served here),
- * `moved` (gone to another bolt) or `removed` (taken out by an operator).
+ * Decides a check-in by comparing `presented.held` with the placement on record. A record is `granted` (the agent has
+ * yet to present the placement), `held` (served here), `moved` (gone to another bolt) or `removed` (taken out by an
+ * operator). Either side may have been restored from a backup, so every cell can occur. The usual answers are:
+ *
+ *   record    agent is behind (`order < 0`)   `order === 0`     agent is ahead (`order > 0`)
+ *   granted   `remindOfGrant`                 `acceptReceipt`   `followAgent`
+ *   held      `placedOnRecord`                serve             `followAgent`
+ *   moved     `placedOnRecord`                `decideByOwner`   `followAgent`
+ *   removed   removed                         removed           `adoptOrRedirect`, if another bolt is the owner
+ *
+ * The answer is "serve" only if the record, after `write`, is `held` at exactly `presented.held`.
  */
 export function decidePlacement(
   record: EnvoyRecord | undefined,
   presented: PresentedPlacement,
   context: PlacementContext,
 ): PlacementDecision {
+  // A missing record proves nothing: this bolt may have forgotten an envoy whose agent has the receipt (PL-6).
   if (record === undefined) return decideByOwner(record, presented, context);
   const order = comparePlacements(presented.held, placementOf(record));
   switch (record.state.type) {
@@ -81,13 +90,14 @@ export function decidePlacement(
       // A removed envoy may have enrolled at another bolt since, and now ask to be adopted from there. A receipt of a
       // placement at this bolt never undoes the removal (PL-6).
       if (order > 0 && presented.held.owner !== context.self) return adoptOrRedirect(record, null, presented, context);
-      const by = context.higherPlacement(presented, record.state.last);
-      if (by === null || by === "removed") return { type: "removed" };
+      const higher = context.higherPlacement(presented, record.state.last);
+      if (higher === null || higher === "removed") return { type: "removed" };
       // The envoy enrolled elsewhere after its removal, and then the machine's disk was restored to an older state.
-      return { type: "placed", write: { ...record, state: arrivedState(by) } };
+      return { type: "placed", write: { ...record, state: arrivedState(higher) } };
     }
     case "held":
       if (order !== 0) return order > 0 ? followAgent(record, presented, context) : placedOnRecord;
+      // Equal placements are not enough: a receipt of another spanner has to be replaced by one of this (GR-5).
       return isOfThisSpanner(record.state.receipt.message, presented.receipt, context)
         ? { type: "serve", write: null }
         : grantInThisSpanner(record, context);
@@ -96,8 +106,11 @@ export function decidePlacement(
       // A restored bolt may have heard from its peers that the envoy went on to this very bolt.
       return decideByOwner(record, presented, context);
     case "granted":
+      // A grant serves nobody until the receipt proves that the agent has taken it (PL-4).
       if (order === 0) return acceptReceipt(record, presented);
+      // This comes before `hasLeftGrant`, so that an earlier placement at this bolt is never taken for a move away.
       if (order < 0 && hasComeRound(record, record.state, presented, context)) return placedOnRecord;
+      // Only here may a lower placement replace a higher one: the agent has gone past the grant's `base` another way.
       return order > 0 || hasLeftGrant(presented.held, record.state)
         ? followAgent(record, presented, context)
         : remindOfGrant(record, record.state, presented, context);
