@@ -36,7 +36,7 @@ export function Pauses({ of }: { of: readonly PauseJson[] }): JSX.Element | null
       note={of.length > listedMax && `the first ${listedMax}; see vigocli config freezes and vigocli envoys holds`}
     >
       <table>
-        <Headings of={{ Machines: "", Reason: "", Ends: "", OrderDefinition: "" }} />
+        <Headings of={{ Machines: "", Reason: "", Ends: "", Order: "" }} />
         <tbody>
           {of.slice(0, listedMax).map((pause) => (
             <Row key={`${pause.envoy} ${pause.id}`} of={pause} />
