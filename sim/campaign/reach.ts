@@ -1,6 +1,7 @@
 /**
- * What the runs of a campaign have reached: the kinds of steps, of successful answers and of faults, the coverage points in rare
- * branches of the core, and the known limitations. A campaign proves nothing about the rest, so it names that.
+ * What the runs of a campaign have reached: the kinds of steps, of successful answers and of faults, the coverage
+ * points in rare branches of the core, and the known limitations. A campaign proves nothing about the rest, so it names
+ * that.
  */
 import type { Reach } from "../promises/judge.ts";
 import { faultForms } from "../scenario/fault-forms.ts";

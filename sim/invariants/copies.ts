@@ -88,7 +88,7 @@ export class PairCheck {
     const onDurable = (writes: readonly Write[], disk: DiskImage): void => {
       const position = positionIn(writes);
       if (position === undefined) {
-        // An unlogged write changes the disk outside the history, so the next commit keeps an image.
+        // An unlogged write changes the disk outside the history, so the next commit keeps a snapshot of the disk.
         needsImage ||= writes.some(({ type }) => type !== "fleet-copy");
         return;
       }
@@ -99,6 +99,8 @@ export class PairCheck {
       this.#commits.set(position.digest, commit);
       this.#heads.set(writer, commit);
       if (writer !== this.primary) return;
+      // The disk sees no tickets, so a commit is matched with the bolt's `store` effect by an object that both hold.
+      // `#onStored` then knows which commit the primary is about to acknowledge.
       const contents = writes.flatMap(contentOf);
       for (const one of contents) this.#commitOf.set(one, commit);
       const own = [...this.#storing.values()].find((one) => one.commit === undefined && one.content === contents[0]);

@@ -1,6 +1,7 @@
 /**
- * Oracle I21: a restored bolt that reaches its peers gets back the machines that they know of it, while agents wait
- * (PL-21). Machines that run would soon hide a loss by checking in, so this is judged as soon as the first is served.
+ * Oracle I21: a restored bolt that reaches its peers gets back the machines that its backup lacks, from their copies of
+ * its fleet. Agents wait meanwhile (PL-21). Machines that run would soon hide a loss by checking in, so this is judged
+ * as soon as the first is served.
  */
 import type { FleetKey, FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
@@ -37,7 +38,7 @@ export class Recoveries {
     if (forgotten.length > 0) this.#open.set(process, { forgotten, staleUs, startedUs: world.loop.nowUs });
   }
 
-  /** A bolt that serves a forgotten hostname has stored a record for it, and before that those that it got back. */
+  /** Judges a bolt when it first serves a forgotten hostname. By then it must have stored all that it got back. */
   onServed({ hostname }: SimEnvoy, by: SimProcess, world: SimWorld): Finding[] {
     const isForgotten = this.#open.get(by)?.forgotten.some((one) => one.hostname === hostname) === true;
     return isForgotten ? this.#judge(by, world) : [];
@@ -66,8 +67,9 @@ export class Recoveries {
 }
 
 /**
- * The rows that every running peer has of this bolt, also one that was removed after the backup. There are none unless it can expect them: no server has a
- * clone, it knows where to find a peer, and each peer has the fleet of its `former` process.
+ * The machines of a restored bolt that are in every running peer's copy of its fleet. A peer that was removed after the
+ * backup counts too. The list is empty unless the bolt can expect to get them back: no server has a clone, the bolt
+ * knows where to find a peer, and each copy is of `former`, the bolt as it ran before the restore.
  */
 function knownToPeers(process: SimProcess, bolt: Bolt, former: Bolt, { processes }: SimWorld): FleetRow[] {
   const { id } = process;
@@ -77,15 +79,16 @@ function knownToPeers(process: SimProcess, bolt: Bolt, former: Bolt, { processes
     const view = other.bolt()?.roster.view();
     return view?.genesis === genesis && [...view.members, ...members].some((one) => one.id === other.id) ? other : [];
   });
-  const isAtHand = (peer: SimProcess): boolean =>
+  // A server whose host is not its name has moved, so the address in a backup may be outdated.
+  const isFindable = (peer: SimProcess): boolean =>
     members.some((one) => one.id === peer.id) && !fenced.has(peer.id) && peer.host === peer.name;
   const hasTwins = shareKey(processes);
-  if (hasTwins || process.host !== process.name || !peers.some(isAtHand)) return [];
+  if (hasTwins || process.host !== process.name || !peers.some(isFindable)) return [];
   const trees = peers.map((peer) => {
     const isMember = peer.bolt()?.roster.view().byId.get(id)?.standing.status === "member";
-    // After a restart of its own, the earlier release has no heartbeat to show, and does not show its copy's proof.
-    const canShow = !peer.build.isOldest || peer.beaconAgeMs(id) !== null;
-    const copy = isMember && canShow ? peer.bolt()?.replicaOf(id) : undefined;
+    // A peer of the oldest release can prove its copy only by a heartbeat of the bolt, and has none after a restart.
+    const canProve = !peer.build.isOldest || peer.beaconAgeMs(id) !== null;
+    const copy = isMember && canProve ? peer.bolt()?.replicaOf(id) : undefined;
     return copy?.version.incarnation === former.fleetRows?.version.incarnation ? copy?.tree : undefined;
   });
   // The copies may lag, and still have a machine that had left the bolt before the restore.

@@ -67,13 +67,16 @@ function onNewPolicy(watched: Watched, bolt: Bolt, envoys: readonly SimEnvoy[], 
   if (before === null || live === null) return;
   const { policies } = bolt.roster.view();
   const upToLive = policies.slice(0, policies.findIndex(({ row }) => row === live.row) + 1);
-  const isPassed = ({ row, version }: PublishedPolicy): boolean =>
+  // The bolt has reached the live version, and those that it skipped on the way. With `policy.accept` it may have
+  // rejected the skipped ones, so they do not count.
+  const isReached = ({ row, version }: PublishedPolicy): boolean =>
     row === live.row || (acceptsAll && before.version < version && version <= live.version);
-  if (!upToLive.some((one) => one.rollback?.push === true && isPassed(one))) return;
+  if (!upToLive.some((one) => one.rollback?.push === true && isReached(one))) return;
   // In one step a bolt may load the version that a rollback goes back to, and find that the rollback changes nothing.
-  const isTarget = ({ row, tree, version }: PublishedPolicy): boolean =>
+  // The catalogs were then changed by that version, so the rollback owes no push.
+  const isSkippedWithSameTree = ({ row, tree, version }: PublishedPolicy): boolean =>
     row !== live.row && tree === live.digest && version > before.version;
-  if (upToLive.some(isTarget)) return;
+  if (upToLive.some(isSkippedWithSameTree)) return;
   for (const { id } of envoys) {
     const hostname = bolt.served.get(id)?.hostname;
     if (hostname !== undefined && before.fingerprintFor(hostname) !== live.fingerprintFor(hostname))

@@ -35,10 +35,10 @@ export function scriptOf(given: unknown, added = ""): Script {
     invalid(problems.map((one) => ({ ...one, path: without(added, one.path) })));
   if (!loaded.ok) throw refusalOf(loaded.problems);
   // Nobody would see the warning about a state of `holds`. A policy that it names may yet be published.
-  const lintWarnings = loaded.warnings.filter(
+  const mistakes = loaded.warnings.filter(
     ({ path }) => path.startsWith(`${added}.`) && /\.(?:check|refused|is)$/u.test(path),
   );
-  if (lintWarnings.length > 0) throw refusalOf(lintWarnings);
+  if (mistakes.length > 0) throw refusalOf(mistakes);
   // No id of a file has a space.
   const steps = loaded.scenario.steps.map((event, at) =>
     "do" in event && event.id === undefined ? { ...event, id: `step ${at}` } : event,

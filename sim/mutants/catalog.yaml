@@ -957,7 +957,7 @@ rollouts:
     replace: if (stacks !== undefined) return stacks === "checked";
     with: if (stacks !== undefined) return false;
   base-given-over-candidate:
-    bug: A bolt gives the base to a machine whose mark shows a later version.
+    bug: A bolt gives the base to a machine whose stamp shows a later version.
     about: rollouts
     in: src/core/rooms/rollouts/offer.ts
     replace: if (held !== null) return isAbove(held, base, scene);
@@ -1045,7 +1045,7 @@ rollouts:
     replace: for (const watch of state.watches.values()) {
     with: if (isNew) state.watches.clear(); for (const watch of state.watches.values()) {
   failing-before-forgotten:
-    bug: A bolt does not read from a machine's mark that it was failing before.
+    bug: A bolt does not read from a machine's stamp that it was failing before.
     about: rollouts
     in: src/core/rooms/rollouts/offer.ts
     replace: watch?.before ?? conditionIn(details.mark ?? "")

@@ -30,7 +30,7 @@ export interface Build {
   createBolt(boot: Boot, now: Micros): Bolt;
   createCodec(verifier: Verifier, spannerId: string): Codec;
   createDriver(parts: DriverParts): Driver;
-  runChecks(status: StatusReport, facts: CheckInputs): Finding[];
+  runChecks(status: StatusReport, inputs: CheckInputs): Finding[];
   /** What its agent finds on a machine whose files the other release has written. */
   readAgentFiles(machine: AgentFiles): AgentFiles;
   createAgent(boot: AgentBoot, signer: Signer, ports: AgentPorts): AgentDriver;

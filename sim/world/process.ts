@@ -441,8 +441,8 @@ export class SimProcess implements Endpoint {
   }
 
   /** Called before every effect: marks it in the trace, and may crash the process. */
-  #effect(traceEffect: number, peer: number, operand: number): void {
-    this.#context.loop.traceEffect(traceEffect, this.index, peer, operand);
+  #effect(kind: number, peer: number, operand: number): void {
+    this.#context.loop.traceEffect(kind, this.index, peer, operand);
     if (this.crashTrigger.firesAtEffect()) throw new CrashSignal();
   }
 

@@ -22,7 +22,7 @@ const folder = scratchFolder();
 
 export async function bench(report: Report, { rounds }: { rounds: number }): Promise<void> {
   for (const underWay of [1, 16]) await benchCommits(report, rounds, underWay);
-  await harnessSeed(report, rounds);
+  await benchSeed(report, rounds);
 }
 
 async function benchCommits(report: Report, rounds: number, underWay: number): Promise<void> {
@@ -41,7 +41,7 @@ async function benchCommits(report: Report, rounds: number, underWay: number): P
   }
 }
 
-async function harnessSeed(report: Report, rounds: number): Promise<void> {
+async function benchSeed(report: Report, rounds: number): Promise<void> {
   const servers = await prepareServers({ names: ["one", "two"], interval: "5s" });
   const [primary] = servers;
   const state = async (): Promise<string | undefined> => (await statusOf(primary)).pair?.sending?.state;

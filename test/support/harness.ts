@@ -160,7 +160,7 @@ export class Harness implements HarnessContext {
 
   #play(until: Micros | null): void {
     for (let steps = 0; ; steps++) {
-      if (steps > 2_000_000) throw new Error("the bench does not come to rest");
+      if (steps > 2_000_000) throw new Error("the harness does not come to rest");
       const next = this.#next(until);
       if (next === undefined) return;
       this.now = micros(Math.max(this.now, next.at));

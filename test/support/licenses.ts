@@ -46,8 +46,8 @@ export function signedLicense(changes: Partial<LicenseTerms> = {}, key = authori
   return parsed.value;
 }
 
-/** A judge's harness in spanner mode on this machine, a day after `noonMs`. */
-export function harnessOf(changes: Partial<LicenseContext> = {}): LicenseContext {
+/** What a license is judged against: spanner mode on this machine, a day after `noonMs`. */
+export function contextOf(changes: Partial<LicenseContext> = {}): LicenseContext {
   return {
     authority: toHex(authorityKey.publicKey),
     verify: (publicKey, bytes, signature) => licenseSignatures.verify(publicKey, bytes, signature),

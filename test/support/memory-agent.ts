@@ -34,7 +34,7 @@ export class MemoryAgent {
   readonly refusals: string[] = [];
   /** While this is set, its runs fail. */
   isFailing = false;
-  /** Sends its last request once more, past the agent: load for a harness. */
+  /** Sends its last request once more, past the agent: load for a benchmark. */
   repeat: () => Promise<{ readonly ok: boolean }> = () => Promise.resolve({ ok: false });
   readonly #key = signatures.generate(new Uint8Array(randomBytes(32)));
   readonly #enrollment: EnrollmentSettings;

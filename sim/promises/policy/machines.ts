@@ -98,7 +98,7 @@ export class Machines implements Judge {
     if (reply.type === "placed") this.#judgeMove(envoy, by, reply.assignment.message.placement);
     if (reply.type === "policy" && !this.#firstServedUs.has(envoy))
       this.#firstServedUs.set(envoy, this.#scene.world.loop.nowUs);
-    if (reply.type === "same" && reply.mark !== undefined) this.#noteMark(envoy, by);
+    if (reply.type === "same" && reply.mark !== undefined) this.#noteStamp(envoy, by);
     if (reply.type !== "policy" || request.type !== "check-in") return;
     const watched = this.#followed.of(envoy);
     const status = watched === undefined ? null : by.status();
@@ -191,7 +191,7 @@ export class Machines implements Judge {
   }
 
   /** A server that has founded a spanner makes the version of its machines one of that spanner, unless it has lost it. */
-  #noteMark(envoy: SimEnvoy, by: SimProcess): void {
+  #noteStamp(envoy: SimEnvoy, by: SimProcess): void {
     const offer = this.#followed.states.get(envoy)?.applied?.offer;
     const status = offer?.served.row === null ? by.status() : null;
     if (offer !== undefined && status !== null && (status.policy?.version ?? 0) >= offer.served.version)

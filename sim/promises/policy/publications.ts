@@ -155,7 +155,7 @@ export class Publications implements Judge {
     const bases = [...this.#seen.values()].filter(
       (one) => (one.version === rollout?.base || (isFrozen && this.mayBeFrozen(one.tree))) && isMeant(one),
     );
-    // Without a mark, an answer does not tell two versions of one number apart.
+    // Without a stamp, an answer does not tell two versions of one number apart.
     const isUnclear = reply.type === "policy" && reply.mark === undefined && bases.length > 1;
     return isUnclear ? null : (bases.at(-1) ?? null);
   }

@@ -4,8 +4,8 @@
  * and its parts are moved one by one. Meanwhile a marker, the empty file `restoring`, keeps a server from starting on a
  * mixture of old and new parts (BK-7).
  *
- * The steps are: write the marker, move the old parts to replaced/N, move the new parts in, write server.yaml, and remove
- * the marker. After an error everything is moved back.
+ * The steps are: write the marker, move the old parts to replaced/N, move the new parts in, write server.yaml, and
+ * remove the marker. After an error everything is moved back.
  */
 import { existsSync, lstatSync, readdirSync, renameSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -16,10 +16,10 @@ import { parts } from "./archive.ts";
 /** These files are not in a backup, but describe the state that it replaces, so they are set aside too. */
 const derived = /^(?:\.live.*|last-seen\.json|retiring|restored|clock-trusted)$/u;
 
-const markOf = (dataDir: string): string => join(dataDir, "restoring");
+const markerPath = (dataDir: string): string => join(dataDir, "restoring");
 
 export function isRestoring(dataDir: string): boolean {
-  return existsSync(markOf(dataDir));
+  return existsSync(markerPath(dataDir));
 }
 
 /** Throws `Refused` (RESTORE_UNFINISHED). */
@@ -91,7 +91,7 @@ export function swapIn({ dataDir, unpacked, aside, finish }: Swap): void {
       syncFolder(to);
     }
   };
-  saveFile(markOf(dataDir), new Uint8Array(0), openFileMode);
+  saveFile(markerPath(dataDir), new Uint8Array(0), openFileMode);
   try {
     moveAll([...namesInUse(dataDir), ...foreignCopies(dataDir)], dataDir, aside);
     moveAll(readdirSync(unpacked), unpacked, dataDir);
@@ -99,8 +99,8 @@ export function swapIn({ dataDir, unpacked, aside, finish }: Swap): void {
   } catch (caught) {
     for (const [from, to] of moved) renameSync(to, from);
     syncFolder(dataDir);
-    if (!wasMarked) removeFile(markOf(dataDir));
+    if (!wasMarked) removeFile(markerPath(dataDir));
     throw caught;
   }
-  removeFile(markOf(dataDir));
+  removeFile(markerPath(dataDir));
 }

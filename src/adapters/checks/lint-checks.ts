@@ -1,6 +1,6 @@
 /**
- * The health checks for mistakes: settings and patterns that are valid and in use, but cannot mean what their writer meant
- * (IN-9).
+ * The health checks for mistakes: settings and patterns that are valid and in use, but cannot mean what their writer
+ * meant (IN-9).
  */
 import { lintRange } from "../../core/pattern/number-range.ts";
 import type { Finding } from "../status/finding.ts";

@@ -62,19 +62,19 @@ export function commaSeparated(value: string, before: readonly string[] = []): r
 
 /** A mistyped path that exists only causes a warning: it may be in use by a service that was always started so. */
 function readPath(text: string, place: Place): string {
-  const lintWarning = lintPath(text);
-  if (lintWarning === undefined) return text;
+  const mistake = lintPath(text);
+  if (mistake === undefined) return text;
   const path = resolve(place.workingFolder, text);
-  if (!existsSync(path)) return refuse(lintWarning, text, place);
-  const warning = `Warning: ${place.name} means ${quoted(path)}. ${lintWarning}`;
+  if (!existsSync(path)) return refuse(mistake, text, place);
+  const warning = `Warning: ${place.name} means ${quoted(path)}. ${mistake}`;
   place.root.configureOutput().writeErr?.(`${sanitizeForTerminal(warning)}\n`);
   return text;
 }
 
 function readAddress(text: string, place: Place): string {
   const address = unquoted(text).replace(/^[a-z]+:\/\//iu, (scheme) => scheme.toLowerCase());
-  const lintWarning = lintAddress(address);
-  return lintWarning === undefined ? address : refuse(lintWarning, text, place);
+  const mistake = lintAddress(address);
+  return mistake === undefined ? address : refuse(mistake, text, place);
 }
 
 /** Also accepts curl's form `sha256//BASE64`, which is how the command that installs agents shows a pin. */
@@ -84,6 +84,6 @@ function readPin(text: string): string {
   return base64 === undefined ? pin : Buffer.from(base64, "base64").toString("hex");
 }
 
-function refuse(lintWarning: string, text: string, { root, name }: Place): never {
-  return root.error(`${name} ${quoted(text)}: ${lintWarning}`);
+function refuse(mistake: string, text: string, { root, name }: Place): never {
+  return root.error(`${name} ${quoted(text)}: ${mistake}`);
 }

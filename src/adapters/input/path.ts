@@ -2,7 +2,7 @@
 import { isPrintable } from "../../core/kernel/text.ts";
 import { notUtf8, undecoded } from "./text.ts";
 
-const lintWarnings: readonly (readonly [RegExp, string])[] = [
+const mistakes: readonly (readonly [RegExp, string])[] = [
   [/^~/u, "No shell has replaced ~ with your home folder; write the whole path, such as /home/NAME/vigo."],
   [/\$[A-Za-z_{(]|%[A-Z_]{3,}%/u, "No shell has replaced this variable with its value; write the whole path."],
   [/^["'`\p{Pi}\p{Pf}„‚]|["'`\p{Pi}\p{Pf}]$/u, "These quotes count as part of the path; write it without them."],
@@ -14,6 +14,6 @@ const lintWarnings: readonly (readonly [RegExp, string])[] = [
 /** A sentence with the cause and the right spelling; undefined for a path that means what it seems to. */
 export function lintPath(path: string): string | undefined {
   if (path.includes(undecoded)) return notUtf8;
-  const found = lintWarnings.find(([form]) => form.test(path))?.[1];
+  const found = mistakes.find(([form]) => form.test(path))?.[1];
   return found ?? (isPrintable(path) ? undefined : "The path holds an invisible character; type it anew.");
 }

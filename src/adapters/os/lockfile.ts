@@ -211,7 +211,7 @@ function releaseIfOurs(path: string, ownText: string): void {
   }
 }
 
-/** The lock's text: "pid started-at unique namespace", and then the marks, which earlier releases pass over. */
+/** The lock's text: "pid started-at unique namespace", and then the markers, which earlier releases pass over. */
 function holderText(marks: readonly string[]): string {
   const { pid } = process;
   return `${[pid, startedAt(pid) ?? "-", randomUUID(), namespace() ?? "-", ...marks].join(" ")}\n`;

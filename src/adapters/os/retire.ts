@@ -62,7 +62,7 @@ export function markFresh(dataDir: string): void {
   saveFile(freshPath(dataDir), Buffer.from("new\n"), openFileMode);
 }
 
-/** Whether `markFresh` has left its mark; removes the mark. */
+/** Whether `markFresh` has left its marker; removes the marker. */
 export function consumeFreshMarker(dataDir: string): boolean {
   const isFresh = existsSync(freshPath(dataDir));
   if (isFresh) removeFile(freshPath(dataDir));

@@ -12,8 +12,8 @@ import { codedLine } from "../kernel/refusal.ts";
 import type { RefusedPolicy } from "./machine.ts";
 
 /**
- * Null if the reply may be taken. `stamp` is the one that the agent holds, and `genesis` names its present spanner, since
- * the numbers of two spanners cannot be compared. With authors, their numbers decide instead.
+ * Null if the reply may be taken. `stamp` is the one that the agent holds, and `genesis` names its present spanner,
+ * since the numbers of two spanners cannot be compared. With authors, their numbers decide instead.
  */
 export function whyOlder(
   { version, mark: given, checked }: Extract<Served, { type: "policy" }>,

@@ -55,7 +55,9 @@ export class KeyringCache {
   }
 }
 
-/** Whether the event may change the keyring, or the copy plan, which the driver rereads whenever the keyring changes. */
+/**
+ * Whether the event may change the keyring, or the copy plan, which the driver rereads whenever the keyring changes.
+ */
 export function changesKeyring(event: RoomEvent): boolean {
   return event.type === "phase" || event.type === "settings" || (event.type === "merged" && event.profiles.length > 0);
 }

@@ -221,7 +221,7 @@ export class Outbox {
 
   /** The next task, in the order of their arrival. */
   nextTask(): Task | undefined {
-    invariant(this.#next < tasksMax, "the rooms of a bolt offer each other facts without end");
+    invariant(this.#next < tasksMax, "the rooms of a bolt emit events without end");
     return this.#next < this.#tasks.length ? this.#tasks[this.#next++] : undefined;
   }
 

@@ -28,6 +28,6 @@ export function readStampHead(reader: Reader): StampHead {
   const genesis = toHex(reader.fixed(stampPrefixBytes));
   const version = reader.varint();
   const flags = reader.byte();
-  if (flags > 3) throw new Malformed("a mark with unknown flags");
+  if (flags > 3) throw new Malformed("a stamp with unknown flags");
   return { genesis, version, hasRow: flags % 2 === 1, needsStampLevel: flags >= 2 };
 }

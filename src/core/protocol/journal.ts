@@ -132,8 +132,8 @@ export interface JournalReplica {
   /** When the journal was last known to end at `head`. */
   readonly asOfMs: number;
   /**
-   * Null while the replica follows the journal. After a restore or a rewrite it is superseded by a new replica, and this is
-   * the last entry that is known to be on both.
+   * Null while the replica follows the journal. After a restore or a rewrite it is superseded by a new replica, and
+   * this is the last entry that is known to be on both.
    */
   readonly sharedUpTo: number | null;
   /** Whether the comparison with the new replica has ended. */

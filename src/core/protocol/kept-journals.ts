@@ -1,6 +1,7 @@
 /**
  * What a bolt keeps of the journals of others, so that they outlive their bolts. The entries of one journal lie on a
- * replica. They are stored as settings, which earlier releases keep, back up and copy to a standby without reading them.
+ * replica. They are stored as settings, which earlier releases keep, back up and copy to a standby without reading
+ * them.
  *
  * No setting is ever deleted. So a bolt has a fixed number of places for replicas, each a ring with a slot for every
  * entry that a journal keeps, and a value names its replica and its entry: what an earlier one left behind is ignored.

@@ -103,8 +103,8 @@ export type CanaryState = (typeof canaryStates)[number];
 /** A pause needs no order: it ends by itself, or turns into a halt. */
 export interface RolloutPause {
   /**
-   * `failed`, `silent`: more machines are suspect for that reason than the budget takes. `hurt`: machines that an earlier version
-   * has hurt are trying this one first.
+   * `failed`, `silent`: more machines are suspect for that reason than the budget takes. `hurt`: machines that an
+   * earlier version has hurt are trying this one first.
    */
   readonly why: "failed" | "silent" | "hurt";
   /** The number of those machines at all bolts, and the first ten of the answering bolt. */

@@ -275,7 +275,7 @@ export interface WaitingCheckIn {
   readonly details: CheckInDetails;
 }
 
-/** The messages between rooms. The bolt offers each to all rooms, in a fixed order, until there are no more. */
+/** The messages between rooms. The bolt passes each to all rooms, in a fixed order, until there are no more. */
 export type RoomEvent =
   | { readonly type: "merged"; readonly rows: readonly SignedRow[]; readonly profiles: readonly SignedProfile[] }
   | { readonly type: "phase"; readonly phase: Phase; readonly why: string }
@@ -366,7 +366,9 @@ export type RoomEvent =
   | { readonly type: "ordered"; readonly bolts: readonly BoltId[] }
   /** A stream with this member has opened. */
   | { readonly type: "linked"; readonly bolt: BoltId }
-  /** This member may lack what it was told so far. Offered when its stream opens, and again once it is sure to listen. */
+  /**
+   * This member may lack what it was told so far. Emitted when its stream opens, and again once it is sure to listen.
+   */
   | { readonly type: "untold"; readonly bolt: BoltId }
   /** A stream has closed while rows wait for others, which it might have brought. */
   | { readonly type: "unlinked" }

@@ -1,8 +1,8 @@
 /**
- * A machine keeps a "stamp" of the version that it was last given, and shows it at each check-in, in the field `mark`. This file makes stamps,
- * and tells from one whether the machine is ahead of its bolt: then the bolt's version would take it back (PO-103).
- * Agents read only its head. A stamp is no proof: a machine that makes one up keeps its own policy, and has the next publish
- * make a version with a higher number, but holds no other machine back.
+ * A machine keeps a "stamp" of the version that it was last given, and shows it at each check-in, in the field `mark`.
+ * This file makes stamps, and tells from one whether the machine is ahead of its bolt: then the bolt's version would
+ * take it back (PO-103). Agents read only its head. A stamp is no proof: a machine that makes one up keeps its own
+ * policy, and has the next publish make a version with a higher number, but holds no other machine back.
  */
 import type { VersionStamp } from "../fleet-model/agent.ts";
 import { stampLevel, stampPrefixBytes, readStampHead, writeStampHead } from "../fleet-model/stamp-head.ts";

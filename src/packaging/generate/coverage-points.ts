@@ -1,4 +1,7 @@
-/** Lists the coverage points of the core (src/core/kernel/coverage.ts), so that a campaign knows those that it never reached. */
+/**
+ * Lists the coverage points of the core (src/core/kernel/coverage.ts), so that a campaign knows those that it never
+ * reached.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 

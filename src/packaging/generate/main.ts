@@ -1,8 +1,8 @@
 /**
  * `npm run generate`: writes the files that are generated and committed. These are docs/schemas and docs/reference,
- * from the declarations in the source, the routes of the verbs, the coverage points of the core, the ids of the known limitations,
- * the types of the library, and src/core/wire/gen, from the .proto files. With --check it writes nothing, and fails
- * when a committed file differs from what it would write.
+ * from the declarations in the source, the routes of the verbs, the coverage points of the core, the ids of the known
+ * limitations, the types of the library, and src/core/wire/gen, from the .proto files. With --check it writes nothing,
+ * and fails when a committed file differs from what it would write.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -1,6 +1,6 @@
 /**
- * Keeps `bolt/member.json` in step with the roster of a running server. That file, the member marker, lets a server that
- * has lost its database know which spanner it belonged to (AD-28).
+ * Keeps `bolt/member.json` in step with the roster of a running server. That file, the member marker, lets a server
+ * that has lost its database know which spanner it belonged to (AD-28).
  */
 import { saveMemberMarker, type MemberMarker } from "../../adapters/config/member-marker.ts";
 import type { Log } from "../../adapters/os/log.ts";

@@ -183,7 +183,9 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     return foreign.flatMap(({ tag, from, at }) => (after(at, foreignFor) < now ? [] : [{ tag, from }]));
   }
 
-  /** The high-water marks of this bolt and of all bolts with a seat. It is always the same map, and is updated in place. */
+  /**
+   * The high-water marks of this bolt and of all bolts with a seat. It is always the same map, and is updated in place.
+   */
   highWater(): ReadonlyMap<BoltId, { readonly incarnation: number; readonly number: number }> {
     return this.#room.authors;
   }

@@ -78,9 +78,10 @@ export function onBeacon(
 }
 
 /**
- * Whether to accept a beacon that is older than the peer's high-water mark. A peer that was restored from a backup sends such
- * beacons, and is normally shown its newer one so that it catches up. After our own restart we have only the high-water mark, and
- * no beacon to show. The peer is then believed if the beacon came on its own stream, which cannot carry replays.
+ * Whether to accept a beacon that is older than the peer's high-water mark. A peer that was restored from a backup
+ * sends such beacons, and is normally shown its newer one so that it catches up. After our own restart we have only the
+ * high-water mark, and no beacon to show. The peer is then believed if the beacon came on its own stream, which cannot
+ * carry replays.
  */
 function isBelievedBelowHighWater({ newest }: Peer, path: BeaconPath): boolean {
   return newest === null && path === "stream";

@@ -106,7 +106,10 @@ export type BeaconQuery =
 
 /** Another bolt with a seat on the roster. */
 export interface Peer {
-  /** The high-water mark of the newest accepted beacon, or {0, 0} if none ever came. The keyring shares it: change it in place. */
+  /**
+   * The high-water mark of the newest accepted beacon, or {0, 0} if none ever came. The keyring shares it: change it in
+   * place.
+   */
   readonly highWater: HighWaterMark;
   /** That beacon; null when the high-water mark comes from disk or none ever came. */
   newest: SignedBeacon | null;

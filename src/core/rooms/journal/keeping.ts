@@ -1,6 +1,6 @@
 /**
- * Fills this bolt's replicas with the entries of other bolts' journals (JO-101). They come from the bolt itself while it
- * answers, from the copy of its database at its standby when it does not, and from another keeper once it is gone.
+ * Fills this bolt's replicas with the entries of other bolts' journals (JO-101). They come from the bolt itself while
+ * it answers, from the copy of its database at its standby when it does not, and from another keeper once it is gone.
  *
  *   asked for a page --it continues the replica--> stored --more--> asked for a page
  *                    --the bolt itself contradicts the replica--> the replica is superseded, and a new one is filled
@@ -72,7 +72,9 @@ export function keepFromCopies(state: JournalState, ctx: JournalContext): void {
   }
 }
 
-/** Reads what the replica lacks from this origin. `caller` is answered at the end, by whether the replica has its entry. */
+/**
+ * Reads what the replica lacks from this origin. `caller` is answered at the end, by whether the replica has its entry.
+ */
 export function fill(
   state: JournalState,
   bolt: BoltId,
@@ -169,7 +171,7 @@ function supersede(state: JournalState, replica: OwnReplica, ctx: JournalContext
   ctx.store(changed.map(replicaSetting), [], { type: "replicated", bolt: replica.bolt, replicas: changed, more: true });
 }
 
-/** Compares a page of the journal with the same entries on a superseded replica. */
+/** Compares a page of the journal with the same entries in a superseded replica. */
 export function onSupersededRead(
   state: JournalState,
   { bolt, replica, page }: { readonly bolt: BoltId; readonly replica: number; readonly page: PulledPage },

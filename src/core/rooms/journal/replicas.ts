@@ -18,7 +18,9 @@ export interface OwnReplica extends JournalReplica {
 /** By their places. */
 export type Replicas = Map<number, OwnReplica>;
 
-/** So many superseded replicas are kept of one bolt, which therefore cannot push out others by rewriting its journal. */
+/**
+ * So many superseded replicas are kept of one bolt, which therefore cannot push out others by rewriting its journal.
+ */
 const supersededMax = 3;
 const settingPrefix = "kept-journal:";
 

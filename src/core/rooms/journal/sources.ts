@@ -1,7 +1,7 @@
 /**
  * Finds where each journal can be read, for a listing or a verification. The bolts are first asked what they witness
- * and keep. A bolt that answers is read itself; for any other, the longest replica that some keeper has is read instead.
- * Each server is then asked for its sources one after the other.
+ * and keep. A bolt that answers is read itself; for any other, the longest replica that some keeper has is read
+ * instead. Each server is then asked for its sources one after the other.
  */
 import { required } from "../../kernel/assert.ts";
 import { compareText, append } from "../../kernel/collections.ts";
@@ -54,8 +54,8 @@ export function liveSource(bolt: BoltId, { replies }: Survey): Source | null {
 }
 
 /**
- * The replicas that follow a journal, without those of keepers that missed a restore. Such a replica may be the longest,
- * but it is older than the replica of a keeper that has seen more restores.
+ * The replicas that follow a journal, without those of keepers that missed a restore. Such a replica may be the
+ * longest, but it is older than the replica of a keeper that has seen more restores.
  */
 function ofLatestLife(all: readonly Source[]): Source[] {
   const superseded = all.filter((one) => isSuperseded(one) && one.replica?.isCompared === true);

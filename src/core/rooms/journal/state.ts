@@ -39,7 +39,9 @@ export interface JournalState {
   readonly offered: Map<BoltId, Map<BoltId, number>>;
 }
 
-/** Where entries for a replica come from: their bolt, the copy of its database here, or the replica of another keeper. */
+/**
+ * Where entries for a replica come from: their bolt, the copy of its database here, or the replica of another keeper.
+ */
 export type Origin =
   | { readonly type: "bolt" }
   | { readonly type: "copy"; readonly asOfMs: number }

@@ -31,7 +31,9 @@ const unconfirmedCheckins = 3;
 
 /** The check-in intervals from the end of a bake until a machine counts as healthy. */
 export const proofCheckins = 1.5;
-/** A machine is no longer suspect after so many check-in intervals without a failure: the shortest bake, and its proof. */
+/**
+ * A machine is no longer suspect after so many check-in intervals without a failure: the shortest bake, and its proof.
+ */
 const recoveryCheckins = 2 + proofCheckins;
 
 /** A machine is overdue after so many check-in intervals, and no sooner than a run with packages may take. */
@@ -111,8 +113,8 @@ function endRefusal({ room, world }: Scene, watch: Watch): void {
 }
 
 /**
- * An agent of ab8d57b0 shows no stamp, and does not say that it owes reports. It may if it has missed the answer to its last
- * one. A restored or cloned agent looks the same for good, so the suspicion ends once the reports would have come.
+ * An agent of ab8d57b0 shows no stamp, and does not say that it owes reports. It may if it has missed the answer to its
+ * last one. A restored or cloned agent looks the same for good, so the suspicion ends once the reports would have come.
  */
 function mayOweReport(
   { world }: Scene,

@@ -1,7 +1,7 @@
 /**
  * Has machines that refuse the candidate try it again (WV-123). An agent does so after a push, as for an operator. A first
- * revert may be granted a retry (suspects.ts), since an outage of the bolts or of a shared database causes one too. And a
- * resume orders one, in place of excusing the machine.
+ * revert may be granted a retry (suspects.ts), since an outage of the bolts or of a shared database causes one too. And
+ * a resume orders one, in place of excusing the machine.
  */
 import type { RolloutMachine } from "../../fleet-model/rollout.ts";
 import { refusalId } from "../../fleet-model/run.ts";

@@ -156,7 +156,10 @@ export interface Ramp {
   allowance: number;
 }
 
-/** What the last round has found, and a report cannot say: this bolt's suspect machines, and the hurt ones that go first. */
+/**
+ * What the last round has found, and a report cannot say: this bolt's suspect machines, and the hurt ones that go
+ * first.
+ */
 export interface OwnSuspects extends Readonly<Record<Suspicion | "hurt", readonly Hostname[]>> {
   /** The number of its machines that a resume has named. */
   readonly resumed: number;

@@ -1,6 +1,7 @@
 /**
  * Decides what a failure, a silence or a revert of one machine means. Under a strict plan it is a "trouble" at once, which
- * counts against the tolerance. Under a plan with budgets it mostly makes it suspect first, which counts against those.
+ * counts against the tolerance. Under a plan with budgets the machine is usually suspect first, and counts against a
+ * budget.
  *
  *   a run fails --> suspect --it runs well for a few check-ins--> no suspicion
  *                            --the failure lasts, or is its third--> failed
@@ -131,7 +132,10 @@ function setUnwell({ room }: Scene, watch: Watch): void {
   watch.bakedAt = null;
 }
 
-/** The first trouble stays, unless it is silence. Without a detail, that of the failure which raised the suspicion stays. */
+/**
+ * The first trouble stays, unless it is silence. Without a detail, that of the failure which raised the suspicion
+ * stays.
+ */
 export function setTrouble(scene: Scene, watch: Watch, trouble: Trouble, detail = ""): void {
   setUnwell(scene, watch);
   if (hasFailed(watch)) return;

@@ -2,8 +2,8 @@
  * Remembers the newest list of authors and release that vigocli has seen at each server. With that, a stolen bolt
  * cannot pass off an older policy, or one of other authors, as the live one (AU-19).
  *
- * ~/.config/vigo/authors has a .json file for each server with its `AuthorsStanding`: which list and release are live. Beside
- * them, a .lists file for each list of authors keeps its signed text, for `authors restore`.
+ * ~/.config/vigo/authors has a .json file for each server with its `AuthorsStanding`: which list and release are live.
+ * Beside them, a .lists file for each list of authors keeps its signed text, for `authors restore`.
  */
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -1,6 +1,6 @@
 /**
- * `--wait`: follows one version until the machines have it, and sits out what ends by itself (stall-timer.ts). It throws
- * `Refused` at any other halt, and when the version is replaced.
+ * `--wait`: follows one version until the machines have it, and sits out what ends by itself (stall-timer.ts). It
+ * throws `Refused` at any other halt, and when the version is replaced.
  */
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
@@ -126,7 +126,10 @@ export function rolloutEnded(version: number, state: "aborted" | "superseded"): 
   return new Refused({ code: "ROLLOUT_ENDED", message, next: "vigocli config history" });
 }
 
-/** The progress of a rollout under way, which `stallTimer` has seen. Throws `Refused` at a halt that will not end by itself. */
+/**
+ * The progress of a rollout under way, which `stallTimer` has seen. Throws `Refused` at a halt that will not end by
+ * itself.
+ */
 export function sitOut(rollout: RolloutJson, stallTimer: StallTimer): Progress {
   const progress = progressOf(rollout, stallTimer);
   if (rollout.state !== "halted") return { progress };

@@ -36,8 +36,8 @@ async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
     requireDisk(dataDir);
     // A running server or a restore writes the database, so a copy of it would prove nothing.
     if (lockHolder(dataDir) !== null) return null;
-    // The marker is a file beside the database which records that this server has had a roster. If there is one while the
-    // database has no roster rows, and no restored database is waiting, then the database was lost.
+    // The marker is a file beside the database which records that this server has had a roster. If there is one while
+    // the database has no roster rows, and no restored database is waiting, then the database was lost.
     const marker = loadMemberMarker(dataDir);
     if (marker === null && !existsSync(folder)) return null;
     const rows = await storedRows(folder);

@@ -17,7 +17,7 @@ import type { LicenseTerms } from "../../../../../src/core/rooms/license/terms.t
 import { machineFingerprint } from "../../../../../src/core/rooms/license/machine.ts";
 import {
   authorityKey,
-  harnessOf,
+  contextOf,
   dayMs,
   goodTerms,
   licenseSignatures,
@@ -29,7 +29,7 @@ import {
 } from "../../../../support/licenses.ts";
 
 function judged(terms: Partial<LicenseTerms> = {}, harness: Partial<LicenseContext> = {}): LicenseVerdict {
-  return checkLicense(signedLicense(terms), harnessOf(harness));
+  return checkLicense(signedLicense(terms), contextOf(harness));
 }
 
 const failedChecks = ({ checks }: LicenseVerdict): string[] =>
@@ -46,13 +46,13 @@ test("LI-6 a commercial license of the installed authority for this machine star
 });
 
 test("LI-4 T56 a license signed by another key is not genuine, whatever authority it names", () => {
-  const foreign = checkLicense(signedLicense({}, strangerKey), harnessOf());
+  const foreign = checkLicense(signedLicense({}, strangerKey), contextOf());
   expect(foreign).toMatchObject({ isGenuine: false, canStart: false });
   expect(failedChecks(foreign)).toEqual(["authority", "signature"]);
   const own = signedLicense();
-  const forged = checkLicense({ ...signedLicense({}, strangerKey), authority: own.authority }, harnessOf());
+  const forged = checkLicense({ ...signedLicense({}, strangerKey), authority: own.authority }, contextOf());
   expect(failedChecks(forged)).toEqual(["signature"]);
-  expect(failedChecks(checkLicense(own, harnessOf({ authority: null })))).toEqual(["authority", "signature"]);
+  expect(failedChecks(checkLicense(own, contextOf({ authority: null })))).toEqual(["authority", "signature"]);
 });
 
 test("LI-4 T10 an authority is a key that signatures may be believed under, in its file's form", () => {
@@ -98,7 +98,7 @@ test("a license that lacks only an interface or the machine id is awaited, other
     judged({}, { machines: without("machineId") }),
     judged({ tier: "free" }, { machines: without("mac") }),
     judged({ machine: null }, { machines: without("mac") }),
-    checkLicense(signedLicense({}, strangerKey), harnessOf({ machines: without("mac") })),
+    checkLicense(signedLicense({}, strangerKey), contextOf({ machines: without("mac") })),
   ];
   expect(final.map(({ isAwaited }) => isAwaited)).toEqual(final.map(() => false));
 });
@@ -160,7 +160,7 @@ test("the best license counts: current, then more nodes, then a later end, then 
   expect(chosen(small, short, long)).toBe("long");
   expect(chosen(small, short, long, twin)).toBe("aaa");
   expect(chosen(expired)).toBe("expired");
-  expect(chosen(checkLicense(signedLicense({ nodes: 99_999 }, strangerKey), harnessOf({ nowMs })), small)).toBe(
+  expect(chosen(checkLicense(signedLicense({ nodes: 99_999 }, strangerKey), contextOf({ nowMs })), small)).toBe(
     "small",
   );
 });
@@ -169,7 +169,7 @@ test("standalone without a better license has the built-in free tier", () => {
   const builtIn = { ok: true, value: { license: null, tier: "free", nodes: 100, expiresMs: null, isCurrent: true } };
   expect(licenseInForce([], "standalone")).toMatchObject(builtIn);
   expect(licenseInForce([judged({ nodes: freeNodes }, { mode: "standalone" })], "standalone")).toMatchObject(builtIn);
-  const forged = checkLicense(signedLicense({}, strangerKey), harnessOf({ mode: "standalone" }));
+  const forged = checkLicense(signedLicense({}, strangerKey), contextOf({ mode: "standalone" }));
   expect(licenseInForce([forged], "standalone")).toMatchObject(builtIn);
   const more = judged({ nodes: freeNodes + 1 }, { mode: "standalone" });
   expect(licenseInForce([more], "standalone")).toMatchObject({ value: { nodes: 101 } });
