@@ -142,7 +142,7 @@ test("SK-4 SK-6 SK-7 old bolts and agents keep their policy, are named, and foll
   const dryRunOn = (on: string): Promise<unknown> => east.ask("config-publish", { dryRun: true, on });
   expect(await dryRunOn("old.east.example.com")).toMatchObject({ refusal: { code: "AGENT_TOO_OLD" } });
   expect(await dryRunOn("new.west.example.com")).toMatchObject({ refusal: { code: "BOLT_TOO_OLD" } });
-  const held = expect.stringMatching(/runs 0\.1\.0 \(91571c5\).*version 1, which this machine holds/su) as string;
+  const held = expect.stringMatching(/runs 0\.1-alpha.*version 1, which this machine holds/su) as string;
   expect(await atOldBolt?.vigo("run", "--dry-run")).toMatchObject({ code: 0, out: held });
   expect(await atOldBolt?.vigo("run", "--dry-run", "--policy", "1")).toMatchObject({ code: 6, out: "" });
 

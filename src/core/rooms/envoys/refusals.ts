@@ -310,7 +310,7 @@ export const targetTooOldCode = "TARGET_TOO_OLD";
 export function targetTooOld(name: string): Refusal {
   return {
     code: targetTooOldCode,
-    message: `Bolt ${name} runs 0.1.0 (91571c5), which takes only envoys that have checked in; nothing was changed.`,
+    message: `Bolt ${name} runs 0.1-alpha, which takes only envoys that have checked in; nothing was changed.`,
     value: name,
     next: `upgrade ${name}, or choose another target`,
   };

@@ -105,7 +105,7 @@ export function onLevelsGathered(
 function whyNotAll(replies: readonly MemberReply[], world: World): Refusal | null {
   const older = replies.filter(({ reply }) => reply?.type === "peer-view" && reply.view.level < recoveryLevel);
   if (older.length > 0) {
-    const message = "Bolts of 0.1.0 (91571c5) would keep trusting the former recovery key; it was not replaced.";
+    const message = "Bolts of 0.1-alpha would keep trusting the former recovery key; it was not replaced.";
     const value = older.map(({ bolt }) => nameOf(world, bolt)).join(", ");
     return { code: "BOLTS_BEHIND", message, value, next: "upgrade those bolts, then try again" };
   }

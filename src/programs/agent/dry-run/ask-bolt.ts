@@ -32,7 +32,7 @@ export async function askBolt(send: Send, endpoint: BoltEndpoint, question: DryR
     return reply instanceof Malformed ? { type: "wait", retryMs: 0, refusal: silence(reply.message) } : reply;
   }
   if (!("isUnknownMethod" in response)) return { type: "wait", retryMs: 0, refusal: silence(response.detail) };
-  const message = "The bolt of this machine runs 0.1.0 (91571c5), which gives no policy for a dry run.";
+  const message = "The bolt of this machine runs 0.1-alpha, which gives no policy for a dry run.";
   const refusal = {
     code: boltTooOld,
     message,

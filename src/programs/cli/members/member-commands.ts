@@ -91,7 +91,7 @@ export async function foundSpanner(session: Session, { dryRun, recoveryOut }: In
   try {
     founded = await session.ask("init", { dryRun, ...(made && { recoveryKey: made.id }) }).catch((caught: unknown) => {
       if (!(caught instanceof Refused) || caught.refusal.code !== "REQUEST_INVALID") throw caught;
-      session.note("This server runs 0.1.0 (91571c5), and makes the recovery key itself.");
+      session.note("This server runs 0.1-alpha, and makes the recovery key itself.");
       return session.ask("init", { dryRun });
     });
   } catch (caught) {

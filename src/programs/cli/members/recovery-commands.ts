@@ -84,7 +84,7 @@ async function replaceKey(session: Session, options: ReplaceOptions): Promise<vo
   if (lost === (recoveryKeyFile !== undefined))
     throw badUsage("This needs either --recovery-key-file or --lost.", "spanner recovery replace", example);
   const former = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, session.host);
-  await session.confirm("Replace the recovery key? No server of 0.1.0 (91571c5) can join afterwards.", dryRun);
+  await session.confirm("Replace the recovery key? No server of 0.1-alpha can join afterwards.", dryRun);
   const current = await askRecovery(session);
   const next = makeRecoveryKey();
   const genesis = current.genesis as RowId;

@@ -88,7 +88,7 @@ export async function removeByRecoveryKey(
 function requirePersonToAsk({ options, host }: Session): void {
   if (options.server === undefined || (host.canConfirm && options.yes !== true)) return;
   const message =
-    "This server appears to run 0.1.0 (91571c5), which needs the recovery key itself. The key was not sent.";
+    "This server appears to run 0.1-alpha, which needs the recovery key itself. The key was not sent.";
   const next =
     "use an upgraded bolt. If this server really is that old and you control it, repeat the command with --send-key";
   throw new Refused({ code: "BOLT_TOO_OLD", message, next });
@@ -97,7 +97,7 @@ function requirePersonToAsk({ options, host }: Session): void {
 /** An old server needs the key even for a dry run, so on a terminal a dry run asks for confirmation too. */
 async function removeAtOldServer(session: Session, removal: Removal, { seed }: RecoveryKey): Promise<Removed> {
   const { bolt, dryRun } = removal;
-  session.note("This server appears to run 0.1.0 (91571c5), which has to be sent the recovery key itself.");
+  session.note("This server appears to run 0.1-alpha, which has to be sent the recovery key itself.");
   session.note("Once all bolts are upgraded, replace a key that was sent: vigocli spanner recovery replace");
   const question = dryRun ? "Send the key for a dry run?" : `Send the key, and remove ${bolt} for good?`;
   await session.confirm(question, dryRun && !session.host.canConfirm);
@@ -124,6 +124,6 @@ function isOldServer(caught: unknown): boolean {
 
 export function explainOldServer(caught: unknown): never {
   if (!isOldServer(caught)) throw caught;
-  const message = "This server runs 0.1.0 (91571c5), which has to be sent the recovery key and cannot replace it.";
+  const message = "This server runs 0.1-alpha, which has to be sent the recovery key and cannot replace it.";
   throw new Refused({ code: "BOLT_TOO_OLD", message, next: "ask an upgraded bolt, with --server" });
 }
