@@ -10,11 +10,16 @@ import type { Scenario } from "../scenario/grammar.ts";
 import { boltNames, loadScenario } from "../scenario/load.ts";
 import { mixesReleases } from "../scenario/releases.ts";
 import type { SimWorld } from "../world/world.ts";
-import { playElsewhere, savedFile, textMax, type Outcome, type Played } from "./protocol.ts";
+import { playElsewhere, savedFile, textMax, type Outcome, type Played, type Preview } from "./protocol.ts";
 
 /** A tab that runs out of memory dies with the text in its editor, so it gets this share of the simulator's limits. */
 const limitShare = 0.01;
 const eventsMax = 400_000;
+
+/** Each further preview is four times as long, so all of them together cost little more than the last. */
+const firstPreviewUs = 3_000_000;
+
+type OnProgress = (progress: number | Preview) => void;
 
 class TooLarge extends Error {}
 
@@ -36,7 +41,7 @@ function excess(what: string, count: number, max: number): string | null {
   return count > max ? `The scenario has more than the ${max} ${what} that the playground plays.` : null;
 }
 
-export function playText(text: string, onProgress: (percent: number) => void = () => undefined): Outcome {
+export function playText(text: string, onProgress: OnProgress = () => undefined): Outcome {
   const loaded = loadScenario(text, savedFile);
   if (!loaded.ok) return { type: "invalid", problems: loaded.problems };
   const { scenario, warnings } = loaded;
@@ -51,10 +56,11 @@ export function playText(text: string, onProgress: (percent: number) => void = (
   }
 }
 
-function record(scenario: Scenario, onProgress: (percent: number) => void): Pick<Played, "report" | "history"> {
+function record(scenario: Scenario, onProgress: OnProgress): Pick<Played, "report" | "history"> {
   const endUs = Math.max(1, endOf(scenario));
   let probe: HistoryProbe | undefined;
   let percent = 0;
+  let previewUs = firstPreviewUs;
   const verdict = play(scenario, {
     seed: scenario.seed,
     inBytes: false,
@@ -67,6 +73,12 @@ function record(scenario: Scenario, onProgress: (percent: number) => void): Pick
       requireRoom(world);
       const reached = Math.min(99, Math.floor((100 * atUs) / endUs));
       if (reached > percent) onProgress((percent = reached));
+      if (probe === undefined || atUs < previewUs) return;
+      previewUs = 4 * atUs;
+      const soFar = probe.history({ violations: [], simulatedMs: atUs / 1_000, events: world.loop.trace.count() });
+      const { name, seed, about = "" } = scenario;
+      const history = { ...soFar, untilUs: Math.max(atUs, endUs) };
+      onProgress({ type: "preview", about, report: { scenario: name, seed }, history, knownUs: atUs });
     },
   });
   const history = required(probe, "a run was played without its probe").history(verdict);

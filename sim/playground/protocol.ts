@@ -20,13 +20,21 @@ export interface Played {
   readonly warnings: readonly Problem[];
 }
 
+/** The beginning of a run that is still under way, so that the page can show it at once. */
+export interface Preview extends Pick<Played, "about" | "history"> {
+  readonly type: "preview";
+  readonly report: Pick<RunReport, "scenario" | "seed">;
+  /** How far `history` is recorded. */
+  readonly knownUs: number;
+}
+
 export type Outcome =
   | Played
   | { readonly type: "invalid"; readonly problems: readonly Problem[] }
   | { readonly type: "refused"; readonly refusal: Refusal };
 
-/** The worker gets the text of a scenario. It answers with its progress in percent, and at last with the outcome. */
-export type WorkerMessage = number | Outcome;
+/** The worker gets the text of a scenario. It sends its progress in percent, previews, and at last the outcome. */
+export type WorkerMessage = number | Preview | Outcome;
 
 /** The name under which the page saves its scenario. */
 export const savedFile = "scenario.yaml";

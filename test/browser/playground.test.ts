@@ -80,6 +80,8 @@ test("text of a link stays text, mistakes show in place, and what cannot be play
   await verdict.getByText("cut short").waitFor();
 
   await page.goto(url + linkTo(scenario(publish, "30d").replace("count: 1", "count: 1, tier1: 200ms")));
+  // The picture is there long before the run ends.
+  await button(/b1/u).waitFor();
   await button("Stop").click();
   expect(await verdict.innerText()).toContain("The run was stopped.");
   await expect.poll(() => page.workers()).toEqual([]);

@@ -1,13 +1,13 @@
 /** Has scenarios played in the worker, one at a time. Only the outcome of the latest one is reported. */
 import { signal } from "@preact/signals";
-import { playElsewhere, type Outcome, type WorkerMessage } from "../protocol.ts";
+import { playElsewhere, type Outcome, type Preview, type WorkerMessage } from "../protocol.ts";
 
 /** How long an outdated run may go on. A new worker takes about as long to start. */
 const graceMs = 700;
 
 interface Job {
   readonly text: string;
-  readonly done: (outcome: Outcome) => void;
+  readonly report: (news: Preview | Outcome) => void;
 }
 
 export class Runner {
@@ -23,8 +23,8 @@ export class Runner {
     this.#scriptUrl = URL.createObjectURL(new Blob([script], { type: "text/javascript" }));
   }
 
-  play(text: string, done: Job["done"]): void {
-    this.#waiting = { text, done };
+  play(text: string, report: Job["report"]): void {
+    this.#waiting = { text, report };
     if (this.#running === null) this.#next();
     else this.#graceTimer ??= window.setTimeout(() => this.#replaceWorker(), graceMs);
   }
@@ -56,12 +56,13 @@ export class Runner {
       const job = this.#waiting === null ? this.#running : null;
       if (isBroken) this.#replaceWorker();
       else this.#next();
-      job?.done(outcome);
+      job?.report(outcome);
     };
     worker.addEventListener("message", ({ data }: MessageEvent<WorkerMessage>) => {
       if (worker !== this.#worker) return;
       if (typeof data === "number") this.progress.value = data;
-      else finish(data, false);
+      else if (data.type !== "preview") finish(data, false);
+      else if (this.#waiting === null) this.#running?.report(data);
     });
     worker.addEventListener("error", (event) => {
       if (worker !== this.#worker) return;

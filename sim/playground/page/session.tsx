@@ -8,7 +8,7 @@ import { momentIn, readAddress, writeAddress } from "../../report/viewer/address
 import { Clock } from "../../report/viewer/clock.tsx";
 import { pack, unpack } from "../../report/viewer/packed.tsx";
 import { applyClick, momentAfterClick, type Click } from "../clicks.ts";
-import { textMax, type Exhibit, type Outcome, type Played } from "../protocol.ts";
+import { textMax, type Exhibit, type Outcome, type Played, type Preview } from "../protocol.ts";
 import { valueAt, withKey } from "../yaml-edits.ts";
 import type { Runner } from "./runner.tsx";
 
@@ -37,7 +37,7 @@ export class Session {
   /** What became of the present text; null while that is not known yet. */
   readonly outcome = signal<Ending | null>(null);
   /** The run in the picture. It stays while the text has a mistake. */
-  readonly shown = signal<Played | null>(null);
+  readonly shown = signal<Played | Preview | null>(null);
   readonly exhibits: readonly Exhibit[];
   readonly runner: Runner;
   #cue: Cue | null = null;
@@ -110,7 +110,9 @@ export class Session {
     clearTimeout(this.#typingTimer);
     const text = this.text.value;
     this.outcome.value = null;
-    this.runner.play(text, (outcome) => text === this.text.value && batch(() => this.#onOutcome(outcome)));
+    this.runner.play(text, (news) => {
+      if (text === this.text.value) batch(() => (news.type === "preview" ? this.#onPreview(news) : this.#onOutcome(news)));
+    });
     void this.link();
   }
 
@@ -159,16 +161,30 @@ export class Session {
     this.outcome.value = outcome;
     if (outcome.type !== "played") {
       this.#clicks = [];
-      if (this.#isOpening) this.shown.value = null;
+      if (this.#lacksWholeRun()) this.shown.value = null;
       return;
     }
     const next = this.#clicks.shift();
     if (next !== undefined) return this.#replace(applyClick(this.text.value, outcome.history, next.nowUs, next.click));
+    this.#show(outcome);
+  }
+
+  /** After an edit, the whole earlier run is a better picture than the beginning of the new one. */
+  #onPreview(preview: Preview): void {
+    const reachesMoment = this.#destination().atUs <= preview.knownUs;
+    if (this.#lacksWholeRun() && reachesMoment && this.#clicks.length === 0) this.#show(preview);
+  }
+
+  #lacksWholeRun(): boolean {
+    return this.#isOpening || this.shown.value?.type === "preview";
+  }
+
+  #show(run: Played | Preview): void {
     const { atUs, plays } = this.#destination();
     this.#cue = null;
     this.#isOpening = false;
-    this.shown.value = outcome;
-    this.clock.limitTo(outcome.history, atUs);
+    this.shown.value = run;
+    this.clock.limitTo(run.history, atUs, run.type === "preview" ? run.knownUs : Infinity);
     if (plays) this.clock.play();
   }
 }

@@ -15,10 +15,12 @@ export class Clock {
   /** Simulated seconds in a second. */
   readonly speed = signal(3);
   #span: Pick<History, "fromUs" | "untilUs"> = { fromUs: 0, untilUs: 0 };
+  #knownUs = Infinity;
   #frame = 0;
 
-  /** Keeps the moment within this run from now on. */
-  limitTo({ fromUs, untilUs }: History, atUs = this.atUs.peek()): void {
+  /** Keeps the moment within this run from now on. While the run is under way, the clock waits at `knownUs`. */
+  limitTo({ fromUs, untilUs }: History, atUs = this.atUs.peek(), knownUs = Infinity): void {
+    this.#knownUs = knownUs;
     this.#span = { fromUs, untilUs };
     this.#move(atUs, true);
   }
@@ -52,7 +54,7 @@ export class Clock {
 
   #move(atUs: number, withTexts: boolean): void {
     batch(() => {
-      this.atUs.value = Math.round(Math.min(this.#span.untilUs, Math.max(this.#span.fromUs, atUs)));
+      this.atUs.value = Math.round(Math.min(this.#span.untilUs, this.#knownUs, Math.max(this.#span.fromUs, atUs)));
       if (withTexts) this.textUs.value = this.atUs.peek();
     });
   }
