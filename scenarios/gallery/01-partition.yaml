@@ -11,7 +11,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
   - {at: 3s, do: publish, on: b1, says: first}
-  - {at: 4s, do: enrol, on: [b1, b2, b3, b4], envoys: 2,
+  - {at: 4s, do: enroll, on: [b1, b2, b3, b4], envoys: 2,
      hostname: "web{n}.{name}.example.com"}
   # No half needs a majority: both go on taking orders.
   - {at: 10s, fault: partition, groups: [[b1, b2], [b3, b4]], until: 35s}

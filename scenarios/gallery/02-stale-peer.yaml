@@ -10,7 +10,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 3s, do: publish, on: b1, says: first}
-  - {at: 4s, do: enrol, on: [b1, b2, b3], envoys: 2,
+  - {at: 4s, do: enroll, on: [b1, b2, b3], envoys: 2,
      hostname: "web{n}.{name}.example.com"}
   # As in a suspended virtual machine, its connections stay open.
   - {at: 12s, fault: pause, bolt: b3, until: 45s}

@@ -8,7 +8,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 3s, do: publish, on: b1, says: first}
-  - {at: 4s, do: enrol, on: b1, envoys: 8, hostname: "web{n}.b1.example.com"}
+  - {at: 4s, do: enroll, on: b1, envoys: 8, hostname: "web{n}.b1.example.com"}
   # Any bolt takes the order. The rate is in machines a second.
   - {at: 15s, do: drain, on: b2, bolt: b1, rate: 1}
   # The maintenance, which no machine notices.

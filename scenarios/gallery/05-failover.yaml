@@ -13,7 +13,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 3s, do: publish, on: b1, says: first}
-  - {at: 4s, do: enrol, on: b1, envoys: 6, hostname: "web{n}.b1.example.com"}
+  - {at: 4s, do: enroll, on: b1, envoys: 6, hostname: "web{n}.b1.example.com"}
   - {at: 20s, fault: power-cut, bolt: b1, until: 65s}
   # No bolt promotes itself: it cannot tell a dead peer from a cut link.
   - {at: 30s, do: promote, on: b2}

@@ -9,7 +9,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 3s, do: publish, on: b1, says: good}
-  - {at: 4s, do: enrol, on: [b1, b2, b3], envoys: 5,
+  - {at: 4s, do: enroll, on: [b1, b2, b3], envoys: 5,
      hostname: "web{n}.{name}.example.com"}
   # Every run of this version fails.
   - {at: 20s, do: publish, on: b1, says: bad, harm: {does: fails},

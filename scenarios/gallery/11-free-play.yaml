@@ -12,5 +12,5 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 0.5s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
   - {at: 1s, do: publish, on: b1, says: first}
-  - {at: 2s, do: enrol, on: [b1, b2, b3, b4, b5], envoys: 3,
+  - {at: 2s, do: enroll, on: [b1, b2, b3, b4, b5], envoys: 3,
      hostname: "web{n}.{name}.example.com"}

@@ -9,6 +9,7 @@ import type { Summary } from "../campaign/summary.ts";
 import type { Tier } from "../fuzz/tiers.ts";
 import { junitText } from "./junit.ts";
 import { linesOf, spanText, type RunReport } from "../report/verdict-text.ts";
+import { spelled } from "../scenario/spellings.ts";
 
 const unfinishedMax = 10;
 /** The most names in one line; JSON has all. */
@@ -136,8 +137,14 @@ export function coverageText({ coverage, never_reached: never }: Summary): strin
     row("FAULT", (phase) => phase.toUpperCase()),
     ...faultKinds.map((kind) => row(kind, (phase) => String(coverage[cellOf(kind, phase)] ?? "-"))),
     `${met} of ${faultKinds.length * phases.length} pairs of fault and phase were met`,
-    ...listed("steps never taken", never.steps),
-    ...listed("requests always refused", never.successes),
+    ...listed(
+      "steps never taken",
+      never.steps.map((word) => spelled("step", word)),
+    ),
+    ...listed(
+      "requests always refused",
+      never.successes.map((word) => spelled("request", word)),
+    ),
     ...listed("faults never injected", never.faults),
     ...listed("coverage points never reached", never.marks),
   ]);

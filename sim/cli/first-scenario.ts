@@ -4,7 +4,7 @@ name: my first scenario
 bolts:
   count: 3                          # b1, b2, b3
   patterns: "*.{name}.example.com"  # each owns its own domain
-  tier1: 5s                         # how often they send beacons
+  tier1: 5s                         # how often they send heartbeats
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

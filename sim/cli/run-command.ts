@@ -41,7 +41,7 @@ export function addRun(root: Command): void {
     .option("--trace <file>", "write every event of the last run as JSON lines")
     .option("--junit <file>", "write a JUnit report")
     .option("--report <file>", "write an HTML page: verdicts, faults, messages, states of bolts, causes")
-    .option("--until <time>", "with --show: play one file up to there, judge nothing", moment)
+    .option("--until <time>", "with --show: play one file up to there, without a verdict", moment)
     .option("--show <bolt>", "with --until: show this bolt's spanner status then")
     .option("--fail-fast", "end each run at its first violation, as fuzzing does", false)
     .option("--jobs <n>", "play so many runs at once; the output stays in order", workers, 1)

@@ -100,7 +100,7 @@ function unknownName(
   known: readonly string[],
 ): SimError {
   const example = closestWord(name, known) ?? known[0];
-  const next = example === undefined ? "start some with the step enrol" : `name one such as ${shown(example)}`;
+  const next = example === undefined ? "start some with the step enroll" : `name one such as ${shown(example)}`;
   return simError({ code, message, next });
 }
 

@@ -8,6 +8,7 @@ import { loadEarlierRelease } from "./earlier-build.ts";
 import type { EarlierName, ReleaseName } from "../world/release-names.ts";
 import { readingTwice } from "./messages.ts";
 import { ownFormats, partsOf, Storage, type Formats } from "./storage.ts";
+import { spelled } from "../scenario/spellings.ts";
 
 export type Builds = Readonly<Record<"earlier" | "current", Build>>;
 
@@ -24,7 +25,11 @@ export function buildsOf(name: EarlierName, { signatures }: SimWorld, checker: C
       isOlder: release === name,
       verifier: signatures,
       onUnreadable: (what, why) =>
-        checker.fail("storage", "", `the release ${release} cannot read ${what} that the other has stored: ${why}`),
+        checker.fail(
+          "storage",
+          "",
+          `the release ${spelled("release", release)} cannot read ${what} that the other has stored: ${why}`,
+        ),
     });
   const then = storageOf(name, earlier.formats, ownFormats);
   const today = storageOf("current", ownFormats, earlier.formats);

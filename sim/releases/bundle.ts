@@ -12,6 +12,7 @@ import * as keys from "../../src/core/driver/keys.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { earlierReleases, lastRelease, type EarlierName } from "../world/release-names.ts";
+import { spelled } from "../scenario/spellings.ts";
 
 const exported = {
   "adapters/crypto/install-sha256": "",
@@ -68,7 +69,7 @@ export class ReleaseUnavailable extends Error {
   readonly refusal: Refusal;
 
   constructor(release: EarlierName, cause: string, next: string) {
-    const message = `The release ${release} is built from the git history, and ${cause}.`;
+    const message = `The release ${spelled("release", release)} is built from the git history, and ${cause}.`;
     super(`${message} Next: ${next}`);
     this.refusal = { code: "RELEASE_UNAVAILABLE", message, next };
   }

@@ -5,6 +5,7 @@ import type { Verdict } from "../play/play.ts";
 import { oracleNames, violationText } from "../invariants/violation.ts";
 import type { Convergence } from "../play/convergence.ts";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
+import { spelledOutcome } from "../scenario/spellings.ts";
 
 /** Options that all runs of a command share. */
 export interface RunMode {
@@ -176,7 +177,7 @@ export function findingLines(run: RunReport): string[] {
   const violations = run.violations.map((one) => `      ${violationText(one, spanText(one.at_ms))}`);
   const refusals = run.refusals.map(({ at_ms, bolt, text }) => {
     const when = bolt === "" ? `until ${spanText(at_ms)}` : `at ${spanText(at_ms)} on ${bolt}`;
-    return `      refused ${when}: ${text}`;
+    return `      refused ${when}: ${spelledOutcome(text)}`;
   });
   if (run.refusals_total > refusals.length) refusals.push(`      and ${run.refusals_total - refusals.length} more`);
   const unjudged = run.unjudged === undefined ? [] : [`      no oracle judged the end: ${run.unjudged}`];

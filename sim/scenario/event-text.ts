@@ -5,10 +5,11 @@ import type { ScenarioEvent } from "./grammar.ts";
 import { harmText } from "./harm.ts";
 import { planText } from "./staging.ts";
 import { rateText } from "./rates.ts";
+import { spelled } from "./spellings.ts";
 
 /** `partition, groups b1, b3 | b2, until 1m30s`. */
 export function eventText(event: ScenarioEvent): string {
-  const kind = "do" in event ? event.do : event.fault;
+  const kind = "do" in event ? spelled("step", event.do) : event.fault;
   const texts: Readonly<Record<string, string>> = {
     ...("plan" in event && event.plan && { plan: planText(event.plan) }),
     ...("fault" in event && "rate" in event && { rate: rateText(event.rate) }),
@@ -16,7 +17,9 @@ export function eventText(event: ScenarioEvent): string {
   const fields = Object.entries(event as Readonly<Record<string, unknown>>)
     .filter(([field, value]) => !omittedFields.has(field) && value !== undefined && value !== false)
     .sort(([a], [b]) => Number(a === "until") - Number(b === "until"))
-    .map(([field, value]) => (value === true ? field : `${field} ${texts[field] ?? valueText(field, value)}`));
+    .map(([field, value]) =>
+      value === true ? field : `${spelled("field", field)} ${texts[field] ?? valueText(field, value)}`,
+    );
   return [kind, ...fields].join(", ");
 }
 
@@ -37,6 +40,7 @@ function valueText(field: string, value: unknown): string {
   if (typeof value === "number" && field === "share") return `${value / 10_000}%`;
   if (typeof value === "number" && field === "speed") return `${Number((100 * value).toPrecision(6))}%`;
   if (typeof value === "number" && durationFields.has(field)) return spanText(value);
+  if (typeof value === "string" && field === "release") return spelled("release", value);
   if (field === "harm" && Array.isArray(value)) return value.map(harmText).join(" and ");
   if (Array.isArray(value)) return listText(value);
   if (typeof value === "object" && value !== null && "min" in value && "max" in value) {

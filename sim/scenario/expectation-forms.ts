@@ -72,7 +72,7 @@ export const stateForms = [
     sees: bolt,
     marked: z.array(mark).optional().describe("With all these marks."),
     not: z.array(mark).optional().describe("With none of these marks."),
-    by: z.enum(["multicast", "stream", "relay", "none"]).optional().describe("How its beacons come."),
+    by: z.enum(["multicast", "stream", "relay", "none"]).optional().describe("How its heartbeats come."),
   }),
   z.strictObject({
     on,

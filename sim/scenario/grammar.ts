@@ -13,6 +13,7 @@ import { costs, habitFields, speed } from "./load-forms.ts";
 import type { Folders } from "./publish.ts";
 import { stepSchema } from "./steps.ts";
 import { name, names, range, signedSpan, span, syncMode } from "./fields.ts";
+import { schemaWithBothSpellings } from "./spellings.ts";
 
 const release = releaseField.optional().describe("The release that it begins with; the current build unless given.");
 
@@ -21,7 +22,7 @@ const settings = {
     .union([z.string(), z.array(z.string()).max(64)])
     .transform((given) => [given].flat())
     .describe("Hostname patterns; {name} stands for the bolt's name."),
-  tier1: span("200ms", "1h").describe("Interval of beacons."),
+  tier1: span("200ms", "1h").describe("Interval of heartbeats."),
   tier2: span("200ms", "24h").describe("Interval of audits."),
   stale_after: span("500ms", "24h").describe("Age at which a bolt counts as stale."),
   checkin: span("200ms", "24h").describe("How often agents are told to check in."),
@@ -151,5 +152,8 @@ export type Scenario = z.infer<typeof scenarioSchema> & { readonly folders?: Fol
 
 /** For editors: `docs/schemas/scenario.schema.json` is written from it. */
 export function scenarioJsonSchema(): object {
-  return { ...z.toJSONSchema(scenarioSchema, { io: "input" }), title: "A scenario of Vigo Spanner" };
+  return {
+    ...schemaWithBothSpellings(z.toJSONSchema(scenarioSchema, { io: "input" })),
+    title: "A scenario of Vigo Spanner",
+  };
 }

@@ -149,7 +149,7 @@ function enrollments(
   return Array.from({ length: Math.ceil(envoys / enrollMax) }, (_, part) => {
     // Each step counts from 1, so later ones need other names.
     const own = part === 0 ? hostname : hostname.replace("{n}", `{n}x${part}`);
-    return { at: "5m", do: "enrol", on: alias, envoys: Math.min(envoys - part * enrollMax, enrollMax), hostname: own };
+    return { at: "5m", do: "enroll", on: alias, envoys: Math.min(envoys - part * enrollMax, enrollMax), hostname: own };
   });
 }
 
@@ -161,7 +161,7 @@ function byName(envoys: LiveEnvoys, aliased: readonly AliasedBolt[]): object[] {
     append(byBolt, aliases.get(bolt) ?? "b1", hostname);
   return [...byBolt].flatMap(([on, all]) =>
     Array.from({ length: Math.ceil(all.length / hostnamesMax) }, (_, part) => {
-      return { at: "5m", do: "enrol-hosts", on, hostnames: all.slice(part * hostnamesMax, (part + 1) * hostnamesMax) };
+      return { at: "5m", do: "enroll-hosts", on, hostnames: all.slice(part * hostnamesMax, (part + 1) * hostnamesMax) };
     }),
   );
 }

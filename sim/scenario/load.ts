@@ -3,7 +3,6 @@
  * once, each with line and column.
  */
 import { parsePattern } from "../../src/core/pattern/glob.ts";
-import { validateValue } from "../../src/adapters/yaml/complaints.ts";
 import { createProblem, type Complaint, type Path, type Problem } from "../../src/adapters/yaml/problem.ts";
 import { readYaml, type YamlFile } from "../../src/adapters/yaml/read-yaml.ts";
 import { complaintLimit } from "../../src/adapters/yaml/yaml-source.ts";
@@ -24,6 +23,7 @@ import { checkWords, isCode } from "./state-words.ts";
 import { unknown } from "./unknown-name.ts";
 import { checkReleases } from "./releases.ts";
 import { withSynonym } from "./synonyms.ts";
+import { spelled, validateSpelled } from "./spellings.ts";
 
 export type LoadedScenario =
   | { readonly ok: true; readonly scenario: Scenario; readonly warnings: readonly Problem[] }
@@ -45,7 +45,13 @@ export type ScenarioCheck = (scenario: Scenario, complain: Complain) => void;
 
 /** The scenario, or its problems (`SCENARIO_INVALID`). */
 export function loadScenario(text: string, file: string, check?: ScenarioCheck): LoadedScenario {
-  const read = readYaml(text, { file, schema: scenarioSchema, code: "SCENARIO_INVALID", limits });
+  const read = readYaml(text, {
+    file,
+    schema: scenarioSchema,
+    code: "SCENARIO_INVALID",
+    limits,
+    validate: validateSpelled,
+  });
   return read.ok ? checked(read, file, check) : { ok: false, problems: read.problems.map(withSynonym) };
 }
 
@@ -53,7 +59,7 @@ export function loadScenario(text: string, file: string, check?: ScenarioCheck):
 export function loadScenarioContent(content: unknown, file: string): LoadedScenario {
   const problemAt = (path: Path, complaint: Complaint): Problem =>
     withSynonym(createProblem("SCENARIO_INVALID", file, { line: 0, column: 0 }, path, complaint));
-  const judged = validateValue(scenarioSchema, content);
+  const judged = validateSpelled(scenarioSchema, content);
   if (judged.ok) return checked({ value: judged.value, problemAt }, file);
   return { ok: false, problems: judged.complaints.slice(0, complaintLimit).map((one) => problemAt(one.path, one)) };
 }
@@ -227,7 +233,12 @@ function choiceIn(state: State, bolts: readonly string[], policies: readonly str
   if (!("answer" in state)) return null;
   // An impossible answer in the list does no harm as long as another one is possible.
   const canCome = state.is.some((answer) => isCode(answer) || answers.includes(answer));
-  return { field: "is", kind: "answer", given: canCome ? [] : state.is, known: answers };
+  return {
+    field: "is",
+    kind: "answer",
+    given: canCome ? [] : state.is,
+    known: answers.map((word) => spelled("answer", word)),
+  };
 }
 
 function knownNames(scenario: Scenario): DefinedNames {

@@ -3,6 +3,7 @@ import type { Complaint, Path } from "../../src/adapters/yaml/problem.ts";
 import { lastRelease, oldestRelease, type EarlierName, type ReleaseSettings } from "../world/release-names.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
 import type { Hostnames } from "./hostnames.ts";
+import { spelled } from "./spellings.ts";
 
 /** The earlier releases that a scenario names, each with the place that does. */
 function namedIn({ bolts, agents, steps }: Scenario): { readonly release: EarlierName; readonly path: Path }[] {
@@ -40,7 +41,7 @@ export function checkReleases(
   }
   const earlier = earlierReleaseOf(scenario);
   for (const { release, path } of namedIn(scenario)) {
-    const message = `This means the release ${release}, but a scenario has only one earlier release. Say release: ${earlier} here too.`;
+    const message = `This means the release ${spelled("release", release)}, but a scenario has only one earlier release. Say release: ${spelled("release", earlier ?? release)} here too.`;
     if (release !== earlier) complain(path, { message });
   }
   scenario.steps.forEach((step, at) => {

@@ -16,7 +16,7 @@ export const earlierReleases = {
   "0.2.0": { commit: "b6c7d851", version: "0.2.0+20261231200208", successor: "0.3.0" },
 } as const satisfies Record<EarlierName, object>;
 
-const error = `The earlier releases that the simulator runs are ${lastRelease} and the last release of 0.1.0, which is written ${oldestRelease}. Older ones are tried only as real processes, by npm run released.`;
+const error = `The earlier releases that the simulator runs are ${lastRelease} and 0.1.0. Older ones are tried only as real processes, by npm run test:released.`;
 
 export const releaseField = z.enum([...earlierNames, "current"], { error });
 export const earlierField = z.enum(earlierNames, { error });

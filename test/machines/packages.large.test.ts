@@ -1,6 +1,6 @@
 /**
  * The Debian packages, built once: they install, and the guides of the manual can be followed with them as they are
- * printed. `npm run bare` tries their whole life on bare machines.
+ * printed. `npm run test:bare` tries their whole life on bare machines.
  */
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";

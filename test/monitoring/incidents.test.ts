@@ -1,5 +1,5 @@
 /**
- * `npm run alerts`: a real Prometheus scrapes three real bolts with the rules as they ship, waiting times included. The
+ * `npm run test:alerts`: a real Prometheus scrapes three real bolts with the rules as they ship, waiting times included. The
  * fleet is healthy at first, and then has ten incidents. It needs root, for a small disk and for strace.
  */
 import { execFileSync, spawn } from "node:child_process";

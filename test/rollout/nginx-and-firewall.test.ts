@@ -1,6 +1,6 @@
 /**
  * Rollouts on three real bolts and twelve machines with systemd, nginx and nftables. Each has a network namespace of the
- * test's own, and its own /etc. This is `npm run rollout`.
+ * test's own, and its own /etc. This is `npm run test:rollout`.
  */
 import { once } from "node:events";
 import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Scores the oracles by the bugs of the catalog that few seeds find. This is part of `npm run testbed`. */
+/** Scores the oracles by the bugs of the catalog that few seeds find. This is part of `npm run test:testbed`. */
 import { expect, test } from "vitest";
 import { mutants, reportsIn } from "../support/run-mutants.ts";
 

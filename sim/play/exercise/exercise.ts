@@ -11,6 +11,7 @@ import type { eventSchema, ScenarioEvent, WithoutMoment } from "../../scenario/g
 import { stepSchema, successOf } from "../../scenario/steps.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { OperatorAnswer, ScenarioRun } from "../scenario-run.ts";
+import { spelled } from "../../scenario/spellings.ts";
 
 type EventInput = WithoutMoment<z.input<typeof eventSchema>>;
 
@@ -67,7 +68,7 @@ export class Exercise {
     const answer = model.history.requests.at(-1)?.answer ?? null;
     if ("do" in step && answers.get(id) === successOf(step)) return answer;
     const why = answer?.type === "refused" ? `: ${answer.refusal.message}` : "";
-    throw new ExerciseFailed(`${input.do} ends with ${answers.get(id)}${why}`);
+    throw new ExerciseFailed(`${spelled("step", input.do)} ends with ${answers.get(id)}${why}`);
   }
 
   ask(server: SimProcess, request: AdminRequest): OperatorAnswer {

@@ -28,7 +28,7 @@ const aimed = "A signal cannot be aimed at a moment inside a process; use crash 
 const disk = "Real disks can be filled, lost and put back, but do not fail in this way.";
 const misbehaving = "The real programs do not misbehave on request.";
 const ownSpeed = "Real processes work at the speed of this machine; vigosim bench herd measures one under load.";
-const drawn = "Only the simulator draws events by chance; use agent-crash, enrol, take-out or resource-fails.";
+const drawn = "Only the simulator draws events by chance; use agent-crash, enroll, take-out or resource-fails.";
 
 const unplayable: Readonly<Partial<Record<Fault["fault"], string>>> = {
   "crash-at-effect": aimed,

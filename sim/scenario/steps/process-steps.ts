@@ -7,7 +7,7 @@ export const processSteps = [
     about: "The intervals in server.yaml are changed and reloaded, or put back if the reload is refused.",
     fields: {
       bolt: name("The server."),
-      tier1: span("200ms", "1h").optional().describe("Interval of beacons."),
+      tier1: span("200ms", "1h").optional().describe("Interval of heartbeats."),
       tier2: span("200ms", "24h").optional().describe("Interval of audits."),
     },
     answers: ["reconfigured"],

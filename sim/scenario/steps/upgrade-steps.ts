@@ -13,6 +13,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import { name, names, span } from "../fields.ts";
 import type { Simulator } from "./operator.ts";
 import { hosts, on, simulatedStep } from "./step.ts";
+import { spelled } from "../spellings.ts";
 
 const notReal = "Real processes all run one version.";
 const version = z
@@ -91,7 +92,10 @@ export const upgradeSteps = [
   }),
   simulatedStep("downgrade", {
     about: "Servers and agents go back to an earlier release, on the same data.",
-    fields: { ...installing, release: earlierField.optional().describe(`The release; ${oldestRelease} unless given.`) },
+    fields: {
+      ...installing,
+      release: earlierField.optional().describe(`The release; ${spelled("release", oldestRelease)} unless given.`),
+    },
     notReal,
     play: (step, simulator) => install(step.release ?? oldestRelease, step, simulator),
   }),

@@ -36,6 +36,8 @@ export interface YamlOptions<T> {
    * the same path or anything inside it.
    */
   readonly before?: (value: unknown) => readonly PathComplaint[];
+  /** Takes the place of `validateValue`, for a file that has more spellings than its schema. */
+  readonly validate?: typeof validateValue;
   /** Adds advice to a complaint that only this kind of file can give. */
   readonly reword?: (complaint: PathComplaint) => PathComplaint;
 }
@@ -54,14 +56,14 @@ export type YamlResult<T> = YamlFile<T> | { readonly ok: false; readonly problem
 
 /** The file's value, or all that is wrong with it, in the order of its lines. Never throws, whatever the text. */
 export function readYaml<T>(text: string, reading: YamlOptions<T>): YamlResult<T> {
-  const { file, schema, code = "CONFIG_INVALID", before, reword } = reading;
+  const { file, schema, code = "CONFIG_INVALID", before, reword, validate = validateValue } = reading;
   const parsed = parse(text, reading);
   if (!parsed.ok) {
     return { ok: false, problems: parsed.complaints.map((one) => createProblem(code, file, one.place, one.path, one)) };
   }
   const { source } = parsed;
   const early = before?.(source.value) ?? [];
-  const judged = validateValue(schema, source.value, reading.isReadOnce);
+  const judged = validate(schema, source.value, reading.isReadOnce);
   const late = judged.ok ? [] : judged.complaints.filter(({ path }) => !early.some((one) => isWithin(path, one.path)));
   const problems = [...early, ...late.map(withCause)].slice(0, complaintLimit).map((complaint) => {
     const { path, isKey } = complaint;

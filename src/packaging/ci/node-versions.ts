@@ -2,9 +2,9 @@
  * Runs the tests of the store and `npm start -- --once` on the oldest and a recent release of each line of Node that
  * `engines` in package.json promises. SQLite comes with Node, so both differ from release to release.
  *
- *   npm run nodes                   all of them but the one that runs this, which the other tests try
- *   npm run nodes -- --ends         the oldest and the newest of them
- *   npm run nodes -- 22.13.0 ...    these
+ *   npm run test:nodes                   all of them but the one that runs this, which the other tests try
+ *   npm run test:nodes -- --ends         the oldest and the newest of them
+ *   npm run test:nodes -- 22.13.0 ...    these
  *
  * The releases are pinned, so that a commit that passed goes on passing. To move a pin, try the new release as an
  * argument first. Releases are kept in .build/nodes.

@@ -1,5 +1,6 @@
 /** The pages of docs/reference, made from the schemas of server.yaml and scenarios and from the errors. */
-import { scenarioJsonSchema } from "../../../sim/scenario/grammar.ts";
+import { z } from "zod";
+import { scenarioSchema } from "../../../sim/scenario/grammar.ts";
 import { keysReadAtStart } from "../../adapters/config/reload.ts";
 import { serverJsonSchema } from "../../adapters/config/schema.ts";
 import { required } from "../../core/kernel/assert.ts";
@@ -10,6 +11,7 @@ import { reportedErrors } from "../../core/kernel/errors/reported-errors.ts";
 import { envoyErrors, membershipErrors, standbyErrors } from "../../core/kernel/errors/spanner-errors.ts";
 import { toolErrors } from "../../core/kernel/errors/tool-errors.ts";
 import { receivedCode } from "../../core/kernel/refusal.ts";
+import { spelledSchema } from "../../../sim/scenario/spellings.ts";
 
 /** The part of JSON Schema that the pages show. */
 interface Schema {
@@ -50,7 +52,7 @@ function settingsPage(): string {
 }
 
 function scenariosPage(): string {
-  const schema: Schema = scenarioJsonSchema();
+  const schema: Schema = spelledSchema(z.toJSONSchema(scenarioSchema, { io: "input" }));
   const formsIn = (list: string): Schema[] => formsOf(required(schema.properties?.[list]?.items, `no list ${list}`));
   const events = (tag: string): string[][] =>
     formsIn("steps").flatMap((form) => {

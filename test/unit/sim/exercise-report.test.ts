@@ -17,7 +17,7 @@ test("the report has the steps of an exercise, each as an event", () => {
   const { verdict, history } = recordHistory(scenario, options, play(scenario, options));
   expect({ warnings: verdict.warnings, limits: history.limits }).toEqual({ warnings: [], limits: [] });
   for (const { steps } of [history, timelineOf(scenario, verdict)])
-    expect(steps.map(({ label }) => label)).toEqual(["found", "pin", "enrol", "take-out"]);
+    expect(steps.map(({ label }) => label)).toEqual(["found", "pin", "enroll", "take-out"]);
   expect(history.texts).toContainEqual(expect.stringMatching(/^step: take-out/u));
 });
 

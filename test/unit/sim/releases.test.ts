@@ -13,7 +13,7 @@ import { tempFolder } from "../../support/temp-folder.ts";
 const mixed = "bolts: {count: 2, release: ab8d57b0}";
 
 test.each([
-  ["bolts: {count: 2, release: 91571c5}", "do: found, on: b1", "ab8d57b0"],
+  ["bolts: {count: 2, release: 91571c5}", "do: found, on: b1", "0.1.0"],
   ["bolts: {count: 2}", "do: upgrade, bolts: b1", "Nothing runs an earlier release"],
   [mixed, "do: downgrade", "needs bolts or envoys"],
   ["bolts: {count: 2, release: 0.2.0}", "do: downgrade, bolts: b1", "Say release: 0.2.0 here too"],

@@ -1,0 +1,68 @@
+/** Scenarios take the spelling of the manual and the older one, and show the first. */
+import { expect, test } from "vitest";
+import { formsText } from "../../../sim/cli/forms-text.ts";
+import type { Scenario } from "../../../sim/library/gen/schemas.ts";
+import { play, scenarioText } from "../../../sim/library/main.ts";
+import { loadScenario } from "../../../sim/scenario/load.ts";
+import { referencePages } from "../../../src/packaging/generate/reference.ts";
+
+function enrollments(isOlder: boolean): Scenario {
+  const enroll = isOlder ? "enrol" : "enroll";
+  const pattern = "*.b1.example.com";
+  const token = isOlder ? { voucher: pattern } : { token_for: pattern };
+  return {
+    name: "spellings",
+    bolts: { count: 1 },
+    settle: "30s",
+    steps: [
+      { at: "0s", do: "found", on: "b1" },
+      { at: "2s", do: enroll, id: "first", on: "b1", hostname: "a.b1.example.com", ...token },
+      { at: "3s", do: `${enroll}-hosts`, on: "b1", hostnames: ["b.b1.example.com"] },
+      { at: "4s", do: "make-token", on: "b1", as: "web", hostnames: pattern, uses: 5 },
+      { at: "5s", do: `${enroll}-with`, enrollment_token: "web", hostname: "c.b1.example.com" },
+      { at: "15s", do: `${enroll}-again`, enrollment_token: "web", envoys: "c.*" },
+    ],
+    expect: [
+      { at: "20s", expect: isOlder ? { on: "b1", licence: "within" } : { on: "b1", license: "within" } },
+      { finally: { answer: "first", is: [isOlder ? "voucher" : "token-created"] } },
+    ],
+  };
+}
+
+test("both spellings give one fingerprint, and one scenario from a file", () => {
+  const newer = play(enrollments(false));
+  expect(newer.violations).toEqual([]);
+  expect(newer.fingerprint).toBe(play(enrollments(true)).fingerprint);
+  const loaded = loadScenario(scenarioText(enrollments(false)), "a.yaml");
+  expect(loaded.ok).toBe(true);
+  expect(loaded).toEqual(loadScenario(scenarioText(enrollments(true)), "a.yaml"));
+});
+
+test("a release has its name in settings and steps, and the names of bolts are left alone", () => {
+  const text = `name: a
+bolts: {count: 1, also: [license], release: 0.1.0, each: {license: {release: 0.1.0}}}
+agents: {release: 0.1.0}
+steps: [{at: 1s, do: downgrade, bolts: b1, release: 0.1.0}]`;
+  const loaded = loadScenario(text, "a.yaml");
+  expect(loaded.ok).toBe(true);
+  expect(loaded).toEqual(loadScenario(text.replaceAll("0.1.0", "ab8d57b0"), "a.yaml"));
+});
+
+test.each([
+  ["steps: [{at: 1s, do: enrool}]", { suggestion: "enroll" }],
+  ["steps: []\nexpect: [{always: {on: b1, license: fine}}]", { path: "expect[0].always.license", column: 37 }],
+  ["steps: []\nexpect: [{always: {on: b1, licence: fine}}]", { path: "expect[0].always.licence", column: 37 }],
+  [
+    "steps: [{at: 1s, do: enroll, on: b1, hostname: a, voucher: a, token_for: b}]",
+    { message: "This is given twice; take out voucher." },
+  ],
+])("a mistake is shown where and as it is written: %s", (lines, problem) => {
+  expect(loadScenario(`name: a\nbolts: {count: 1}\n${lines}`, "a.yaml")).toMatchObject({ problems: [problem] });
+});
+
+test("the reference and vigosim faults have only the spelling of the manual", () => {
+  for (const text of [formsText(), referencePages()["scenarios.md"]]) {
+    expect(text).toContain("enroll-hosts");
+    expect(text).not.toMatch(/\benrol\b|voucher|ab8d57b0/u);
+  }
+});
