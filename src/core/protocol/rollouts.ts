@@ -94,7 +94,7 @@ export interface HaltReport {
 }
 
 /**
- * `excused`: a resume has gone on in spite of it. `unfit`: it cannot give good news, because it is offline, was failing
+ * `excused`: a resume has gone on in spite of it. `unfit`: it cannot test the version, since it is offline, was failing
  * before, cannot read the version, or no bolt has it.
  */
 export const canaryStates = ["waiting", "baking", "healthy", "troubled", "excused", "unfit"] as const;
@@ -103,8 +103,8 @@ export type CanaryState = (typeof canaryStates)[number];
 /** A pause needs no order: it ends by itself, or turns into a halt. */
 export interface RolloutPause {
   /**
-   * `failed`, `silent`: more machines are suspect for that reason than the budget takes. `hurt`: machines that an earlier version
-   * has hurt are trying this one first.
+   * `failed`, `silent`: more machines are suspect for that reason than the budget takes. `hurt`: machines that an
+   * earlier version has hurt are trying this one first.
    */
   readonly why: "failed" | "silent" | "hurt";
   /** The number of those machines at all bolts, and the first ten of the answering bolt. */
