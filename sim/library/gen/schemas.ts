@@ -14,7 +14,7 @@ export type Scenario = {
     /** Bolts b1, b2, ... */ readonly count: number;
     /** The names of further servers. */ readonly also?: string | ReadonlyArray<string>;
     /** Hostname patterns; {name} stands for the bolt's name. */ readonly patterns?: string | ReadonlyArray<string>;
-    /** Interval of beacons. */ readonly tier1?: string;
+    /** Interval of heartbeats. */ readonly tier1?: string;
     /** Interval of audits. */ readonly tier2?: string;
     /** Age at which a bolt counts as stale. */ readonly stale_after?: string;
     /** How often agents are told to check in. */ readonly checkin?: string;
@@ -35,10 +35,10 @@ export type Scenario = {
       /** A message of a peer, a timer, a finished write or an operator's request: 220us unless given, by cost_checkin_us and one signature of check_10k_signatures_ms. */ readonly message?: string;
     };
     /** Internal limits that are made tiny, so that a small fleet fills pages and queues. */ readonly tiny?: ReadonlyArray<"roster-page" | "fleet-page" | "policy-page" | "copy-page" | "reconciliation-page" | "envoy-page" | "whole-fleet" | "fleet-commit" | "exchanges" | "reports">;
-    /** The release that it begins with; the current build unless given. */ readonly release?: "ab8d57b0" | "0.2.0" | "current";
+    /** The release that it begins with; the current build unless given. */ readonly release?: "0.1.0" | "ab8d57b0" | "0.2.0" | "current";
     /** Settings of single bolts. */ readonly each?: { readonly [name: string]: {
       /** Hostname patterns; {name} stands for the bolt's name. */ readonly patterns?: string | ReadonlyArray<string>;
-      /** Interval of beacons. */ readonly tier1?: string;
+      /** Interval of heartbeats. */ readonly tier1?: string;
       /** Interval of audits. */ readonly tier2?: string;
       /** Age at which a bolt counts as stale. */ readonly stale_after?: string;
       /** Whether it uses multicast at all. */ readonly multicast?: boolean;
@@ -58,14 +58,14 @@ export type Scenario = {
       /** How far its wall clock is off at the beginning. */ readonly clock?: string;
       /** The drift of its clock, in ppm. */ readonly drift?: number;
       /** Makes work take time, on a processor with this share of the speed of the benches' machine. */ readonly speed?: string;
-      /** The release that it begins with; the current build unless given. */ readonly release?: "ab8d57b0" | "0.2.0" | "current";
+      /** The release that it begins with; the current build unless given. */ readonly release?: "0.1.0" | "ab8d57b0" | "0.2.0" | "current";
       /** Not started at the beginning. */ readonly down?: boolean;
     } };
   };
   readonly agents?: {
-    /** The release that it begins with; the current build unless given. */ readonly release?: "ab8d57b0" | "0.2.0" | "current";
+    /** The release that it begins with; the current build unless given. */ readonly release?: "0.1.0" | "ab8d57b0" | "0.2.0" | "current";
     /** Settings by patterns of hostnames; the first that matches counts. */ readonly each?: { readonly [name: string]: {
-      /** The release that it begins with; the current build unless given. */ readonly release?: "ab8d57b0" | "0.2.0" | "current";
+      /** The release that it begins with; the current build unless given. */ readonly release?: "0.1.0" | "ab8d57b0" | "0.2.0" | "current";
     } };
     /** With false, enrolled agents ask again a second after a failure or BUSY. */ readonly backoff?: boolean;
     /** With false, agents connect at once after a start or a lost connection. */ readonly spread?: boolean;
@@ -196,13 +196,31 @@ export type Step = {
       /** Signs with the key that was last replaced. */ readonly former?: boolean;
     }
   | {
+      /** New agents start and enroll, with a token of the bolt that they ask. */ readonly do: "enroll";
+      /** The bolt that makes the token and is asked first; several take turns. */ readonly on: string | ReadonlyArray<string>;
+      /** How many agents start at each. */ readonly envoys?: number;
+      /** The hostname of each; {n} counts from 1, {name} is the bolt's name. */ readonly hostname: string;
+      /** The time between one bolt and the next. */ readonly apart?: string;
+      /** Hostnames the token lets in, a pattern; `hostname` unless given. */ readonly token_for?: string;
+      /** Hostnames the token lets in, a pattern; `hostname` unless given. */ readonly voucher?: string;
+      /** The bolt whose side of the network the agents are on; `on` unless given. */ readonly beside?: string;
+      /** A place of their own on the network, which faults of links can name like a bolt. */ readonly site?: string;
+    }
+  | {
       /** New agents start and enroll, with a token of the bolt that they ask. */ readonly do: "enrol";
       /** The bolt that makes the token and is asked first; several take turns. */ readonly on: string | ReadonlyArray<string>;
       /** How many agents start at each. */ readonly envoys?: number;
       /** The hostname of each; {n} counts from 1, {name} is the bolt's name. */ readonly hostname: string;
       /** The time between one bolt and the next. */ readonly apart?: string;
+      /** Hostnames the token lets in, a pattern; `hostname` unless given. */ readonly token_for?: string;
       /** Hostnames the token lets in, a pattern; `hostname` unless given. */ readonly voucher?: string;
       /** The bolt whose side of the network the agents are on; `on` unless given. */ readonly beside?: string;
+      /** A place of their own on the network, which faults of links can name like a bolt. */ readonly site?: string;
+    }
+  | {
+      /** New agents with these hostnames start and enroll, with a token of the bolt that they ask. */ readonly do: "enroll-hosts";
+      /** The bolt that makes the token and is asked first. */ readonly on: string;
+      /** One for each agent. */ readonly hostnames: ReadonlyArray<string>;
       /** A place of their own on the network, which faults of links can name like a bolt. */ readonly site?: string;
     }
   | {
@@ -216,6 +234,7 @@ export type Step = {
       /** The bolt that makes the token. */ readonly on: string;
       /** Hostnames of agents, as a pattern. */ readonly envoys: string;
       /** The new hostname of each; {n} counts from 1. */ readonly to: string;
+      /** Hostnames the token is for, a pattern; `to` unless given. */ readonly token_for?: string;
       /** Hostnames the token is for, a pattern; `to` unless given. */ readonly voucher?: string;
     }
   | {
@@ -243,6 +262,17 @@ export type Step = {
       /** How long it lasts. */ readonly ttl?: string;
     }
   | {
+      /** New agents start and enroll with a kept token. */ readonly do: "enroll-with";
+      /** The name that make-token gave the token. */ readonly enrollment_token: string;
+      /** How many agents start. */ readonly envoys?: number;
+      /** The hostname of each; {n} counts from 1. Write {id} where the token gives it. */ readonly hostname: string;
+      /** The bolts that the agents ask, in turn; those in the token unless given. */ readonly via?: string | ReadonlyArray<string>;
+      /** The bolt whose side of the network they are on; the first one asked unless given. */ readonly beside?: string;
+      /** A place of their own on the network, which faults of links can name like a bolt. */ readonly site?: string;
+      /** How far the clocks of the machines are ahead. */ readonly clock?: string;
+      /** The agents that had these hostnames end first. */ readonly reinstalled?: boolean;
+    }
+  | {
       /** New agents start and enroll with a kept token. */ readonly do: "enrol-with";
       /** The name that make-token gave the token. */ readonly enrollment_token: string;
       /** How many agents start. */ readonly envoys?: number;
@@ -252,6 +282,12 @@ export type Step = {
       /** A place of their own on the network, which faults of links can name like a bolt. */ readonly site?: string;
       /** How far the clocks of the machines are ahead. */ readonly clock?: string;
       /** The agents that had these hostnames end first. */ readonly reinstalled?: boolean;
+    }
+  | {
+      /** Agents are stopped, enroll with the keys that they have as `vigo enroll --again` does, and are started. */ readonly do: "enroll-again";
+      /** The name that make-token gave the token. */ readonly enrollment_token: string;
+      /** Hostnames of agents, as a pattern. */ readonly envoys: string;
+      /** The bolts that the agents ask, in turn; those in the token unless given. */ readonly via?: string | ReadonlyArray<string>;
     }
   | {
       /** Agents are stopped, enroll with the keys that they have as `vigo enroll --again` does, and are started. */ readonly do: "enrol-again";
@@ -687,7 +723,7 @@ export type Step = {
       /** The servers. One that runs is stopped, and started again. */ readonly bolts?: string | ReadonlyArray<string>;
       /** Hostnames of agents, as a pattern. */ readonly envoys?: string;
       /** How long a server is down for it. */ readonly takes?: string;
-      /** The release; ab8d57b0 unless given. */ readonly release?: "ab8d57b0" | "0.2.0";
+      /** The release; 0.1.0 unless given. */ readonly release?: "0.1.0" | "ab8d57b0" | "0.2.0";
     }
   | {
       /** Somebody asks how the upgrades of a bolt's agents have gone. */ readonly do: "list-upgrades";
@@ -882,7 +918,7 @@ export type Step = {
   | {
       /** The intervals in server.yaml are changed and reloaded, or put back if the reload is refused. */ readonly do: "set-intervals";
       /** The server. */ readonly bolt: string;
-      /** Interval of beacons. */ readonly tier1?: string;
+      /** Interval of heartbeats. */ readonly tier1?: string;
       /** Interval of audits. */ readonly tier2?: string;
     }
   | {
@@ -1385,7 +1421,7 @@ export type State = (
       /** The bolt. */ readonly sees: string;
       /** With all these marks. */ readonly marked?: ReadonlyArray<"this bolt" | "stale" | "link down" | "stopping" | "contested" | "forked" | "duplicate" | "draining" | "leaving" | "orphaned" | "isolated" | "never heard" | "fenced" | "disk failed">;
       /** With none of these marks. */ readonly not?: ReadonlyArray<"this bolt" | "stale" | "link down" | "stopping" | "contested" | "forked" | "duplicate" | "draining" | "leaving" | "orphaned" | "isolated" | "never heard" | "fenced" | "disk failed">;
-      /** How its beacons come. */ readonly by?: "multicast" | "stream" | "relay" | "none";
+      /** How its heartbeats come. */ readonly by?: "multicast" | "stream" | "relay" | "none";
     }
   | {
       /** The bolt whose view is checked. */ readonly on: string;
@@ -1476,6 +1512,10 @@ export type State = (
   | {
       /** The bolt whose view is checked. */ readonly on: string;
       /** How many envoys count against its license. */ readonly counted: number;
+    }
+  | {
+      /** The bolt whose view is checked. */ readonly on: string;
+      /** The stage of its license. */ readonly license: "within" | "warning" | "grace" | "blocked";
     }
   | {
       /** The bolt whose view is checked. */ readonly on: string;
