@@ -152,7 +152,11 @@ export class HistoryProbe implements Probe {
     ]);
   }
 
-  history({ violations, simulatedMs, events: records }: Pick<Verdict, "violations" | "simulatedMs" | "events">): History {
+  history({
+    violations,
+    simulatedMs,
+    events: records,
+  }: Pick<Verdict, "violations" | "simulatedMs" | "events">): History {
     // Whether the recorded stretch reaches the end of the run.
     const isToEnd = records <= this.#stretch.last;
     const fromUs = this.#events[0]?.[0] ?? 0;

@@ -111,7 +111,8 @@ export class Session {
     const text = this.text.value;
     this.outcome.value = null;
     this.runner.play(text, (news) => {
-      if (text === this.text.value) batch(() => (news.type === "preview" ? this.#onPreview(news) : this.#onOutcome(news)));
+      if (text === this.text.value)
+        batch(() => (news.type === "preview" ? this.#onPreview(news) : this.#onOutcome(news)));
     });
     void this.link();
   }

@@ -307,10 +307,7 @@ function addRemove(group: Command, host: CliHost): void {
       [],
     )
     .option("--removals-since <time>", "with --cut: undo its removals of machines from this time on, not from that row")
-    .option(
-      "--recovery-key-file <file>",
-      "a file with the recovery key, which is sent only to a server of 0.1-alpha",
-    )
+    .option("--recovery-key-file <file>", "a file with the recovery key, which is sent only to a server of 0.1-alpha")
     .option("--sign-here", "never send the recovery key, whatever the server says of its release", false)
     .option("--send-key", "with --server and without a question: send it to a server of 0.1-alpha", false);
   withExample(

@@ -87,8 +87,7 @@ export async function removeByRecoveryKey(
  */
 function requirePersonToAsk({ options, host }: Session): void {
   if (options.server === undefined || (host.canConfirm && options.yes !== true)) return;
-  const message =
-    "This server appears to run 0.1-alpha, which needs the recovery key itself. The key was not sent.";
+  const message = "This server appears to run 0.1-alpha, which needs the recovery key itself. The key was not sent.";
   const next =
     "use an upgraded bolt. If this server really is that old and you control it, repeat the command with --send-key";
   throw new Refused({ code: "BOLT_TOO_OLD", message, next });
