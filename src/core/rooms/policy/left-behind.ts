@@ -53,16 +53,22 @@ export function askReaders(
   return null;
 }
 
-/** Takes one answer of a bolt; true when it is asked for more. */
+/**
+ * Takes one answer of a bolt; true when it is asked for more. `from` has no entry for a bolt that is asked for its
+ * level, then the offset of the page of its old agents, and then null while it is asked whether it accepts this bolt.
+ */
 export function takeReader(
   room: PolicyRoom,
   call: CallId,
-  from: Map<BoltId, number>,
-  { bolt, reply }: MemberReply,
+  from: Map<BoltId, number | null>,
+  { bolt, reply: given }: MemberReply,
   ctx: PolicyContext,
 ): boolean {
   const pending = room.readers.get(call);
   if (pending === undefined) return false;
+  const awaited = !from.has(bolt) ? "peer-view" : from.get(bolt) === null ? "rollout-reports" : "old-agents";
+  // A reply out of turn counts as none. Otherwise a bolt that repeats itself would be asked forever.
+  const reply = given?.type === awaited ? given : null;
   if (reply?.type === "rollout-reports") {
     if (reply.acceptsCaller) pending.takers?.push(bolt);
     return false;
@@ -75,6 +81,7 @@ export function takeReader(
     return true;
   }
   if (reply?.type !== "old-agents" || pending.takers === null) return false;
+  from.set(bolt, null);
   ctx.askAgain(call, bolt, { type: "rollout-reports", reports: [], wanted: [] });
   return true;
 }

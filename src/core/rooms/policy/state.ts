@@ -399,8 +399,8 @@ export interface PolicyContinuations {
   readonly file: FileContinuation;
   readonly gather:
     | { readonly type: "census" }
-    /** `from`: for each bolt, the offset of the page of old agents that it was asked for. */
-    | { readonly type: "readers"; readonly from: Map<BoltId, number> };
+    /** `from`: for each bolt, the offset of the page of old agents that it was asked for; null after the last. */
+    | { readonly type: "readers"; readonly from: Map<BoltId, number | null> };
 }
 export type PolicyContinuation = PolicyContinuations[keyof PolicyContinuations];
 

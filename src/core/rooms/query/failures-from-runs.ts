@@ -36,6 +36,7 @@ export function newReading(call: CallId, bolt: BoltId): RunReading {
     call,
     bolt,
     status: "failed",
+    awaited: "runs",
     page: 0,
     rows: null,
     listed: 0,
@@ -45,7 +46,9 @@ export function newReading(call: CallId, bolt: BoltId): RunReading {
   };
 }
 
-export function askForRows({ call, bolt, status }: RunReading, ctx: QueryContext): void {
+export function askForRows(reading: RunReading, ctx: QueryContext): void {
+  const { call, bolt, status } = reading;
+  reading.awaited = "envoys";
   const order = { sort: "last-run", descending: true, after: null } as const;
   const query = { filter: { ...allEnvoys, status }, ...order, limit: envoyPageMax, at: null };
   ctx.askAgain(call, bolt, { type: "envoys", query });
@@ -72,6 +75,11 @@ function queryOf(status: Status | null, after: RunPosition | null): RunQuery {
  */
 export function takeRuns(room: QueryRoom, reading: RunReading, reply: PeerReply, ctx: QueryContext): boolean {
   const { call, bolt, newest } = reading;
+  // A refusal ends the reading, and so does a reply out of turn: rows count as no page, so they could come forever.
+  if ((reply.type !== "envoys" && reply.type !== "runs") || reply.type !== reading.awaited) {
+    reading.isCut = true;
+    return false;
+  }
   const members = ctx.world.roster.view().members.map(({ id }) => [id, null] as const);
   const fleets = heldFleets(room, members, ctx.world);
   if (reply.type === "envoys") {
@@ -80,11 +88,10 @@ export function takeRuns(room: QueryRoom, reading: RunReading, reply: PeerReply,
     reading.rows = new Map(rows.map((row) => [row.envoy, row]));
     reading.listed += rows.length;
     reading.isCut ||= reply.more;
+    reading.awaited = "runs";
     ctx.askAgain(call, bolt, { type: "runs", query: queryOf(reading.status, null) });
     return true;
   }
-  // A refusal ends the reading. What was read so far stays in `reading`.
-  if (reply.type !== "runs") return false;
   for (const { envoy, hostname, run } of reply.runs) {
     // This is 0 for an envoy that is not in `newest`, so `earlier` gets runs of failing envoys only.
     const highest = newest.get(envoy)?.run.number ?? 0;

@@ -181,6 +181,8 @@ export interface RunReading {
   readonly bolt: BoltId;
   /** Null while earlier runs are read, of any status. */
   status: "failed" | "degraded" | null;
+  /** The type of reply that the last request calls for. */
+  awaited: "envoys" | "runs";
   /** The page of runs being read, from 0 for each `status`. Only page 0 is asked for without a cursor. */
   page: number;
   /** The bolt's own rows of the envoys with that status; null for a copy. */

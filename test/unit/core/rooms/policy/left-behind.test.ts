@@ -84,6 +84,21 @@ test.each([
   expect(asked.filter((type) => type !== "peer-view")).toEqual([request]);
 });
 
+test.each<PeerRequest>([{ type: "peer-view" }, { type: "old-agents", from: 0 }])(
+  "a bolt that takes every question for $type is asked no further, and is named as unknown",
+  (understood) => {
+    const harness = new Harness("b", "c");
+    const reply = replyOf(understood, { level: softwareLevel, agents: [] });
+    let asked = 0;
+    harness.responders.set(keyOf("c"), ({ request, end }) => {
+      const isAnswered = ["peer-view", "old-agents"].includes(request.type) && ++asked < 20;
+      end(isAnswered && reply !== null ? { ok: true, reply } : { ok: false, why: "unreachable", perhapsDone: false });
+    });
+    expect(publish(harness.bolt("b"), policy)).toMatchObject({ type: "published", behind: { unknown: ["c"] } });
+    expect(asked).toBeLessThanOrEqual(2);
+  },
+);
+
 test("however many agents of 0.2.0 read the policy, they raise no alarm and hide no older agent", () => {
   const { bolt } = beside({ c: { level: 5, agents: [] } });
   for (let at = 0; at < oldAgentsLimits.asked; at++)

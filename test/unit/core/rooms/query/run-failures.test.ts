@@ -6,6 +6,7 @@ import type { AdminAnswer } from "../../../../../src/core/protocol/admin.ts";
 import { advance, askSim } from "../../../../support/sim-fleet.ts";
 import { failingRun, report, runOf } from "../../../../support/sim-runs.ts";
 import { playLines } from "../../../../support/play-lines.ts";
+import type { PeerReply } from "../../../../../src/core/protocol/peer.ts";
 
 type Failures = Extract<AdminAnswer, { type: "run-failures" }>;
 
@@ -121,6 +122,29 @@ test("the failures of a bolt that does not know the question are read from its r
   report(verdict, "app2.b2.example.com", "b2", runOf(2));
   const failures = [{ resource: "file:/a", envoys: 1, detail: "file:/a in run 2", sinceMs: runOf(1).startedMs }];
   expect(failuresOf(verdict, "b1")).toMatchObject({ failures, failing: 1, more: false, complete: true });
+});
+
+test.each<PeerReply>([
+  { type: "envoys", version: { incarnation: 1, version: 1 }, rows: [], more: false },
+  { type: "runs", runs: [], more: false },
+])("a bolt that answers both questions with $type is asked no further, and counts as unread", (answer) => {
+  const verdict = three(1);
+  report(verdict, "app1.b2.example.com", "b2", failingRun(1, ["file:/a"]));
+  advance(verdict, 20);
+  const odd = required(verdict.run.bolt("b2").bolt(), "b2 runs");
+  const step = odd.step.bind(odd);
+  const asked: string[] = [];
+  odd.step = (input, now) => {
+    if (input.type !== "request" || !("peer" in input.request)) return step(input, now);
+    const { type } = input.request.peer;
+    if (!["failures", "envoys", "runs"].includes(type) || asked.push(type) > 20) return step(input, now);
+    if (type !== "failures") return [{ type: "respond", call: input.call, answer }];
+    const refusal = { code: "REQUEST_INVALID", message: "A request of an unknown kind." } as const;
+    return [{ type: "respond", call: input.call, answer: { type: "refused", refusal, row: null } }];
+  };
+  const found = failuresOf(verdict, "b1");
+  expect(asked).toEqual(["failures", "envoys", ...(answer.type === "envoys" ? ["runs"] : [])]);
+  expect(found).toMatchObject({ failures: [], failing: 1, more: true });
 });
 
 test("the failures of a lost bolt are read from its copy, and its runs stay under its name", () => {
