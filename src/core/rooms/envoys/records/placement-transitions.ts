@@ -30,6 +30,7 @@ import type { BoltId, EnvoyId, RowId } from "../../../kernel/id.ts";
 import type { Hostname } from "../../../pattern/hostname.ts";
 import type { EnrollmentRequest, OfferedEnvoy } from "../../../protocol/peer.ts";
 import type { TakeOut } from "../../../protocol/moves.ts";
+import { invariant } from "../../../kernel/assert.ts";
 
 /** A placement that an agent presents; receipt and adoption request are for `held`, signed with its key. */
 export interface PresentedPlacement {
@@ -64,6 +65,23 @@ export interface PlacementContext {
   higherPlacement(key: Pick<PresentedPlacement, "envoy" | "hostname">, held: Placement): Placement | "removed" | null;
 }
 
+/** Decides a check-in. It says "serve" only if the record, after `write`, is `held` at exactly `presented.held`. */
+export function decidePlacement(
+  record: EnvoyRecord | undefined,
+  presented: PresentedPlacement,
+  context: PlacementContext,
+): PlacementDecision {
+  const decision = decideByRecord(record, presented, context);
+  if (decision.type !== "serve") return decision;
+  // A receipt of another placement never gets here: `whyInvalid` (check-in/decision.ts) has refused it.
+  const served = decision.write ?? record;
+  invariant(
+    served?.state.type === "held" && isSamePlacement(placementOf(served), presented.held),
+    "an agent is served at a placement that is not on record",
+  );
+  return decision;
+}
+
 /**
  * Decides a check-in by comparing `presented.held` with the placement on record. A record is `granted` (the agent has
  * yet to present the placement), `held` (served here), `moved` (gone to another bolt) or `removed` (taken out by an
@@ -74,10 +92,8 @@ export interface PlacementContext {
  *   held      `placedOnRecord`                serve             `followAgent`
  *   moved     `placedOnRecord`                `decideByOwner`   `followAgent`
  *   removed   removed                         removed           `adoptOrRedirect`, if another bolt is the owner
- *
- * The answer is "serve" only if the record, after `write`, is `held` at exactly `presented.held`.
  */
-export function decidePlacement(
+function decideByRecord(
   record: EnvoyRecord | undefined,
   presented: PresentedPlacement,
   context: PlacementContext,
