@@ -1794,7 +1794,7 @@ export type Status = {
       /** The first failure of the first machine, or the operator's reason; may be empty. */ readonly detail: string;
     }>;
     /** The first bolts that have to pass the wave, and cannot be reached, are too old or do not report this version. */ readonly heldBy: ReadonlyArray<string>;
-    /** Canaries that cannot give good news. A new publish chooses others. */ readonly unfitCanaries: ReadonlyArray<string>;
+    /** Canaries that cannot test the version. A new publish chooses others. */ readonly unfitCanaries: ReadonlyArray<string>;
     /** The freezes that came after the publish, while it waits for them. */ readonly frozenBy?: ReadonlyArray<string>;
     /** Up to ten other bolts on which a freeze holds the rollout. That freeze need not be in frozenBy. */ readonly frozenOn?: ReadonlyArray<string>;
     /** Up to ten other bolts that hold the rollout because their policy.accept makes them ignore a skip or the end of a halt. */ readonly ignoredOn?: ReadonlyArray<string>;

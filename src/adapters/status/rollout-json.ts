@@ -94,7 +94,7 @@ const brief = {
   heldBy: strings.describe(
     "The first bolts that have to pass the wave, and cannot be reached, are too old or do not report this version.",
   ),
-  unfitCanaries: strings.describe("Canaries that cannot give good news. A new publish chooses others."),
+  unfitCanaries: strings.describe("Canaries that cannot test the version. A new publish chooses others."),
   frozenBy: strings.exactOptional().describe("The freezes that came after the publish, while it waits for them."),
   frozenOn: strings
     .exactOptional()

@@ -34,7 +34,8 @@ const answerWaitMs = 10_000;
 export class PausingAgent extends Agent {
   readonly #isOnce: boolean;
   /**
-   * Set only by `#take`, which keeps the pause of runs in step. While it is `none`, `#saved` and `#shown` are empty.
+   * Set only by `#take`, which keeps the pause of runs in step. If a step leaves it `none`, it leaves `#saved` and
+   * `#shown` empty.
    */
   #pauses = none;
   /** The ids and `isRunning` of the last "save-pauses". The time left is no part of it, or every step would write. */

@@ -60,7 +60,12 @@ export function whyNotItsTurn(room: PolicyRoom, { afterVersion }: PublishRequest
 }
 
 /** Refuses a publish from a stacks/ folder that is out of date. The newest policy passes, but not past its own halt. */
-export function whyBehind(room: PolicyRoom, tree: string, request: PublishRequest, world: World): Refusal | null {
+export function whyFolderOutdated(
+  room: PolicyRoom,
+  tree: string,
+  request: PublishRequest,
+  world: World,
+): Refusal | null {
   const isNewest = countingVersions(room, world).at(-1)?.tree === tree;
   const elsewhere = undoneBy(room, request, world);
   if (isNewest && elsewhere?.halted === undefined) return null;

@@ -2,15 +2,18 @@
  * Publishes a policy, or rolls back to an old one. Bytes and row are written in one transaction before the answer
  * with the new version (PO-10). A standalone server writes no row.
  *
- *   prepared (preparing.ts), and
- *   validated --comes from a folder--> it is compared with withdrawn versions (withdrawn-check.ts) --> as below
- *             --uses something new--> all bolts are asked who reads it (left-behind.ts) --> as below
- *             --may take something out--> they are asked for their machines (census.ts) --> as below
- *             --has a plan--> both are asked, for its waves and canaries (staging.ts) --> as below
- *             --is large--> the driver makes its report in slices (report.ts) --> as below
- *             --names files--> they are copied from stacks/ to the file store (FI-3) --> as below
- *             --dry run--> answered with the changes, and what a machine finds (dry-run-jobs.ts)
- *             --else--> (membership writes the row) --on disk--> answered with the version     --failed--> refused
+ * A publish takes these steps in order, and skips those that do not apply:
+ *
+ *   1. Prepare the bytes (preparing.ts), and validate the policy.
+ *   2. If it comes from a folder, compare it with the versions that rollbacks have withdrawn (withdrawn-check.ts).
+ *   3. If it may take resources off machines, or has a rollout plan, ask the bolts for their machines (census.ts).
+ *   4. If older software cannot read it, ask which bolts and agents are too old (left-behind.ts).
+ *   5. Work out the report: the changes, and a plan's waves and canaries (report.ts, staging.ts).
+ *   6. Answer a dry run with that report, and with what a chosen machine finds (dry-run-jobs.ts). It ends here.
+ *   7. Copy the files that the policy names from stacks/ to the file store (FI-3).
+ *   8. Store the version, and answer once it is on disk. On a member, the membership room writes it with its row.
+ *
+ * Only a large report is made before step 7, in slices. A small one is made at once, after the files are stored.
  */
 import { Malformed } from "../../kernel/bytes.ts";
 import { memoized } from "../../kernel/collections.ts";
@@ -56,7 +59,7 @@ import { advanceHeld, initialAuthors, learnSigning, mayServe, whyNotSigned } fro
 import { baseOf, firstBaseWrites, noteForgottenSince, noteLacking, saveBase } from "./stacks-base.ts";
 import { answerPublished } from "./standby-files.ts";
 import { findVersion, isDisputed, isStandaloneServer, setbackFinder, versionsSince } from "./versions.ts";
-import { previewOf, whyBehind, whyNotAsMeant, whyNotItsTurn } from "./preview.ts";
+import { previewOf, whyFolderOutdated, whyNotAsMeant, whyNotItsTurn } from "./preview.ts";
 import { needsWithdrawnCheck, onCheckStep, startWithdrawnCheck, type CheckInput } from "./withdrawn-check.ts";
 import { draftStaging, isRestaged, planOf, type Staging } from "./staging.ts";
 import { noRollout, type RolloutRequest } from "../../protocol/rollouts.ts";
@@ -127,7 +130,7 @@ export function publish(
   if (refusal !== null) return refuse(call, refusal, ctx);
   if (needsWithdrawnCheck(room, tree, request, world)) return startWithdrawnCheck(room, call, tree, request, ctx);
   // A dry run shows an outdated folder in its preview. If it gets no preview, it names the cause that the order would.
-  const whyOutdated = (): Refusal | null => whyBehind(room, tree, request, world);
+  const whyOutdated = (): Refusal | null => whyFolderOutdated(room, tree, request, world);
   const outdated = dryRun ? null : whyOutdated();
   if (outdated !== null) return refuse(call, outdated, ctx);
   const live = world.policy;
@@ -149,20 +152,25 @@ export function publish(
   const level = policyLevel(validated.value);
   const levels = readers ?? (isLive || level === 1 ? undefined : askReaders(room, call, request, validated.value, ctx));
   if (levels === null) return;
+  // `behind` names the bolts and machines whose software is too old for this policy.
   const behind = levels === undefined ? null : leftBehind(levels, validated.value);
   if (behind !== null && behind.bolts.length > 0 && request.leaveBehind !== true) {
     return refuse(call, whyOutdated() ?? refusals.boltsBehind(behind.bolts, level), ctx);
   }
+  // Canaries are chosen here and at the `takers`: the bolts that can read the policy and accept versions from this one.
+  // `older` are the bolts that cannot yet judge a canary resource by resource.
   const answers = { census, takers: levels?.takers ?? [], older: levels?.older ?? [], behind };
   const isLarge = isLargeWithServed(world, bytes) || hasLargeFleet(world);
-  // A large report would block check-ins, so it is made in slices while the world moves on. It is valid only `at` the
-  // moment that it was begun for, and is made anew for any other.
-  const at = isLarge ? momentOf(room, plan, world) : null;
-  const reported = request.reported?.at === at ? request.reported.report : null;
-  if (at !== null && reported === null) {
+  // A large report would block check-ins, so it is made in slices while the world moves on. `moment` identifies
+  // the live policy, rollout, members and freezes that it assumes. If they have changed meanwhile, it is made anew.
+  const moment = isLarge ? momentOf(room, plan, world) : null;
+  const reported = request.reported?.at === moment ? request.reported.report : null;
+  if (moment !== null && reported === null) {
     room.computing.set(call, { request, readers: levels ?? null });
     const work = packed(reportOf(room, validated.value, plan, request, answers, world));
-    return ctx.compute(followedBy(work, (report) => ({ type: "reported", call, reported: { at, report } }) as const));
+    return ctx.compute(
+      followedBy(work, (report) => ({ type: "reported", call, reported: { at: moment, report } }) as const),
+    );
   }
   const files = filesOf(validated.value);
   // Files are on disk before the version that names them. They are stored even if `isLive`, which brings back any that
@@ -212,7 +220,8 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
   const live = world.policy;
   const history = historyOf(world, room.standaloneHistory);
   const number = nextNumber(history, world);
-  // Only a real publish of a folder renews its `base`. A rollback leaves the folder as outdated as it was (PO-27).
+  // A folder's `base` records which versions it contains, like a merge base (stacks-base.ts). Only a real publish of
+  // the folder renews it. A rollback leaves the folder as outdated as it was (PO-27).
   const isFromFolder = request.stacks !== undefined && !dryRun;
   if (isFromFolder && !isLive) noteLacking(room, request, tree, ctx);
   const base = isFromFolder ? baseOf(room, request, policy, world) : null;
@@ -254,6 +263,7 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
   room.publishing.set(call, { tree, length: bytes.length, difference, unseen, behind, displaced, base, rollback });
   learnSigning(room, tree, bytes);
   if (isStandaloneServer(world)) return publishStandalone(room, call, { tree, number, staging }, request, ctx);
+  // A preface is a row before the POLICY row. It says what this bolt knew, so that all order concurrent versions alike.
   // Machines may hold versions that this bolt lacks. They would keep those unless the preface named them (PO-103).
   const rowsAhead = world.ahead().versions.flatMap(({ published }) => published?.row ?? []);
   const preface = draftPreface(world.roster, required(world.self, "a member has no key"), tree, rowsAhead);
@@ -328,7 +338,7 @@ function rolloutFields(
     return { ...waves, withdraws: versionsSince(room, target ?? { version: rollback.to, tree }, world) };
   }
   const staged = world.rollout?.staged;
-  // The base's own policy has none of the candidate's changes.
+  // A rollout's base is the version that machines keep until their wave. It has none of the candidate's changes.
   if (staging !== null || staged === undefined || staged.base?.tree === tree) return waves;
   return { overtakes: staged.candidate.version, ridesAlong: versionsSince(room, staged.base, world) };
 }
@@ -446,7 +456,7 @@ export function rollBack(
   loadForRollback(room, call, version, request, ctx);
 }
 
-/** Aborts a rollout: rolls back to its base, which bolts that are too old for it have gone without before. */
+/** Aborts a rollout by rolling back to its base. Bolts too old for that version are no obstacle: they never had it. */
 export function abortRollout(
   room: PolicyRoom,
   call: CallId,

@@ -175,7 +175,7 @@ export function continueScan(
         continue;
       }
       const value = sortValueOf(row, sort);
-      // A tie with `cutoff` loses too: hostnames break ties, and this row comes after all of `kept` by hostname.
+      // A tie with `cutoff` loses too: hostnames break ties, in the direction in which the scan meets them.
       if (cutoff !== null && (descending ? value <= cutoff : value >= cutoff)) continue;
       if (isAfterCursor(row, value) && kept.push(row) > 4 * limit) cutoff = keepFirstPage(kept, query);
     }

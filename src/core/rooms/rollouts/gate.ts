@@ -1,6 +1,6 @@
 /**
  * Decides which waves are open, from the acts about the candidate and the reports of all bolts. Every bolt decides that
- * for itself, and only by good news: a report that is missing keeps the next wave closed. Nothing here changes state.
+ * for itself, and only on evidence of health: a missing report keeps the next wave closed. Nothing here changes state.
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
@@ -30,7 +30,7 @@ function countOpen(scene: Scene): number {
 
 /** The number of waves that have passed at all bolts. */
 export function passedWaves(scene: Scene): number {
-  // WV-104: the canaries pass only by good news of each, by name.
+  // WV-104: the canaries pass only when each is reported healthy, by name.
   if (unseenCanaries(scene).length > 0) return 0;
   // WV-105: every bolt closes a wave, also one that seems to have no machine in it.
   return Math.min(scene.rollout.lastWave + 1, ...passedByBolt(scene).values());
@@ -133,7 +133,7 @@ function suspectWaves(
 /** The canaries that no bolt has heard healthy, and no resume has excused. */
 export function unseenCanaries(scene: Scene): readonly Hostname[] {
   const reports = progressOfAll(scene, allBolts(scene));
-  // A bolt that has passed the second wave has had that news.
+  // A bolt that has passed the second wave has seen every canary reported healthy.
   if (reports.some(({ passed }) => passed > 1)) return [];
   const healthy = new Set(
     reports.flatMap(({ canaries }) => canaries.flatMap((one) => (one.state === "healthy" ? one.at : []))),

@@ -27,7 +27,7 @@ export function noteHurt(scene: Scene, troubled: readonly Watch[], suspects: rea
   }
 }
 
-/** Notes a machine of which the candidate `replaced` still expected news. Its silence was not known at the next publish. */
+/** Notes a machine that had yet to prove healthy on `replaced`. Its silence was not known at the next publish. */
 export function noteUnheard({ room }: Scene, watch: Watch, replaced: RowId): void {
   const isUnproved = watch.wave !== null && (watch.past.hasBaked !== true || watch.hurtBy !== null);
   if (isUnproved && room.machines.get(watch.envoy)?.isOffline === false) watch.unheardOn = replaced;

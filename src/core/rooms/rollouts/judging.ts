@@ -1,5 +1,5 @@
 /**
- * Judges the machines that have the candidate, by their check-ins and runs. Only good news counts.
+ * Judges the machines that have the candidate, by their check-ins and runs. Silence never counts as health.
  *
  *   given --its run is reported--> baking --heard healthy twice after the bake--> healthy
  *   baking, healthy --a run had to start a service--> baking from the start --another had to--> restarting
@@ -44,7 +44,7 @@ export function letsWavePass(watch: Watch, scene: Scene): boolean {
   return watch.trouble === null ? !isBaking(watch, scene) : !wavesOverTolerance(scene).includes(watch.wave ?? 0);
 }
 
-/** Whether the good news of a machine is late: its run of the candidate does not end, or its reports do not arrive. */
+/** Whether a machine is late to prove healthy: its run of the candidate does not end, or its reports do not arrive. */
 export function isOverdue({ awaitedSince, appliedAt, wave }: Watch, { rollout, world }: Scene): boolean {
   if (awaitedSince === null) return false;
   const dueUs = Math.max(awaitedSince, appliedAt === null ? 0 : appliedAt + rollout.bakeUs(wave ?? 0, world));

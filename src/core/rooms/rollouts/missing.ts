@@ -57,7 +57,7 @@ function* rowsCountedBy(scene: Scene, report: Progress, fleet: FleetTree): Gener
 }
 
 /**
- * The first wave whose baking machines may include one that nobody knows by name. No good news can be told to be of that
+ * The first wave whose baking machines may include one that nobody knows by name. No healthy run can be matched to that
  * machine, so the wave waits until the bolt is back or is skipped. A report does not count its online waiters by wave, so
  * a machine too many among all of them may be in any wave.
  */

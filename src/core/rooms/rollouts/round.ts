@@ -122,7 +122,7 @@ export function addWaiter({ room, rollout }: Scene, envoy: EnvoyId, hostname: Ho
   else waiters.delete(envoy);
 }
 
-/** Good news of a canary stays true when the machine leaves this bolt. */
+/** A canary that was found healthy still counts as such after it leaves this bolt. */
 function noteHealthyCanaries(state: RolloutsState, { witnessed }: SavedProgress, { canaries }: Tally): void {
   for (const [hostname, canary] of canaries) {
     if (canary !== "healthy" || witnessed.includes(hostname)) continue;

@@ -38,7 +38,7 @@ export interface Tally {
   /** The number of machines whose first run of the candidate is expected, and of those that a resume has named. */
   unapplied: number;
   resumed: number;
-  /** The baking machines whose good news is late. */
+  /** The baking machines whose run or report is late. */
   readonly overdue: Hostname[];
   /** For each wave, the online machines whose turn it is. */
   readonly due: readonly EnvoyId[][];
@@ -159,7 +159,7 @@ function count(counts: Counts, watch: Watch, suspicion: Suspicion | null, isTrou
 function canaryState(watch: Watch, machine: RolloutMachine | undefined): CanaryState {
   if (watch.isHealthy) return "healthy";
   if (watch.trouble !== null) return "troubled";
-  // A canary that has baked this catalog for an earlier candidate has a budget for silence, and gives no news meanwhile.
+  // A canary that has baked this catalog for an earlier candidate has a budget for silence, but cannot test this one.
   if (watch.silentSince !== null) return "unfit";
   const isUnwell = machine?.isOffline !== false || (watch.appliedAt !== null && isFailing(machine.health.status));
   return isExempt(watch) && isUnwell ? "unfit" : "baking";

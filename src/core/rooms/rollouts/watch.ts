@@ -49,7 +49,7 @@ export function isExcused({ envoy, resumesUsed }: Watch, { orders }: Scene): boo
   return (orders.excused.get(envoy) ?? 0) > resumesUsed;
 }
 
-/** Whether good news of a machine is missing. A troubled one is counted against the tolerance instead. */
+/** Whether a machine has yet to prove healthy. A troubled one is counted against the tolerance instead. */
 export function isBaking(watch: Watch, scene: Scene): boolean {
   const isJudged = !isExempt(watch) && !isExcused(watch, scene);
   return !watch.isHealthy && watch.trouble === null && isJudged;
