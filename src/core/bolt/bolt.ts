@@ -232,6 +232,11 @@ export class Bolt implements StateMachine<BoltImage> {
     return this.#world.policy;
   }
 
+  /** Whether a version is being read from disk, to be served in place of `policy`. */
+  isLoadingPolicy(): boolean {
+    return this.#rooms.policy.isLoading();
+  }
+
   /** The served envoys, for checkers; read-only. */
   get served(): ServedEnvoys {
     return this.#rooms.envoys.served;

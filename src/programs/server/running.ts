@@ -4,6 +4,7 @@
  *   opened -> net -> bolt + driver -> admin server -> running --stop--> drained --> closed
  */
 import { randomBytes } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { wallFloorOf } from "../../core/bolt/wall-clock.ts";
 import { Bolt } from "../../core/bolt/bolt.ts";
@@ -62,6 +63,7 @@ import { DiskWatch } from "./disk-watch.ts";
 import { backupNotice } from "../../adapters/backup/restore-notice.ts";
 import type { SignIns } from "../admin-api/sign-in/sign-ins.ts";
 import { signInsOf } from "./sign-ins.ts";
+import { untilServed } from "./until-served.ts";
 
 const joinTimeout = ofMs(20_000);
 const wallEveryMs = 10_000;
@@ -261,6 +263,7 @@ export class RunningServer {
     const answer = await new Promise<AdminAnswer>((resolve) => this.#driver.onAdmin(user, request, resolve, order));
     // The marker is saved before the caller learns that this server has founded, joined or left a spanner.
     this.#marker.follow(this.#bolt);
+    await untilServed(this.#bolt, request, answer, sleep);
     return answer;
   }
 

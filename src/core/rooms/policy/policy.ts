@@ -432,6 +432,10 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     return this.#room.firstPublishedAlone;
   }
 
+  isLoading(): boolean {
+    return this.#room.loading !== null;
+  }
+
   isBarred(tree: string): boolean {
     const { held, unservable, authors } = this.#room;
     return held.has(tree) && !unservable.has(tree) && !mayServe(authors, tree);
