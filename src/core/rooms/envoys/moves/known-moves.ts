@@ -54,6 +54,8 @@ export interface MovingState {
 
 /** How long a notice may be on its way. */
 export const noticeTimeout: Micros = ofMs(5_000);
+/** How much longer a drain waits for a source to repeat that it has let an envoy go. A start under load is slow. */
+const slowSourceTimeout = ofMs(55_000);
 
 interface Room {
   readonly moving: MovingState;
@@ -175,10 +177,14 @@ export function takeMovesAsUnconfirmed({ moving: { known, unconfirmedUntil } }: 
 }
 
 /** Whether the envoy was offered to this bolt, and the notice that its source has let it go may be on its way. */
-export function awaitsConfirmation({ moving }: Room, record: EnvoyRecord | undefined, { now }: World): boolean {
+export function awaitsConfirmation(room: Room, record: EnvoyRecord | undefined, world: World): boolean {
   const state = record?.state;
   const source = state?.type === "granted" && state.how === "offered" ? state.base?.owner : undefined;
-  return source !== undefined && now < (moving.unconfirmedUntil.get(source) ?? now);
+  const until = source === undefined ? undefined : room.moving.unconfirmedUntil.get(source);
+  if (record === undefined || until === undefined) return false;
+  if (world.now < until) return true;
+  const move = room.moving.known.get(record.envoy);
+  return move?.isUnconfirmed === true && world.now < after(until, slowSourceTimeout) && isOpen(room, move, world);
 }
 
 /** Forgets old moves, except arrivals from a silent bolt whose last fleet still has the envoy. */
