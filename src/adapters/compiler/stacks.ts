@@ -57,7 +57,7 @@ import { StacksSecrets } from "./secrets.ts";
 import { secretsLevel } from "../../core/policy/secrets.ts";
 import { resolveConditions, selectionKey } from "./conditions.ts";
 import { resolveRequires } from "./requires.ts";
-import { SharedValues } from "./shared.ts";
+import { SharedValues } from "./shared-values.ts";
 import { smallerPolicy } from "./sources.ts";
 import { dropUnread, linesOfEntries, withLayersNote, type Entry, type PlacedLine } from "./layers.ts";
 import type { Place } from "./values.ts";
