@@ -28,8 +28,7 @@ function recordsMaxOf({ run }: Verdict): number {
 export function replayedTimeline(scenario: Scenario, options: PlayOptions, first: Verdict, text: string): RunTimeline {
   const { verdict, history, machines } = recordHistory(scenario, { ...options, keepRecords: tracedMax }, first);
   const mayQuote = [...(scenario.folders?.values() ?? [])].some(({ policy }) => hasSecrets(policy));
-  const source =
-    mayQuote ? "# Left out, since it may quote a secret of the folders that it publishes." : text;
+  const source = mayQuote ? "# Left out, since it may quote a secret of the folders that it publishes." : text;
   return {
     ...timelineOf(scenario, verdict),
     machines,

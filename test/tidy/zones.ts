@@ -12,7 +12,15 @@ export const core = "src/core/";
 const corePackages = ["@noble/hashes/", "@noble/ed25519", "@bufbuild/protobuf"];
 
 /** Files of sim that run worker processes or measure how long something took, the ones that play in real time, and pages. */
-const wallClockFiles = ["sim/main.ts", "sim/bench/", "sim/cli/", "sim/host/", "sim/real/", "sim/report/viewer/", "sim/playground/page/"];
+const wallClockFiles = [
+  "sim/main.ts",
+  "sim/bench/",
+  "sim/cli/",
+  "sim/host/",
+  "sim/real/",
+  "sim/report/viewer/",
+  "sim/playground/page/",
+];
 
 const noClock = "TI-2 core rooms have no clock and no timers";
 const noChance = "TI-3 core rooms have no randomness of their own";

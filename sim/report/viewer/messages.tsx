@@ -32,7 +32,8 @@ export function Messages(props: Pick<Selection, "history" | "clock"> & { readonl
   for (const message of history.messages.slice(Math.max(0, end - shownMax), end)) {
     const share = (atUs - message.atUs) / Math.max(spanUs, (message.arrival?.[0] ?? 0) - message.atUs);
     // A server that is no member gets all multicast, and ignores it.
-    const isIgnored = message.lost !== null && textAt(history, history.states[message.to]?.digests, message.atUs) === "";
+    const isIgnored =
+      message.lost !== null && textAt(history, history.states[message.to]?.digests, message.atUs) === "";
     if (share >= 1 || isIgnored) continue;
     const hasRows = message.topics.some((topic) => history.topics[topic]?.kind === "row");
     const shape = message.arrival === null && share > lostAt ? "lost" : hasRows ? "rows" : "plain";
