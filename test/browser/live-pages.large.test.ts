@@ -86,7 +86,7 @@ test("PG-3 T41 T43 markup in what users write and in links is text on every page
   const resources = `resources:\n  - file: /etc/motd\n    content: hello\n`;
   writeFileSync(join(stacks, "configcrates", "motd.vgo"), resources);
   const published = await cli(east, ["config", "publish", "--yes", "--message", markup]);
-  expect({ code: published.code, err: published.err }).toEqual({ code: 0, err: expect.any(String) });
+  expect({ code: published.code, err: published.err }).toEqual({ code: 0, err: expect.any(String) as unknown });
   const { page, troubles } = await browser.signedIn(east, { userAgent: markup });
   const query = `?q=${encodeURIComponent(markup)}&status=${encodeURIComponent(markup)}`;
   for (const path of ["/policy", `/runs${query}`, `/envoys/${encodeURIComponent(markup)}`]) {

@@ -91,7 +91,7 @@ test("text of a link stays text, mistakes show in place, and what cannot be play
 });
 
 test("what is done while a run is under way keeps its moment and its scenario, and no edit is lost", async () => {
-  const { page, url, button, seek, verdict, fingerprint, troubles } = await open();
+  const { page, url, seek, verdict, fingerprint, troubles } = await open();
   /** Presses buttons, goes to seconds and types in one task of the page, so that no run can end in between. */
   const atOnce = (...deeds: (string | number | { typed: string })[]) =>
     page.evaluate(`(async () => {

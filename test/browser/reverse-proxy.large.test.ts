@@ -97,7 +97,7 @@ test("AM-103 vigocli, the API and live pages work through nginx, and the server 
   const made = await askerOf(port)("POST", "/api/v1/auth/tokens", headers, { name: "newcomer", role: "viewer" });
   expect(made).toMatchObject({ status: 200 });
   await page.getByText("newcomer").first().waitFor();
-  expect({ feed, troubles }).toEqual({ feed: expect.stringContaining("newcomer"), troubles: [] });
+  expect({ feed, troubles }).toEqual({ feed: expect.stringContaining("newcomer") as unknown, troubles: [] });
   for (const line of ["audit log -o json", "web sessions -o json"]) {
     expect(new Set(vigocli(line).match(/(?<=")\d+\.\d+\.\d+\.\d+(?=")/gu))).toEqual(new Set(["127.0.0.1"]));
   }

@@ -170,7 +170,7 @@ test("AG-2 T51 a spoilt file falls back to its other copy and this is said; key 
   const healed = await agent.vigo("run", "--once");
   expect({ code: healed.code, err: healed.err }).toEqual({
     code: 0,
-    err: expect.stringContaining("work cannot be read; the policy is fetched"),
+    err: expect.stringContaining("work cannot be read; the policy is fetched") as unknown,
   });
   expect(agent.status()).toMatchObject({ hostname: before.hostname, owner: before.owner, placement: before.placement });
   spoil("place", "place.previous");

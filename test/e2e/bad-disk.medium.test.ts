@@ -146,7 +146,7 @@ test.skipIf(!canMount)("SV-33 T52 T53 disks that take writes again: the servers 
     expect([name, log.split("restarting with the state on it").length - 1]).toEqual([name, 1]);
     expect({ name, log }).toEqual({
       name,
-      log: expect.stringMatching(/"why":"[^"]+","msg":"the disk takes no more writes"/u),
+      log: expect.stringMatching(/"why":"[^"]+","msg":"the disk takes no more writes"/u) as unknown,
     });
   }
   await eventually(
@@ -246,7 +246,7 @@ test("SY-5 T50 each secret that others could read is refused by its name, and wh
     expect({ name, mode }).toEqual({ name, mode: folders.includes(name) ? 0o700 : 0o600 });
     chmodSync(path, mode | 0o040);
     const { code, next = "" } = await refusedOpening(east);
-    expect({ code, next }).toEqual({ code: "SECRET_MODE", next: expect.stringMatching(/^chmod /u) });
+    expect({ code, next }).toEqual({ code: "SECRET_MODE", next: expect.stringMatching(/^chmod /u) as unknown });
     expect([name, next.includes(path)]).toEqual([name, true]);
     expect(statSync(path).mode & 0o777).toBe(mode | 0o040);
     execFileSync("sh", ["-c", next]);

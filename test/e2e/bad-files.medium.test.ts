@@ -78,7 +78,7 @@ function badFiles(): ReadonlyMap<string, string> {
 /** What was said of this file says what is wrong with it. */
 function expectComplaint(name: string, file: string, { code, out, err }: Ended, refusal: string): void {
   expect({ name, code, out }).toEqual({ name, code: 2, out: "" });
-  expect({ name, err }).toEqual({ name, err: expect.stringContaining(badYaml[name]?.[1] ?? "?") });
+  expect({ name, err }).toEqual({ name, err: expect.stringContaining(badYaml[name]?.[1] ?? "?") as unknown });
   expect([name, expectProblems(err, file, refusal).length > 0]).toEqual([name, true]);
 }
 
@@ -259,10 +259,10 @@ test("T43 a scenario's name cannot steer a terminal, and a report that cannot be
   for (const form of ["text", "json", "jsonl"]) {
     const { code, out } = await runProgram("vigosim", ["run", file, "-o", form]);
     expect({ form, code }).toEqual({ form, code: 0 });
-    // eslint-disable-next-line no-control-regex -- looking for them is the point
     expect({ form, out }).toEqual({
       form,
-      out: expect.not.stringMatching(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202e]/u),
+      // eslint-disable-next-line no-control-regex -- looking for them is the point
+      out: expect.not.stringMatching(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202e]/u) as unknown,
     });
   }
   // Before anything is played: a campaign of hours would end in nothing.

@@ -248,7 +248,7 @@ test("SV-14 T45 T47 noise and bad requests at the API port: each is told its cod
   for (const size of [0, 1, 100, 10_000]) {
     const headers = { "content-type": "application/octet-stream" };
     const { status, body } = await httpRequest(east, "/api/v1/join", { headers, body: noise(size, size) });
-    expect({ size, body }).toEqual({ size, body: expect.stringContaining("REQUEST_INVALID") });
+    expect({ size, body }).toEqual({ size, body: expect.stringContaining("REQUEST_INVALID") as unknown });
     expect(status).toBeLessThan(500);
   }
   // A stranger's frame that can be read, but is not for strangers.

@@ -84,7 +84,7 @@ test("TI-23 what fails is told with a line that has it again, kept, and in the J
   plantViolation(folder);
   const fuzz = `${program} --minutes 600 --seed 1 --out found --junit fuzz.xml`;
   const { code, out } = await run(folder, fuzz, [`FAIL  ${title}`, "FAIL  fuzz membership"]);
-  expect({ code, out }).toEqual({ code: 1, out: expect.stringMatching(/^1 passed, \d+ failed: /mu) });
+  expect({ code, out }).toEqual({ code: 1, out: expect.stringMatching(/^1 passed, \d+ failed: /mu) as unknown });
   // Further topics may have had their turn before the signal came, and have failed for the same cause.
   const failed = Number(/^1 passed, (\d+)/mu.exec(out)?.[1]);
   const kept = readdirSync(join(folder, "found")).sort();
@@ -111,7 +111,7 @@ test("TI-23 exit 0 when properties and scenarios were tried in the time given, a
     const { code, out } = await run(folder, `${program} --minutes ${minutes} --seed 1`);
     if (code === 1) expect(out).toContain("give it more minutes");
     else {
-      expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^\d+ passed, 0 failed: /mu) });
+      expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^\d+ passed, 0 failed: /mu) as unknown });
       return;
     }
   }
@@ -127,5 +127,5 @@ test.each([
   "--junit no/x.xml",
 ])("TI-23 exit 2 and one sentence for %s, before anything runs", async (options) => {
   const { code, out } = await run(top, `${program} ${options}`);
-  expect({ code, out }).toEqual({ code: 2, out: expect.stringMatching(/^fuzz: .+\n$/u) });
+  expect({ code, out }).toEqual({ code: 2, out: expect.stringMatching(/^fuzz: .+\n$/u) as unknown });
 });

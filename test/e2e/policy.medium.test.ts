@@ -164,12 +164,12 @@ test("CL-17 EV-6 QU-2 one publishes, all serve it; machines heal, server or not"
   const dry = await cli(east, ["config", "publish", "--dry-run"]);
   expect({ code: dry.code, out: dry.out }).toEqual({
     code: 0,
-    out: expect.stringContaining("would publish version 1"),
+    out: expect.stringContaining("would publish version 1") as unknown,
   });
   const published = await cli(east, ["config", "publish", "--yes", "--message", "first"]);
   expect({ code: published.code, out: published.out }).toEqual({
     code: 0,
-    out: expect.stringContaining("motd: file /etc/motd"),
+    out: expect.stringContaining("motd: file /etc/motd") as unknown,
   });
   await everyoneServes(north, 1);
   for (const server of fleet.servers) await expect.poll(() => Object.keys(liveFiles(server))).toHaveLength(2);
@@ -251,6 +251,6 @@ test("PO-30 a rollback ends a run of the withdrawn version, which stacks/ cannot
   const again = await cli(east, ["config", "publish", "--yes"]);
   expect({ code: again.code, err: again.err }).toEqual({
     code: 6,
-    err: expect.stringMatching(/Version 2 was rolled back by user \S+ on server east/u),
+    err: expect.stringMatching(/Version 2 was rolled back by user \S+ on server east/u) as unknown,
   });
 });

@@ -21,7 +21,7 @@ test("a spanner of real bolts links up and is measured", () => {
   const { status, stdout } = bench("admission --size bolts=3 --size rows=2");
   expect({ status, stdout }).toEqual({
     status: 0,
-    stdout: expect.stringMatching(/^admission_to_3_ms_p50 .* ms\nadmission_to_3_ms_p99 /u),
+    stdout: expect.stringMatching(/^admission_to_3_ms_p50 .* ms\nadmission_to_3_ms_p99 /u) as unknown,
   });
 });
 

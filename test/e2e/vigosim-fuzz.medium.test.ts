@@ -24,13 +24,13 @@ test("when the time is over the exit code is 0, unless nothing ran", () => {
   const { status, stdout } = vigosim(cwd, "fuzz --about convergence --minutes 0.01 --seed 5 --jobs 1");
   expect({ status, stdout }).toEqual({
     status: 0,
-    stdout: expect.stringMatching(/^played: .* --seeds 5\.\.\d+\ntried: \d+00 histories/u),
+    stdout: expect.stringMatching(/^played: .* --seeds 5\.\.\d+\ntried: \d+00 histories/u) as unknown,
   });
   expect(stdout).toMatch(/^tiers: \d+ [^]*^\d+ passed, 0 failed\n$/mu);
   const idle = vigosim(cwd, "fuzz --minutes 0.00000000001");
   expect({ status: idle.status, stderr: idle.stderr }).toEqual({
     status: 1,
-    stderr: expect.stringMatching(/from seed \d+\.\nNo seed was played/u),
+    stderr: expect.stringMatching(/from seed \d+\.\nNo seed was played/u) as unknown,
   });
 });
 
@@ -38,7 +38,10 @@ test("a bug in merging shrinks to a few steps, which the printed command replays
   const cwd = copyOfBuild();
   plantInBuild(cwd, /this\.#digester\.forgetProfiles\(\);/u, "");
   const { status, stdout } = vigosim(cwd, "fuzz --about convergence --seed 1", cwd);
-  expect({ status, stdout }).toEqual({ status: 1, stdout: expect.stringContaining("differs in its digest") });
+  expect({ status, stdout }).toEqual({
+    status: 1,
+    stdout: expect.stringContaining("differs in its digest") as unknown,
+  });
   const file = join(cwd, "history-1.yaml");
   expect(readFileSync(file, "utf8").match(/do: /gu)?.length).toBeLessThan(8);
   // As PowerShell saves it.
@@ -50,7 +53,7 @@ test("a bug in merging shrinks to a few steps, which the printed command replays
   const refused = vigosim(cwd, again);
   expect({ status: refused.status, stderr: refused.stderr }).toEqual({
     status: 2,
-    stderr: expect.stringContaining("SCENARIO_INVALID"),
+    stderr: expect.stringContaining("SCENARIO_INVALID") as unknown,
   });
 });
 
@@ -60,7 +63,7 @@ test("--until does not show a moment of the exercise as if there were none", () 
   const { status, stderr } = vigosim(cwd, "run a.yaml --until 61s --show b1");
   expect({ status, stderr }).toEqual({
     status: 2,
-    stderr: expect.stringContaining("does not reach into the exercise"),
+    stderr: expect.stringContaining("does not reach into the exercise") as unknown,
   });
 });
 

@@ -58,6 +58,6 @@ test("faults names all on one screen, and explains those that are asked for", ()
   const { status, stderr } = vigosim("faults partiton");
   expect({ status, stderr }).toEqual({
     status: 2,
-    stderr: expect.stringMatching(/BAD_USAGE[^]*vigosim faults partition/u),
+    stderr: expect.stringMatching(/BAD_USAGE[^]*vigosim faults partition/u) as unknown,
   });
 });

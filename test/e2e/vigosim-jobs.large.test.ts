@@ -102,5 +102,8 @@ test.each([
   ["1..10000001", "At most 10,000,000 seeds"],
 ])("the seeds %s are refused with the reason", (seeds, said) => {
   const ended = spawnSync(process.execPath, [program, "campaign", "--seeds", seeds], { encoding: "utf8" });
-  expect({ status: ended.status, stderr: ended.stderr }).toEqual({ status: 2, stderr: expect.stringContaining(said) });
+  expect({ status: ended.status, stderr: ended.stderr }).toEqual({
+    status: 2,
+    stderr: expect.stringContaining(said) as unknown,
+  });
 });

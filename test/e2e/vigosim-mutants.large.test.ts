@@ -35,7 +35,7 @@ test("SM-9 the topic convergence kills the bugs of merging, views, invites and f
   );
   expect({ status, stdout }).toEqual({
     status: 0,
-    stdout: expect.stringMatching(/first-profile-stays .* I6 equal-digests: a replica/u),
+    stdout: expect.stringMatching(/first-profile-stays .* I6 equal-digests: a replica/u) as unknown,
   });
 });
 
@@ -62,6 +62,6 @@ test("areas and names choose mutants, and a misspelled one is refused", () => {
   const { status, stderr } = mutants("tokns");
   expect({ status, stderr }).toEqual({
     status: 2,
-    stderr: expect.stringMatching(/^BAD_USAGE: .*Next: vigosim mutants tokens/u),
+    stderr: expect.stringMatching(/^BAD_USAGE: .*Next: vigosim mutants tokens/u) as unknown,
   });
 });

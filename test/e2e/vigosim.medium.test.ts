@@ -99,7 +99,7 @@ test("a scenario that takes more memory than there is: left out of its folder, r
   const nothingLeft = await vigosim(["run", onlyLarge], heap(300));
   expect({ code: nothingLeft.code, stderr: nothingLeft.stderr }).toEqual({
     code: 2,
-    stderr: expect.stringContaining(`'${onlyLarge}/large.yaml'`),
+    stderr: expect.stringContaining(`'${onlyLarge}/large.yaml'`) as unknown,
   });
   renameSync(join(onlyLarge, "large.yaml"), large);
   const named = await vigosim(["run", small, large], heap(300));
@@ -122,7 +122,7 @@ test("more agents than fit are refused at once, and clones that do not fit when 
     const { code, stderr } = await vigosim(["run", file], ["--max-old-space-size=64"]);
     expect({ code, stderr }).toEqual({
       code: 2,
-      stderr: expect.stringMatching(new RegExp(`^SCENARIO_LARGE: .*${words}`, "u")),
+      stderr: expect.stringMatching(new RegExp(`^SCENARIO_LARGE: .*${words}`, "u")) as unknown,
     });
   }
 });

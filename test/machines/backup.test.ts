@@ -182,7 +182,7 @@ test("a damaged database gives no backup, running or stopped, and doctor names t
   const sound = await backup("create sound");
   expect({ code: sound.code, err: sound.err }).toEqual({
     code: 0,
-    err: expect.stringContaining("was damaged or missing on the server"),
+    err: expect.stringContaining("was damaged or missing on the server") as unknown,
   });
   east.start([], programs.vigosrv);
   await east.ready();

@@ -101,8 +101,8 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
   const broken = await cli(west, ["audit", "verify", "--bolt", "west"]);
   expect({ code: broken.code, out: broken.out, err: broken.err }).toEqual({
     code: 1,
-    out: expect.stringContaining("entries are missing"),
-    err: expect.stringMatching(/^JOURNAL_BROKEN/u),
+    out: expect.stringContaining("entries are missing") as unknown,
+    err: expect.stringMatching(/^JOURNAL_BROKEN/u) as unknown,
   });
   expect((await cli(west, ["doctor"])).out).toMatch(/journal of west +warning/u);
   const advised = /run `vigocli (audit verify --since \S+)` on every bolt/u.exec(broken.err)?.[1] ?? "";
@@ -125,7 +125,7 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
   const compared = await vigocli(east, ["audit", "verify", "--from", west.dataDir]);
   expect({ code: compared.code, out: compared.out }).toEqual({
     code: 1,
-    out: expect.stringMatching(/east to \d+ +entries are missing/u),
+    out: expect.stringMatching(/east to \d+ +entries are missing/u) as unknown,
   });
 
   // A damaged file is named, without the advice to restore the server.

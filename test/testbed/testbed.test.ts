@@ -246,7 +246,7 @@ test("a file that cannot be played starts nothing; in a folder it is left out", 
   const { code, out, err } = await start(pair, [folder, "--check"]).ended;
   expect({ code, out, err }).toEqual({
     code: 0,
-    out: expect.stringMatching(/^\S+ can be played on loopback\n$/u),
-    err: expect.stringMatching(/^Left out: /u),
+    out: expect.stringMatching(/^\S+ can be played on loopback\n$/u) as unknown,
+    err: expect.stringMatching(/^Left out: /u) as unknown,
   });
 });

@@ -52,7 +52,11 @@ test("a path that no shell expanded is refused before anything is asked, unless 
     "/\u200bx",
   ]) {
     const { code, err, asked } = await runAt(`spanner bolt invite --out=${path}`);
-    expect({ code, err, asked }).toEqual({ code: 2, err: expect.stringMatching(/^BAD_USAGE: --out /u), asked: [] });
+    expect({ code, err, asked }).toEqual({
+      code: 2,
+      err: expect.stringMatching(/^BAD_USAGE: --out /u) as unknown,
+      asked: [],
+    });
   }
   expect(["-", "./~", "a~", "/Bob's files/Süd", "/mnt/c$/x", "100%"].filter(lintPath)).toEqual([]);
   const workingFolder = tempFolder();
@@ -61,7 +65,7 @@ test("a path that no shell expanded is refused before anything is asked, unless 
   const { code, err } = await run("config validate ~/server.yaml", undefined, { workingFolder });
   expect({ code, err }).toEqual({
     code: 0,
-    err: expect.stringContaining(`Warning: path means '${workingFolder}/~/server.yaml'`),
+    err: expect.stringContaining(`Warning: path means '${workingFolder}/~/server.yaml'`) as unknown,
   });
 });
 

@@ -79,7 +79,10 @@ test("envoys count shows the total and each axis, and sends the filters of a lis
   expect(JSON.parse((await runAt("envoys count -o json", () => counts())).out)).toMatchObject(envoyCounts);
   const gone = { ...old, source: "missing", ageMs: null, why: "nothing is held of it" } as const;
   const partial = await runAt("envoys count", () => counts({ complete: false, bolts: [live, gone] }));
-  expect({ code: partial.code, err: partial.err }).toEqual({ code: 3, err: expect.stringContaining("west-1") });
+  expect({ code: partial.code, err: partial.err }).toEqual({
+    code: 3,
+    err: expect.stringContaining("west-1") as unknown,
+  });
 });
 
 test("runs failures shows resources with their number of envoys, and says when there are more", async () => {
@@ -149,7 +152,7 @@ test("runs of two statuses share a page, missing runs are named, and a program's
   );
   expect({ code: torn.code, err: torn.err }).toEqual({
     code: 3,
-    err: expect.stringContaining("Runs 3 to 8 are missing"),
+    err: expect.stringContaining("Runs 3 to 8 are missing") as unknown,
   });
   const outcomes = [{ id: "command x", result: "failed", detail: "It failed.\n  at a\nstatus: ok\u001b[2J" }] as const;
   const shown = await runAt("runs show web-1", () => json({ ...page, type: "run", run: runReport(4, { outcomes }) }));
@@ -184,7 +187,10 @@ test("a list remarks who lacks the policy, and the words of its filters add up",
   expect((await runAt("envoys list -o wide", answers)).out).toContain(" no-policy ");
   expect((await runAt("envoys list --status failed,broken", answers)).code).toBe(2);
   const twice = await runAt("envoys list --bolt east --bolt west", answers);
-  expect({ code: twice.code, err: twice.err }).toEqual({ code: 2, err: expect.stringContaining("only once") });
+  expect({ code: twice.code, err: twice.err }).toEqual({
+    code: 2,
+    err: expect.stringContaining("only once") as unknown,
+  });
 });
 
 test("a list of several pages is live only where all of them were", async () => {

@@ -130,7 +130,7 @@ test.each([
   ["events --verb started", 0, "No entry matches"],
 ])("%s, which finds nothing", async (line, code, says) => {
   const outcome = await runAt(line, () => page([], "a"));
-  expect({ code: outcome.code, err: outcome.err }).toEqual({ code, err: expect.stringContaining(says) });
+  expect({ code: outcome.code, err: outcome.err }).toEqual({ code, err: expect.stringContaining(says) as unknown });
 });
 
 test.each([

@@ -156,7 +156,7 @@ test("a good license is installed and in force; one that is not good here is ref
   const early = await run("license install good.lic", undefined, host);
   expect({ code: early.code, err: early.err }).toEqual({
     code: 4,
-    err: expect.stringContaining("add --authority authority.pub"),
+    err: expect.stringContaining("add --authority authority.pub") as unknown,
   });
   mkdirSync(join(folder, "data/license"));
   writeFileSync(join(folder, "data/license/authority.pub"), authorityText(authorityKey.publicKey));
@@ -377,7 +377,7 @@ test("PO-17 doctor names a version that no bolt may serve, why, and what agents 
   expect(out).toMatch(
     /^policy +failed +no bolt may serve version 7, so agents get version 6: a text .* config publish$/mu,
   );
-  expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining("checks failed: policy.") });
+  expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining("checks failed: policy.") as unknown });
   const policy = { version: 8, row: null, tree: version.tree };
   const mended = await run("doctor", doctored({ policy }, [refused, { ...live, version: 8 }]), {
     workingFolder: folder,

@@ -145,6 +145,6 @@ test.skipIf(!isRoot)("CL-18 what is said names who can write there, and how to u
   const validations = await run("config validate", undefined, host);
   expect({ code: validations.code, out: validations.out }).toEqual({
     code: 0,
-    out: expect.stringContaining("is used only when --config names it"),
+    out: expect.stringContaining("is used only when --config names it") as unknown,
   });
 });

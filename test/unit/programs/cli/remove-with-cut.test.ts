@@ -138,7 +138,10 @@ test("a removal says what stays valid, and what to do about bolts that did not a
 
 test("a time in the future is warned of, and the exit code stays", async () => {
   const future = await runAt(`${line} --removals-since 2099-01-01T00:00:00Z`, undone());
-  expect({ code: future.code, err: future.err }).toEqual({ code: 0, err: expect.stringContaining("is in the future") });
+  expect({ code: future.code, err: future.err }).toEqual({
+    code: 0,
+    err: expect.stringContaining("is in the future") as unknown,
+  });
   expect((await runAt(`${line} --removals-since 1970-01-01`, undone())).err).not.toContain("future");
 });
 

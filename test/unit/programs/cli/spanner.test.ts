@@ -374,7 +374,10 @@ test("CL-2 --quiet leaves out remarks, never errors", async () => {
 
 test.each(["drain", "spanner drain", "envoys drain"])("%s names the group that has the command", async (line) => {
   const { code, err } = await runAt(`${line} west-1`);
-  expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining("Next: vigocli spanner bolt drain --help") });
+  expect({ code, err }).toEqual({
+    code: 2,
+    err: expect.stringContaining("Next: vigocli spanner bolt drain --help") as unknown,
+  });
 });
 
 test("an empty list says so on stderr", async () => {

@@ -249,5 +249,8 @@ test("a bolt that is no member any more is said to be none", async () => {
   const { code, err } = await runAt("spanner bolt show west-1", () =>
     json({ type: "bolt", status: { ...statusReport(), bolts: [] }, bolt: west }),
   );
-  expect({ code, err }).toEqual({ code: 2, err: expect.stringMatching(/^BOLT_UNKNOWN: This bolt is not a member/u) });
+  expect({ code, err }).toEqual({
+    code: 2,
+    err: expect.stringMatching(/^BOLT_UNKNOWN: This bolt is not a member/u) as unknown,
+  });
 });

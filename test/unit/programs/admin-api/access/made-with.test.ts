@@ -67,7 +67,7 @@ test("a revocation names all that the token made, and --cascade revokes that and
   const { code, err } = await east.cli("auth token revoke alice --yes");
   expect({ code, err }).toEqual({
     code: 0,
-    err: expect.stringMatching(/stay valid:\n.*bob.*\n.*bobs.*\n.*invite.*\n.*\n.*--cascade/u),
+    err: expect.stringMatching(/stay valid:\n.*bob.*\n.*bobs.*\n.*invite.*\n.*\n.*--cascade/u) as unknown,
   });
   expect(await east.revoke()).toMatchObject({ created: ["bob"], gaps: [] });
   expect((await east.cli("auth token revoke alice --cascade --yes -o json")).code).toBe(0);
@@ -148,7 +148,7 @@ test("what has no entry in the journal is named as unknown, and is not revoked",
   const { code, err } = await east.cli("auth token revoke alice --cascade --yes");
   expect({ code, err }).toEqual({
     code: 3,
-    err: expect.stringMatching(/who made these invites: \w+\.\n.*enrollment tokens: \w+\./u),
+    err: expect.stringMatching(/who made these invites: \w+\.\n.*enrollment tokens: \w+\./u) as unknown,
   });
   expect((await east.cli("envoys token list")).out).toMatch(/ open .* \?\n/u);
 });

@@ -84,7 +84,7 @@ test("AC-20 each wrong proof is refused, with its cause in the log and no secret
   const refuses = async (cause: RegExp, coming: Promise<Reply>): Promise<void> => {
     const { status, body } = await coming;
     const said = log.splice(0).join("\n");
-    expect({ status, said }).toEqual({ status: 401, said: expect.stringMatching(cause) });
+    expect({ status, said }).toEqual({ status: 401, said: expect.stringMatching(cause) as unknown });
     expect(said + body).not.toMatch(new RegExp(`eyJ|[\\w-]{32}|${clientSecret}`, "u"));
   };
   const changed = (changes: Claims) => (claims: Claims) => provider.sign({ ...claims, ...changes });
