@@ -25,10 +25,18 @@ export function progressText({ state, wave, waveCount, pause }: RolloutBriefJson
   return `${state === "superseded" ? "replaced by a later version" : state} in wave ${wave} of ${waveCount}`;
 }
 
-/** `has reached 40 of the 3613 machines that it changes`. Machines may have enrolled since the publish. */
+/** A wave that is only planned has given the version to no machine. */
+type SizedWave = Pick<WaveJson, "machines"> & { readonly given?: number };
+
+/** A wave's machines are counted at the publish, and more may have enrolled since. */
+export function waveSize({ machines, given = 0 }: SizedWave): number {
+  return Math.max(machines, given);
+}
+
+/** `has reached 40 of the 3613 machines that it changes` */
 export function reachText({ waves }: RolloutJson): string {
   const reached = waves.reduce((sum, { applied }) => sum + applied, 0);
-  const all = waves.reduce((sum, { machines, given }) => sum + Math.max(machines, given), 0);
+  const all = waves.reduce((sum, wave) => sum + waveSize(wave), 0);
   return `has reached ${reached} of the ${countText(all, "machine")} that it changes`;
 }
 
@@ -56,7 +64,8 @@ export function unservedVersionText(version: number): string {
 }
 
 /** `2 canaries`, `412 in *.west.example.com`, `1204 (25%)`, `3199 (the rest)` */
-export function waveMachinesText({ selects, machines }: Pick<WaveJson, "selects" | "machines">): string {
+export function waveMachinesText({ selects, ...wave }: Pick<WaveJson, "selects"> & SizedWave): string {
+  const machines = waveSize(wave);
   if (selects.type === "canaries") return `${machines} ${machines === 1 ? "canary" : "canaries"}`;
   if (selects.type === "match")
     return `${machines} in ${namesText(selects.patterns.slice(0, 2), selects.patterns.length)}`;

@@ -12,6 +12,7 @@ import {
   subjectText,
   unservedVersionText,
   waveMachinesText,
+  waveSize,
   waveStateText,
 } from "../../../adapters/status/rollout-text.ts";
 import type { Tone } from "../../../adapters/terminal/colors.ts";
@@ -80,7 +81,7 @@ function columnsOf(rollout: RolloutJson, nowMs: number): readonly Column<Row>[] 
   });
   return [
     { name: "WAVE", of: ({ number }) => String(number), sortKey: ({ number }) => number },
-    { name: "MACHINES", of: ({ wave }) => waveMachinesText(wave), sortKey: ({ wave }) => wave.machines },
+    { name: "MACHINES", of: ({ wave }) => waveMachinesText(wave), sortKey: ({ wave }) => waveSize(wave) },
     { ...count("GIVEN", ({ given }) => given), wide: true },
     count("APPLIED", ({ applied }) => applied),
     count("HEALTHY", ({ healthy }) => healthy),

@@ -12,6 +12,7 @@ import {
   pauseLine,
   progressText,
   remarksOf,
+  waveSize,
 } from "../../../adapters/status/rollout-text.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
@@ -155,11 +156,11 @@ export function progressOf(rollout: RolloutJson, stallTimer: StallTimer): string
 
 function runningText(rollout: RolloutJson): string {
   const { wave, waveCount, waves } = rollout;
-  const { applied = 0, healthy = 0, machines = 0, bakeMs = 0 } = waves[wave - 1] ?? {};
+  const { applied = 0, healthy = 0, machines = 0, given = 0, bakeMs = 0 } = waves[wave - 1] ?? {};
   const holds = holdTexts(rollout);
   const held = holds.length === 0 ? "" : `; ${holds.join("; ")}. Next: ${nextStepOf(rollout) ?? ""}`;
   const bake = applied > healthy && bakeMs > 0 ? ` so far (the bake takes ${spanText(bakeMs)})` : "";
-  return `Wave ${wave} of ${waveCount}: ${applied} of ${machines} applied, ${healthy} healthy${bake}${held}.`;
+  return `Wave ${wave} of ${waveCount}: ${applied} of ${waveSize({ machines, given })} applied, ${healthy} healthy${bake}${held}.`;
 }
 
 /**

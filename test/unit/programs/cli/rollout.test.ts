@@ -101,6 +101,14 @@ test("--wait outlasts a restart of its server, and ends with 0 only for its own 
   expect((await waitFor(running)).code).toBe(5);
 });
 
+test("machines that have enrolled since the publish count toward the size of their wave", async () => {
+  const grown = { ...running, waves: running.waves.map((wave) => ({ ...wave, machines: 3 })) };
+  const { err } = await waitFor(grown, { ...grown, state: "finished" });
+  const status = await runAt("rollout status", () => json({ type: "rollout", rollout: grown }));
+  expect(err).toContain("Wave 2 of 3: 38 of 40 applied");
+  expect(status.out).toContain("40 in *.west.example.com");
+});
+
 test("a server that does not know --staged is not asked again without it", async () => {
   const refusal = { code: "REQUEST_INVALID", message: "staging: unknown" } as const;
   const { code, asked } = await runAt("config publish --staged --force --yes", () =>
