@@ -70,7 +70,7 @@ function shown(all: readonly unknown[]): string {
 export type PeerEvent =
   | { readonly type: "link"; readonly peer: BoltId; readonly isUp: boolean; readonly why: string }
   | { readonly type: "say"; readonly peer: BoltId; readonly frame: string }
-  | { readonly type: "request"; readonly peer: BoltId; readonly frame: string; readonly waitTimeoutMs: number }
+  | { readonly type: "request"; readonly peer: BoltId; readonly frame: string; readonly timeoutMs: number }
   | { readonly type: "shown"; readonly peer: BoltId; readonly row: RowId }
   | { readonly type: "foreign"; readonly tag: string }
   | { readonly type: "trouble"; readonly why: string };
@@ -121,7 +121,7 @@ export class PeerEnd {
         onLink: (peer, isUp, why) => events.add({ type: "link", peer, isUp, why }),
         onMessage: (peer, frame) => events.add({ type: "say", peer, frame: textOf(frame) }),
         onRequest: (peer, frame, timeout, reply) => {
-          events.add({ type: "request", peer, frame: textOf(frame), waitTimeoutMs: timeout / 1_000 });
+          events.add({ type: "request", peer, frame: textOf(frame), timeoutMs: timeout / 1_000 });
           const given = answer(frame);
           if (given !== null) reply(given);
         },

@@ -221,7 +221,7 @@ test("TR-7 calls are answered both ways, many at once, each with its own answer"
   const replies = await Promise.all(asked.flat().map((one) => one.then(textOfReply)));
   expect(replies).toEqual(Array.from({ length: 60 }, (_, at) => [`e${at}`, `w${at}`]).flat());
   const request = west.events.all.find((one) => one.type === "request");
-  expect(request).toMatchObject({ patienceMs: 10_000 });
+  expect(request).toMatchObject({ timeoutMs: 10_000 });
 });
 
 test("TR-7 an answer that does not come in time: late, and perhaps done", async () => {
