@@ -1,5 +1,5 @@
 /**
- * What work costs a bolt: processor time of all threads of a real vigosrv, in µs, on the machine of docs/reference/benchmarks.md. Each
+ * What work costs a bolt: processor time of all threads of a real vigosrv, in µs, on the EPYC machine of benchmarks.md. Each
  * cost names the figure of `vigosim bench` that gives it.
  */
 
