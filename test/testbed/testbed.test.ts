@@ -40,15 +40,15 @@ function violationsIn({ out, err }: { out: string; err: string }): string[][] {
   return runs.map(({ violations }) => violations.map(({ oracle, text }) => `${oracle}: ${text}`));
 }
 
-/** The vigosim of a copy of all built programs, in which one text is replaced. */
-function withBug(text: RegExp, replacement: string): string {
+/** The vigosim of a copy of all built programs, in which one text is replaced in these parts of the build. */
+function withBug(text: RegExp, replacement: string, parts = ["server", "simulator"]): string {
   const built = dirname(dirname(programs.vigosim));
   const copy = tempFolder();
   cpSync(built, join(copy, "run"), { recursive: true });
   for (const name of ["node_modules", "package.json"]) symlinkSync(join(built, "..", "..", name), join(copy, name));
   const shared = join(copy, "run", "shared");
   const names = readdirSync(shared).filter((name) => text.test(readFileSync(join(shared, name), "utf8")));
-  expect(names.map((name) => name.split("-")[0]).sort()).toEqual(["server", "simulator"]);
+  expect(names.map((name) => name.split("-")[0]).sort()).toEqual(parts);
   for (const file of names.map((name) => join(shared, name)))
     writeFileSync(file, readFileSync(file, "utf8").replace(text, replacement));
   return join(copy, "run", "sim", "main.js");
@@ -143,7 +143,9 @@ expect:
 });
 
 test("a query that a member refuses fails the run, and what was on a small disk is kept", async () => {
-  const vigosim = withBug(/\(\{ type: "evidence", \.\.\.input \}\)/u, '({ type: "evidence", ...input, bolt: "zz" })');
+  const vigosim = withBug(/\(\{ type: "evidence", \.\.\.input \}\)/u, '({ type: "evidence", ...input, bolt: "zz" })', [
+    "server",
+  ]);
   const scenario = `${pair}  - {at: 2s, fault: disk-full, bolt: b2, until: 3s}
 expect: [{at: 4s, expect: {on: b1, evidence: false}}]
 `;
@@ -201,8 +203,8 @@ test("a bug in a carrier fails in the real world alone, whose logs are kept", as
 
 test("a server that dies by itself is a violation, and so is the end that differs for it", async () => {
   const { tmp, ended } = start(`${pair}  - {at: 5s, do: verify, on: b1}\n`, ["--grace", "0s", "-o", "json"]);
-  await expect.poll(() => processesWith(tmp, "server/main.js", "/b2/").length).toBe(1);
-  for (const pid of processesWith(tmp, "server/main.js", "/b2/")) process.kill(pid, "SIGKILL");
+  await expect.poll(() => processesWith(tmp, "server/main.js", "/servers/b2/").length).toBe(1);
+  for (const pid of processesWith(tmp, "server/main.js", "/servers/b2/")) process.kill(pid, "SIGKILL");
   const [simulated, real] = violationsIn(await ended);
   expect(simulated).toEqual([]);
   expect(real?.[0]).toContain("bug: vigosrv ended by itself with SIGKILL");
