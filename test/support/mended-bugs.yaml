@@ -12,6 +12,11 @@ enrollment:
     with: isHere
 
 fleet:
+  drain-forgets-a-slow-source:
+    bug: A drain drops arriving machines from its count five seconds after their source is linked again.
+    in: src/core/rooms/envoys/moves/known-moves.ts
+    replace: world.now < after(until, slowSourceTimeout)
+    with: world.now < until
   renamed-machine-waits-again:
     bug: A machine that was admitted and renamed waits to be admitted again.
     in: src/core/rooms/envoys/check-in/unconfirmed.ts

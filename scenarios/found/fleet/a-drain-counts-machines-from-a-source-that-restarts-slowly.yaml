@@ -1,5 +1,6 @@
 name: a drain counts machines from a source that restarts slowly
 about: Two machines are on their way to b1. Their source is linked again, and takes over five seconds to repeat that.
+catches: drain-forgets-a-slow-source
 seed: 644000175
 bolts: {count: 2, tier1: 5s, tier2: 30s, checkin: 60s, costs: {connection: 1500000us, checkin: 18181us, report: 18181us, enrollment: 90909us, adoption: 272727us, catalog: 272727us}, each: {b1: {standalone: false, peers: {standby: b2, sync: one, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 6m10s
