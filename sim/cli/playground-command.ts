@@ -1,12 +1,11 @@
 /** `vigosim playground`: writes the page on which scenarios are edited and played in a browser. */
-import { basename } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Command } from "commander";
 import { refusalOfProblems } from "../../src/adapters/yaml/problem.ts";
 import { quoted } from "../../src/core/kernel/text.ts";
 import { refuse } from "../host/failures.ts";
 import { openScenarios } from "../host/files.ts";
-import { galleryFiles } from "../host/gallery.ts";
+import { exhibitOf, galleryFiles } from "../host/gallery.ts";
 import { writePieces } from "../host/out-file.ts";
 import { playgroundFile } from "../playground/file.ts";
 import { whyUnplayable } from "../playground/play-text.ts";
@@ -44,13 +43,7 @@ function writePlayground(paths: readonly string[], out: string): void {
     if (refusal !== null)
       return refuse({ ...refusal, value: file, next: `vigosim run ${quoted(file)} --report report.html` });
   }
-  const own = files.map(({ file, scenario: { name, about = "" }, text = "" }) => ({
-    file: basename(file),
-    name,
-    about,
-    text,
-  }));
-  const why = writePieces(out, [playgroundFile([...own, ...galleryFiles()])]);
+  const why = writePieces(out, [playgroundFile([...files.map(exhibitOf), ...galleryFiles()])]);
   if (why !== null) {
     const next = "name a file in a folder that is there and may be written, with --out";
     return refuse({ code: "FILE_NOT_WRITTEN", message: `The page was not written: ${why}.`, next });

@@ -1,24 +1,17 @@
 /** Reads the gallery: the few scenarios that `vigosim list` and the playground show first. */
-import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { openScenarios, shippedFolder } from "./files.ts";
-
-export interface GalleryFile {
-  /** Its name within the folder. */
-  readonly file: string;
-  readonly name: string;
-  /** What to watch. */
-  readonly about: string;
-  readonly text: string;
-}
+import { type ScenarioFile, openScenarios, shippedFolder } from "./files.ts";
+import type { Exhibit } from "../playground/protocol.ts";
 
 export function galleryFolder(): string {
   return join(shippedFolder(), "gallery");
 }
 
 /** In the order in which they are shown. */
-export function galleryFiles(): readonly GalleryFile[] {
-  return openScenarios([galleryFolder()]).files.map(({ file, scenario: { name, about = "" } }) => {
-    return { file: basename(file), name, about, text: readFileSync(file, "utf8") };
-  });
+export function galleryFiles(): readonly Exhibit[] {
+  return openScenarios([galleryFolder()]).files.map(exhibitOf);
+}
+
+export function exhibitOf({ file, scenario: { name, about = "" }, text = "" }: ScenarioFile): Exhibit {
+  return { file: basename(file), name, about, text };
 }

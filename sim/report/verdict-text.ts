@@ -6,6 +6,7 @@ import { oracleNames, violationText } from "../invariants/violation.ts";
 import type { Convergence } from "../play/convergence.ts";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { spelledOutcome } from "../scenario/spellings.ts";
+import { append } from "../../src/core/kernel/collections.ts";
 
 /** Options that all runs of a command share. */
 export interface RunMode {
@@ -137,12 +138,7 @@ export function convergenceText({ ok, convergence }: RunReport): string | null {
 /** A line with the median and the worst time for each scenario of which several seeds passed with a time. */
 export function convergenceSummaries(reports: readonly RunReport[]): string[] {
   const byScenario = new Map<string, RunReport[]>();
-  for (const report of reports) {
-    const key = `${report.file}\n${report.scenario}`;
-    const runs = byScenario.get(key) ?? [];
-    runs.push(report);
-    byScenario.set(key, runs);
-  }
+  for (const report of reports) append(byScenario, `${report.file}\n${report.scenario}`, report);
   return [...byScenario.values()].flatMap((runs) => convergenceSummary(runs) ?? []);
 }
 
