@@ -3,11 +3,14 @@
  * until one alone fails it.
  */
 import { Worker } from "node:worker_threads";
+import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { buildMutant } from "../mutants/build.ts";
 import type { Mutant } from "../mutants/catalog.ts";
 import { withSwitches, type Switched } from "../mutants/switches.ts";
+import { spanText } from "../report/verdict-text.ts";
 import { mutantReport, topicFor, type MutantReport } from "./mutant-trial.ts";
 import type { Interval } from "./option-values.ts";
+import { progressEveryMs } from "./progress.ts";
 import type { SwitchedOrder, SwitchedResult } from "./switched-worker.ts";
 import { askThread, hangMs, playingThread } from "./threads.ts";
 
@@ -25,8 +28,15 @@ export async function tryTogether(
   const script = await buildMutant(root, "sim/cli/switched-worker.ts", switched).catch(() => null);
   if (script === null) return reports;
   const worker = new Worker(script, { eval: true, resourceLimits: playingThread });
+  const beganMs = performance.now();
+  let seed = first;
+  // The reports are printed only after the last seed, which may take an hour.
+  const progress = setInterval(() => {
+    const counts = `${countText(seed - first, "seed")}, ${reports.size} of ${mutants.length} killed`;
+    process.stderr.write(`${spanText(performance.now() - beganMs)}: ${counts}\n`);
+  }, progressEveryMs);
   try {
-    for (let seed = first; seed <= last; seed++) {
+    for (; seed <= last; seed++) {
       for (const group of groupsOf([...failing.keys()], switched)) {
         const order = { topic: topicFor(group[0].about, seed), seed };
         const play: Play = async (bugs) => {
@@ -48,6 +58,7 @@ export async function tryTogether(
     // Some bug has ended the thread or hangs. Its own build will say which.
     return reports;
   } finally {
+    clearInterval(progress);
     await worker.terminate();
   }
   for (const [mutant, seeds] of failing)
