@@ -32,7 +32,7 @@ export const restMs = 3_000;
 
 /** Runs `undo` when the process exits, also on a signal. What was registered last is undone first. */
 export function atExit(undo: () => unknown): void {
-  process.prependOnceListener("exit", undo);
+  process.setMaxListeners(process.getMaxListeners() + 1).prependOnceListener("exit", undo);
   for (const signal of ["SIGINT", "SIGTERM"] as const)
     if (process.listenerCount(signal) === 0) process.on(signal, () => process.exit(1));
 }
