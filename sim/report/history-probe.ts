@@ -73,7 +73,7 @@ export class HistoryProbe implements Probe {
     this.#faults = new FaultLanes(run);
     this.#states = new StateLog(run.world, this.#wording, this.#faults);
     this.network = new MessageLog(run.world, this.#wording, this.#faults);
-    for (const { id } of run.world.processes) this.#wording.beaconTopic(id);
+    for (const { id } of run.world.processes) this.#wording.heartbeatTopic(id);
   }
 
   beforeEvent(event: LoopEvent): void {

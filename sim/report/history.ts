@@ -126,11 +126,11 @@ export function rowFinder(): (left: number, right: number) => number | null {
   };
 }
 
-/** Something that a bolt may get: a row of the roster, the beacons of a bolt, or a type of message. */
+/** Something that a bolt may get: a row of the roster, the heartbeats of a bolt, or a type of message. */
 export interface Topic {
-  readonly kind: "row" | "beacons" | "messages";
+  readonly kind: "row" | "heartbeats" | "messages";
   readonly text: string;
-  /** The bolt that wrote the row or the beacons; -1 for a type of message. */
+  /** The bolt that wrote the row or the heartbeats; -1 for a type of message. */
   readonly author: number;
   /** The version of the policy, if the topic is a row that publishes one. */
   readonly version?: number;
@@ -155,7 +155,7 @@ export interface BoltHistory {
   readonly digests: Change[];
   /** How this bolt sees each other bolt, as a text. */
   readonly peers: Changes;
-  /** The moment of the newest beacon that it has of each other bolt, or -1. */
+  /** The moment of the newest heartbeat that it has of each other bolt, or -1. */
   readonly heard: Changes;
   /** Why no stream to each other bolt is open; the empty text while one is. */
   readonly links: Changes;

@@ -24,13 +24,13 @@ export function rosterGroups(history: History, atUs: number): RosterGroup[] {
 /** Such a bolt cannot learn of its removal, so only the running members that once knew it can tell. */
 export function isRemovedWhileDown(history: History, bolt: number, atUs: number): boolean {
   if (fieldAt(history, bolt, "process", atUs) !== "down") return false;
-  const witnesses = history.states.filter(
+  const observers = history.states.filter(
     ({ digests, peers }, other) =>
       fieldAt(history, other, "process", atUs) === "running" &&
       textAt(history, digests, atUs) !== "" &&
       changeAt(peers[bolt], atUs) !== undefined,
   );
-  return witnesses.length > 0 && witnesses.every(({ peers }) => textAt(history, peers[bolt], atUs) === "");
+  return observers.length > 0 && observers.every(({ peers }) => textAt(history, peers[bolt], atUs) === "");
 }
 
 /** Whether both bolts run, and each has the other as a peer that is not stale. */

@@ -12,7 +12,7 @@ import type { FaultLanes } from "./fault-lanes.ts";
 import { acceptField, type BoltHistory, type Changes } from "./history.ts";
 import type { Wording } from "./wording.ts";
 
-/** Ages are whole milliseconds, so the moment of one beacon seems to move by this much. */
+/** Ages are whole milliseconds, so the moment of one heartbeat seems to move by this much. */
 const roundingUs = 1_000;
 
 export class StateLog {
@@ -82,7 +82,7 @@ export class StateLog {
 
   /**
    * Records for each peer how the bolt with the index `own` sees it, why no stream to it is open, and the moment of its
-   * newest beacon. Also notes when the next peer will turn stale. A peer that is not listed any more gets empty texts.
+   * newest heartbeat. Also notes when the next peer will turn stale. A peer that is not listed any more gets empty texts.
    */
   #samplePeers(own: number, { peers, heard, links }: BoltHistory, status: StatusReport): void {
     const gone = new Set(Object.keys(peers).map(Number));

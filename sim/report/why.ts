@@ -1,6 +1,6 @@
 /**
  * Explains, in the HTML report of a simulated run, why a bolt or an agent had not got something by a chosen moment.
- * That something is a topic: a roster row, the beacons of a peer, or a type of message. The answer is a list of
+ * That something is a topic: a roster row, the heartbeats of a peer, or a type of message. The answer is a list of
  * sentences, made from the recorded states, messages and faults of the run.
  *
  * The history (history.ts) is compact. Bolts, topics and texts are indexes into its lists, and it has these tuples:
@@ -23,6 +23,7 @@ import {
   type HistoryMessage,
   type Topic,
 } from "./history.ts";
+import { fieldAt, stalePeers } from "./snapshot.ts";
 
 /** A sentence, and the event that shows it or 0. */
 export interface Finding {
@@ -54,12 +55,12 @@ export function why(history: History, question: Question): Finding[] {
   if (bolt < 0) return whyOfAgent(history, question);
   if (subject === undefined) return [];
   const inquiry = { ...question, history, bolt, subject };
-  return { row: whyOfRow, beacons: whyOfBeacons, messages: whyOfMessages }[subject.kind](inquiry);
+  return { row: whyOfRow, heartbeats: whyOfHeartbeats, messages: whyOfMessages }[subject.kind](inquiry);
 }
 
 /**
- * The questions worth asking at a moment: for each bolt the newest row that it lacks and the beacons of a stale peer,
- * and one question for each agent whose last request failed. Bolts that are no members come last.
+ * The questions worth asking at a moment: for each bolt the newest row that it lacks and the heartbeats of a stale
+ * peer, and one question for each agent whose last request failed. Bolts that are no members come last.
  */
 export function openQuestions(history: History, atUs: number): Question[] {
   const { states, topics, bolts } = history;
@@ -70,32 +71,32 @@ export function openQuestions(history: History, atUs: number): Question[] {
       !has(bolt, topic) || (topics[topic]?.version ?? 0) > servedVersion(history, bolt, atUs);
     return { who, atUs, topic: held.findLast(lacks) ?? -1 };
   });
-  const beacons = bolts.map((who, bolt) => {
-    const isStale = ({ kind, author }: Topic): boolean =>
-      kind === "beacons" && /stale|never heard/u.test(textAt(history, states[bolt]?.peers[author], atUs));
+  const heartbeats = bolts.map((who, bolt) => {
+    const stale = stalePeers(history, bolt, atUs);
+    const isStale = ({ kind, author }: Topic): boolean => kind === "heartbeats" && stale.includes(author);
     return { who, atUs, topic: topics.findIndex(isStale) };
   });
   const answers = history.agents
     .filter(([, outcomes]) => outcomes[countUntil(outcomes, atUs, ([us]) => us) - 1]?.[4] === 1)
     .map(([who]) => ({ who, atUs, topic: -1 }));
-  const ofBolts = [...rows, ...beacons].filter(({ topic }) => topic >= 0);
+  const ofBolts = [...rows, ...heartbeats].filter(({ topic }) => topic >= 0);
   const isInside = ({ who }: Question): boolean => isMember(history, bolts.indexOf(who), atUs);
   return [...ofBolts.filter(isInside), ...answers, ...ofBolts.filter((one) => !isInside(one))];
 }
 
 function isMember(history: History, bolt: number, atUs: number): boolean {
-  return textAt(history, history.states[bolt]?.fields["phase"], atUs).startsWith("member");
+  return fieldAt(history, bolt, "phase", atUs).startsWith("member");
 }
 
 function servedVersion(history: History, bolt: number, atUs: number): number {
-  return Number(/^version (\d+)/u.exec(textAt(history, history.states[bolt]?.fields["policy"], atUs))?.[1] ?? 0);
+  return Number(/^version (\d+)/u.exec(fieldAt(history, bolt, "policy", atUs))?.[1] ?? 0);
 }
 
 /** Explains why a bolt that has had the row of a policy since `sinceUs` does not serve that policy. */
 function whyNotServed(inquiry: Inquiry, sinceUs: number, event: number): Finding[] {
   const { history, who, bolt, subject, atUs } = inquiry;
   const verdict = { text: `${who} does not serve ${subject.text} at ${secondsText(atUs)}.`, event: 0 };
-  const accepted = textAt(history, history.states[bolt]?.fields[acceptField], atUs);
+  const accepted = fieldAt(history, bolt, acceptField, atUs);
   const author = history.bolts[subject.author];
   if (accepted !== "" && author !== undefined && !accepted.split(", ").includes(author)) {
     const text = `It has the row, but by its setting "accept" it takes only policies of ${accepted}, not of ${author}.`;
@@ -177,7 +178,7 @@ function whyOfRow(inquiry: Inquiry): Finding[] {
 /** The finding for a row that arrived at a bolt whose disk fails. Losses in the network do not matter then. */
 function notStored(inquiry: Inquiry, sinceUs: number): Finding[] {
   const { history, who, bolt, atUs } = inquiry;
-  if (textAt(history, history.states[bolt]?.fields["disk"], atUs) === "") return [];
+  if (fieldAt(history, bolt, "disk", atUs) === "") return [];
   const arrivals = takenBy(sent(inquiry, sinceUs, atUs), atUs);
   if (arrivals.length === 0) return [];
   const period = periodText(arrivals.map(([us]) => us));
@@ -185,10 +186,10 @@ function notStored(inquiry: Inquiry, sinceUs: number): Finding[] {
   return [{ text, event: arrivals[0]?.[1] ?? 0 }];
 }
 
-/** Says how old the newest beacon is that a bolt has of a peer, and what became of later ones. */
-function whyOfBeacons(inquiry: Inquiry): Finding[] {
+/** Says how old the newest heartbeat is that a bolt has of a peer, and what became of later ones. */
+function whyOfHeartbeats(inquiry: Inquiry): Finding[] {
   const { history, who, bolt, subject, atUs } = inquiry;
-  if (subject.author === bolt) return [{ text: `These are the beacons of ${who} itself.`, event: 0 }];
+  if (subject.author === bolt) return [{ text: `These are the heartbeats of ${who} itself.`, event: 0 }];
   const [, event = 0, heardUs = -1] = changeAt(history.states[bolt]?.heard[subject.author], atUs) ?? [];
   const newest = heardUs < 0 ? "none" : `none newer than ${secondsText(heardUs)}`;
   return [
@@ -263,7 +264,7 @@ function fates({ history, atUs, subject }: Inquiry, messages: readonly HistoryMe
     const links = listText([...new Set(group.map(({ from, to }) => `${history.bolts[from]} → ${history.bolts[to]}`))]);
     const count = `${group.length} ${group.length === 1 ? "message" : "messages"}`;
     const period = periodText(group.map((message) => message.atUs));
-    const stale = subject.kind === "beacons" && fate.startsWith("arrived") ? ", with nothing newer" : "";
+    const stale = subject.kind === "heartbeats" && fate.startsWith("arrived") ? ", with nothing newer" : "";
     return { text: `${prefix}${count} (${links}) ${period}: ${fate}${stale}.`, event: group[0]?.event ?? 0 };
   });
   const more = groups.length - findings.length;

@@ -1,7 +1,7 @@
 /**
  * Describes the inputs, effects and messages of simulated bolts in a few words, for the HTML report. It shows no
  * contents or secrets. It also collects two lists to which the history of the run refers by index: the distinct texts,
- * and the topics. A topic is something that a reader can follow: a roster row, a bolt's beacons, a type of message.
+ * and the topics. A topic is something that a reader can follow: a roster row, a bolt's heartbeats, a type of message.
  */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { BoltId, EnvoyId, RowId } from "../../src/core/kernel/id.ts";
@@ -62,13 +62,13 @@ export class Wording {
     return this.#topic(id, "row", origin, () => this.#rowText(row), body);
   }
 
-  beaconTopic(author: BoltId): number {
-    return this.#topic(author, "beacons", author, () => `beacons of ${this.#name(author)}`);
+  heartbeatTopic(author: BoltId): number {
+    return this.#topic(author, "heartbeats", author, () => `heartbeats of ${this.#name(author)}`);
   }
 
   topicsOf(content: Content): number[] {
     const { type, beacon } = content;
-    if (beacon !== undefined && beacon !== null) return [this.beaconTopic(beacon.message.author)];
+    if (beacon !== undefined && beacon !== null) return [this.heartbeatTopic(beacon.message.author)];
     const rows = rowsOf(content).flatMap((row) => this.rowTopic(row) ?? []);
     return [this.#topic(type, "messages", null, () => `"${type}" messages`), ...rows];
   }
@@ -76,7 +76,7 @@ export class Wording {
   contentText(content: Content): string {
     const { type, beacon, refusal } = content;
     if (refusal !== undefined && refusal !== null) return `${type} ${refusal.code} (${refusal.message})`;
-    if (beacon !== undefined && beacon !== null) return `beacon of ${this.#name(beacon.message.author)}`;
+    if (beacon !== undefined && beacon !== null) return `heartbeat of ${this.#name(beacon.message.author)}`;
     const [first, ...more] = rowsOf(content);
     if (first === undefined) return type;
     if (type === "row") return this.#rowText(first);
@@ -120,7 +120,7 @@ export class Wording {
       case "tell":
         return `sends ${this.contentText(effect.message)} to ${this.#name(effect.to)}`;
       case "beacon":
-        return "sends its beacon";
+        return "sends its heartbeat";
       case "call":
         return `asks ${"bolt" in effect.to ? this.#name(effect.to.bolt) : effect.to.url}: ${effect.request.type}`;
       case "respond":

@@ -46,7 +46,7 @@ test("SM-15 T43 a report of 100,000 events leads from the violation to its cause
   // The diagram leaves out the time to settle, which lasts until 1,050 s.
   expect(await page.locator("canvas").getAttribute("aria-label")).toMatch(/ to [67]\d\d\./u);
   await page.getByRole("button", { name: "Show more of the 11 entries" }).click();
-  expect(await panel("Why").innerText()).toContain("b10: beacons of b7");
+  expect(await panel("Why").innerText()).toContain("b10: heartbeats of b7");
 
   await panel("Why").locator("li", { hasText: "dropped" }).first().getByRole("button").click();
   expect(await panel("Causes").innerText()).toMatch(/step: publish, on b2.*to b7, multicast policy .*dropped/su);

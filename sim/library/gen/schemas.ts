@@ -1616,7 +1616,7 @@ export type Status = {
   /** The first 32 hex digits of the roster digest; null without a roster. */ readonly digest: string | null;
   readonly rows: number;
   readonly isolated: boolean;
-  /** Whether beacons arrive by multicast; null if off, or no peer. */ readonly multicastWorks: boolean | null;
+  /** Whether heartbeats arrive by multicast; null if off, or no peer. */ readonly multicastWorks: boolean | null;
   readonly bolts: ReadonlyArray<{
     readonly id: string;
     readonly name: string;
@@ -1633,19 +1633,19 @@ export type Status = {
       readonly diverged: number;
       readonly offline: number;
     };
-    /** The age of its newest beacon; null without one, 0 for this bolt. */ readonly ageMs: number | null;
+    /** The age of its newest heartbeat; null without one, 0 for this bolt. */ readonly ageMs: number | null;
     /** The age of the copy of its fleet; null without one, 0 for this bolt. */ readonly rowsAgeMs: number | null;
     readonly staleAfterMs: number;
     readonly intervalMs: number | null;
     readonly heardBy: "multicast" | "stream" | "relay" | "none";
     /** Whether a stream to it is open; null for this bolt. */ readonly linkUp: boolean | null;
-    /** Its clock less ours at its newest beacon, transit time included. */ readonly skewMs: number | null;
+    /** Its clock less ours at its newest heartbeat, transit time included. */ readonly skewMs: number | null;
     readonly version: string | null;
     readonly addresses: {
       readonly grpc: ReadonlyArray<string>;
       readonly api: ReadonlyArray<string>;
     };
-    /** The roster digest in its newest beacon, 32 hex digits. */ readonly digest: string | null;
+    /** The roster digest in its newest heartbeat, 32 hex digits. */ readonly digest: string | null;
     readonly incarnation: number | null;
     /** What it reports of its disk, while it is linked: hung, deleted, damaged, lost-writes, copy-damaged, low-space, reading. Left out for nothing. */ readonly disk?: ReadonlyArray<string>;
   }>;

@@ -26,7 +26,7 @@ export function StatePanel({ history, atUs, bolt, setBolt, choose }: Selection):
     );
   };
   const age = (peer: string): string => {
-    // A change is [atUs, event, value]. The value here is the moment of the peer's newest beacon, or -1.
+    // A change is [atUs, event, value]. The value here is the moment of the peer's newest heartbeat, or -1.
     const heardUs = changeAt(heard[peer], atUs)?.[2] ?? -1;
     return heardUs < 0 ? "" : `, heard ${secondsText(atUs - heardUs)} ago`;
   };

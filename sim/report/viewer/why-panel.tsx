@@ -6,7 +6,7 @@ import { openQuestions, why, type Question } from "../why.ts";
 import { EventLink, type Selection } from "./selection.tsx";
 
 const suggestionsMax = 10;
-const groups = { row: "Rows of the roster", beacons: "Beacons", messages: "Messages" };
+const groups = { row: "Rows of the roster", heartbeats: "Heartbeats", messages: "Messages" };
 
 interface WhyProps extends Selection {
   readonly question: Question;

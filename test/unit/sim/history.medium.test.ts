@@ -90,9 +90,9 @@ test.each([
   expect(answer(history, "b3", "policy", 35)).toContain("b3 has had");
 });
 
-test.each(["mtu, bytes: 10", "loss, share: 100%", "corrupt, share: 100%"])("beacons under %s", (fault) => {
+test.each(["mtu, bytes: 10", "loss, share: 100%", "corrupt, share: 100%"])("heartbeats under %s", (fault) => {
   const { history } = recorded(["at: 5s, fault: stream-cut", `at: 10s, fault: ${fault}`]);
-  expect(answer(history, "b2", "beacons of b1", 20)).toContain(`by the fault "${fault.replace(":", "")}`);
+  expect(answer(history, "b2", "heartbeats of b1", 20)).toContain(`by the fault "${fault.replace(":", "")}`);
 });
 
 test("the row of a policy comes, and its contents do not", () => {

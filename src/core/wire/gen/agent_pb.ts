@@ -448,7 +448,7 @@ export type CheckIn = Message<"vigo.agent.v1.CheckIn"> & {
   foreignList: boolean;
 
   /**
-   * The mark that came with the agent's catalog; empty without one. Builds that keep no marks leave it out.
+   * The version stamp that came with the agent's catalog; empty without one. Builds that keep none leave it out.
    *
    * @generated from field: optional bytes mark = 12;
    */
