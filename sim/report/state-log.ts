@@ -82,7 +82,7 @@ export class StateLog {
 
   /**
    * Records for each peer how the bolt with the index `own` sees it, why no stream to it is open, and the moment of its
-   * newest heartbeat. Also notes when the next peer will turn stale. A peer that is not listed any more gets empty texts.
+   * newest heartbeat. Also notes when the next peer will turn stale. A peer that is no longer listed gets empty texts.
    */
   #samplePeers(own: number, { peers, heard, links }: BoltHistory, status: StatusReport): void {
     const gone = new Set(Object.keys(peers).map(Number));
