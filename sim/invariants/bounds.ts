@@ -3,6 +3,9 @@
  * a bound in a room takes a second, deliberate change.
  */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
+import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
+import type { Roster } from "../../src/core/roster/roster.ts";
+import type { SignedRow } from "../../src/core/roster/row.ts";
 import type { Finding } from "./roster-checks.ts";
 
 const ticketsMax = 65_536;
@@ -22,6 +25,17 @@ export function loadFindings(bolt: Bolt): Finding[] {
   const waiting = bolt.roster.waitingCount();
   if (waiting > rowsWaitingMax) found.push(["I9", `${waiting} rows wait`]);
   return found;
+}
+
+/** Finds a bolt that follows its finish of a rollout with another. Nothing would stop it, and rows are kept for good. */
+export function repeatFindings(roster: Roster, self: BoltId): Finding[] {
+  const finishedBy = (id: RowId | null): RowId | null => {
+    const body = id === null ? undefined : roster.get(id)?.message.body;
+    return body?.kind === "rollout" && body.act.type === "finish" ? body.of : null;
+  };
+  const isRepeat = ({ message: { id, prev } }: SignedRow): boolean =>
+    finishedBy(id) !== null && finishedBy(id) === finishedBy(prev);
+  return roster.ofAuthor(self).some(isRepeat) ? [["I9", "writes the finish of one rollout again and again"]] : [];
 }
 
 /** Finds oversized lists, maps and sets in the rooms' state. It copies that state, so it runs only at the end. */

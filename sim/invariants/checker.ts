@@ -19,7 +19,7 @@ import { leaverFindings } from "./leavers.ts";
 import { Counts } from "./counts.ts";
 import type { LimitationId } from "./gen/limitations.ts";
 import { Fleets } from "./fleets.ts";
-import { loadFindings, stateFindings } from "./bounds.ts";
+import { loadFindings, repeatFindings, stateFindings } from "./bounds.ts";
 import { leaversOn, Logs } from "./logs.ts";
 import { ownersOf, probesOf, scanFindings } from "./owners.ts";
 import {
@@ -195,6 +195,7 @@ export class Checker {
       if (this.#changed.delete(process)) {
         if (bolt.roster.size() > largeRoster) this.#compareSet(process, bolt.roster);
         this.#checkView(process, bolt.roster);
+        this.#report(process, repeatFindings(bolt.roster, process.id));
       }
       this.#report(process, this.#fleets.check(process, nowUs));
     }

@@ -248,3 +248,8 @@ standby:
     in: src/core/rooms/policy/kept-files.ts
     replace: "!isAwaited &&"
     with: ""
+  undone-version-is-finished-for-ever:
+    bug: A bolt writes a finish in every round while it serves a staged version that a cut has undone.
+    in: src/core/rooms/policy/base.ts
+    replace: "&& !isDone(staged.candidate, world)"
+    with: ""

@@ -73,8 +73,12 @@ function candidateAndBase(room: PolicyRoom, live: LivePolicy, world: World): Omi
     live.row === null ? room.standaloneHistory : acceptedOf(world, world.roster.view().policies);
   const at = history.findLastIndex(({ row, version }) => row === live.row && version === live.version);
   const version = history[at];
-  // A cut has undone the version, or this bolt has left its spanner. That must not make it immediate.
-  if (version === undefined) return world.rollout?.staged.candidate.tree === live.digest ? world.rollout.staged : null;
+  if (version === undefined) {
+    // A cut has undone the version, or this bolt has left its spanner. That must not make it immediate. But its finish
+    // has to end the rollout, or every round would write another.
+    const staged = world.rollout?.staged;
+    return staged?.candidate.tree === live.digest && !isDone(staged.candidate, world) ? staged : null;
+  }
   const { stage } = version;
   if (stage === undefined || isDone(version, world)) return null;
   const isFit = (one: PolicyVersion): boolean => mayBeBase(room, one, world);
