@@ -21,6 +21,7 @@ import type { SimWorld } from "../world/world.ts";
 import type { Checker } from "./checker.ts";
 import { differingTables, includes, positionIn, type Commit } from "./commits.ts";
 import { CopiedRecords } from "./copied-records.ts";
+import type { PeerSettings } from "../../src/core/protocol/pair.ts";
 
 export const copyStates = ["none", "behind", "current", "diverged"] as const;
 
@@ -57,6 +58,8 @@ export class PairCheck {
   #promised: Commit | null = null;
   /** Whether the primary's disk was restored since its last start. */
   #wasRestored = false;
+  /** The primary's `peers.sync` after its last step. */
+  #lastSync: PeerSettings["sync"] | undefined;
   /** The number of orders to reseed that were not refused. */
   #reseeds = 0;
 
@@ -127,6 +130,7 @@ export class PairCheck {
     if (process === this.primary) {
       if (input.type === "start") this.#onStart();
       if (input.type === "stored") this.#onStored(input);
+      this.#lastSync = process.bolt()?.copyPlan().peers.sync;
     }
     for (const effect of effects) {
       if (effect.type !== "store") continue;
@@ -241,7 +245,10 @@ export class PairCheck {
   #onStored({ ticket, signed }: Extract<Input, { type: "stored" }>): void {
     const { content = signed.flatMap(contentOf)[0], commit } = this.#storing.get(ticket) ?? {};
     this.#storing.delete(ticket);
-    if (content !== undefined) this.#promise(commit ?? this.#commitOf.get(content) ?? null, "acknowledged");
+    if (content === undefined) return;
+    // A reload with new patterns takes effect only in this step, so its CLAIM was stored under the old settings.
+    if (this.#lastSync !== "one") this.#promised = null;
+    else this.#promise(commit ?? this.#commitOf.get(content) ?? null, "acknowledged");
   }
 
   /**
