@@ -77,7 +77,8 @@ function judgeLastSeen({ scene, log, calm }: Evidence, server: SimProcess, row: 
     scene.fail("P5", server, `does not say when ${row.hostname}, which no bolt serves, was last heard`);
 }
 
-function judgeSums({ scene }: Evidence, server: SimProcess, rows: readonly EnvoyReport[]): void {
+function judgeSums(evidence: Evidence, server: SimProcess, rows: readonly EnvoyReport[]): void {
+  const { scene } = evidence;
   const status = server.status();
   const license = server.license();
   // The last heartbeat of a bolt that is silent and not declared dead may be newer than the copy of its fleet.
@@ -98,6 +99,14 @@ function judgeSums({ scene }: Evidence, server: SimProcess, rows: readonly Envoy
     status.bolts.some(({ linkUp }) => linkUp === false);
   const seats = license.counted + license.expected;
   const due = license.mode === "local" ? rowsAt(server.id) : rows.length;
-  if (seats !== due && (license.mode === "local" || !(isCapped || hasLostBolt)))
-    scene.fail("P6", server, `counts ${seats} seats against its license, and lists ${due} machines`);
+  if (seats === due || (license.mode !== "local" && (isCapped || hasLostBolt))) return;
+  const forgotten = rows.filter((row) => mayHaveForgotten(evidence, server, row)).length;
+  if (seats < due && seats + forgotten >= due) scene.excuse("silent-machine-forgotten");
+  else scene.fail("P6", server, `counts ${seats} seats against its license, and lists ${due} machines`);
+}
+
+/** Whether a machine is still on its way to a server that has been restored. Only its former bolt knows of it then. */
+function mayHaveForgotten({ scene, log }: Evidence, server: SimProcess, row: EnvoyReport): boolean {
+  const knownUs = log.machines.get(row.envoy)?.knownUs ?? Infinity;
+  return row.bolt === server.id && row.moving !== undefined && scene.history.hasRewoundSince(knownUs, [server]);
 }
