@@ -3,7 +3,7 @@
  * the result of each. Nothing is broken any more, so a refusal or a result that does not come breaks P11.
  */
 import type { z } from "zod";
-import { micros } from "../../../src/core/kernel/time.ts";
+import { secondUs, micros } from "../../../src/core/kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import { Spanner } from "../../promises/repaired/spanner.ts";
 import { faultSchema } from "../../scenario/fault-forms.ts";
@@ -60,13 +60,17 @@ export class Exercise {
     return event;
   }
 
-  /** Plays a step that has to succeed. Returns its last answer. */
-  order(input: Extract<EventInput, { do: string }>): AdminAnswer | null {
+  /** Plays a step that has to succeed. Returns its last answer. After BUSY it is repeated up to `retries` times. */
+  order(input: Extract<EventInput, { do: string }>, retries = 0): AdminAnswer | null {
     const { answers, model } = this.run;
     const id = `exercise-${model.history.events.length}`;
     const step = this.play({ ...input, id });
     const answer = model.history.requests.at(-1)?.answer ?? null;
     if ("do" in step && answers.get(id) === successOf(step)) return answer;
+    if (answers.get(id) === "BUSY" && retries > 0) {
+      this.#stage.advance(this.run.world.loop.nowUs + secondUs);
+      return this.order(input, retries - 1);
+    }
     const why = answer?.type === "refused" ? `: ${answer.refusal.message}` : "";
     throw new ExerciseFailed(`${spelled("step", input.do)} ends with ${answers.get(id)}${why}`);
   }

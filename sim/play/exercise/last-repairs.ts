@@ -8,7 +8,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { enrolledAs } from "../../promises/repaired/spanner.ts";
 import type { Exercise } from "./exercise.ts";
 import { authorsOf, type WrittenList } from "../../world/authors.ts";
-import { publish, remove } from "./tasks.ts";
+import { bestPublishers, publish, remove } from "./tasks.ts";
 import { repairMember } from "../../scenario/steps/repair-steps.ts";
 import { simOperator } from "../sim-operator.ts";
 import { noPeers } from "../../../src/core/protocol/pair.ts";
@@ -77,7 +77,8 @@ function mendPolicy(exercise: Exercise): void {
   const { members, scene } = exercise.spanner;
   const listAt = (server: SimProcess): WrittenList | undefined =>
     authorsOf(scene.world).listOf(server.servedPolicy()?.signing?.lists.at(-1));
-  const signer = members.find((one) => (listAt(one)?.need ?? 0) > 0);
+  const signers = members.filter((one) => (listAt(one)?.need ?? 0) > 0);
+  const [signer] = bestPublishers(signers, members);
   const others = signer === undefined ? [] : members.filter((one) => listAt(one) !== listAt(signer));
   if (others.length > 0)
     publish(exercise, signer, () => others.forEach(({ name: on }) => exercise.play({ do: "reset-authors", on })));

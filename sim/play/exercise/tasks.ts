@@ -10,6 +10,7 @@ import { fingerprintFor } from "../../promises/policy/catalog-twin.ts";
 
 /** Of a large spanner, so many members are asked for their lists. */
 const askedMax = 5;
+const busyRetries = 3;
 
 export function list(exercise: Exercise): void {
   const { spanner } = exercise;
@@ -49,8 +50,7 @@ export function enroll(exercise: Exercise): void {
 
 export function publish(exercise: Exercise, at?: SimProcess, onPublished?: () => void): void {
   const { members } = exercise.spanner;
-  const accepted = members.filter((one) => members.every((other) => acceptsFrom(other, one)));
-  const publisher = at ?? exercise.inTurn(accepted.length > 0 ? accepted : members);
+  const publisher = at ?? exercise.inTurn(bestPublishers(members, members));
   if (publisher === undefined) return;
   const says = `exercise ${exercise.spanner.scene.history.events.length}`;
   const version = { on: publisher.name, says, lines: [{ match: "*" }] };
@@ -63,6 +63,12 @@ export function publish(exercise: Exercise, at?: SimProcess, onPublished?: () =>
     const behind = members.find((one) => acceptsFrom(one, publisher) && one.status()?.policy?.tree !== tree);
     return behind === undefined ? null : `${behind.name} does not serve the version of ${publisher.name}`;
   });
+}
+
+/** The servers whose versions all members accept, or all of `servers` if there are none. */
+export function bestPublishers(servers: readonly SimProcess[], members: readonly SimProcess[]): readonly SimProcess[] {
+  const accepted = servers.filter((server) => members.every((member) => acceptsFrom(member, server)));
+  return accepted.length > 0 ? accepted : servers;
 }
 
 export function push(exercise: Exercise): void {
@@ -99,7 +105,8 @@ export function drain(exercise: Exercise): void {
 export function remove(exercise: Exercise, envoy = exercise.inTurn(exercise.spanner.machines())): void {
   const { spanner } = exercise;
   if (envoy === undefined) return;
-  exercise.order({ do: "take-out", on: exercise.anyMember(), envoy: envoy.id });
+  // The rebalance after the drain may be handing this machine over just now.
+  exercise.order({ do: "take-out", on: exercise.anyMember(), envoy: envoy.id }, busyRetries);
   spanner.removed.add(envoy);
   awaitEach(exercise, [envoy], "is not told of its removal", ({ saved }) => saved?.isRemoved === true);
 }
