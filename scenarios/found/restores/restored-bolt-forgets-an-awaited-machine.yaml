@@ -1,5 +1,5 @@
 name: a restored bolt forgets an awaited machine
-about: A machine that is off was handed to the bolt after its backup. It stays listed as moving, and takes no seat.
+about: A machine that is off was handed to the bolt after its backup. P6 has to take the missing seat for a known limitation.
 
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s}
 settle: 3m

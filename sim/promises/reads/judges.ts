@@ -94,7 +94,7 @@ export function readJudges(scene: Scene): Judge[] {
 
   return [
     {
-      onInput: (server, input) => log.onInput(server, input),
+      onInput: (server, input) => log.onInput(server, input, world.loop.nowUs),
       onRun: (envoy, run) => log.onRun(envoy, run, world.loop.nowUs),
       onBoltReply: (envoy, by, request, reply) => {
         log.onBoltReply(envoy, by, request, reply, world.loop.nowUs);

@@ -65,8 +65,8 @@ export interface LoggedMachine {
   readonly knownUs: number;
   readonly hostnames: Set<string>;
   readonly stays: Stay[];
-  /** The bolts that were asked to take it over. */
-  readonly offeredTo: Set<BoltId>;
+  /** The bolts that were asked to take it over, each with the last time. */
+  readonly offeredTo: Map<BoltId, number>;
   readonly made: AppliedRun[];
   /** Each run once for each placement under which its report has reached a bolt, unless the bolt had asked for a repeat. */
   readonly delivered: Map<string, Run>;
@@ -111,7 +111,7 @@ export class MachineLog {
     if (this.#runs++ < runsMax) machine.made.push(run);
   }
 
-  onInput(server: SimProcess, input: Input): void {
+  onInput(server: SimProcess, input: Input, nowUs: number): void {
     const { id } = server;
     if (input.type === "request" && input.from.type === "envoy" && "agent" in input.request) {
       const machine = this.machines.get(input.from.envoy);
@@ -120,9 +120,9 @@ export class MachineLog {
     }
     if (input.type !== "request" || !("peer" in input.request)) return;
     const request = input.request.peer;
-    if (request.type === "offer-envoy") this.machines.get(request.receipt.message.envoy)?.offeredTo.add(id);
-    else if (request.type === "offer-expected") this.machines.get(request.expected.envoy)?.offeredTo.add(id);
-    else if (request.type === "enroll" && request.isRename) this.machines.get(request.envoy)?.offeredTo.add(id);
+    if (request.type === "offer-envoy") this.machines.get(request.receipt.message.envoy)?.offeredTo.set(id, nowUs);
+    else if (request.type === "offer-expected") this.machines.get(request.expected.envoy)?.offeredTo.set(id, nowUs);
+    else if (request.type === "enroll" && request.isRename) this.machines.get(request.envoy)?.offeredTo.set(id, nowUs);
   }
 
   onBoltReply(agent: SimEnvoy, server: SimProcess, request: AgentRequest, reply: AgentReply, nowUs: number): void {
@@ -153,7 +153,7 @@ export class MachineLog {
       knownUs,
       hostnames,
       stays: [],
-      offeredTo: new Set<BoltId>(),
+      offeredTo: new Map<BoltId, number>(),
       made: [],
       delivered: new Map<string, Run>(),
       wanted: null,

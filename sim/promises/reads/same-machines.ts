@@ -100,13 +100,14 @@ function judgeSums(evidence: Evidence, server: SimProcess, rows: readonly EnvoyR
   const seats = license.counted + license.expected;
   const due = license.mode === "local" ? rowsAt(server.id) : rows.length;
   if (seats === due || (license.mode !== "local" && (isCapped || hasLostBolt))) return;
-  const forgotten = rows.filter((row) => mayHaveForgotten(evidence, server, row)).length;
+  const forgotten = rows.filter((row) => hasForgotten(evidence, server, row)).length;
   if (seats < due && seats + forgotten >= due) scene.excuse("silent-machine-forgotten");
   else scene.fail("P6", server, `counts ${seats} seats against its license, and lists ${due} machines`);
 }
 
-/** Whether a machine is still on its way to a server that has been restored. Only its former bolt knows of it then. */
-function mayHaveForgotten({ scene, log }: Evidence, server: SimProcess, row: EnvoyReport): boolean {
-  const knownUs = log.machines.get(row.envoy)?.knownUs ?? Infinity;
-  return row.bolt === server.id && row.moving !== undefined && scene.history.hasRewoundSince(knownUs, [server]);
+/** Whether a machine is still on its way to a server, and a restore of that server has undone the hand-over. */
+function hasForgotten({ scene, log }: Evidence, server: SimProcess, row: EnvoyReport): boolean {
+  const offeredUs = log.machines.get(row.envoy)?.offeredTo.get(server.id);
+  if (row.bolt !== server.id || row.moving === undefined || offeredUs === undefined) return false;
+  return scene.history.hasForgotten(server, offeredUs);
 }
