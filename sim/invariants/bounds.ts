@@ -35,7 +35,7 @@ export function repeatFindings(roster: Roster, self: BoltId): Finding[] {
   };
   const isRepeat = ({ message: { id, prev } }: SignedRow): boolean =>
     finishedBy(id) !== null && finishedBy(id) === finishedBy(prev);
-  return roster.ofAuthor(self).some(isRepeat) ? [["I9", "writes the finish of one rollout again and again"]] : [];
+  return roster.ofAuthor(self).some(isRepeat) ? [["I9", "has written the finish of one rollout twice in a row"]] : [];
 }
 
 /** Finds oversized lists, maps and sets in the rooms' state. It copies that state, so it runs only at the end. */

@@ -176,6 +176,16 @@ restores:
     with: ")"
 
 rollouts:
+  undone-version-is-finished-for-ever:
+    bug: A bolt writes a finish in every round while it serves a staged version that a cut has undone.
+    in: src/core/rooms/policy/base.ts
+    replace: "isDone(staged.candidate, world) ? null : staged"
+    with: staged
+  undone-version-ignores-late-halt:
+    bug: A bolt that has finished the rollout of an undone version ignores a halt that it learns of later.
+    in: src/core/rooms/policy/base.ts
+    replace: room.undoneRollout = staged;
+    with: ""
   halt-forgets-its-wave:
     bug: A halted rollout shows the next wave once the troubles are over.
     in: src/core/rooms/rollouts/status.ts
@@ -247,9 +257,4 @@ standby:
     bug: A bolt deletes the files of its oldest version before it knows which ones the newest names.
     in: src/core/rooms/policy/kept-files.ts
     replace: "!isAwaited &&"
-    with: ""
-  undone-version-is-finished-for-ever:
-    bug: A bolt writes a finish in every round while it serves a staged version that a cut has undone.
-    in: src/core/rooms/policy/base.ts
-    replace: "&& !isDone(staged.candidate, world)"
     with: ""

@@ -73,12 +73,8 @@ function candidateAndBase(room: PolicyRoom, live: LivePolicy, world: World): Omi
     live.row === null ? room.standaloneHistory : acceptedOf(world, world.roster.view().policies);
   const at = history.findLastIndex(({ row, version }) => row === live.row && version === live.version);
   const version = history[at];
-  if (version === undefined) {
-    // A cut has undone the version, or this bolt has left its spanner. That must not make it immediate. But its finish
-    // has to end the rollout, or every round would write another.
-    const staged = world.rollout?.staged;
-    return staged?.candidate.tree === live.digest && !isDone(staged.candidate, world) ? staged : null;
-  }
+  if (version === undefined) return undoneRolloutOf(room, live, world);
+  room.undoneRollout = null;
   const { stage } = version;
   if (stage === undefined || isDone(version, world)) return null;
   const isFit = (one: PolicyVersion): boolean => mayBeBase(room, one, world);
@@ -90,6 +86,18 @@ function candidateAndBase(room: PolicyRoom, live: LivePolicy, world: World): Omi
   // The history of a standalone server is short, and that of a spanner begins at its founding.
   const base = done ?? (stage.base && { row: null, ...stage.base });
   return { candidate: { ...version, stage }, base: base && { row: base.row, version: base.version, tree: base.tree } };
+}
+
+/**
+ * The rollout of a served version that the history lacks, because a cut has undone it or this bolt has left its
+ * spanner. That must not make the version immediate. As in any rollout, a finish ends it, and a halt that arrives
+ * after the finish makes it begin again (WV-111).
+ */
+function undoneRolloutOf(room: PolicyRoom, live: LivePolicy, world: World): Staged | null {
+  const staged = world.rollout?.staged ?? room.undoneRollout;
+  if (staged?.candidate.tree !== live.digest) return null;
+  room.undoneRollout = staged;
+  return isDone(staged.candidate, world) ? null : staged;
 }
 
 function mayBeBase({ unservable, authors }: PolicyRoom, version: PolicyVersion, world: World): boolean {

@@ -138,6 +138,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       storing: new Set(),
       loading: null,
       isLoadingBase: false,
+      undoneRollout: null,
       frozen: savedFrozen(settings),
       retryAt: null,
       failures: 0,

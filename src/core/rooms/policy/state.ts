@@ -2,7 +2,7 @@
  * The state of the policy room, its continuations and its limits. Throughout the room, `tree` is the digest of a
  * policy's bytes, and a policy or a file is "held" when it is on this bolt's disk.
  */
-import type { Version } from "../../fleet-model/rollout.ts";
+import type { Staged, Version } from "../../fleet-model/rollout.ts";
 import type { FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
@@ -342,6 +342,8 @@ export interface PolicyState {
   readonly loading: string | null;
   /** Whether the base of a rollout is being loaded. */
   readonly isLoadingBase: boolean;
+  /** The rollout of the served version, finished or not, if the history has lost that version (base.ts). */
+  readonly undoneRollout: Staged | null;
   readonly frozen: FrozenState;
   /** The time of the next fetch after no bolt had a policy, and the number of failures. */
   readonly retryAt: Micros | null;
@@ -452,6 +454,7 @@ export interface PolicyRoom {
   readonly storing: Set<string>;
   loading: string | null;
   isLoadingBase: boolean;
+  undoneRollout: Staged | null;
   readonly frozen: FrozenState;
   retryAt: Micros | null;
   failures: number;
