@@ -20,7 +20,9 @@ export class WakeTimer {
   }
 
   set(at: Micros | undefined): void {
-    if (at === this.#at && at !== 0) return;
+    // A deadline that has passed gets a new timer, so that it yields to the requests that wait. Otherwise a busy server
+    // pushes a rollback faster than it can answer, its queue overflows, and agents are sent away for seconds.
+    if (at === this.#at && (at === undefined || at > monotonicUs())) return;
     this.#at = at;
     if (this.#timer !== null) clearTimeout(this.#timer);
     if (this.#immediate !== null) clearImmediate(this.#immediate);
