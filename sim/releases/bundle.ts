@@ -30,18 +30,21 @@ const exported = {
   "core/wire/rows": "judgedTexts, trustProfile, trustRow",
 };
 
+const exportedLater = {
+  "adapters/checks/checks": "runChecks",
+  "core/agent/authors-gate": "Gate",
+  "core/wire/agent-frames": "decodeAgentReply, sealAgentRequest as encodeAgentRequest",
+  "core/wire/agent-state": `${exported["core/wire/agent-state"]}, decodeGuard, encodeGuard`,
+};
+
 const alsoExported: Readonly<Record<EarlierName, Readonly<Record<string, string>>>> = {
   ab8d57b0: {
     "adapters/terminal/checks": "runChecks",
     "core/wire/agent-frames": "decodeAgentReply, encodeAgentRequest",
     "programs/agent/authors/gate": "AuthorsGate",
   },
-  "0.2.0": {
-    "adapters/checks/checks": "runChecks",
-    "core/agent/authors-gate": "Gate",
-    "core/wire/agent-frames": "decodeAgentReply, sealAgentRequest as encodeAgentRequest",
-    "core/wire/agent-state": `${exported["core/wire/agent-state"]}, decodeGuard, encodeGuard`,
-  },
+  "0.2.0": exportedLater,
+  "0.3.0": exportedLater,
 };
 
 /** The name under which the script asks for today's boxes of secrets. */

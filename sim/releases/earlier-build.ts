@@ -49,8 +49,9 @@ function adapt(release: EarlierName, script: Script): EarlierRelease {
   // So a failed assertion ends its process, as one of today's code does.
   Object.setPrototypeOf(script.Bug.prototype, Bug.prototype);
   Object.setPrototypeOf(script.Malformed.prototype, Malformed.prototype);
-  // Earlier releases have this method under another name.
-  Object.assign(script.Bolt.prototype, { checkInputs: Reflect.get(script.Bolt.prototype, "checkFacts") as unknown });
+  // Releases before 0.3.0 have this method under another name.
+  const checkInputs: unknown = Reflect.get(script.Bolt.prototype, "checkFacts");
+  if (checkInputs !== undefined) Object.assign(script.Bolt.prototype, { checkInputs });
   const build: EarlierRelease["build"] = {
     release,
     isOldest: release === oldestRelease,

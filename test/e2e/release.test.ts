@@ -78,7 +78,12 @@ test("the changelog begins with this version, and no release is above it for Deb
   const { version } = JSON.parse(readFileSync("package.json", "utf8")) as { version: string };
   expect(/^## (\S+)/mu.exec(readFileSync("docs/CHANGELOG.md", "utf8"))?.[1]).toBe(version);
   expect(softwareVersion.split("+")[0]).toBe(version);
-  for (const released of ["0.1.0", "0.1.0+20261226061655.gab8d57b0", "0.2.0+20261231200208.gb6c7d851"]) {
+  for (const released of [
+    "0.1.0",
+    "0.1.0+20261226061655.gab8d57b0",
+    "0.2.0+20261231200208.gb6c7d851",
+    "0.3.0+20270101220311.g944a26f9",
+  ]) {
     runTool(["dpkg", "--compare-versions", released, "lt", `${version}+0.unknown`]);
     expect(isOlderVersion(released, `${version}+0.unknown`)).toBe(true);
   }

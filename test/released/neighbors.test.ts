@@ -20,9 +20,13 @@ import { lastRelease, programsOf } from "./releases.ts";
 import type { Programs } from "./spanner.ts";
 
 const before = programsOf(lastRelease());
+/** 0.2.0 is the last release that cannot read every policy of today. */
+const lowerLevel = programsOf("b6c7d85");
 
 /** east runs today's build, and west the release. Each serves an agent of the other kind. */
-async function mixedFleet(): Promise<{ east: TrialServer; west: TrialServer; old: TrialMachine; said: () => string }> {
+async function mixedFleet(
+  release: Programs,
+): Promise<{ east: TrialServer; west: TrialServer; old: TrialMachine; said: () => string }> {
   const fleet = await TrialFleet.prepare({
     names: ["east", "west"],
     interval: "1s",
@@ -32,10 +36,10 @@ async function mixedFleet(): Promise<{ east: TrialServer; west: TrialServer; old
   onTestFinished(() => fleet.end());
   const east = fleet.server("east");
   const west = fleet.server("west");
-  await Promise.all([restart(east, programs), restart(west, before)]);
+  await Promise.all([restart(east, programs), restart(west, release)]);
   await foundTrial(fleet.servers);
   await order(east, `config publish --yes --stacks ${stacksSaying("first")}`);
-  const old = await startAgent(east, before);
+  const old = await startAgent(east, release);
   const machines = [old, await startAgent(west, programs)];
   const said = (): string => machines.map(({ root }) => loadText(join(root, "says"), 100)).join(" ");
   await isApplied(east, 1);
@@ -71,7 +75,7 @@ test("RL-4 UP-9 bolts and agents go up from the last release and back, either fi
 });
 
 test("RL-4 a rollout and a hold reach the last release, and nothing is called too old", async () => {
-  const { east, west, said } = await mixedFleet();
+  const { east, west, said } = await mixedFleet(before);
   const stacks = stacksSaying("staged");
   writeFileSync(join(stacks, "rollout.vgo"), "waves: [{canaries: 1}, rest]\nbake: 1s\n");
   for (const server of [east, west]) {
@@ -83,8 +87,8 @@ test("RL-4 a rollout and a hold reach the last release, and nothing is called to
   expect(await order(west, "envoys hold db1.east.example.com --for 1h --reason disks")).toContain("is held");
 });
 
-test("SK-6 SK-7 PO-103 the last release is left by a policy of today's level, and takes no machine back", async () => {
-  const { east, west, said } = await mixedFleet();
+test("SK-6 SK-7 PO-103 0.2.0 is left by a policy of today's level, and takes no machine back", async () => {
+  const { east, west, said } = await mixedFleet(lowerLevel);
   const read = readStacksFolder(stacksSaying("new"));
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
   const policy = toHex(encodePolicy(asComposed(read.policy, softwareLevel)));
@@ -97,7 +101,7 @@ test("SK-6 SK-7 PO-103 the last release is left by a policy of today's level, an
 
   await restart(west, programs);
   await isApplied(west, 2);
-  await restart(west, before);
+  await restart(west, lowerLevel);
   await expect.poll(() => west.ask("status", {})).toMatchObject({ status: { ahead: { machines: 1, version: 2 } } });
   expect((await cli(west, ["doctor"])).out).toMatch(/^policy of machines +warning/mu);
   expect(said()).toBe("new new");
@@ -105,8 +109,8 @@ test("SK-6 SK-7 PO-103 the last release is left by a policy of today's level, an
   await expect.poll(said).toBe("plain plain");
 });
 
-test("SK-4 an agent of the last release keeps its policy beside a new field, and follows once upgraded", async () => {
-  const { east, west, old, said } = await mixedFleet();
+test("SK-4 an agent of 0.2.0 keeps its policy beside a new field, and follows once upgraded", async () => {
+  const { east, west, old, said } = await mixedFleet(lowerLevel);
   await restart(west, programs);
   const stacks = stacksSaying("new", '{symlink: /link, target: says, check: "true"}');
   expect(await order(east, `config publish --yes --leave-behind --stacks ${stacks}`)).toContain(old.hostname);

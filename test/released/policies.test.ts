@@ -1,4 +1,4 @@
-/** The policies that the last release shipped and showed in its manual, as its own code reads them and as today's does. */
+/** The policies that releases shipped and showed in their manuals, as their own code reads them and as today's does. */
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -11,14 +11,17 @@ import { LivePolicy } from "../../src/core/policy/live.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { checkoutOf, lastRelease } from "./releases.ts";
 
-const checkout = checkoutOf(lastRelease());
-const load = (path: string): object => createRequire(import.meta.url)(join(checkout, ".build/src", path)) as object;
 const today = { readStacksFolder, decodePolicy, policyLevel, LivePolicy };
-const released = {
-  ...load("adapters/config/stacks-folder.js"),
-  ...load("core/policy/codec.js"),
-  ...load("core/policy/live.js"),
-} as typeof today;
+
+function releaseOf(commit: string, reader: string): { commit: string; checkout: string; released: typeof today } {
+  const checkout = checkoutOf(commit);
+  const load = (path: string): object => createRequire(import.meta.url)(join(checkout, ".build/src", path)) as object;
+  const released = { ...load(reader), ...load("core/policy/codec.js"), ...load("core/policy/live.js") } as typeof today;
+  return { commit, checkout, released };
+}
+
+const withoutBudgets = releaseOf("b6c7d85", "adapters/config/stacks-folder.js");
+const releases = [withoutBudgets, releaseOf(lastRelease(), "adapters/compiler/folder.js")];
 
 const hostnames = ["web1", "db1", "build1"].map((name) => `${name}.example.com` as Hostname);
 const adminKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB admin";
@@ -31,7 +34,7 @@ function readBy(build: typeof today, folder: string): object {
   return { digest: sha256Hex(read.bytes), level: build.policyLevel(read.policy), catalogs };
 }
 
-test("SK-2 the policies that the last release shipped keep their bytes, levels and catalogs", () => {
+test.each(releases)("SK-2 the policies of $commit keep their bytes, levels and catalogs", ({ checkout, released }) => {
   const examples = tempFolder();
   cpSync(join(checkout, "docs/examples"), examples, { recursive: true });
   const envoys = join(examples, "envoys.vgo");
@@ -46,7 +49,7 @@ test("SK-2 the policies that the last release shipped keep their bytes, levels a
   }
 });
 
-test("SK-2 so does each resource in its reference", () => {
+test.each(releases)("SK-2 so does each resource in the reference of $commit", ({ checkout, released }) => {
   const page = readFileSync(join(checkout, "docs/reference/resources.md"), "utf8");
   const blocks = page.match(/(?<=^```yaml\n).*?(?=^```)/gmsu) ?? [];
   expect(blocks.length).toBeGreaterThan(15);
@@ -63,7 +66,8 @@ test("SK-2 so does each resource in its reference", () => {
   }
 });
 
-test("a plan without tolerate has budgets only if today's code has both written and read it", () => {
+test("a plan without tolerate has budgets only if 0.2.0 has neither written nor read it", () => {
+  const { released } = withoutBudgets;
   const folder = tempFolder();
   writeFileSync(join(folder, "envoys.vgo"), '- {match: "*"}\n');
   writeFileSync(join(folder, "rollout.vgo"), "waves: [{canaries: 1}, rest]\n");

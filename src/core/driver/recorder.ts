@@ -15,7 +15,7 @@ import type { Observer } from "./driver.ts";
  * Raise this when a bolt's state changes shape, or when it reacts differently to the same input. A build replays only
  * recordings of its own version.
  */
-export const recordingVersion = 40;
+export const recordingVersion = 41;
 
 /** For each earlier version, a commit whose build replays it. */
 export const replayedBy: ReadonlyMap<unknown, string> = new Map([
@@ -54,6 +54,7 @@ export const replayedBy: ReadonlyMap<unknown, string> = new Map([
   [37, "1a58399"],
   [38, "59d266c"],
   [39, "b6c7d85"],
+  [40, "944a26f"],
 ]);
 
 /** Receives the lines of a recording. `begin` starts a segment, and the sink may then drop the oldest one. */
