@@ -13,7 +13,9 @@ import type { Finding } from "./roster-checks.ts";
 /** A restored bolt that has not been judged yet. */
 interface Recovery {
   /** The machines that its backup lacks, and that all its peers have in their copies of its fleet. */
-  readonly forgotten: readonly FleetKey[];
+  forgotten: readonly FleetKey[];
+  /** The machines that are in all those copies now. */
+  readonly inCopies: () => readonly FleetKey[];
   /** When agents stop waiting, even if the fleet has not come. */
   readonly staleUs: number;
   readonly startedUs: number;
@@ -28,14 +30,20 @@ export class Recoveries {
     const before = this.#last.get(process);
     const bolt = process.bolt();
     this.#open.delete(process);
+    // A peer that goes back to a backup in the same moment has lost its copy before anybody could ask for it.
+    for (const recovery of this.#open.values()) {
+      const held = new Set(recovery.inCopies().map(({ envoy }) => envoy));
+      recovery.forgotten = recovery.forgotten.filter(({ envoy }) => held.has(envoy));
+    }
     if (bolt === null) return;
     this.#last.set(process, { bolt, restores: disk.restores });
     if (before === undefined || before.restores === disk.restores || isDisturbed(world, world.loop.nowUs)) return;
-    const forgotten = knownToPeers(process, bolt, before.bolt, world).filter(
+    const inCopies = (): FleetRow[] => knownToPeers(process, bolt, before.bolt, world);
+    const forgotten = inCopies().filter(
       ({ envoy, hostname }) => bolt.ledger.get(envoy) === undefined && bolt.ledger.holderOf(hostname) === undefined,
     );
     const staleUs = world.loop.nowUs + (config.staleAfterUs ?? 3 * config.tier1Us);
-    if (forgotten.length > 0) this.#open.set(process, { forgotten, staleUs, startedUs: world.loop.nowUs });
+    if (forgotten.length > 0) this.#open.set(process, { forgotten, inCopies, staleUs, startedUs: world.loop.nowUs });
   }
 
   /** Judges a bolt when it first serves a forgotten hostname. By then it must have stored all that it got back. */
