@@ -106,6 +106,7 @@ export class Knowledge {
 export function orderPolicies(index: RowIndex, versions: readonly PublishedPolicy[]): readonly PublishedPolicy[] {
   const unplaced = new Map(versions.map((one) => [one.row, one]));
   const ordered: PublishedPolicy[] = [];
+  const fenced = new FencedVersions(index, unplaced);
   /** `above`: the versions that wait for this one to be placed below them. No unplaced rank is below `rankMin`. */
   const place = (row: Row, above: readonly RowId[], rankMin: number): void => {
     const version = unplaced.get(row.id);
@@ -114,7 +115,8 @@ export function orderPolicies(index: RowIndex, versions: readonly PublishedPolic
     const preface = above.length < depthMax ? prefaceOf(index, row.id) : undefined;
     if (preface !== undefined) {
       const waiting = [...above, row.id];
-      const outranked = outrankedBy(index, row, preface).filter(({ id }) => unplaced.has(id));
+      const shown = rowsOf(index, preface.shown).filter(({ id }) => unplaced.has(id));
+      const outranked = [...fenced.beatenBy(row, preface, rankMin), ...shown.map((one) => [one])];
       const below = withHistory(index, outranked, waiting, rankMin);
       if (below.length > 0) cover("a version was put above a longer branch");
       for (const one of below) place(one, waiting, rankMin);
@@ -125,18 +127,52 @@ export function orderPolicies(index: RowIndex, versions: readonly PublishedPolic
   return ordered;
 }
 
-/** The rows that a version claims to stand above. Two publishers that have fenced each other claim nothing by that. */
-function outrankedBy(index: RowIndex, version: Row, preface: Preface): readonly Row[] {
-  const bolts = new Set(preface.fenced.map(({ bolt }) => bolt).filter((bolt) => bolt !== version.origin));
-  const fenced = [...bolts].flatMap((bolt) => policiesOf(index, bolt));
-  const beaten = fenced.filter(
-    (row) => isFencedIn(index, preface, row) && !isFencedIn(index, prefaceOf(index, row.id), version),
-  );
-  return [...beaten, ...rowsOf(index, preface.shown)];
-}
+/**
+ * Finds the unplaced versions that bolts have written while they were fenced. Every version of a failover names the same
+ * TAKEOVER, so the log is searched once for them all, and only between the failover and the RETURN. Otherwise a week of
+ * failover would slow down every publish of the following years.
+ */
+class FencedVersions {
+  readonly #index: RowIndex;
+  readonly #unplaced: ReadonlyMap<RowId, unknown>;
+  readonly #branches = new Map<`${BoltId} ${RowId}`, readonly Set<Row>[]>();
 
-function policiesOf(index: RowIndex, bolt: BoltId): readonly Row[] {
-  return index.ofAuthor(bolt).flatMap(({ message }) => (message.body.kind === "policy" ? [message] : []));
+  constructor(index: RowIndex, unplaced: ReadonlyMap<RowId, unknown>) {
+    this.#index = index;
+    this.#unplaced = unplaced;
+  }
+
+  /** Those that `version` claims to stand above, for each branch of a fenced log with the oldest first. */
+  beatenBy(version: Row, { fenced }: Preface, rankMin: number): Iterable<Row>[] {
+    return fenced.flatMap(({ bolt, takeover }) => {
+      if (bolt === version.origin) return [];
+      const branches = this.#branches.get(`${bolt} ${takeover}`) ?? this.#search(bolt, takeover, rankMin);
+      this.#branches.set(`${bolt} ${takeover}`, branches);
+      return branches.filter(({ size }) => size > 0).map((branch) => this.#beatenIn(branch, version));
+    });
+  }
+
+  /** Two publishers that have fenced each other claim nothing by that. */
+  *#beatenIn(branch: Set<Row>, version: Row): Iterable<Row> {
+    for (const row of branch) {
+      if (!this.#unplaced.has(row.id)) branch.delete(row);
+      else if (!isFencedIn(this.#index, prefaceOf(this.#index, row.id), version)) yield row;
+    }
+  }
+
+  #search(bolt: BoltId, takeover: RowId, rankMin: number): Set<Row>[] {
+    const index = this.#index;
+    const returns = index
+      .returnsOf(bolt)
+      .filter(({ message: { body } }) => body.kind === "return" && body.takeovers.includes(takeover));
+    return index.headIds(bolt).map((head) => {
+      const rows: Row[] = [];
+      const end = returns.find(({ message }) => index.isAncestorByPrev(message.id, head)) ?? index.get(head);
+      for (let row = end?.message; row !== undefined && row.rank >= rankMin; row = index.prevOf(row.id)?.message)
+        if (this.#unplaced.has(row.id)) rows.push(row);
+      return new Set(rows.reverse());
+    });
+  }
 }
 
 /** Whether the preface names a TAKEOVER of this row's author that the author had not ended when it wrote the row. */
@@ -146,19 +182,27 @@ function isFencedIn(index: RowIndex, preface: Preface | undefined, row: Row): bo
   return preface.fenced.some(({ bolt, takeover }) => bolt === row.origin && !ended.includes(takeover));
 }
 
-/** Those of `rows` that know none of `unknown`, with all rows that they know, in row order. */
-function withHistory(index: RowIndex, rows: readonly Row[], unknown: readonly RowId[], rankMin: number): Row[] {
+/**
+ * The rows of these branches that know none of `unknown`, with all rows that they know, in row order. A row knows all
+ * that is before it in its branch, so the first that knows too much ends the branch.
+ */
+function withHistory(
+  index: RowIndex,
+  branches: readonly Iterable<Row>[],
+  unknown: readonly RowId[],
+  rankMin: number,
+): Row[] {
   const history = new Knowledge(index, rankMin, true);
   let probe = new Knowledge(index, rankMin, true);
-  let aware: RowId | undefined;
-  for (const { id } of rows) {
-    if (aware !== undefined && index.isAncestorByPrev(aware, id)) continue;
-    probe.add(id);
-    if (!unknown.some((one) => probe.has(one))) history.add(id);
-    else {
-      cover("a fenced bolt published over the fix");
-      aware = id;
-      probe = new Knowledge(index, rankMin, true);
+  for (const branch of branches) {
+    for (const { id } of branch) {
+      probe.add(id);
+      if (unknown.some((one) => probe.has(one))) {
+        cover("a fenced bolt published over the fix");
+        probe = new Knowledge(index, rankMin, true);
+        break;
+      }
+      history.add(id);
     }
   }
   return rowsOf(index, history.rows()).sort(compareRows);

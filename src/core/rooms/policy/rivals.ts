@@ -2,6 +2,7 @@
  * Finds the rivals of the live version: those that were published without knowledge of it, and that its publisher did
  * not know either. Their changes are not live, although nobody has decided against them (PO-102).
  */
+import type { BoltId, RowId } from "../../kernel/id.ts";
 import { Knowledge } from "../../roster/policy-order.ts";
 import type { World } from "../context.ts";
 import { mayBeServed } from "./authors.ts";
@@ -48,8 +49,14 @@ function concurrentWith(live: PolicyVersion, { roster }: World): readonly Policy
   const { row: liveRow } = live;
   if (liveRow === null) return [];
   const rank = roster.get(liveRow)?.message.rank;
-  return policies.filter(
-    ({ row }, position) =>
-      !known.has(row) && (position < at || !new Knowledge(roster.index, rank).add(row).has(liveRow)),
-  );
+  // With `policy.accept`, years of versions may follow the live one. Once one knows it, so does the rest of its log.
+  const aware = new Map<BoltId, RowId>();
+  const knowsLive = (row: RowId, author: BoltId): boolean => {
+    const earlier = aware.get(author);
+    const follows = earlier !== undefined && roster.index.isAncestorByPrev(earlier, row);
+    const knows = follows || new Knowledge(roster.index, rank).add(row).has(liveRow);
+    if (knows) aware.set(author, row);
+    return knows;
+  };
+  return policies.filter(({ row, author }, position) => !known.has(row) && (position < at || !knowsLive(row, author)));
 }
