@@ -133,7 +133,11 @@ const contestSchema = z.object({
 const alarmSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("twin-rows"), origin: z.string(), rows: strings }),
   z.object({ kind: z.literal("fork"), origin: z.string(), heads: strings }),
-  z.object({ kind: z.literal("many-rows"), rows: z.number() }),
+  z.object({
+    kind: z.literal("many-rows"),
+    rows: z.number(),
+    bytes: z.number().exactOptional().describe("Their size, once it is over half of what a joining bolt takes."),
+  }),
 ]);
 
 export const statusSchema = z
@@ -141,6 +145,10 @@ export const statusSchema = z
     mode: z.enum(["standalone", "spanner"]),
     phase,
     phaseWhy: z.string(),
+    joinProgress: z
+      .object({ received: z.number(), pages: z.number() })
+      .exactOptional()
+      .describe("While a join receives the member list: how many of its pages have come."),
     version: z.string().exactOptional().describe("The server's version; older and simulated servers leave it out."),
     self: z.string().nullable(),
     name: z.string(),

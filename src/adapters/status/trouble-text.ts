@@ -1,4 +1,5 @@
 /** Troubles of a server in words, for the checks and for the commands that show them among other facts. */
+import { joinBytesMax } from "../../core/roster/row.ts";
 import { assertNever } from "../../core/kernel/assert.ts";
 import type { SignatureReport } from "../../core/protocol/policy.ts";
 import { countText, shortId } from "../wording/amount-text.ts";
@@ -45,7 +46,7 @@ export function rosterTroubles(status: StatusJson): RosterTrouble[] {
       text: alarmText(alarm, status),
       next:
         alarm.kind === "many-rows"
-          ? "vigocli spanner evidence"
+          ? "see what writes so many rows with vigocli audit log, and add the bolts that you will need"
           : "run vigocli spanner evidence. The warning lasts until that bolt is removed or has a new key",
     };
   });
@@ -68,7 +69,9 @@ function alarmText(alarm: StatusJson["alarms"][number], status: StatusJson): str
     case "fork":
       return `the rows of ${nameOf(status, alarm.origin)} fork; its data may have been restored from a backup`;
     case "many-rows":
-      return `the member list has ${alarm.rows} rows, more than expected`;
+      return alarm.bytes === undefined
+        ? `the member list has ${alarm.rows} rows, more than expected`
+        : `the member list has ${alarm.rows} rows with ${Math.ceil(alarm.bytes / 1_048_576)} MiB, and no bolt can join beyond ${joinBytesMax / 1_048_576} MiB`;
     default:
       return assertNever(alarm);
   }

@@ -20,7 +20,7 @@ import type { ServedEnvoys } from "../rooms/envoys/records/presence.ts";
 import type { Counters, SignedBeacon } from "../protocol/fleet.ts";
 import type { LivePolicy } from "../policy/live.ts";
 import type { Signed, StoreFailure } from "../protocol/durable.ts";
-import type { Roster } from "../roster/roster.ts";
+import { Roster } from "../roster/roster.ts";
 import type { LicenseReport } from "../protocol/license.ts";
 import type { InviteReport } from "../protocol/membership.ts";
 import type { StatusReport } from "../protocol/status.ts";
@@ -74,8 +74,8 @@ export class Bolt implements StateMachine<BoltImage> {
   #stoppingBy: Micros | null;
   #stopped: boolean;
 
-  private constructor(image: BoltImage) {
-    this.#world = new SharedWorld(image.world);
+  private constructor(world: SharedWorld, image: Omit<BoltImage, "world">) {
+    this.#world = world;
     this.#pending = new PendingOperations(image.pending);
     this.#journal = new JournalWriter(image.journal, this.#world, this.#pending, this.#outbox);
     const dependencies: RoomDependencies = {
@@ -99,8 +99,7 @@ export class Bolt implements StateMachine<BoltImage> {
   static create(boot: Boot, now: Micros): Bolt {
     const root = new Random({ seed: boot.seed, counter: 0 });
     const world = bootWorld(boot, now, root.fork("incarnation"));
-    return new Bolt({
-      world,
+    return new Bolt(world, {
       pending: nothingPending,
       journal: JournalWriter.initial(boot.saved.settings),
       rooms: initialStates(boot),
@@ -111,7 +110,7 @@ export class Bolt implements StateMachine<BoltImage> {
   }
 
   static restore(image: BoltImage): Bolt {
-    return new Bolt(image);
+    return new Bolt(new SharedWorld(image.world, Roster.restore(image.world.roster)), image);
   }
 
   step(input: Input, now: Micros): readonly Effect[] {

@@ -134,7 +134,7 @@ export class SharedWorld implements World {
   readonly rowRate: RowRate;
   readonly #wall: WallClock;
 
-  constructor(image: WorldImage) {
+  constructor(image: Omit<WorldImage, "roster">, roster: Roster) {
     this.now = image.now;
     this.self = image.self;
     this.config = image.config;
@@ -146,7 +146,7 @@ export class SharedWorld implements World {
     this.policy = image.policy === null ? null : LivePolicy.restore(image.policy);
     const { rollout } = image;
     this.rollout = rollout ? { ...rollout, base: rollout.base && LivePolicy.restore(rollout.base) } : null;
-    this.roster = Roster.restore(image.roster);
+    this.roster = roster;
     this.ownIncarnations = new Set(image.ownIncarnations);
     this.links = new Set(image.links);
     this.rowRate = new RowRate(image.rowRate);
@@ -290,18 +290,17 @@ export class RowRate {
  * The world at a start: an incarnation above all earlier ones, the roster from the checksummed disk, and the wall clock
  * above its stored floor. Rows that were waiting for missing ones were never stored, and have to be fetched again.
  */
-export function bootWorld(boot: Boot, now: Micros, random: Random): WorldImage {
+export function bootWorld(boot: Boot, now: Micros, random: Random): SharedWorld {
   const roster = Roster.create();
   roster.merge(boot.saved.rows);
   for (const profile of boot.saved.profiles) roster.mergeProfile(profile);
   const own = boot.key === null ? undefined : roster.profile(boot.key)?.message;
-  const image: WorldImage = {
+  const image: Omit<WorldImage, "roster"> = {
     now,
     ...wallAtStart(boot.saved.settings, boot.wallMs, now),
     self: boot.key,
     ownIncarnations: [drawIncarnation(highestIncarnation(boot, boot.key), random)],
     config: boot.config,
-    roster: roster.image(),
     phase: boot.config.mode === "standalone" ? "standalone" : "unadmitted",
     links: [],
     storeFailed: null,
@@ -310,7 +309,7 @@ export function bootWorld(boot: Boot, now: Micros, random: Random): WorldImage {
     policy: null,
     rowRate: { written: new Map(), handedOver: new Map() },
   };
-  return { ...image, policy: policyAtStart(new SharedWorld(image), boot.saved) };
+  return new SharedWorld({ ...image, policy: policyAtStart(new SharedWorld(image, roster), boot.saved) }, roster);
 }
 
 function highestIncarnation({ saved }: Boot, self: BoltId | null): number {

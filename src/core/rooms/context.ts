@@ -437,6 +437,7 @@ export const noteTexts = {
   "journal-broken": "journal-broken",
   "not-journaled": "not-journaled",
   "row-refused": "row-refused",
+  "far-behind": "far-behind",
   "message-damaged": "message-damaged",
   "store-failed": "store-failed",
   "copy-changed": "copy-changed",

@@ -5,11 +5,11 @@
  * VI-13 and VI-20 to VI-22.
  */
 import { append } from "../kernel/collections.ts";
-import { invariant, required } from "../kernel/assert.ts";
+import { required } from "../kernel/assert.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { RowIndex } from "./row-index.ts";
-import type { Body, NameStandby, SignedRow } from "./row.ts";
+import { joinBytesMax, type Body, type NameStandby, type Row, type SignedRow } from "./row.ts";
 import type {
   Alarm,
   Member,
@@ -47,6 +47,15 @@ export function viewOf(index: RowIndex): RosterView {
   return new ComputedView(index, walk(index));
 }
 
+/** A log that may count only in part, as it was while it ended in `allHeads`. */
+interface SplitLog {
+  readonly allHeads: readonly RowId[];
+  /** The newest rows that count. */
+  readonly heads: readonly RowId[];
+  /** The rows that do not count. */
+  readonly others: readonly Row[];
+}
+
 export class ComputedView implements RosterView {
   readonly genesis: RowId | null;
   readonly spannerId: string;
@@ -70,6 +79,8 @@ export class ComputedView implements RosterView {
   #fenced: ReadonlyMap<BoltId, readonly RowId[]> | undefined;
   #policies: readonly PublishedPolicy[] | undefined;
   #pins: ReadonlyMap<Hostname, HostnamePin> | undefined;
+  /** Passed on to later views, or each new row would cost a walk through all that a former member has published. */
+  readonly #splitLogs: Map<BoltId, SplitLog>;
   readonly #policyRows: number;
   readonly #pinRows: number;
   readonly #namingRows: number;
@@ -88,6 +99,7 @@ export class ComputedView implements RosterView {
     const previous = before !== undefined && before.#walk === result ? before : undefined;
     this.admitted = previous?.admitted ?? [...result.admitted.values()].map(({ member }) => member);
     this.members = previous?.members ?? this.admitted.filter(({ standing }) => standing.status === "member");
+    this.#splitLogs = previous === undefined ? new Map<BoltId, SplitLog>() : previous.#splitLogs;
     this.#policyRows = index.policies().length;
     if (previous !== undefined && previous.#policyRows === this.#policyRows) this.#policies = previous.#policies;
     this.#pinRows = index.pins().length;
@@ -159,9 +171,20 @@ export class ComputedView implements RosterView {
     if (admitted === undefined && !this.recoveryKeys.has(author)) return [];
     const all = this.#index.headIds(author);
     if (admitted?.removes.length === 0 && admitted.leave === null) return all;
-    const counting = this.#index.ofAuthor(author).filter(({ message }) => this.counts(message.id));
-    const continued = new Set(counting.map(({ message }) => message.prev));
-    return counting.map(({ message }) => message.id).filter((id) => !continued.has(id));
+    return this.#splitLog(author).heads;
+  }
+
+  #splitLog(author: BoltId): SplitLog {
+    const allHeads = this.#index.headIds(author);
+    const known = this.#splitLogs.get(author);
+    if (known?.allHeads === allHeads) return known;
+    const counting: Row[] = [];
+    const others: Row[] = [];
+    for (const { message } of this.#index.ofAuthor(author)) (this.counts(message.id) ? counting : others).push(message);
+    const continued = new Set(counting.map(({ prev }) => prev));
+    const split = { allHeads, heads: counting.map(({ id }) => id).filter((id) => !continued.has(id)), others };
+    this.#splitLogs.set(author, split);
+    return split;
   }
 
   #invite({ message }: SignedRow): [RowId, Invite][] {
@@ -227,13 +250,10 @@ export class ComputedView implements RosterView {
     const undone: UndoneRow[] = [...this.#walk.supersededAdmits].map(([row, by]) => ({ row, by }));
     for (const { member, removes } of this.#walk.admitted.values()) {
       if (removes.length === 0) continue;
-      for (const { message } of this.#index.ofAuthor(member.id)) {
-        // A bolt with a key-bound invite may have signed `admittedBy` itself. No cut undoes that row (`ownRowCounts`).
-        if (!reportedKinds.has(message.body.kind) || message.id === member.admittedBy) continue;
+      for (const message of this.#splitLog(member.id).others) {
+        if (!reportedKinds.has(message.body.kind)) continue;
         const by = excludingRemove(message.id, removes, this.#index)?.message.id;
-        if (by === undefined) continue;
-        invariant(!this.counts(message.id), "a row that counts is reported as beyond a cut");
-        undone.push({ row: message.id, by });
+        if (by !== undefined) undone.push({ row: message.id, by });
       }
     }
     // `by` is null for the current recovery key, which has no cut.
@@ -352,7 +372,9 @@ export class ComputedView implements RosterView {
       const heads = this.#index.headIds(origin);
       if (heads.length > 1) alarms.push({ kind: "fork", origin, heads });
     }
-    if (this.#size > rowCountWarning) alarms.push({ kind: "many-rows", rows: this.#size });
+    const bytes = this.#index.bytes();
+    if (bytes > joinBytesMax / 2) alarms.push({ kind: "many-rows", rows: this.#size, bytes });
+    else if (this.#size > rowCountWarning) alarms.push({ kind: "many-rows", rows: this.#size });
     return alarms;
   }
 }

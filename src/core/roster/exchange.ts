@@ -21,7 +21,7 @@ import { compareProfiles, type SignedProfile } from "./profile.ts";
 import { closureOf, isWithinHeads, missingFrom, type KnownRows } from "./ancestry.ts";
 import { compareSignedRows } from "./row-index.ts";
 import type { Roster } from "./roster.ts";
-import type { SignedRow } from "./row.ts";
+import { signatureBytes, type SignedRow } from "./row.ts";
 import {
   exchangedAuthors,
   countingHeads,
@@ -108,8 +108,6 @@ export const exchangeLimits = {
   shortLogRows: 4,
 } as const;
 
-/** The bytes that the signature and the length prefixes add to a row or a profile. */
-const signatureBytes = 76;
 const idEntryBytes = 34;
 
 const emptyReply = { rows: [], profiles: [], behind: [], ahead: [], missingProfiles: [], more: false } as const;

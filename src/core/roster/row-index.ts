@@ -5,7 +5,7 @@
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { append, compareText, sorted } from "../kernel/collections.ts";
-import { compareRows, type SignedRow } from "./row.ts";
+import { compareRows, signatureBytes, type SignedRow } from "./row.ts";
 
 const noRows: readonly SignedRow[] = Object.freeze([]);
 const noIds: readonly RowId[] = Object.freeze([]);
@@ -84,6 +84,7 @@ export class RowIndex {
   #authors: readonly BoltId[] | null = null;
   #genesis: SignedRow | undefined;
   #last: SignedRow | undefined;
+  #bytes = 0;
 
   /** Adds a valid row whose named rows are merged; false when it was merged already. */
   add(row: SignedRow): boolean {
@@ -94,6 +95,7 @@ export class RowIndex {
     const own = before?.row.message.origin === origin ? before : null;
     this.#links.set(id, { row, prev: own, jump: own === null ? null : jumpFrom(own) });
     this.#all.add(row);
+    this.#bytes += row.bytes.length + signatureBytes;
     log.rows.add(row);
     if (own !== null) log.heads.delete(own.row.message.id);
     log.heads.set(id, row);
@@ -116,6 +118,11 @@ export class RowIndex {
   /** The number of merged rows. */
   size(): number {
     return this.#links.size;
+  }
+
+  /** The size of all merged rows in messages. */
+  bytes(): number {
+    return this.#bytes;
   }
 
   /** Every row, in row order. */

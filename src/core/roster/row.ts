@@ -227,6 +227,15 @@ export const rowLimits = {
   commentBytes: 200,
 } as const;
 
+/** The bytes that the signature and the length prefixes add to a row or a profile in a message. */
+export const signatureBytes = 76;
+
+/**
+ * Once the rows take more than this in messages, no further bolt is admitted. A joiner holds all rows in memory before it
+ * can verify that they admit it, so without a limit a false member could exhaust that memory.
+ */
+export const joinBytesMax: number = 120 * 1_048_576;
+
 /** The maximum number of members; further ones are orphaned until a member leaves or is removed. */
 export const memberLimit = 1_024;
 

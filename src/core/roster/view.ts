@@ -87,7 +87,8 @@ export interface HostnamePin {
 export type Alarm =
   | { readonly kind: "twin-rows"; readonly origin: BoltId; readonly rows: readonly RowId[] }
   | { readonly kind: "fork"; readonly origin: BoltId; readonly heads: readonly RowId[] }
-  | { readonly kind: "many-rows"; readonly rows: number };
+  /** It has `bytes` once the rows take more than half of `joinBytesMax`. */
+  | { readonly kind: "many-rows"; readonly rows: number; readonly bytes?: number };
 
 /**
  * Whether this is the roster of a standalone server. Such a server is its own recovery key, which the founder of a

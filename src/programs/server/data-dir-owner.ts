@@ -43,6 +43,9 @@ export function dataDirRefusal(
  * standalone mode again.
  */
 function isStillPair(rows: SavedState["rows"], self: BoltId): boolean {
+  // This is the usual case, and spares the start a second roster.
+  const own = rows.findLast(({ message }) => message.origin === self && message.body.kind === "standby")?.message.body;
+  if (own?.kind === "standby" && own.isStandalone) return true;
   const roster = Roster.create();
   roster.merge(rows);
   const { members, fenced, namings } = roster.view();

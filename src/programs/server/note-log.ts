@@ -63,6 +63,7 @@ export class NoteLog {
     else if (what === "file-damaged") log.warn("a stored file is lost or damaged; it is fetched anew", fields);
     else if (what === "message-damaged")
       log.warn("a message has arrived damaged; test the memory at both ends", fields);
+    else if (what === "far-behind") log.warn("this bolt has missed many rows of the member list", fields);
     else if (what === "journal-broken") log.warn("the journal of another bolt was shortened or rewritten", fields);
     else log[signsOfTheft.has(what) ? "warn" : "info"](noteTexts[what], fields);
   }

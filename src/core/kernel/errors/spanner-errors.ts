@@ -81,6 +81,12 @@ export const membershipErrors = {
   REMOVE_UNCERTAIN: ["uncertain", "The bolt that was to do the removal did not answer.", "vigocli spanner status"],
   REPOINT_SELF: ["misused", "A bolt needs no address for itself.", "change hostname in server.yaml"],
   ROSTERS_DIFFER: ["passing", "The bolts have different member lists.", "vigocli spanner status --verify in a minute"],
+  ROSTER_TOO_LARGE: [
+    "denied",
+    "The member list has grown beyond what a joining server takes.",
+    "restore a lost member from its backup, and found another spanner for further bolts",
+    "shows-next",
+  ],
   ROWS_WAIT: [
     "passing",
     "Some rows depend on others that the bolt does not have yet.",

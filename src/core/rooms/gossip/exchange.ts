@@ -28,6 +28,7 @@ import {
   type ReconcileRequest,
   type ReconcileReply,
 } from "../../roster/exchange.ts";
+import type { Roster } from "../../roster/roster.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import { vectorOf } from "../../roster/vector.ts";
 import type { CallOutcome } from "../context.ts";
@@ -262,7 +263,17 @@ function onRefused(run: ExchangeRun, { refusal, row }: Extract<PeerReply, { type
     return endExchange(run, "broke-off");
   }
   cover("a member showed its admission to a bolt that did not know it");
-  presentNext(run, ancestryOf(ctx.world.roster, own.admittedBy));
+  presentNext(run, presentationOf(ctx.world.roster, own.admittedBy));
+}
+
+/**
+ * The rows to show to a member that has missed an admission: as many of its newest ancestors as that member takes. It has
+ * the older ones, unless it was away for years.
+ */
+export function presentationOf(roster: Roster, admission: RowId): readonly SignedRow[] {
+  const rows = ancestryOf(roster, admission).slice(-gossipLimits.presentedRows);
+  let bytes = 0;
+  return rows.slice(rows.findLastIndex((row) => (bytes += rowBytes(row)) > gossipLimits.presentedBytes) + 1);
 }
 
 function presentNext(run: ExchangeRun, rows: readonly SignedRow[]): void {

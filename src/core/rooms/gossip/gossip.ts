@@ -46,7 +46,7 @@ import {
 import { onProfileMessage } from "./new-addresses.ts";
 import { onNotRepointed, onRepoint, onRepointed } from "./repoint.ts";
 import { isIsolated, multicastWorks, peerClocksMs, reportsOf, type PeerReport } from "./report.ts";
-import { onNotTaken, onOffered, peerHandlers } from "./serving.ts";
+import { onNotTaken, onOffered, onPresented, peerHandlers } from "./serving.ts";
 import {
   emptyGossip,
   foreignFor,
@@ -260,7 +260,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
         reserve: ({ incarnation }) => onReserved(room, incarnation, ctx),
         exchange: (exchange) => onExchangeStored(room, exchange, ctx),
         offered: (offered) => onOffered(offered, ctx),
-        presented: ({ call }) => ctx.respond(call, { type: "accepted" }),
+        presented: ({ call, from }) => onPresented(call, from, ctx),
         repoint: (repoint) => onRepointed(room, repoint, ctx),
       },
       notStored: {

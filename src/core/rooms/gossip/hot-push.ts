@@ -19,13 +19,12 @@
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { after, earliest, micros, ofMs, type Micros } from "../../kernel/time.ts";
-import { ancestryOf } from "../../roster/exchange.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import type { RosterView } from "../../roster/view.ts";
 import type { CallOutcome, World } from "../context.ts";
 import { provesLeave } from "../gone-bolts.ts";
 import { streamReceivers } from "./own-beacons.ts";
-import { firstPage } from "./exchange.ts";
+import { firstPage, presentationOf } from "./exchange.ts";
 import { isSeated, sendsBeacons } from "./peer.ts";
 import { exitRow, undoingRow } from "./serving.ts";
 import {
@@ -210,6 +209,6 @@ export function onFarewell({ state }: GossipRoom, outcome: CallOutcome, farewell
   else if (admission === "to show" && reply.type === "refused" && reply.refusal.code === "NOT_A_MEMBER") {
     const { roster, self } = ctx.world;
     const own = self === null ? undefined : roster.view().byId.get(self);
-    if (own !== undefined) showAdmission(to, ancestryOf(roster, own.admittedBy), ctx);
+    if (own !== undefined) showAdmission(to, presentationOf(roster, own.admittedBy), ctx);
   }
 }

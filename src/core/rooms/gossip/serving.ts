@@ -98,11 +98,11 @@ function onPresent({ state }: GossipRoom, call: CallId, from: BoltId, request: P
   for (const [id, { since }] of Array.from(presenters)) if (now - since > presentingFor) presenters.delete(id);
   const held = presenters.get(from) ?? { since: now, rows: [], bytes: 0 };
   const isFull = !presenters.has(from) && presenters.size >= gossipLimits.presenters;
-  held.bytes += request.rows.reduce((sum, row) => sum + rowBytes(row), 0);
+  held.bytes += bytesOf(request.rows);
   const isLong = held.rows.length + request.rows.length > gossipLimits.presentedRows;
   if (isFull || isLong || held.bytes > gossipLimits.presentedBytes) {
     presenters.delete(from);
-    return refuse(call, busy, null, ctx);
+    return refuse(call, isFull ? busy : tooLong, null, ctx);
   }
   held.rows.push(...request.rows);
   presenters.set(from, held);
@@ -111,9 +111,22 @@ function onPresent({ state }: GossipRoom, call: CallId, from: BoltId, request: P
   if (!isInChain(held.rows, from, ctx.world)) return refuse(call, notAMember, null, ctx);
   if (state.checkedAt !== null && now - state.checkedAt < checkGap) return refuse(call, busy, null, ctx);
   state.checkedAt = now;
-  const roster = rosterWith(held.rows, ctx.world);
-  if (isSeated(roster.view(), from)) return ctx.addRows(held.rows, [], { type: "presented", call }, from);
-  refuse(call, notAMember, undoingRow(from, roster), ctx);
+  const news = held.rows.filter(({ message }) => ctx.world.roster.get(message.id) === undefined);
+  const isFarBehind = news.length > gossipLimits.presentedRows / 2 || bytesOf(news) > gossipLimits.presentedBytes / 2;
+  if (isFarBehind) ctx.note({ what: "far-behind", about: from, detail: farBehind.message });
+  const roster = rosterWith(news, ctx.world);
+  if (isSeated(roster.view(), from)) return ctx.addRows(news, [], { type: "presented", call, from }, from);
+  refuse(call, isFarBehind ? farBehind : notAMember, undoingRow(from, roster), ctx);
+}
+
+/** The rate limit on rows may have held the admission back. The sender then has to pause before it presents again. */
+export function onPresented(call: CallId, from: BoltId, ctx: GossipContext): void {
+  if (isSeated(ctx.world.roster.view(), from)) ctx.respond(call, { type: "accepted" });
+  else refuse(call, notAMember, null, ctx);
+}
+
+function bytesOf(rows: readonly SignedRow[]): number {
+  return rows.reduce((sum, row) => sum + rowBytes(row), 0);
 }
 
 /**
@@ -132,9 +145,8 @@ function isInChain(rows: readonly SignedRow[], key: BoltId, { roster }: World): 
   return isKnown(key);
 }
 
-/** The roster as it would be with these rows. */
-function rosterWith(rows: readonly SignedRow[], { roster }: World): Roster {
-  const news = rows.filter(({ message }) => roster.get(message.id) === undefined);
+/** The roster as it would be with these new rows. */
+function rosterWith(news: readonly SignedRow[], { roster }: World): Roster {
   if (news.length === 0 || roster.view().genesis === null) return roster;
   return Roster.restore({ rows: [...roster.index.all(), ...news], waiting: [], profiles: [] });
 }
@@ -176,6 +188,12 @@ const notAMember: Refusal = {
   retryAfterS: 2,
 };
 const busy: Refusal = { code: "BUSY", message: "Too many new bolts are connecting at once.", retryAfterS: 1 };
+const presentable = `A new bolt can show at most ${gossipLimits.presentedRows} rows or ${gossipLimits.presentedBytes / 1_048_576} MiB to prove its admission`;
+const tooLong: Refusal = { code: "BUSY", message: `${presentable}, and this one has shown more.` };
+const farBehind: Refusal = {
+  code: "NOT_A_MEMBER",
+  message: `${presentable}, and this member has missed over half of that. Let it reach a bolt that it knows.`,
+};
 
 function removed(key: BoltId): Refusal {
   return { code: "REMOVED", message: "The server's key was removed from the spanner, which is final.", value: key };

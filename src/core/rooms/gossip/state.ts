@@ -267,7 +267,7 @@ export interface GossipContinuations {
     | { readonly type: "reserve"; readonly incarnation: number }
     | { readonly type: "exchange"; readonly peer: BoltId; readonly exchange: number }
     | { readonly type: "offered"; readonly call: CallId; readonly rows: readonly RowId[] }
-    | { readonly type: "presented"; readonly call: CallId }
+    | { readonly type: "presented"; readonly call: CallId; readonly from: BoltId }
     | { readonly type: "repoint"; readonly call: CallId; readonly bolt: BoltId; readonly address: string };
   readonly call:
     | { readonly type: "query"; readonly author: BoltId; readonly from: BoltId; readonly round: Micros }

@@ -12,8 +12,7 @@ import { secondUs, type Micros } from "../../kernel/time.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import { ancestryOf, rowBytes } from "../../roster/exchange.ts";
 import type { Roster } from "../../roster/roster.ts";
-import type { SignedRow } from "../../roster/row.ts";
-import { compareSignedRows } from "../../roster/row-index.ts";
+import { joinBytesMax, rowLimits, signatureBytes, type SignedRow } from "../../roster/row.ts";
 import { isReturn } from "./claim-check.ts";
 import { rateLimited } from "./refusals.ts";
 import * as refusals from "./refusals.ts";
@@ -27,16 +26,31 @@ import {
 } from "./state.ts";
 
 /** Bytes of rows in a page: 64 KiB less the message around them. */
-const pageBytes = 60 * 1024;
+export const pageBytes: number = 60 * 1024;
+
+/** The most pages that `joinBytesMax` and an ADMIT can fill, since a page ends only where the next row does not fit. */
+export const joinPagesMax: number = Math.ceil(joinBytesMax / (pageBytes - rowLimits.rowBytes - signatureBytes)) + 1;
+
+type Pages = readonly (readonly SignedRow[])[];
+
+/**
+ * The pages of the last answers, by their ADMIT or, for all rows, by the size of the roster. Cutting them walks all rows,
+ * which would make a join quadratic if it were done for each page.
+ */
+const recentAnswers = new WeakMap<Roster, Map<RowId | number, Pages>>();
+const recentAnswersMax = 16;
 
 /** One page of the answer, or of all rows if `isWhole`. A page past the last is empty but has the page count. */
 export function admittedPage(roster: Roster, admit: RowId, page: number, isWhole = false): PeerReply {
-  const pages = pagesOf(isWhole ? roster.index.all().toSorted(compareSignedRows) : ancestryOf(roster, admit));
+  const recent = recentAnswers.get(roster) ?? new Map<RowId | number, Pages>();
+  const key = isWhole ? roster.size() : admit;
+  const pages = recent.get(key) ?? pagesOf(isWhole ? roster.index.all() : ancestryOf(roster, admit));
+  recentAnswers.set(roster, new Map([...recent.set(key, pages)].slice(-recentAnswersMax)));
   return { type: "admitted", admit, rows: pages[page] ?? [], page, pages: pages.length };
 }
 
 /** Cuts rows into pages, each as full as it gets. */
-export function pagesOf(rows: readonly SignedRow[]): readonly (readonly SignedRow[])[] {
+function pagesOf(rows: readonly SignedRow[]): Pages {
   const pages: SignedRow[][] = [];
   let current: SignedRow[] = [];
   let bytes = 0;

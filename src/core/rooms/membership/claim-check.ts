@@ -13,7 +13,7 @@ import { encodeUtf8 } from "../../kernel/utf8.ts";
 import { parsePattern } from "../../pattern/glob.ts";
 import type { JoinClaim } from "../../protocol/peer.ts";
 import { nameOf } from "../../roster/names.ts";
-import { memberLimit, rowLimits, type MemberDetails, type SignedRow } from "../../roster/row.ts";
+import { joinBytesMax, memberLimit, rowLimits, type MemberDetails, type SignedRow } from "../../roster/row.ts";
 import type { Member, RosterView, Invite } from "../../roster/view.ts";
 import type { World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
@@ -128,6 +128,7 @@ function admissionRefusal(claim: JoinClaim, invite: Invite, world: World, neighb
   const whyVoid = whyVoidByRestart(invite, world, neighbors);
   if (whyVoid !== null) return refusals.inviteVoid(invite.mint, whyVoid);
   const { members } = world.roster.view();
+  const bytes = world.roster.index.bytes();
   return (
     boundRefusal(claim, invite) ??
     claimRefusal(claim) ??
@@ -136,6 +137,7 @@ function admissionRefusal(claim: JoinClaim, invite: Invite, world: World, neighb
     overlapRefusal(world, neighbors, claim.patterns, claim.key) ??
     nameRefusal(claim.name, members) ??
     (members.length >= memberLimit ? refusals.spannerFull(members.length) : null) ??
+    (bytes > joinBytesMax ? refusals.rosterTooLarge(bytes) : null) ??
     whyNoWrites(world)
   );
 }

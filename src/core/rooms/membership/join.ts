@@ -25,6 +25,7 @@ import { Roster } from "../../roster/roster.ts";
 import type { Row, SignedRow } from "../../roster/row.ts";
 import { noAnswerText, type CallId, type CallOutcome, type World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
+import { joinPagesMax, pageBytes } from "./answers.ts";
 import { claimRefusal, isReturn } from "./claim-check.ts";
 import { whyBoundElsewhere, whyLost } from "./lost-database.ts";
 import { settlesInvite, rememberUncertain } from "./redeem.ts";
@@ -64,7 +65,7 @@ export function onJoin(call: CallId, request: JoinRequest, room: MembershipRoom,
   if (refusal !== null) return ctx.refuse(call, refusal);
   const self = required(world.self, "a server in spanner mode has no key");
   if (dryRun) return ctx.respond(call, { type: "joined", bolt: self, sponsor: null, admit: null, dryRun: true });
-  const beginning = { urlIndex: 0, page: 0, announced: null, rows: [], worst: null } as const;
+  const beginning = { urlIndex: 0, announced: null, received: [], worst: null } as const;
   const { tokenSeed, linkLocal } = request;
   const attempt = ++room.state.attempt;
   requestPage({ phase: "asking", call, attempt, bundle, tokenSeed, urls: from, linkLocal, ...beginning }, room, ctx);
@@ -134,7 +135,7 @@ function maySwitchSpanner({ genesis }: Bundle, { state }: MembershipRoom, world:
 function requestPage(join: PendingJoin, room: MembershipRoom, ctx: MembershipContext): void {
   room.state.change = join;
   const { config, self } = ctx.world;
-  const { bundle, tokenSeed, page } = join;
+  const { bundle, tokenSeed, received } = join;
   const url = required(join.urls[join.urlIndex], "a join is past its last URL");
   const claim = {
     genesis: bundle.genesis,
@@ -146,7 +147,7 @@ function requestPage(join: PendingJoin, room: MembershipRoom, ctx: MembershipCon
     addresses: config.addresses,
   };
   const pin = bundle.addresses.includes(url) ? bundle.pin : null;
-  const order = { type: "join-order", claim, tokenSeed, page } as const;
+  const order = { type: "join-order", claim, tokenSeed, page: received.length } as const;
   ctx.call({ url, pin, linkLocal: join.linkLocal }, order, joinTimeout, {
     type: "join-page",
     attempt: join.attempt,
@@ -219,16 +220,18 @@ function onRefused(
 }
 
 function asReturn(join: PendingJoin): PendingJoin {
-  return { ...join, bundle: { ...join.bundle, mint: join.bundle.genesis }, page: 0, announced: null, rows: [] };
+  return { ...join, bundle: { ...join.bundle, mint: join.bundle.genesis }, announced: null, received: [] };
 }
 
 function onPage(reply: Admitted, join: PendingJoin, room: MembershipRoom, ctx: MembershipContext): void {
   const { admit, page, pages, rows } = reply;
   const announced = join.announced ?? { admit, pages };
-  const fits = page === join.page && pages > page && pages <= membershipLimits.joinPages;
+  const fits = page === join.received.length && pages > page;
   if (!fits || announced.admit !== admit || announced.pages !== pages) return onUnproven(join, room, ctx);
-  const all = [...join.rows, ...rows];
-  if (page + 1 < pages) return requestPage({ ...join, page: page + 1, announced, rows: all }, room, ctx);
+  if (pages > joinPagesMax) return onUnverified(refusals.rosterTooLarge(pages * pageBytes), join, room, ctx);
+  const received = [...join.received, rows];
+  if (received.length < pages) return requestPage({ ...join, announced, received }, room, ctx);
+  const all = received.flat();
   const self = required(ctx.world.self, "a server in spanner mode has no key");
   const verified = verifyAdmission(all, admit, self, join.bundle, ctx.world);
   if (!verified.ok) return onUnverified(verified.refusal, join, room, ctx);
@@ -290,7 +293,7 @@ function onUnverified(refusal: Refusal, join: PendingJoin, room: MembershipRoom,
 function tryNextUrl(failure: JoinFailure, join: PendingJoin, room: MembershipRoom, ctx: MembershipContext): void {
   const worst = join.worst !== null && join.worst.weight >= failure.weight ? join.worst : failure;
   if (join.urlIndex + 1 < join.urls.length) {
-    return requestPage({ ...join, urlIndex: join.urlIndex + 1, page: 0, announced: null, rows: [], worst }, room, ctx);
+    return requestPage({ ...join, urlIndex: join.urlIndex + 1, announced: null, received: [], worst }, room, ctx);
   }
   const isUncertain = worst.weight < weights.unverified && room.state.uncertain.has(pairOf(join, ctx));
   const refusal = isUncertain

@@ -16,14 +16,14 @@ import type { Roster } from "../../roster/roster.ts";
 import type { Row, SignedRow } from "../../roster/row.ts";
 import { nameIn } from "../../roster/names.ts";
 import { isStandalone, type Member, type RosterView } from "../../roster/view.ts";
-import type { Phase } from "../../protocol/status.ts";
+import type { Phase, StatusReport } from "../../protocol/status.ts";
 import type { World } from "../context.ts";
 import { whyLost } from "./lost-database.ts";
 import type { MembershipChange } from "./state.ts";
 import { hasPeers } from "../../roster/pairs.ts";
 
 /** A phase and one sentence for people. */
-export interface OwnPhase {
+export interface OwnPhase extends Pick<StatusReport, "joinProgress"> {
   readonly phase: Phase;
   readonly why: string;
 }
@@ -149,9 +149,13 @@ export function phaseOf(standing: OwnPhase, change: MembershipChange): OwnPhase 
       return standing;
     case "founding":
       return { phase: "founding", why: "The founding statement is being written." };
-    case "asking":
+    case "asking": {
+      if (change.announced === null) return { phase: "joining", why: "Asking a member for admission." };
+      const joinProgress = { received: change.received.length, pages: change.announced.pages };
+      return { phase: "joining", why: "Receiving the member list.", joinProgress };
+    }
     case "taking":
-      return { phase: "joining", why: "Asking a member for admission." };
+      return { phase: "joining", why: "Storing the member list." };
     case "leaving":
       return { phase: "leaving", why: "The statement of leave is being written." };
     default:

@@ -2,6 +2,7 @@
  * The refusals of the membership room. Codes call an invite a token.
  * Codes are part of the interface; the sentences may be reworded.
  */
+import { joinBytesMax } from "../../roster/row.ts";
 import { makeNewInvite } from "../../kernel/errors/spanner-errors.ts";
 import { errorOf } from "../../kernel/errors/catalog.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
@@ -198,6 +199,14 @@ export function spannerFull(members: number): Refusal {
     code: "SPANNER_FULL",
     message: `The spanner has ${members} members, which is its limit.`,
     value: String(members),
+  };
+}
+
+export function rosterTooLarge(bytes: number): Refusal {
+  const [size, limit] = [bytes, joinBytesMax].map((one) => `${Math.ceil(one / 1_048_576)} MiB`);
+  return {
+    code: "ROSTER_TOO_LARGE",
+    message: `The member list has about ${size} of rows, and no bolt can join beyond ${limit}.`,
   };
 }
 

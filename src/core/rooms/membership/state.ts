@@ -37,7 +37,6 @@ export const membershipLimits = {
   sources: 4_096,
   openInvites: 1_024,
   joinUrls: 16,
-  joinPages: 256,
 } as const;
 
 /** The caller that waits for a removal or return: an operator here, or another bolt for its operator. */
@@ -170,10 +169,10 @@ export interface PendingJoin {
   readonly linkLocal: boolean;
   /** Index of the current URL. */
   readonly urlIndex: number;
-  readonly page: number;
   /** The ADMIT and the number of pages that the first page announced; null until that page has come. */
   readonly announced: { readonly admit: RowId; readonly pages: number } | null;
-  readonly rows: readonly SignedRow[];
+  /** The pages that have come from the current URL. */
+  readonly received: readonly (readonly SignedRow[])[];
   /** The most telling failure so far. */
   readonly worst: JoinFailure | null;
   /** What the invite has brought. It is taken if the return that follows fails, as it does at an earlier release. */

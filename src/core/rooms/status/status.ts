@@ -66,12 +66,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
   }
 
   /** The status report, which all other reports are derived from. */
-  status(
-    world: World,
-    phase: { readonly phase: Phase; readonly why: string },
-    gossip: GossipReports,
-    replicas: ReplicaAges,
-  ): StatusReport {
+  status(world: World, phase: OwnPhase, gossip: GossipReports, replicas: ReplicaAges): StatusReport {
     const view = world.roster.view();
     const isSpanner = world.config.mode === "spanner";
     const lostDatabase = whyLost(world);
@@ -86,6 +81,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
       mode: world.config.mode,
       phase: shown.phase,
       phaseWhy: shown.why,
+      ...(phase.joinProgress && { joinProgress: phase.joinProgress }),
       self: world.self,
       // A member keeps the name of its admission, and a successor that of its predecessor.
       name: ownName(world),

@@ -1,5 +1,6 @@
 /** `spanner bolt`: list, show, invite, join, remove, repoint. */
 import { resolve } from "node:path";
+import { setTimeout as wait } from "node:timers/promises";
 import type { Command } from "commander";
 import { ageText, shortId, skewText } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
@@ -216,6 +217,10 @@ export function withJoinOptions(command: Command): Command {
     .option("--again", "without an invite, for a member that has lost its database; on its own host", false);
 }
 
+/** The joiner verifies every row that the spanner has written, which can take minutes in an old one. */
+const joinTimeoutMs = 30 * 60_000;
+const progressEveryMs = 2_000;
+
 /** Reads the invite, and returns a function that sends the join. `words` is the command's name, for refusals. */
 export async function prepareJoin(
   session: Session,
@@ -226,9 +231,23 @@ export async function prepareJoin(
   const input = { from: from.map(memberUrl), allowAddress, dryRun };
   if (again && (options.code ?? options.codeFile) !== undefined)
     throw badUsage("--again takes no invite.", words, "repeat the command with either --again or the invite");
-  if (again) return () => joinAgain(session, input);
+  if (!session.hasTimeout) session.timeoutMs = joinTimeoutMs;
+  if (again) return () => withProgress(session, joinAgain(session, input));
   const code = await codeOf(session, options, words);
-  return () => session.ask("join", { code, ...input });
+  return () => withProgress(session, session.ask("join", { code, ...input }));
+}
+
+/** Reports the progress of a join that lasts. With JSON there is none, since a program may read stderr as a whole. */
+async function withProgress<Joined>(session: Session, join: Promise<Joined>): Promise<Joined> {
+  const ended = Promise.allSettled([join]).then(() => null);
+  const later = (): Promise<boolean> => wait(progressEveryMs, true, { ref: false });
+  while (session.isTable && (await Promise.race([ended, later()]))) {
+    // Only the answer to the join decides whether the command fails.
+    const progress = (await Promise.race([ended, askStatus(session).catch(() => null)]))?.joinProgress;
+    if (progress !== undefined)
+      session.note(`Received ${progress.received} of ${progress.pages} pages of the member list.`);
+  }
+  return join;
 }
 
 function addJoin(group: Command, host: CliHost): void {
