@@ -209,6 +209,11 @@ export class Reader {
     return this.fixed(this.#length(limitBytes));
   }
 
+  /** Like `blob`, but not a copy. */
+  blobView(limitBytes: number): Uint8Array {
+    return this.since(this.#skip(this.#length(limitBytes)));
+  }
+
   /** UTF-8 text of at most `limitBytes`. */
   text(limitBytes: number): string {
     const text = decodeUtf8Part(this.#bytes, this.#skip(this.#length(limitBytes)), this.#at);

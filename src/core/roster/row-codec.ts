@@ -31,6 +31,7 @@ export const successionDomain = "vigo.succeed.1";
 export const replacementDomain = "vigo.recovery.1";
 
 const rowVersion = 1;
+const idPrefix = inDomain(rowDomain, new Uint8Array(0));
 
 /** A signature inside a body. If it is invalid, the body is inert. With a null `signature` only the key is checked. */
 export interface InnerProof {
@@ -61,7 +62,7 @@ export function decodeRow(payload: Uint8Array): Row | Malformed {
 
 /** The id of the row with this payload. */
 export function rowIdOfPayload(payload: Uint8Array): RowId {
-  return sha256Hex(inDomain(rowDomain, payload)) as RowId;
+  return new Writer().fixed(idPrefix).fixed(payload).lend(sha256Hex) as RowId;
 }
 
 /** The rows a body names, besides `prev` and `seen`: they must be merged before it. */
@@ -203,10 +204,13 @@ function readRow(payload: Uint8Array): Row {
     wallMs: reader.varint(),
   };
   const code = reader.varint();
-  const body = reader.blob(rowLimits.rowBytes);
+  const body = reader.blobView(rowLimits.rowBytes);
   reader.end();
   checkHeader(head, code === kindCodes.genesis);
-  return { id: rowIdOfPayload(payload), body: decodeBody(code, body), ...head };
+  // A start decodes every row, and a spread here is slower.
+  const { genesis, origin, incarnation, seq, prev, seen, rank, wallMs } = head;
+  const id = rowIdOfPayload(payload);
+  return { id, body: decodeBody(code, body), genesis, origin, incarnation, seq, prev, seen, rank, wallMs };
 }
 
 /** GENESIS names no other row and has seq and rank 0; every other row names a genesis, a `prev` and a `seen`. */
