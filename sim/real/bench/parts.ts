@@ -169,6 +169,14 @@ export const parts: readonly Part[] = [
     load: async () => (await import("./publish.ts")).benchPublish,
   }),
   part({
+    name: "aged",
+    measures: "a start, a join, and a publish before and after a failover, on real servers with so many versions",
+    sizes: { versions: 10_000, canaries: 3, failover: 200, runs: 5 },
+    kind: "real",
+    onlyNamed: "it takes minutes",
+    load: async () => (await import("./aged.ts")).benchAged,
+  }),
+  part({
     name: "previews",
     measures: "the time and the longest slice in which a publish finds changed machines and waves",
     sizes: { envoys: 500_000 },

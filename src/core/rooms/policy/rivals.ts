@@ -49,7 +49,7 @@ function concurrentWith(live: PolicyVersion, { roster }: World): readonly Policy
   const { row: liveRow } = live;
   if (liveRow === null) return [];
   const rank = roster.get(liveRow)?.message.rank;
-  // With `policy.accept`, years of versions may follow the live one. Once one knows it, so does the rest of its log.
+  // With `policy.accept` or authors, years of versions may follow the live one. Once one knows it, so does the rest of its log.
   const aware = new Map<BoltId, RowId>();
   const knowsLive = (row: RowId, author: BoltId): boolean => {
     const earlier = aware.get(author);
