@@ -98,28 +98,24 @@ function cell<Row>(column: Column<Row>, row: Row, { format, headers, paint, nowM
   return tone === undefined ? shown : paint(tone, shown);
 }
 
-const noLines = {
-  top: "",
-  "top-mid": "",
-  "top-left": "",
-  "top-right": "",
-  bottom: "",
-  "bottom-mid": "",
-  "bottom-left": "",
-  "bottom-right": "",
-  left: "",
-  "left-mid": "",
-  mid: "",
-  "mid-mid": "",
-  right: "",
-  "right-mid": "",
-  middle: "  ",
-};
+/** The number of columns that a text takes on a terminal. cli-table3 knows colors and wide characters. */
+function widthOf(text: string): number {
+  if (/^[ -~]*$/u.test(text)) return text.length;
+  const table = new Table({ style: { "padding-left": 0, "padding-right": 0, head: [], border: [] } });
+  table.push([`|${text}`]);
+  // The bar keeps the cell from being empty, and the borders take two more columns.
+  return table.width - 3;
+}
 
+/** Pads the cells itself, because the layout of cli-table3 takes quadratic time in the number of rows. */
 function gridText(rows: readonly (readonly string[])[]): string {
-  const table = new Table({ chars: noLines, style: { "padding-left": 0, "padding-right": 0, head: [], border: [] } });
-  table.push(...rows.map((row) => [...row]));
-  const lines = table.toString().split("\n");
+  const measured = rows.map((row) => row.map((text) => ({ text, width: widthOf(text) })));
+  const widths: number[] = [];
+  for (const row of measured)
+    for (const [at, { width }] of row.entries()) widths[at] = Math.max(widths[at] ?? 1, width);
+  const lines = measured.map((row) =>
+    row.map(({ text, width }, at) => text + " ".repeat((widths[at] ?? width) - width)).join("  "),
+  );
   return `${lines.map((line) => line.trimEnd()).join("\n")}\n`;
 }
 
