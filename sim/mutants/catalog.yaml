@@ -546,8 +546,13 @@ promises:
   next-publish-forgets-withdrawal:
     bug: "Breaks: a publish that brings a withdrawn change back is refused for as long as the withdrawn version is among the last 20, whatever was published since."
     in: src/core/rooms/policy/rollbacks.ts
-    replace: after.push([...(after[target] ?? []), ...earlier.slice(target + 1).map((version) => ({ version, rollback }))]);
-    with: after.push(earlier.slice(target + 1).map((version) => ({ version, rollback })));
+    replace: rollback !== undefined; rollback = left.pop())
+    with: rollback !== undefined; rollback = undefined)
+  archive-forgets-files:
+    bug: "Breaks: a version within policy.keep can be rolled back to, with its source files."
+    in: src/core/rooms/policy/kept-files.ts
+    replace: for (const digest of archivedDigests(archive.index)) pinned.add(digest);
+    with: for (const { tree } of archive.index.policies) pinned.add(tree);
   restart-drops-waiting-push:
     bug: "Breaks: a push that has not reached its machine yet still waits for it after the bolt has restarted."
     in: src/core/rooms/envoys/records/served-envoy.ts

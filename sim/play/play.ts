@@ -346,6 +346,7 @@ function configOf(scenario: Scenario, name: string, signatures: SignatureScheme)
   const own = bolts.each[name];
   const terms = { nodes: own?.nodes ?? bolts.nodes, endsMs: toMs(own?.license_ends ?? bolts.license_ends) };
   const peers = peersOf(scenario, name);
+  const policyKeep = own?.keep ?? bolts.keep;
   return {
     ...(peers === null ? {} : { peers }),
     ...(bolts.tiny === undefined ? {} : { tiny: bolts.tiny }),
@@ -362,6 +363,7 @@ function configOf(scenario: Scenario, name: string, signatures: SignatureScheme)
     ...(bolts.forget_after !== undefined && { forgetAfterUs: bolts.forget_after }),
     fallbackAdmin: "local",
     policyAccept: own?.accept ?? null,
+    ...(policyKeep !== undefined && { policyKeep }),
     staleAfterUs: own?.stale_after ?? bolts.stale_after ?? null,
     multicast: own?.multicast ?? bolts.multicast,
   };

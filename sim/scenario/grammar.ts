@@ -14,6 +14,7 @@ import type { Folders } from "./publish.ts";
 import { stepSchema } from "./steps.ts";
 import { name, names, range, signedSpan, span, syncMode } from "./fields.ts";
 import { schemaWithBothSpellings } from "./spellings.ts";
+import { keepLimits } from "../../src/core/protocol/kept-versions.ts";
 
 const release = releaseField.optional().describe("The release that it begins with; the current build unless given.");
 
@@ -26,6 +27,7 @@ const settings = {
   tier2: span("200ms", "24h").describe("Interval of audits."),
   stale_after: span("500ms", "24h").describe("Age at which a bolt counts as stale."),
   checkin: span("200ms", "24h").describe("How often agents are told to check in."),
+  keep: z.int().min(keepLimits.usual).max(keepLimits.most).describe("As policy.keep in server.yaml."),
   multicast: z.boolean().describe("Whether it uses multicast at all."),
   spanner_id: z.string().min(1).max(64).describe("As in server.yaml."),
   license_mode: z.enum(["local", "aggregate"]).describe("Whether own envoys count against the license, or all."),
@@ -55,6 +57,7 @@ const own = z.strictObject({
   nodes: settings.nodes.optional(),
   license_ends: settings.license_ends.optional(),
   accept: z.array(z.string().max(63)).max(64).optional().describe("As policy.accept in server.yaml, by names."),
+  keep: settings.keep.optional(),
   standalone: z.boolean().default(false).describe("Starts as a standalone server; see grow."),
   peers: peers.optional().describe("As in server.yaml: standby, standby_of, sync and journal."),
   segment: name("The multicast segment it is in.").optional(),
@@ -74,6 +77,7 @@ const bolts = z.strictObject({
   stale_after: settings.stale_after.optional(),
   checkin: settings.checkin.prefault("5m"),
   forget_after: span("1s", "30d").optional().describe("How long a silent ephemeral machine is kept; 1h unless given."),
+  keep: settings.keep.optional(),
   multicast: settings.multicast.default(true),
   spanner_id: settings.spanner_id.default("example"),
   license_mode: settings.license_mode.default("local"),

@@ -248,7 +248,7 @@ export class SimDisk {
     if (this.release !== null && (operation.type === "find-program" || operation.type === "read-program"))
       return readArchive(this.release, operation);
     for (const digest of digestsReadBy(operation)) this.#verify(digest);
-    const isWrite = operation.type === "import" || operation.type === "write";
+    const isWrite = operation.type === "import" || operation.type === "write" || operation.type === "put";
     return isWrite && this.fault !== "none"
       ? { type: "failed", why: this.failWith(this.fault) }
       : this.files.perform(operation);
@@ -283,5 +283,5 @@ export class SimDisk {
 function digestsReadBy(operation: FileOperation): readonly string[] {
   if (operation.type === "import") return operation.files.map(({ digest }) => digest);
   if (operation.type === "read-source") return [operation.file.digest];
-  return operation.type === "read" ? [operation.digest] : [];
+  return operation.type === "read" || operation.type === "read-whole" ? [operation.digest] : [];
 }

@@ -47,7 +47,7 @@ export function serverYaml({ bolts }: Scenario, settings: ServerSettings, addres
     server: { grpc_listen: `${host}:${grpc}`, api_listen: `${host}:${api}`, hostname: host, data_dir: "data" },
     spanner,
     peers: peers === null ? undefined : peersYaml(peers),
-    policy: { accept: own?.accept ?? "all" },
+    policy: { accept: own?.accept ?? "all", keep: own?.keep ?? bolts.keep },
     license: { mode: own?.license_mode ?? bolts.license_mode },
     checkin: { interval: durationText(bolts.checkin) },
     log: { format: "json" },

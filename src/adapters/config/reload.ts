@@ -18,6 +18,7 @@ const bootOnly: readonly (readonly [keyof ServerConfig, string])[] = [
   ["multicast", "spanner.transport"],
   ["fallbackAdmin", "spanner.fallback_admin"],
   ["acceptPolicyOf", "policy.accept"],
+  ["policyKeep", "policy.keep"],
   ["licenseMode", "license.mode"],
   ["databaseDriver", "database.driver"],
   ["retentionUs", "database.retention"],

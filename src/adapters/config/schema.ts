@@ -22,6 +22,7 @@ import { peersSection } from "./peers.ts";
 import { usualForgetAfter } from "../../core/protocol/ephemeral.ts";
 import { secondUs } from "../../core/kernel/time.ts";
 import { signInSection } from "./sign-in.ts";
+import { keepLimits } from "../../core/protocol/kept-versions.ts";
 
 const interval = (max: string): ReturnType<typeof duration> => duration({ min: "200ms", max });
 
@@ -123,6 +124,13 @@ export const serverFile = z.strictObject({
         .union([z.literal("all"), z.array(z.string().min(1).max(64)).max(1_024)])
         .default("all")
         .describe("Bolts (name or key) whose published policy this one applies."),
+      keep: z
+        .number()
+        .int()
+        .min(keepLimits.usual)
+        .max(keepLimits.most)
+        .default(keepLimits.usual)
+        .describe("How many versions this bolt keeps on disk for rollbacks and diffs, with their files and secrets."),
       remote_publish: z
         .boolean()
         .default(false)

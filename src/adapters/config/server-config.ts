@@ -59,6 +59,7 @@ export interface ServerConfig {
   };
   readonly fallbackAdmin: "local" | "fanout";
   readonly acceptPolicyOf: "all" | readonly string[];
+  readonly policyKeep: number;
   readonly remotePublish: boolean;
   readonly signIn: SignInSettings;
   readonly licenseMode: "local" | "aggregate";
@@ -238,6 +239,7 @@ function resolve(file: ServerFile, path: string | null, hostname: string, machin
     },
     fallbackAdmin: spanner.fallback_admin,
     acceptPolicyOf: file.policy.accept,
+    policyKeep: file.policy.keep,
     remotePublish: file.policy.remote_publish,
     signIn: file.sign_in,
     licenseMode: file.license.mode,

@@ -39,6 +39,12 @@ export class StoredFiles {
         const bytes = this.held.get(digest) ?? this.stacks.get(path);
         return bytes !== undefined && sha256Hex(bytes) === digest ? { type: "done", bytes } : missing;
       }
+      case "put":
+        return this.#put(operation, operation.bytes) ? done : missing;
+      case "read-whole": {
+        const bytes = this.held.get(operation.digest);
+        return bytes === undefined ? missing : { type: "done", bytes };
+      }
       case "find-program":
       case "read-program":
         return missing;
@@ -58,7 +64,7 @@ export class StoredFiles {
     return { type: "missing", path: wrong.path };
   }
 
-  #put({ digest }: FileSource, bytes: Uint8Array | undefined): boolean {
+  #put({ digest }: Pick<FileSource, "digest">, bytes: Uint8Array | undefined): boolean {
     if (bytes === undefined || sha256Hex(bytes) !== digest) return false;
     this.held.set(digest, bytes);
     return true;

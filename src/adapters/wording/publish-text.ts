@@ -1,7 +1,7 @@
 /** The changes of a version and what became of it, in the words of the terminal and the pages. */
 import type { PolicyChange } from "../../core/policy/difference.ts";
 import type { ListedVersion, Published, Setback } from "../../core/protocol/policy.ts";
-import { shortId } from "./amount-text.ts";
+import { countText, shortId } from "./amount-text.ts";
 import { publisherText } from "./explanation-text.ts";
 
 export function changeName({ what, name, isDefault }: Pick<PolicyChange, "what" | "name" | "isDefault">): string {
@@ -32,9 +32,13 @@ export function versionText({ version, comment, commit }: Omit<Listed, "authorNa
 /** A line for each version that a publish withdraws, or takes past its waves. */
 export function otherVersionLines(published: {
   readonly withdraws?: readonly Listed[];
+  readonly withdrawsOlder?: number;
   readonly ridesAlong?: readonly Listed[];
 }): (readonly [label: string, text: string])[] {
   const lines = (label: string, versions: readonly Listed[] = []) =>
     versions.map((one) => [label, `${versionText(one)}, by ${publisherText(one)}`] as const);
-  return [...lines("withdraws", published.withdraws), ...lines("rides along", published.ridesAlong)];
+  const { withdrawsOlder } = published;
+  const older =
+    withdrawsOlder === undefined ? [] : [["withdraws", countText(withdrawsOlder, "older version")] as const];
+  return [...older, ...lines("withdraws", published.withdraws), ...lines("rides along", published.ridesAlong)];
 }

@@ -34,6 +34,9 @@ export type FileOperation =
   | { readonly type: "read"; readonly digest: string; readonly from: number }
   /** Reads a whole file, which must be small, from the store or from where an import would take it. */
   | { readonly type: "read-source"; readonly file: FileSource }
+  /** These two store and read an archived policy, as a whole. */
+  | { readonly type: "put"; readonly digest: string; readonly bytes: Uint8Array }
+  | { readonly type: "read-whole"; readonly digest: string }
   /** These two read the agent programs that were installed with the server, which are not in the store. */
   | { readonly type: "find-program"; readonly kind: string }
   | { readonly type: "read-program"; readonly digest: string; readonly from: number }

@@ -267,7 +267,8 @@ export type PolicyRequest =
   | ({ readonly type: "config-publish"; readonly policy: Uint8Array } & PublishOptions)
   /** `version`: a number, or the beginning of a POLICY row. It pushes unless `push` is false. */
   | ({ readonly type: "config-rollback"; readonly version: string; readonly push?: boolean } & PublishOptions)
-  | { readonly type: "config-history" }
+  /** `cursor` is `next` of the page before. */
+  | { readonly type: "config-history"; readonly cursor?: string }
   /** Version null: the one that is served. */
   | { readonly type: "config-export"; readonly version: string | null }
   /** Reports that a pull has filled a folder. `wantsLive` means that the operator named no version. */
@@ -335,6 +336,8 @@ export type PolicyAnswer =
       readonly ridesAlong?: readonly ListedVersion[];
       /** The versions that a rollback or an abort withdraws. */
       readonly withdraws?: readonly ListedVersion[];
+      /** The number of older ones that it withdraws too, and that are not listed. */
+      readonly withdrawsOlder?: number;
       /** The git commit that a new version records. */
       readonly commit?: string;
       /** The freezes and holds that keep it from machines; left out without any. */
@@ -348,6 +351,8 @@ export type PolicyAnswer =
       readonly type: "policy-history";
       readonly versions: readonly VersionReport[];
       readonly older: number;
+      /** The cursor of the page with the earlier ones, if there are any. */
+      readonly next?: string;
       /** Publishing the live policy again would make a new version. */
       readonly isDisputed?: true;
     }

@@ -79,6 +79,8 @@ export interface BoltConfig {
   readonly multicast: boolean;
   /** Names or keys of the bolts whose policies apply here, beside this bolt's own; null: all. */
   readonly policyAccept: readonly string[] | null;
+  /** The number of versions that are kept for rollbacks and diffs. `keepOf` has the default. */
+  readonly policyKeep?: number;
   readonly tlsPin: string;
   readonly caCertificate: Uint8Array;
   readonly softwareVersion: string;
@@ -422,6 +424,7 @@ export const noteTexts = {
   "policy-refused": "policy-refused",
   "policy-replaced": "policy-replaced",
   "policy-restated": "policy-restated",
+  "policy-not-archived": "policy-not-archived",
   "rollout-wave": "rollout-wave",
   "rollout-halted": "rollout-halted",
   "rollout-resumed": "rollout-resumed",

@@ -31,6 +31,7 @@ export function boltConfigOf(ctx: ServerContext, ports: Ports): BoltConfig {
     retentionUs: config.retentionUs,
     forgetAfterUs: config.forgetAfterUs,
     policyAccept: config.acceptPolicyOf === "all" ? null : config.acceptPolicyOf,
+    policyKeep: config.policyKeep,
     tier2Us: config.tier2Us,
     staleAfterUs: config.staleAfterUs,
     fallbackAdmin: config.fallbackAdmin,

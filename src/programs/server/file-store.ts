@@ -1,14 +1,14 @@
 /**
  * Keeps the files that policies deliver to machines (the `source` of a file resource), each as `db/files/DIGEST`. They
  * are imported from stacks/ or from an author's upload at a publish, or arrive in parts from another bolt. Large files
- * are streamed, so that they neither block the server's loop nor lie in memory as a whole.
+ * are streamed, so that they neither block the server's loop nor lie in memory as a whole. Archived policies lie here too.
  *
  * A new file is written under a hidden name. Only if its digest matches is it synced and renamed; then the folder is
  * synced.
  */
 import { createHash } from "node:crypto";
 import { createReadStream, existsSync, readdirSync, rmSync } from "node:fs";
-import { open, rename, rm, stat, writeFile } from "node:fs/promises";
+import { open, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { readWithDigest } from "../../adapters/compiler/pull.ts";
 import { hasRoomFor, makeFolder, secretFileMode, secretFolderMode } from "../../adapters/os/files.ts";
@@ -98,6 +98,10 @@ export class FileStore implements FilePort {
         return this.#read(operation);
       case "read-source":
         return this.#inTurn(() => Promise.resolve(this.#readSource(operation.file)));
+      case "put":
+        return this.#inTurn(() => this.#put(operation));
+      case "read-whole":
+        return this.#inTurn(() => this.#readWhole(operation.digest));
       case "find-program":
       case "read-program":
         return this.agents.list().then((files) => performOnPrograms(files, operation));
@@ -168,13 +172,30 @@ export class FileStore implements FilePort {
     }
   }
 
-  #makeRoom({ size }: FileSource): boolean {
+  async #put({ digest, bytes }: Extract<FileOperation, { type: "put" }>): Promise<FileOutcome> {
+    try {
+      if (!this.#makeRoom({ size: bytes.length })) return full;
+      await writeFile(this.#path(importing), bytes, { mode: secretFileMode });
+      if (!(await this.#seal(importing, { digest }))) return missing;
+      await syncPath(this.#folder);
+      return done;
+    } finally {
+      await this.#remove([importing]);
+    }
+  }
+
+  async #readWhole(digest: string): Promise<FileOutcome> {
+    if (!(await this.#verify(digest, 0))) return missing;
+    return { type: "done", bytes: new Uint8Array(await readFile(this.#path(digest))) };
+  }
+
+  #makeRoom({ size }: Pick<FileSource, "size">): boolean {
     makeFolder(this.#folder, secretFolderMode);
     return hasRoomFor(this.#folder, size + spareBytes);
   }
 
   /** Gives the hidden file `name` its final name. False if its digest is wrong. */
-  async #seal(name: string, { digest }: FileSource): Promise<boolean> {
+  async #seal(name: string, { digest }: Pick<FileSource, "digest">): Promise<boolean> {
     if ((await digestAt(this.#path(name))) !== digest) return false;
     await syncPath(this.#path(name));
     await rename(this.#path(name), this.#path(digest));

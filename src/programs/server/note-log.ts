@@ -60,6 +60,8 @@ export class NoteLog {
     else if (what === "enrollment-refused") log.warn("an enrollment was refused", fields);
     else if (what === "copy-stopped") log.warn("the copying of a database has stopped", fields);
     else if (what === "file-unavailable") log.warn("a file of the policy cannot be fetched", fields);
+    else if (what === "policy-not-archived")
+      log.warn("an old version cannot be moved to db/files; it stays in the database", fields);
     else if (what === "file-damaged") log.warn("a stored file is lost or damaged; it is fetched anew", fields);
     else if (what === "message-damaged")
       log.warn("a message has arrived damaged; test the memory at both ends", fields);

@@ -43,6 +43,14 @@ type Version = Versions["versions"][number];
 export function Policy(): JSX.Element {
   const serving = useLive(() => ask("config-status", {}), "", statusEveryMs);
   const history = useLive(() => ask("config-history", {}), "");
+  // The parameter `older` has the cursor of the page of the history that is listed instead of the newest.
+  const cursor = printable(view.value.get("older"));
+  const older = useLive(
+    async () => (cursor === null ? null : ask("config-history", { cursor })),
+    cursor ?? "",
+    statusEveryMs,
+  );
+  const page = cursor === null ? history : older;
   const staged = useLive(() => ask("rollout-status", {}), "");
   const rollout = staged.value.value?.rollout ?? null;
   const current = serving.value.value;
@@ -57,7 +65,8 @@ export function Policy(): JSX.Element {
   }, [newest]);
   const chosen = printable(view.value.get("version")) ?? chosenIn(versions ?? []);
   const envoy = chosenMachine();
-  const shown = versions?.find((one) => nameOf(one, versions) === chosen);
+  const listed = [...(older.value.value?.versions ?? []), ...(versions ?? [])];
+  const shown = listed.find((one) => nameOf(one, listed) === chosen);
   return (
     <>
       <Head
@@ -88,7 +97,7 @@ export function Policy(): JSX.Element {
             {envoy !== null && <EnvoyPolicy hostname={envoy} />}
             {chosen !== null && <VersionChanges version={chosen} envoy={envoy} />}
             <span id="history" />
-            <History history={history} chosen={chosen} />
+            <History history={page} all={listed} chosen={chosen} />
           </div>
           <ByBolt serving={serving} />
         </div>
@@ -293,8 +302,12 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
   );
 }
 
-function History(props: { history: Live<Versions>; chosen: string | null }): JSX.Element {
-  const { history, chosen } = props;
+function History(props: {
+  history: Live<Versions | null>;
+  all: readonly Version[];
+  chosen: string | null;
+}): JSX.Element {
+  const { history, all, chosen } = props;
   const current = history.value.value;
   return (
     <Part title="History" note={current !== null && current.older > 0 && `${current.older} older versions not listed`}>
@@ -306,10 +319,20 @@ function History(props: { history: Live<Versions>; chosen: string | null }): JSX
           <Headings of={{ Version: "", Published: "mid", By: "mid", Message: "" }} />
           <tbody>
             {current.versions.toReversed().map((version) => (
-              <HistoryRow key={version.row ?? version.version} of={version} all={current.versions} chosen={chosen} />
+              <HistoryRow key={version.row ?? version.version} of={version} all={all} chosen={chosen} />
             ))}
           </tbody>
         </table>
+      )}
+      {current?.next !== undefined && (
+        <p>
+          <a href={linkOf("/policy", view.value, "older", current.next)}>Older versions</a>
+        </p>
+      )}
+      {view.value.has("older") && (
+        <p>
+          <a href={linkOf("/policy", view.value, "older", null)}>Newest versions</a>
+        </p>
       )}
       {current?.versions.some(({ by }) => by === null) === true && <p class="muted">{unknownPublisherText}</p>}
     </Part>

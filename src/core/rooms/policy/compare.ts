@@ -34,6 +34,8 @@ import { refuse } from "./publish.ts";
 import * as refusals from "./refusals.ts";
 import type { Comparison, Found, PolicyContext, PolicyRoom } from "./state.ts";
 import { findVersion, versionReports } from "./versions.ts";
+import { keepOf } from "../../protocol/kept-versions.ts";
+import { wasNeverServed } from "./archive.ts";
 
 /** The most bytes of source files that one answer shows. */
 const filesBytesMax = 1_048_576;
@@ -52,15 +54,18 @@ export function compare(
   const served = acceptedOf(ctx.world, history).filter(
     ({ tree }) => !room.unservable.has(tree) && (room.authors.versions.get(tree)?.missing ?? 0) === 0,
   );
-  const before = served.findLast((one) => earlier.has(one)) ?? null;
+  const before = served.findLast((one) => earlier.has(one) && !wasNeverServed(room, one.tree)) ?? null;
   // A spanner keeps all its rows, but a standalone server drops old versions: its first one may have had a predecessor.
   const isCut = version.row === null && earlier.size === 0 && version.version > 1;
-  if (isCut) return refuse(call, refusals.versionGone(version.version - 1), ctx);
+  if (isCut) return refuse(call, refusals.versionGone(version.version - 1, keepOf(ctx.world.config)), ctx);
   load({ call, version, before, machine: request.machine, policies: [], unread: null, read: [] }, version, ctx);
 }
 
 function load(comparison: Comparison, { tree: digest }: PolicyVersion, ctx: PolicyContext): void {
-  ctx.load({ type: "policy", digest, from: 0, limit: policyLimits.bytes }, { type: "compare", comparison });
+  ctx.load(
+    { type: "policy", digest, from: 0, limit: policyLimits.bytes },
+    { type: "compare", tree: digest, comparison },
+  );
 }
 
 export function onComparedLoaded(
@@ -71,7 +76,8 @@ export function onComparedLoaded(
 ): void {
   const { call, version, before, policies } = waiting;
   const isFirst = policies.length === 0;
-  if (bytes === null) return refuse(call, refusals.versionGone((isFirst ? version : (before ?? version)).version), ctx);
+  const loaded = isFirst ? version : (before ?? version);
+  if (bytes === null) return refuse(call, refusals.versionGone(loaded.version, keepOf(ctx.world.config)), ctx);
   const comparison = { ...waiting, policies: [...policies, bytes] };
   if (isFirst && before !== null) load(comparison, before, ctx);
   else answerOrRead(room, comparison, ctx);

@@ -60,7 +60,7 @@ export function onVersionLoaded(
 ): void {
   room.dryRuns.loads--;
   const refuse = (refusal: Refusal): void => ctx.respond(call, { type: "refused", refusal });
-  if (bytes === null) return refuse(refusals.versionGone(version));
+  if (bytes === null) return refuse(refusals.versionNotForAgents(version));
   const policy = room.cache.read(tree, bytes);
   if (policy instanceof Malformed) return refuse(refusals.versionUnreadable(version, policy.message));
   give(call, hostname, new LivePolicy(policy, version, ""), ctx);

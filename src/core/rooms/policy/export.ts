@@ -9,6 +9,7 @@ import * as refusals from "./refusals.ts";
 import { baseOf, baseWrite } from "./stacks-base.ts";
 import type { PolicyContext, PolicyRoom } from "./state.ts";
 import { countingVersions, findVersion } from "./versions.ts";
+import { keepOf } from "../../protocol/kept-versions.ts";
 
 /** Answers with the bytes of the version that `text` names, or of the live one when it is null. */
 export function exportVersion(room: PolicyRoom, call: CallId, text: string | null, ctx: PolicyContext): void {
@@ -28,7 +29,7 @@ export function exportVersion(room: PolicyRoom, call: CallId, text: string | nul
     return ctx.respond(call, { type: "policy-export", version: base.version, bytes: base.bytes(), unseen: null });
   if (!found.ok) return refuse(call, found.refusal, ctx);
   const query = { type: "policy", digest: found.value.tree, from: 0, limit: policyLimits.bytes } as const;
-  ctx.load(query, { type: "export", call, version: found.value });
+  ctx.load(query, { type: "export", call, tree: query.digest, version: found.value });
 }
 
 export function onExportLoaded(
@@ -36,7 +37,7 @@ export function onExportLoaded(
   { call, version: { version } }: { readonly call: CallId; readonly version: PolicyVersion },
   ctx: PolicyContext,
 ): void {
-  if (bytes === null) refuse(call, refusals.versionGone(version), ctx);
+  if (bytes === null) refuse(call, refusals.versionGone(version, keepOf(ctx.world.config)), ctx);
   else ctx.respond(call, { type: "policy-export", version, bytes, unseen: null });
 }
 

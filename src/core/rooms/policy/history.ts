@@ -5,9 +5,10 @@
 import type { Version } from "../../fleet-model/rollout.ts";
 import { accepts } from "../accepted-bolts.ts";
 import type { World } from "../context.ts";
+import { keepLimits } from "../../protocol/kept-versions.ts";
 
-/** Number of policies whose bytes are kept for a rollback. */
-export const keptPolicies = 20;
+/** The number of versions whose bytes a bolt fetches and has in its database, whatever `policy.keep` says. */
+export const keptPolicies: number = keepLimits.usual;
 
 /** A published policy. */
 export type PolicyVersion = Version;

@@ -1,6 +1,7 @@
 /**
  * Decides which of the files that policies name a bolt keeps: those of its newest versions, as far back as they fit the
- * limit together, and those of the versions that it serves or is publishing. All others are deleted.
+ * limit together, and those of the versions that it serves or is publishing. The files of archived versions stay
+ * too, but are not fetched. All others are deleted.
  */
 import { Malformed } from "../../kernel/bytes.ts";
 import { mayBeEnvelope } from "../../policy/envelope.ts";
@@ -12,6 +13,7 @@ import { savedIndex } from "./file-index.ts";
 import { keptPolicies, treesToHold, type PolicyVersion } from "./history.ts";
 import { PolicyCache } from "./policy-cache.ts";
 import type { FilesState, PolicyContext, PolicyRoom } from "./state.ts";
+import { archivedDigests } from "./archive-index.ts";
 
 /** The state at a start; `held`: the digests in the file store. */
 export function initialFiles(
@@ -91,7 +93,7 @@ export function keepFiles(room: PolicyRoom, accepted: readonly PolicyVersion[], 
   // The newest policy may name any of the files, so none is deleted while it is on its way, or this build cannot read it.
   // A primary may already have confirmed the publish because its standby had them (SB-39).
   const isAwaited = newest !== undefined && !room.held.has(newest);
-  if (!isAwaited && files.named.get(trees[0] ?? "") !== null) removeUnwanted(files, publishing, ctx);
+  if (!isAwaited && files.named.get(trees[0] ?? "") !== null) removeUnwanted(room, publishing, ctx);
 }
 
 /** Every wanted file that is not here is asked for once more, those of the newest version first. */
@@ -101,8 +103,10 @@ export function beginRound(files: FilesState): void {
   files.retryAt = null;
 }
 
-function removeUnwanted(files: FilesState, publishing: readonly string[], ctx: PolicyContext): void {
+function removeUnwanted({ files, archive }: PolicyRoom, publishing: readonly string[], ctx: PolicyContext): void {
   const pinned = digestsOf(publishing.map((tree) => files.named.get(tree) ?? []));
+  for (const digest of archivedDigests(archive.index)) pinned.add(digest);
+  if (archive.moving !== null) pinned.add(archive.moving);
   const digests = [...files.held].filter((digest) => !files.wanted.has(digest) && !pinned.has(digest));
   for (const digest of digests) files.held.delete(digest);
   if (digests.length > 0) ctx.file({ type: "remove", digests }, { type: "file", step: "removed" });
@@ -110,20 +114,21 @@ function removeUnwanted(files: FilesState, publishing: readonly string[], ctx: P
 
 /** The versions that could no longer be rolled back to, because the `added` files would take the room of theirs. */
 export function displacedBy(
-  { files }: PolicyRoom,
+  { files, archive }: PolicyRoom,
   accepted: readonly PolicyVersion[],
   added: readonly FileSource[],
 ): readonly number[] {
   const versions = accepted.slice(1 - keptPolicies);
   const lists = [added, ...treesToHold(versions).map((tree) => files.named.get(tree) ?? [])];
   const kept = digestsOf(lists.slice(0, fittingCount(lists)));
+  for (const digest of archivedDigests(archive.index)) kept.add(digest);
   const loses = (tree: string): boolean => (files.named.get(tree) ?? []).some(({ digest }) => !kept.has(digest));
   return versions
     .filter(({ tree }) => missingFiles(files, tree).length === 0 && loses(tree))
     .map(({ version }) => version);
 }
 
-function digestsOf(lists: readonly (readonly FileSource[])[]): ReadonlySet<string> {
+function digestsOf(lists: readonly (readonly FileSource[])[]): Set<string> {
   return new Set(lists.flat().map(({ digest }) => digest));
 }
 

@@ -64,6 +64,7 @@ import * as refusals from "./refusals.ts";
 import {
   publishingLimits,
   type FileContinuation,
+  type KeptRead,
   type PolicyRoom,
   type PolicyState,
   type PolicyContext,
@@ -79,7 +80,7 @@ import type { VersionReport } from "../../protocol/policy.ts";
 import type { StatusReport } from "../../protocol/status.ts";
 import { restateIfDue } from "./restating.ts";
 import { wantedTrees } from "./rivals.ts";
-import { historyAnswer, withVersionTrouble } from "./versions.ts";
+import { answerHistory, historyAnswer, withVersionTrouble } from "./versions.ts";
 import { limitOf } from "../../protocol/tiny-limits.ts";
 import { followAuthors, initialAuthors, mayServe, resetAuthors, answerAuthors } from "./authors.ts";
 import { exportVersion, notePull, onExportLoaded } from "./export.ts";
@@ -89,6 +90,7 @@ import { recentVersions, serveLive, versionsBeforeFounding, withdrawnNumbers } f
 import { splitComment } from "../../protocol/version-comment.ts";
 import { followFreezes, frozenVersion, onFrozenLoaded, savedFrozen } from "./frozen.ts";
 import type { FrozenLack } from "../../protocol/pauses.ts";
+import { archived, archiveUnused, onArchived, onLoadedForArchive, savedArchive } from "./archive.ts";
 
 type Outcomes = OutcomeHandlers<PolicyContinuations>;
 
@@ -111,6 +113,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       unavailable: new Set(state.unavailable),
       missing: new Set(state.missing),
       files: clonePlain(state.files),
+      archive: { ...state.archive },
       frozen: clonePlain(state.frozen),
       authors: clonePlain(state.authors),
     };
@@ -147,6 +150,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       ...initialAuthors({ policies, settings }),
       base: savedBase({ policies, settings }),
       files: initialFiles({ policies, settings }, files),
+      archive: savedArchive(settings),
     };
   }
 
@@ -177,7 +181,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         "authors-reset": (request, call) => resetAuthors(room, call, request, ctx),
         "config-rollback": (request, call) => rollBack(room, call, request, ctx),
         "rollout-abort": (request, call) => abortRollout(room, call, request, ctx),
-        "config-history": (_, call) => ctx.respond(call, historyAnswer(room, ctx.world)),
+        "config-history": ({ cursor }, call) => answerHistory(room, call, cursor, ctx),
         "config-diff": (request, call) => compare(room, call, request, ctx),
         "config-crates": ({ hostnames }, call) => answerCrates(room, call, hostnames, ctx),
         "config-explain": ({ machine }, call) => answerExplanation(room, call, machine, ctx),
@@ -215,6 +219,11 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       const { bytes } = policyPage(page);
       if (!readsFirst(room, tree, bytes, next, ctx)) this.#onRead(bytes, next, ctx);
     };
+    const readKept = (next: KeptRead, page: LoadPage): void => {
+      const { bytes } = policyPage(page);
+      if (bytes !== null || archived(room, next.tree) === undefined) this.#onKeptRead(bytes, next, ctx);
+      else ctx.file({ type: "read-whole", digest: next.tree }, { type: "file", step: "from-archive", next });
+    };
     return {
       loaded: {
         "copied-policy": ({ number }, page) => {
@@ -228,10 +237,11 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
           const { bytes, length } = policyPage(page);
           ctx.respond(call, { type: "policy-page", bytes, length });
         },
-        rollback: (request, page) => onRollbackLoaded(room, page, request, ctx),
+        rollback: readKept,
         withdrawn: ({ call }, page) => onChecking(room, call, page, ctx),
-        export: (asked, page) => onExportLoaded(policyPage(page).bytes, asked, ctx),
-        compare: ({ comparison }, page) => onComparedLoaded(room, policyPage(page).bytes, comparison, ctx),
+        export: readKept,
+        compare: readKept,
+        archive: ({ tree }, page) => onLoadedForArchive(room, tree, policyPage(page).bytes, ctx),
         "dry-run-version": (next, page) => read(next.of.tree, page, next),
       },
       stored: {
@@ -315,6 +325,22 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     } else storeFetched(this.#room, next.tree, required(bytes, "a fetched policy has no bytes"), ctx);
   }
 
+  #onKeptRead(bytes: Uint8Array | null, next: KeptRead, ctx: PolicyContext): void {
+    if (next.type === "rollback") onRollbackLoaded(this.#room, bytes, next, ctx);
+    else if (next.type === "export") onExportLoaded(bytes, next, ctx);
+    else onComparedLoaded(this.#room, bytes, next.comparison, ctx);
+  }
+
+  /** A policy that the disk has lost or damaged leaves the archive. */
+  #onArchiveRead(outcome: FileOutcome, next: KeptRead, ctx: PolicyContext): void {
+    const { call } = next.type === "compare" ? next.comparison : next;
+    if (outcome.type === "failed") return refuse(call, refusals.archiveUnreadable(outcome.why), ctx);
+    if (outcome.type === "done") return this.#onKeptRead(outcome.bytes ?? null, next, ctx);
+    this.#room.files.held.delete(next.tree);
+    this.#onKeptRead(null, next, ctx);
+    this.#update(ctx);
+  }
+
   /** Called with rows from other bolts, before their write is requested. */
   beforeRows(rows: readonly SignedRow[], ctx: PolicyContext): void {
     noteForgotten(this.#room, rows, ctx);
@@ -361,6 +387,11 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     const { files } = this.#room;
     if (continuation.step === "compared") return onChecking(this.#room, continuation.call, outcome, ctx);
     if (continuation.step === "diffed") return onComparedFile(this.#room, outcome, continuation.comparison, ctx);
+    if (continuation.step === "from-archive") return this.#onArchiveRead(outcome, continuation.next, ctx);
+    if (continuation.step === "archived") {
+      onArchived(this.#room, continuation.tree, outcome, ctx);
+      return this.#update(ctx);
+    }
     if (continuation.step === "imported") onImported(this.#room, continuation.call, outcome, ctx);
     if (continuation.step === "written") onPartWritten(files, outcome, ctx);
     if (continuation.step === "read") onPartRead(files, outcome, continuation, ctx);
@@ -510,7 +541,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     serveLive(room, new LivePolicy(policy, version.version, version.tree, version.row, bytes), ctx);
   }
 
-  /** Deletes the bytes of policies that are too old for a rollback; none while the history is empty. */
+  /** Archives or deletes the policies that are too old for the database; none while the history is empty. */
   #deleteUnused(accepted: readonly PolicyVersion[], best: PolicyVersion | undefined, ctx: PolicyContext): void {
     const room = this.#room;
     if (accepted.length === 0 || ctx.world.storeFailed !== null) return;
@@ -522,7 +553,8 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     ]);
     for (const { tree } of room.publishing.values()) kept.add(tree);
     for (const { tree } of versionsBeforeFounding(room, ctx.world)) kept.add(tree);
-    const dropped = [...room.held.keys()].filter((tree) => !kept.has(tree));
+    const unused = [...room.held.keys()].filter((tree) => !kept.has(tree));
+    const dropped = archiveUnused(room, unused, accepted, ctx);
     if (dropped.length === 0) return;
     for (const tree of dropped) {
       room.held.delete(tree);

@@ -23,7 +23,7 @@ import { policyLevel } from "../../policy/codec.ts";
 import { mayLeave } from "../../policy/leaving.ts";
 import { policyDigest, type PolicyImage } from "../../policy/live.ts";
 import { policyLimits, type Policy } from "../../policy/policy.ts";
-import type { LoadPage, SavedState, Write } from "../../protocol/durable.ts";
+import type { SavedState, Write } from "../../protocol/durable.ts";
 import { authorNeeded, type PolicyRequest, type Published } from "../../protocol/policy.ts";
 import { draftPreface, saysNothing } from "../../roster/preface.ts";
 import type { CallId, World } from "../context.ts";
@@ -34,7 +34,7 @@ import { hasLargeFleet, isLargeWithServed } from "./large.ts";
 import { bytesToPublish, prepareLarge } from "./preparing.ts";
 import { momentOf, reportOf } from "./report.ts";
 import { orderDryRun } from "./dry-run-jobs.ts";
-import { acceptedOf, historyOf, nextVersion, keptPolicies, rollbackTarget, type PolicyVersion } from "./history.ts";
+import { acceptedOf, historyOf, nextVersion, rollbackTarget, type PolicyVersion } from "./history.ts";
 import { validPolicy } from "./policy-cache.ts";
 import * as refusals from "./refusals.ts";
 import { askReaders, leftBehind } from "./left-behind.ts";
@@ -66,6 +66,9 @@ import { noRollout, type RolloutRequest } from "../../protocol/rollouts.ts";
 import type { Stage } from "../../roster/rollout-rows.ts";
 import type { Rollback } from "../../roster/row.ts";
 import { splitComment } from "../../protocol/version-comment.ts";
+import { keepOf } from "../../protocol/kept-versions.ts";
+import { archived } from "./archive.ts";
+import { completeTrees } from "./archive-index.ts";
 
 /** Begins the publish of the bytes that an operator has given, or that a rollback has loaded. */
 export function beginPublish(room: PolicyRoom, call: CallId, request: PublishRequest, ctx: PolicyContext): void {
@@ -335,12 +338,13 @@ function rolloutFields(
   const waves = staging === null ? {} : { rollout: staging.preview };
   if (rollback !== undefined) {
     const target = rollbackTarget(historyOf(world, room.standaloneHistory), rollback.to, tree);
-    return { ...waves, withdraws: versionsSince(room, target ?? { version: rollback.to, tree }, world) };
+    const { versions, older } = versionsSince(room, target ?? { version: rollback.to, tree }, world);
+    return { ...waves, withdraws: versions, ...(older > 0 && { withdrawsOlder: older }) };
   }
   const staged = world.rollout?.staged;
   // A rollout's base is the version that machines keep until their wave. It has none of the candidate's changes.
   if (staging !== null || staged === undefined || staged.base?.tree === tree) return waves;
-  return { overtakes: staged.candidate.version, ridesAlong: versionsSince(room, staged.base, world) };
+  return { overtakes: staged.candidate.version, ridesAlong: versionsSince(room, staged.base, world).versions };
 }
 
 function rollbackField(rollback: Rollback | undefined): { readonly rollback?: Rollback } {
@@ -382,7 +386,7 @@ function publishStandalone(
   const { wallMs } = ctx.world;
   const how = { ...rollbackField(rollback), ...(staging && { stage: staging.stage }) };
   const version = { row: null, author: null, version: number, tree, comment, wallMs, ...how };
-  const history = [...room.standaloneHistory, version].slice(-keptPolicies);
+  const history = [...room.standaloneHistory, version].slice(-keepOf(ctx.world.config));
   const writes = [{ type: "policy", digest: tree, bytes }, historyWrite(history), ...firstBaseWrites(room)] as const;
   ctx.store(writes, [], { type: "standalone", forCall: call, call, version });
 }
@@ -479,24 +483,28 @@ function loadForRollback(
   request: Extract<PolicyRequest, { type: "config-rollback" }>,
   ctx: PolicyContext,
 ): void {
-  if (!room.held.has(version.tree)) return refuse(call, refusals.versionGone(version.version), ctx);
+  const isArchived = archived(room, version.tree) !== undefined;
+  if (!room.held.has(version.tree) && !isArchived)
+    return refuse(call, refusals.versionGone(version.version, keepOf(ctx.world.config)), ctx);
+  if (isArchived && !completeTrees(room.archive.index, room.files.held).has(version.tree))
+    return refuse(call, refusals.versionLacksFile(version.version, null), ctx);
   const [lacking] = missingFiles(room.files, version.tree);
   if (lacking !== undefined) return refuse(call, refusals.versionLacksFile(version.version, lacking.path), ctx);
   const comment = request.comment === "" ? `back to version ${version.version}` : request.comment;
   const query = { type: "policy", digest: version.tree, from: 0, limit: policyLimits.bytes } as const;
   const { type: _type, version: _version, push = true, ...options } = request;
   const rollback = { to: version.version, push };
-  ctx.load(query, { type: "rollback", call, version, options: { ...options, comment, rollback } });
+  ctx.load(query, { type: "rollback", call, tree: version.tree, version, options: { ...options, comment, rollback } });
 }
 
 export function onRollbackLoaded(
   room: PolicyRoom,
-  page: LoadPage,
+  bytes: Uint8Array | null,
   request: Extract<PolicyContinuation, { type: "rollback" }>,
   ctx: PolicyContext,
 ): void {
-  const bytes = page.type === "policy" ? page.bytes : null;
-  if (bytes === null) return refuse(request.call, refusals.versionGone(request.version.version), ctx);
+  if (bytes === null)
+    return refuse(request.call, refusals.versionGone(request.version.version, keepOf(ctx.world.config)), ctx);
   beginPublish(room, request.call, { ...request.options, bytes }, ctx);
 }
 

@@ -2,6 +2,7 @@
 import { versionOfLevel } from "../../kernel/software-version.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import type { Phase } from "../../protocol/status.ts";
+import { keepLimits } from "../../protocol/kept-versions.ts";
 
 export function notAMember(phase: Phase): Refusal {
   return {
@@ -71,16 +72,44 @@ export function versionOvertaken(expected: number, live: number): Refusal {
   };
 }
 
-export function versionGone(version: number): Refusal {
+/** `keep` is the number of versions that this bolt keeps. */
+export function versionGone(version: number, keep: number): Refusal {
   return {
     code: "VERSION_GONE",
     message:
       `This bolt does not have version ${version}. ` +
-      "It is older than the last 20, is still being fetched, or was lost with its publisher.",
+      `It is older than the last ${keep} (policy.keep), ` +
+      (keep > keepLimits.usual ? "was missed or deleted here earlier, " : "") +
+      "is still being fetched, or was lost with its publisher.",
     value: String(version),
     next: "vigocli config history",
   };
 }
+
+export function versionNotForAgents(version: number): Refusal {
+  return {
+    code: "VERSION_GONE",
+    message:
+      `This bolt cannot give version ${version} to agents. ` +
+      `It is older than the last ${keepLimits.usual}, is still being fetched, or was lost with its publisher.`,
+    value: String(version),
+    next: "vigocli config history",
+  };
+}
+
+export function archiveUnreadable(why: string): Refusal {
+  return {
+    code: "STORAGE_FAILED",
+    message: `An old version could not be read from disk (${why}).`,
+    next: "check db/files in the server's data_dir with `ls -l`, or try another bolt with --server",
+  };
+}
+
+export const historyChanged: Refusal = {
+  code: "CURSOR_INVALID",
+  message: "This cursor is not of this history, or versions of another bolt have been added before it since.",
+  next: "ask again without a cursor",
+};
 
 export function versionUnreadable(version: number, why: string): Refusal {
   return {
@@ -114,11 +143,12 @@ export function sourcesNotStored(why: string): Refusal {
   };
 }
 
-export function versionLacksFile(version: number, path: string): Refusal {
+/** The archive does not know the `path` of a file. */
+export function versionLacksFile(version: number, path: string | null): Refusal {
   return {
     code: "VERSION_GONE",
-    message: `This bolt lacks a file of version ${version}: it was deleted to make room, or is still to be fetched.`,
-    value: path,
+    message: `This bolt lacks a file of version ${version}: it was deleted to make room, or ${path === null ? "was lost" : "is still to be fetched"}.`,
+    value: path ?? String(version),
     next: "try another bolt with --server, or put the old files into stacks/ and run vigocli config publish",
   };
 }

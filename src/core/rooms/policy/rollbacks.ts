@@ -18,19 +18,21 @@ export function targetOf({ rollback, comment }: PolicyVersion): number | undefin
 
 /** The versions that are withdrawn once all of these have been published, the oldest first. */
 export function withdrawalsIn(versions: readonly PolicyVersion[]): Withdrawal[] {
-  // `after[i]` has the withdrawals in force once version i is published. A rollback takes over those of its target, and
-  // adds all versions in between. An ordinary version is treated like a rollback to the version just before it.
-  const after: (readonly Withdrawal[])[] = [];
-  for (const [at, rollback] of versions.entries()) {
+  // This walks back from the newest version. A rollback withdraws all versions after its target, where the walk goes on.
+  // An ordinary version is treated like a rollback to the version just before it.
+  const withdrawals: Withdrawal[] = [];
+  const left = [...versions];
+  const firstAt = new Map(versions.map(({ version, tree }, at) => [`${version} ${tree}`, at] as const).reverse());
+  for (let rollback = left.pop(); rollback !== undefined; rollback = left.pop()) {
+    const { tree } = rollback;
     const to = targetOf(rollback) ?? Infinity;
-    const earlier = versions.slice(0, at);
     // During a network partition two versions may have got the same number, so the one with the same bytes is
     // preferred.
-    const same = earlier.findLastIndex(({ version, tree }) => version === to && tree === rollback.tree);
-    const target = same >= 0 ? same : earlier.findLastIndex(({ version }) => version <= to);
-    after.push([...(after[target] ?? []), ...earlier.slice(target + 1).map((version) => ({ version, rollback }))]);
+    const hasSame = (firstAt.get(`${to} ${tree}`) ?? Infinity) < left.length;
+    const target = left.findLastIndex((one) => (hasSame ? one.version === to && one.tree === tree : one.version <= to));
+    for (const version of left.splice(target + 1).reverse()) withdrawals.push({ version, rollback });
   }
-  return (after.at(-1) ?? []).filter(({ version, rollback }) => version.tree !== rollback.tree);
+  return withdrawals.reverse().filter(({ version, rollback }) => version.tree !== rollback.tree);
 }
 
 /** The history from before this bolt founded its spanner; empty once it has served another policy than the first. */
@@ -55,11 +57,11 @@ export function servedVersions(
   return whole.slice(0, whole.findLastIndex((one) => mayBeServed(room, accepted, one)) + 1);
 }
 
-/** The newest served versions, as far back as their bytes are kept. */
-export function recentVersions(room: PolicyRoom, world: World): readonly PolicyVersion[] {
+/** The newest served versions, by default as far back as their bytes are in the database. */
+export function recentVersions(room: PolicyRoom, world: World, count: number = keptPolicies): readonly PolicyVersion[] {
   const served = servedVersions(room, world);
   const earlier = versionsBeforeFounding(room, world);
-  return (earlier.length > 1 ? [...earlier, ...served.slice(1)] : served).slice(-keptPolicies);
+  return (earlier.length > 1 ? [...earlier, ...served.slice(1)] : served).slice(-count);
 }
 
 /** The numbers of the withdrawn versions. Each reply with a catalog needs them, so only the newest are searched. */

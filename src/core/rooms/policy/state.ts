@@ -1,6 +1,7 @@
 /**
  * The state of the policy room, its continuations and its limits. Throughout the room, `tree` is the digest of a
- * policy's bytes, and a policy or a file is "held" when it is on this bolt's disk.
+ * policy's bytes, and a policy or a file is "held" when it is on this bolt's disk. A policy that is only in the archive
+ * (archive.ts) is not held.
  */
 import type { Staged, Version } from "../../fleet-model/rollout.ts";
 import type { FleetRow } from "../../fleet-model/fleet-row.ts";
@@ -28,6 +29,7 @@ import type { Outcome } from "../../kernel/refusal.ts";
 import type { Canaries } from "../../policy/canaries.ts";
 import type { ChangedText } from "../../policy/changed-texts.ts";
 import type { AfterHalt, RolloutPreview } from "../../protocol/rollouts.ts";
+import type { ArchiveIndex } from "./archive-index.ts";
 import type { PolicyCache } from "./policy-cache.ts";
 import type { FileSource } from "../../policy/resource.ts";
 import type { AuthorsStanding, VersionStanding } from "../../authors/standing.ts";
@@ -48,7 +50,7 @@ export interface PolicyFetch {
 
 export type RolloutFields = Pick<
   Published,
-  "rollout" | "overtakes" | "ridesAlong" | "withdraws" | "setbacks" | "commit"
+  "rollout" | "overtakes" | "ridesAlong" | "withdraws" | "withdrawsOlder" | "setbacks" | "commit"
 >;
 
 /** A policy that is being written to disk, with all that the answer to its publish needs. */
@@ -228,10 +230,33 @@ export interface FilesState {
   reads: number;
 }
 
+/** The policies that are kept only for rollbacks and diffs (archive.ts). */
+export interface ArchiveState {
+  index: ArchiveIndex;
+  /** The digest of the policy that is on its way from the database to the file store. */
+  moving: string | null;
+  /** The digest of the policy that was served when the last such move failed; null if it worked. */
+  failedWith: string | null;
+}
+
+/** An operator's read of a policy, which goes on in the archive if the database lacks it. */
+export type KeptRead = { readonly tree: string } & (
+  | { readonly type: "export"; readonly call: CallId; readonly version: PolicyVersion }
+  | { readonly type: "compare"; readonly comparison: Comparison }
+  | {
+      readonly type: "rollback";
+      readonly call: CallId;
+      readonly version: Pick<PolicyVersion, "version">;
+      readonly options: PublishOptions;
+    }
+);
+
 export type FileContinuation = { readonly type: "file" } & (
   | { readonly step: "written" | "removed" }
   | { readonly step: "imported" | "compared"; readonly call: CallId }
   | { readonly step: "diffed"; readonly comparison: Comparison }
+  | { readonly step: "archived"; readonly tree: string }
+  | { readonly step: "from-archive"; readonly next: KeptRead }
   | ({ readonly step: "read" } & FileRead)
 );
 
@@ -355,25 +380,20 @@ export interface PolicyState {
   readonly authors: AuthorsState;
   readonly base: StacksBase | null;
   readonly files: FilesState;
+  readonly archive: ArchiveState;
 }
 
 /** The continuations of this room, by operation. */
 export interface PolicyContinuations {
   readonly load:
     | { readonly type: "copied-policy"; readonly number: number }
-    | { readonly type: "export"; readonly call: CallId; readonly version: PolicyVersion }
+    | KeptRead
+    | { readonly type: "archive"; readonly tree: string }
     | { readonly type: "serve"; readonly version: PolicyVersion }
     | { readonly type: "base"; readonly tree: string }
     | { readonly type: "frozen"; readonly tree: string }
     | { readonly type: "page"; readonly call: CallId }
     | { readonly type: "withdrawn"; readonly call: CallId }
-    | {
-        readonly type: "rollback";
-        readonly call: CallId;
-        readonly version: Pick<PolicyVersion, "version">;
-        readonly options: PublishOptions;
-      }
-    | { readonly type: "compare"; readonly comparison: Comparison }
     | {
         readonly type: "dry-run-version";
         readonly call: CallId;
@@ -463,6 +483,7 @@ export interface PolicyRoom {
   readonly authors: AuthorsState;
   base: StacksBase | null;
   readonly files: FilesState;
+  readonly archive: ArchiveState;
 }
 
 export const publishingLimits = {

@@ -7,27 +7,34 @@ import type { ListedVersion, VersionReport, Setback, SignatureReport } from "../
 import type { NamedVersion, StatusReport } from "../../protocol/status.ts";
 import { nameOf } from "../../roster/names.ts";
 import { isStandalone } from "../../roster/view.ts";
-import type { World } from "../context.ts";
+import type { CallId, World } from "../context.ts";
 import { isUnsettledTakeover } from "../stamps.ts";
 import { isDone, keyOf, ordersOf } from "../rollout-acts.ts";
 import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
 import * as refusals from "./refusals.ts";
-import type { PolicyRoom } from "./state.ts";
+import type { PolicyContext, PolicyRoom } from "./state.ts";
 import { missingFiles } from "./kept-files.ts";
 import { mayBeServed, signatureReport } from "./authors.ts";
 import { rivalsOf } from "./rivals.ts";
 import { recentVersions, servedVersions, withdrawalsIn } from "./rollbacks.ts";
 import { splitComment } from "../../protocol/version-comment.ts";
+import { keepLimits, keepOf } from "../../protocol/kept-versions.ts";
+import { archived, wasNeverServed } from "./archive.ts";
+import { completeTrees } from "./archive-index.ts";
 
-/** Maximum number of versions in an answer. */
-const historyMax = 200;
+/** The most versions in the first page of the history, which many commands read, and in each further one. */
+const historyPages = { first: 200, further: 1_000 } as const;
 /** The number of machines that a status names as being ahead. */
 const aheadNamed = 3;
 
 /** The accepted versions, without those that are known to be invalid or barred by authors. The last one is live. */
 export function countingVersions(room: PolicyRoom, world: World): readonly PolicyVersion[] {
   const accepted = acceptedOf(world, historyOf(world, room.standaloneHistory));
-  return accepted.filter((one) => !room.unservable.has(one.tree) && mayBeServed(room, accepted, one));
+  return accepted.filter((one) => counts(room, accepted, one));
+}
+
+function counts(room: PolicyRoom, accepted: readonly PolicyVersion[], one: PolicyVersion): boolean {
+  return !room.unservable.has(one.tree) && mayBeServed(room, accepted, one);
 }
 
 /** Finds a version by its number or the beginning of its row. */
@@ -51,14 +58,36 @@ function isBeginning(text: string, row: PolicyVersion["row"]): boolean {
   return text.length >= 6 && row !== null && row.startsWith(text);
 }
 
-/** Answers with the newest known versions, the oldest of them first. */
-export function historyAnswer(room: PolicyRoom, world: World): Extract<AdminAnswer, { type: "policy-history" }> {
+/**
+ * Answers with a page of the history. A cursor names the oldest version of the page before, and its position. A publish
+ * changes neither. If versions of another bolt have moved it, the pages would not fit together, so it is refused.
+ */
+export function answerHistory(room: PolicyRoom, call: CallId, cursor: string | undefined, ctx: PolicyContext): void {
+  const end = cursor === undefined ? undefined : Number(cursor.split("-")[0]);
+  if (end !== undefined && cursor !== cursorAt(historyOf(ctx.world, room.standaloneHistory), end))
+    return ctx.refuse(call, refusals.historyChanged);
+  ctx.respond(call, historyAnswer(room, ctx.world, end));
+}
+
+function cursorAt(history: readonly PolicyVersion[], at: number): string | undefined {
+  const version = history[at];
+  return version === undefined || at === 0 ? undefined : `${at}-${keyOf(version)}`;
+}
+
+/** The newest known versions, or those before the position `end`; the oldest of them first. */
+export function historyAnswer(
+  room: PolicyRoom,
+  world: World,
+  end?: number,
+): Extract<AdminAnswer, { type: "policy-history" }> {
   const history = historyOf(world, room.standaloneHistory);
-  const versions = versionReports(room, world, history.slice(-historyMax));
+  const older = Math.max(0, end === undefined ? history.length - historyPages.first : end - historyPages.further);
+  const next = cursorAt(history, older);
   return {
     type: "policy-history",
-    versions,
-    older: Math.max(0, history.length - historyMax),
+    versions: versionReports(room, world, history.slice(older, end)),
+    older,
+    ...(next !== undefined && { next }),
     ...(isDisputed(room, world) && { isDisputed: true }),
   };
 }
@@ -77,22 +106,29 @@ export function isDisputed(room: PolicyRoom, world: World): boolean {
 /** These versions of the history, with what this bolt knows of each. */
 export function versionReports(room: PolicyRoom, world: World, versions: readonly PolicyVersion[]): VersionReport[] {
   const history = historyOf(world, room.standaloneHistory);
-  const live = countingVersions(room, world).at(-1);
-  const later = new Set(history.slice(live === undefined ? 0 : history.indexOf(live) + 1).map(keyOf));
+  const accepted = acceptedOf(world, history);
+  const live = accepted.findLast((one) => counts(room, accepted, one));
+  const later = new Set(history.slice(live === undefined ? 0 : history.lastIndexOf(live) + 1).map(keyOf));
   const rivals = new Set(rivalsOf(room, world).map(keyOf));
   const liveKey = live && keyOf(live);
   const setbacksOf = setbackFinder(room, world);
+  const complete = completeTrees(room.archive.index, room.files.held);
   return versions.map((version) => {
     const key = keyOf(version);
+    // The live version is never served from the archive, so it counts as stored only once it has been fetched.
+    const entry = key === liveKey ? undefined : archived(room, version.tree);
     return extended(listed(version, world), {
       ...(version.rollback && { rollback: version.rollback }),
       ...(isDone(version, world) ? {} : { isUnfinished: true as const }),
       ...setbacksOf(version),
       isLive: key === liveKey,
       ...(rivals.has(key) ? { isRival: true } : {}),
-      isHeld: room.held.has(version.tree) && missingFiles(room.files, version.tree).length === 0,
+      isHeld: entry
+        ? complete.has(version.tree)
+        : room.held.has(version.tree) && missingFiles(room.files, version.tree).length === 0,
       ...(key === liveKey ? { ...lackOf(room, version), ...baseLackField(world.baseLack()) } : {}),
-      refusedFor: room.unservable.get(version.tree) ?? null,
+      refusedFor: room.unservable.get(version.tree) ?? entry?.refusedFor ?? null,
+      ...(entry?.signatures && { signatures: entry.signatures }),
       ...signaturesOf(room, version, later.has(key)),
     });
   });
@@ -103,7 +139,8 @@ export function setbackFinder(
   room: PolicyRoom,
   world: World,
 ): (version: PolicyVersion) => Pick<VersionReport, "setbacks"> {
-  const withdrawn = new Set(withdrawalsIn(recentVersions(room, world)).map(({ version }) => keyOf(version)));
+  const kept = recentVersions(room, world, keepOf(world.config)).filter(({ tree }) => !wasNeverServed(room, tree));
+  const withdrawn = new Set(withdrawalsIn(kept).map(({ version }) => keyOf(version)));
   return (version) => {
     const setbacks: Setback[] = [];
     if (version.stage !== undefined && ordersOf(version, world).halts.length > 0) setbacks.push("halted");
@@ -117,18 +154,26 @@ function listed({ row, author, version, tree, comment, wallMs }: PolicyVersion, 
   return { row, author, version, tree, ...splitComment(comment), wallMs, authorName };
 }
 
-/** The versions after `base` that differ from it and are not withdrawn, the oldest first. */
+/**
+ * The versions after `base` that differ from it and are not withdrawn, the oldest first. No more are listed than any
+ * bolt can keep; `older` counts the others.
+ */
 export function versionsSince(
   room: PolicyRoom,
   base: Pick<PolicyVersion, "version" | "tree"> | null,
   world: World,
-): ListedVersion[] {
-  const served = servedVersions(room, world).slice(-historyMax);
-  const withdrawn = new Set(withdrawalsIn(served).map(({ version }) => version));
-  return served
-    .slice(served.findLastIndex(({ version, tree }) => version === base?.version && tree === base.tree) + 1)
-    .filter((one) => one.tree !== base?.tree && !withdrawn.has(one))
-    .map((one) => listed(one, world));
+): { readonly versions: ListedVersion[]; readonly older: number } {
+  const served = servedVersions(room, world);
+  const at = served.findLastIndex(({ version, tree }) => version === base?.version && tree === base.tree);
+  // A rollback among these may name an earlier version that shares its number with one of them.
+  const withdrawn = new Set(
+    withdrawalsIn(served.slice(Math.max(0, at - keepLimits.most))).map(({ version }) => version),
+  );
+  const since = served
+    .slice(at + 1)
+    .filter((one) => one.tree !== base?.tree && !withdrawn.has(one) && !wasNeverServed(room, one.tree));
+  const older = Math.max(0, since.length - keepLimits.most);
+  return { versions: since.slice(older).map((one) => listed(one, world)), older };
 }
 
 /** Adds to a status the rivals of the live version and the machines that are ahead of this bolt, if there are any. */

@@ -16,9 +16,10 @@ import type { Scene } from "./rollout.ts";
 import type { RolloutsContext, Watch } from "./state.ts";
 import { isJustBegun, presentWave } from "./status.ts";
 import { isRestoreHalt, restoreHaltReason } from "../../protocol/restore.ts";
+import { keepOf } from "../../protocol/kept-versions.ts";
 
 /** A standalone server keeps the outcomes of as many versions as its history has, and so many machines of each halted one. */
-const kept = { versions: 20, machines: 32 } as const;
+const keptMachines = 32;
 /** The bytes of a machine in a halt, beside its hostname. */
 const machineBytes = 34;
 
@@ -28,7 +29,7 @@ export function writeAct({ room, rollout, world }: Scene, act: Act, call: CallId
   const { state } = room;
   const all = state.writtenActs.length > 0 ? state.writtenActs : state.standaloneActs;
   const own = all.filter((one) => one.of === of);
-  const earlier = [...new Set(all.map((one) => one.of))].filter((key) => key !== of).slice(-kept.versions);
+  const earlier = [...new Set(all.map((one) => one.of))].filter((key) => key !== of).slice(-keepOf(world.config));
   const added: RecordedAct = {
     id: madeUpId(`${of} ${own.length}`),
     of,
@@ -47,7 +48,7 @@ function outcomeIn(all: readonly RecordedAct[], version: RowId, world: World): r
   const { halts } = ordersIn(acts, world);
   const [first] = halts;
   if (first === undefined) return acts.filter(({ act }) => act.type === "finish").slice(0, 1);
-  const machines = halts.flatMap(({ act }) => act.machines).slice(0, kept.machines);
+  const machines = halts.flatMap(({ act }) => act.machines).slice(0, keptMachines);
   return [{ ...first, act: { ...first.act, machines, detail: "" } }];
 }
 

@@ -13,6 +13,8 @@ const pausesMs = { first: 2_000, longest: 300_000 } as const;
 /** An answer waits so long for the names. The history is in memory, and must not wait for a disk that hangs. */
 const namesWaitMs = 5_000;
 const pagesMax = 20;
+/** An order is journaled with its version. This allows for a clock that was set in between. */
+const journaledWithinMs = 86_400_000;
 const rememberedMax = 10_000;
 
 /** Caches the names, because pages ask for the history every second and each search reads a whole journal. */
@@ -49,7 +51,7 @@ export class Publishers {
     await inTurns([...new Set(versions.map(({ author }) => author))], (bolt) => this.#search(bolt, of(bolt)));
   }
 
-  /** Reads the orders of one bolt from the newest on, until it has those of these versions. */
+  /** Reads the orders of one bolt backwards from the newest of these versions, until it has those of all. */
   async #search(bolt: string | null, versions: readonly Version[]): Promise<void> {
     const filter = {
       bolt,
@@ -58,10 +60,12 @@ export class Publishers {
       result: "done",
       actor: null,
       sinceMs: null,
-      beforeMs: null,
+      beforeMs: Math.floor(Math.max(...versions.map(({ wallMs }) => wallMs))) + journaledWithinMs,
     } as const;
-    const entries: EntryReport[] = [];
-    const orderOf = (version: Version): EntryReport | undefined => entries.find((one) => isOrderOf(version, one));
+    // The detail of an order ends with the digest of its policy.
+    const byTree = new Map(versions.map(({ tree }): [string, EntryReport[]] => [tree, []]));
+    const orderOf = (version: Version): EntryReport | undefined =>
+      byTree.get(version.tree)?.find((one) => isOrderOf(version, one));
     let cursor: string | null = null;
     for (let pages = 0; pages < pagesMax; pages++) {
       const page = await this.#ask("journal", {
@@ -72,7 +76,7 @@ export class Publishers {
         cursor,
       });
       if (page.type !== "journal-entries") break;
-      entries.push(...page.entries);
+      for (const entry of page.entries) byTree.get(entry.detail.split(" ").at(-1) ?? "")?.push(entry);
       cursor = page.next;
       if (cursor === null || versions.every((one) => orderOf(one) !== undefined)) break;
     }
@@ -92,8 +96,7 @@ function idOf({ row, version, wallMs }: Version): string {
  * A publish of the live policy again names its row too, but has no detail. A standalone server writes no row, and when
  * it founds a spanner or gets a standby, its last version becomes the first row without another order.
  */
-function isOrderOf({ row, tree, wallMs }: Version, entry: EntryReport): boolean {
-  if (!entry.detail.endsWith(tree)) return false;
+function isOrderOf({ row, wallMs }: Version, entry: EntryReport): boolean {
   return entry.row === null
     ? entry.wallMs <= wallMs && (row !== null || entry.wallMs === Math.floor(wallMs))
     : entry.row === row;

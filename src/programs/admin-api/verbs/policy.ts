@@ -20,7 +20,7 @@ import { findMachine } from "../questions/named-machine.ts";
 import type { RequestTools, Warned } from "../server-parts.ts";
 import { answer, serverVerb, verb } from "../verb.ts";
 import { bytesOfHex, hexOfBytes } from "../words.ts";
-import { askedBolt, dryRun, noInput } from "./fields.ts";
+import { askedBolt, cursor, dryRun, noInput } from "./fields.ts";
 import { pausesBriefSchema } from "../../../adapters/status/pause-json.ts";
 import { commitPattern, joinComment } from "../../../core/protocol/version-comment.ts";
 import { keptPolicies } from "../../../core/rooms/policy/history.ts";
@@ -275,6 +275,7 @@ export const publishedSchema = answer("published", {
     .describe("A version whose rollout is unfinished, and whose changes this one gives to all machines at once."),
   ridesAlong: z.array(listedSchema).exactOptional().describe("Beside `overtakes`: all unfinished versions."),
   withdraws: z.array(listedSchema).exactOptional().describe("The versions that a rollback or an abort withdraws."),
+  withdrawsOlder: z.number().exactOptional().describe("How many older ones it withdraws too, which are not listed."),
   commit: commitSchema,
   pauses: pausesBriefSchema.exactOptional().describe("The freezes and holds whose machines do not get it yet."),
   planFit: z
@@ -476,17 +477,18 @@ export const policyVerbs = {
   "config-history": verb({
     route: "GET /config/history",
     role: "viewer",
-    about: "The versions that were published.",
-    input: noInput,
+    about: "The versions that were published, in pages from the newest to the oldest.",
+    input: z.strictObject({ cursor }),
     output: answer("policy-history", {
       versions: z.array(versionSchema),
       older: z.number(),
+      next: z.string().exactOptional().describe("The cursor of the page with the older versions, if there are any."),
       isDisputed: z
         .literal(true)
         .exactOptional()
         .describe("Another version may displace the live one. Publishing the live policy again settles that."),
     }),
-    request: () => ({ type: "config-history" }),
+    request: (input) => ({ type: "config-history", ...(input.cursor !== null && { cursor: input.cursor }) }),
   }),
   "config-diff": verb({
     route: "GET /config/history/{version}",

@@ -27,6 +27,7 @@ import { noneLiveText, refusedAbove } from "../../../adapters/status/trouble-tex
 import { rivalLines, versionTroubleLines, versionWord } from "../../../adapters/status/version-lines.ts";
 import { addFreezeCommands } from "../pauses/pause-commands.ts";
 import { commitHistory, type Version } from "../git/commit-history.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
 
 export interface Outputs {
   readonly "config status": Answer<"config-status"> & {
@@ -36,7 +37,7 @@ export interface Outputs {
     /** Only while one is running or halted. */
     readonly rollout?: RolloutJson;
   } & AppliedJson;
-  readonly "config history": Answer<"config-history">;
+  readonly "config history": Omit<Answer<"config-history">, "next">;
   readonly "config diff": Answer<"config-diff">;
 }
 
@@ -50,9 +51,12 @@ export function addPolicyCommands(group: Command, host: CliHost): void {
     .description("The version of the policy that each bolt serves, and on how many machines it is applied.");
   withExample(status, "vigocli config status --watch");
   attachList(status, host, (session) => showStatus(session));
-  const history = group.command("history").description("The versions that were published; which is live, and by whom.");
-  withExample(history, "vigocli config history -o wide");
-  attachList(history, host, (session) => showHistory(session));
+  const history = group
+    .command("history")
+    .description("The versions that were published; which is live, and by whom.")
+    .option("--all", "every version, and not only the newest 200", false);
+  withExample(history, "vigocli config history -o wide", "vigocli config history --all -o json");
+  attachList<{ all: boolean }>(history, host, (session, { all }) => showHistory(session, all));
   const diff = group
     .command("diff")
     .description("What a version changed against the version before it, by name and in lines.")
@@ -125,8 +129,29 @@ async function rolloutUnderWay(session: Session): Promise<RolloutJson | undefine
 const signedBy: Column<Version> = { name: "SIGNED BY", of: ({ signatures }) => signatures?.by.join(", ") || "-" };
 const fromCommit: Column<Version> = { name: "COMMIT", of: ({ commit }) => shortId(commit ?? null) };
 
-async function showHistory(session: Session): Promise<void> {
-  const { versions, older } = await session.ask("config-history", {});
+/** Reads all pages. It begins again if versions of another bolt arrive meanwhile and change the order of older ones. */
+async function wholeHistory(session: Session, retries = 3): Promise<Outputs["config history"]> {
+  let page = await session.ask("config-history", {});
+  const pages = [page.versions];
+  try {
+    while (page.next !== undefined) {
+      page = await session.ask("config-history", { cursor: page.next });
+      pages.push(page.versions);
+    }
+  } catch (caught) {
+    if (refusalIn(caught).code !== "CURSOR_INVALID" || retries === 0) throw caught;
+    return wholeHistory(session, retries - 1);
+  }
+  if (page.older === 0) return { versions: pages.reverse().flat(), older: 0 };
+  throw new Refused({
+    code: "BOLT_TOO_OLD",
+    message: `This server is too old to list more than the newest ${countText(page.versions.length, "version")}.`,
+    next: "upgrade the server, ask another bolt with --server, or leave out --all",
+  });
+}
+
+async function showHistory(session: Session, all: boolean): Promise<void> {
+  const { versions, older } = await (all ? wholeHistory(session) : session.ask("config-history", {}));
   const columns: readonly Column<Version>[] = [
     { name: "VERSION", of: ({ version }) => String(version), sortKey: ({ version }) => version },
     ageColumn("PUBLISHED", ({ wallMs }) => wallMs),
@@ -149,7 +174,8 @@ async function showHistory(session: Session): Promise<void> {
     ...(session.options.headers && versions.some(({ commit }) => commit !== undefined) ? [fromCommit] : []),
     { name: "MESSAGE", of: ({ comment }) => comment },
   ];
-  const cut: readonly HeadingLine[] = older === 0 ? [] : [["older", `${countText(older, "version")} not shown`]];
+  const cut: readonly HeadingLine[] =
+    older === 0 ? [] : [["older", `${countText(older, "version")} not shown; --all shows every version`]];
   const heading = [...cut, ...rivalLines(versions)];
   session.show({
     rows: versions,

@@ -351,6 +351,7 @@ export function showPublished(
       ...(published.overtakes === undefined ? {} : { overtakes: published.overtakes }),
       ...(published.commit === undefined ? {} : { commit: published.commit }),
       ...(published.withdraws === undefined ? {} : { withdraws: published.withdraws }),
+      ...(published.withdrawsOlder === undefined ? {} : { withdrawsOlder: published.withdrawsOlder }),
       ...(published.ridesAlong === undefined ? {} : { ridesAlong: published.ridesAlong }),
       ...(published.pauses === undefined ? {} : { pauses: published.pauses }),
       ...(published.warnings === undefined ? {} : { warnings: published.warnings }),

@@ -49,6 +49,11 @@ test("disk and memory answer alike, and only whole files outlast a restart", asy
     readFar,
     { type: "read-source", file: far.source },
     { type: "remove", digests: [one.source.digest] },
+    ...[far, one].flatMap(({ bytes }): FileOperation[] => [
+      { type: "put", digest: one.source.digest, bytes },
+      { type: "read-whole", digest: one.source.digest },
+    ]),
+    { type: "remove", digests: [one.source.digest] },
     readOne,
     write(0),
   ];

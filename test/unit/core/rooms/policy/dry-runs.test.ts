@@ -50,7 +50,8 @@ const version = (text: string | null): DryRunQuestion => ({
 });
 
 test("DY-5 an envoy gets the live version or a kept one, a stranger none, and nothing is noted of it", () => {
-  const { harness, west, ask } = spanner();
+  // The further versions of `policy.keep` are not for agents.
+  const { harness, west, ask } = spanner({ policyKeep: 30 });
   expect(ask(version(null))).toMatchObject({ version: 0, catalog: null });
   for (let number = 1; number <= 21; number++) west.execute(publishing(`${number}`));
   harness.run(1_000);
