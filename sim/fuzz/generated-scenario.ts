@@ -177,12 +177,25 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
     servers: actors.servers.length,
     members: world.members,
     shaping,
-    settings: [...settings, ...plans.flatMap((plan) => [plan.bolts ?? [], plan.boltsFor?.(groups) ?? []].flat())],
+    settings: [
+      ...settings,
+      ...plans.flatMap((plan) => [plan.bolts ?? [], plan.boltsFor?.(groups) ?? []].flat()),
+      ...drawKeep(groups, context),
+    ],
     runSettings: [...runSettings, ...plans.flatMap((plan) => plan.run ?? [])],
     faultsMs: [beginMs, faultsEndMs],
     activates,
     eventGroups: groups,
   };
+}
+
+/** Where many versions are published, most bolts keep more than usual. This is drawn last, so it shifts no other draw. */
+function drawKeep(groups: readonly EventGroup[], { random, actors }: GeneratorContext): BoltSettings[] {
+  const publishes = groups.flat().filter(({ event }) => "do" in event && event.do.startsWith("publish"));
+  if (publishes.length < 15 || random.percent(25)) return [];
+  return [
+    { each: Object.fromEntries(actors.servers.map(({ name }) => [name, { keep: random.pick([20, 22, 25, 100]) }])) },
+  ];
 }
 
 /** Of the scenarios that have drawn disasters, the share that keeps one. */

@@ -18,6 +18,7 @@ import { fingerprintFor } from "./catalog-twin.ts";
 import { changesBetween, droppedBetween, plainId } from "./changes-twin.ts";
 import { hasSteps, peersOf, runUs, serverOf, spareUs } from "./timeouts.ts";
 import { bytesOf, keptVersions, type Publication, type Publications } from "./publications.ts";
+import { keepAt } from "./kept-versions.ts";
 
 type AnswerOf<Type> = Extract<PolicyAnswer, { type: Type }>;
 
@@ -52,7 +53,10 @@ export class Answers implements Judge {
     if (wrong !== null) this.#scene.fail("P2", sent.to, `the answer to ${sent.request.type} ${wrong}`);
   }
 
-  /** At rest, the history calls the served version live, and a bolt holds the last twenty versions, and else only rivals. */
+  /**
+   * At rest, the history calls the served version live, and a bolt holds the last twenty versions, and else only rivals
+   * and those within `policy.keep`.
+   */
   audit(audit: Audit): void {
     const publications = this.#publications;
     if (spareUs(audit) < 0 || publications.all.length === 0) return;
@@ -70,8 +74,12 @@ export class Answers implements Judge {
       if (live?.tree !== served.tree && live?.isMissing !== true) fail("does not call the served version live");
       if (live?.tree === served.tree && live.isMissing === true) fail("calls the served version missing");
       if (!publications.areAllKnown() || !hasAllFiles) continue;
+      const within = new Set(
+        keepAt(server) > keptVersions ? versions.slice(-keepAt(server)).map(({ tree }) => tree) : [],
+      );
       const older = versions.filter(
-        ({ tree, isRival, isHeld }) => isHeld && (isRival === true || publications.mayBeFrozen(tree)),
+        ({ tree, isRival, isHeld }) =>
+          isHeld && (isRival === true || within.has(tree) || publications.mayBeFrozen(tree)),
       );
       const kept = new Set([...versions.slice(-keptVersions), ...older].map(({ tree }) => tree));
       const odd = versions.find(({ tree, isHeld }) => isHeld !== kept.has(tree));
@@ -83,7 +91,9 @@ export class Answers implements Judge {
         ({ answer }) =>
           answer?.row === null && (served.tree === versions[0]?.tree || publications.mayBeFrozen(answer.tree)),
       );
-      const spared = filesIn(former.map(({ tree }) => publications.contentOf(tree)));
+      // The further versions lie among the files themselves, and may have only some of their own.
+      const sparing = [...former.map(({ tree }) => tree), ...within];
+      const spared = new Set([...within, ...filesIn(sparing.map((tree) => publications.contentOf(tree)))]);
       const stored = [...server.disk.files.held.keys()].filter((digest) => named.has(digest) || !spared.has(digest));
       if (!contents.includes(null) && (stored.length !== named.size || !stored.every((digest) => named.has(digest))))
         fail("names other files than the bolt has stored");

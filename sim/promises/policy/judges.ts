@@ -14,11 +14,12 @@ import { Machines } from "./machines.ts";
 import { Publications } from "./publications.ts";
 import { Pushes } from "./pushes.ts";
 import { Signatures } from "./signatures.ts";
+import { KeptVersions } from "./kept-versions.ts";
 
 export function policyJudges(scene: Scene): Judge[] {
   const publications = new Publications(scene);
   const ahead = new Ahead(scene, publications);
-  const kinds = [LastWord, Machines, Pushes, Interruptions, Answers, Explanations, Folders, Signatures, Errands];
+  const kinds = [LastWord, Machines, Pushes, Interruptions, Answers, Explanations, Folders, Signatures, Errands, KeptVersions];
   const own = [
     publications,
     ahead,
