@@ -629,8 +629,8 @@ subtle:
   second-rollback-forgets-first:
     bug: After a rollback to a version that follows an earlier rollback, what the first one withdrew is published again without STACKS_BEHIND.
     in: src/core/rooms/policy/rollbacks.ts
-    replace: "[...(after[target] ?? []), ...earlier"
-    with: "[...earlier"
+    replace: "withdrawals.push({ version, rollback });"
+    with: "withdrawals.push({ version, rollback }); if (to !== Infinity) break;"
   queued-push-not-on-disk:
     bug: A push confirmed as queued is lost if the bolt crashes before the machine checks in.
     in: src/core/rooms/envoys/push/push.ts

@@ -1555,7 +1555,7 @@ export type State = (
       /** How often an agent has given up before its turn. */ readonly timeouts?: number | string;
     }
   | {
-      /** A note that some bolt has logged. */ readonly noted: "founded" | "invited" | "revoked" | "admitted" | "joined" | "join-refused" | "join-failed" | "join-answer-disbelieved" | "claimed" | "pinned" | "standby-named" | "promoted" | "fenced" | "returned" | "claim-refused" | "patterns-inherited" | "left" | "removed" | "removal-relayed" | "recovery-used" | "recovery-replaced" | "enrollment-refused" | "envoy-unconfirmed" | "envoy-of-former-bolt" | "envoy-renamed" | "ephemeral-enrolled" | "envoy-forgotten" | "move-refused" | "jump" | "policy-live" | "policy-refused" | "policy-replaced" | "policy-restated" | "policy-not-archived" | "rollout-wave" | "rollout-halted" | "rollout-resumed" | "rollout-finished" | "authors-changed" | "file-fetched" | "file-unavailable" | "file-damaged" | "duplicate" | "dry-run" | "fleet-rollback" | "foreign-spanner" | "journal-broken" | "not-journaled" | "row-refused" | "message-damaged" | "store-failed" | "copy-changed" | "copy-stopped" | "clock-trusted";
+      /** A note that some bolt has logged. */ readonly noted: "founded" | "invited" | "revoked" | "admitted" | "joined" | "join-refused" | "join-failed" | "join-answer-disbelieved" | "claimed" | "pinned" | "standby-named" | "promoted" | "fenced" | "returned" | "claim-refused" | "patterns-inherited" | "left" | "removed" | "removal-relayed" | "recovery-used" | "recovery-replaced" | "enrollment-refused" | "envoy-unconfirmed" | "envoy-of-former-bolt" | "envoy-renamed" | "ephemeral-enrolled" | "envoy-forgotten" | "move-refused" | "jump" | "policy-live" | "policy-refused" | "policy-replaced" | "policy-restated" | "policy-not-archived" | "rollout-wave" | "rollout-halted" | "rollout-resumed" | "rollout-finished" | "authors-changed" | "file-fetched" | "file-unavailable" | "file-damaged" | "duplicate" | "dry-run" | "fleet-rollback" | "foreign-spanner" | "journal-broken" | "not-journaled" | "row-refused" | "far-behind" | "message-damaged" | "store-failed" | "copy-changed" | "copy-stopped" | "clock-trusted";
     }
   | {
       /** The id of a resource, such as `file /etc/motd` or `service nginx`. */ readonly has: string;
@@ -1610,6 +1610,10 @@ export type Status = {
   readonly mode: "standalone" | "spanner";
   readonly phase: "standalone" | "unadmitted" | "founding" | "joining" | "member" | "orphaned" | "leaving" | "left" | "removed";
   readonly phaseWhy: string;
+  /** While a join receives the member list: how many of its pages have come. */ readonly joinProgress?: {
+    readonly received: number;
+    readonly pages: number;
+  };
   /** The server's version; older and simulated servers leave it out. */ readonly version?: string;
   readonly self: string | null;
   readonly name: string;
@@ -1672,6 +1676,7 @@ export type Status = {
     | {
         readonly kind: "many-rows";
         readonly rows: number;
+        /** Their size, once it is over half of what a joining bolt takes. */ readonly bytes?: number;
       }
   )>;
   readonly undone: ReadonlyArray<{

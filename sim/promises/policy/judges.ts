@@ -19,7 +19,18 @@ import { KeptVersions } from "./kept-versions.ts";
 export function policyJudges(scene: Scene): Judge[] {
   const publications = new Publications(scene);
   const ahead = new Ahead(scene, publications);
-  const kinds = [LastWord, Machines, Pushes, Interruptions, Answers, Explanations, Folders, Signatures, Errands, KeptVersions];
+  const kinds = [
+    LastWord,
+    Machines,
+    Pushes,
+    Interruptions,
+    Answers,
+    Explanations,
+    Folders,
+    Signatures,
+    Errands,
+    KeptVersions,
+  ];
   const own = [
     publications,
     ahead,

@@ -145,7 +145,9 @@ test("an archived release can be exported for signing, and its diff skips the pr
   ).toEqual(["signed", "closed", "signed"]);
   expect(bolt.execute({ type: "config-diff", version: "3" })).toMatchObject({ before: 1 });
   const exported = bolt.execute({ type: "config-export", version: "1" });
-  expect(exported.type === "policy-export" && exported.bytes && policyDigest(exported.bytes)).toBe(versionsAt(bolt)[0]?.tree);
+  expect(exported.type === "policy-export" && exported.bytes && policyDigest(exported.bytes)).toBe(
+    versionsAt(bolt)[0]?.tree,
+  );
   expect(rollBack(bolt, 1)).toMatchObject({ refusal: { code: "AUTHOR_NEEDED" } });
 });
 
