@@ -28,9 +28,10 @@ import { secrecyOf } from "../../policy/secrecy.ts";
 import type { FileOutcome } from "../../protocol/files.ts";
 import type { PolicyRequest } from "../../protocol/policy.ts";
 import type { CallId } from "../context.ts";
-import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
+import { acceptedOf, type PolicyVersion } from "./history.ts";
 import { isLargeWithServed } from "./large.ts";
 import { refuse } from "./publish.ts";
+import { listedHistory } from "./past-versions.ts";
 import * as refusals from "./refusals.ts";
 import type { Comparison, Found, PolicyContext, PolicyRoom } from "./state.ts";
 import { findVersion, versionReports } from "./versions.ts";
@@ -46,7 +47,7 @@ export function compare(
   request: Extract<PolicyRequest, { type: "config-diff" }>,
   ctx: PolicyContext,
 ): void {
-  const history = historyOf(ctx.world, room.standaloneHistory);
+  const history = listedHistory(room, ctx.world);
   const found = findVersion(history, request.version);
   if (!found.ok) return refuse(call, found.refusal, ctx);
   const version = found.value;
@@ -55,7 +56,7 @@ export function compare(
     ({ tree }) => !room.unservable.has(tree) && (room.authors.versions.get(tree)?.missing ?? 0) === 0,
   );
   const before = served.findLast((one) => earlier.has(one) && !wasNeverServed(room, one.tree)) ?? null;
-  // A spanner keeps all its rows, but a standalone server drops old versions: its first one may have had a predecessor.
+  // A spanner keeps all its rows, but a standalone server of 0.3.0 drops old versions: its first one may have had a predecessor.
   const isCut = version.row === null && earlier.size === 0 && version.version > 1;
   if (isCut) return refuse(call, refusals.versionGone(version.version - 1, keepOf(ctx.world.config)), ctx);
   load({ call, version, before, machine: request.machine, policies: [], unread: null, read: [] }, version, ctx);

@@ -60,6 +60,7 @@ import {
   rollBack,
   savedHistory,
 } from "./publish.ts";
+import { savedPast } from "./past-versions.ts";
 import * as refusals from "./refusals.ts";
 import {
   publishingLimits,
@@ -127,6 +128,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     return {
       held: new Map(policies.map(({ digest, bytes }) => [digest, bytes.length])),
       standaloneHistory: savedHistory(settings),
+      pastVersions: savedPast(settings),
       firstPublishedAlone: null,
       isWritingUnasked: false,
       restateAt: null,
@@ -260,8 +262,9 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
           room.held.set(tree, length);
           this.#update(ctx);
         },
-        standalone: ({ call, version }) => {
+        standalone: ({ call, version, past }) => {
           room.standaloneHistory = [...room.standaloneHistory, version];
+          room.pastVersions = [...room.pastVersions, ...past];
           room.firstPublishedAlone ??= version.version;
           onPublished(room, call, { ...version, ...splitComment(version.comment) }, ctx);
           this.#update(ctx);

@@ -36,6 +36,7 @@ import { momentOf, reportOf } from "./report.ts";
 import { orderDryRun } from "./dry-run-jobs.ts";
 import { acceptedOf, historyOf, nextVersion, rollbackTarget, type PolicyVersion } from "./history.ts";
 import { validPolicy } from "./policy-cache.ts";
+import { listedHistory, newlyPast, pastWrite } from "./past-versions.ts";
 import * as refusals from "./refusals.ts";
 import { askReaders, leftBehind } from "./left-behind.ts";
 import {
@@ -386,9 +387,10 @@ function publishStandalone(
   const { wallMs } = ctx.world;
   const how = { ...rollbackField(rollback), ...(staging && { stage: staging.stage }) };
   const version = { row: null, author: null, version: number, tree, comment, wallMs, ...how };
-  const history = [...room.standaloneHistory, version].slice(-keepOf(ctx.world.config));
+  const history = [...room.standaloneHistory, version];
+  const past = newlyPast(room, history.splice(0, history.length - keepOf(ctx.world.config)), ctx.world);
   const writes = [{ type: "policy", digest: tree, bytes }, historyWrite(history), ...firstBaseWrites(room)] as const;
-  ctx.store(writes, [], { type: "standalone", forCall: call, call, version });
+  ctx.store([...writes, ...past.map(pastWrite)], [], { type: "standalone", forCall: call, call, version, past });
 }
 
 /** The setting with the history of a standalone server. */
@@ -446,7 +448,7 @@ export function rollBack(
   ctx: PolicyContext,
 ): void {
   if (room.authors.held?.isOn === true) return refuse(call, authorNeeded, ctx);
-  const history = historyOf(ctx.world, room.standaloneHistory);
+  const history = listedHistory(room, ctx.world);
   const found = findVersion(history, request.version);
   if (!found.ok) return refuse(call, found.refusal, ctx);
   const version = found.value;

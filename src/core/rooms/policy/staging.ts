@@ -27,7 +27,8 @@ import { isDone } from "../rollout-acts.ts";
 import { nextBase } from "./base.ts";
 import { baseLackOf } from "./base-lack.ts";
 import { canaryRank, earlierRollouts, type EarlierRollouts } from "./canary-ranks.ts";
-import { historyOf, rollbackTarget } from "./history.ts";
+import { rollbackTarget } from "./history.ts";
+import { listedHistory } from "./past-versions.ts";
 import * as refusals from "./refusals.ts";
 import type { Census, PolicyRoom, PublishRequest, Survey } from "./state.ts";
 import { invariant } from "../../kernel/assert.ts";
@@ -56,7 +57,7 @@ export function planOf(
 ): Plan | null {
   if (policy.plan === undefined || request.staging === "now") return null;
   const { rollback } = request;
-  const target = rollbackTarget(historyOf(world, room.standaloneHistory), rollback?.to, tree);
+  const target = rollbackTarget(listedHistory(room, world), rollback?.to, tree);
   if (rollback !== undefined && (target === undefined || isDone(target, world))) return null;
   const base = servedBase(world);
   return base !== null && allChanges(base.policy, policy).length === 0 ? null : policy.plan;

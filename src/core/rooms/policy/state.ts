@@ -345,6 +345,8 @@ export interface PolicyState {
   readonly unservable: ReadonlyMap<string, string>;
   /** The history of the standalone server, or the policy that it served last; oldest first. */
   readonly standaloneHistory: readonly PolicyVersion[];
+  /** See past-versions.ts. */
+  readonly pastVersions: readonly PolicyVersion[];
   /** The number of the first version that this process has added to that history. */
   readonly firstPublishedAlone: number | null;
   /** A POLICY row that no operator ordered is being written: the first of a spanner founded here, or a restatement. */
@@ -411,7 +413,12 @@ export interface PolicyContinuations {
     | { readonly type: "pulled"; readonly call: CallId; readonly base: StacksBase; readonly answer: PolicyAnswer }
     | { readonly type: "authors-reset"; readonly call: CallId; readonly held: AuthorsStanding }
     | { readonly type: "fetched"; readonly tree: string; readonly length: number }
-    | { readonly type: "standalone"; readonly call: CallId; readonly version: PolicyVersion };
+    | {
+        readonly type: "standalone";
+        readonly call: CallId;
+        readonly version: PolicyVersion;
+        readonly past: readonly PolicyVersion[];
+      };
   readonly compute:
     | { readonly type: "read"; readonly bytes: Uint8Array; readonly next: ReadContinuation }
     | { readonly type: "prepared"; readonly call: CallId; readonly bytes: Uint8Array }
@@ -460,6 +467,7 @@ export interface PolicyRoom {
   readonly held: Map<string, number>;
   readonly unservable: Map<string, string>;
   standaloneHistory: readonly PolicyVersion[];
+  pastVersions: readonly PolicyVersion[];
   firstPublishedAlone: number | null;
   isWritingUnasked: boolean;
   restateAt: Micros | null;

@@ -11,6 +11,7 @@ import type { CallId, World } from "../context.ts";
 import { isUnsettledTakeover } from "../stamps.ts";
 import { isDone, keyOf, ordersOf } from "../rollout-acts.ts";
 import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
+import { listedHistory } from "./past-versions.ts";
 import * as refusals from "./refusals.ts";
 import type { PolicyContext, PolicyRoom } from "./state.ts";
 import { missingFiles } from "./kept-files.ts";
@@ -64,7 +65,7 @@ function isBeginning(text: string, row: PolicyVersion["row"]): boolean {
  */
 export function answerHistory(room: PolicyRoom, call: CallId, cursor: string | undefined, ctx: PolicyContext): void {
   const end = cursor === undefined ? undefined : Number(cursor.split("-")[0]);
-  if (end !== undefined && cursor !== cursorAt(historyOf(ctx.world, room.standaloneHistory), end))
+  if (end !== undefined && cursor !== cursorAt(listedHistory(room, ctx.world), end))
     return ctx.refuse(call, refusals.historyChanged);
   ctx.respond(call, historyAnswer(room, ctx.world, end));
 }
@@ -80,7 +81,7 @@ export function historyAnswer(
   world: World,
   end?: number,
 ): Extract<AdminAnswer, { type: "policy-history" }> {
-  const history = historyOf(world, room.standaloneHistory);
+  const history = listedHistory(room, world);
   const older = Math.max(0, end === undefined ? history.length - historyPages.first : end - historyPages.further);
   const next = cursorAt(history, older);
   return {

@@ -69,6 +69,18 @@ test("PO-130 a start loads 20 versions, and the further ones serve for a diff an
   expect(rollBack(bolt, 7, true)).toMatchObject({ setbacks: ["withdrawn"] });
 });
 
+test("a standalone server lists every version after a restart, also those that it keeps no longer", () => {
+  const { bolt } = standalone(25, 30);
+  for (const newest of [30, 31, 32]) {
+    restartWith(bolt, 20);
+    expect(versionsAt(bolt).map(({ version }) => version)).toEqual(range(1, newest));
+    expect(rollBack(bolt, 2)).toMatchObject(gone);
+    expect(bolt.execute({ type: "config-diff", version: "2" })).toMatchObject(gone);
+    bolt.execute(requestOf(bolt, newest + 1));
+    expect(versionsAt(bolt)).toHaveLength(newest + 1);
+  }
+});
+
 test("PO-130 agents get nothing of an archived version, until a rollback to it", () => {
   const { harness, first, second } = settled(2, { policyKeep: 30 });
   for (const version of range(1, 22)) {

@@ -1,0 +1,44 @@
+/**
+ * The versions that have left the history of a standalone server. It writes no rows, and its history is one setting that
+ * every publish writes anew, so that holds only the kept versions. Each older one gets a setting of its own. These are
+ * only listed and named, and decide nothing about what is served.
+ */
+import type { Write } from "../../protocol/durable.ts";
+import type { World } from "../context.ts";
+import { isDone } from "../rollout-acts.ts";
+import { historyOf, type PolicyVersion } from "./history.ts";
+import type { PolicyRoom } from "./state.ts";
+
+const prefix = "policy-past-";
+
+/** Oldest first. */
+export function savedPast(settings: ReadonlyMap<string, string>): readonly PolicyVersion[] {
+  const past: PolicyVersion[] = [];
+  // Only this file writes them, into checksummed records, with the fields of `SavedVersion`.
+  for (const [name, text] of settings) if (name.startsWith(prefix)) past.push(JSON.parse(text) as PolicyVersion);
+  return past.sort((a, b) => a.version - b.version);
+}
+
+/** The entries that these old versions still need. The finish of a rollout is soon forgotten, so its stage goes too. */
+export function newlyPast({ pastVersions }: PolicyRoom, old: readonly PolicyVersion[], world: World): PolicyVersion[] {
+  return after(pastVersions, old).map((version) => {
+    const { stage: _stage, ...finished } = version;
+    return isDone(version, world) ? finished : version;
+  });
+}
+
+export function pastWrite(version: PolicyVersion): Write {
+  return { type: "setting", name: `${prefix}${version.version}`, value: JSON.stringify(version) };
+}
+
+/** Every version that an operator can list or name, oldest first. */
+export function listedHistory({ standaloneHistory, pastVersions }: PolicyRoom, world: World): readonly PolicyVersion[] {
+  const history = historyOf(world, standaloneHistory);
+  const newer = history === standaloneHistory ? after(pastVersions, history) : [];
+  return newer.length === 0 ? history : [...pastVersions, ...newer];
+}
+
+function after(past: readonly PolicyVersion[], versions: readonly PolicyVersion[]): readonly PolicyVersion[] {
+  const last = past.at(-1)?.version ?? 0;
+  return versions.filter(({ version }) => version > last);
+}
