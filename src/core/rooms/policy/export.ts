@@ -3,7 +3,8 @@ import { policyLimits } from "../../policy/policy.ts";
 import { planChanged, type PolicyRequest } from "../../protocol/policy.ts";
 import type { CallId } from "../context.ts";
 import { storageRefusal } from "../storage.ts";
-import { historyOf, type PolicyVersion } from "./history.ts";
+import type { PolicyVersion } from "./history.ts";
+import { listedHistory } from "./past-versions.ts";
 import { refuse } from "./publish.ts";
 import * as refusals from "./refusals.ts";
 import { baseOf, baseWrite } from "./stacks-base.ts";
@@ -22,7 +23,7 @@ export function exportVersion(room: PolicyRoom, call: CallId, text: string | nul
     const bytes = policy?.bytes() ?? null;
     return ctx.respond(call, { type: "policy-export", version, bytes, unseen });
   }
-  const found = findVersion(historyOf(world, room.standaloneHistory), text);
+  const found = findVersion(listedHistory(room, world), text);
   // A signed abort needs the base, which the history lacks if the rollout began before the spanner did.
   const base = world.rollout?.base;
   if (!found.ok && found.refusal.code === "VERSION_UNKNOWN" && base && text === String(base.version))

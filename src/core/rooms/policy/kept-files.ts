@@ -104,9 +104,10 @@ export function beginRound(files: FilesState): void {
 }
 
 function removeUnwanted({ files, archive }: PolicyRoom, publishing: readonly string[], ctx: PolicyContext): void {
-  const pinned = digestsOf(publishing.map((tree) => files.named.get(tree) ?? []));
+  const moving = archive.moving === null ? [] : [archive.moving];
+  const pinned = digestsOf([...publishing, ...moving].map((tree) => files.named.get(tree) ?? []));
   for (const digest of archivedDigests(archive.index)) pinned.add(digest);
-  if (archive.moving !== null) pinned.add(archive.moving);
+  for (const tree of moving) pinned.add(tree);
   const digests = [...files.held].filter((digest) => !files.wanted.has(digest) && !pinned.has(digest));
   for (const digest of digests) files.held.delete(digest);
   if (digests.length > 0) ctx.file({ type: "remove", digests }, { type: "file", step: "removed" });

@@ -1,7 +1,7 @@
 /**
- * The versions that have left the history of a standalone server. It writes no rows, and its history is one setting that
- * every publish writes anew, so that holds only the kept versions. Each older one gets a setting of its own. These are
- * only listed and named, and decide nothing about what is served.
+ * The older versions of a standalone server. It writes no rows, and its history is one setting that every publish writes
+ * anew, so that holds only the kept versions. Each version before the last 20 therefore gets a setting of its own. These
+ * are only listed and named, and decide nothing about what is served.
  */
 import type { Write } from "../../protocol/durable.ts";
 import type { World } from "../context.ts";

@@ -34,7 +34,7 @@ import { hasLargeFleet, isLargeWithServed } from "./large.ts";
 import { bytesToPublish, prepareLarge } from "./preparing.ts";
 import { momentOf, reportOf } from "./report.ts";
 import { orderDryRun } from "./dry-run-jobs.ts";
-import { acceptedOf, historyOf, nextVersion, rollbackTarget, type PolicyVersion } from "./history.ts";
+import { acceptedOf, historyOf, keptPolicies, nextVersion, rollbackTarget, type PolicyVersion } from "./history.ts";
 import { validPolicy } from "./policy-cache.ts";
 import { listedHistory, newlyPast, pastWrite } from "./past-versions.ts";
 import * as refusals from "./refusals.ts";
@@ -388,8 +388,9 @@ function publishStandalone(
   const how = { ...rollbackField(rollback), ...(staging && { stage: staging.stage }) };
   const version = { row: null, author: null, version: number, tree, comment, wallMs, ...how };
   const history = [...room.standaloneHistory, version];
-  const past = newlyPast(room, history.splice(0, history.length - keepOf(ctx.world.config)), ctx.world);
-  const writes = [{ type: "policy", digest: tree, bytes }, historyWrite(history), ...firstBaseWrites(room)] as const;
+  const past = newlyPast(room, history.slice(0, -keptPolicies), ctx.world);
+  const kept = history.slice(-keepOf(ctx.world.config));
+  const writes = [{ type: "policy", digest: tree, bytes }, historyWrite(kept), ...firstBaseWrites(room)] as const;
   ctx.store([...writes, ...past.map(pastWrite)], [], { type: "standalone", forCall: call, call, version, past });
 }
 

@@ -17,7 +17,7 @@ import type { PolicyContext, PolicyRoom } from "./state.ts";
 import { missingFiles } from "./kept-files.ts";
 import { mayBeServed, signatureReport } from "./authors.ts";
 import { rivalsOf } from "./rivals.ts";
-import { recentVersions, servedVersions, withdrawalsIn } from "./rollbacks.ts";
+import { recentVersions, servedVersions, targetOf, withdrawalsIn } from "./rollbacks.ts";
 import { splitComment } from "../../protocol/version-comment.ts";
 import { keepLimits, keepOf } from "../../protocol/kept-versions.ts";
 import { archived, wasNeverServed } from "./archive.ts";
@@ -140,8 +140,13 @@ export function setbackFinder(
   room: PolicyRoom,
   world: World,
 ): (version: PolicyVersion) => Pick<VersionReport, "setbacks"> {
-  const kept = recentVersions(room, world, keepOf(world.config)).filter(({ tree }) => !wasNeverServed(room, tree));
-  const withdrawn = new Set(withdrawalsIn(kept).map(({ version }) => keyOf(version)));
+  const served = recentVersions(room, world, Infinity);
+  const kept = served.slice(-keepOf(world.config));
+  // A bolt that keeps more versions may have rolled back to one before all that this bolt keeps.
+  const reach = Math.min(...kept.map((one) => targetOf(one) ?? Infinity));
+  const earlier = served.slice(0, -kept.length).filter(({ version }) => version >= reach);
+  const judged = [...earlier, ...kept].filter(({ tree }) => !wasNeverServed(room, tree));
+  const withdrawn = new Set(withdrawalsIn(judged).map(({ version }) => keyOf(version)));
   return (version) => {
     const setbacks: Setback[] = [];
     if (version.stage !== undefined && ordersOf(version, world).halts.length > 0) setbacks.push("halted");

@@ -1,5 +1,5 @@
 /** Reads the history of versions as one of commits: which commit is live, which has finished, and which were withdrawn. */
-import type { Answer } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
 
 export type Version = Answer<"config-history">["versions"][number];
 export type Committed = Version & { readonly commit: string };
@@ -16,6 +16,14 @@ export interface CommitHistory {
   readonly unfinished: readonly Version[];
 }
 
+/** The newest versions. If a rollback among them reaches further back, they include the page before, which has its commit. */
+export async function askVersions(session: Session): Promise<readonly Version[]> {
+  const { versions, next } = await session.ask("config-history", {});
+  const oldest = versions[0]?.version ?? 0;
+  if (next === undefined || versions.every(({ rollback }) => (rollback?.to ?? oldest) >= oldest)) return versions;
+  return [...(await session.ask("config-history", { cursor: next })).versions, ...versions];
+}
+
 export function commitHistory(versions: readonly Version[]): CommitHistory {
   const served = versions
     .slice(0, versions.findLastIndex(({ isLive }) => isLive) + 1)
@@ -23,8 +31,10 @@ export function commitHistory(versions: readonly Version[]): CommitHistory {
   const standing: Version[] = [];
   for (const one of served.filter((each) => !isWithdrawn(each))) {
     const before = standing.at(-1);
-    // What a rollback has passed over is withdrawn, so it follows the version that it went back to.
-    const repeats = one.rollback !== undefined || one.tree === before?.tree;
+    // What a rollback has passed over is withdrawn, so it follows the version that it went back to. A server of 0.3.0
+    // marks only the last 20 versions.
+    const repeats =
+      (one.rollback !== undefined && (before?.version ?? 0) <= one.rollback.to) || one.tree === before?.tree;
     standing.push(repeats && before?.commit !== undefined ? { commit: before.commit, ...one } : one);
   }
   const committed = standing.filter(hasCommit);

@@ -30,7 +30,7 @@ import {
 } from "../rollout/waiting.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { Checkout, checkoutOf } from "./checkout.ts";
-import { commitHistory, isDone, type CommitHistory, type Version } from "./commit-history.ts";
+import { askVersions, commitHistory, isDone, type CommitHistory, type Version } from "./commit-history.ts";
 import { noteRiders, publishedCheckout } from "./own-commit.ts";
 import { carrierOf, reinstatedBy, type Job } from "./queue-place.ts";
 
@@ -129,7 +129,7 @@ class QueuedJob implements Job {
   }
 
   async #see(): Promise<Seen> {
-    const history = commitHistory((await this.#session.ask("config-history", {})).versions);
+    const history = commitHistory(await askVersions(this.#session));
     const { rollout } = await this.#session.ask("rollout-status", {});
     if (rollout !== null && rollout.checkinMs === undefined) throw new Refused(tooOldToQueue);
     return { history, rollout };

@@ -26,7 +26,7 @@ import { reachText, isUnderWay, progressText } from "../../../adapters/status/ro
 import { noneLiveText, refusedAbove } from "../../../adapters/status/trouble-text.ts";
 import { rivalLines, versionTroubleLines, versionWord } from "../../../adapters/status/version-lines.ts";
 import { addFreezeCommands } from "../pauses/pause-commands.ts";
-import { commitHistory, type Version } from "../git/commit-history.ts";
+import { askVersions, commitHistory, type Version } from "../git/commit-history.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 
 export interface Outputs {
@@ -72,7 +72,7 @@ export function addPolicyCommands(group: Command, host: CliHost): void {
 
 async function showStatus(session: Session): Promise<void> {
   const { live, ahead, complete, bolts: unsorted } = await session.ask("config-status", {});
-  const { versions } = await session.ask("config-history", {});
+  const versions = await askVersions(session);
   const counts = live === null ? null : await askApplied(session);
   const rollout = live === null ? undefined : await rolloutUnderWay(session);
   const commit = commitHistory(versions).live?.commit;

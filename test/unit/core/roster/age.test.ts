@@ -54,7 +54,7 @@ function callsIn(work: () => unknown, names: readonly (keyof RowIndex)[] = ["get
   for (const name of names) {
     Reflect.set(RowIndex.prototype, name, function (this: RowIndex, ...given: unknown[]): unknown {
       calls++;
-      return Reflect.apply(methods[name].value as () => unknown, this, given);
+      return (methods[name].value as (...all: unknown[]) => unknown).apply(this, given);
     });
   }
   work();

@@ -2,18 +2,26 @@
 import { expect, test } from "vitest";
 import { encodePolicy } from "../../../../src/core/policy/codec.ts";
 import { policyDigest } from "../../../../src/core/policy/live.ts";
+import { askVersions, commitHistory } from "../../../../src/programs/cli/git/commit-history.ts";
+import type { Session } from "../../../../src/programs/cli/session.ts";
 import { policySaying } from "../../../support/authors.ts";
 import { json, runAt } from "../../../support/cli-world.ts";
 import { Harness } from "../../../support/harness.ts";
 
 const count = 1_300;
+const commitOf = (version: number): string => String(version).padStart(40, "0");
 const bytesOf = (text: string): Uint8Array => encodePolicy(policySaying(text));
 
 /** Bolt b knows many versions of a. It has yet to hear of `rival`, which c has published beside the first of them. */
 function aged() {
   const harness = new Harness("a", "b", "c");
   const rowOf = (script: typeof harness.script, by: string, version: number) =>
-    script.write(by, { kind: "policy", version, tree: policyDigest(bytesOf(`${by}${version}`)), comment: "" });
+    script.write(by, {
+      kind: "policy",
+      version,
+      tree: policyDigest(bytesOf(`${by}${version}`)),
+      comment: `merged [vigo-commit ${commitOf(version)}]`,
+    });
   const rival = rowOf(new Harness("a", "b", "c").script, "c", 1);
   for (let version = 1; version <= count; version++) rowOf(harness.script, "a", version);
   const bolt = harness.bolt("b", {}, harness.script.rows);
@@ -56,4 +64,13 @@ test("a rollback accounts for every version that it withdraws", () => {
   publish("new");
   const answer = bolt.execute({ type: "config-rollback", version: "1", comment: "", dryRun: true });
   expect(answer).toMatchObject({ withdraws: { length: 1_000 }, withdrawsOlder: 300 });
+});
+
+test("a rollback beyond the first page has the commit of the version that it went back to", async () => {
+  const { bolt, publish } = aged();
+  publish("a900");
+  publish("new");
+  bolt.execute({ type: "config-rollback", version: "900", comment: "", dryRun: false });
+  const ask = async (_: string, input: object) => bolt.execute({ type: "config-history", ...input });
+  expect(commitHistory(await askVersions({ ask } as unknown as Session)).live?.commit).toBe(commitOf(900));
 });

@@ -81,6 +81,18 @@ test("a standalone server lists every version after a restart, also those that i
   }
 });
 
+test("a bolt that keeps 20 versions marks all that a longer rollback elsewhere has withdrawn", () => {
+  const { harness, first, second } = settled(2, { policyKeep: 30 });
+  restartWith(second, 20);
+  for (const version of range(1, 28)) {
+    first.execute(requestOf(first, version));
+    harness.run(100);
+  }
+  expect(rollBack(first, 2)).toMatchObject({ version: 29 });
+  harness.gossip();
+  expect(versionsAt(second).flatMap(({ version, setbacks }) => (setbacks ? version : []))).toEqual(range(3, 28));
+});
+
 test("PO-130 agents get nothing of an archived version, until a rollback to it", () => {
   const { harness, first, second } = settled(2, { policyKeep: 30 });
   for (const version of range(1, 22)) {
