@@ -19,9 +19,10 @@ import { noteHandedOn, whatLeavingTakes } from "../journal/what-goes.ts";
 import type { CliHost } from "../host.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import { askStatus } from "./status.ts";
+import { addKeygen } from "./keygen.ts";
 import { addPrepare, explainSkippedRestart } from "./prepare.ts";
 import { addRecoveryCommands } from "./recovery-commands.ts";
-import { makeRecoveryKey } from "./recovery-key.ts";
+import { makeRecoveryKey, parsePublicHalf } from "./recovery-key.ts";
 import { keepable } from "./server-keys.ts";
 import { openSecretOutput } from "../access/secret-output.ts";
 
@@ -37,6 +38,7 @@ export interface Outputs {
 }
 
 export function addMemberCommands(spanner: Command, host: CliHost): void {
+  addKeygen(spanner, host);
   addPrepare(spanner, host);
   addInit(spanner, host);
   addIdentity(spanner, host);
@@ -49,13 +51,18 @@ export interface InitOptions extends MutationOptions {
   readonly recoveryOut?: string;
 }
 
+interface SpannerInitOptions extends InitOptions {
+  readonly recoveryPublicKey?: string;
+}
+
 function addInit(spanner: Command, host: CliHost): void {
   const command = spanner
     .command("init")
     .description("Found a spanner with this server as its first bolt. Shows the recovery key, this once.")
-    .option("--recovery-out <file>", "write the recovery key to a new file (0600) instead of showing it");
+    .option("--recovery-out <file>", "write the recovery key to a new file (0600) instead of showing it")
+    .option("--recovery-public-key <key>", "use the key from vigocli spanner keygen: the content of recovery.pub");
   withExample(command, "vigocli spanner init --dry-run", "vigocli spanner init --recovery-out /media/usb/recovery.key");
-  attachMutation<InitOptions>(command, host, init);
+  attachMutation<SpannerInitOptions>(command, host, init);
 }
 
 /** A repeated `init` meets the key file of the first, and another file name would not help. */
@@ -113,10 +120,19 @@ export async function foundSpanner(session: Session, { dryRun, recoveryOut }: In
   return { genesis, recoveryKey, recoverySeed: isKept ? null : recoverySeed, key };
 }
 
-async function init(session: Session, options: InitOptions): Promise<void> {
-  const { key, ...founding } = await foundSpanner(session, options).catch((caught: unknown) =>
-    explainInitRefusal(session, caught),
-  );
+/** Founds a spanner with a recovery key that was made elsewhere, so that this host never has its secret half. */
+async function foundWithKey(session: Session, publicKey: string, options: InitOptions): Promise<Founding> {
+  const { dryRun, recoveryOut } = options;
+  if (recoveryOut !== undefined)
+    throw badUsage("With --recovery-public-key there is no key to write.", recoveryOut, "leave out --recovery-out");
+  const { genesis, recoveryKey } = await session.ask("init", { dryRun, recoveryKey: parsePublicHalf(publicKey) });
+  return { genesis, recoveryKey, recoverySeed: null, key: "the one whose public half was given" };
+}
+
+async function init(session: Session, options: SpannerInitOptions): Promise<void> {
+  const { recoveryPublicKey: given } = options;
+  const attempt = given === undefined ? foundSpanner(session, options) : foundWithKey(session, given, options);
+  const { key, ...founding } = await attempt.catch((caught: unknown) => explainInitRefusal(session, caught));
   const { dryRun } = options;
   const { genesis } = founding;
   const spannerId = await spannerIdOf(session);

@@ -4,7 +4,6 @@
  * never leaves a server.yaml with which the server cannot start.
  */
 import { realpathSync, statSync } from "node:fs";
-import { resolve } from "node:path";
 import type { Command } from "commander";
 import { findServerConfig } from "../../../adapters/config/find-config.ts";
 import { claimsOf, loadLastSeen, overlapsOf } from "../../../adapters/config/last-seen.ts";
@@ -13,13 +12,13 @@ import { withBoltSettings, type BoltSettings } from "../../../adapters/config/sp
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { undecoded } from "../../../adapters/input/text.ts";
 import { installLicense, requireSameAuthority } from "../../../adapters/license/license-files.ts";
-import { issueLicense } from "../../../adapters/license/license-work.ts";
 import { saveFile } from "../../../adapters/os/files.ts";
 import { runningServer } from "../../../adapters/os/lockfile.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { reloadCommand } from "../../../adapters/status/finding.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { countText, namesText } from "../../../adapters/wording/amount-text.ts";
+import { sameTexts } from "../../../core/kernel/collections.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { matches, parsePattern } from "../../../core/pattern/glob.ts";
 import { isHostname } from "../../../core/pattern/hostname.ts";
@@ -28,6 +27,7 @@ import type { License } from "../../../core/rooms/license/terms.ts";
 import { attachMutation, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { localFingerprint, readLicenses } from "../server/license-commands.ts";
+import { issueBoltLicense, withTermOptions, type TermOptions } from "../server/license-issue.ts";
 import { configSources, localConfig } from "../server/local-server.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
 import { askStatus } from "./status.ts";
@@ -40,17 +40,18 @@ export interface Outputs {
     readonly name: string;
     readonly patterns: readonly string[];
     readonly license: { readonly id: string; readonly nodes: number; readonly expires: string };
+    /** Whether a license is issued, or server.yaml gets another text. */
+    readonly changed: boolean;
+    /** Whether the server runs as a member that has these patterns on the roster. */
+    readonly patternsInForce: boolean;
   } & DryRunFields;
 }
 
-interface PrepareOptions extends BoltSettings, MutationOptions {
+interface PrepareOptions extends BoltSettings, TermOptions, MutationOptions {
   readonly authorityKey?: string;
-  readonly nodes?: string;
-  readonly expires?: string;
 }
 
 const help = "vigocli spanner prepare --help";
-const usualTerms = { nodes: "unlimited", expires: "3650d" };
 
 export function addPrepare(spanner: Command, host: CliHost): void {
   const command = spanner
@@ -60,11 +61,9 @@ export function addPrepare(spanner: Command, host: CliHost): void {
     .option("--patterns <patterns>", "the hostnames that belong to this bolt, with commas between", commaSeparated)
     .option("--name <name>", "this bolt's name; else the first label of its hostname")
     .option("--hostname <host>", "how agents and other bolts reach it; else as server.yaml says")
-    .option("--authority-key <file>", "issue its license with your key from vigolicense keygen; else one is installed")
-    .option("--nodes <n>", `how many envoys that license allows (default: ${usualTerms.nodes})`)
-    .option("--expires <when>", `when that license ends, as a date or a span (default: ${usualTerms.expires})`);
+    .option("--authority-key <file>", "issue its license with your key from vigolicense keygen; else one is installed");
   withExample(
-    command,
+    withTermOptions(command),
     "vigocli spanner prepare --spanner-id example-prod --patterns '*.east.example.com' --authority-key authority.key",
   );
   attachMutation<PrepareOptions>(command, host, prepare);
@@ -72,7 +71,7 @@ export function addPrepare(spanner: Command, host: CliHost): void {
 
 async function prepare(session: Session, options: PrepareOptions): Promise<void> {
   const config = localConfig(session.options, session.host);
-  const { file, text, bolt } = changedFile(session, config, options);
+  const { file, text, isChanged, bolt } = changedFile(session, config, options);
   const { spannerId, name, patterns } = bolt;
   const running = await runningStatus(session, config);
   const own = await ownSpanner(running, config);
@@ -80,12 +79,14 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
   if (own !== null && options.patterns !== undefined) requireNoOverlap(running, config, patterns);
   const issued = await issuedLicense(session, { ...bolt, dataDir: config.dataDir, tls: config.tls }, options);
   const { id, nodes, expiresMs } = issued ?? installedLicense(session, config);
-  if (!options.dryRun) {
-    if (issued !== null) installLicense(config.dataDir, issued, true);
+  if (!options.dryRun && issued !== null) installLicense(config.dataDir, issued, true);
+  if (!options.dryRun && isChanged) {
     const status = statSync(file);
     saveFile(file, Buffer.from(text), status.mode & 0o777, status);
   }
   const expires = wallText(expiresMs);
+  const changed = isChanged || issued !== null;
+  const patternsInForce = own !== null && hasPatterns(running, patterns);
   showOutcome(session, {
     would: `prepare this server for the spanner "${spannerId}", under the bolt name "${name}"`,
     done: `This server is prepared for the spanner "${spannerId}", under the bolt name "${name}".`,
@@ -96,7 +97,7 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
       ["patterns", patterns.length === 0 ? "none, so no hostname belongs to this bolt" : patterns.join(", ")],
       ["license", `${id}: ${countText(nodes, "node")} until ${expires}`],
     ],
-    json: { file, spannerId, name, patterns, license: { id, nodes, expires } },
+    json: { file, spannerId, name, patterns, license: { id, nodes, expires }, changed, patternsInForce },
     name,
   });
   if (own === null) await noteUnmatched(session, running, patterns);
@@ -116,6 +117,11 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
   );
   session.note("  vigocli spanner init --recovery-out recovery.key    on the first server");
   session.note("  vigocli spanner bolt join --code-file invite.txt    on every other server");
+}
+
+function hasPatterns(running: StatusJson | null, patterns: readonly string[]): boolean {
+  const claimed = running?.bolts.find(({ id }) => id === running.self)?.patterns;
+  return claimed !== undefined && sameTexts(claimed.toSorted(), patterns.toSorted());
 }
 
 /** Of several licenses a server uses the best, which need not be the newest. */
@@ -153,7 +159,7 @@ function changedFile(
   { options, host }: Session,
   config: ServerConfig,
   settings: BoltSettings,
-): { readonly file: string; readonly text: string; readonly bolt: ServerConfig } {
+): { readonly file: string; readonly text: string; readonly isChanged: boolean; readonly bolt: ServerConfig } {
   if (config.file === null) {
     const message = "There is no server.yaml to write the settings into.";
     throw new Refused({
@@ -171,7 +177,7 @@ function changedFile(
     throw new Refused({ code: "CONFIG_INVALID", message, value: file, next: "save it as UTF-8, without aliases" });
   }
   const read = readServerConfig(text, config.file, { hostname: host.hostname, folder: config.dataDir });
-  if (read.ok) return { file, text, bolt: read.config };
+  if (read.ok) return { file, text, isChanged: text !== before, bolt: read.config };
   // The file was valid before, so the cause is an option, and a line of the unwritten text would tell nothing.
   const { path = "", message = "", value = "" } = read.problems[0] ?? {};
   throw badUsage(`The setting ${path} would be invalid. ${message}`, value, help);
@@ -233,7 +239,7 @@ async function awaitsRestart(session: Session): Promise<boolean> {
   return mode === "standalone" || (phase === "unadmitted" && spannerId !== written.spannerId);
 }
 
-/** Null without --authority-key. Its id follows from the bolt's name, so a second run replaces the first license. */
+/** Null without --authority-key. */
 async function issuedLicense(session: Session, bolt: ServerConfig, options: PrepareOptions): Promise<License | null> {
   const { authorityKey, nodes, expires, dryRun } = options;
   if (authorityKey === undefined) {
@@ -241,20 +247,12 @@ async function issuedLicense(session: Session, bolt: ServerConfig, options: Prep
     if (term !== undefined) throw badUsage("--nodes and --expires can only be used with --authority-key.", term, help);
     return null;
   }
-  const tools = { signatures: createEd25519(), nowMs: session.host.nowMs() };
-  const terms = {
-    authority: resolve(session.host.workingFolder, authorityKey),
-    id: `own-${bolt.name}`.slice(0, 64),
-    customer: bolt.spannerId,
-    tier: "commercial",
-    nodes: nodes ?? usualTerms.nodes,
-    expires: expires ?? usualTerms.expires,
-  };
+  const terms = { ...options, authorityKey, spannerId: bolt.spannerId, name: bolt.name };
   // Taking the fingerprint may create the server's CA, so key and terms are first tried without it.
-  const { license } = issueLicense({ ...terms, fingerprint: "any" }, tools);
-  requireSameAuthority(bolt.dataDir, license.authority, tools.signatures);
+  const license = issueBoltLicense({ ...terms, fingerprint: "any" }, session.host);
+  requireSameAuthority(bolt.dataDir, license.authority, createEd25519());
   if (dryRun) return license;
-  return issueLicense({ ...terms, fingerprint: await localFingerprint(session, bolt) }, tools).license;
+  return issueBoltLicense({ ...terms, fingerprint: await localFingerprint(session, bolt) }, session.host);
 }
 
 function installedLicense({ host }: Session, config: ServerConfig): License {

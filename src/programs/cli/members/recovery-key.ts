@@ -38,6 +38,25 @@ export function loadRecoveryKey(file: string, { workingFolder }: CliHost): Recov
   throw new Refused({ code: "RECOVERY_KEY_INVALID", message, value: file, next });
 }
 
+/** Both halves of the key have 64 hex digits, so the public one carries a prefix that tells them apart. */
+const publicPrefix = "vigo-recovery-public-";
+
+/** The line in recovery.pub. */
+export function publicHalfText({ id }: RecoveryKey): string {
+  return `${publicPrefix}${id}`;
+}
+
+/** The key in such a line, in hex. The refusal does not quote the text, which may be the secret half. */
+export function parsePublicHalf(text: string): string {
+  const key = new RegExp(`^${publicPrefix}([0-9a-f]{64})$`, "u").exec(text.toLowerCase())?.[1];
+  if (key !== undefined) return key;
+  throw new Refused({
+    code: "RECOVERY_KEY_INVALID",
+    message: `This is not the public half of a recovery key, which is ${publicPrefix} and 64 hex digits.`,
+    next: "give the content of recovery.pub, which vigocli spanner keygen writes",
+  });
+}
+
 interface Removal {
   readonly bolt: string;
   readonly cut: string[] | null;

@@ -43,6 +43,7 @@ import {
   type DryRunFields,
   type MutationOptions,
 } from "../actions.ts";
+import { addLicenseIssue } from "./license-issue.ts";
 import { isForLocalServer, localConfig } from "./local-server.ts";
 import type { CliHost } from "../host.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
@@ -92,6 +93,7 @@ export function addLicenseCommands(root: Command, host: CliHost): void {
     "vigocli license install east.lic",
   );
   attachMutation<InstallOptions>(install, host, installFile);
+  addLicenseIssue(group, host);
   addLicenseCounts(group, host);
   const fingerprint = group
     .command("fingerprint")

@@ -79,6 +79,40 @@ test("a license that was issued elsewhere is installed with its authority, which
     expect((await cli(line)).err).toContain("Another license authority is installed");
 });
 
+test("license issue prints what license install takes, and refuses a license for any host", async () => {
+  const { at, cli } = await server();
+  const issue = "license issue --authority-key authority.key --spanner-id prod --name east --fingerprint";
+  const machine = (await cli("license fingerprint")).out.trim();
+  const licenseText = (await cli(`${issue} ${machine} --nodes 7`)).out;
+  expect(JSON.parse((await cli(`${issue} ${machine} --nodes 7 -o json`)).out)).toMatchObject({
+    licenseText,
+    authorityText: readFileSync(at("authority.pub"), "utf8"),
+  });
+  writeFileSync(at("east.lic"), licenseText);
+  await cli("license install east.lic --authority authority.pub");
+  expect((await cli(prepare)).out).toContain("own-east: 7 nodes");
+  for (const wrong of ["any", machine.slice(0, -1), `${machine} --nodes 0`])
+    expect(await cli(`${issue} ${wrong}`)).toMatchObject({ code: 2, out: "" });
+});
+
+test("prepare leaves equal settings untouched, and says whether the server has claimed the patterns", async () => {
+  const { at, cli } = await server();
+  const outcome = async (line: string, patterns: string[] = []): Promise<unknown> => {
+    const member = () => statusAnswer({ spannerId: "prod", bolts: [boltReport({ id: east, patterns })] });
+    return JSON.parse((await cli(`${line} -o json`, member)).out);
+  };
+  expect(await outcome(`${withKey} --patterns b*,A*`)).toMatchObject({ changed: true, patternsInForce: false });
+  const lock = lockDataDir(at("data"));
+  onTestFinished(() => lock.release());
+  const { ino, mtimeMs } = statSync(at("server.yaml"));
+  const same = `${prepare} --patterns b*,A*`;
+  expect(await outcome(same, ["b*"])).toMatchObject({ changed: false, patternsInForce: false });
+  expect(await outcome(same, ["a*", "b*"])).toMatchObject({ changed: false, patternsInForce: true });
+  expect(await outcome(`${prepare} --patterns c* --dry-run`)).toMatchObject({ changed: true });
+  expect(await outcome(withKey)).toMatchObject({ changed: true });
+  expect(statSync(at("server.yaml"))).toMatchObject({ ino, mtimeMs });
+});
+
 test("the id of a running member is not changed, and that of a server that waits to join is", async () => {
   const { at, cli } = await server();
   const lock = lockDataDir(at("data"));
