@@ -83,7 +83,8 @@ async function siteOf(names: readonly string[]) {
 
 test.skipIf(!canFollowGuides)("one run makes three bolts, a second nothing, and a fourth joins", longTest, async () => {
   const { site, laptop, play, statusOf, patternsAt } = await siteOf([...three, "south", "mail1"]);
-  const [west, south] = [site.shellOf("west"), site.shellOf("south")];
+  const west = site.shellOf("west");
+  const south = site.shellOf("south");
   expect(play({ hosts: { ...example.hosts, "south.example.com": {} } })).toMatch(/each its vigo_patterns.*exit 2$/su);
   expect(play({ options: "--check" })).toMatch(/would become a bolt.*exit 0$/su);
   west("test ! -e /srv/vigo");

@@ -39,7 +39,7 @@ const extras: Readonly<Record<string, string>> = {
 
 /** A line for every command that is about a server, made from its usage; one that changes something is a dry run. */
 export function sampleLines(): readonly { readonly path: string; readonly line: string }[] {
-  const local = ["completion", "login", "logins", "logout"];
+  const local = ["completion", "login", "logins", "logout", "spanner keygen", "license issue"];
   const leaves = commandsOf().filter(({ command, path }) => command.commands.length === 0 && !local.includes(path));
   const valueOf = (one: Argument | Option): string => one.argChoices?.[0] ?? samples[one.name()] ?? "1";
   return leaves.map(({ command: { registeredArguments, options }, path }) => {

@@ -45,7 +45,7 @@ export const summaries: Readonly<Record<string, string>> = {
   server: "Promote a standby whose primary is down.",
   backup: "Back a server up, verify a backup, restore it.",
   database: "Find damage in a server's database.",
-  license: "Show and install licenses.",
+  license: "Show, issue and install licenses.",
   completion: "A completion script for your shell.",
   help: "The help of a command.",
 };
@@ -67,7 +67,7 @@ export const tasks: Readonly<Record<string, Sections>> = {
   },
   spanner: {
     "Look at the servers and manage them": "status bolt evidence",
-    "Set up or leave a spanner": "prepare init invite leave consent",
+    "Set up or leave a spanner": "keygen prepare init invite leave consent",
     "Decide which bolt serves a machine": "route pin unpin rebalance rebalance-status",
     "Manage keys": "identity recovery",
   },

@@ -36,12 +36,14 @@ const lines = [
   "logout --dry-run",
   "login https://a.test --pin x --token-file t --dry-run",
   "completion bash",
+  "spanner keygen --out keys",
+  "license issue --authority-key k --spanner-id s --name n --fingerprint f",
 ];
 /** These begin something long and follow it themselves, with --watch too. */
 const followed = /^spanner (?:bolt drain|rebalance) /u;
 /** These have no dry run, but do more than look: they sign, make a file or a link, or write for a program. */
 const makers =
-  /^(?:spanner consent|backup create|backup verify|web link|license fingerprint|audit export|envoys inventory|completion)\b/u;
+  /^(?:spanner (?:consent|keygen)|backup create|backup verify|web link|license (?:fingerprint|issue)|audit export|envoys inventory|completion)\b/u;
 
 const isDeed = (line: string): boolean => line.includes("--dry-run") || makers.test(line);
 const deeds = lines.filter((line) => isDeed(line) && !followed.test(line));
