@@ -153,7 +153,9 @@ test.skipIf(!canFollowGuides)("a run that is killed after any change can be repe
   const made = laptop(`cat ${keys}/*.key`);
   interrupt(hosts, "Install the license");
   expect(play({ hosts, options: "-e vigo_keys=~/other" })).toMatch(/has no authority\.key.*exit 2$/su);
-  interrupt(hosts, "Write the settings", "Restart a new server as a bolt", "Found the spanner");
+  interrupt(hosts, "Write the settings", "Restart a new server as a bolt");
+  expect(play({ hosts, options: "--limit west.example.com" })).toMatch(/is founded on east.*exit 2$/su);
+  interrupt(hosts, "Found the spanner");
   const { genesis } = statusOf("east");
 
   // Only the founder knows of the spanner now.
@@ -161,7 +163,12 @@ test.skipIf(!canFollowGuides)("a run that is killed after any change can be repe
   const reversed = { ...westWith([]), ...east };
   expect(play({ hosts: reversed })).toMatch(/A spanner may exist on east.*exit [24]$/su);
   await site.switchOn("east");
-  interrupt(reversed, "Make an invite for that key alone", "Join the spanner");
+  interrupt(reversed, "Make an invite for that key alone");
+  // West is admitted, but has nothing of its join on disk, as if the answer had been lost.
+  site.shellOf("west")("systemctl stop vigosrv; cp -a /srv/vigo /srv/unadmitted");
+  interrupt(reversed, "Join the spanner");
+  site.shellOf("west")("systemctl stop vigosrv; rm -r /srv/vigo; mv /srv/unadmitted /srv/vigo");
+  interrupt(reversed, "Join the spanner");
   expect(statusOf("west")).toMatchObject({ phase: "member", genesis });
   expect(laptop(`cat ${keys}/*.key`)).toBe(made);
 

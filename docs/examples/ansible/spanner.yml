@@ -170,6 +170,12 @@
       ansible.builtin.systemd: { name: vigosrv, state: restarted }
       when: is_new and not ansible_check_mode
 
+    - name: Found only on the first host, whose policy becomes the spanner's
+      ansible.builtin.fail:
+        msg: The spanner is founded on {{ groups.bolts[0] }}, which has failed or was left out. Repeat this with that host.
+      run_once: true
+      when: not members and inventory_hostname != groups.bolts[0]
+
     - name: Found the spanner
       ansible.builtin.command: vigocli spanner init --recovery-public-key {{ (keygen.stdout | from_json).recoveryPublicKey }} -o json
       run_once: true
@@ -204,13 +210,18 @@
           vars: { joiner: "{{ identity.stdout | from_json }}" }
           delegate_to: "{{ sponsor }}"
           register: invite
+          # A join that broke off after the admission goes on with the invite that the earlier run has kept.
+          failed_when: invite.rc != 0 and 'ALREADY_MEMBER' not in invite.stderr
+          no_log: true
+        - name: Keep the invite until the server has joined
+          ansible.builtin.copy: { content: "{{ invite.stdout }}", dest: /etc/vigo/invite, mode: "0600" }
+          when: invite.rc == 0
           no_log: true
         - name: Join the spanner
-          ansible.builtin.command:
-            cmd: vigocli spanner bolt join --code-file -
-            stdin: "{{ invite.stdout }}"
+          ansible.builtin.command: vigocli spanner bolt join --code-file /etc/vigo/invite
           throttle: 1
-          no_log: true
+        - name: Delete the invite
+          ansible.builtin.file: { path: /etc/vigo/invite, state: absent }
       rescue:
         - name: Show the refusal, without the invite
           ansible.builtin.fail:
