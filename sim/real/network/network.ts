@@ -2,7 +2,7 @@
 import { Refused } from "../../../src/adapters/os/refused.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import type { LinkConditions } from "../../world/link-conditions.ts";
-import { findProgram, networkRefusal } from "./preflight.ts";
+import { networkRefusal, programPath } from "./preflight.ts";
 import { SwitchProcess } from "./switch-process.ts";
 
 export interface NetworkOptions {
@@ -99,8 +99,4 @@ export class Network {
 
 function nthAddress(number: number): string {
   return `10.77.${Math.floor(number / 250)}.${(number % 250) + 1}`;
-}
-
-function programPath(name: string): string {
-  return findProgram(name) ?? name;
 }

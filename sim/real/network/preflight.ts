@@ -26,6 +26,10 @@ export function findProgram(name: string, system = thisSystem()): string | undef
   return system.programFolders.map((folder) => join(folder, name)).find((path) => allows(path, constants.X_OK));
 }
 
+export function programPath(name: string): string {
+  return findProgram(name) ?? name;
+}
+
 /** Returns a refusal that names everything that is missing, or null. */
 export function networkRefusal(hosts: number, system = thisSystem()): Refusal | null {
   if (hosts > hostsMax) {
@@ -43,9 +47,10 @@ export function networkRefusal(hosts: number, system = thisSystem()): Refusal | 
   };
 }
 
-function missingOn(system: System): { what: string; remedy: string }[] {
+/** What the system lacks for a network, and which of the `further` programs, each given with its Debian package. */
+export function missingOn(system: System, further: Record<string, string> = {}): { what: string; remedy: string }[] {
   if (system.platform !== "linux") return [{ what: "Linux", remedy: "use a virtual machine" }];
-  const missing = Object.entries(debianPackages)
+  const missing = Object.entries({ ...debianPackages, ...further })
     .filter(([program]) => findProgram(program, system) === undefined)
     .map(([what, debianPackage]) => ({ what, remedy: `apt install ${debianPackage}` }));
   if (!allows(system.tunDevice, constants.F_OK)) missing.push({ what: system.tunDevice, remedy: "modprobe tun" });
