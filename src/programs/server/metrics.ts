@@ -1,5 +1,5 @@
 /** Metrics for Prometheus (names begin with vigo_). Gauges are read on each scrape, counters grow with each event. */
-import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from "prom-client";
+import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import { ownWithoutPolicy } from "../../adapters/checks/fleet-checks.ts";
 import type { SignatureCounts } from "../../adapters/crypto/ed25519.ts";
 import { noEnvoys } from "../../core/protocol/fleet.ts";
@@ -11,6 +11,7 @@ import { results, type Finding } from "../../adapters/status/finding.ts";
 import { addDiskGauges, type DiskFigures } from "./disk-metrics.ts";
 import type { Monitor } from "./monitor.ts";
 import { addPairGauges } from "./pair-metrics.ts";
+import { registerProcessMetrics } from "./process-metrics.ts";
 import { addRolloutGauges } from "./rollout-metrics.ts";
 import { addUpkeepGauges } from "./upkeep-metrics.ts";
 
@@ -63,7 +64,7 @@ export class Metrics {
 
   constructor() {
     const registers = [this.#registry];
-    collectDefaultMetrics({ register: this.#registry, prefix: "vigo_" });
+    registerProcessMetrics(this.#registry);
     this.#committed = new Histogram({
       name: "vigo_store_commit_seconds",
       help: "Time from asking for a commit to its being durable.",
