@@ -137,6 +137,14 @@ export function pauseQuery({ state }: GossipRoom, peer: Peer, hasNews: boolean, 
   checkBy(state, peer.query.until);
 }
 
+/** Ends the pause of the queries about a peer, because a new stream allows asking the peer itself. */
+export function resumeQuery({ state }: GossipRoom, id: BoltId, world: World): void {
+  const peer = state.peers.get(id);
+  if (peer === undefined || peer.query.phase === "idle") return;
+  peer.query = idle;
+  checkBy(state, world.now);
+}
+
 /** Makes sure that the peers are checked no later than `at`. */
 export function checkBy(state: GossipState, at: Micros): void {
   if (state.checkAt === null || at < state.checkAt) state.checkAt = at;

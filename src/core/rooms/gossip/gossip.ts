@@ -31,7 +31,7 @@ import {
   planAudit,
   reportDisk,
 } from "./links.ts";
-import { onCheckDue, onQueryReply, beaconInReply } from "./freshness.ts";
+import { onCheckDue, onQueryReply, beaconInReply, resumeQuery } from "./freshness.ts";
 import {
   startFarewell,
   nextPush,
@@ -159,7 +159,9 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
   onLink(peer: BoltId, up: boolean, _why: string, ctx: GossipContext): void {
     if (this.#room.state.phase !== "running") return;
     onLink(this.#room, peer, up, ctx);
-    if (up) onLinkWhileLeaving(this.#room, peer, ctx);
+    if (!up) return;
+    resumeQuery(this.#room, peer, ctx.world);
+    onLinkWhileLeaving(this.#room, peer, ctx);
   }
 
   reports(world: World): readonly PeerReport[] {

@@ -27,6 +27,16 @@ test("at half of stale_after the author is asked once over its stream", () => {
   expect(west.sees(east).ageMs).toBeLessThan(200);
 });
 
+test("a stale peer is asked for a beacon as soon as a stream to it opens", () => {
+  const { harness, east, west } = runningBolts(names, { multicast: false });
+  west.receiveBeacon(east.beacon({ number: 1 }));
+  harness.run(600_000);
+  expect(west.sees(east).marks).toContain("stale");
+  west.linked(east.id, true);
+  harness.run(5);
+  expect(west.sees(east).marks).toEqual([]);
+});
+
 test("a bolt without a stream to the author stays informed through two others", () => {
   const { harness, east, north, south, west } = runningBolts(names);
   harness.carries = (from, to) => !(from === east && to === west) && !(from === west && to === east);
