@@ -5,12 +5,15 @@
  *   wanted --dial, address by address--> hello --both in one spanner, not removed--> open
  *     ^                                    | refused, wrong key, nobody there, cut                |
  *     '------------- wait, longer each time, with jitter <--------------------- gone <------------'
+ *
+ * Addresses that gave no connection are also probed, by the same schedule as in a real server.
  */
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Keyring, PeerAddress } from "../../src/core/bolt/machine.ts";
 import type { Packet, Received } from "../../src/core/driver/codec.ts";
 import type { Frame } from "../../src/core/wire/frame.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
+import { Probes, type Route } from "../../src/core/driver/probes.ts";
 import {
   EndedStreams,
   hangs,
@@ -41,6 +44,7 @@ interface OwnStreams {
   /** How many times in a row dialling each peer has failed. The wait doubles with each failure. */
   readonly failures: Map<BoltId, number>;
   readonly ended: Map<BoltId, EndedStreams>;
+  readonly probes: Probes;
 }
 
 /** The world's services for streams: finding machines, and frames for strangers. */
@@ -177,13 +181,21 @@ export class Streams {
   #linksOf(endpoint: Endpoint, keyring: Keyring): OwnStreams {
     const held = this.#links.get(endpoint.index);
     if (held !== undefined) return held;
-    const made = {
+    const made: OwnStreams = {
       keyring,
       peers: new Map(),
       current: new Map(),
       dialling: new Map(),
       failures: new Map(),
       ended: new Map(),
+      probes: new Probes({
+        nowMs: () => this.#network.loop.nowUs / millisecondUs,
+        after: (waitMs, action) =>
+          this.#after(waitMs * millisecondUs, endpoint.index, () => {
+            if (this.#links.get(endpoint.index) === made) action();
+          }),
+        probe: (route) => this.#probe(endpoint, made, route),
+      }),
     };
     this.#links.set(endpoint.index, made);
     return made;
@@ -199,9 +211,8 @@ export class Streams {
   }
 
   /**
-   * Tries the peer's address with the index `at`, and then the following ones. Each kind of failure takes the time that
-   * it would on a real network. A process that has ended stops dialling, because its `links` are discarded.
-   * `why` is the failure of the first address.
+   * Tries the peer's address with the index `at`, and then the following ones. A process that has ended stops dialling,
+   * because its `links` are discarded. `why` is the failure of the first address.
    */
   #dial(endpoint: Endpoint, peer: BoltId, links: OwnStreams, at: number, why?: string): void {
     if (this.#links.get(endpoint.index) !== links) return;
@@ -210,22 +221,40 @@ export class Streams {
     const address = links.peers.get(peer)?.grpc[at];
     if (links.current.has(peer)) return void links.dialling.delete(peer);
     if (address === undefined) return this.#failed(endpoint, peer, links, why ?? "it has no address");
-    const target = this.#directory.byAddress(address);
-    const next = (failure: string) => (): void =>
-      this.#dial(endpoint, peer, links, at + 1, why ?? `${address}: ${failure}`);
+    this.#tryRoute(endpoint, links, { peer, address }, (failure) => {
+      if (failure === null) links.dialling.delete(peer);
+      else this.#dial(endpoint, peer, links, at + 1, why ?? `${address}: ${failure}`);
+    });
+  }
+
+  /** `done` gets null once a stream is open. Each kind of failure takes the time that it would on a real network. */
+  #tryRoute(endpoint: Endpoint, links: OwnStreams, route: Route, done: (failure: string | null) => void): void {
+    const target = this.#directory.byAddress(route.address);
+    const blocked = (failure: string) => (): void => {
+      if (!links.current.has(route.peer)) links.probes.onBlocked(route);
+      done(failure);
+    };
     if (target === undefined || target.index === endpoint.index)
-      return this.#after(noSuchHostUs, endpoint.index, next("no such host"));
-    if (this.#isCut(endpoint, target)) return this.#after(connectTimeoutUs, endpoint.index, next(noAnswer));
+      return this.#after(noSuchHostUs, endpoint.index, () => done("no such host"));
+    if (this.#isCut(endpoint, target)) return this.#after(connectTimeoutUs, endpoint.index, blocked(noAnswer));
     const roundTripUs = this.#delayUs(endpoint, target) + this.#delayUs(target, endpoint);
-    if (!target.isUp()) return this.#after(roundTripUs, endpoint.index, next("connection refused"));
+    if (!target.isUp()) return this.#after(roundTripUs, endpoint.index, blocked("connection refused"));
+    links.probes.onConnected(route);
     this.#after(roundTripUs * 1.5, endpoint.index, () => {
       if (this.#links.get(endpoint.index) !== links) return;
-      if (endpoint.isPaused() || target.isPaused() || this.#isCut(endpoint, target))
-        return this.#after(connectTimeoutUs, endpoint.index, next(target.isPaused() ? hangs.tls : noAnswer));
-      const isOpen = this.#handshake(endpoint, target, peer, links);
-      if (isOpen) links.dialling.delete(peer);
-      else next("it refuses this bolt")();
+      if (target.isPaused()) return this.#after(connectTimeoutUs, endpoint.index, () => done(hangs.tls));
+      if (endpoint.isPaused() || this.#isCut(endpoint, target))
+        return this.#after(connectTimeoutUs, endpoint.index, blocked(noAnswer));
+      done(this.#handshake(endpoint, target, route.peer, links) ? null : "it refuses this bolt");
     });
+  }
+
+  /** A probe that fails changes nothing, so it needs no event. */
+  #probe(endpoint: Endpoint, links: OwnStreams, route: Route): void {
+    if (links.peers.get(route.peer)?.grpc.includes(route.address) !== true) return links.probes.forget(route.peer);
+    const target = this.#directory.byAddress(route.address);
+    if (endpoint.isPaused() || target?.isUp() !== true || this.#isCut(endpoint, target)) return;
+    this.#tryRoute(endpoint, links, route, () => undefined);
   }
 
   #failed(endpoint: Endpoint, peer: BoltId, links: OwnStreams, why: string): void {
@@ -258,6 +287,8 @@ export class Streams {
     links.current.set(peer, connection);
     links.failures.delete(peer);
     theirs.current.set(dialler.id, connection);
+    links.probes.onLinked(peer);
+    theirs.probes.onLinked(dialler.id);
     connection.onConditions();
     this.#announce(connection, dialler, "dialled");
     if (theirs.peers.has(dialler.id)) this.#announce(connection, acceptor, "accepted");

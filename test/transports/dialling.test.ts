@@ -1,6 +1,9 @@
 /** Whom a bolt dials, over which addresses, and where it listens itself. */
-import { expect, test } from "vitest";
-import { PeerEnd, newSigner } from "../support/peer-ends.ts";
+import { once } from "node:events";
+import { createServer } from "node:net";
+import { expect, onTestFinished, test } from "vitest";
+import { freePort } from "../../src/programs/trial/trial.ts";
+import { EventRecorder, PeerEnd, newSigner } from "../support/peer-ends.ts";
 
 /** It has no zone, so nothing would leave this machine even if it were dialled. */
 const linkLocal = "[fe80::1]:1530";
@@ -19,6 +22,56 @@ test("all addresses are tried, and a new one at once", async () => {
   east.keep([{ ...west.address(), grpc: dead.slice(0, 1) }]);
   east.keep([west.address()]);
   await east.events.until(() => east.links(west.id).filter((one) => one === "up").length === 2, "dialled again");
+});
+
+/** Has a bolt fail to reach these peers. Its next round of dialling is a day away, so only probes can find them. */
+async function afterFailedRound(peers: readonly PeerEnd[]): Promise<PeerEnd> {
+  const east = await PeerEnd.open({ times: { firstWait: 86_400_000, longestWait: 86_400_000 } });
+  // Addresses are tried in order, so a connection to the last one shows that the first has failed.
+  const last = await hangingUp(await freePort());
+  for (const peer of peers) await peer.close();
+  east.keep(peers.map((peer) => peer.address({ grpc: [`localhost:${peer.port}`, `127.0.0.1:${last.port}`] })));
+  await last.dials.until(() => last.dials.all.length === peers.length, "the first round");
+  return east;
+}
+
+/** A server that ends each connection at its first bytes. It records dials, since probes send nothing. */
+async function hangingUp(port: number): Promise<{ port: number; dials: EventRecorder<boolean> }> {
+  const dials = new EventRecorder<boolean>();
+  const server = createServer((socket) => socket.once("data", () => dials.add(socket.destroy().destroyed))).listen(
+    port,
+    "127.0.0.1",
+  );
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  return { port, dials };
+}
+
+/** Starts a peer again. It dials nobody. */
+async function reopen({ self, tls, port }: PeerEnd): Promise<void> {
+  (await PeerEnd.open({ self, tls, port })).keep([]);
+}
+
+test("a probe finds a peer that is back, long before the next dial", async () => {
+  const west = await PeerEnd.open({ port: await freePort() });
+  const east = await afterFailedRound([west]);
+  await reopen(west);
+  await east.linked(west.id);
+  expect(east.links(west.id)).toEqual(["up"]);
+});
+
+test("RW-102 an address that takes connections and gives no stream is not probed again", async () => {
+  const open = async (): Promise<PeerEnd> => PeerEnd.open({ port: await freePort() });
+  const [west, north, south] = await Promise.all([open(), open(), open()]);
+  const east = await afterFailedRound([west, north, south]);
+  const { dials } = await hangingUp(west.port);
+  await dials.until(() => dials.all.length === 1, "a dial");
+  // All blocked routes take turns, so that of west would have another before both of these are found.
+  for (const peer of [north, south]) {
+    await reopen(peer);
+    await east.linked(peer.id);
+  }
+  expect(dials.all).toHaveLength(1);
 });
 
 test("T9 link-local addresses are not dialled", async () => {

@@ -1,17 +1,20 @@
 /**
- * Connects to a peer's gRPC port, trying each address of its name, and opens a stream. Before anything is sent, the
+ * Connects to a peer's gRPC port at one IP address, and opens a stream. Before anything is sent, the
  * certificate is checked against the peer's PROFILE (TR-2). The hello then signs the pin of that certificate.
  */
-import { isIP } from "node:net";
+import { connect, isIP } from "node:net";
 import { Client } from "@grpc/grpc-js";
 import type { PeerAddress } from "../../src/core/bolt/machine.ts";
 import type { PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
-import { addressesMax, addressesOf, split } from "./addresses.ts";
+import { split } from "./addresses.ts";
 import { faultOf, pinOf } from "./certificate.ts";
 import { VerifyingCredentials } from "./verifying-credentials.ts";
 import { Pipe } from "./pipe.ts";
+import type { Route } from "../../src/core/driver/probes.ts";
 import { hangs } from "../../src/core/driver/redial.ts";
 import { decode, dialOptions, encode, streamPath } from "./service.ts";
+
+export type IpRoute = Required<Route>;
 
 /** A stream whose hello has not begun, and the pin of the certificate at its other end. */
 export interface DialledStream {
@@ -24,32 +27,35 @@ export class WrongIdentity extends Error {
   override readonly name: string = "WrongIdentity";
 }
 
-/**
- * Resolves when the connection is up and its certificate was accepted. Rejects with an error for people, which is a
- * `WrongIdentity` when the certificate was refused. `timeoutMs` applies to each address of the name.
- */
-export async function dial(address: string, peer: PeerAddress, timeoutMs: number): Promise<DialledStream> {
-  const { host, port } = split(address);
-  const found = await addressesOf(host, timeoutMs);
-  let last: unknown = new Error("its name has no address");
-  for (const one of found.slice(0, addressesMax)) {
-    try {
-      return await connect(host, one, port, peer, timeoutMs);
-    } catch (caught) {
-      if (caught instanceof WrongIdentity) throw caught;
-      last = caught;
-    }
-  }
-  throw last;
+/** No TCP connection came about: it was refused, or nothing answered. */
+export class Blocked extends Error {
+  override readonly name: string = "Blocked";
 }
 
-function connect(
-  host: string,
-  address: string,
-  port: number,
-  peer: PeerAddress,
-  timeoutMs: number,
-): Promise<DialledStream> {
+const noAnswer = "it does not answer";
+
+/**
+ * Opens a TCP connection and closes it again, or rejects with `Blocked`. Unlike `dial`, it leaves nothing behind:
+ * grpc-js cannot give up a connection that gets no answer, so the kernel goes on trying that one for two minutes.
+ */
+export function probe({ address, ip }: IpRoute, timeoutMs: number): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const socket = connect({ host: ip, port: split(address).port, timeout: timeoutMs }).unref();
+    socket.on("error", (error) => reject(new Blocked(error.message)));
+    socket.once("timeout", () => socket.destroy(new Error(noAnswer)));
+    socket.once("connect", () => {
+      socket.destroy();
+      resolve();
+    });
+  });
+}
+
+/**
+ * Resolves when the connection is up and its certificate was accepted. Rejects with an error for people, which may be
+ * a `Blocked` or a `WrongIdentity`.
+ */
+export function dial({ address, ip }: IpRoute, peer: PeerAddress, timeoutMs: number): Promise<DialledStream> {
+  const { host, port } = split(address);
   return new Promise((resolve, reject) => {
     let isOver = false;
     const credentials = new VerifyingCredentials(isIP(host) === 0 ? host : undefined, (certificate) => {
@@ -63,16 +69,17 @@ function connect(
       finish(() => resolve({ pipe, tlsPin: pinOf(certificate) }));
       return undefined;
     });
-    const remote = address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
-    const client = new Client(`${address.includes(":") ? "ipv6" : "ipv4"}:${remote}`, credentials, dialOptions);
+    const remote = ip.includes(":") ? `[${ip}]:${port}` : `${ip}:${port}`;
+    const client = new Client(`${ip.includes(":") ? "ipv6" : "ipv4"}:${remote}`, credentials, dialOptions);
     const pipe = new Pipe(client.makeBidiStreamRequest<PeerMessage, PeerMessage>(streamPath, encode, decode), () => {
       client.close();
       credentials.destroy();
-      finish(() => reject(new Error(late ?? pipe.why)));
+      const why = late ?? pipe.why;
+      finish(() => reject(credentials.hasConnected ? new Error(why) : new Blocked(why)));
     });
     let late: string | undefined;
     const timer = setTimeout(() => {
-      late = credentials.isConnected ? hangs.tls : "it does not answer";
+      late = credentials.hasConnected ? hangs.tls : noAnswer;
       pipe.cut();
     }, timeoutMs);
     function finish(settle: () => void): void {

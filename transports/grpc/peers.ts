@@ -5,6 +5,7 @@
  * not on the roster. A greeting is the handshake in which both sides prove their keys.
  *
  *   wanted --dial, address by address--> greeting --proven--> up --ended--> wait, longer each time --> dial ...
+ *   no connection --probe after probe, beside the waits--> connected --dial--> greeting ...
  *   called by a stranger --> greeting --proven--> may only present itself --on the roster--> up
  */
 import type { ServerDuplexStream } from "@grpc/grpc-js";
@@ -13,10 +14,12 @@ import type { Micros } from "../../src/core/kernel/time.ts";
 import type { Keyring, PeerAddress } from "../../src/core/bolt/machine.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
+import { Probes } from "../../src/core/driver/probes.ts";
 import { EndedStreams, hangs, unreportedFailures, waitAfterFailure } from "../../src/core/driver/redial.ts";
 import type { PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
+import { addressesMax, addressesOf, split } from "./addresses.ts";
 import { failSoon } from "./calls.ts";
-import { dial } from "./dial.ts";
+import { Blocked, WrongIdentity, dial, probe, type DialledStream, type IpRoute } from "./dial.ts";
 import {
   failed,
   handshakeAsAcceptor,
@@ -48,6 +51,8 @@ import { serviceDefinition } from "./service.ts";
 const strangersMax = 64;
 /** Time for a duplicate stream to finish its calls, should its other end not end it. */
 const fadeMs = 10_000;
+/** A probe gives up before the kernel would repeat its packet. Peers that are further away are left to the dials. */
+const probeMs = 900;
 
 /** The state of the link with one peer or stranger. */
 interface Slot {
@@ -62,6 +67,12 @@ interface Slot {
   /** Starts the next round of dialling. */
   timer: NodeJS.Timeout | null;
   isDialling: boolean;
+  /** Whether its addresses have changed since the last round of dialling began. */
+  hasNewAddress: boolean;
+  /** The greeting that this bolt has begun. A second one would replace the stream of the first, so it waits. */
+  greeting: Promise<HandshakeResult> | null;
+  /** The routes that each address had at its last look-up. */
+  readonly routes: Map<string, readonly IpRoute[]>;
 }
 
 export class Peers {
@@ -76,6 +87,12 @@ export class Peers {
   readonly #ticker: NodeJS.Timeout;
   #keyring: Keyring | null = null;
   readonly #greetings = new Greetings();
+  readonly #probes = new Probes<IpRoute>({
+    nowMs: () => performance.now(),
+    after: (waitMs, action) => void setTimeout(() => this.#isClosed || action(), waitMs).unref(),
+    // Failures are reported by the rounds of dialling, which go on meanwhile.
+    probe: (route) => void this.#tryRoute(route, probeMs).catch(() => undefined),
+  });
   /** Messages dropped by streams that have ended, for `stats`. */
   #dropped = 0;
   #tendedMs = performance.now();
@@ -185,6 +202,9 @@ export class Peers {
       ended: new EndedStreams(),
       timer: null,
       isDialling: false,
+      hasNewAddress: false,
+      greeting: null,
+      routes: new Map(),
     };
     this.#slots.set(peer, made);
     return made;
@@ -201,12 +221,16 @@ export class Peers {
     }
     if (!isMoved) return;
     slot.failures = 0;
+    slot.hasNewAddress = true;
+    slot.routes.clear();
+    this.#probes.forget(slot.peer);
     this.#dialAfter(slot, 0);
   }
 
   /** Ends the link with a bolt that has stopped being a peer. A removed bolt is sent the row of its removal. */
   #unwant(slot: Slot, removal: SignedRow | undefined): void {
     slot.address = null;
+    this.#probes.forget(slot.peer);
     if (slot.timer !== null) clearTimeout(slot.timer);
     slot.timer = null;
     const why = removal === undefined ? "not wanted" : "removed";
@@ -230,36 +254,101 @@ export class Peers {
   async #dial(slot: Slot): Promise<void> {
     slot.timer = null;
     slot.isDialling = true;
+    slot.hasNewAddress = false;
     let why: string | undefined;
     for (const address of slot.address?.grpc ?? []) {
       if (slot.address === null || slot.current !== null || this.#isClosed) break;
-      const result = await this.#tryAddress(address, slot.address);
-      if (result.ok) break;
+      const failure = await this.#tryAddress(slot, address).catch((error: unknown) =>
+        error instanceof Error ? error.message : "it cannot be reached",
+      );
+      if (failure === null) break;
       // The first address is the full name, whose error is the most useful.
-      why ??= `${address}: ${result.why}`;
-      this.#reportRefusal(slot.peer, result, address);
+      why ??= `${address}: ${failure}`;
     }
+    this.#endRound(slot, why ?? "it has no address");
+  }
+
+  #endRound(slot: Slot, why: string): void {
     slot.isDialling = false;
     if (slot.current !== null || this.#isClosed) return;
     if (slot.address === null) return this.#forgetIfUnused(slot);
-    if (slot.failures >= unreportedFailures) this.#options.on.onTrouble(slot.peer, why ?? "it has no address");
+    if (slot.hasNewAddress) return this.#dialAfter(slot, 0);
+    if (slot.failures >= unreportedFailures) this.#options.on.onTrouble(slot.peer, why);
     this.#dialAfter(slot, waitAfterFailure(this.#times, slot.failures++));
   }
 
-  async #tryAddress(address: string, peer: PeerAddress): Promise<HandshakeResult> {
-    try {
-      const { pipe, tlsPin } = await dial(address, peer, this.#times.connect);
-      return await new Promise<HandshakeResult>((resolve) => {
-        this.#handshake(
-          pipe,
-          true,
-          (done) => handshakeAsDialler(this.#handshakeContext, peer.bolt, pipe, tlsPin, done),
-          resolve,
-        );
-      });
-    } catch (error) {
-      return failed(error instanceof Error ? error.message : "it cannot be reached");
+  /** Tries the IP addresses of a name until one leads to a greeting, and ends as `#tryRoute` does. */
+  async #tryAddress(slot: Slot, address: string): Promise<string | null> {
+    let last: unknown = new Error("its name has no address");
+    for (const route of await this.#lookUp(slot, address)) {
+      try {
+        return await this.#tryRoute(route, this.#times.connect);
+      } catch (caught) {
+        if (caught instanceof WrongIdentity) throw caught;
+        last = caught;
+      }
     }
+    throw last;
+  }
+
+  async #lookUp(slot: Slot, address: string): Promise<readonly IpRoute[]> {
+    try {
+      const found = await addressesOf(split(address).host, this.#times.connect);
+      const routes = found.slice(0, addressesMax).map((ip) => ({ peer: slot.peer, address, ip }));
+      slot.routes.set(address, routes);
+      return routes;
+    } catch (caught) {
+      // The name server may be on the other side of a split.
+      for (const route of slot.routes.get(address) ?? []) this.#onBlocked(route);
+      throw caught;
+    }
+  }
+
+  /**
+   * Dials one route, after a probe if it was blocked. Resolves with the reason why the greeting failed, or with null if
+   * nothing is left to do. Rejects if it does not get as far as a greeting.
+   */
+  async #tryRoute(route: IpRoute, probeTimeoutMs: number): Promise<string | null> {
+    try {
+      if (this.#probes.isBlocked(route)) await probe(route, probeTimeoutMs);
+      this.#probes.onConnected(route);
+      const peer = this.#missing(route.peer);
+      return peer === null ? null : await this.#greet(route, await dial(route, peer, this.#times.connect));
+    } catch (caught) {
+      if (caught instanceof Blocked) this.#onBlocked(route);
+      throw caught;
+    }
+  }
+
+  #onBlocked(route: IpRoute): void {
+    if (this.#missing(route.peer)?.grpc.includes(route.address) === true) this.#probes.onBlocked(route);
+  }
+
+  /** The address of a peer that has no stream and needs one; null for any other bolt. */
+  #missing(peer: BoltId): PeerAddress | null {
+    const slot = this.#slots.get(peer);
+    return slot?.current === null && !this.#isClosed ? slot.address : null;
+  }
+
+  async #greet({ peer, address }: IpRoute, { pipe, tlsPin }: DialledStream): Promise<string | null> {
+    const slot = this.#slotOf(peer);
+    while (slot.greeting !== null) await slot.greeting;
+    if (this.#missing(peer) === null) {
+      this.#reject(this.#slotOf(peer), pipe);
+      return null;
+    }
+    slot.greeting = new Promise((resolve) => {
+      this.#handshake(
+        pipe,
+        true,
+        (done) => handshakeAsDialler(this.#handshakeContext, peer, pipe, tlsPin, done),
+        resolve,
+      );
+    });
+    const result = await slot.greeting.finally(() => (slot.greeting = null));
+    if (result.ok) return null;
+    this.#reportRefusal(peer, result, address);
+    return result.why;
   }
 
   #reportRefusal(peer: BoltId | null, { row, foreign }: Extract<HandshakeResult, { ok: false }>, remote: string): void {
@@ -325,6 +414,7 @@ export class Peers {
     slot.failures = 0;
     if (slot.timer !== null) clearTimeout(slot.timer);
     slot.timer = null;
+    this.#probes.onLinked(peer);
     this.#place(slot, stream);
     if (stream.isStranger) this.#limitStrangers();
   }

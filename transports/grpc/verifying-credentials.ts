@@ -16,6 +16,8 @@ export class VerifyingCredentials extends ChannelCredentials {
   readonly #check: CertificateCheck;
   readonly #own: { readonly cert: string; readonly key: string } | null;
   readonly #sockets = new Set<Socket>();
+  #hasConnected = false;
+  #isDestroyed = false;
 
   /**
    * `servername` is the name for SNI, or undefined when the peer is named by address. `own` is the certificate and key
@@ -32,13 +34,14 @@ export class VerifyingCredentials extends ChannelCredentials {
     this.#check = check;
   }
 
-  /** Whether the other side has taken the TCP connection. */
-  get isConnected(): boolean {
-    return this.#sockets.size > 0;
+  /** Whether the other side has taken the TCP connection, even if it has ended since. */
+  get hasConnected(): boolean {
+    return this.#hasConnected;
   }
 
-  /** Ends the connection at once. */
+  /** Ends the connection at once, or as soon as it comes about. */
   destroy(): void {
+    this.#isDestroyed = true;
     for (const socket of this.#sockets) socket.destroy();
   }
 
@@ -64,6 +67,11 @@ export class VerifyingCredentials extends ChannelCredentials {
   }
 
   #connect(socket: Socket): Promise<experimental.SecureConnectResult> {
+    if (this.#isDestroyed) {
+      socket.destroy();
+      return Promise.reject(new Error("the connection came too late"));
+    }
+    this.#hasConnected = true;
     return new Promise((resolve, reject) => {
       const name = this.#servername === undefined ? {} : { servername: this.#servername };
       // The chain does not decide about a peer's certificate: `#check` does, and then the hello.

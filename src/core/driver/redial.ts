@@ -1,6 +1,6 @@
 /**
  * How long a carrier waits before it dials a peer again (RW-101), and which failures it reports to the health checks.
- * Each carrier adds up to half of the wait as jitter.
+ * Each carrier adds up to half of the wait as jitter. Between the dials it probes (probes.ts).
  *
  * The wait grows while dialling fails, and also while streams keep ending. The latter happens when two servers have one
  * key: a peer holds one stream for that key, so each of them ends the other's by dialling.
