@@ -86,7 +86,7 @@ export const parts: readonly Part[] = [
   }),
   part({
     name: "gossip",
-    measures: "the traffic of 100 idle simulated bolts",
+    measures: "the multicast traffic of 100 idle simulated bolts",
     sizes: { minutes: 10 },
     kind: "simulator",
     load: async () => (await import("../../bench/worlds.ts")).benchGossip,
