@@ -3,7 +3,7 @@
  * attempt at a bare TCP connection, which costs one packet while it fails. When it succeeds, the carrier dials.
  *
  * Only routes on which no connection came about are probed. A peer that accepts connections and then hangs or refuses
- * is left to the dials. All routes take turns, so the rate does not depend on how many peers are missing (RW-102).
+ * is left to the dials. The peers take turns, so the rate does not depend on how many peers are missing (RW-102).
  *
  *   probed in turn --missing for a quarter of an hour--> left to the dials
  *         '--------- another peer returns ---------------------'--> probed once more, ahead of the others
@@ -41,7 +41,7 @@ interface Turn<Way> {
 export class Probes<Way extends Route = Route> {
   readonly #ports: ProbePorts<Way>;
   readonly #missingSinceMs = new Map<BoltId, number>();
-  /** The blocked routes, beginning with the one that has waited longest. */
+  /** The blocked routes, in the order in which they are probed. */
   #turns: Turn<Way>[] = [];
   /** The wait for the next probe. A timer whose wait has been replaced does nothing. */
   #wait: { readonly isUrgent: boolean } | null = null;
@@ -109,8 +109,10 @@ export class Probes<Way extends Route = Route> {
     const turn = this.#next();
     if (turn === undefined) return;
     turn.isUrgent = false;
-    this.#turns.splice(this.#turns.indexOf(turn), 1);
-    this.#turns.push(turn);
+    // All routes of this peer go to the end, or a dead peer with many addresses would keep the others waiting.
+    const others = this.#turns.filter(({ route }) => route.peer !== turn.route.peer);
+    const own = this.#turns.filter((one) => one.route.peer === turn.route.peer && one !== turn);
+    this.#turns = [...others, ...own, turn];
     this.#ports.probe(turn.route);
     this.#plan();
   }
