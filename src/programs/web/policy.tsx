@@ -65,7 +65,8 @@ export function Policy(): JSX.Element {
   }, [newest]);
   const chosen = printable(view.value.get("version")) ?? chosenIn(versions ?? []);
   const envoy = chosenMachine();
-  const listed = [...(older.value.value?.versions ?? []), ...(versions ?? [])];
+  const both = [...(older.value.value?.versions ?? []), ...(versions ?? [])];
+  const listed = [...new Map(both.map((one) => [one.row ?? one.version, one])).values()];
   const shown = listed.find((one) => nameOf(one, listed) === chosen);
   return (
     <>
