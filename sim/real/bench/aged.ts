@@ -51,7 +51,7 @@ export async function benchAged(report: Report, { versions, canaries, failover, 
 
 async function publish(server: TrialServer, peer: TrialServer): Promise<void> {
   const crate = join(writeTrialStacks(server.dataDir), "configcrates", "welcome.vgo");
-  writeText(crate, `resources: [{file: /says, content: "${randomUUID()}"}]\n`);
+  writeText(crate, `resources: [{directory: /etc}, {file: /says, content: "${randomUUID()}"}]\n`);
   await untilServed(peer, expectAnswer(await server.ask("config-publish", { force: true }), "published").version);
 }
 
