@@ -105,7 +105,7 @@ export const membershipErrors = {
   TOKEN_UNCERTAIN: [
     "pending",
     "The join got no answer, so the server may have been admitted.",
-    "the same join again, with the same key",
+    "the same join again, with the same invite",
     "invite-undecided",
   ],
   TOKEN_UNVERIFIABLE: [

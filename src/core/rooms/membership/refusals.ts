@@ -138,7 +138,7 @@ export function inviteUncertain(mint: RowId, why: string): Refusal {
     code: "TOKEN_UNCERTAIN",
     message: `${why}, so this key may or may not have been admitted.`,
     value: mint,
-    next: "run the same join again with the same key; if the key was admitted, that completes the join",
+    next: "run the same join again with the same invite; if the key was admitted, that completes the join",
     retryAfterS: 5,
   };
 }

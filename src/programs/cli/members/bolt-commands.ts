@@ -257,7 +257,7 @@ function addJoin(group: Command, host: CliHost): void {
   withExample(
     command,
     "vigocli spanner bolt join --code-file invite.txt",
-    "ssh east-1 vigocli spanner bolt invite | vigocli spanner bolt join --code-file -",
+    "ssh east-1 vigocli spanner bolt invite > invite.txt    # keep it until the join has ended",
   );
   attachMutation<JoinOptions>(command, host, async (session, options) => {
     const { dryRun } = options;

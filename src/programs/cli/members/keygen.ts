@@ -3,17 +3,18 @@
  * Each file appears whole, and a key before its public half, so the command can be repeated after any interruption.
  */
 import { randomBytes } from "node:crypto";
-import { lstatSync } from "node:fs";
+import { linkSync, lstatSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Command } from "commander";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { publicKeyText } from "../../../adapters/license/license-work.ts";
-import { makeFolder, saveFile, secretFileMode, secretFolderMode } from "../../../adapters/os/files.ts";
+import { makeFolder, removeFile, saveFile, secretFileMode, secretFolderMode } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { authoritySecretText } from "../../../core/rooms/license/authority.ts";
 import { attach, withExample } from "../actions.ts";
+import { fileInput } from "../bounded-input.ts";
 import type { CliHost } from "../host.ts";
-import type { Session } from "../session.ts";
+import { badUsage, type Session } from "../session.ts";
 import { loadRecoveryKey, makeRecoveryKey, publicHalfText } from "./recovery-key.ts";
 
 export interface Outputs {
@@ -26,15 +27,18 @@ export interface Outputs {
   };
 }
 
+const publicHalfBytesMax = 4_096;
+
 export function addKeygen(spanner: Command, host: CliHost): void {
   const command = spanner
     .command("keygen")
     .description("Make the authority and the recovery key of a new spanner on this machine. Existing keys are kept.")
-    .requiredOption("--out <folder>", "where authority.key, recovery.key and their public halves go");
+    .requiredOption("--out <dir>", "where authority.key, recovery.key and their public halves go");
   withExample(command, "vigocli spanner keygen --out keys");
-  attach<{ readonly out: string }>(command, host, (session, { out }) =>
-    makeKeys(session, resolve(host.workingFolder, out)),
-  );
+  attach<{ readonly out: string }>(command, host, (session, { out }) => {
+    if (out === "") throw badUsage("The folder for the keys has no name.", "--out", "--out keys");
+    makeKeys(session, resolve(host.workingFolder, out));
+  });
 }
 
 function makeKeys(session: Session, folder: string): void {
@@ -42,9 +46,13 @@ function makeKeys(session: Session, folder: string): void {
   const has = (name: string): boolean => lstatSync(join(folder, name), { throwIfNoEntry: false }) !== undefined;
   const written: string[] = [];
   const add = (name: string, text: string): void => {
-    if (has(name)) return;
-    saveFile(join(folder, name), Buffer.from(text), secretFileMode);
-    written.push(name);
+    if (!has(name) && createWhole(join(folder, name), text)) written.push(name);
+  };
+  const addPublicHalf = (name: string, text: string): void => {
+    add(name, text);
+    const next = `put the matching key there, or delete ${name} if no server depends on it`;
+    if (fileInput(join(folder, name), publicHalfBytesMax, next).trim() !== text.trim())
+      throw badUsage("This file is not the public half of the key beside it.", join(folder, name), next);
   };
   makeFolder(folder, secretFolderMode);
   const absent = ["authority", "recovery"].find((key) => has(`${key}.pub`) && !has(`${key}.key`));
@@ -58,10 +66,10 @@ function makeKeys(session: Session, folder: string): void {
   }
   add("authority.key", authoritySecretText(randomBytes(32)));
   const tools = { signatures: createEd25519(), nowMs: host.nowMs() };
-  add("authority.pub", publicKeyText(join(folder, "authority.key"), tools));
+  addPublicHalf("authority.pub", publicKeyText(join(folder, "authority.key"), tools));
   add("recovery.key", `${makeRecoveryKey().seed}\n`);
   const recoveryPublicKey = publicHalfText(loadRecoveryKey(join(folder, "recovery.key"), host));
-  add("recovery.pub", `${recoveryPublicKey}\n`);
+  addPublicHalf("recovery.pub", `${recoveryPublicKey}\n`);
   const facts = [
     ["folder", folder],
     ["recovery public key", recoveryPublicKey],
@@ -69,4 +77,20 @@ function makeKeys(session: Session, folder: string): void {
   ] as const;
   session.showFacts(facts, { folder, recoveryPublicKey, written }, recoveryPublicKey);
   session.note("Keep two copies of this folder offline. Its keys can issue licenses, and remove any bolt.");
+}
+
+/** Returns false if another run was quicker. Unlike a rename, a link never replaces the key of that run. */
+function createWhole(path: string, text: string): boolean {
+  const draft = `${path}.${randomBytes(6).toString("hex")}`;
+  saveFile(draft, Buffer.from(text), secretFileMode);
+  try {
+    linkSync(draft, path);
+  } catch {
+    if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) return false;
+    // The file system of a USB stick may have no links.
+    saveFile(path, Buffer.from(text), secretFileMode);
+  } finally {
+    removeFile(draft);
+  }
+  return true;
 }

@@ -126,7 +126,7 @@ async function foundWithKey(session: Session, publicKey: string, options: InitOp
   if (recoveryOut !== undefined)
     throw badUsage("With --recovery-public-key there is no key to write.", recoveryOut, "leave out --recovery-out");
   const { genesis, recoveryKey } = await session.ask("init", { dryRun, recoveryKey: parsePublicHalf(publicKey) });
-  return { genesis, recoveryKey, recoverySeed: null, key: "the one whose public half was given" };
+  return { genesis, recoveryKey, recoverySeed: null, key: `yours, with the public half ${publicKey.trim()}` };
 }
 
 async function init(session: Session, options: SpannerInitOptions): Promise<void> {

@@ -44,6 +44,14 @@ test.each(["authority.key", "recovery.key"])("a damaged or missing %s is not rep
   expect(readdirSync(at("."))).not.toContain(name);
 });
 
+test.each(["authority.pub", "recovery.pub"])("a %s with CRLF is accepted, and a foreign one is not", async (name) => {
+  const { at, read, keygen } = await madeKeys();
+  writeFileSync(at(name), `${read(name)}\n`.replaceAll("\n", "\r\n"));
+  expect((await keygen()).code).toBe(0);
+  writeFileSync(at(name), (await madeKeys()).read(name));
+  expect((await keygen()).err).toContain("not the public half");
+});
+
 const founding: Answers = (verb) =>
   verb === "init"
     ? { answer: "founded", genesis, recoveryKey: west, recoverySeed: null, dryRun: false }
