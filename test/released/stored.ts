@@ -87,7 +87,7 @@ async function answersOf(build: Programs): Promise<object> {
     return rollout?.waitingFor.join() === "east" && rollout.waves[1]?.machines === 1;
   });
   const lasting = (key: string, value: unknown): unknown =>
-    ["follow", "lastUsedAt", "bolts", "complete"].includes(key) ? typeof value : value;
+    ["follow", "lastUsedAt", "expectedEndAt", "bolts", "complete"].includes(key) ? typeof value : value;
   return Object.fromEntries(questions.map((line) => [line, JSON.parse(vigocli(build, `${line} -o json`), lasting)]));
 }
 
