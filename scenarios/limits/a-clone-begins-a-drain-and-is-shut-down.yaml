@@ -1,7 +1,7 @@
 name: a clone begins a drain and is shut down
 about: >-
   The bolts that heard of its hand-overs count two machines as moving, which the original serves.
-seed: 148004008
+seed: 1
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 14m
 steps:

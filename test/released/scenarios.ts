@@ -8,12 +8,14 @@ import { runProgram } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { git } from "./releases.ts";
 
-/** These expect a wrong result that has since been corrected. Each ships today under its name, with another plan. */
+/** These expect a wrong result that they no longer get. Each ships today under its name, with another plan or seed. */
 const corrected = [
   // A failure that passes halts a plan without `tolerate`.
   "found/a-machine-has-recovered-before-its-hold.yaml",
   // A resume finishes a version that an online machine refuses.
   "found/authors-are-turned-on-while-a-machine-refuses-a-version.yaml",
+  // A false warning that needs a race between a bolt and its clone. Links return sooner, so this seed misses the race.
+  "limits/a-clone-begins-a-drain-and-is-shut-down.yaml",
 ];
 
 /** Each scenario is played once, and not at all if it ships today or is one of the releases `playedElsewhere`. */
