@@ -27,6 +27,7 @@ import { Malformed } from "../../src/core/kernel/bytes.ts";
 import type { AppliedRun } from "../../src/core/fleet-model/run.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { connectMs, requestMs } from "../../src/core/agent/delays.ts";
+import { isBefore030 } from "./release-names.ts";
 import type { AgentPort } from "./agent-port.ts";
 import { randomStreams } from "./sim-random.ts";
 import { thisBuild, type Build } from "./build.ts";
@@ -679,7 +680,7 @@ export class SimEnvoy implements AgentPorts {
     let target: SimProcess | undefined;
     for (const address of endpoint.addresses) if (target?.isUp() !== true) target = this.#context.byAddress(address);
     if (target === undefined || !target.isUp()) return this.#unreachable(open);
-    const takesProof = (this.build.release === "current" && !target.build.isOldest) || target.provenTo.has(this);
+    const takesProof = (!isBefore030(this.build.release) && !target.build.isOldest) || target.provenTo.has(this);
     if (endpoint.tlsPin !== target.config.tlsPin && !(endpoint.bolt === target.id && takesProof)) {
       return this.#later(1_000, () => this.#answer(open, { ok: false, why: "wrong-identity" }));
     }

@@ -31,3 +31,8 @@ export interface ReleaseSettings {
   readonly bolts: Beginning & { readonly each: Readonly<Record<string, Beginning>> };
   readonly agents?: (Beginning & { readonly each: Readonly<Record<string, Beginning>> }) | undefined;
 }
+
+/** Whether it lacks what came with 0.3.0, such as the budgets of the default plan. */
+export function isBefore030(release: ReleaseName): boolean {
+  return release === oldestRelease || release === "0.2.0";
+}

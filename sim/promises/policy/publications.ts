@@ -14,6 +14,7 @@ import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin
 import type { Published } from "../../../src/core/protocol/policy.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import type { SimProcess } from "../../world/process.ts";
+import { isBefore030 } from "../../world/release-names.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { defaultPlan } from "../../../src/core/policy/plan.ts";
@@ -351,7 +352,7 @@ export function bytesOf(
 ): Uint8Array {
   const content = staging === "staged" ? decodePolicy(policy) : null;
   if (content === null || content instanceof Malformed || content.signing || content.plan) return policy;
-  const tolerate = build.release === "current" ? defaultPlan.tolerate : ({ unit: "machines", amount: 0 } as const);
+  const tolerate = isBefore030(build.release) ? ({ unit: "machines", amount: 0 } as const) : defaultPlan.tolerate;
   return encodePolicy({ ...content, plan: { ...defaultPlan, tolerate } });
 }
 
