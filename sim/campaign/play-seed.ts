@@ -15,8 +15,8 @@ import {
   scenarioText,
   tierOf,
   type GeneratedScenario,
-  type Topic,
 } from "../fuzz/generated-scenario.ts";
+import type { Topic } from "../fuzz/topics.ts";
 import { tryHistories, type Breach } from "../fuzz/convergence/histories.ts";
 import { failureKeyOf, shrink } from "../fuzz/shrink.ts";
 import { originOf } from "../releases/origin.ts";

@@ -1,7 +1,7 @@
 /** A shard is one part of a campaign's range of seeds. Its file has the plan and all that it has found so far. */
 import { z } from "zod";
 import { required } from "../../src/core/kernel/assert.ts";
-import { allTopics, type Topic } from "../fuzz/generated-scenario.ts";
+import { allTopics, type Topic } from "../fuzz/topics.ts";
 import { causeSchema } from "./causes.ts";
 
 export const shardsMax = 10_000;

@@ -15,7 +15,7 @@ import { mergeCauses } from "../campaign/causes.ts";
 import { addCoverage } from "../campaign/coverage.ts";
 import type { SeedResult } from "../campaign/play-seed.ts";
 import { isAimed, newShard, optionsOf, seedsOf, shardsMax, topicOf, type Shard } from "../campaign/shard.ts";
-import { allTopics, topics, type Topic } from "../fuzz/generated-scenario.ts";
+import { allTopics, topics, type Topic } from "../fuzz/topics.ts";
 import { causeText } from "./campaign-text.ts";
 import { canPlayTopics } from "./earlier-release.ts";
 import { refuse } from "../host/failures.ts";

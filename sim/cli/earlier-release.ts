@@ -1,5 +1,5 @@
 /** Builds the earlier release before the threads that play random scenarios need it. */
-import type { Topic } from "../fuzz/generated-scenario.ts";
+import type { Topic } from "../fuzz/topics.ts";
 import { whyUnavailable } from "../releases/bundle.ts";
 import { refuse } from "../host/failures.ts";
 

@@ -16,7 +16,7 @@ import { addCoverage, type Coverage } from "../campaign/coverage.ts";
 import { historyReport } from "../campaign/play-seed.ts";
 import { limitationsIn } from "../campaign/reach.ts";
 import { historyFileSchema, judgeHistory } from "../fuzz/convergence/histories.ts";
-import { allTopics, type Topic } from "../fuzz/generated-scenario.ts";
+import { allTopics, type Topic } from "../fuzz/topics.ts";
 import { canWrite } from "../host/out-file.ts";
 import { linesOf } from "../report/verdict-text.ts";
 import { assertionsText, failureText, figuresText, tierLines } from "./campaign-text.ts";
@@ -49,7 +49,8 @@ const topicTexts: Readonly<Record<Topic, string>> = {
   fleet: "envoys are handed over, drained, adopted and taken out; agents die, lose answers, are put back",
   policy: "policies are published and rolled back, machines are edited, answers of all bolts compared",
   invites: "servers race for invites that are revoked, expire, or outlive the process that made them",
-  all: "a mix of the topics that fit into any spanner",
+  all: "a mix of many features",
+  basic: "the first twelve topics in turn, without newer features, so that its seeds stay the same",
   authors: "policies are signed, the list of authors changes, and bolts forge offers",
   enrollment: "tokens are used rightly and wrongly; machines are reinstalled and renamed; licenses run out",
   claims: "bolts claim patterns that overlap, also across a split, and hostnames are pinned",

@@ -1,9 +1,9 @@
 /** Plays random scenarios on a mutant, which is a build with one planted bug, until an oracle finds the bug. */
 import { Worker } from "node:worker_threads";
 import { topicOf } from "../campaign/shard.ts";
-import type { Topic } from "../fuzz/generated-scenario.ts";
+import { topics, type Topic } from "../fuzz/topics.ts";
 import { buildMutant } from "../mutants/build.ts";
-import { turns, type Mutant } from "../mutants/catalog.ts";
+import type { Mutant } from "../mutants/catalog.ts";
 import type { Interval } from "./option-values.ts";
 import type { WorkerStart } from "./play-all.ts";
 import { playOrder, type PlayOrder, type PlayResult } from "./play-order.ts";
@@ -68,7 +68,7 @@ export function mutantReport(
 }
 
 export function topicFor(about: Mutant["about"], seed: number): Topic {
-  return about === "campaign" || about === "basic" ? topicOf({ topics: turns[about] }, seed) : about;
+  return about === "campaign" ? topicOf({ topics }, seed) : about;
 }
 
 function causesOf(error: unknown): string {

@@ -1,6 +1,6 @@
 /** A thread of a build with switches (sim/mutants/switches.ts). It plays each seed with the bugs that it is told. */
 import type { Violation } from "../invariants/violation.ts";
-import type { Topic } from "../fuzz/generated-scenario.ts";
+import type { Topic } from "../fuzz/topics.ts";
 import { playOrder } from "./play-order.ts";
 import { serveOrders } from "./threads.ts";
 

@@ -12,96 +12,16 @@ import { convergenceScenario } from "./convergence/scenario.ts";
 import { withDryRuns } from "./dry-run-events.ts";
 import { ScenarioRandom } from "./scenario-random.ts";
 import { admissions, enrollments, growth } from "./first-steps.ts";
-import { fleetTheme } from "./fleet-events.ts";
-import { invitesTheme } from "./invite-events.ts";
-import { lastingFaults, pileUpTheme } from "./lasting-faults.ts";
-import { membershipTheme } from "./membership-events.ts";
-import { policyTheme } from "./policy-events.ts";
+import { lastingFaults } from "./lasting-faults.ts";
 import { processEvents } from "./process-events.ts";
 import { momentText, type EventGenerator, type EventGroup, type GeneratorContext } from "./event-group.ts";
-import { namedTwice, standbyEpilogues, standbyEvents } from "./standby-events.ts";
 import { ifItFits, nextGroup, someOf } from "./swarm.ts";
 import { agentFaults, networkFaults, serverFaults } from "./temporary-faults.ts";
-import type { Theme, ThemePlan } from "./theme.ts";
-import { authorsTheme } from "./themes/authors.ts";
-import { claimsTheme } from "./themes/claims.ts";
-import { conditionsTheme } from "./themes/conditions.ts";
-import { damageTheme } from "./themes/damage.ts";
-import { enrollmentTheme } from "./themes/enrollment.ts";
-import { expansionTheme } from "./themes/expansion.ts";
-import { freezesTheme } from "./themes/freezes.ts";
-import { guardTheme } from "./themes/guard.ts";
-import { harmTheme } from "./themes/harm.ts";
-import { loadTheme } from "./themes/load.ts";
-import { readsTheme } from "./themes/reads.ts";
-import { releasesTheme } from "./themes/releases.ts";
-import { rolloutsTheme } from "./themes/rollouts.ts";
-import { troubleTheme } from "./themes/trouble.ts";
-import { upgradesTheme } from "./themes/upgrades.ts";
-import { drawWorld, usualIntervals, type BoltSettings, type RunSettings, type Shape } from "./world-plan.ts";
+import type { ThemePlan } from "./theme.ts";
+import { drawMix, type Topic } from "./topics.ts";
+import { drawWorld, usualIntervals, type BoltSettings, type RunSettings } from "./world-plan.ts";
 import { disastersIn, remainsOf, surplusDisasters, type Tier } from "./tiers.ts";
 import { ordinaryDay } from "./ordinary-day.ts";
-
-const standbyTheme: Theme = (context) => {
-  const { world, random } = context;
-  // This story seldom gets through the faults that come later.
-  const early = random.percent(25) ? namedTwice(context) : null;
-  return {
-    groups: early === null ? [] : [early],
-    events: standbyEvents(world.isMutual || random.percent(75) ? "b1" : "b2"),
-    epilogues: standbyEpilogues,
-  };
-};
-
-/** The topics whose themes fit into any run. */
-const mixedTopics = {
-  membership: [membershipTheme],
-  fleet: [fleetTheme],
-  policy: [policyTheme],
-  invites: [invitesTheme],
-  all: [],
-  authors: [authorsTheme],
-  enrollment: [enrollmentTheme, fleetTheme],
-  claims: [claimsTheme, membershipTheme],
-  reads: [readsTheme, fleetTheme, policyTheme],
-  upgrades: [upgradesTheme],
-  standby: [standbyTheme],
-  trouble: [troubleTheme],
-} as const satisfies Readonly<Record<string, readonly Theme[]>>;
-
-/**
- * The themes that each topic always has. A seed adds a few of the mixed ones. The themes of the further topics need a
- * world of their own, so no other topic draws them.
- */
-const themesByTopic = {
-  ...mixedTopics,
-  rollouts: [rolloutsTheme, fleetTheme],
-  guard: [guardTheme],
-  harm: [harmTheme, policyTheme],
-  load: [loadTheme, fleetTheme],
-  releases: [releasesTheme, fleetTheme, policyTheme],
-  damage: [damageTheme],
-  freezes: [freezesTheme, rolloutsTheme, fleetTheme],
-  conditions: [conditionsTheme, policyTheme],
-  expansion: [expansionTheme, policyTheme],
-  "pile-ups": [pileUpTheme],
-} as const satisfies Readonly<Record<string, readonly Theme[]>>;
-
-type ThemedTopic = keyof typeof themesByTopic;
-export type Topic = ThemedTopic | "days" | "convergence";
-const themedTopics = Object.keys(themesByTopic) as ThemedTopic[];
-export const allTopics: Topic[] = [...themedTopics, "days", "convergence"];
-/** The topics to which a pile-up adds its disasters. */
-const piledTopics = themedTopics.filter((topic) => topic !== "releases" && topic !== "pile-ups");
-/** The topics that take turns unless some are named. They need no git history, and hold one disaster at most. */
-export const topics: Topic[] = [...piledTopics, "days"];
-
-/** The topics whose themes any seed may draw. A further topic changes neither their turns nor their scenarios. */
-export const basicTopics = Object.keys(mixedTopics) as Topic[];
-
-const mixedThemes: readonly Theme[] = [...new Set(Object.values(mixedTopics).flat())];
-/** The themes that need a spanner that other servers can join. */
-const ofMembers: ReadonlySet<Theme> = new Set([membershipTheme, invitesTheme, claimsTheme]);
 
 export interface GeneratedScenario {
   readonly about: Topic;
@@ -131,30 +51,22 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
   if (about === "convergence") return convergenceScenario(seed, beginMs);
   if (about === "days") return ordinaryDay(seed, beginMs);
   const random = new ScenarioRandom(seed);
-  const own: readonly Theme[] = [
-    ...(about === "pile-ups" ? themesByTopic[random.pick(piledTopics)] : []),
-    ...themesByTopic[about],
-  ];
-  const shape = drawShape(own, random);
-  const others = mixedThemes.filter((theme) => {
-    if (own.includes(theme)) return false;
-    if (theme === standbyTheme) return shape === "pair" && random.percent(75);
-    return random.percent(about === "all" ? 45 : 12);
-  });
-  const themes = [...own, ...others];
-  const spares = themes.includes(invitesTheme) ? 3 : themes.includes(membershipTheme) ? random.between(0, 2) : 0;
+  const { own, others, shape, spares } = drawMix(about, seed, random);
   const { plan: world, shaping, settings, runSettings } = drawWorld(shape, spares, random);
   const actors = new Actors(world.members, world.spares, shape === "pair" ? 1 : random.between(0, world.members - 1));
   const faultsEndMs = beginMs + 1_000 * random.between(30, world.isLarge ? 60 : random.pick([90, 180, 300]));
   const context = { random, actors, world, nowMs: beginMs, faultsEndMs };
   const first = enrollments(context);
-  const plans = themes.map((theme): ThemePlan => ifItFits(() => theme(context)) ?? { events: [] });
+  const plans = [...own, ...others].map((theme): ThemePlan => ifItFits(() => theme(context)) ?? { events: [] });
   const lists = plans.flatMap(({ events }, at) => {
     const isOwn = at < own.length;
     const some = someOf(events, random.pick(isOwn ? [100, 100, 60] : [100, 50]), random);
     return isOwn ? [some, some] : [some];
   });
-  const planned = [...plans.flatMap((plan) => plan.groups ?? []), ...drawEvents(lists, context)];
+  const drawn = drawEvents(lists, context).map((group) =>
+    plans.reduce((varied, { vary }) => vary?.(varied) ?? varied, group),
+  );
+  const planned = [...plans.flatMap((plan) => plan.groups ?? []), ...drawn];
   const teller = plans.slice(0, own.length).find(({ epilogues }) => epilogues !== undefined);
   const epilogues = teller === undefined ? [] : drawEpilogues(teller, planned, context);
   const ending = own.length > 0 ? plans[0]?.ending : undefined;
@@ -171,6 +83,8 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
   ];
   for (const event of plans.flatMap(({ lastStep }) => lastStep ?? []))
     groups.push([{ atMs: contextAfter(groups, context).nowMs, event }]);
+  const checkin = [...settings, ...plans.map(({ bolts }) => bolts)].findLast((one) => one?.checkin !== undefined);
+  const checkinMs = longestMs(checkin ?? usualIntervals, "checkin");
   return {
     about,
     seed,
@@ -179,7 +93,7 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
     shaping,
     settings: [
       ...settings,
-      ...plans.flatMap((plan) => [plan.bolts ?? [], plan.boltsFor?.(groups) ?? []].flat()),
+      ...plans.flatMap((plan) => [plan.bolts ?? [], plan.boltsFor?.(groups, checkinMs) ?? []].flat()),
       ...drawKeep(groups, context),
     ],
     runSettings: [...runSettings, ...plans.flatMap((plan) => plan.run ?? [])],
@@ -234,12 +148,6 @@ function drawEnding(ending: EventGenerator, before: readonly EventGroup[], conte
 function contextAfter(groups: readonly EventGroup[], context: GeneratorContext): GeneratorContext {
   const nowMs = 5_000 + Math.max(context.faultsEndMs + 30_000, ...groups.flat().map(({ atMs }) => atMs));
   return { ...context, nowMs, faultsEndMs: nowMs + 120_000 };
-}
-
-function drawShape(own: readonly Theme[], random: ScenarioRandom): Shape {
-  if (own.includes(standbyTheme)) return "pair";
-  if (random.percent(own.some((theme) => ofMembers.has(theme)) ? 4 : 12)) return "single";
-  return random.percent(25) ? "pair" : "spanner";
 }
 
 /** The events between `nowMs` and the end of the faults: about a third are faults that belong to no theme. */

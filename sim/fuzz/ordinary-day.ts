@@ -1,26 +1,22 @@
 /**
- * The topic `days`: versions go out in waves while machines reboot, go off, arrive, retire and fail now and then. On
- * most days no other fault happens and nobody tends a rollout, so R6 can judge it. Fleet and day are small, so the
- * rates are far above real ones: a rollout meets a few events, and now and then more than its budgets take.
+ * The topic `days`: versions go out in waves while machines reboot, go off, arrive, retire and fail now and then. It
+ * draws no further theme, and nobody tends a rollout, so that R6 can judge it. A rollout meets a few events, and now
+ * and then more than its budgets take.
  */
 import { harmKinds } from "../world/harms.ts";
 import { at, momentText, type EventGroup, type EventInput, type TimedEvent } from "./event-group.ts";
 import { ScenarioRandom } from "./scenario-random.ts";
 import type { PlanInput, Publish } from "./themes/rollout-versions.ts";
-import { churnOf } from "./churn.ts";
+import type { Period } from "./theme.ts";
+import { churnOf } from "./themes/ephemeral.ts";
+import { arrivals, noise, rolloutMs } from "./themes/noise.ts";
 
 const checkinMs = 10_000;
-/** About the time of a rollout with three waves. */
-const rolloutMs = 15 * checkinMs;
 
-interface Day {
-  readonly random: ScenarioRandom;
-  readonly bolts: string[];
+interface Day extends Period {
   /** The machines of each role at each bolt. */
   readonly each: number;
   readonly roles: readonly string[];
-  readonly beginMs: number;
-  readonly endMs: number;
 }
 
 /** A `GeneratedScenario` whose first rollout begins at `beginMs`. The file of that type imports this one. */
@@ -39,9 +35,10 @@ export function ordinaryDay(seed: number, beginMs: number) {
   // A stream of newcomers has to outlast the other noise, which would excuse a slow wave.
   const isGrowing = day.endMs === beginMs + rolloutMs && random.percent(20);
   const endMs = day.endMs + (isGrowing ? rolloutMs : 0);
-  const events = [base, ...fleet, ...oldTroubles(day), ...publishes(day), ...noise(day), ...maintenance(day)];
+  const events = [base, ...fleet, ...oldTroubles(day), ...publishes(day)];
+  events.push(...noise(day, ["cron backup", "health site"]), ...maintenance(day));
   if (isGrowing || random.percent(40)) events.push(arrivals({ ...day, endMs }, isGrowing ? 15 : 2));
-  const churn = churnOf(day);
+  const churn = random.percent(50) ? churnOf(day) : { bolts: {}, groups: [] };
   return {
     about: "days",
     seed,
@@ -54,7 +51,7 @@ export function ordinaryDay(seed: number, beginMs: number) {
     settings: [churn.bolts, ...(random.percent(20) ? [{ multicast: false }] : [])],
     runSettings: random.percent(10) ? [{ bytes: true }] : [],
     eventGroups: [...events.map((event): EventGroup => [event]), ...churn.groups],
-    faultsMs: [beginMs, Math.max(endMs, churn.endMs)],
+    faultsMs: [beginMs, endMs],
     activates: true,
   } as const;
 }
@@ -121,28 +118,6 @@ function harm({ random }: Day, number: number): NonNullable<Publish["harm"]> {
     ...(does === "fails" && random.percent(40) && { runs: "50%" }),
     ...(does === "fails" && random.percent(40) && { shows_in: "health site" }),
   };
-}
-
-function perRollout(times: number): string {
-  return `${times}/${momentText(rolloutMs)}`;
-}
-
-function noise({ random, beginMs, endMs }: Day): TimedEvent[] {
-  const until = momentText(endMs);
-  const flakes = { fault: "resource-flakes", until } as const;
-  const kinds: readonly (readonly [percent: number, EventInput])[] = [
-    [70, { fault: "machines-reboot", until, rate: perRollout(random.pick([1, 3])), takes: "2s..40s" }],
-    [40, { fault: "machines-go-off", until, rate: perRollout(1), takes: "1m..5m" }],
-    [40, { fault: "machines-retire", until, rate: perRollout(1), after: random.pick(["5s", "40s"]) }],
-    [60, { ...flakes, resource: "cron backup", share: random.pick(["0.5%", "2%"]) }],
-    [50, { ...flakes, resource: "health site", share: random.pick(["0.5%", "1%", "4%"]) }],
-  ];
-  return kinds.flatMap(([percent, event]) => (random.percent(percent) ? at(beginMs - checkinMs, event) : []));
-}
-
-function arrivals({ bolts, beginMs, endMs }: Day, times: number): TimedEvent {
-  const whom = { on: bolts, hostname: "web-new{n}.{name}.example.com" };
-  return at(beginMs, { fault: "machines-arrive", until: momentText(endMs), rate: perRollout(times), ...whom });
 }
 
 /** A server is stopped for a while, or something that all health checks need. */

@@ -15,6 +15,7 @@ import {
 } from "./event-group.ts";
 import { inviteOf } from "./membership-events.ts";
 import { missedPublishes } from "./missed-publishes.ts";
+import type { Theme } from "./theme.ts";
 
 const primary = "b1";
 const standby = "b2";
@@ -139,7 +140,7 @@ const failoverBehind: EventGenerator = (context) => {
 };
 
 /** Both servers let a machine in under one hostname during a split. Once they have met, an operator removes one. */
-export const namedTwice: EventGenerator = (context) => {
+const namedTwice: EventGenerator = (context) => {
   const { random, nowMs, faultsEndMs } = context;
   const endMs = reserve(primary, context, 12_000, 15_000);
   if (endMs === null || endMs < nowMs + 12_000) return null;
@@ -196,7 +197,7 @@ const removalInCopy: EventGenerator = ({ actors, world, nowMs, faultsEndMs }) =>
 };
 
 /** The stories that a pair goes through after all faults. */
-export const standbyEpilogues: readonly EventGenerator[] = [longFailover, removalInCopy];
+const standbyEpilogues: readonly EventGenerator[] = [longFailover, removalInCopy];
 
 /** The standby is promoted although it has missed publishes. */
 const behind: EventGenerator = (context) =>
@@ -332,7 +333,7 @@ function withRestart(generate: EventGenerator): EventGenerator {
  * The generators of one scenario; one that is listed several times is picked more often. Only the bolt `loser` may lose
  * its disk, because a pair does not survive the loss of both.
  */
-export function standbyEvents(loser: string): readonly EventGenerator[] {
+function standbyEvents(loser: string): readonly EventGenerator[] {
   const restore = loser === standby ? withRestart(restored) : restored;
   const fork = loser === standby ? withRestart(forked) : forked;
   return [
@@ -358,3 +359,14 @@ export function standbyEvents(loser: string): readonly EventGenerator[] {
     (context) => diskLost(loser, context),
   ];
 }
+
+export const standbyTheme: Theme = (context) => {
+  const { world, random } = context;
+  // This story seldom gets through the faults that come later.
+  const early = random.percent(25) ? namedTwice(context) : null;
+  return {
+    groups: early === null ? [] : [early],
+    events: standbyEvents(world.isMutual || random.percent(75) ? "b1" : "b2"),
+    epilogues: standbyEpilogues,
+  };
+};

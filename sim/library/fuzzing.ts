@@ -1,7 +1,8 @@
 /** Plays random scenarios with the oracles and faults of the library's user, and shrinks the first failure. */
 import { z } from "zod";
 import { contentText } from "../scenario/content-text.ts";
-import { allTopics, fileContent, generateScenario, type GeneratedScenario } from "../fuzz/generated-scenario.ts";
+import { fileContent, generateScenario, type GeneratedScenario } from "../fuzz/generated-scenario.ts";
+import { allTopics } from "../fuzz/topics.ts";
 import { failureKeyOf, shrinking } from "../fuzz/shrink.ts";
 import { errorCode } from "../host/failures.ts";
 import type { Scenario } from "./gen/schemas.ts";

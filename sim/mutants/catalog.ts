@@ -4,15 +4,14 @@ import { join } from "node:path";
 import { z } from "zod";
 import type { Problem } from "../../src/adapters/yaml/problem.ts";
 import { readYaml } from "../../src/adapters/yaml/read-yaml.ts";
-import { allTopics, basicTopics, topics, type Topic } from "../fuzz/generated-scenario.ts";
+import { allTopics, type Topic } from "../fuzz/topics.ts";
 import { name } from "../scenario/fields.ts";
 
 /** The path of the shipped catalog, relative to the top of a checkout. */
 export const shippedCatalog = "sim/mutants/catalog.yaml";
 
-/** The words in place of a topic, each with the topics that then take turns. */
-export const turns = { campaign: topics, basic: basicTopics } as const;
-export const aboutWords = [...allTopics, "campaign", "basic"] as const;
+/** With `campaign`, the default topics take turns. */
+export const aboutWords = [...allTopics, "campaign"] as const;
 
 const editSchema = z.strictObject({
   in: z.string().regex(/^src(?:\/[\w-]+)+\.ts$/u, "A bug is planted in a TypeScript file below src."),
@@ -34,7 +33,7 @@ export interface Mutant {
   readonly area: string;
   readonly bug: string;
   /** The topic of random scenarios that is to find it. */
-  readonly about: Topic | keyof typeof turns;
+  readonly about: Topic | "campaign";
   /** The changed text of each source, by absolute path. */
   readonly sources: ReadonlyMap<string, string>;
 }

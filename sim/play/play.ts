@@ -23,6 +23,7 @@ import { playStep } from "../scenario/steps.ts";
 import { applyFault } from "./apply-fault.ts";
 import { endOf, healedAt } from "../scenario/bounds.ts";
 import { hasBadMemory, prepareDamage } from "./damage-faults.ts";
+import { withRealName } from "../scenario/hostnames.ts";
 import { eventText } from "../scenario/event-text.ts";
 import { Expectations, stateOf } from "../scenario/expectations.ts";
 import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
@@ -371,7 +372,7 @@ function configOf(scenario: Scenario, name: string, signatures: SignatureScheme)
 
 function applyEvent(run: ScenarioRun, event: ScenarioEvent, { onEvent }: PlayOptions): void {
   onEvent?.(event, run);
-  playEvent(run, event, "fault" in event ? run.strikes.begin(event) : undefined);
+  playEvent(run, withRealName(event, run.envoys.keys()), "fault" in event ? run.strikes.begin(event) : undefined);
 }
 
 /** An event that a fault causes has no count of its own. */

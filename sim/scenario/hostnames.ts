@@ -4,10 +4,10 @@
  */
 import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname } from "../../src/core/pattern/hostname.ts";
-import type { Scenario } from "./grammar.ts";
+import type { Scenario, ScenarioEvent } from "./grammar.ts";
 import { numbered } from "./steps/step.ts";
 import { mostEvents } from "./rates.ts";
-import { isEphemeralPattern, nameWithId, tokenPatternOf } from "../../src/core/pattern/ephemeral.ts";
+import { isEphemeralPattern, nameWithId, tokenPatternOf, withoutTag } from "../../src/core/pattern/ephemeral.ts";
 
 /** A hostname with `{n}` for the numbers from 1 to `count`. */
 interface Series {
@@ -46,6 +46,11 @@ export class Hostnames {
 
   has(name: string): boolean {
     return this.#some((hostname) => hostname === name);
+  }
+
+  /** Whether a token has exactly these hostnames, with `{id}`. */
+  hasGroup(name: string): boolean {
+    return isEphemeralPattern(name) && this.has(nameWithId(name, "0-0"));
   }
 
   hasMatch(pattern: string): boolean {
@@ -89,4 +94,18 @@ export function agentsOf<Agent>(run: { readonly envoys: ReadonlyMap<string, Agen
     const hostname = parseHostname(name);
     return hostname.ok && matches(parsed.value, hostname.value) ? [envoy] : [];
   });
+}
+
+/** The machine or the machines that an event is for, as it names them. */
+export function targetOf(event: ScenarioEvent): string {
+  if ("envoy" in event) return event.envoy ?? "";
+  return "envoys" in event && typeof event.envoys === "string" ? event.envoys : "";
+}
+
+/** No file can know the name of an ephemeral machine, so the hostnames of a token stand for its first machine. */
+export function withRealName(event: ScenarioEvent, hostnames: Iterable<string>): ScenarioEvent {
+  const group = targetOf(event);
+  if (!isEphemeralPattern(group)) return event;
+  const first = [...hostnames].find((name) => withoutTag(tokenPatternOf(name) ?? "") === group.toLowerCase());
+  return { ...event, ["envoy" in event ? "envoy" : "envoys"]: first ?? nameWithId(group, "0-0") };
 }

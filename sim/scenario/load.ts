@@ -11,7 +11,7 @@ import { checkServers, checkSums, checkTimes } from "./bounds.ts";
 import { periodOf, stateOf } from "./expectations.ts";
 import type { Expectation, State } from "./expectation-forms.ts";
 import { scenarioSchema, type Scenario, type ScenarioEvent } from "./grammar.ts";
-import { Hostnames } from "./hostnames.ts";
+import { Hostnames, targetOf } from "./hostnames.ts";
 import { checkLoadStates } from "./load-watch.ts";
 import { checkPairUse, checkPeers } from "./pairs.ts";
 import { stepAnswers } from "./steps.ts";
@@ -202,6 +202,7 @@ function checkHostname(event: ScenarioEvent, path: Path, warn: Complain): void {
 }
 
 function checkEnvoys(holder: ScenarioEvent | State, path: Path, hostnames: Hostnames, complain: Complain): void {
+  if (("do" in holder || "fault" in holder) && hostnames.hasGroup(targetOf(holder))) return;
   if ("envoy" in holder && holder.envoy !== undefined && !hostnames.has(holder.envoy)) {
     // A bolt also knows an envoy by its short name, and in any case.
     const isKnownToBolts = "do" in holder && [holder.envoy, `${holder.envoy}.*`].some((one) => hostnames.hasMatch(one));

@@ -23,7 +23,7 @@ serveOrders(async (seeds: readonly number[]): Promise<ThreadCoverage> => {
   await Promise.all(paths.map((path) => import(new URL(path, core).href)));
   const { playOrder } = await import("../play-order.ts");
   const { topicOf } = await import("../../campaign/shard.ts");
-  const { topics } = await import("../../fuzz/generated-scenario.ts");
+  const { topics } = await import("../../fuzz/topics.ts");
   const failedSeeds = seeds.filter((seed) => {
     const order = { file: topicOf({ topics }, seed), seed, traceTo: null, timeline: "never" } as const;
     return !playOrder([], order, { bytes: false, realCrypto: false }).report.ok;

@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { parseArgs } from "node:util";
-import { topics as usualTopics, type Topic } from "../../fuzz/generated-scenario.ts";
+import { topics as usualTopics, type Topic } from "../../fuzz/topics.ts";
 import { whyUnavailable } from "../../releases/bundle.ts";
 import { tuneEngine } from "../engine-flags.ts";
 import { topFolder } from "../../host/files.ts";

@@ -1,4 +1,4 @@
-/** The part of the theme `enrollment` that concerns licenses: few seats, early ends, and replacements. */
+/** The theme `licenses` of random scenarios: few seats, early ends, and replacements. */
 import { tiers } from "../../../src/core/rooms/license/terms.ts";
 import { licenseFiles } from "../../world/licenses.ts";
 import {
@@ -8,7 +8,7 @@ import {
   type GeneratorContext,
   type TimedEvent,
 } from "../event-group.ts";
-import type { ThemePlan } from "../theme.ts";
+import type { Theme, ThemePlan } from "../theme.ts";
 
 /** From ten seats on, the grace of a tenth is at least one machine. */
 const seats = [2, 3, 4, 6, 10, 12, 20];
@@ -96,9 +96,16 @@ function dipped({ actors, random, nowMs }: GeneratorContext): EventGroup {
   ];
 }
 
+const withAmpleSeats: ThemePlan = { events: [explained, neverSeen] };
+
+/** The part that licenses play in the theme `enrollment`. */
 export function licensePlan(context: GeneratorContext): ThemePlan {
+  return context.world.isLarge || context.random.percent(55) ? withAmpleSeats : licensesTheme(context);
+}
+
+export const licensesTheme: Theme = (context) => {
   const { actors, random, world, nowMs, faultsEndMs } = context;
-  if (world.isLarge || random.percent(55)) return { events: [explained, neverSeen] };
+  if (world.isLarge) return withAmpleSeats;
   const each = Object.fromEntries(
     actors.servers.map(({ name }) => {
       const ends = random.percent(20) ? { license_ends: momentText(random.between(nowMs, faultsEndMs)) } : {};
@@ -111,4 +118,4 @@ export function licensePlan(context: GeneratorContext): ThemePlan {
     groups,
     events: [explained, explained, replaced, replaced, crowd, crowd, crowd, neverSeen, neverSeen, weeksLater],
   };
-}
+};

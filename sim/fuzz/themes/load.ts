@@ -3,7 +3,7 @@
  * costs load a bolt as thousands would. The costs stay within what the manual says a bolt can carry (docs/testbed/load.md).
  */
 import { connectMs } from "../../../src/core/agent/delays.ts";
-import { agentsStartedBy } from "../../scenario/bounds.ts";
+import { agentCount } from "../../scenario/bounds.ts";
 import { eventSchema } from "../../scenario/grammar.ts";
 import {
   momentAfter,
@@ -57,29 +57,31 @@ function crowd({ actors, random, world }: GeneratorContext): EventGroup {
 }
 
 /** Costs with which one bolt could still carry all machines, also those of an enrollment that is ordered twice. */
-function drawCosts({ actors, random, world }: GeneratorContext): (groups: readonly EventGroup[]) => BoltSettings {
-  const planned = actors.envoys.size + newcomers;
-  const share = (spanMs: number, percents: readonly number[]): number => 10 * spanMs * random.pick(percents);
-  const request = (): number => share(world.checkinMs, [1, 5, 15]);
-  const ofAllAgentsUs = {
-    connection: share(connectMs + (2 * world.checkinMs) / 3, [20, 60, 150, 200]),
+function drawCosts(
+  { actors, random }: GeneratorContext,
+  groups: readonly EventGroup[],
+  checkinMs: number,
+): BoltSettings {
+  const steps = groups.flat().map(({ atMs, event }) => eventSchema.parse({ at: momentText(atMs), ...event }));
+  const withTokens = steps.reduce((sum, step) => sum + ("do" in step && step.do === "enrol-with" ? step.envoys : 0), 0);
+  const agents = Math.max(actors.envoys.size + newcomers, agentCount({ steps }) + withTokens);
+  const share = (spanMs: number, percents: readonly number[]): string =>
+    `${Math.min(costUsMax, Math.floor((10 * spanMs * random.pick(percents)) / agents))}us`;
+  const request = (): string => share(checkinMs, [1, 5, 15]);
+  const costs = {
+    connection: share(connectMs + (2 * checkinMs) / 3, [20, 60, 150, 200]),
     checkin: request(),
     report: request(),
     enrollment: request(),
     adoption: request(),
     catalog: request(),
   };
-  return (groups) => {
-    const steps = groups.flat().map(({ atMs, event }) => eventSchema.parse({ at: momentText(atMs), ...event }));
-    const started = steps.reduce((sum, step) => sum + agentsStartedBy(step), 0);
-    const cost = (us: number): string => `${Math.min(costUsMax, Math.floor(us / Math.max(planned, started)))}us`;
-    return { costs: Object.fromEntries(Object.entries(ofAllAgentsUs).map(([name, us]) => [name, cost(us)])) };
-  };
+  return { costs };
 }
 
 export const loadTheme: Theme = (context) => {
   const groups = [crowd(context)];
   // Without costs, a bolt gets its processor with its first fault `slow`.
-  const costs = context.random.percent(85) ? { boltsFor: drawCosts(context) } : {};
+  const costs = context.random.percent(85) ? { boltsFor: drawCosts.bind(null, context) } : {};
   return { ...costs, groups, events: [slowBolt, slowBolt, slowBolt, slowAgents, herd, herd, publish] };
 };

@@ -3,7 +3,7 @@
  * infers would need zod, which an installation lacks, and they have no descriptions.
  */
 import { z } from "zod";
-import { allTopics } from "../../../sim/fuzz/generated-scenario.ts";
+import { allTopics } from "../../../sim/fuzz/topics.ts";
 import { expectationSchema, stateSchema } from "../../../sim/scenario/expectation-forms.ts";
 import { faultSchema } from "../../../sim/scenario/fault-forms.ts";
 import { scenarioSchema } from "../../../sim/scenario/grammar.ts";

@@ -1,6 +1,7 @@
 /** Random scenarios keep to their tiers, and calm returns after every disturbance that ends. */
 import { expect, test } from "vitest";
-import { generateScenario, tierOf, topics, type Topic } from "../../../sim/fuzz/generated-scenario.ts";
+import { generateScenario, tierOf } from "../../../sim/fuzz/generated-scenario.ts";
+import { topics, type Topic } from "../../../sim/fuzz/topics.ts";
 import { playLines } from "../../support/play-lines.ts";
 
 const disaster = /"fault":"(?:[a-z-]*(?:old-image|clone|-rot|lose-tail)|wipe|lose-disk|thief)"|"do":"restore"/gu;

@@ -5,9 +5,9 @@ import {
   generateScenario,
   scenarioText,
   loadGenerated,
-  topics,
   type GeneratedScenario,
 } from "../../../sim/fuzz/generated-scenario.ts";
+import { topics } from "../../../sim/fuzz/topics.ts";
 import type { EventGroup } from "../../../sim/fuzz/event-group.ts";
 import { shrink, failureKeyOf } from "../../../sim/fuzz/shrink.ts";
 import { agentsStartedBy } from "../../../sim/scenario/bounds.ts";
