@@ -12,6 +12,7 @@ import type { LimitationId } from "./gen/limitations.ts";
 import { hasLostItsName, waitsByRule } from "./placements.ts";
 import type { Finding } from "./roster-checks.ts";
 import { isRemembered } from "../../src/core/rooms/envoys/records/ledger.ts";
+import { isBefore030 } from "../world/release-names.ts";
 
 /** An envoy as the disks of its agents describe it. */
 interface Placed {
@@ -93,7 +94,7 @@ export class Counts {
  * peers after a restore. When it has to count one that has only enrolled is judged by P5.
  */
 function absentAt(process: SimProcess): EnvoyId[] {
-  const bolt = process.build.release === "current" ? process.bolt() : null;
+  const bolt = isBefore030(process.build.release) ? null : process.bolt();
   return [...(bolt?.ledger.entries() ?? [])].flatMap((entry) => {
     const { envoy, state } = entry.record;
     return isRemembered(entry) || (isEnrolling(state) && bolt?.served.absent().has(envoy) === true) ? envoy : [];

@@ -15,17 +15,19 @@ import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
 import type { LimitationId } from "../invariants/gen/limitations.ts";
 import type { History, SentRequest } from "./history.ts";
+import type { Struck } from "./struck.ts";
 
 export type PromiseId = `P${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11}` | `R${1 | 2 | 3 | 4 | 5 | 6}`;
 
 /** The name of something that is judged only under a condition. */
-export type Assertion = `${PromiseId} ${string}`;
+export type Assertion = `${PromiseId | "any:"} ${string}`;
 
 /** What a judge is given at the beginning of a run. */
 export interface Scene {
   readonly scenario: Scenario;
   readonly world: SimWorld;
   readonly history: History;
+  readonly struck: Struck;
   /** Reports a broken promise. `server` is null when no single one is to blame. */
   fail(promise: PromiseId, server: SimProcess | null, text: string, concern?: Concern): void;
   /** Notes that a promise was not kept because of a known limitation. */

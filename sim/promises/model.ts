@@ -12,6 +12,7 @@ import { policyJudges } from "./policy/judges.ts";
 import { readJudges } from "./reads/judges.ts";
 import { searchJudge } from "./reads/searches.ts";
 import { troubleJudges } from "./trouble/judges.ts";
+import { Struck } from "./struck.ts";
 
 /** How long the audit waits for an answer. */
 const answerWithinUs = 60_000_000;
@@ -23,8 +24,11 @@ export class Model {
   readonly #ofInputs: readonly Judge[];
   readonly #ofChecks: readonly Judge[];
 
-  constructor(surroundings: Omit<Scene, "history">) {
-    const scene = { ...surroundings, history: this.history };
+  constructor(surroundings: Omit<Scene, "history" | "struck">) {
+    const struck = new Struck(surroundings.world, (doubt, isJudged) =>
+      surroundings.judges(`any: unless excused by a fault (${doubt})`, isJudged),
+    );
+    const scene = { ...surroundings, history: this.history, struck };
     const subjects = [policyJudges, enrollmentJudges, memberJudges, readJudges, troubleJudges];
     const judges = [...subjects.flatMap((of) => of(scene)), searchJudge(scene)];
     this.scene = scene;
@@ -53,6 +57,7 @@ export class Model {
   onEvent(event: ScenarioEvent): void {
     this.history.events.push(event);
     if ("fault" in event) noteFault(this.scene.world.calm, event);
+    if ("fault" in event) this.scene.struck.onFault(event);
     for (const judge of this.#judges) judge.onEvent?.(event);
   }
 

@@ -44,6 +44,7 @@ import { longest, type Pause } from "../../src/core/roster/pause-rows.ts";
 import { sampleFacts, type Facts } from "../../src/core/policy/facts.ts";
 import { signedPause } from "../../src/core/policy/signing.ts";
 import { isEphemeralPattern } from "../../src/core/pattern/ephemeral.ts";
+import { Departures, noDepartures } from "./departures.ts";
 
 const timeout = ofMs(requestMs);
 /** The pause between two attempts of an agent without back-off, µs. */
@@ -175,8 +176,8 @@ export class SimEnvoy implements AgentPorts {
   readonly isEphemeral: boolean;
   /** When an operator first ordered a ban of it, µs. */
   bannedUs = Infinity;
-  /** When a bolt last began to delete its record, µs. Other oracles rely on the judge of forgetting for that. */
-  forgottenUs = -1;
+  /** A clone shares this record with its original. */
+  departures: Departures;
   /** Whether its process is that of `vigo leave`, which counts as down. */
   #isLeaving = false;
   /** Made at first use, because most machines of large worlds apply nothing. */
@@ -197,6 +198,7 @@ export class SimEnvoy implements AgentPorts {
     this.id = signer.id as string as EnvoyId;
     this.hostname = enrollment.hostname;
     this.isEphemeral = isEphemeralPattern(enrollment.token.message.pattern);
+    this.departures = this.isEphemeral ? new Departures() : noDepartures;
     this.site = site;
     this.enrollment = enrollment;
     this.#seed = seed;
@@ -223,7 +225,7 @@ export class SimEnvoy implements AgentPorts {
 
   /** Whether it is banned, or a bolt has deleted its record and none has served it since. */
   mayBeForgotten(): boolean {
-    return this.bannedUs < Infinity || this.forgottenUs >= 1_000 * (this.servedMs ?? 0);
+    return this.bannedUs < Infinity || this.departures.forgottenUs() >= 1_000 * (this.servedMs ?? 0);
   }
 
   /** Rises with each start and each crash. */

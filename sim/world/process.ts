@@ -44,6 +44,7 @@ import type { Policy } from "../../src/core/policy/policy.ts";
 import type { SimCertificate } from "./certificate.ts";
 import { SimDiskWatch } from "./disk-watch.ts";
 import { savedRestore } from "../../src/core/rooms/restore/state.ts";
+import { isBefore030 } from "./release-names.ts";
 
 /** The shortest duration of a sync, and the largest addition to it, µs. */
 const syncUs = 400;
@@ -260,7 +261,7 @@ export class SimProcess implements Endpoint {
     this.build = this.installed;
     this.#links = new PeerLinks();
     const saved = this.build.readDatabase(this.diskWatch.open(loop.nowUs, this.wallMs()));
-    if (this.build.release !== "current" || savedRestore(saved.settings)?.notice === this.disk.notice)
+    if (isBefore030(this.build.release) || savedRestore(saved.settings)?.notice === this.disk.notice)
       this.disk.notice = null;
     const boot: Boot = {
       seed: random.word(randomStreams.machine, this.index),

@@ -216,6 +216,7 @@ export class SimWorld {
     const clone = this.#makeEnvoy(original.signer, original.site, original.enrollment);
     this.#twins.add(original.id);
     clone.hostname = original.hostname;
+    clone.departures = original.departures;
     clone.aheadMs = original.aheadMs;
     clone.installed = original.installed;
     clone.restore(original.image());

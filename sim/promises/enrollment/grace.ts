@@ -26,10 +26,8 @@ interface Grace {
 
 export function graceJudge(scene: Scene): Judge {
   const graces = new Map<SimProcess, Grace>();
-  const hasHad = (kind: RegExp, at?: SimProcess): boolean =>
-    scene.history.events.some(
-      (one) => "fault" in one && "bolt" in one && kind.test(one.fault) && one.bolt === (at?.name ?? one.bolt),
-    );
+  const hasHad = (kind: RegExp, at: SimProcess): boolean =>
+    scene.history.events.some((one) => "fault" in one && "bolt" in one && kind.test(one.fault) && one.bolt === at.name);
 
   /** The times begin anew with each start and pause. The end outlasts these, unless the disk has let the bolt down. */
   function graceOf(server: SimProcess, nowUs: number): Grace {
@@ -55,7 +53,10 @@ export function graceJudge(scene: Scene): Judge {
       grace.highUs = grace.settledUs = nowUs;
     const wrong = follow(grace, report, nowUs);
     const isBeforeRun = (ms: number): boolean => scene.world.processes.every(({ clock }) => ms < clock.wallMs(0));
-    const isEarly = grace.endMs !== null && isBeforeRun(grace.endMs - graceMs) && !hasHad(/^clock/u);
+    const isEarly =
+      grace.endMs !== null &&
+      isBeforeRun(grace.endMs - graceMs) &&
+      !scene.struck.excuses("clock", scene.world.processes);
     if (wrong !== null || isEarly) scene.fail("P6", server, wrong ?? "gives its license less than 14 days of grace");
   }
 

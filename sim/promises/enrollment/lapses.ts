@@ -47,7 +47,7 @@ export class Lapses {
     const { scene } = this.#truth;
     const isMeant = (one: Sleeper): boolean => one.undoing === undoing && one.machine === machine && one.owner === by;
     if (!this.#sleepers.some((one) => one.hasLapsed && isMeant(one)) || mayHaveForgotten(scene, by, 0)) return false;
-    const hasClones = scene.history.events.some((event) => "fault" in event && event.fault === "agent-clone");
+    const hasClones = scene.struck.excuses("agent image", [machine.envoy]);
     return !hasClones && by.status()?.bolts.some(({ id }) => id === undoing.to.id) === false;
   }
 }

@@ -135,7 +135,7 @@ export class Removals {
       // The one removal that it has ended was confirmed before it asked.
       const isEnded =
         orders.length === 1 && orders.every(({ answeredUs }) => answeredUs !== null && answeredUs <= sinceUs);
-      const isRestored = scene.history.events.some((event) => "fault" in event && event.fault === "agent-old-image");
+      const isRestored = scene.struck.excuses("agent image", [envoy]);
       if (isEnded && !isRestored && !mayHaveForgotten(scene, owner, sinceUs) && !mayBeCut(scene))
         scene.fail("P2", owner, `has enrolled ${envoy.hostname} anew, which is out of the fleet again`, "orders");
     }

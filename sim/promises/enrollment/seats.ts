@@ -37,7 +37,9 @@ export class Seats {
     const last = this.#current.get(machine);
     const isSame = last?.at === at && last.restores === at.disk.restores && isSamePlacement(last.placement, placement);
     const stay =
-      isSame && machine.envoy.forgottenUs <= last.lastServedUs ? last : this.#begin(machine, at, placement, Infinity);
+      isSame && machine.envoy.departures.forgottenUs() <= last.lastServedUs
+        ? last
+        : this.#begin(machine, at, placement, Infinity);
     stay.firstServedUs = Math.min(stay.firstServedUs, nowUs);
     stay.lastServedUs = nowUs;
   }

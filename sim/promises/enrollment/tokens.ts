@@ -45,7 +45,7 @@ function isFor(pattern: string, hostname: string): boolean {
 
 /** A token with {id} counts a machine only where it is now. */
 export function isStillThere({ world }: GroundTruth["scene"], { machine, sinceUs }: Use): boolean {
-  return machine.envoy.forgottenUs < 0 && !world.calm.had("move", { fromUs: sinceUs, toUs: Infinity });
+  return machine.envoy.departures.forgottenUs() < 0 && !world.calm.had("move", { fromUs: sinceUs, toUs: Infinity });
 }
 
 export class Tokens {
@@ -314,11 +314,11 @@ export class Tokens {
 
   /** Whether a standby that has taken over must count this use at its primary (SB-35). */
   #isInherited({ owner: primary, news, sinceUs: usedUs }: Use, standby: SimProcess, sinceUs: number): boolean {
-    const { history } = this.#truth.scene;
+    const { history, struck } = this.#truth.scene;
     const status = standby.status();
     if (primary === null || status?.standbys?.[primary.id] !== standby.id) return false;
     if (history.hasRewoundSince(usedUs, [primary, standby])) return false;
-    if (history.events.some((event) => "fault" in event && /^(?:copy-|clone|thief)/u.test(event.fault))) return false;
+    if (struck.excuses("copy", [standby]) || struck.excuses("twin", [primary, standby])) return false;
     const orders = history.requests.filter(
       ({ request }) => !isDryRun(request) && /^(?:promote|takeover|return|drain)$/u.test(request.type),
     );

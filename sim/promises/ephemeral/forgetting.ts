@@ -6,6 +6,8 @@ import type { SimProcess } from "../../world/process.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import type { Visits } from "./visits.ts";
 import { traceAt } from "../../invariants/traces.ts";
+import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { isOlderVersion } from "../../../src/core/kernel/software-version.ts";
 
 const hourUs = 3_600_000_000;
 
@@ -16,8 +18,10 @@ export class Forgetting implements Judge {
   readonly #startedUs = new Map<SimProcess, number>();
   /** The life in which each machine was last looked for. */
   readonly #searched = new Map<SimEnvoy, number>();
-  /** When a rollout or an earlier release last gave a reason to keep machines. */
-  #keptUs = 0;
+  /** The machines that were given a version with waves, each with the bolts that have served it since. */
+  readonly #staged = new Map<SimEnvoy, Set<SimProcess>>();
+  /** When the manual last had a reason to keep each machine. */
+  readonly #keptUs = new Map<SimEnvoy, number>();
 
   constructor(scene: Scene, visits: Visits) {
     this.#scene = scene;
@@ -33,8 +37,18 @@ export class Forgetting implements Judge {
       if (envoy === undefined) continue;
       const wrong = this.#whyKept(server, envoy);
       if (wrong !== null) this.#scene.fail("P6", server, `forgets ${envoy.hostname}, ${wrong}`, "records");
-      envoy.forgottenUs = world.loop.nowUs;
+      if (envoy.isEphemeral) envoy.departures.add({ kind: "forgotten", bolt: server.id, atUs: world.loop.nowUs });
     }
+  }
+
+  onBoltReply(envoy: SimEnvoy, by: SimProcess, _request: AgentRequest, reply: AgentReply): void {
+    if (!envoy.isEphemeral) return;
+    if (reply.type === "left")
+      envoy.departures.add({ kind: "signed off", bolt: by.id, atUs: this.#scene.world.loop.nowUs });
+    const isStaged = reply.type === "policy" && by.servedPolicy()?.plan !== undefined;
+    if (isStaged && reply.version === by.outline()?.policy?.version)
+      this.#staged.set(envoy, this.#staged.get(envoy) ?? new Set());
+    this.#staged.get(envoy)?.add(by);
   }
 
   #whyKept(server: SimProcess, envoy: SimEnvoy): string | null {
@@ -47,9 +61,9 @@ export class Forgetting implements Judge {
   }
 
   check(): void {
-    const { processes, loop, installer } = this.#scene.world;
-    if (installer?.isMixed() === true || processes.some((one) => one.status()?.rollout !== undefined))
-      this.#keptUs = loop.nowUs;
+    for (const envoy of this.#visits.lives.keys())
+      if (!envoy.isUp() && this.#searched.get(envoy) !== envoy.life() && this.#mayBeKept(envoy))
+        this.#keptUs.set(envoy, this.#scene.world.loop.nowUs);
     for (const envoy of this.#overdue()) {
       if (this.#searched.get(envoy) === envoy.life()) continue;
       this.#searched.set(envoy, envoy.life());
@@ -72,6 +86,27 @@ export class Forgetting implements Judge {
     }
   }
 
+  /**
+   * A machine may be kept while its clone runs, while its bolt or the standby has too old a release, and while a rollout
+   * runs that has given it the version or has lost its bolt. R1 to R6 hold that rollout to its end.
+   */
+  #mayBeKept(envoy: SimEnvoy): boolean {
+    const { processes, envoys, installer } = this.#scene.world;
+    const hosts = processes.filter((one) => this.#visits.at(one).has(envoy) || one.bolt()?.ledger.get(envoy.id));
+    const hasOldStandby = hosts.some(({ config }) =>
+      processes.some(
+        (one) => one.name === config.peers?.standby && isOlderVersion(one.config.softwareVersion, "0.3.0"),
+      ),
+    );
+    const watchers = hosts.some((one) => !isServing(one)) ? processes : [...(this.#staged.get(envoy) ?? [])];
+    const isKept =
+      hasOldStandby ||
+      installer?.isMixed() === true ||
+      envoys.some((one) => one.id === envoy.id && one.isUp()) ||
+      watchers.some((one) => one.status()?.rollout !== undefined);
+    return !this.#scene.judges("P6 nothing keeps an ephemeral machine that is gone", !isKept);
+  }
+
   /** The last fleet of a bolt that is merely silent stays as it was. */
   #hearsAll(server: SimProcess): boolean {
     const { world } = this.#scene;
@@ -83,24 +118,30 @@ export class Forgetting implements Judge {
     const { world, scenario } = this.#scene;
     const { nowUs } = world.loop;
     const spreadUs = scenario.bolts.checkin + 4 * world.calm.heartbeatUs;
-    // The source of a move counts anew when the target has forgotten the machine.
-    const keptUs = 1.1 * this.#afterUs * (world.calm.had("move") ? 2 : 1);
     // A bolt that has seen long gaps between check-ins waits longer before it calls a machine offline.
-    const boundUs = Math.max(keptUs, 8 * scenario.bolts.checkin) + spreadUs;
-    if (nowUs - this.#keptUs < spreadUs || !this.#visits.isSteadyFor(boundUs)) return [];
+    const boundUs = Math.max(1.1 * this.#afterUs, 8 * scenario.bolts.checkin) + spreadUs;
+    if (!this.#visits.isSteadyFor(boundUs)) return [];
     return [...this.#visits.lives].flatMap(([envoy, { life, sinceUs }]) => {
-      const isGone = !envoy.isUp() && life === envoy.life() && nowUs - sinceUs > boundUs;
+      // The source of a move counts anew when the target has forgotten the machine.
+      const lastUs = Math.max(
+        sinceUs,
+        this.#keptUs.get(envoy) ?? 0,
+        world.calm.had("move") ? envoy.departures.forgottenUs() : 0,
+      );
+      const isGone = !envoy.isUp() && life === envoy.life() && nowUs - lastUs > boundUs;
       return isGone && envoy.removedPlacement === null ? envoy : [];
     });
   }
 
   #search(envoy: SimEnvoy): void {
-    const running = this.#scene.world.processes.filter((one) =>
-      /^(?:member|standalone)$/u.test(one.status()?.phase ?? ""),
-    );
+    const running = this.#scene.world.processes.filter(isServing);
     for (const server of running) {
       const place = traceAt(server, envoy, running);
       if (place !== null) this.#scene.fail("P6", server, `has ${envoy.hostname} ${place}, although it is long gone`);
     }
   }
+}
+
+function isServing(server: SimProcess): boolean {
+  return /^(?:member|standalone)$/u.test(server.outline()?.phase ?? "");
 }

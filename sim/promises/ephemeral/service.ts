@@ -22,6 +22,8 @@ export class Service implements Judge {
   /** By the name or pattern: when a ban was first ordered, and the confirmed one. */
   readonly #orderedUs = new Map<string, number>();
   readonly #bans = new Map<string, News>();
+  /** By machine and server, the code of the last answer if that was a refusal. A newcomer asks several bolts in turn. */
+  readonly #refusals = new Map<string, string>();
 
   constructor(truth: GroundTruth, visits: Visits) {
     this.#truth = truth;
@@ -52,6 +54,7 @@ export class Service implements Judge {
     if (!envoy.isEphemeral) return;
     const { scene, knowledge } = this.#truth;
     const { hostname } = envoy;
+    this.#refusals.set(`${envoy.id} ${by.name}`, "refusal" in reply ? reply.refusal.code : "none");
     if (scene.world.installer?.isMixed() === true) return;
     const bans = namesOf(envoy).flatMap((name) => this.#bans.get(name) ?? []);
     if ("nextMs" in reply && bans.some((ban) => knowledge.binds(by, ban)))
@@ -70,10 +73,12 @@ export class Service implements Judge {
       if (sinceUs > fromUs || 1_000 * (envoy.servedMs ?? 0) > sinceUs - 2_000_000 || !isWelcome(envoy)) continue;
       const owner = envoy.placement()?.owner;
       const asked = owner === undefined ? envoy.enrollment.endpoints.map(({ bolt }) => bolt) : [owner];
-      const server = world.processes.find((one) => asked.includes(one.id) && isActive(one));
+      const refusalOf = ({ name }: SimProcess): string => this.#refusals.get(`${envoy.id} ${name}`) ?? "none";
+      const active = world.processes.filter((one) => asked.includes(one.id) && isActive(one));
+      const [server] = world.processes.some((one) => judgedElsewhere.test(refusalOf(one))) ? [] : active;
       const isHindered = world.calm.had(/^(?:cut-off|lost-answer|agent-(?:slow|deaf))$/u, { fromUs, toUs: Infinity });
       if (server !== undefined && !isHindered && this.#visits.isSteadyFor(timeoutUs))
-        scene.fail("P6", server, `does not let ${envoy.hostname} in; the last answer was ${envoy.refusal ?? "none"}`);
+        scene.fail("P6", server, `does not let ${envoy.hostname} in; its last refusal was ${refusalOf(server)}`);
     }
   }
 }
@@ -84,7 +89,7 @@ function namesOf({ hostname, enrollment }: SimEnvoy): string[] {
 
 function isWelcome(envoy: SimEnvoy): boolean {
   const isOut = envoy.bannedUs < Infinity || envoy.removedPlacement !== null;
-  return envoy.isHealthy() && !envoy.isAsking && !isOut && !judgedElsewhere.test(envoy.refusal ?? "");
+  return envoy.isHealthy() && !envoy.isAsking && !isOut;
 }
 
 function isActive(server: SimProcess): boolean {

@@ -111,9 +111,7 @@ export class Orders {
 
   /** Whether its clock was ever wrong, so that nobody knows when a time is up there. */
   hasWrongClock(server: SimProcess): boolean {
-    return this.#scene.history.events.some(
-      (one) => "fault" in one && one.fault.startsWith("clock-") && "bolt" in one && one.bolt === server.name,
-    );
+    return this.#scene.struck.excuses("clock", [server]);
   }
 
   /** A restore, a second server with its key, another spanner, or a cut may have taken an order from a server. */

@@ -129,9 +129,8 @@ export class Errands implements Judge {
     const release = given?.signing?.release ?? null;
     const used = this.#usedReleases.get(envoy) ?? new Set();
     const id = release === null ? "" : sha256Hex(release.bytes);
-    const isForgotten = this.#scene.history.events.some((event) =>
-      "do" in event ? event.do === "pin-authors" : event.fault === "agent-old-image",
-    );
+    const { history, struck } = this.#scene;
+    const isForgotten = hasSteps(history, "pin-authors") || struck.excuses("agent image", [envoy]);
     if (release === null || !authors.carriesEnough(release, "vigo-dry-run", list) || (used.has(id) && !isForgotten))
       this.#scene.fail(
         "P3",

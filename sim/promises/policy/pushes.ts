@@ -165,7 +165,7 @@ export class Pushes implements Judge {
     return Boolean(envoy.work?.policy?.catalog);
   }
 
-  /** Whether the machine has failed over since the push, its bolt has lost its database, or either has a clone. */
+  /** Whether the machine has failed over since the push, its bolt has lost its database or forgotten it, or either has a clone. */
   #mayBeLost({ envoy, sent, placement, bolts }: Owed): boolean {
     const { history, world } = this.#scene;
     const hasClone =
@@ -180,15 +180,18 @@ export class Pushes implements Judge {
     const hasFailedOver =
       (this.#failedOverUs.get(envoy) ?? -1) >= sent.sentUs || envoy.placement()?.fence !== placement?.fence;
     const hasForgotten = history.rewinds.some(({ server, atUs }) => bolts.has(server.id) && atUs >= sent.sentUs);
-    return hasFailedOver || hasClone || hasForgotten;
+    return hasFailedOver || hasClone || hasForgotten || envoy.departures.hasAnySince(sent.sentUs);
   }
 
   /** Whether a former bolt of a machine may have taken the push, and its own bolt not. */
   #mayBeAtFormerBolt({ envoy, placement, isAtHome, isOwnerHeard, isDelivered }: Owed): boolean {
     if (isOwnerHeard && (isDelivered || (isAtHome && envoy.placement() === placement))) return false;
-    const { events, rewinds } = this.#scene.history;
-    const faults = ["agent-old-image", "clone", "thief"];
-    const isCopied = events.some((event) => "fault" in event && faults.includes(event.fault));
+    const {
+      history: { rewinds },
+      struck,
+      world,
+    } = this.#scene;
+    const isCopied = struck.excuses("agent image", [envoy]) || struck.excuses("twin", world.processes);
     return isCopied || this.#failedOverUs.has(envoy) || rewinds.some(({ toUs }) => toUs > 0);
   }
 

@@ -262,6 +262,7 @@ function judgeMoving(
     const isKnown = view.known.has(before.server.id) && view.known.has(after.server.id);
     if (
       !isKnown ||
+      machine.agent.departures.hasAnySince(before.toUs) ||
       mayLinger(evidence, machine, view) ||
       !calm.isClear({ fromUs: before.toUs, toUs: view.toUs }, "servers")
     )
@@ -321,7 +322,7 @@ function judgeRow(evidence: Evidence, row: EnvoyReport, view: View, isMerged: bo
   )
     return;
   if (row.moving !== undefined) fail("P5", "as moving, although it has arrived");
-  if (row.duplicate !== undefined && !evidence.calm.had(/^agent-/u)) fail("P5", "as a duplicate");
+  if (row.duplicate !== undefined && !machine.isCloned && machine.restarts.length === 0) fail("P5", "as a duplicate");
   if (run !== undefined && (row.lastRun !== (run?.number ?? 0) || row.lastRunMs !== (run?.startedMs ?? 0)))
     fail("P4", "with another run than the last that it reported");
   else if (status !== undefined && row.status !== status) fail("P4", `as ${row.status}, and it is ${status}`);

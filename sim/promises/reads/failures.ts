@@ -4,7 +4,7 @@ import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { FailingSince } from "../../../src/core/protocol/runs.ts";
 import { boundsOf, standingIn, viewOf } from "./envoy-lists.ts";
 import { startUsOf, statusBy, type Evidence, type Whereabouts } from "./fleet-truth.ts";
-import type { LoggedMachine } from "./machine-log.ts";
+import { boltsOf, type LoggedMachine } from "./machine-log.ts";
 import { withoutLosses } from "./moved-runs.ts";
 import { readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { judgeRunSources } from "./run-lists.ts";
@@ -91,11 +91,12 @@ interface Series {
 }
 
 /** Null if that run is not known, or a restored agent may have given its number to two. */
-function seriesOf({ log, calm }: Evidence, of: { envoy: EnvoyId; number: number }, resource: Resource): Series | null {
+function seriesOf({ log, scene }: Evidence, of: { envoy: EnvoyId; number: number }, resource: Resource): Series | null {
   const machine = log.machines.get(of.envoy);
   const byNumber = new Map(machine?.acknowledged.map(({ run }) => [run.number, run]));
   const newest = byNumber.get(of.number);
-  if (machine === undefined || newest === undefined || calm.had(/agent-old-image|agent-clone/u)) return null;
+  if (machine === undefined || newest === undefined || scene.struck.excuses("agent image", [machine.agent]))
+    return null;
   const runs: Run[] = [];
   let run: Run | undefined = newest;
   for (; run !== undefined && failedIn(run).includes(resource); run = byNumber.get(run.number - 1)) runs.unshift(run);
@@ -113,7 +114,9 @@ function judgeReason(
   const said = resource === null ? newest.error : outcome?.detail;
   if (said === detail) return;
   const retentionUs = Math.min(...scene.world.processes.map(({ config }) => config.retentionUs));
-  const mayHaveExpired = toUs - startUsOf(machine, newest) > 0.85 * retentionUs || calm.had(/clock/u);
+  const mayHaveExpired =
+    toUs - startUsOf(machine, newest) > 0.85 * retentionUs ||
+    scene.struck.excuses("clock", boltsOf(machine), { fromUs: 0, toUs });
   // The reason of a failure expires with its run.
   if (detail !== "" || typeof said !== "string" || !mayHaveExpired) fail("gives an example that was otherwise");
 }
@@ -126,7 +129,13 @@ function mustKnowStart({ scene, calm }: Evidence, { machine, isWhole }: Series, 
     machine.knownUs,
     stays.map(({ server }) => server),
   );
-  if (!isWhole || first === undefined || mayBeForgotten || calm.had(/^clone|thief/u)) return false;
+  if (
+    !isWhole ||
+    first === undefined ||
+    mayBeForgotten ||
+    scene.struck.excuses("twin", boltsOf(machine), { fromUs: 0, toUs })
+  )
+    return false;
   if (stays.length === 1) return true;
   const isSettled = (stays.at(-1)?.fromUs ?? 0) < fromUs - 20_000_000 && enrolledUs <= first.fromUs;
   const wasParted = scene.history.requests.some(({ request }) => /^(?:remove|leave)$/u.test(request.type));
@@ -202,7 +211,10 @@ function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-tre
   const failing = answer.steps.at(-1)?.failing ?? 0;
   if (failing < least || failing > most) fail(`says that ${failing} envoys fail, and ${least} to ${most} do`);
   const isInSpan = toUs < (answer.steps.length - 1) * answer.stepMs * 1_000;
-  const isKept = !calm.had(/clock|clone|thief|agent-old-image/u);
+  const read = answer.bolts.map(({ bolt }) => ({ id: bolt }));
+  const isKept = (["clock", "twin", "agent image"] as const).every(
+    (doubt) => !scene.struck.excuses(doubt, [server, ...read, ...scene.world.envoys], { fromUs: 0, toUs }),
+  );
   if (!isInSpan || !isKept || !log.hasAllMachines()) return;
   const isRead = (id: string): boolean => answer.bolts.some(({ bolt }) => bolt === id);
   for (const field of ["runs", "failedRuns"] as const) {
@@ -222,7 +234,7 @@ function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-tre
       const isInFlight = unheard.some(
         (run) => startUsOf(machine, run) > fromUs - 10_000_000 && isNews(run, made[made.indexOf(run) - 1]),
       );
-      bounds.most += calm.had(/^(?!resource-fails)/u)
+      bounds.most += calm.had(/^(?!resource-fails)/u, { fromUs: 0, toUs })
         ? [...delivered.values()].filter(counts).length
         : begun.length + Number(isInFlight);
     }

@@ -11,7 +11,14 @@ import { earlierReleaseOf } from "../../scenario/releases.ts";
 import { epochMs } from "../../world/clock.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
-import { mayHaveStopped, type Acknowledged, type LoggedMachine, type MachineLog, type Stay } from "./machine-log.ts";
+import {
+  boltsOf,
+  mayHaveStopped,
+  type Acknowledged,
+  type LoggedMachine,
+  type MachineLog,
+  type Stay,
+} from "./machine-log.ts";
 import { fitsFacts, sureFacts } from "./machine-facts.ts";
 import type { Facts as MachineFacts } from "../../../src/core/policy/facts.ts";
 import { overlaps, type Span, type Calm } from "../../world/calm.ts";
@@ -80,7 +87,7 @@ function endOf({ restUs }: Evidence, { stays }: LoggedMachine, stay: Stay): numb
 }
 
 /** The runs that the bolt took in this stay; undefined if it may have taken one in the span, or has any from before. */
-function settledRuns({ calm }: Evidence, machine: LoggedMachine, stay: Stay, span: Span): Run[] | undefined {
+function settledRuns({ scene, calm }: Evidence, machine: LoggedMachine, stay: Stay, span: Span): Run[] | undefined {
   const isOpen = ({ run, atUs }: Acknowledged): boolean => atUs >= span.fromUs && startUsOf(machine, run) <= span.toUs;
   if (machine.acknowledged.some(isOpen)) return undefined;
   const taken = machine.acknowledged.filter(({ server, placement, atUs }) => {
@@ -91,7 +98,8 @@ function settledRuns({ calm }: Evidence, machine: LoggedMachine, stay: Stay, spa
   if (last === undefined) return machine.made.length === 0 ? [] : undefined;
   // The bolt may have stored a run and died before it said so, and a restored agent never reports that run again.
   const later = { fromUs: last.atUs, toUs: Infinity };
-  if (calm.had(/agent-old-image/u, later) && !calm.wasLeftAlone(stay.server.name, later)) return undefined;
+  if (scene.struck.excuses("agent image", [machine.agent], later) && !calm.wasLeftAlone(stay.server.name, later))
+    return undefined;
   return distinctRuns(taken);
 }
 
@@ -105,7 +113,7 @@ function distinctRuns(taken: readonly Acknowledged[]): Run[] {
 /** What the runs up to the one that a row names say, however old the row is; null if nobody acknowledged that run. */
 export function healthAt(
   { scene }: Evidence,
-  { acknowledged, stays, knownUs }: LoggedMachine,
+  { agent, acknowledged, stays, knownUs }: LoggedMachine,
   row: EnvoyReport,
 ): Pick<Whereabouts, "status" | "drift"> | null {
   const taken = acknowledged.filter(({ server }) => server.id === row.bolt);
@@ -117,7 +125,8 @@ export function healthAt(
     knownUs,
     taken.map(({ server }) => server),
   );
-  const hasAll = isKept && runs.every(({ number }, place) => number === place + 1);
+  const hasAll =
+    isKept && agent.departures.forgottenUs(row.bolt) < 0 && runs.every(({ number }, place) => number === place + 1);
   const isFirst = stays[0]?.server.id === row.bolt && isSamePlacement(stays[0].placement, { ...row, owner: row.bolt });
   // Of two servers with one key, each has counted only the runs that it took itself.
   const isCounted = hasAll && isFirst && !scene.world.hasTwin(row.bolt);
@@ -245,19 +254,18 @@ export function mayBePromised({ scene, calm }: Evidence, { hostnames }: LoggedMa
  * Whether a bolt that the machine has left may still list it: one that was dead or cut off when another adopted the
  * machine, or whose disk or agent was restored. They find that out when they hear each other again.
  */
-export function mayLinger(
-  { scene, calm }: Evidence,
-  { stays, isCloned, agent, offeredTo, knownUs }: LoggedMachine,
-  span: Span,
-): boolean {
-  if (isCloned || calm.had(/^(?:clone|thief)$/u)) return true;
+export function mayLinger({ scene, calm }: Evidence, machine: LoggedMachine, span: Span): boolean {
+  const { stays, isCloned, agent, offeredTo, knownUs } = machine;
+  const past = { fromUs: 0, toUs: span.toUs };
+  if (isCloned || scene.struck.excuses("twin", boltsOf(machine), past)) return true;
+  const hasOldImage = scene.struck.excuses("agent image", [agent], past);
   const fence = agent.placement()?.fence ?? Infinity;
   const isAwaitedAbove = (): boolean => offeredTo.size > 0 && stays.some(({ placement }) => placement.fence > fence);
-  if (calm.had(/agent-old-image/u) && isAwaitedAbove()) {
+  if (hasOldImage && isAwaitedAbove()) {
     scene.excuse("restored-while-moving");
     return true;
   }
   if (calm.holds(span, "members")) return false;
-  const wasRestored = scene.history.hasRewoundSince(knownUs) || calm.had(/agent-old-image/u);
+  const wasRestored = scene.history.hasRewoundSince(knownUs) || hasOldImage;
   return wasRestored || stays.some(({ placement }) => placement.fence > 0);
 }

@@ -242,11 +242,12 @@ export class JournalJudge {
   }
 
   /** Of a flood, so many entries are written at once and then one in five minutes; another entry counts the rest. */
-  #judgePace({ calm }: Evidence, server: SimProcess, due: readonly Due[], written: number): void {
+  #judgePace({ scene }: Evidence, server: SimProcess, due: readonly Due[], written: number): void {
     const { history, world } = this.#scene;
     const [first] = due;
     const last = due.at(-1);
-    if (first === undefined || last === undefined || due.length <= refusalsAtOnce || calm.had(/^disk-/u)) return;
+    if (first === undefined || last === undefined || due.length <= refusalsAtOnce) return;
+    if (scene.struck.excuses("disk", [server])) return;
     if (history.requests.some(({ to, answer }) => to === server && answer === null) || first.via !== null) return;
     if (history.hasRewoundSince(first.atUs, [server])) return;
     const fail = (text: string): void => this.#scene.fail("P9", server, `its journal ${text}`);
@@ -285,7 +286,12 @@ export class JournalJudge {
         answer.bolts.some(({ bolt, source }) => bolt === server.id && source === "live"),
       );
       const lacked = fitting.filter((seq) => seq <= length && !listed.some((entry) => entry.seq === seq));
-      if (!isRead || lacked.length === 0 || lastOf(walk).answer.next !== null || evidence.calm.had(/disk-fsync/u))
+      if (
+        !isRead ||
+        lacked.length === 0 ||
+        lastOf(walk).answer.next !== null ||
+        evidence.scene.struck.excuses("disk", [server], { fromUs: 0, toUs: lastOf(walk).toUs })
+      )
         continue;
       const isNamed = entriesOn(server).some(
         ({ seq, verb }) => lacked.includes(seq) && verb === (request.verb ?? verb),
@@ -298,7 +304,11 @@ export class JournalJudge {
     );
     if (
       !isMerged &&
-      !evidence.calm.had(/clock/u) &&
+      !evidence.scene.struck.excuses(
+        "clock",
+        walk[0].answer.entries.map(({ bolt }) => ({ id: bolt })),
+        { fromUs: 0, toUs: walk[0].toUs },
+      ) &&
       this.#scene.world.processes.every((one) => this.#isUntouched(evidence, one))
     )
       fail("is not in the order of time");
@@ -306,11 +316,11 @@ export class JournalJudge {
 
   /** Who watches gets what was written after the newest entries that he was shown, and none of these again. */
   #judgeFollowing(evidence: Evidence, start: Page, { request, answer, server: asked }: Page): void {
-    if (evidence.calm.had(/clock/u)) return;
     for (const server of this.#scene.world.processes.slice(0, serversMax)) {
       const first = answer.entries.find(({ bolt }) => bolt === server.id)?.seq;
       const wasRead = start.answer.bolts.some(({ bolt, source }) => bolt === server.id && source === "live");
       if (first === undefined || !wasRead || !this.#isUntouched(evidence, server)) continue;
+      if (evidence.scene.struck.excuses("clock", [server])) continue;
       const shownMs = server.clock.wallMs(start.toUs) + 1_000;
       const isRepeated = start.answer.entries.some(({ bolt, seq }) => bolt === server.id && seq >= first);
       const isSkipped = entriesOn(server).some(
@@ -321,9 +331,10 @@ export class JournalJudge {
   }
 
   /** Whether all breaks that a restore has made lie before this time, by the clock of every witness. */
-  #arePast({ calm }: Evidence, sinceMs: number | null, { fromUs }: Reading): boolean {
+  #arePast({ scene: { struck, world } }: Evidence, sinceMs: number | null, { fromUs }: Reading): boolean {
     const isPast = ({ clock }: SimProcess): boolean => clock.wallMs(fromUs - 30_000_000) < (sinceMs ?? 0);
-    return !calm.had(/clock|clone|thief/u) && this.#scene.world.processes.every(isPast);
+    const { processes } = world;
+    return !struck.excuses("clock", processes) && !struck.excuses("twin", processes) && processes.every(isPast);
   }
 
   #judgeVerdicts(evidence: Evidence, reading: ReadingOf<"journal-verify", "journal-verified">): void {

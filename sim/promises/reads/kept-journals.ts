@@ -121,7 +121,8 @@ function hasSettled({ scene, calm }: Evidence, server: SimProcess, reading: Page
     ({ bolt, wallMs }) => bolt === server.id && wallMs > server.clock.wallMs(rewind?.atUs ?? 0),
   );
   const isUndisturbed =
-    !calm.had(/clock/u) && calm.isClear({ fromUs: (rewind?.atUs ?? 0) + 1, toUs: Infinity }, "servers");
+    !scene.struck.excuses("clock", [server]) &&
+    calm.isClear({ fromUs: (rewind?.atUs ?? 0) + 1, toUs: Infinity }, "servers");
   return isOnce && hasWritten && isUndisturbed && calm.holds(reading, "members");
 }
 
@@ -130,7 +131,11 @@ function mustKeep(evidence: Evidence, keeper: SimProcess, due: Due, reading: Pag
   const { scene, calm } = evidence;
   const { server, atUs, linked, handedTo } = due;
   const sinceStart = { fromUs: 0, toUs: reading.toUs };
-  if (wasRewound(evidence, keeper) || scene.world.hasTwin(keeper.id) || calm.had(/^(?:disk|copy)-/u, sinceStart))
+  if (
+    wasRewound(evidence, keeper) ||
+    scene.world.hasTwin(keeper.id) ||
+    scene.struck.excuses("disk", [keeper, server], sinceStart)
+  )
     return false;
   // A server whose writes wait for its standby keeps nothing meanwhile.
   if (keeper.config.peers?.sync === "one" && keeper.config.peers.standby !== null) return false;

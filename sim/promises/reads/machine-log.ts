@@ -232,7 +232,7 @@ function noteServed(
   if (
     stay?.server !== server ||
     stay.restores !== restores ||
-    agent.forgottenUs > stay.toUs ||
+    agent.departures.hasAnySince(stay.toUs, server.id) ||
     !isSamePlacement(stay.placement, placement)
   ) {
     hostnames.add(hostname);
@@ -257,4 +257,10 @@ function noteServed(
   stay.toUs = nowUs;
   stay.epoch = epoch;
   stay.intervalUs = intervalUs;
+}
+
+/** The bolts that have served the machine, or were asked to. */
+export function boltsOf({ agent, stays, offeredTo }: LoggedMachine): { readonly id: BoltId }[] {
+  const ids = [...stays.map(({ server }) => server.id), ...offeredTo.keys(), agent.placement()?.owner];
+  return ids.flatMap((id) => (id === undefined ? [] : { id }));
 }

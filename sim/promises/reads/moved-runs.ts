@@ -24,7 +24,7 @@ function wasHandedOver({ scene, calm }: Evidence, machine: LoggedMachine, stay: 
 
 /** Whether the standby that adopted the machine out of this stay had the run in its copy, and time to take it over. */
 function wasAdopted(
-  { calm }: Evidence,
+  { scene, calm }: Evidence,
   machine: LoggedMachine,
   stay: Stay,
   { run }: Acknowledged,
@@ -36,7 +36,9 @@ function wasAdopted(
   const isAdoption = fence === stay.placement.fence + 1 && generation === 0 && machine.enrolledUs <= stay.fromUs;
   const span = { fromUs: next.fromUs, toUs: next.fromUs + fetchUs };
   return (
-    isAdoption && !calm.had(/^copy-/u) && calm.isClear(span, "servers", ({ server }) => server !== stay.server.name)
+    isAdoption &&
+    !scene.struck.excuses("copy", [next.server], { fromUs: 0, toUs: span.toUs }) &&
+    calm.isClear(span, "servers", ({ server }) => server !== stay.server.name)
   );
 }
 
@@ -46,7 +48,12 @@ export function cameAlong(evidence: Evidence, machine: LoggedMachine, taken: Ack
   const { answer, fromUs, toUs } = reading;
   const { stays } = machine;
   const keepers = stays.map(({ server }) => server);
-  if (calm.had(/agent-old-image|^clone|thief/u) || scene.history.hasRewoundSince(taken.atUs, keepers, toUs))
+  const past = { fromUs: 0, toUs };
+  if (
+    scene.struck.excuses("agent image", [machine.agent], past) ||
+    scene.struck.excuses("twin", keepers, past) ||
+    scene.history.hasRewoundSince(taken.atUs, keepers, toUs)
+  )
     return false;
   const first = stays.findLastIndex((stay) => stay.fromUs <= taken.atUs);
   if (first < 0) return false;

@@ -44,7 +44,14 @@ export function judgePresence(
   if (shown.agent === undefined || shown.seenMs === null) return fail("knows nothing of the agent of");
   const { agent, seenMs } = shown;
   if (!softwareIn(machine, span).some((one) => isSameSoftware(one, agent))) fail("shows another agent for");
-  if (calm.had(/clock/u)) return;
+  // The bounds are read from the clock as it is now, which has to have gone evenly since the check-in that they concern.
+  const { stay } = standing;
+  const heardUs = Math.min(
+    stay.toUs,
+    stay.silences.findLast(({ fromUs }) => fromUs <= span.toUs)?.fromUs ?? span.fromUs,
+  );
+  const lately = { fromUs: heardUs - calm.settlingUs("fleet"), toUs: Infinity };
+  if (scene.struck.excuses("clock", [stay.server, reading.server], lately)) return;
   const { least, most } = seenBounds(standing, span, shown.isRough);
   if (seenMs < least - slackMs || seenMs > most + slackMs) fail("is wrong about the last check-in of");
   if (standing.reachability === "offline" && row.offlineSinceMs !== seenMs) fail("does not say since when it misses");

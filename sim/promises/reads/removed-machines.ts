@@ -26,7 +26,7 @@ function removersOf({ scene, log, calm }: Evidence, envoy: EnvoyId, { fromUs, to
     const isUndone =
       requests.some(isUndoing) ||
       scene.history.hasRewoundSince(0, [to], toUs) ||
-      calm.had(/^(?:clone|thief)$/u, { fromUs: 0, toUs });
+      scene.struck.excuses("twin", [to, { id: answer.bolt }], { fromUs: 0, toUs });
     return isDead && !isBack && !isUndone && (answeredUs ?? Infinity) < fromUs ? [to] : [];
   });
 }

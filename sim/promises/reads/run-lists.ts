@@ -81,7 +81,11 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"runs", "runs">>): v
     const made = machine?.made.filter(({ startedMs }) => startedMs === run?.startedMs).length ?? Infinity;
     if (made > others.length || !evidence.log.hasAllRuns()) continue;
     const numbers = new Set([run, ...others].map((one) => one?.number));
-    if (numbers.size > others.length && evidence.calm.had(/agent-old-image|agent-clone/u))
+    if (
+      numbers.size > others.length &&
+      machine !== undefined &&
+      evidence.scene.struck.excuses("agent image", [machine.agent])
+    )
       evidence.scene.excuse("run-reported-again");
     else fail(`has a run of ${machine?.agent.hostname} twice`);
   }
@@ -138,14 +142,14 @@ function hasRotted({ scene }: Evidence, envoy: string, { startedMs }: Run): bool
 }
 
 function wasReplaced(
-  { calm }: Evidence,
-  { acknowledged }: LoggedMachine,
+  { scene }: Evidence,
+  { agent, acknowledged }: LoggedMachine,
   { run, server, placement }: Acknowledged,
 ): boolean {
   const isRival = (other: Acknowledged): boolean =>
     other.server === server && other.run.number === run.number && other.run.startedMs !== run.startedMs;
   return (
-    calm.had(/agent-old-image/u) &&
+    scene.struck.excuses("agent image", [agent]) &&
     acknowledged.some((one) => isRival(one) && !isSamePlacement(one.placement, placement))
   );
 }
@@ -169,9 +173,16 @@ function mayLookOlder({ scene, log }: Evidence, { server, atUs }: Acknowledged, 
 }
 
 /** Whether the standby's copy of this primary has never been replaced by less. */
-function isCopyKept({ scene: { history }, calm }: Evidence, primary: SimProcess): boolean {
+function isCopyKept({ scene: { history, struck, world } }: Evidence, primary: SimProcess): boolean {
   const wasReseeded = history.requests.some(({ request }) => request.type === "peer-reseed");
-  return !wasReseeded && !calm.had(/copy-/u) && history.rewinds.every(({ server }) => server === primary);
+  return (
+    !wasReseeded &&
+    !struck.excuses(
+      "copy",
+      world.processes.filter((one) => one !== primary),
+    ) &&
+    history.rewinds.every(({ server }) => server === primary)
+  );
 }
 
 function mayHaveDeadBolt({ scene }: Evidence, { toUs }: Span): boolean {
@@ -225,14 +236,14 @@ function hasSource(evidence: Evidence, taken: Acknowledged, { answer, request, f
   if (source.source === "live") return true;
   if (!isCopyKept(evidence, server)) return false;
   const marginUs = fromUs - 1_000 * (source.ageMs ?? 0) - 5_000_000 - atUs;
-  if (isSynced || marginUs > clockSpreadUs(evidence)) return true;
+  if (isSynced || marginUs > clockSpreadUs(evidence, toUs)) return true;
   if (marginUs > 0) scene.excuse("run-aged-by-other-clock");
   return false;
 }
 
 /** The most by which the wall clocks of two servers have differed. */
-function clockSpreadUs({ scene: { world }, calm }: Evidence): number {
-  if (calm.had(/clock/u)) return Infinity;
+function clockSpreadUs({ scene: { world, struck } }: Evidence, toUs: number): number {
+  if (struck.excuses("clock", world.processes, { fromUs: 0, toUs })) return Infinity;
   const spreadAt = (atUs: number): number => {
     const times = world.processes.map(({ clock }) => clock.wallMs(atUs));
     return Math.max(...times) - Math.min(...times);

@@ -8,6 +8,7 @@ import { allEnvoys, envoyPageMax, type EnvoyReport } from "../../../src/core/pro
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit } from "../judge.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
+import { boltsOf } from "./machine-log.ts";
 
 const everyRow = {
   type: "envoys",
@@ -30,8 +31,7 @@ export function judgeSameMachines(evidence: Evidence, audit: Audit): void {
   const { scene, calm } = evidence;
   const { world } = scene;
   const restUs = 3 * Math.max(0, ...audit.members.map(({ config }) => config.checkinUs)) + 4 * calm.heartbeatUs;
-  // Copies of a key, or of a disk from before a move, are known to be counted twice.
-  const isPlain = world.installer === null && !calm.had(/clone|thief|agent-old-image/u);
+  const isPlain = world.installer === null && !scene.struck.excuses("twin", world.processes);
   const isCalm = audit.quietUs > restUs && calm.holdsSince(world.loop.nowUs, "links");
   if (!scene.judges("P5 every count covers the same machines", isPlain && isCalm)) return;
   for (const server of audit.members.slice(0, askedMax)) {
@@ -39,6 +39,8 @@ export function judgeSameMachines(evidence: Evidence, audit: Audit): void {
     if (answer?.type !== "envoys" || answer.next !== null || !answer.complete) continue;
     judgeEnrolled(evidence, server, answer.envoys, restUs);
     for (const row of answer.envoys) judgeLastSeen(evidence, server, row);
+    // Copies of a key, or of a disk from before a move, are known to be counted twice.
+    if (scene.struck.excuses("agent image", world.envoys)) continue;
     const changedUs = world.loop.nowUs - restUs;
     const machines = [...evidence.log.machines.values()];
     if (machines.every(({ enrolledUs, stays }) => Math.max(enrolledUs, stays.at(-1)?.fromUs ?? 0) < changedUs))
@@ -66,7 +68,12 @@ function judgeLastSeen({ scene, log, calm }: Evidence, server: SimProcess, row: 
     return;
   const { processes, loop } = scene.world;
   const areAllThere = processes.every((one) => one.genesis() === null || one.outline()?.phase === "member");
-  if (!areAllThere || calm.had(/clock/u) || scene.history.hasRewoundSince(0)) return;
+  if (!areAllThere || scene.history.hasRewoundSince(machine.knownUs)) return;
+  if (
+    scene.struck.excuses("agent image", [machine.agent]) ||
+    scene.struck.excuses("clock", [server, { id: row.bolt }, ...boltsOf(machine)])
+  )
+    return;
   const heardUs = Math.max(machine.enrolledUs, machine.stays.at(-1)?.toUs ?? 0);
   const isExact = calm.isClear({ fromUs: machine.knownUs, toUs: loop.nowUs }, "servers");
   const clocksAt = (atUs: number): number[] => processes.map(({ clock }) => clock.wallMs(Math.max(0, atUs)));

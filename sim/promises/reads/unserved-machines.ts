@@ -12,7 +12,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
-import type { LoggedMachine, Stay } from "./machine-log.ts";
+import { boltsOf, type LoggedMachine, type Stay } from "./machine-log.ts";
 import type { Span } from "../../world/calm.ts";
 import { usualForgetAfter } from "../../../src/core/protocol/ephemeral.ts";
 
@@ -87,7 +87,11 @@ function leftBehind(
   const stay = machine.stays.at(-1);
   const held = machine.agent.saved?.receipt.message;
   if (stay === undefined || held === undefined || !isSamePlacement(held.placement, stay.placement)) return null;
-  const isOdd = machine.isCloned || machine.hostnames.size > 1 || calm.had(/agent-old-image|^clone|^thief/u);
+  const isOdd =
+    machine.isCloned ||
+    machine.hostnames.size > 1 ||
+    scene.struck.excuses("agent image", [machine.agent]) ||
+    scene.struck.excuses("twin", [{ id: status.self ?? "" }, ...boltsOf(machine)]);
   if (isOdd || held.genesis !== status.genesis || machine.enrolledUs > stay.fromUs) return null;
   if (takeOutsOf(evidence, machine, { fromUs: 0, toUs: Infinity }).length > 0) return null;
   const bolt = status.bolts.find(({ id }) => id === stay.server.id);
@@ -104,7 +108,7 @@ function leftBehind(
 }
 
 /** Whether a server has surely stored the machine: by its bolt's heartbeats, or in a copy that had to be whole. */
-function isObserver({ scene: { history }, calm }: Evidence, server: SimProcess, stay: Stay): boolean {
+function isObserver({ scene: { history, struck }, calm }: Evidence, server: SimProcess, stay: Stay): boolean {
   const hasLost = (one: SimProcess): boolean => history.hasRewoundSince(0, [one]);
   if (hasLost(server) || hasLost(stay.server) || calm.latencyUs > 500_000) return false;
   const joinedUs = (one: SimProcess): number =>
@@ -124,7 +128,7 @@ function isObserver({ scene: { history }, calm }: Evidence, server: SimProcess, 
     return isWithCopy && to === server && answer?.type === "promoted" && answer.target === stay.server.id;
   });
   const isSynced = stay.server.config.peers?.sync === "one" && fromUs === stay.fromUs;
-  return isPromoted && isSynced && isUndisturbed({ fromUs, toUs: fromUs }) && !calm.had(/copy/u);
+  return isPromoted && isSynced && isUndisturbed({ fromUs, toUs: fromUs }) && !struck.excuses("copy", [server]);
 }
 
 function judgeLeft(

@@ -6,17 +6,12 @@ import type { Scene } from "../judge.ts";
 import type { Courses } from "./courses.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
 import type { Trials } from "./trials.ts";
-import type { SimEnvoy } from "../../world/envoy.ts";
 
 const silentShare = 0.005;
 
 export function leaversJudge(scene: Scene, courses: Courses, trials: Trials): RolloutJudge {
   const finished = new Set<Sight["rollout"]>();
-  const signedOff = new Set<SimEnvoy>();
   return {
-    onBoltReply(envoy, _by, _request, { type }) {
-      if (type === "left") signedOff.add(envoy);
-    },
     onSight({ server, rollout, brief }) {
       if (finished.has(rollout)) return;
       const all = courses.all();
@@ -24,9 +19,10 @@ export function leaversJudge(scene: Scene, courses: Courses, trials: Trials): Ro
         const { envoy } = course;
         const trial = envoy.isEphemeral && !envoy.isUp() ? trials.of(rollout, course) : undefined;
         if (trial?.rollout !== rollout || rollout.changes(course) === false) return false;
-        const isForgotten = envoy.forgottenUs > trial.givenUs && envoy.placement()?.owner === server.id;
+        const isForgotten = envoy.departures.forgottenUs() > trial.givenUs && envoy.placement()?.owner === server.id;
         const isSuspect =
-          trial.hasNeverRunWell() || (!signedOff.has(envoy) && trial.oldFailures.length === 0 && trial.hasReached);
+          trial.hasNeverRunWell() ||
+          (envoy.departures.signedOffUs() < 0 && trial.oldFailures.length === 0 && trial.hasReached);
         if (brief !== undefined && isForgotten && isSuspect)
           scene.fail("R1", server, `has forgotten ${envoy.hostname}, which ${rollout.name} may have harmed`);
         return trial.hasNeverRunWell() && scene.world.loop.nowUs - course.askedUs > 4 * scene.scenario.bolts.checkin;

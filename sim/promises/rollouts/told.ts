@@ -221,7 +221,7 @@ export class Told implements RolloutJudge {
       const { hostname, stints } = course;
       const isChanged = rollout.changes(course);
       if (isChanged === false && named.has(hostname)) return fail(`misses ${hostname}, which it does not change`);
-      const isOlder = (stints[0]?.sinceUs ?? Infinity) < rollout.startedUs && course.envoy.forgottenUs < 0;
+      const isOlder = (stints[0]?.sinceUs ?? Infinity) < rollout.startedUs && course.envoy.departures.forgottenUs() < 0;
       const hasRun = stints.some(({ fingerprint }) => fingerprint === rollout.fingerprintFor(course));
       if (isChanged === true && isOlder && !hasRun && isWhole && !named.has(hostname))
         return fail(`does not say that ${hostname} was left out`);

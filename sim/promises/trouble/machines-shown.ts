@@ -95,7 +95,10 @@ export class MachinesShown {
     this.#judgeOthers(look, own);
     if (around.withKey(server.id).length > 1) return;
     const contacts = [...(this.#contacts.get(server.id) ?? [])];
-    const present = contacts.filter(([, contact]) => isPresent(contact, look));
+    const present = contacts.filter(([envoy, contact]) => {
+      const hasLeft = this.#scene.world.envoyById(envoy)?.departures.hasAnySince(contact.servedUs, server.id) === true;
+      return !hasLeft && isPresent(contact, look);
+    });
     const absent = contacts.length - present.length;
     look.expect(own.offline <= absent, () => `counts ${own.offline} machines as offline; at most ${absent} are`);
     const reachable = contacts.filter(([, contact]) => !isOverdue(contact, look)).length;

@@ -8,6 +8,7 @@ import { isHostname } from "../../../src/core/pattern/hostname.ts";
 import { newcomerLimits } from "../../../src/core/protocol/newcomers.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
+import { isBefore030 } from "../../world/release-names.ts";
 
 /** The attempts under one hostname that one process of a bolt has turned away. */
 interface TurnedAway {
@@ -79,7 +80,7 @@ export class RefusalsShown {
       const isKept = by.epoch() === epoch && !this.#admitted.has(envoy) && isHostname(hostname);
       const isHeard =
         by === server || (around.fellowOf(server, by.id)?.peer === by && around.withKey(server.id).length === 1);
-      if (isDue && isKept && isHeard && [by, server].every(({ build }) => build.release === "current"))
+      if (isDue && isKept && isHeard && [by, server].every(({ build }) => !isBefore030(build.release)))
         look.expect(shown.includes(hostname), () => `does not show that ${by.name} refuses ${hostname}`);
     }
   }

@@ -75,7 +75,8 @@ export class TroubleSeen implements Judge {
   onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
     const { nowUs } = this.#scene.world.loop;
     if (input.type === "start") this.#around.onStart(server, input.boot.config.tier1Us);
-    if (input.type === "duplicate") this.#twins.onSeen(server, input.envoy, nowUs);
+    if (input.type === "duplicate")
+      this.#twins.onSeen(server, input.envoy, nowUs, this.#scene.world.envoyById(input.envoy)?.departures);
     if (input.type === "link") this.#twins.onLink(server, nowUs);
     this.#damage.onInput(server, input);
     this.#disks.onInput(server, input, effects, nowUs);

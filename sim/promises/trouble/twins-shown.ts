@@ -5,12 +5,14 @@
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { expectCheck, type Look } from "./look.ts";
+import type { Departures } from "../../world/departures.ts";
 
 /** A status names no more than so many. */
 const namedMax = 20;
 
 interface Sighting {
   readonly by: SimProcess;
+  readonly departures: Departures | undefined;
   readonly epoch: number;
   readonly atUs: number;
   readonly intervalUs: number;
@@ -25,8 +27,8 @@ export class TwinsShown {
     this.#relinkedUs.set(server, atUs);
   }
 
-  onSeen(by: SimProcess, envoy: EnvoyId, atUs: number): void {
-    this.#seen.set(envoy, { by, epoch: by.epoch(), atUs, intervalUs: by.config.checkinUs });
+  onSeen(by: SimProcess, envoy: EnvoyId, atUs: number, departures?: Departures): void {
+    this.#seen.set(envoy, { by, departures, epoch: by.epoch(), atUs, intervalUs: by.config.checkinUs });
   }
 
   judge(look: Look): void {
@@ -41,9 +43,10 @@ export class TwinsShown {
       expectCheck(look, `envoy ${hostname}`, "two machines use one key");
     }
     if (duplicates.length >= namedMax) return;
-    for (const [envoy, { by, epoch, atUs, intervalUs }] of this.#seen) {
+    for (const [envoy, { by, departures, epoch, atUs, intervalUs }] of this.#seen) {
       const agoUs = around.nowUs - atUs;
       if (agoUs > 2 * intervalUs || agoUs < 1_000_000 + around.delayUs || epoch !== by.epoch()) continue;
+      if (departures?.hasAnySince(atUs - intervalUs, by.id) === true) continue;
       const isLinked =
         around.calm.clearForUs("links") > agoUs + intervalUs + 30_000_000 &&
         (this.#relinkedUs.get(server) ?? 0) < atUs - intervalUs - around.delayUs &&

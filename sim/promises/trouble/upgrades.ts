@@ -25,10 +25,8 @@ const underWayMax = 50;
 const keptMax = 150;
 /** After such an order, a machine may have left its bolt without the judge knowing. */
 const movingOrders: ReadonlySet<AdminRequest["type"]> = new Set([
-  "reassign",
   "drain",
   "rebalance",
-  "take-out",
   "takeover",
   "promote",
   "remove",
@@ -37,6 +35,9 @@ const movingOrders: ReadonlySet<AdminRequest["type"]> = new Set([
 
 /** What one process of a server has had to do with one machine. */
 interface Dealings {
+  readonly server: SimProcess;
+  readonly envoy: EnvoyId;
+  servedUs: number;
   /** Its last check-in that was served. */
   shown: { readonly version: string | null; readonly hostname: string } | null;
   hasShownTarget: boolean;
@@ -103,6 +104,7 @@ export class Upgrades implements Judge {
       const version = request.software?.version ?? null;
       if (dealings.shown?.version !== version || dealings.shown.hostname !== request.hostname)
         Object.assign(dealings, { shown: { version, hostname: request.hostname }, changedUs: this.#nowUs() });
+      dealings.servedUs = this.#nowUs();
       dealings.hasShownTarget ||= version === target;
     } else if (reply.type === "placed") {
       // It counts as connected again only once it has checked in under the new placement.
@@ -144,7 +146,7 @@ export class Upgrades implements Judge {
         return false;
       const { order } = sent.request;
       const isOpen = order?.envoy === envoy && !order.dryRun && (sent.answer?.type ?? "refused") === "refused";
-      return isOpen && (order.hostname === hostname || this.#mayHaveMoved());
+      return isOpen && (order.hostname === hostname || this.#mayHaveMoved(dealings));
     });
     if (!isChosen) this.#fail(server, `upgrades ${hostname}, for which no order is open under that name`);
     if (!canRise(version, target)) this.#fail(server, `upgrades ${hostname} from ${version} to ${target}`);
@@ -260,7 +262,7 @@ export class Upgrades implements Judge {
     const wrongly = (text: string): void =>
       this.#fail(server, `answers ${state} (${why}) for ${order.hostname}, ${text}`);
     if (state === "started" && !order.dryRun && attempt === null) return wrongly("and has not told it");
-    if (this.#mayHaveMoved() || (changedUs >= sentUs && !isBegun)) return;
+    if (this.#mayHaveMoved(dealings) || (changedUs >= sentUs && !isBegun)) return;
     const isNamed = shown?.hostname === order.hostname;
     // An upgrade that is under way is only reported.
     if (isBegun || (state === "started" && attempt !== null) || shown === null) return;
@@ -284,14 +286,15 @@ export class Upgrades implements Judge {
       case "upgraded":
         return hasShownTarget ? null : "which has not checked in with the new version";
       case "started":
-        if (shown?.version === target && !this.#mayHaveMoved()) return "which has checked in with the new version";
+        if (shown?.version === target && !this.#mayHaveMoved(dealings))
+          return "which has checked in with the new version";
         return sentUs - heardUs > silenceUs.most || sentUs - begunUs > wholeUs.most
           ? "long after it should have ended"
           : null;
       case "failed":
         return this.#mayBeOverdue(attempt) ? null : "which has neither given up nor fallen silent";
       case "skipped":
-        return !attempt.isOffered || this.#mayHaveMoved() ? null : "which has begun";
+        return !attempt.isOffered || this.#mayHaveMoved(dealings) ? null : "which has begun";
     }
   }
 
@@ -301,23 +304,45 @@ export class Upgrades implements Judge {
   }
 
   /** Whether an upgrade has begun and has had no reason to end. */
-  #isUnderWay({ attempt, hasShownTarget, shown }: Dealings, target: string): boolean {
+  #isUnderWay(dealings: Dealings, target: string): boolean {
+    const { attempt, hasShownTarget, shown } = dealings;
     if (attempt === null || attempt.gaveUp !== null || hasShownTarget || shown?.version === target) return false;
-    return !this.#mayBeOverdue(attempt) && !this.#mayHaveMoved();
+    return !this.#mayBeOverdue(attempt) && !this.#mayHaveMoved(dealings);
   }
 
-  #mayHaveMoved(): boolean {
-    const { requests, events } = this.#scene.history;
-    const isRenamed = events.some((event) => "do" in event && /^(?:rename|enrol-again)/u.test(event.do));
-    const isCloned = events.some((event) => "fault" in event && /clone|image|thief/u.test(event.fault));
-    return isRenamed || isCloned || requests.some(({ request }) => movingOrders.has(request.type));
+  /** Whether the machine may have left the server, or changed its name, since that last served it. */
+  #mayHaveMoved({ envoy, server, servedUs, attempt }: Dealings): boolean {
+    const { history, struck, world } = this.#scene;
+    const machine = world.envoyById(envoy);
+    const sinceUs = Math.min(servedUs, attempt?.begunUs ?? Infinity);
+    const isRenamed = history.events.some((event) => "do" in event && /^(?:rename|enrol-again)/u.test(event.do));
+    const isGone =
+      machine === undefined || machine.bannedUs < Infinity || machine.departures.hasAnySince(sinceUs, server.id);
+    const isCloned = struck.excuses("agent image", [{ id: envoy }]) || struck.excuses("twin", [server]);
+    const isOrdered = history.requests.some(({ request }) => {
+      const isOfOne = request.type === "reassign" || request.type === "take-out";
+      if (isOfOne)
+        return envoy.startsWith(request.envoy) || machine?.enrollment.hostname.startsWith(request.envoy) === true;
+      return movingOrders.has(request.type);
+    });
+    const mayHaveMoved = isRenamed || isGone || isCloned || isOrdered || history.hasRewoundSince(0, [server]);
+    return !this.#scene.judges("P2 an upgrade is reported as it stands", !mayHaveMoved);
   }
 
   #dealings(server: SimProcess, envoy: EnvoyId): Dealings {
     const machines = this.#processes.get(server)?.machines;
     const known = machines?.get(envoy);
     if (known !== undefined) return known;
-    const made = { shown: null, hasShownTarget: false, wasOffered: false, attempt: null, changedUs: 0 };
+    const made = {
+      server,
+      envoy,
+      servedUs: 0,
+      shown: null,
+      hasShownTarget: false,
+      wasOffered: false,
+      attempt: null,
+      changedUs: 0,
+    };
     machines?.set(envoy, made);
     return made;
   }
