@@ -5,9 +5,15 @@ import { codedLine } from "../../src/core/kernel/refusal.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { errorCode } from "./failures.ts";
 
-/** Why the file cannot be written, or null. Creates a missing file; an existing one keeps its content. */
+/** Why the file cannot be written, or null. Creates a missing file and its folder; an existing one keeps its content. */
 export function whyUnwritable(path: string): string | null {
-  return whyNot(() => closeSync(openSync(path, "a")));
+  return whyNot(() => closeSync(openInFolder(path, "a")));
+}
+
+function openInFolder(path: string, flag: "a" | "w"): number {
+  const folder = dirname(resolve(path));
+  if (!existsSync(folder)) makeFolder(folder);
+  return openSync(path, flag);
 }
 
 /** Why no file can be created in the folder, or null. Creates a missing folder. */
@@ -44,10 +50,10 @@ export function writePieces(path: string, pieces: Iterable<string>): string | nu
   });
 }
 
-/** Replaces the file with the pieces that `make` writes. Returns why it failed, or null. */
+/** Replaces the file with the pieces that `make` writes, and creates its folder. Returns why it failed, or null. */
 export function writeThrough(path: string, make: (write: (piece: string) => void) => void): string | null {
   return whyNot(() => {
-    const file = openSync(path, "w");
+    const file = openInFolder(path, "w");
     try {
       make((piece) => writeFileSync(file, piece));
     } finally {
@@ -58,7 +64,7 @@ export function writeThrough(path: string, make: (write: (piece: string) => void
 
 /** The message about an unwritten report, with a newline. */
 export function unwrittenText(why: string): string {
-  const next = "Next: name a place in a folder that is there, has room and may be written";
+  const next = "Next: name a place in a folder that has room and may be written";
   return codedLine("REPORT_UNWRITTEN", `The report was not written: ${sanitizeForTerminal(why, 300)}. ${next}\n`);
 }
 
