@@ -39,7 +39,7 @@ import { appliedRun, refusedRun, SimMachine, type ApplyResult } from "./machine.
 import type { SimProcess } from "./process.ts";
 import { agentDelayUs, type EnvoyContext } from "./context.ts";
 import { throughMemory } from "./flipped-bits.ts";
-import { pausesLeft, type SavedPauses } from "../../src/core/agent/pauses.ts";
+import { isHold, pausesLeft, type SavedPauses } from "../../src/core/agent/pauses.ts";
 import { longest, type Pause } from "../../src/core/roster/pause-rows.ts";
 import { sampleFacts, type Facts } from "../../src/core/policy/facts.ts";
 import { signedPause } from "../../src/core/policy/signing.ts";
@@ -153,6 +153,8 @@ export class SimEnvoy implements AgentPorts {
   holdFiles: HoldFiles = noHoldFiles;
   /** Until when those keep its agent from runs, or have last done so, µs; -1 if they never have. */
   heldUntilUs = -1;
+  /** When its agent last found that no hold is left, µs. It looks at its next check-in or run, and not at the very end. */
+  #releasedUs = -1;
   /** When a bolt last answered its check-in with a freeze or a hold, µs; -1 if none has. */
   pausedUs = -1;
   /** Made when it has authors, or is first sent some. */
@@ -240,7 +242,7 @@ export class SimEnvoy implements AgentPorts {
 
   /** From when no hold keeps it from runs. The manual lets an agent wait 10 s for its bolt after the last one. */
   freeFromUs(): number {
-    return this.heldUntilUs < 0 ? -1 : this.heldUntilUs + 10_000_000;
+    return this.heldUntilUs < 0 ? -1 : Math.max(this.heldUntilUs, this.#releasedUs) + 10_000_000;
   }
 
   /** Whether a freeze or hold is in force, or has ended too recently for a new version to be on the machine. */
@@ -329,6 +331,8 @@ export class SimEnvoy implements AgentPorts {
   }
 
   savePauses(pauses: readonly Pause[], isRunning: boolean): void {
+    if (this.holdFiles.taken?.pauses.some(isHold) === true && !pauses.some(isHold))
+      this.#releasedUs = this.#context.loop.nowUs;
     this.#followHoldFiles({ ...this.holdFiles, taken: { wallMs: this.#wallMs(), pauses, isRunning } }, false);
   }
 
