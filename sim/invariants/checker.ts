@@ -239,7 +239,7 @@ export class Checker {
     if (healthy.length > 0) this.#checkAgents(world, healthy, quietUs, apart);
     for (const process of world.processes) {
       this.checkText(process, JSON.stringify(process.status()));
-      const recording = world.recordings.linesOf(process.name);
+      const recording = world.recordings.of(process.name);
       if (recording !== undefined) this.#report(process, replayFindings(recording, world.signatures));
     }
     this.reportBugs();

@@ -83,6 +83,8 @@ interface Life {
 }
 
 export class HarnessBolt {
+  /** Sees every step while it is set. */
+  recorder: Observer | null = null;
   readonly id: BoltId;
   readonly name: string;
   readonly disk: SimDisk = new SimDisk();
@@ -157,8 +159,9 @@ export class HarnessBolt {
     );
     const codec = new Codec(toySignatures, this.config.spannerId);
     const observer: Observer = {
-      beforeStep: () => undefined,
-      afterStep: (_input, _now, effects) => {
+      beforeStep: (stepped, now) => this.recorder?.beforeStep(stepped, now),
+      afterStep: (input, now, effects) => {
+        this.recorder?.afterStep(input, now, effects);
         for (const effect of effects) if (effect.type === "draw") this.#drawn = effect.what;
       },
     };

@@ -130,7 +130,7 @@ function partedAt({ machine, line, image }: SegmentEnd): ReplayResult | null {
 }
 
 /** The value as text for a report. Bytes that may contain secrets are replaced by their digests. */
-function shown(value: unknown): string {
+export function shown(value: unknown): string {
   return value === undefined ? "nothing" : recordedText(value, (bytes) => fromHex(sha256Hex(bytes)));
 }
 

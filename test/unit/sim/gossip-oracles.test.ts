@@ -45,9 +45,26 @@ test("SM-9 I19 a row that a linked bolt lacks after seconds is reported, unless 
 
 test("SM-9 I20 a recording that lacks steps is reported", () => {
   const { run } = playLines(calmPair);
-  const lines = required(run.world.recordings.linesOf("b2"), "b2 has not recorded");
-  expect(replayFindings(lines, run.world.signatures)).toEqual([]);
-  expect(replayFindings(lines.toSpliced(2, 10), run.world.signatures)).toEqual([["I20", expect.any(String)]]);
+  const { lines, effects } = required(run.world.recordings.of("b2"), "b2 has not recorded");
+  expect(replayFindings({ lines, effects }, run.world.signatures)).toEqual([]);
+  expect(replayFindings({ lines: lines.toSpliced(2, 10), effects }, run.world.signatures)).toEqual([
+    ["I20", expect.any(String)],
+  ]);
+});
+
+test("SM-9 I20 another answer is reported with its request and both values", () => {
+  const { run } = playLines(
+    calmPair.toSpliced(-1, 1, "  - {at: 10s, do: find-bolt, on: b2, named: nobody}", "settle: 9s"),
+  );
+  const { lines, effects } = required(run.world.recordings.of("b2"), "b2 has not recorded");
+  const changed = (line: string): string => line.replace('"nobody"', '"no-one"');
+  const other = {
+    lines: lines.map(changed),
+    effects: new Map([...effects].map(([line, all]) => [changed(line), all])),
+  };
+  expect(replayFindings(other, run.world.signatures)).toEqual([
+    ["I20", 'replays another answer to bolt-show; at answer.refusal.value it recorded "nobody" and replays "no-one"'],
+  ]);
 });
 
 test("SM-9 I23 a bolt that has left is reported for as long as it dials a member that knows", () => {

@@ -28,6 +28,7 @@ import type { FileOutcome } from "../../protocol/files.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import type { Elsewhere } from "../../protocol/policy.ts";
 import type { CallId, World } from "../context.ts";
+import { keyOf } from "../rollout-acts.ts";
 import { haltedFor, haltsMoment } from "./halted.ts";
 import { keptPolicies, type PolicyVersion } from "./history.ts";
 import { isLargeWithServed } from "./large.ts";
@@ -276,9 +277,10 @@ function askName(call: CallId, check: WithdrawnCheck, changes: readonly string[]
     return "over";
   }
   const { version, rollback } = last;
+  // In a bolt that was made from an image, each withdrawal has its own copy of the rollback.
   const earlier = check.left
     .slice(0, -1)
-    .flatMap((one) => ("rollback" in one && one.rollback === rollback ? one.version.version : []));
+    .flatMap((one) => ("rollback" in one && keyOf(one.rollback) === keyOf(rollback) ? one.version.version : []));
   const withdrew = { version: version.version, ...(earlier.length > 0 && { earlier }), by: null, ...named };
   check.found = { ...elsewhereOf(rollback, world), withdrew };
   const query = { ...entriesSince(rollback, rollback.tree), beforeMs: Math.floor(rollback.wallMs) + 1 };

@@ -1,5 +1,7 @@
 /** A rollback stays rolled back: what a later publish may bring, who is pushed, and what agents are told. */
 import { expect, test } from "vitest";
+import { replayFindings } from "../../../../../sim/invariants/replays.ts";
+import { Recording } from "../../../../../sim/world/recordings.ts";
 import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import { policyDigest } from "../../../../../src/core/policy/live.ts";
 import type { Policy } from "../../../../../src/core/policy/policy.ts";
@@ -13,7 +15,7 @@ import { checkIn, checkInOf } from "../../../../support/harness-agents.ts";
 import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
 import { Harness } from "../../../../support/harness.ts";
 import { testFile } from "../../../../support/file-sources.ts";
-import { envoyOf } from "../../../../support/toy-signatures.ts";
+import { envoyOf, toySignatures } from "../../../../support/toy-signatures.ts";
 
 const real = { comment: "", dryRun: false } as const;
 
@@ -147,6 +149,18 @@ test("PO-30 a rollback withdraws all versions that it passes, and a rollback of 
   expect(publish(bolt, saying("good"))).toBe(refusedFor(4, "by user ann on this server"));
   expect(publish(bolt, saying("worse"))).toBe(refusedFor(3, "by user ann on this server"));
   expect(publish(bolt, saying("bad", "edited"))).toBe("published");
+});
+
+test("HO-6 BO-6 a publish names all withdrawn versions, also when it is replayed from any step in its midst", () => {
+  const { harness, bolt } = standalone();
+  publish(bolt, saying("worse"));
+  rollBack(harness, bolt, 1);
+  const recording = new Recording();
+  bolt.recorder = recording.recorder(0);
+  expect(bolt.execute(publishOf(saying("worse"), { dryRun: true }))).toMatchObject({
+    preview: { elsewhere: { withdrew: { version: 3, earlier: [2] } } },
+  });
+  expect(replayFindings(recording, toySignatures)).toEqual([]);
 });
 
 test.each(["", "nginx is down"])("PO-30 a rollback of an earlier release counts, with the message %j", (comment) => {
