@@ -1,78 +1,83 @@
-/** Plays random scenarios on a mutant, which is a build with one planted bug, until an oracle finds the bug. */
-import { Worker } from "node:worker_threads";
-import { topicOf } from "../campaign/shard.ts";
-import { topics, type Topic } from "../fuzz/topics.ts";
-import { buildMutant } from "../mutants/build.ts";
-import type { Mutant } from "../mutants/catalog.ts";
+/** Plays random scenarios on mutants, alone or many in one build, until each is found or the seeds are used up. */
+import { countText } from "../../src/adapters/wording/amount-text.ts";
+import { buildWatched } from "../mutants/build.ts";
+import { topicFor, type Mutant } from "../mutants/catalog.ts";
+import { causesOf } from "../mutants/failure.ts";
+import { Search } from "../mutants/search.ts";
+import { canShareRun, withSwitches, type Switched } from "../mutants/switches.ts";
+import { spanText } from "../report/verdict-text.ts";
+import { MutantPlayer } from "./mutant-player.ts";
+import { mutantReport, type MutantReport } from "./mutant-report.ts";
 import type { Interval } from "./option-values.ts";
-import type { WorkerStart } from "./play-all.ts";
-import { playOrder, type PlayOrder, type PlayResult } from "./play-order.ts";
-import { askThread, hangMs, playingThread } from "./threads.ts";
+import { progressEveryMs } from "./progress.ts";
 
-/** One mutant as `vigosim mutants -o json` prints it. */
-export interface MutantReport {
-  readonly name: string;
-  readonly area: string;
-  readonly bug: string;
-  readonly about: Mutant["about"];
-  /** A mutant is `broken` if it does not compile, throws or hangs. That says nothing about the oracles. */
-  readonly result: "killed" | "survived" | "broken";
-  readonly seeds_played: number;
-  readonly seeds_to_kill: number | null;
-  readonly seed: number | null;
-  readonly oracle: string | null;
-  /** The violation, or why it is broken. */
-  readonly text: string | null;
-  /** Seeds that fail without the mutant too, and so kill nothing. */
-  readonly failing_anyway: readonly number[];
+const entry = "sim/cli/switched-worker.ts";
+
+export async function tryMutant(root: string, mutant: Mutant, seeds: Interval): Promise<MutantReport> {
+  const switched = withSwitches(root, [mutant]);
+  const hasSwitch = switched.functions.has(mutant);
+  const search = new Search([mutant]);
+  try {
+    const script = await buildWatched(root, entry, hasSwitch ? switched : mutant);
+    const player = new MutantPlayer([mutant], async (bugs) =>
+      hasSwitch || bugs.length > 0 ? script : buildWatched(root, entry, { sources: new Map() }),
+    );
+    await playSeeds(search, player, switched, seeds);
+  } catch (error) {
+    search.scoreOf(mutant).found = { oracle: null, text: causesOf(error), seed: seeds[0] };
+  }
+  return mutantReport(mutant, search.scoreOf(mutant), switched);
 }
 
-const start: WorkerStart = { files: [], mode: { bytes: false, realCrypto: false, failFast: true } };
+/** A mutant without a report has to be tried alone: it has no switch, or the common build does not compile. */
+export async function tryTogether(
+  root: string,
+  mutants: readonly Mutant[],
+  seeds: Interval,
+): Promise<ReadonlyMap<Mutant, MutantReport>> {
+  const switched = withSwitches(root, mutants);
+  const script = await buildWatched(root, entry, switched).catch(() => null);
+  if (script === null) return new Map();
+  const planted = [...switched.functions.keys()];
+  const search = new Search(planted);
+  const player = new MutantPlayer(mutants, () => Promise.resolve(script));
+  const reportOf = (mutant: Mutant): MutantReport => mutantReport(mutant, search.scoreOf(mutant), switched);
+  const beganMs = performance.now();
+  // The reports are printed only after the last seed, which may take an hour.
+  const progress = setInterval(() => {
+    const reports = planted.map(reportOf);
+    const played = countText(Math.max(...reports.map((report) => report.seeds_played)), "seed");
+    const killed = reports.filter(({ result }) => result === "killed").length;
+    const counts = `${played} in ${countText(player.runCount, "run")}, ${killed} of ${mutants.length} killed`;
+    process.stderr.write(`${spanText(performance.now() - beganMs)}: ${counts}\n`);
+  }, progressEveryMs);
+  await playSeeds(search, player, switched, seeds).finally(() => clearInterval(progress));
+  return new Map(planted.map((mutant) => [mutant, reportOf(mutant)]));
+}
 
-export async function tryMutant(root: string, mutant: Mutant, [first, last]: Interval): Promise<MutantReport> {
-  const failing: number[] = [];
-  let count = 0;
-  const report = (result: MutantReport["result"], found: Partial<MutantReport> = {}): MutantReport =>
-    mutantReport(mutant, result, { seeds_played: count, failing_anyway: failing, ...found });
-  let worker: Worker | undefined;
+async function playSeeds(
+  search: Search,
+  player: MutantPlayer,
+  switched: Switched,
+  [first, last]: Interval,
+): Promise<void> {
   try {
-    const script = await buildMutant(root, "sim/cli/play-worker.ts", mutant);
-    worker = new Worker(script, { eval: true, workerData: start, resourceLimits: playingThread });
-    for (let seed = first; seed <= last; seed++) {
-      const order: PlayOrder = { file: topicFor(mutant.about, seed), seed, traceTo: null, timeline: "never" };
-      count++;
-      const played = (await askThread(worker, order, hangMs)) as PlayResult;
-      const [violation] = played.report.violations;
-      if (violation === undefined) continue;
-      // This thread has the code without the bug. The seed kills the mutant only if it passes here.
-      if (playOrder([], order, start.mode).report.ok)
-        return report("killed", { seeds_to_kill: count, seed, oracle: violation.oracle, text: violation.text });
-      failing.push(seed);
-    }
-    return report("survived");
-  } catch (error) {
-    return report("broken", { text: causesOf(error) });
+    for (let seed = first; seed <= last && search.unfound().length > 0; seed++)
+      for (const group of groupsOf(search.unfound(), switched))
+        await search.trySeed(seed, group, player.forSeed(topicFor(group[0].about, seed), seed));
   } finally {
-    await worker?.terminate();
+    await player.close();
   }
 }
 
-export function mutantReport(
-  mutant: Mutant,
-  result: MutantReport["result"],
-  found: Partial<MutantReport>,
-): MutantReport {
-  const { name, area, bug, about } = mutant;
-  const unfound = { seeds_played: 0, seeds_to_kill: null, seed: null, oracle: null, text: null, failing_anyway: [] };
-  return { name, area, bug, about, result, ...unfound, ...found };
-}
-
-export function topicFor(about: Mutant["about"], seed: number): Topic {
-  return about === "campaign" ? topicOf({ topics }, seed) : about;
-}
-
-function causesOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  const text = error.message.replaceAll("\n", " ");
-  return error.cause === undefined ? text : `${text} ${causesOf(error.cause)}`;
+/** Groups whose bugs have one topic, and can all be on at once. */
+function groupsOf(mutants: readonly Mutant[], switched: Switched): [Mutant, ...Mutant[]][] {
+  const groups: [Mutant, ...Mutant[]][] = [];
+  for (const mutant of mutants) {
+    const fits = (other: Mutant): boolean => mutant.about === other.about && canShareRun(switched, mutant, other);
+    const fitting = groups.find((group) => group.every(fits));
+    if (fitting === undefined) groups.push([mutant]);
+    else fitting.push(mutant);
+  }
+  return groups;
 }

@@ -1,4 +1,5 @@
 /** `vigosim mutants`: scores the oracles by how many random scenarios they need to find each planted bug. */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Option, type Command } from "commander";
 import { codedLine } from "../../src/core/kernel/refusal.ts";
@@ -8,15 +9,14 @@ import { closestWord, quoted, sanitizeForTerminal } from "../../src/core/kernel/
 import { isCheckout } from "../releases/bundle.ts";
 import { aboutWords, readCatalog, shippedCatalog, type Mutant } from "../mutants/catalog.ts";
 import { topFolder } from "../host/files.ts";
-import { topicFor, tryMutant, type MutantReport } from "./mutant-trial.ts";
-import { tryTogether } from "./mutants-together.ts";
+import { addDrawOptions, drawnSample, saveSample, type DrawOptions } from "./mutants-draw.ts";
+import { labelsOf, reportLines, type MutantReport } from "./mutant-report.ts";
+import { tryMutant, tryTogether } from "./mutant-trial.ts";
 import { format, interval, workers, type Interval, type OutputFormat } from "./option-values.ts";
-import { oracleText } from "../invariants/violation.ts";
 
-interface MutantsOptions {
+interface MutantsOptions extends DrawOptions {
   readonly list: boolean;
   readonly catalog?: string;
-  readonly about?: Mutant["about"];
   readonly seeds: Interval;
   readonly jobs: number;
   readonly together: boolean;
@@ -24,7 +24,7 @@ interface MutantsOptions {
 }
 
 export function addMutants(root: Command): void {
-  root
+  const command = root
     .command("mutants")
     .description("Plant bugs, and count the seeds until an oracle finds each. Exit 0: all were found, 1: not all.")
     .argument("[name...]", "mutants or whole areas; all unless given")
@@ -49,28 +49,34 @@ vigosim fuzz. A seed kills the mutant when it fails with the bug and passes with
 Examples:
   vigosim mutants --jobs 4
   vigosim mutants standby --seeds 1..2000
-  vigosim mutants --together --about campaign --seeds 1..1000`,
+  vigosim mutants --together --about campaign --seeds 1..1000
+  vigosim mutants --draw 60 --draw-seed 7 --from roster,gossip,membership --about convergence --seeds 1..150
+  vigosim mutants --draw 60 --from rooms --except gossip,membership --save sample.yaml`,
     )
     .action((names: string[], options: MutantsOptions) => mutants(names, options));
+  addDrawOptions(command);
 }
 
 async function mutants(names: readonly string[], options: MutantsOptions): Promise<void> {
   const root = topFolder();
-  const chosen = choose(root, names, options);
-  if (typeof chosen === "string") {
-    process.stderr.write(`${chosen}\n`);
-    process.exitCode = 2;
-    return;
-  }
-  const labels = ({ area, name, about }: Pick<Mutant, "area" | "name" | "about">): string =>
-    `${area.padEnd(10)} ${name.padEnd(30)} ${about.padEnd(11)}`;
+  if (!isCheckout(root))
+    return refuseWith(codedLine("SOURCES_MISSING", "Bugs are planted in the sources. Next: run this in a checkout"));
+  if (!existsSync(join(root, "node_modules/typescript")))
+    return refuseWith(
+      codedLine("SOURCES_MISSING", "Planting bugs needs the package typescript. Next: npm ci --include=dev"),
+    );
+  const sample = drawnSample(root, names, options);
+  if (typeof sample === "string") return refuseWith(sample);
+  const chosen = choose(root, names, options, sample?.catalog);
+  if (typeof chosen === "string") return refuseWith(chosen);
+  if (sample !== null && options.save !== undefined && !saveSample(options.save, sample)) return;
   const rows: object[] = [];
   const print = (row: object, lines: readonly string[]): void => {
     rows.push(row);
     if (options.output === "jsonl") process.stdout.write(jsonLine(row));
     if (options.output === "text") for (const line of lines) process.stdout.write(`${sanitizeForTerminal(line)}\n`);
   };
-  if (options.list) for (const { sources: _, ...row } of chosen) print(row, [`${labels(row)} ${row.bug}`]);
+  if (options.list) for (const { sources: _, ...row } of chosen) print(row, [`${labelsOf(row)} ${row.bug}`]);
   else {
     let killed = 0;
     const known = options.together ? await tryTogether(root, chosen, options.seeds) : null;
@@ -78,7 +84,7 @@ async function mutants(names: readonly string[], options: MutantsOptions): Promi
       known?.get(mutant) ?? tryMutant(root, mutant, options.seeds);
     for (const trial of limited(chosen, options.jobs, tried)) {
       const report = await trial;
-      print(report, [`${labels(report)} ${resultText(report)}`, ...failingLines(report)]);
+      print(report, reportLines(report));
       if (report.result === "killed") killed++;
     }
     if (options.output === "text") process.stdout.write(`${killed} of ${chosen.length} killed\n`);
@@ -87,11 +93,20 @@ async function mutants(names: readonly string[], options: MutantsOptions): Promi
   if (options.output === "json") process.stdout.write(jsonText({ mutants: rows }));
 }
 
+function refuseWith(text: string): void {
+  process.stderr.write(`${text}\n`);
+  process.exitCode = 2;
+}
+
 /** The mutants that were asked for, or the text of a refusal. */
-function choose(root: string, names: readonly string[], { catalog, about }: MutantsOptions): Mutant[] | string {
-  if (!isCheckout(root))
-    return codedLine("SOURCES_MISSING", "Bugs are planted in the sources. Next: run this in a checkout");
-  const { mutants: all, problems } = readCatalog(catalog ?? join(root, shippedCatalog), root);
+function choose(
+  root: string,
+  names: readonly string[],
+  { catalog, about }: MutantsOptions,
+  drawn?: string,
+): Mutant[] | string {
+  const file = drawn === undefined ? (catalog ?? join(root, shippedCatalog)) : "the drawn sample";
+  const { mutants: all, problems } = readCatalog(file, root, drawn);
   if (problems.length > 0) return problems.map((problem) => problemText(problem)).join("\n");
   if (all.length === 0)
     return codedLine("MUTANT_INVALID", `The catalog has no mutants. Next: see ${shippedCatalog} for examples`);
@@ -116,16 +131,4 @@ function limited<Item, Result>(items: Item[], jobs: number, work: (item: Item) =
     if (at >= jobs) await new Promise<void>((begin) => waiting.push(begin));
     return work(item).finally(() => waiting.shift()?.());
   });
-}
-
-function resultText({ result, seeds_played: played, oracle, text }: MutantReport): string {
-  const seeds = `${played} ${played === 1 ? "seed" : "seeds"}`;
-  if (result === "survived") return `SURVIVED ${seeds}`;
-  return result === "broken" ? `BROKEN: ${text}` : `killed after ${seeds} by ${oracleText(oracle ?? "")}: ${text}`;
-}
-
-function failingLines({ about, failing_anyway: seeds }: MutantReport): string[] {
-  return seeds
-    .slice(0, 3)
-    .map((seed) => `      fails without it too: vigosim fuzz --about ${topicFor(about, seed)} --seed ${seed}`);
 }

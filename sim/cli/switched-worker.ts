@@ -1,6 +1,9 @@
 /** A thread of a build with switches (sim/mutants/switches.ts). It plays each seed with the bugs that it is told. */
-import type { Violation } from "../invariants/violation.ts";
 import type { Topic } from "../fuzz/topics.ts";
+import { Loop } from "../loop/loop.ts";
+import { failureOf, type Failure } from "../mutants/failure.ts";
+import { watch } from "../mutants/watch.ts";
+import type { Work } from "../mutants/work.ts";
 import { playOrder } from "./play-order.ts";
 import { serveOrders } from "./threads.ts";
 
@@ -8,16 +11,44 @@ export interface SwitchedOrder {
   readonly topic: Topic;
   readonly seed: number;
   readonly bugs: readonly string[];
+  readonly limits: Work;
 }
 
-export type SwitchedResult = Pick<Violation, "oracle" | "text"> | "passed" | "threw";
+export interface SwitchedResult {
+  readonly failure: Failure | null;
+  readonly work: Work;
+}
 
-serveOrders(({ topic, seed, bugs }: SwitchedOrder): SwitchedResult => {
-  Object.assign(globalThis, { plantedBugs: new Set(bugs) });
+countEvents();
+// The answer to null says that the program has loaded.
+serveOrders((order: SwitchedOrder | null): SwitchedResult | null => {
+  if (order === null) return null;
+  watch.begin(order.bugs, order.limits);
+  const failure = firstFailure(order);
+  return { failure: watch.hang === null ? failure : { oracle: "hang", text: watch.hang }, work: watch.most };
+});
+
+function firstFailure({ topic, seed }: SwitchedOrder): Failure | null {
   const order = { file: topic, seed, traceTo: null, timeline: "never" } as const;
   try {
-    return playOrder([], order, { bytes: false, realCrypto: false, failFast: true }).report.violations[0] ?? "passed";
-  } catch {
-    return "threw";
+    return playOrder([], order, { bytes: false, realCrypto: false, failFast: true }).report.violations[0] ?? null;
+  } catch (error) {
+    return failureOf(error);
   }
-});
+}
+
+/** Wraps the loop in this thread only, so that ordinary runs pay nothing for the counting. */
+function countEvents(): void {
+  const loops: { next: (this: Loop, untilUs: number) => boolean } = Loop.prototype;
+  const { next } = loops;
+  let lastMs = 0;
+  let burst = 0;
+  loops.next = function (untilUs) {
+    const nowMs = Math.floor(this.nowUs / 1_000);
+    burst = nowMs === lastMs && watch.most.events > 0 ? burst + 1 : 1;
+    lastMs = nowMs;
+    if (burst > watch.most.burst) watch.count("burst", burst);
+    watch.count("events", watch.most.events + 1);
+    return next.call(this, untilUs);
+  };
+}

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { z } from "zod";
 import type { Problem } from "../../src/adapters/yaml/problem.ts";
 import { readYaml } from "../../src/adapters/yaml/read-yaml.ts";
-import { allTopics, type Topic } from "../fuzz/topics.ts";
+import { topicOf } from "../campaign/shard.ts";
+import { allTopics, topics, type Topic } from "../fuzz/topics.ts";
 import { name } from "../scenario/fields.ts";
 
 /** The path of the shipped catalog, relative to the top of a checkout. */
@@ -13,14 +14,18 @@ export const shippedCatalog = "sim/mutants/catalog.yaml";
 /** With `campaign`, the default topics take turns. */
 export const aboutWords = [...allTopics, "campaign"] as const;
 
+export const plantablePath: RegExp = /^src(?:\/[\w-]+)+\.ts$/u;
+export const editCharactersMax = 2_000;
+export const bugCharactersMax = 200;
+
 const editSchema = z.strictObject({
-  in: z.string().regex(/^src(?:\/[\w-]+)+\.ts$/u, "A bug is planted in a TypeScript file below src."),
-  replace: z.string().trim().min(1).max(2_000),
-  with: z.string().max(2_000),
+  in: z.string().regex(plantablePath, "A bug is planted in a TypeScript file below src."),
+  replace: z.string().trim().min(1).max(editCharactersMax),
+  with: z.string().max(editCharactersMax),
 });
 
 const entrySchema = editSchema.extend({
-  bug: z.string().min(1).max(200),
+  bug: z.string().min(1).max(bugCharactersMax),
   about: z.enum(aboutWords).default("campaign"),
   /** Further edits, for a bug that a second check in the code would otherwise hide. */
   and: z.array(editSchema).max(10).default([]),
@@ -42,8 +47,9 @@ export interface Mutant {
 export function readCatalog(
   file: string,
   root: string,
+  text: string = readFileSync(file, "utf8"),
 ): { readonly mutants: readonly Mutant[]; readonly problems: readonly Problem[] } {
-  const read = readYaml(readFileSync(file, "utf8"), { file, schema, code: "MUTANT_INVALID" });
+  const read = readYaml(text, { file, schema, code: "MUTANT_INVALID" });
   if (!read.ok) return { mutants: [], problems: read.problems };
   const problems: Problem[] = [];
   const mutants = Object.entries(read.value).flatMap(([area, entries]) =>
@@ -62,6 +68,10 @@ export function readCatalog(
     }),
   );
   return { mutants, problems };
+}
+
+export function topicFor(about: Mutant["about"], seed: number): Topic {
+  return about === "campaign" ? topicOf({ topics }, seed) : about;
 }
 
 function textOf(path: string): string {

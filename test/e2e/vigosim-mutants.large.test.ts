@@ -39,7 +39,7 @@ test("SM-9 the topic convergence kills the bugs of merging, views, invites and f
   });
 });
 
-test.for([[], ["--together"]])("a mutant that survives, does not compile or throws is not killed %s", (more) => {
+test.for([[], ["--together"]])("a mutant that survives, does not compile or exits is not killed %s", (more) => {
   const catalog = join(tempFolder(), "bugs.yaml");
   const edit = { bug: "A bug.", about: "policy", in: "src/core/rooms/incarnation.ts", replace: "above + 1" };
   const restart = {
@@ -51,9 +51,70 @@ test.for([[], ["--together"]])("a mutant that survives, does not compile or thro
   writeFileSync(catalog, JSON.stringify({ restart }));
   const { status, stdout } = mutants("--catalog", catalog, "--seeds", "1..2", ...more);
   expect(stdout).toMatch(
-    /SURVIVED 2 seeds\n.*BROKEN: Build failed.*\n.*BROKEN: .*nowhere is not defined\n.*ended with 0.\n0 of 4 killed/u,
+    /SURVIVED 2 seeds\n.*A bug.\n.*reached in 2 seeds, without an objection\n.*BROKEN: Build failed.*\n.*BROKEN: .*nowhere is not defined\n.*ended with 0.\n0 of 4 killed/u,
   );
   expect(status).toBe(1);
+});
+
+test("mutants that hang, throw or leave something behind are found, and spoil no other", () => {
+  const catalog = join(tempFolder(), "bugs.yaml");
+  const edit = (path: string, replace: string, edited: string) => ({
+    bug: "A bug.",
+    in: `src/core/${path}.ts`,
+    replace,
+    with: edited,
+  });
+  const atStart = (code: string) => edit("rooms/incarnation", "above + 1", `(() => { ${code} })()`);
+  const check = "if (!condition) throw new Bug(text);";
+  const faults = {
+    loop: atStart("for (;;) try { while (true); } catch {}"),
+    memory: atStart("const kept = []; for (;;) kept.push(new Array(1e6).fill(1.5));"),
+    leftover: atStart("Math.max = null; return above + 1;"),
+    events: edit("driver/driver", "return ports.wake(machine.deadline()?.at);", "return ports.wake(0);"),
+    loading: edit("policy/kinds/kind", "{ ...declaration, name }", "null.field"),
+    constant: edit("kernel/digest", "let implementation = portableSha256;", "let implementation = null.field;"),
+    unreached: edit("kernel/assert", "impossible case:", "no such case:"),
+    undecisive: edit("kernel/assert", check, "if (((!condition) && false)) throw new Bug(text);"),
+  };
+  writeFileSync(catalog, JSON.stringify({ faults }));
+  const { stdout } = mutants("--catalog", catalog, ..."--together --about policy --seeds 1..1 -o json".split(" "));
+  const found = (oracle: string, text: RegExp) => ({
+    result: "killed",
+    oracle,
+    text: expect.stringMatching(text) as unknown,
+  });
+  expect(Object.fromEntries(reportsIn(stdout).map((report) => [report.name, report]))).toMatchObject({
+    loop: found("hang", /`while \(true\)` in src\/core\/rooms\/incarnation.ts/u),
+    memory: found("hang", /out of memory/u),
+    leftover: found("exception", /Math.max/u),
+    events: found("hang", /time stands still/u),
+    loading: found("exception", /^Cannot read properties of null/u),
+    constant: found("exception", /^Cannot read properties of null/u),
+    unreached: { result: "survived", seeds_reached: 0, failing_anyway: [] },
+    undecisive: { result: "survived", seeds_reached: 1, seeds_changed: 0, failing_anyway: [] },
+  });
+});
+
+test("a drawn sample is saved as a catalog, which is not overwritten", () => {
+  const file = join(tempFolder(), "sample.yaml");
+  const save = () =>
+    mutants(..."--draw 9 --from gossip,roster --except roster --about convergence --save".split(" "), file);
+  const { stdout } = save();
+  expect(stdout.match(/ convergence src\/core\/rooms\/gossip\//gu)).toHaveLength(9);
+  expect(mutants("--catalog", file, "--list").stdout).toBe(stdout);
+  expect(save()).toMatchObject({ status: 2, stderr: expect.stringContaining("FILE_NOT_WRITTEN") as unknown });
+});
+
+test.for([
+  ["--draw 0", "1 to 1000"],
+  ["--from gossip", "add --draw"],
+  ["--draw 5 --from gosip", "no sources below src"],
+  ["--draw 5 --from sim", "no sources below src"],
+  ["--draw 5 --from roster gossip", "with commas"],
+  ["--draw 5 --from gossip --except rooms", "no place for a bug"],
+  ["--draw 5 --catalog bugs.yaml", "cannot be used with"],
+] as const)("mutants %s is refused", ([words, said]) => {
+  expect(mutants(...words.split(" "))).toMatchObject({ status: 2, stderr: expect.stringContaining(said) as unknown });
 });
 
 test("areas and names choose mutants, and a misspelled one is refused", () => {

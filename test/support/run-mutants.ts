@@ -1,6 +1,6 @@
 /** Runs `vigosim mutants` as a process. */
 import { spawnSync } from "node:child_process";
-import type { MutantReport } from "../../sim/cli/mutant-trial.ts";
+import type { MutantReport } from "../../sim/cli/mutant-report.ts";
 import { programs } from "./run-program.ts";
 
 export function mutants(...args: readonly string[]): { status: number | null; stdout: string; stderr: string } {

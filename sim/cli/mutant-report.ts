@@ -1,0 +1,85 @@
+/** What `vigosim mutants` says about each mutant, as JSON and as text. */
+import { countText } from "../../src/adapters/wording/amount-text.ts";
+import { oracleText } from "../invariants/violation.ts";
+import { topicFor, type Mutant } from "../mutants/catalog.ts";
+import type { Score } from "../mutants/search.ts";
+import type { Switched } from "../mutants/switches.ts";
+
+/** One mutant as `vigosim mutants -o json` prints it. */
+export interface MutantReport {
+  readonly name: string;
+  readonly area: string;
+  readonly bug: string;
+  readonly about: Mutant["about"];
+  /** A mutant is `broken` if it does not compile or ends its thread. That says nothing about the oracles. */
+  readonly result: "killed" | "survived" | "broken";
+  readonly seeds_played: number;
+  readonly seeds_to_kill: number | null;
+  readonly seed: number | null;
+  readonly oracle: string | null;
+  /** The violation, or why it is broken. */
+  readonly text: string | null;
+  /** Seeds that fail without the mutant too, and so kill nothing. */
+  readonly failing_anyway: readonly number[];
+  /** How many seeds got to its code. Null for a bug outside of any function. */
+  readonly seeds_reached: number | null;
+  /** In how many seeds it changed a decision. Null unless it is a condition that was forced by rule. */
+  readonly seeds_changed: number | null;
+  /** Mutants with which it failed seeds that neither fails alone. It did not play the seeds that they got. */
+  readonly took_turns_with: readonly string[];
+}
+
+export function mutantReport(mutant: Mutant, score: Score, { functions, sites }: Switched): MutantReport {
+  const { name, area, bug, about } = mutant;
+  const { found } = score;
+  const isKilled = found !== null && found.oracle !== null;
+  const site = sites.get(mutant);
+  return {
+    name,
+    area,
+    bug,
+    about,
+    result: isKilled ? "killed" : found === null ? "survived" : "broken",
+    seeds_played: score.played,
+    seeds_to_kill: isKilled ? score.played : null,
+    seed: isKilled ? found.seed : null,
+    oracle: found?.oracle ?? null,
+    text: found?.text ?? null,
+    failing_anyway: score.failingAnyway,
+    seeds_reached: functions.has(mutant) ? score.reached : null,
+    seeds_changed: site === undefined || site.rule === "left out" ? null : score.struck,
+    took_turns_with: [...score.rivals].map((rival) => rival.name),
+  };
+}
+
+export function labelsOf({ area, name, about }: Pick<Mutant, "area" | "name" | "about">): string {
+  return `${area.padEnd(10)} ${name.padEnd(30)} ${about.padEnd(11)}`;
+}
+
+export function reportLines(report: MutantReport): string[] {
+  const failing = report.failing_anyway
+    .slice(0, 3)
+    .map((seed) => `fails without it too: vigosim fuzz --about ${topicFor(report.about, seed)} --seed ${seed}`);
+  const details = [...(report.result === "survived" ? survivorLines(report) : []), ...failing];
+  return [`${labelsOf(report)} ${resultText(report)}`, ...details.map((line) => `      ${line}`)];
+}
+
+function resultText({ result, seeds_played: played, oracle, text }: MutantReport): string {
+  const seeds = `${played} ${played === 1 ? "seed" : "seeds"}`;
+  if (result === "survived") return `SURVIVED ${seeds}`;
+  return result === "broken" ? `BROKEN: ${text}` : `killed after ${seeds} by ${oracleText(oracle ?? "")}: ${text}`;
+}
+
+function survivorLines(report: MutantReport): string[] {
+  const rivals = report.took_turns_with.map((name) => `took turns with ${name}, because they fail only together`);
+  return [report.bug, reachText(report), ...rivals];
+}
+
+function reachText({ seeds_reached: reached, seeds_changed: changed }: MutantReport): string {
+  if (reached === null) return "outside of any function, so it is not known whether it was reached";
+  if (reached === 0) return "never reached";
+  const seeds = `reached in ${countText(reached, "seed")}`;
+  if (changed === null) return `${seeds}, without an objection`;
+  if (changed === 0) return `${seeds}, but never changed a decision`;
+  return `${seeds}, and changed a decision in ${changed} without an objection`;
+}
