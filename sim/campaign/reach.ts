@@ -9,6 +9,7 @@ import { wordOf } from "../world/order-words.ts";
 import type { ScenarioRun } from "../play/scenario-run.ts";
 import { stepForms } from "../scenario/steps.ts";
 import { countsOf, type Coverage } from "./coverage.ts";
+import { pairsIn } from "./features.ts";
 import { coveragePoints } from "./gen/coverage-points.ts";
 import { limitations } from "../invariants/gen/limitations.ts";
 
@@ -21,7 +22,7 @@ export interface NeverReached {
 }
 
 /** Each entry is a kind, a space and a name. */
-export function reachedIn({ model, checker }: ScenarioRun, covered: ReadonlySet<string>): string[] {
+export function reachedIn({ scenario, model, checker }: ScenarioRun, covered: ReadonlySet<string>): string[] {
   const { events, requests } = model.history;
   const succeeded = requests.filter(({ answer }) => answer !== null && answer.type !== "refused");
   return [
@@ -29,6 +30,7 @@ export function reachedIn({ model, checker }: ScenarioRun, covered: ReadonlySet<
       ...events.map((event) => ("do" in event ? `step ${event.do}` : `fault ${event.fault}`)),
       ...requests.map(({ request }) => `request ${wordOf(request.type)}`),
       ...succeeded.map(({ request }) => `success ${wordOf(request.type)}`),
+      ...pairsIn(scenario),
       ...Array.from(covered, (name) => `mark ${name}`),
       ...Array.from(checker.excused, (id) => `excuse ${limitations[id]}`),
       ...model.reaches().map(({ harms, harmed, of }) => `reach ${harms} ${harmed} ${of}`),

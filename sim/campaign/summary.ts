@@ -6,6 +6,7 @@ import type { Reach } from "../promises/judge.ts";
 import { mergeCauses, type Cause } from "./causes.ts";
 import { figuresOf, type Figures } from "./counts.ts";
 import { addCoverage, type Coverage } from "./coverage.ts";
+import { featurePairs } from "./features.ts";
 import { excusesIn, limitationsIn, neverReached, worstReaches, type NeverReached } from "./reach.ts";
 import { newShard, optionsOf, seedsOf, topicOf, type Shard } from "./shard.ts";
 
@@ -22,6 +23,8 @@ export interface Summary extends Figures {
   readonly unfinished: readonly { readonly options: string; readonly folder: string; readonly seeds_left: number }[];
   readonly causes: readonly Cause[];
   readonly coverage: Coverage;
+  /** The number of seeds in which each two features have met, the rarest pair first. */
+  readonly feature_pairs: Coverage;
   readonly never_reached: NeverReached;
   /** The number of seeds that met each known limitation, by its id. */
   readonly limitations: Coverage;
@@ -66,6 +69,7 @@ export function summaryOf(shards: readonly LocatedShard[]): Summary {
     causes,
     coverage: sumOf("coverage"),
     ...figuresOf(sumOf("counts")),
+    feature_pairs: featurePairs(reached),
     never_reached: neverReached(reached),
     limitations: limitationsIn(reached),
     excused: excusesIn(reached),

@@ -12,6 +12,7 @@ import { linesOf, spanText, type RunReport } from "../report/verdict-text.ts";
 import { spelled } from "../scenario/spellings.ts";
 
 const unfinishedMax = 10;
+const pairsMax = 10;
 /** The most names in one line; JSON has all. */
 const namedMax = 30;
 
@@ -128,7 +129,8 @@ export function assertionsText({ assertions }: Figures): string {
 }
 
 /** A table of the number of runs by fault kind and phase, in which a dash means none, and what no run has reached. */
-export function coverageText({ coverage, never_reached: never }: Summary): string {
+export function coverageText(summary: Summary): string {
+  const { coverage, never_reached: never } = summary;
   const met = faultKinds.flatMap((kind) => phases.filter((phase) => cellOf(kind, phase) in coverage)).length;
   const width = Math.max(...faultKinds.map((kind) => kind.length));
   const row = (head: string, cell: (phase: (typeof phases)[number]) => string): string =>
@@ -137,6 +139,7 @@ export function coverageText({ coverage, never_reached: never }: Summary): strin
     row("FAULT", (phase) => phase.toUpperCase()),
     ...faultKinds.map((kind) => row(kind, (phase) => String(coverage[cellOf(kind, phase)] ?? "-"))),
     `${met} of ${faultKinds.length * phases.length} pairs of fault and phase were met`,
+    ...pairLines(summary),
     ...listed(
       "steps never taken",
       never.steps.map((word) => spelled("step", word)),
@@ -148,6 +151,17 @@ export function coverageText({ coverage, never_reached: never }: Summary): strin
     ...listed("faults never injected", never.faults),
     ...listed("coverage points never reached", never.marks),
   ]);
+}
+
+function pairLines({ feature_pairs, seeds }: Summary): string[] {
+  const pairs = Object.entries(feature_pairs);
+  if (pairs.length === 0) return [];
+  const rare = pairs.filter(([, count]) => count < seeds / 100).length;
+  const rarest = pairs.slice(0, pairsMax).map(([pair, count]) => `${pair} ${amount(count)}`);
+  return [
+    `${rare} of ${pairs.length} pairs of features met in under 1% of the seeds`,
+    `pairs that met least, with their seeds: ${rarest.join("; ")}`,
+  ];
 }
 
 /** The report has a failed case for each cause, and a case that says whether all seeds were played. */

@@ -29,7 +29,11 @@ export function withReportOptions(command: Command): Command {
   return command
     .option("--out <folder>", "where results are written", "campaign")
     .option("--junit <file>", "write a JUnit report")
-    .option("--coverage", "print the table of fault kind by protocol phase, and what no run has reached", false)
+    .option(
+      "--coverage",
+      "print which faults met which phases, which features met least, and what no run has reached",
+      false,
+    )
     .option("--assertions", "print how often each conditional assertion was judged and skipped", false)
     .option("-o, --output <format>", "text, json or jsonl", format, "text")
     .addHelpText(

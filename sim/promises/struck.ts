@@ -49,7 +49,9 @@ export class Struck {
       "envoys" in fault
         ? envoys.filter(({ hostname }) => matchesText(fault.envoys, hostname))
         : processes.filter(({ name }) => "bolt" in fault && name === fault.bolt);
-    const toUs = ("until" in fault ? fault.until : undefined) ?? (traitsOf(kind).lasts ? Infinity : loop.nowUs);
+    // A bolt's time does not follow its clock back, so the two stay apart.
+    const lasts = traitsOf(kind).lasts !== undefined || (fault.fault === "clock-jump" && fault.by < 0);
+    const toUs = ("until" in fault ? fault.until : undefined) ?? (lasts ? Infinity : loop.nowUs);
     this.#all.push({ kind, victims: new Set(victims.map(({ id }) => id)), fromUs: loop.nowUs, toUs });
   }
 

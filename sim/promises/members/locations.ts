@@ -5,7 +5,7 @@
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import { comparePlacements, type Placement } from "../../../src/core/fleet-model/placement.ts";
-import type { EnvoyId } from "../../../src/core/kernel/id.ts";
+import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { MoveReport, WhereReport } from "../../../src/core/protocol/moves.ts";
 import type { Row } from "../../../src/core/roster/row.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -234,19 +234,23 @@ export class LocationsJudge implements Judge {
       order !== undefined &&
       found.state === "served" &&
       found.placedBy !== "operator" &&
-      !this.#mayBeHandedTwice(found.envoy, order)
+      !this.#mayBeHandedTwice(found.envoy, found.bolt, order)
     )
       fail(`has forgotten that an operator has placed ${found.hostname}`);
   }
 
-  /** A restored bolt knows nothing of a reassignment. Nor does a clone, which may give the same placement again. */
-  #mayBeHandedTwice(envoy: EnvoyId, { sentUs }: SentRequest): boolean {
+  /**
+   * A bolt knows nothing of a reassignment once it is restored or has forgotten the machine. Nor does a clone, which may
+   * give the same placement again.
+   */
+  #mayBeHandedTwice(envoy: EnvoyId, at: BoltId, { sentUs }: SentRequest): boolean {
     const { history, world } = this.#scene;
     const sources = history.requests.flatMap(({ request, answer }) =>
       request.type === "reassign" && answer?.type === "reassigned" && answer.envoy === envoy ? request.from : [],
     );
     const senders = world.processes.filter(({ id, config }) => sources.includes(id) || sources.includes(config.name));
     const wereMoved = history.requests.some(({ request }) => request.type === "rebalance" || request.type === "drain");
-    return history.hasRewoundSince(sentUs) || (shareKey(senders) && wereMoved);
+    const isForgotten = (world.envoyById(envoy)?.departures.forgottenUs(at) ?? -1) > sentUs;
+    return isForgotten || history.hasRewoundSince(sentUs) || (shareKey(senders) && wereMoved);
   }
 }

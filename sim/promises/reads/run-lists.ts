@@ -150,7 +150,10 @@ function wasReplaced(
     other.server === server && other.run.number === run.number && other.run.startedMs !== run.startedMs;
   return (
     scene.struck.excuses("agent image", [agent]) &&
-    acknowledged.some((one) => isRival(one) && !isSamePlacement(one.placement, placement))
+    acknowledged.some(
+      (one) =>
+        isRival(one) && (!isSamePlacement(one.placement, placement) || agent.departures.forgottenUs(server.id) >= 0),
+    )
   );
 }
 
