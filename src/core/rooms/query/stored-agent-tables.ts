@@ -64,6 +64,8 @@ function smallPart(room: QueryRoom, tables: readonly StoredTable[], isStopping: 
 
 /** The pages of facts that differ from those on disk. The pages of a table that is held no more are emptied. */
 function changedFacts({ storedFacts }: QueryRoom, tables: readonly StoredTable[], isStopping: boolean): Write[] {
+  const isStored = ({ author, table }: StoredTable): boolean => storedFacts.get(author) === table;
+  if (tables.length === storedFacts.size && tables.every(isStored)) return [];
   const wanted = new Map(tables.map(({ author, table }) => [author, table]));
   const writes: Write[] = [];
   let left = isStopping ? Infinity : commitEntries;
