@@ -7,6 +7,7 @@ import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts
 import type { ScenarioEvent } from "../scenario/grammar.ts";
 import { orderIn } from "../world/orders.ts";
 import type { SimProcess } from "../world/process.ts";
+import type { EnvoyId } from "../../src/core/kernel/id.ts";
 
 /** An order or a question that an operator sent to a running server. */
 export interface SentRequest {
@@ -30,6 +31,9 @@ export interface Rewind {
   readonly atUs: number;
   /** True if the server has started with the notice of this restore, and has run no earlier release since. */
   isTold?: boolean;
+  /** True while such a server has peers and cannot have caught up with any, and once it may have. */
+  isBehind?: boolean;
+  hasCaughtUp?: boolean;
 }
 
 export class History {
@@ -38,6 +42,8 @@ export class History {
   /** The steps and faults that have begun. */
   readonly events: ScenarioEvent[] = [];
   readonly rewinds: Rewind[] = [];
+  /** The machines that have reported a failed run. */
+  readonly failedMachines = new Set<EnvoyId>();
   /** Where releases are mixed, tells which refusals of the earlier one prove nothing. */
   leavesUnconfirmed: ((sent: SentRequest) => boolean) | null = null;
 

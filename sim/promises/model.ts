@@ -45,6 +45,8 @@ export class Model {
     };
     const ofAgents = judges.filter((judge) => judge.onAgent !== undefined);
     scene.world.onAgent = (envoy, act, message) => {
+      if (message?.type === "report" && (message.run.error !== null || message.run.counts.failed > 0))
+        this.history.failedMachines.add(envoy.id);
       for (const judge of ofAgents) judge.onAgent?.(envoy, act, message);
     };
     scene.world.onRun = (envoy, run) => {

@@ -1,5 +1,5 @@
 /** Plays the exercise of a scenario. */
-import { warningWithoutCause } from "../../promises/repaired/standing-causes.ts";
+import { countExcuses, warningWithoutCause } from "../../promises/repaired/standing-causes.ts";
 import type { ExerciseStep } from "../../scenario/grammar.ts";
 import { Exercise, ExerciseFailed, type Stage } from "./exercise.ts";
 import { repairAll } from "./last-repairs.ts";
@@ -13,7 +13,10 @@ const tasks: Record<ExerciseStep, (exercise: Exercise) => void> = {
   push,
   drain,
   remove,
-  doctor: (exercise) => exercise.await(() => warningWithoutCause(exercise.spanner)),
+  doctor: (exercise) => {
+    exercise.await(() => warningWithoutCause(exercise.spanner));
+    countExcuses(exercise.spanner);
+  },
 };
 
 /**

@@ -1,33 +1,41 @@
 /**
  * P11 for checks: after the repairs every check is ok, unless its cause still stands. The causes are read from the
- * simulated servers and machines. A check that is not named here has none.
+ * simulated servers and machines, and have to concern the bolts or machines that the warning is about. A check that is
+ * not named here has none.
  */
-import { problemsOf } from "../../../src/adapters/status/finding.ts";
+import { problemsOf, type Finding } from "../../../src/adapters/status/finding.ts";
 import { segmentsOf } from "../../scenario/segments.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { Spanner } from "./spanner.ts";
+import { enrolledAs, type Spanner } from "./spanner.ts";
+import type { StatusReport } from "../../../src/core/protocol/status.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
 
 interface Warning {
   readonly spanner: Spanner;
   readonly server: SimProcess;
-  /** The bolt or machine in the name of the check. */
-  readonly subject: string;
+  readonly status: StatusReport;
+  readonly finding: Finding;
 }
 
 type Cause = (warning: Warning) => boolean;
 
-const isGone: Cause = ({ spanner, server, subject }) => {
-  const named = server.status()?.bolts.filter(({ name }) => name === subject) ?? [];
-  return named.length === 0 || named.some(({ id }) => !spanner.members.some((one) => one.id === id));
-};
+/** The manual's share of offline machines, and the number that makes a dark site or a vanished group. */
+const offlineShare = 0.05;
+const groupMin = 5;
+
+const isGone: Cause = ({ spanner, finding }) =>
+  finding.bolt !== undefined && !spanner.members.some(({ id }) => id === finding.bolt);
 
 const isAlone: Cause = ({ spanner }) => spanner.members.length === 1;
 
-const lacksPartner: Cause = ({ spanner: { scene, members } }) =>
-  scene.world.processes.some(
-    (one) => one.config.peers !== undefined && (!members.includes(one) || one.config.name !== one.name),
-  );
+/** A pair is made by names, so it also ends when one of the two is renamed. */
+const lacksPartner: Cause = ({ spanner: { scene, members }, server }) => {
+  const names = ({ config }: SimProcess, other: SimProcess): boolean =>
+    [config.peers?.standby, ...(config.peers?.standbyOf ?? [])].includes(other.name);
+  const pair = scene.world.processes.filter((one) => one === server || names(one, server) || names(server, one));
+  return pair.some((one) => !members.includes(one) || one.config.name !== one.name);
+};
 
 const hearsNoMulticast: Cause = ({ spanner, server }) => {
   const segments = segmentsOf(spanner.scene.scenario);
@@ -36,25 +44,95 @@ const hearsNoMulticast: Cause = ({ spanner, server }) => {
   );
 };
 
-/** Only a new key ends these warnings. */
-const hasTwoHistories: Cause = ({ spanner: { scene } }) =>
-  scene.history.rewinds.length > 0 || scene.world.calm.had(/^(?:clone|thief|flood)$/u);
+/** Only a new key ends the warnings of such a key. The judge of restores sees that no bolt forks while it has to wait. */
+function hasTwoHistories({ scene }: Spanner, bolt: string | undefined): boolean {
+  const servers = scene.world.processes.filter(({ id }) => id === bolt);
+  const hasFlooded = scene.history.events.some(
+    (one) => "fault" in one && one.fault === "flood" && servers.some(({ name }) => name === one.bolt),
+  );
+  return servers.length > 1 || hasFlooded || scene.history.hasRewoundSince(0, servers);
+}
 
-const hasOtherSpanner: Cause = ({ spanner, server }) =>
-  spanner.scene.world.processes.some((one) => (one.genesis() ?? server.genesis()) !== server.genesis());
+/** That explains neither a bolt that is still declared dead, nor an orphaned one. */
+const hasRunTwice: Cause = ({ spanner, finding }) =>
+  finding.title?.endsWith(" twice") === true && hasTwoHistories(spanner, finding.bolt);
 
-const wasClockAhead: Cause = ({ spanner }) =>
-  spanner.scene.history.events.some((one) => "fault" in one && one.fault === "clock-jump" && one.by < 0);
+/** One finding stands for all conflicts and alarms, so each needs a cause of its own. */
+const explainsRoster: Cause = ({ spanner, server, status: { contested, alarms, foreign } }) => {
+  const { processes, calm } = spanner.scene.world;
+  const hasOtherSpanner = processes.some((one) => (one.genesis() ?? server.genesis()) !== server.genesis());
+  return (
+    contested.every(({ loser }) => !spanner.members.some(({ id }) => id === loser)) &&
+    alarms.every((alarm) => ("origin" in alarm ? hasTwoHistories(spanner, alarm.origin) : calm.had(/^flood$/u))) &&
+    (foreign.length === 0 || hasOtherSpanner)
+  );
+};
 
-const hasAbsentMachines: Cause = ({ spanner }) => spanner.absentMachines().length > 0;
-
-/** Only root on the machine can change whom it trusts. */
-const trustsOtherAuthors: Cause = ({ spanner }) => spanner.machines().some((envoy) => spanner.distrusts(envoy));
+const wasClockAhead: Cause = ({ spanner, server }) =>
+  spanner.scene.history.events.some(
+    (one) => "fault" in one && one.fault === "clock-jump" && one.by < 0 && one.bolt === server.name,
+  );
 
 /** The known limitations `clone-began-move` and `restored-while-moving`, which the step `list` cites. */
-const hasLingeringMove: Cause = ({ spanner: { scene, members }, server }) =>
-  server.status()?.overdue !== undefined &&
-  (members.some(({ id }) => scene.world.hasTwin(id)) || scene.world.envoys.some((one) => one.hasForgottenAdoption));
+function lingeringMachines(spanner: Spanner): SimEnvoy[] {
+  const hasClone = spanner.members.some(({ id }) => spanner.scene.world.hasTwin(id));
+  return spanner.machines().filter((one) => hasClone || one.hasForgottenAdoption);
+}
+
+/** Whether the warning counts no more machines than these. */
+function countsOnly({ count = Infinity }: Finding, machines: readonly SimEnvoy[]): boolean {
+  return count <= machines.length;
+}
+
+/** Whether each of these hostnames is that of a machine which no member serves. */
+function areAbsent(spanner: Spanner, hostnames: readonly string[]): boolean {
+  const absent = spanner
+    .absentMachines()
+    .flatMap((one) => [one.hostname, one.enrollment.hostname, enrolledAs(one), ...one.askedNames]);
+  return hostnames.every((hostname) => absent.includes(hostname));
+}
+
+const areManyOffline: Cause = ({ spanner, finding }) => {
+  const away = [...spanner.absentMachines(), ...lingeringMachines(spanner)];
+  return (
+    countsOnly(finding, away) && (away.length >= groupMin || away.length > offlineShare * spanner.machines().length)
+  );
+};
+
+/** The last run of an absent machine stays on record. Only root on a machine can change whom it trusts. */
+const haveFailed: Cause = ({ spanner, finding }) =>
+  countsOnly(finding, [
+    ...spanner.absentMachines().filter((envoy) => spanner.scene.history.failedMachines.has(envoy.id)),
+    ...spanner.machines().filter((envoy) => spanner.distrusts(envoy)),
+  ]);
+
+const haveLostTheirBolt: Cause = ({ spanner, finding, status: { unserved = [] } }) =>
+  countsOnly(finding, spanner.absentMachines()) &&
+  unserved.every(
+    ({ bolt, hostnames }) => !spanner.members.some(({ id }) => id === bolt) && areAbsent(spanner, hostnames),
+  );
+
+const areUnconfirmed: Cause = ({ spanner, status }) => areAbsent(spanner, status.unconfirmed ?? []);
+
+/** A bolt shows an invalid hostname in another spelling, so for such a one any machine serves that never got in. */
+const areRefused: Cause = ({ spanner, status: { refusedEnrollments = [] } }) => {
+  const served = spanner.machines().map(enrolledAs);
+  const isAnyOutside = spanner.absentMachines().some(({ saved }) => saved === null);
+  return refusedEnrollments.every(
+    ({ hostname }) => areAbsent(spanner, [hostname]) || (isAnyOutside && !served.includes(hostname)),
+  );
+};
+
+const haveVanished: Cause = ({ spanner, finding }) => {
+  const vanished = spanner.absentMachines().filter(({ isEphemeral }) => isEphemeral);
+  return vanished.length >= groupMin && countsOnly(finding, vanished);
+};
+
+const hasOldStandby: Cause = ({ spanner, server: { config }, finding }) =>
+  finding.count === undefined &&
+  spanner.scene.world.processes.some(
+    (one) => one.name === config.peers?.standby && /^0\.[0-2]\./u.test(one.config.softwareVersion),
+  );
 
 /** Accepting the loss does not delete a damaged run. */
 const hasDamagedRun: Cause = ({ spanner, server }) =>
@@ -62,33 +140,54 @@ const hasDamagedRun: Cause = ({ spanner, server }) =>
     (one) => "fault" in one && one.fault === "disk-rot" && one.in === "runs" && one.bolt === server.name,
   );
 
-const isChoosy: Cause = ({ spanner }) => spanner.members.some(({ config }) => config.policyAccept !== null);
+const isChoosy: Cause = ({ server }) => server.config.policyAccept !== null;
 
-const causes: readonly (readonly [check: RegExp, ...Cause[]])[] = [
-  [/^(?:peer|drain of|disk of) (.+)$/u, isGone],
-  [/^bolt (.+)$/u, isGone, hasTwoHistories],
-  [/^(?:isolation|removals)$/u, isAlone],
-  [/^multicast$/u, hearsNoMulticast],
-  [/^roster$/u, hasTwoHistories, hasOtherSpanner],
-  [/^time$/u, wasClockAhead],
-  [/^(?:standby|primary|copy|role of)\b/u, lacksPartner],
-  [/^(?:fleet|unserved|unconfirmed|enrollments|convergence|ephemeral machines)$/u, hasAbsentMachines],
-  [/^convergence$/u, trustsOtherAuthors],
-  [/^fleet$/u, hasLingeringMove],
-  [/^run history$/u, hasDamagedRun],
-  [/^policy/u, isChoosy],
-];
+/** Each kind of check, by the name under which it is counted. */
+const causes: Readonly<Record<string, readonly [check: RegExp, ...Cause[]]>> = {
+  peer: [/^(?:peer|drain of|disk of) /u, isGone],
+  bolt: [/^bolt /u, isGone, hasRunTwice],
+  isolation: [/^(?:isolation|removals)$/u, isAlone],
+  multicast: [/^multicast$/u, hearsNoMulticast],
+  roster: [/^roster$/u, explainsRoster],
+  time: [/^time$/u, wasClockAhead],
+  standby: [/^(?:standby|primary|copy|role of)\b/u, lacksPartner],
+  fleet: [/^fleet$/u, areManyOffline],
+  convergence: [/^convergence$/u, haveFailed],
+  unserved: [/^unserved$/u, haveLostTheirBolt],
+  unconfirmed: [/^unconfirmed$/u, areUnconfirmed],
+  enrollments: [/^enrollments$/u, areRefused],
+  "ephemeral machines": [/^ephemeral machines$/u, haveVanished, hasOldStandby],
+  "run history": [/^run history$/u, hasDamagedRun],
+  policy: [/^policy/u, isChoosy],
+};
+
+function warningsIn(spanner: Spanner): Warning[] {
+  return spanner.members.flatMap((server) => {
+    const status = server.status();
+    return status === null ? [] : problemsOf(checksOf(server)).map((finding) => ({ spanner, server, status, finding }));
+  });
+}
+
+function hasCause(warning: Warning): boolean {
+  return Object.values(causes).some(
+    ([check, ...own]) => check.test(warning.finding.check) && own.some((stands) => stands(warning)),
+  );
+}
 
 /** The first check of a member that is not ok, and has no cause; null if there is none. */
 export function warningWithoutCause(spanner: Spanner): string | null {
-  for (const server of spanner.members) {
-    for (const { check, says } of problemsOf(checksOf(server))) {
-      const isCaused = causes.some(([names, ...ofCheck]) => {
-        const found = names.exec(check);
-        return found !== null && ofCheck.some((stands) => stands({ spanner, server, subject: found[1] ?? "" }));
-      });
-      if (!isCaused) return `the check ${check} of ${server.name} says: ${says}`;
-    }
-  }
-  return null;
+  const found = warningsIn(spanner).find((warning) => !hasCause(warning));
+  return found === undefined
+    ? null
+    : `the check ${found.finding.check} of ${found.server.name} says: ${found.finding.says}`;
+}
+
+/** Counts each kind of check as skipped if a cause has excused its warning, and else as judged. */
+export function countExcuses(spanner: Spanner): void {
+  const warnings = warningsIn(spanner);
+  for (const [name, [check]] of Object.entries(causes))
+    spanner.scene.judges(
+      `P11 the check ${name} is ok in the end`,
+      !warnings.some(({ finding }) => check.test(finding.check)),
+    );
 }

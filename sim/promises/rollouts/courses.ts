@@ -9,6 +9,7 @@ import { isDryRun, type SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { isMatch } from "../policy/catalog-twin.ts";
 import { wholeRun } from "../../../src/core/fleet-model/run-series.ts";
+import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 
 /** A larger fleet is judged by its first machines. */
 const followedMax = 2_000;
@@ -67,12 +68,22 @@ export class Course {
   standing: { readonly placement: string; readonly isPaused: boolean } | null = null;
   /** Whether that check-in was its first since it enrolled, moved, was offline, or was frozen or held. */
   hasArrived = false;
-  /** Whether it was cloned, renamed, restored, enrolled again or taken out. */
-  isConfused = false;
+  /** When its agent first started, and where it enrolled. */
+  readonly bornUs: number;
+  firstPlacement: Placement | null = null;
+  /** Whether it was cloned, renamed, restored or enrolled again. */
+  isMistakable = false;
+  /** Whether an operator has ordered that it is taken out or banned. */
+  mayBeRemoved = false;
 
-  constructor(envoy: SimEnvoy) {
+  constructor(envoy: SimEnvoy, bornUs: number) {
     this.envoy = envoy;
     this.hostname = envoy.hostname;
+    this.bornUs = bornUs;
+  }
+
+  get isConfused(): boolean {
+    return this.isMistakable || this.mayBeRemoved;
   }
 }
 
@@ -120,17 +131,22 @@ export class Courses implements Judge {
 
   onRequest({ request }: SentRequest): void {
     if (request.type === "envoy-ban" && !request.dryRun)
-      this.#confuse(({ envoy, hostname }) => [hostname, envoy.enrollment.token.message.pattern].includes(request.name));
+      this.#noteRemoval(({ envoy, hostname }) =>
+        [hostname, envoy.enrollment.token.message.pattern].includes(request.name),
+      );
     if (request.type === "take-out" && !isDryRun(request))
-      this.#confuse(({ envoy, hostname }) => hostname.startsWith(request.envoy) || envoy.id.startsWith(request.envoy));
+      this.#noteRemoval(
+        ({ envoy, hostname }) => hostname.startsWith(request.envoy) || envoy.id.startsWith(request.envoy),
+      );
   }
 
   onAgent(envoy: SimEnvoy, act: AgentAct): void {
     const known = this.#all.get(envoy);
     if (known !== undefined && act === "asks") known.askedUs = this.#scene.world.loop.nowUs;
     if (act !== "starts" && act !== "starts to enroll") return;
-    if (known === undefined && this.#all.size < followedMax) this.#all.set(envoy, new Course(envoy));
-    else if (known !== undefined && act === "starts to enroll" && envoy.saved !== null) known.isConfused = true;
+    if (known === undefined && this.#all.size < followedMax)
+      this.#all.set(envoy, new Course(envoy, this.#scene.world.loop.nowUs));
+    else if (known !== undefined && act === "starts to enroll" && envoy.saved !== null) known.isMistakable = true;
     else return;
     const namesakes = this.all().filter((one) => one.hostname === envoy.hostname || one.envoy.id === envoy.id);
     if (namesakes.length > 1) this.#confuse((one) => namesakes.includes(one));
@@ -140,6 +156,7 @@ export class Courses implements Judge {
     const course = this.#all.get(envoy);
     if (course === undefined) return;
     const { nowUs } = this.#scene.world.loop;
+    if (reply.type === "enrolled") course.firstPlacement ??= reply.assignment.message.placement;
     // A rename may take the hostname that another machine asks for.
     if (request.type === "enroll" && reply.type === "enrolled" && request.hostname !== course.hostname)
       this.#confuse(({ hostname }) => hostname === request.hostname);
@@ -200,7 +217,11 @@ export class Courses implements Judge {
   }
 
   #confuse(isMeant: (course: Course) => boolean): void {
-    for (const course of this.#all.values()) course.isConfused ||= isMeant(course);
+    for (const course of this.#all.values()) course.isMistakable ||= isMeant(course);
+  }
+
+  #noteRemoval(isMeant: (course: Course) => boolean): void {
+    for (const course of this.#all.values()) course.mayBeRemoved ||= isMeant(course);
   }
 }
 

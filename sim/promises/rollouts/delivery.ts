@@ -7,6 +7,7 @@ import { keyOf } from "../policy/publications.ts";
 import type { Course, Courses, Giving } from "./courses.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
 import type { RolloutJudge, Rollouts, Sight } from "./rollouts.ts";
+import { isBefore030 } from "../../world/release-names.ts";
 
 export class Delivery implements RolloutJudge {
   readonly #scene: Scene;
@@ -74,7 +75,7 @@ export class Delivery implements RolloutJudge {
     const isOut =
       isFenced || rollout.mayBeLeftOut(server) || rollout.mayBePaused(course) || course.envoy.wasPausedLately();
     const areAlike = world.processes.every(
-      ({ build, config }) => build.release === "current" && config.policyAccept === null,
+      ({ build, config }) => !isBefore030(build.release) && config.policyAccept === null,
     );
     const isSteady = this.#courses.steadyUs(course) >= world.loop.nowUs - sinceUs;
     const isClear = world.calm.clearForUs("links") >= world.loop.nowUs - sinceUs;

@@ -11,15 +11,15 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { Suffered } from "../../world/harms.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { fingerprintFor } from "../policy/catalog-twin.ts";
+import { fingerprintFor, isMatch } from "../policy/catalog-twin.ts";
 import { isOwnTakeBack, runUs, signedPauseUs } from "../policy/timeouts.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Surroundings } from "../trouble/surroundings.ts";
 import type { Course, Courses } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
 import type { Rollouts } from "./rollouts.ts";
+import { stated } from "./plan-twin.ts";
 
-const usualGuardUs = 600_000_000;
 const trialUsMax = 60_000_000;
 const withoutInverse: ReadonlySet<string> = new Set(["package", "command", "user", "group"]);
 /** The faults after which a bolt that runs is as easy to reach as ever. */
@@ -115,11 +115,11 @@ export class Guards implements Judge {
 
   /** Only a machine that has completed its bake is told to wait longer than a plan says. */
   #judgeTerms(course: Course, watched: Watched, { silenceMs, base }: GuardTerms): void {
-    if (base === "" && 1_000 * silenceMs === usualGuardUs) return;
+    if (base === "" && 1_000 * silenceMs === stated.usualGuardUs) return;
     watched.toldUs = 1_000 * silenceMs;
     const isAllowed = (rollout: Rollout): boolean =>
-      guardUsOf(rollout) === watched.toldUs || rollout.mayHaveBaked(course, this.#around.nowUs);
-    const isLong = watched.spell !== null && watched.toldUs === 12 * guardUsOf(watched.spell.rollout);
+      rollout.guardUs === watched.toldUs || rollout.mayHaveBaked(course, this.#around.nowUs);
+    const isLong = watched.spell !== null && watched.toldUs === 12 * watched.spell.rollout.guardUs;
     if (isLong && this.#isPlain(course) && !this.#rollouts.all().some(isAllowed))
       this.#scene.fail("R1", null, `${course.hostname} is told to wait for long before it has completed its bake`);
   }
@@ -221,7 +221,7 @@ export class Guards implements Judge {
     const freeUs = Math.max(watched.startedUs, course.envoy.freeFromUs());
     const sufferedUs = this.#around.nowUs - Math.max(harm.sinceUs, freeUs, watched.heardUs, watched.waitedUs);
     if (harm.kind === "cuts-off")
-      return sufferedUs > Math.max(guardUsOf(rollout), watched.toldUs) * 4 ** watched.trials + this.#roundUs() + lagUs;
+      return sufferedUs > Math.max(rollout.guardUs, watched.toldUs) * 4 ** watched.trials + this.#roundUs() + lagUs;
     const isTold = harm.kind === "fails" && harm.shownIn.startsWith("health ") && rollout.wasFailing(course) === false;
     const isFirst = course.stints.every((stint) => stint.sinceUs >= sinceUs || stint.failingSinceUs === null);
     // After a good first run, it takes two failed ones.
@@ -237,7 +237,7 @@ export class Guards implements Judge {
     const fail = (text: string): void => this.#scene.fail("R4", null, `${course.hostname} goes back ${text}`);
     if (spell === null) return fail("from a version without waves");
     const silentUs = this.#around.nowUs - heardUs;
-    const leastUs = Math.min(...this.#rollouts.all().map(guardUsOf));
+    const leastUs = Math.min(...this.#rollouts.all().map(({ guardUs }) => guardUs));
     if (silentUs < leastUs && watched.sickUs.size > 0) return fail("for a health resource that was failing before");
     if (silentUs < leastUs) return fail(`after only ${Math.round(silentUs / 1e6)}s without an answer`);
     const { trialsUs } = watched;
@@ -256,7 +256,7 @@ export class Guards implements Judge {
     if (back === null) return fail("without a cause");
     const triedUs =
       Math.min(heardUs > back.atUs ? heardUs : Infinity, this.#around.nowUs) - Math.max(back.atUs, startedUs);
-    const mostUs = Math.min(Math.max(guardUsOf(spell.rollout), toldUs), trialUsMax) + 2 * this.#roundUs();
+    const mostUs = Math.min(Math.max(spell.rollout.guardUs, toldUs), trialUsMax) + 2 * this.#roundUs();
     if (triedUs > mostUs + 2 * this.#scene.scenario.bolts.checkin) fail("for an outage that outlasted its trial");
     else this.#scene.excuse("outage-blamed-on-version");
   }
@@ -317,11 +317,10 @@ export class Guards implements Judge {
   }
 
   /** Whether the agent's disk has all that it wrote there. */
-  #isPlain({ isConfused }: Course): boolean {
-    return !isConfused && !this.#around.hasHad("agent-damage");
+  #isPlain({ isConfused, hostname }: Course): boolean {
+    const isDamaged = this.#scene.history.events.some(
+      (one) => "fault" in one && one.fault === "agent-damage" && isMatch(one.envoys, hostname),
+    );
+    return !isConfused && !isDamaged;
   }
-}
-
-function guardUsOf({ plan }: Rollout): number {
-  return plan.guardMs === undefined ? usualGuardUs : 1_000 * plan.guardMs;
 }

@@ -8,7 +8,7 @@ import type { HaltReport } from "../../../src/core/protocol/rollouts.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit, Scene } from "../judge.ts";
-import { hasSteps, signedPauseUs } from "../policy/timeouts.ts";
+import { signedPauseUs } from "../policy/timeouts.ts";
 import type { Publications } from "../policy/publications.ts";
 import type { Surroundings } from "../trouble/surroundings.ts";
 import type { Course, Courses } from "./courses.ts";
@@ -151,7 +151,11 @@ export class Halts implements RolloutJudge {
     this.#judged.set(halt, machines);
     const fail = (promise: "R2" | "R3", text: string): void =>
       this.#scene.fail(promise, server, `shows a halt of ${rollout.name} by ${bolt} ${text}`);
-    const wasRestored = this.#scene.history.rewinds.some(({ isTold }) => isTold !== undefined);
+    const names = this.#scene.world.processes.map(({ name }) => name);
+    const wasRestored = this.#scene.history.rewinds.some(
+      ({ isTold, server: { name, config } }) =>
+        isTold !== undefined && (bolt === name || bolt === config.name || !names.includes(bolt)),
+    );
     if (isRestoreHalt(halt.report)) return wasRestored ? undefined : fail("R3", "for a restore, and there was none");
     if (why === "order")
       return rollout.orders("rollout-halt").length === 0 ? fail("R3", "that nobody ordered") : undefined;
@@ -177,7 +181,6 @@ export class Halts implements RolloutJudge {
 
   #whyNoCause(rollout: Rollout, course: Course, why: HaltReport["why"]): string | null {
     const { envoy, stints, givings, askedUs } = course;
-    const { history } = this.#scene;
     const fingerprint = rollout.fingerprintFor(course) ?? "";
     if (rollout.changes(course) === false) return "it does not change";
     if (why === "failed" && rollout.wasFailing(course) === true && rollout.hasOnlyOldFailures(course)) {
@@ -194,7 +197,7 @@ export class Halts implements RolloutJudge {
     if (why === "failed")
       return stints.some((one) => one.fingerprint === fingerprint && one.failedUs !== null) ? null : "has not failed";
     if (why === "restarting")
-      return harms.includes("restarts") || hasSteps(history, "edit") ? null : "starts no service";
+      return harms.includes("restarts") || stints.some(({ starts }) => starts > 0) ? null : "starts no service";
     if (why === "taken-back")
       return this.#publications.hasAuthors() || envoy.machine.hasUndone ? null : "has refused nothing";
     const sinceUs = Math.min(rollout.startedUs, givings.get(fingerprint)?.atUs ?? Infinity);

@@ -15,6 +15,11 @@ import { Waves } from "./waves.ts";
 import { isOrdinaryDay, OrdinaryDay } from "./ordinary-day.ts";
 import { Trials } from "./trials.ts";
 import { leaversJudge } from "./leavers.ts";
+import { afterRestoreJudge } from "./after-restore.ts";
+import { Budgets } from "./budgets.ts";
+import { Dossiers } from "./dossiers.ts";
+import { LeftOut } from "./left-out.ts";
+import { newcomersJudge } from "./newcomers.ts";
 
 export function rolloutJudges(scene: Scene, publications: Publications): Judge[] {
   if (!hasPlans(scene.scenario)) return [];
@@ -22,13 +27,20 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
   const courses = new Courses(scene);
   const rollouts = new Rollouts(scene, publications, courses);
   const halts = new Halts(scene, publications, courses, around);
-  const told = new Told(scene, publications, courses, rollouts);
+  const dossiers = new Dossiers(scene, courses);
+  const leftOut = new LeftOut(scene, rollouts, dossiers);
+  const told = new Told(scene, publications, courses, rollouts, leftOut);
   rollouts.judges.push(
     new Waves(scene, courses),
     halts,
     new Progress(scene, publications, courses, around),
     told,
     new Delivery(scene, courses, rollouts),
+    dossiers,
+    new Budgets(scene, courses, dossiers),
+    leftOut,
+    newcomersJudge(scene),
+    afterRestoreJudge(scene, around),
   );
   const observer: Judge = {
     onEvent: (event) => around.onEvent(event),
@@ -41,7 +53,7 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
     ? [trials, new OrdinaryDay(scene, courses, trials), leaversJudge(scene, courses, trials)]
     : [];
   rollouts.judges.push(...ofDays);
-  return [observer, courses, ...ofDays, rollouts, halts, guards, told];
+  return [observer, courses, dossiers, ...ofDays, rollouts, halts, guards, told];
 }
 
 function hasPlans({ steps, folders }: Scenario): boolean {

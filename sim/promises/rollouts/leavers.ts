@@ -6,8 +6,7 @@ import type { Scene } from "../judge.ts";
 import type { Courses } from "./courses.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
 import type { Trials } from "./trials.ts";
-
-const silentShare = 0.005;
+import { budgetOf } from "./plan-twin.ts";
 
 export function leaversJudge(scene: Scene, courses: Courses, trials: Trials): RolloutJudge {
   const finished = new Set<Sight["rollout"]>();
@@ -29,8 +28,7 @@ export function leaversJudge(scene: Scene, courses: Courses, trials: Trials): Ro
       });
       if (brief !== undefined) return;
       finished.add(rollout);
-      const tolerated = rollout.plan.waves.reduce((sum, _, at) => sum + rollout.tolerated(at + 1), 0);
-      if (broken.length > 1 + silentShare * all.length + tolerated)
+      if (broken.length > budgetOf("silent", all.length) + rollout.toleratedInAll())
         scene.fail(
           "R1",
           server,

@@ -2,7 +2,7 @@
  * R6: a harmless version finishes without an order, while the noise stays within the budgets. So no halt may come that
  * the noise does not justify, and each wave has to pass in time, however many machines arrive. The noise is taken from
  * the machines (trials.ts), and the budgets from the manual. Too much silence suspends the promise while it lasts, and
- * too many failures end it, since a halt for those needs an operator.
+ * too many failures end it, since a halt for those needs an operator. That halt is demanded in budgets.ts.
  */
 import { isEverydayFault } from "../../scenario/fault-forms.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
@@ -14,9 +14,10 @@ import type { Course, Courses } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
 import { longestBakeUs, type Trial, type Trials } from "./trials.ts";
+import { budgetOf, stated } from "./plan-twin.ts";
 
-/** The manual's figures. Its 2.5 intervals are taken a little shorter, since a bolt hears of things with some delay. */
-const stated = { lastingCheckins: 2.25, spells: 3, silentShare: 0.005, smallWave: 10 } as const;
+/** The manual's time is taken a little shorter, since a bolt hears of things with some delay. */
+const lastingCheckins = 0.9 * stated.lastingCheckins;
 /** A wave is given the version a tenth at a time, and each tenth has to run it first. */
 const tenthsUs = 30_000_000;
 
@@ -69,7 +70,7 @@ export class OrdinaryDay implements RolloutJudge {
   }
 
   onSight({ server, rollout, brief }: Sight): void {
-    if (rollout.plan.tolerate.hasBudgets !== true || rollout.preview === null) return;
+    if (!rollout.hasBudgets || rollout.preview === null) return;
     const { loop, calm, envoys } = this.#scene.world;
     const account = this.#accountOf(rollout);
     account.isFinished ||= brief === undefined;
@@ -155,7 +156,7 @@ export class OrdinaryDay implements RolloutJudge {
   #hasFailedTooMuch(rollout: Rollout, one: Tried): boolean {
     const { course, trial } = one;
     const lastedUs = trial.longestFailureUs(this.#scene.world.loop.nowUs);
-    if (trial.spells >= stated.spells || lastedUs > stated.lastingCheckins * this.#checkinUs) return true;
+    if (trial.spells >= stated.spells || lastedUs > lastingCheckins * this.#checkinUs) return true;
     if (trial.hasFailedFirst && isEarly(rollout, one)) return true;
     const isBakingCanary = trial.hasRevertedUnbaked && rollout.canaries.includes(course.hostname);
     return isBakingCanary || trial.reverts > (trial.hasReached ? 1 : 0);
@@ -166,9 +167,9 @@ export class OrdinaryDay implements RolloutJudge {
     const { nowUs } = this.#scene.world.loop;
     const counted = tried.filter(({ course, trial }) => course.envoy.removedPlacement === null || !trial.hasBaked);
     const away = counted.filter(({ course }) => this.#trials.isAway(course.envoy));
-    const areTooMany = away.length > 1 + stated.silentShare * counted.length;
+    const areTooMany = away.length > budgetOf("silent", counted.length);
     account.tooSilentSinceUs = areTooMany ? Math.min(account.tooSilentSinceUs, nowUs) : Infinity;
-    if (nowUs - account.tooSilentSinceUs > stated.lastingCheckins * this.#checkinUs) return away;
+    if (nowUs - account.tooSilentSinceUs > lastingCheckins * this.#checkinUs) return away;
     return away.filter((one) => !one.trial.hasBaked && isEarly(rollout, one));
   }
 }

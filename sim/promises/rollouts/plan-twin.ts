@@ -6,6 +6,24 @@ import { resourceId } from "../../../src/core/policy/resource.ts";
 import { stateOf } from "../../world/machine.ts";
 import { isMatch, resourcesFor } from "../policy/catalog-twin.ts";
 
+/** The figures of docs/reference/rollouts.md. They are not imported, so that a change in the product is noticed. */
+export const stated = {
+  shares: { failed: 0.02, silent: 0.005 },
+  lastingCheckins: 2.5,
+  recoveryCheckins: 3.5,
+  offlineCheckins: 2.5,
+  spells: 3,
+  smallWave: 10,
+  usualGuardUs: 600_000_000,
+} as const;
+
+export type Suspicion = keyof typeof stated.shares;
+
+/** The most machines that may be suspect without a pause, when so many have the version. */
+export function budgetOf(suspicion: Suspicion, given: number): number {
+  return 1 + Math.floor(stated.shares[suspicion] * given);
+}
+
 /** The number of the first wave that takes the machine, counted from 1. */
 export function waveOf({ waves }: Plan, canaries: readonly string[], hostname: string): number {
   const place = Number.parseInt(sha256Hex(hostname).slice(0, 8), 16) % 10_000;

@@ -8,10 +8,11 @@ import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
 import type { Course, Stint } from "./courses.ts";
-import { bakeUsOf, waveOf } from "./plan-twin.ts";
+import { bakeUsOf, budgetOf, stated, waveOf } from "./plan-twin.ts";
 import { ordersFor } from "../pauses/orders.ts";
 import { wholeRun } from "../../../src/core/fleet-model/run-series.ts";
 import type { Suffered } from "../../world/harms.ts";
+import { isBefore030 } from "../../world/release-names.ts";
 
 /** Statuses are read once a second, so a bolt may have had a halt for so long before it was seen there. */
 const unseenUs = 1_100_000;
@@ -70,6 +71,14 @@ export class Rollout {
     return this.plan.waves.length;
   }
 
+  get hasBudgets(): boolean {
+    return this.plan.tolerate.hasBudgets === true;
+  }
+
+  get guardUs(): number {
+    return this.plan.guardMs === undefined ? stated.usualGuardUs : 1_000 * this.plan.guardMs;
+  }
+
   get canaries(): readonly string[] {
     return this.preview?.canaries.map(({ hostname }) => hostname) ?? [];
   }
@@ -92,16 +101,20 @@ export class Rollout {
     return Math.floor(((this.preview?.waves[wave - 1]?.machines ?? Infinity) * tolerate.amount) / 10_000);
   }
 
+  toleratedInAll(): number {
+    return this.plan.waves.reduce((sum, _, at) => sum + this.tolerated(at + 1), 0);
+  }
+
   /** The most machines that may be silent without a pause, if all have the version. */
   silenceBudget(): number {
-    return this.plan.tolerate.hasBudgets ? 1 + Math.floor(this.#scene.world.envoys.length / 200) : 0;
+    return this.hasBudgets ? budgetOf("silent", this.#scene.world.envoys.length) : 0;
   }
 
   /** Whether a machine that fell silent then may have a budget: it had baked, or its wave is neither the first nor small. */
   mayHaveBudget(course: Course, silentUs: number): boolean {
     if (this.plan.tolerate.hasBudgets === undefined) return false;
     const wave = this.mayBeNewcomer(course) ? this.lastWave : (this.waveOf(course) ?? this.lastWave);
-    const isLate = wave > 1 && (this.preview?.waves[wave - 1]?.machines ?? Infinity) >= 10;
+    const isLate = wave > 1 && (this.preview?.waves[wave - 1]?.machines ?? Infinity) >= stated.smallWave;
     return isLate || this.mayHaveBaked(course, silentUs);
   }
 
@@ -128,7 +141,7 @@ export class Rollout {
   }
 
   /**
-   * Whether this harm has to count although the machine was failing before: one process of today's release has seen it go
+   * Whether this harm has to count although the machine was failing before: one process of 0.3.0 or later has seen it go
    * from the base to this version, and the harm is silence or shows in another resource.
    */
   isNewHarm(course: Course, { kind, shownIn }: Suffered): boolean {
@@ -136,9 +149,22 @@ export class Rollout {
     const { service } = course;
     if (before === undefined || !stint?.giving || service === null || !this.#isBefore(course, before)) return false;
     const isSeen = service.sinceUs < stint.giving.atUs - 2 * this.#scene.scenario.bolts.checkin;
-    if (!isSeen || service.by.build.release !== "current" || before.everFailed.has(wholeRun) || course.hasRefused)
+    if (!isSeen || isBefore030(service.by.build.release) || before.everFailed.has(wholeRun) || course.hasRefused)
       return false;
     return kind === "cuts-off" || (stint.failing.has(shownIn) && !before.everFailed.has(shownIn));
+  }
+
+  /**
+   * The resources whose failures need not count on a machine that gets this version now, and that its bolt has served
+   * for `steadyUs`. Null if the bolt may not know which those are.
+   */
+  oldFailuresOf(course: Course, steadyUs: number): ReadonlySet<string> | null {
+    const last = course.stints.at(-1);
+    if (last === undefined || course.stints.every(({ failedUs }) => failedUs === null)) return new Set();
+    if (steadyUs < 2 * this.#scene.scenario.bolts.checkin || course.refusingSinceUs !== null) return null;
+    if (this.wasFailing(course) === false) return new Set();
+    const isKnown = this.#isBefore(course, last) && !last.everFailed.has(wholeRun) && !course.hasRefused;
+    return isKnown ? last.everFailed : null;
   }
 
   /** Whether these runs were of the base, or of something older. */

@@ -16,20 +16,23 @@ import type { Course, Courses } from "./courses.ts";
 import { changedIds } from "./plan-twin.ts";
 import { listedMax, type Rollout } from "./rollout.ts";
 import type { RolloutJudge, Rollouts, Sight } from "./rollouts.ts";
+import type { LeftOut } from "./left-out.ts";
 
 export class Told implements RolloutJudge {
   readonly #scene: Scene;
   readonly #publications: Publications;
   readonly #courses: Courses;
   readonly #rollouts: Rollouts;
+  readonly #leftOut: LeftOut;
   /** The rollout that each bolt has last shown as unfinished, and its wave then. */
   readonly #running = new Map<SimProcess, { readonly rollout: Rollout; readonly wave: number }>();
 
-  constructor(scene: Scene, publications: Publications, courses: Courses, rollouts: Rollouts) {
+  constructor(scene: Scene, publications: Publications, courses: Courses, rollouts: Rollouts, leftOut: LeftOut) {
     this.#scene = scene;
     this.#publications = publications;
     this.#courses = courses;
     this.#rollouts = rollouts;
+    this.#leftOut = leftOut;
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -187,6 +190,7 @@ export class Told implements RolloutJudge {
   }
 
   #judgeStatus(server: SimProcess, status: RolloutStatus | null, isAtEnd: boolean): void {
+    this.#leftOut.judge(server, status);
     const sight = this.#rollouts.look(server);
     const fail = (text: string): void => this.#scene.fail("P2", server, `the status of its rollout ${text}`);
     if (sight === undefined)
@@ -310,7 +314,15 @@ export class Told implements RolloutJudge {
     const isFellow = (one: SimProcess): boolean =>
       one.config.policyAccept === null && (one === server || (one.genesis() ?? "") === server.genesis());
     const owners = world.envoys.map((envoy) => world.byId(envoy.placement()?.owner ?? server.id));
-    const isWhole = history.rewinds.length === 0 && owners.every((one) => one !== undefined && isFellow(one));
+    // A machine that a rewind has lost is on record again once it checks in.
+    const rewoundUs = history.rewinds.at(-1)?.atUs ?? -Infinity;
+    const isLost = ({ firstServedUs, service }: Course): boolean =>
+      firstServedUs <= rewoundUs && (service?.lastUs ?? 0) <= rewoundUs;
+    const mayHaveForgotten =
+      rewoundUs >
+        Math.min(sinceUs, this.#running.get(server)?.rollout.startedUs ?? Infinity) - world.calm.settlingUs("fleet") ||
+      this.#courses.all().some(isLost);
+    const isWhole = !mayHaveForgotten && owners.every((one) => one !== undefined && isFellow(one));
     const since = { fromUs: sinceUs - world.calm.settlingUs("fleet"), toUs: Infinity };
     const isSteady = !world.calm.had("move", since) && this.#courses.areAllPlain();
     return isWhole && isSteady && world.processes.every(({ config }) => config.policyAccept === null);

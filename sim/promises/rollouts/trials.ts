@@ -1,7 +1,6 @@
 /** The noise that each machine has really had since it got its last version in a wave: failures, reverts and absence. */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
-import { guardLimits } from "../../../src/core/policy/plan.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
@@ -78,7 +77,7 @@ export class Trial {
   onReported(startedMs: number, nowUs: number): void {
     const last = this.#last;
     if (last === null) return;
-    this.hasReached ||= nowUs + runUs - this.givenUs < 1_000 * (this.rollout.plan.guardMs ?? guardLimits.usualMs);
+    this.hasReached ||= nowUs + runUs - this.givenUs < this.rollout.guardUs;
     if (last.hasFailed || startedMs < last.sinceMs) return;
     this.#longestFailureUs = this.longestFailureUs(nowUs);
     this.#failingSinceUs = Infinity;

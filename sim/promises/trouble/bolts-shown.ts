@@ -59,7 +59,9 @@ function judgeSilence(look: Look, peer: BoltReport, { conditions }: SimWorld): v
     look.expect(peer.linkUp === false, () => `shows a link to ${name}, which cannot be reached`);
   // A heartbeat that was held up on its way, or is replayed, is younger to its receiver than it is.
   const lateUs = linkLostUs + 2 * around.delayUs;
-  const mayBeLate = around.hasHad("replay", "pause", "slow") && around.calm.steadyForUs() < goneUs;
+  const mayBeLate =
+    around.calm.had(/^(?:replay|pause|slow|overload)$/u, { fromUs: around.nowUs - goneUs, toUs: around.nowUs }) &&
+    around.calm.steadyForUs() < goneUs;
   if (!mayBeLate && (Math.min(goneUs, awakeUs) - lateUs) * (1 - driftMax) > 1_000 * dueMs)
     look.expect(isSilent, () => `does not mark ${name} as stale, which has been gone for ${goneUs / 1e6} s`);
   if (isSilent && status.mode === "spanner" && !around.isNewTo(server, peer.id))
@@ -115,7 +117,7 @@ function judgeStanding(look: Look, { id, name, marks, patterns }: BoltReport, sc
   const isContested = status.contested.some(({ winner, loser }) => winner === id || loser === id);
   look.expect(marks.includes("contested") === isContested, () => `is unclear on conflicts of ${patterns.join()}`);
   const odd = marks.find((mark) => mark === "duplicate" || mark === "forked");
-  if (!around.mayHaveTwoHistories() && !around.hasHad("flood")) {
+  if (!around.mayHaveTwoHistories(id)) {
     if (odd === "duplicate" && id === server.id && wasClockHeldBack(look)) scene.excuse("own-heartbeats-mistaken");
     else look.expect(odd === undefined, () => `marks ${name} as ${odd}, whose disk was never copied or restored`);
   }
@@ -128,8 +130,12 @@ function judgeStanding(look: Look, { id, name, marks, patterns }: BoltReport, sc
 
 /** A drain is no problem until it is an hour old, or its bolt has restarted. */
 function judgeDrain(look: Look, id: BoltId, name: string): void {
-  const { around, history, problems } = look;
-  if (!problems.has(`drain of ${name}`) || around.hasHad("clock-jump", "clock-freeze") || around.mayHaveTwoHistories())
+  const { server, around, history, problems } = look;
+  if (
+    !problems.has(`drain of ${name}`) ||
+    around.hasStruck(server.id, ["clock-jump", "clock-freeze"]) ||
+    around.mayHaveTwoHistories(server.id, id)
+  )
     return;
   const first = history.requests.find(({ request }) => request.type === "drain" && !isDryRun(request));
   const agoUs = around.nowUs - (first?.sentUs ?? around.nowUs);

@@ -46,14 +46,14 @@ export class DisksShown {
   }
 
   judge(look: Look, world: SimWorld): void {
-    const { server, status, around, history } = look;
+    const { server, status, around } = look;
     const { failedUs = null, waiting = null } = this.#disks[server.index] ?? {};
     // With `sync: one` a commit may be on the disk, and wait only for the standby.
     const isUnsettled = waiting?.settled === server.disk.settled() && server.disk.unsynced() > 0;
     const isHanging = isUnsettled && around.nowUs - waiting.sinceUs > hungUs;
     if (failedUs !== null) expectCheck(look, "disk", "a write has failed", "failed");
     else if (isHanging) expectCheck(look, "disk", "a write has waited for more than 10 s", "failed");
-    else if (!around.hasHad("disk-slow", "pause", "slow") || around.judgesAtRest("P10 a disk that has recovered is ok"))
+    else if (!around.wasHeldUp(server.id) || around.judgesAtRest("P10 a disk that has recovered is ok"))
       expectNoCheck(look, "disk");
     for (const { id, name, marks, linkUp } of status.bolts) {
       const peer = id === server.id || around.withKey(id).length > 1 ? undefined : world.byId(id);
@@ -67,10 +67,7 @@ export class DisksShown {
     for (const bolt of status.bolts) if (bolt.id !== server.id) this.#judgePeer(look, world, bolt);
     if (status.lostDatabase !== undefined) {
       expectCheck(look, "database", "its database is lost", "failed");
-      look.expect(
-        history.hasRewoundSince(0, [server]) || around.mayHaveTwoHistories(),
-        () => "calls a database lost that is not",
-      );
+      look.expect(around.mayHaveTwoHistories(server.id), () => "calls a database lost that is not");
     } else if (status.phase !== "member" && status.phase !== "standalone") expectCheck(look, "phase", status.phase);
   }
 
@@ -78,8 +75,8 @@ export class DisksShown {
   #judgePeer(look: Look, world: SimWorld, { id, name, linkUp }: BoltReport): void {
     const { server, around } = look;
     const check = `disk of ${name}`;
-    const isDamaged = around.hasHad("disk-rot", "copy-rot", "disk-lose-tail", "copy-lose-tail");
-    const hasCause = isDamaged || around.hasHad("disk-slow", "pause", "slow");
+    const isDamaged = around.hasStruck(id, ["disk-rot", "copy-rot", "disk-lose-tail", "copy-lose-tail"]);
+    const hasCause = isDamaged || around.wasHeldUp(id);
     if (linkUp !== true || !hasCause) return expectNoCheck(look, check);
     const peer = around.withKey(id).length > 1 ? undefined : world.byId(id);
     if (peer === undefined || around.fellowOf(server, id) === null) return;

@@ -4,7 +4,7 @@ import { keptWarnings } from "./kept-warnings.ts";
 import { NoChange } from "./no-change.ts";
 import { TroubleSeen } from "./trouble-seen.ts";
 import { Upgrades } from "./upgrades.ts";
-import { restores } from "./restores.ts";
+import { Restores } from "./restores.ts";
 
 export function troubleJudges(scene: Scene): Judge[] {
   const hasUpgrades = scene.scenario.steps.some((step) => "do" in step && step.do === "upgrade");
@@ -12,7 +12,7 @@ export function troubleJudges(scene: Scene): Judge[] {
     new NoChange(scene),
     new TroubleSeen(scene),
     keptWarnings(scene),
-    restores(scene),
+    new Restores(scene),
     ...(hasUpgrades ? [new Upgrades(scene)] : []),
   ];
 }

@@ -11,6 +11,7 @@ interface Shown {
   readonly warnings: number;
   readonly digest: string | null | undefined;
   readonly atUs: number;
+  readonly restores: number;
   lastStepUs: number;
 }
 
@@ -20,18 +21,31 @@ export function keptWarnings(scene: Scene): Judge {
   function read(server: SimProcess): Shown {
     const { nowUs } = scene.world.loop;
     const warnings = server.checkInputs().brokenJournals?.length ?? 0;
-    return { warnings, digest: server.status()?.digest, atUs: nowUs, lastStepUs: nowUs };
+    return {
+      warnings,
+      digest: server.status()?.digest,
+      atUs: nowUs,
+      restores: server.disk.restores,
+      lastStepUs: nowUs,
+    };
   }
 
   function judgeStart(server: SimProcess, before: Shown): void {
-    const { history } = scene;
+    const { world } = scene;
     const { warnings, digest } = read(server);
-    const hasFailed = history.events.some(
-      (one) => "fault" in one && one.fault.includes("disk") && "bolt" in one && one.bolt === server.name,
+    const since = { fromUs: before.atUs - world.calm.settlingUs("links"), toUs: world.loop.nowUs };
+    const isSound = world.calm.isClear(
+      since,
+      "servers",
+      (one) => one.server === server.name && /disk|overload/u.test(one.cause),
     );
-    const mayHaveLost = hasFailed || before.lastStepUs < before.atUs + storedUs || server.disk.restores > 0;
+    const mayHaveLost =
+      !isSound || before.lastStepUs < before.atUs + storedUs || server.disk.restores > before.restores;
     // Other members make other warnings.
-    if (!mayHaveLost && digest === before.digest && warnings !== before.warnings)
+    if (
+      scene.judges("P10 a restart keeps a warning", !mayHaveLost && digest === before.digest) &&
+      warnings !== before.warnings
+    )
       scene.fail("P10", server, `warns of ${warnings} journals after a restart, and of ${before.warnings} before it`);
   }
 

@@ -6,6 +6,7 @@ import type { SimProcess } from "../../world/process.ts";
 import type { SimWorld } from "../../world/world.ts";
 import { outcomeOf } from "../history.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
+import { clockFaults } from "./surroundings.ts";
 
 /** The times of the manual, with some slack for clocks that drift. */
 const lagUs = 70_000_000;
@@ -44,7 +45,7 @@ export class PairShown {
     const waitedUs = around.nowUs - sinceUs;
     const isStalled = sending.stalledSinceMs !== null;
     look.expect(!isStalled || waitedUs > stallUs.least, () => "says that writes wait for the standby, and none does");
-    if (around.hasHad("disk-slow", "slow") || Math.min(waitedUs, around.unchangedUs(server)) < stallUs.most) return;
+    if (Math.min(waitedUs, around.unchangedUs(server)) < stallUs.most || around.wasHeldUp(server.id)) return;
     look.expect(isStalled, () => `does not say that a write has waited for the standby for ${waitedUs / 1e6} s`);
     expectCheck(look, "copy", "writes wait for the standby", "failed");
   }
@@ -71,7 +72,8 @@ function judgePair(look: Look, world: SimWorld): void {
     if (fellow === null || state !== "paired") continue;
     expectNoCheck(look, check);
     // After a restore the copy may have diverged, which lasts until an operator reseeds it.
-    if (around.mayHaveTwoHistories() || (role === "standby" && mayHaveOverrunLog(server))) continue;
+    if (around.mayHaveTwoHistories(server.id, fellow.peer.id) || (role === "standby" && mayHaveOverrunLog(server)))
+      continue;
     expectNoCheck(look, role === "standby" ? "copy" : `copy of ${name}`);
     if (role === "standby") judgeSending(look);
   }
@@ -135,7 +137,7 @@ function judgeSending(look: Look): void {
 function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void {
   const { server, around } = look;
   const ageMs = copy?.ageMs ?? null;
-  const hasOddClock = around.hasHad("clock-jump", "clock-freeze", "clock-drift");
+  const hasOddClock = [server.id, bolt].some((id) => id !== null && around.hasStruck(id, clockFaults));
   if (bolt === null || ageMs === null || (hasOddClock && server.build.isOldest)) return;
   const [primary, ...twins] = around.withKey(bolt);
   if (primary === undefined || twins.length > 0) return;
@@ -143,11 +145,11 @@ function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void 
   const lateUs = 4 * around.delayUs + confirmedUs;
   const slackUs = 1_000 * skewMs + lateUs;
   // The last word of the primary may have been held up by a cut, a pause or a slow disk.
-  const offUs = primary.isUp() || around.hasHad("disk-slow", "slow") ? 0 : around.calm.steadyForUs();
+  const offUs = primary.isUp() || around.hasStruck(server.id, ["disk-slow", "slow"]) ? 0 : around.calm.steadyForUs();
   const isHealthy =
     state === "paired" &&
     around.judgesAtRest("P10 a copy is shown as it is") &&
-    !around.mayHaveTwoHistories() &&
+    !around.mayHaveTwoHistories(server.id, bolt) &&
     around.fellowOf(server, bolt) !== null &&
     !mayHaveOverrunLog(primary);
   // A stamp of the primary makes the copy look older if the clocks differed. No clock makes it look younger.

@@ -1,21 +1,32 @@
 /**
- * The judge of servers that were told of their restore. Until one hears a peer, or its operator deals with the loss, the
- * check `restore` warns (P10), also after a restart. Until the deadline it takes no ordinary order that writes a row (P2).
+ * The judge of servers that were told of their restore, by the table in docs/reference/backups.md. Until one has caught up,
+ * or its operator deals with the loss, the check `restore` warns (P10), also after a restart. Until the wait after its start
+ * is over it holds ordinary orders, signs no row of its own accord, and holds no order that stops harm (P2).
  */
 import { problemsOf } from "../../../src/adapters/status/finding.ts";
+import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
+import type { BoltId, EnvoyId, RowId } from "../../../src/core/kernel/id.ts";
+import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { isDryRun } from "../history.ts";
+import { isBefore030 } from "../../world/release-names.ts";
+import { isDryRun, outcomeOf, type Rewind, type SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
-import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 
-const endingOrders = /^(?:restore-accept|config-publish|config-rollback|rollout-abort)$/u;
-const heldOrders = /^(?:pin|invite|leave)$/u;
+const heldOrders = /^(?:invite|pin|return|leave|rollout-resume|rollout-skip|unfreeze|release|recovery-replace)$/u;
+const urgentOrders =
+  /^(?:rollout-halt|rollout-abort|config-rollback|freeze|hold|takeover|promote|remove|remove-signed|take-out|envoy-ban|.*-revoke|reconfigure)$/u;
+const publishingOrders = /^(?:config-publish|config-rollback|rollout-abort)$/u;
+const waitMaxUs = 300_000_000;
+/** A clock may run fast or slow by a tenth. */
+const clockShare = 0.88;
+const lookEvery = 7;
 
 /** Whether the server's disk has this machine only from the fleet that its peers remembered, and so without a signature. */
 export function hasGotBack({ build, disk }: SimProcess, envoy: EnvoyId): boolean {
-  const entry =
-    build.release !== "current" ? undefined : disk.saved().envoys.find(({ record }) => record.envoy === envoy);
+  const entry = isBefore030(build.release)
+    ? undefined
+    : disk.saved().envoys.find(({ record }) => record.envoy === envoy);
   return (
     entry?.record.state.type === "granted" &&
     entry.record.state.how === "enrolled" &&
@@ -24,36 +35,150 @@ export function hasGotBack({ build, disk }: SimProcess, envoy: EnvoyId): boolean
   );
 }
 
-export function restores(scene: Scene): Judge {
-  /** The servers that can have learned nothing since, with the moment of the restore and their disk's count of them. */
-  const open = new Map<SimProcess, { readonly atUs: number; readonly count: number }>();
-  return {
-    onInput(server, input) {
-      if (input.type === "link" || input.type === "message" || input.type === "copy") open.delete(server);
-      if (input.type !== "start") return;
-      const rewind = scene.history.rewinds.findLast((one) => one.server === server);
-      if (rewind === undefined) return;
-      if (server.build.release !== "current") rewind.isTold = false;
-      else if (input.boot.restored !== undefined && rewind.isTold === undefined) {
-        rewind.isTold = true;
-        open.set(server, { atUs: rewind.atUs, count: server.disk.restores });
-      }
-      if (rewind.isTold !== true || open.get(server)?.count !== server.disk.restores) open.delete(server);
-      if (!open.has(server) || /^(?:removed|left)$/u.test(server.status()?.phase ?? "left")) return;
-      if (!problemsOf(checksOf(server)).some(({ check }) => check === "restore"))
-        scene.fail("P10", server, "was restored, and the check restore is ok");
-    },
-    onRequest({ to, request }) {
-      if (endingOrders.test(request.type) && !isDryRun(request)) open.delete(to);
-    },
-    onAnswer({ to, request }, answer) {
-      const restoredUs = open.get(to)?.atUs;
-      if (restoredUs === undefined || !heldOrders.test(request.type) || answer.type === "refused") return;
-      const waitUs = Math.min(to.config.staleAfterUs ?? 3 * to.config.tier1Us, 300_000_000);
-      const hasPeers = to.status()?.bolts.some(({ id, marks }) => id !== to.id && !marks.includes("fenced")) === true;
-      // Its clock may run fast.
-      if (hasPeers && scene.world.loop.nowUs - restoredUs < waitUs / 2)
-        scene.fail("P2", to, `was restored, and accepts ${request.type} before it has heard any peer`);
-    },
-  };
+/** A restore that cannot be over yet. */
+interface Restore {
+  readonly rewind: Rewind;
+  /** Its disk's count of restores. */
+  readonly count: number;
+  /** For each peer that it has had a stream to, the server's own rows that the peer had then, and that it still lacks. */
+  readonly lacking: Map<BoltId, Set<RowId>>;
+  /** Whether this process has had a request for which it may sign a row at once. */
+  hasUrgentOrder: boolean;
+}
+
+export class Restores implements Judge {
+  readonly #scene: Scene;
+  readonly #open = new Map<SimProcess, Restore>();
+  /** The wait after the last start of each server. */
+  readonly #waits = new Map<SimProcess, { readonly fromUs: number; readonly spanUs: number }>();
+  #checks = 0;
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+  }
+
+  onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
+    if (input.type === "start") this.#onStart(server, input);
+    const restore = this.#open.get(server);
+    if (restore === undefined) return;
+    if (input.type === "link" && input.up) restore.lacking.set(input.peer, this.#rowsOnlyAt(input.peer, server));
+    if (input.type === "request" && "admin" in input.request) restore.hasUrgentOrder ||= isUrgent(input.request.admin);
+    const stores = effects.filter((effect) => effect.type === "store");
+    for (const write of stores.flatMap(({ writes }) => writes))
+      if (write.type === "row") for (const rows of restore.lacking.values()) rows.delete(write.row.message.id);
+    if ([...restore.lacking.values()].some(({ size }) => size === 0)) {
+      restore.rewind.hasCaughtUp = restore.rewind.isBehind === true;
+      return this.#close(server);
+    }
+    if (input.type === "start" || input.type === "stored" || stores.length > 0) this.#followMembers(server, restore);
+    const row = stores.flatMap(({ drafts }) => drafts).find((draft) => draft.type === "row");
+    if (row !== undefined && this.#hasToHold(server) && !restore.hasUrgentOrder)
+      this.#scene.fail("P2", server, `was restored, and signs a row (${row.draft.body.kind}) before it has caught up`);
+    if (input.type === "start") this.#judgeWarning(server);
+  }
+
+  onRequest({ to, request }: SentRequest): void {
+    if (request.type === "restore-accept" && !request.dryRun) this.#close(to);
+  }
+
+  onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    const { to, request } = sent;
+    const isRefused = answer.type === "refused";
+    if (isRefused && answer.refusal.code === "BUSY" && answer.refusal.message.includes("restored"))
+      this.#judgeHeld(sent);
+    if (!this.#open.has(to) || isDryRun(request)) return;
+    if (isHeld(request) && this.#scene.judges("P2 a restored bolt holds an order", this.#hasToHold(to)) && !isRefused)
+      this.#scene.fail("P2", to, `was restored, and accepts ${request.type} before it has caught up`);
+  }
+
+  check(): void {
+    if (++this.#checks % lookEvery === 0) for (const server of this.#open.keys()) this.#judgeWarning(server);
+  }
+
+  #onStart(server: SimProcess, { boot }: Extract<Input, { type: "start" }>): void {
+    const rewind = this.#scene.history.rewinds.findLast((one) => one.server === server);
+    const { catchUpUs, staleAfterUs, tier1Us } = boot.config;
+    const spanUs = catchUpUs ?? Math.min(staleAfterUs ?? 3 * tier1Us, waitMaxUs);
+    this.#waits.set(server, { fromUs: this.#scene.world.loop.nowUs, spanUs });
+    if (rewind === undefined) return;
+    if (isBefore030(server.build.release)) rewind.isTold = false;
+    else if (boot.restored !== undefined && rewind.isTold === undefined) {
+      rewind.isTold = rewind.isBehind = true;
+      this.#open.set(server, { rewind, count: server.disk.restores, lacking: new Map(), hasUrgentOrder: false });
+    }
+    const restore = this.#open.get(server);
+    if (rewind.isTold !== true || restore?.count !== server.disk.restores) this.#close(server);
+    else restore.hasUrgentOrder = false;
+  }
+
+  #close(server: SimProcess): void {
+    const restore = this.#open.get(server);
+    if (restore !== undefined) restore.rewind.isBehind = false;
+    this.#open.delete(server);
+  }
+
+  #rowsOnlyAt(peer: BoltId, server: SimProcess): Set<RowId> {
+    const { world } = this.#scene;
+    const ownAt = (one: SimProcess | undefined): RowId[] =>
+      one?.disk.saved().rows.flatMap(({ message }) => (message.origin === server.id ? message.id : [])) ?? [];
+    const had = new Set(ownAt(server));
+    return new Set(world.hasTwin(peer) ? [] : ownAt(world.byId(peer)).filter((id) => !had.has(id)));
+  }
+
+  /** The judges of membership hold these marks and phases to the rows on its disk. */
+  #followMembers(server: SimProcess, { rewind }: Restore): void {
+    const status = server.status();
+    if (status === null) return;
+    if (/^(?:removed|left|orphaned)$/u.test(status.phase)) return this.#close(server);
+    const living = status.bolts.filter(({ marks }) => !marks.includes("fenced") && !marks.includes("orphaned"));
+    if (living.every(({ id }) => id === server.id)) rewind.isBehind = false;
+  }
+
+  #hasToHold(server: SimProcess): boolean {
+    const { fromUs = 0, spanUs = 0 } = this.#waits.get(server) ?? {};
+    return (
+      this.#open.get(server)?.rewind.isBehind === true && this.#scene.world.loop.nowUs < fromUs + clockShare * spanUs
+    );
+  }
+
+  /** Any other order may have been passed on to another bolt, which has refused it. */
+  #judgeHeld({ to, request, sentUs }: SentRequest): void {
+    const isWaiting = this.#scene.history.rewinds.some(({ server }) => {
+      const { fromUs = 0, spanUs = 0 } = this.#waits.get(server) ?? {};
+      return (
+        sentUs < fromUs + spanUs / clockShare ||
+        !this.#scene.world.calm.wasLeftAlone(server.name, { fromUs: sentUs, toUs: sentUs })
+      );
+    });
+    if (isUrgent(request)) this.#scene.fail("P2", to, `holds ${request.type} for a restore, although that never waits`);
+    else if (!isWaiting) this.#scene.fail("P2", to, `holds ${request.type} for a restore, although the wait is over`);
+  }
+
+  #judgeWarning(server: SimProcess): void {
+    const rewind = this.#open.get(server)?.rewind;
+    if (rewind === undefined || server.status() === null) return;
+    if (rewind.isBehind !== true && this.#mayHavePublished(rewind)) this.#close(server);
+    else if (!problemsOf(checksOf(server)).some(({ check }) => check === "restore"))
+      this.#scene.fail("P10", server, "was restored, and the check restore is ok");
+  }
+
+  /** A version in waves counts once it has finished. To found a spanner publishes the policy anew. */
+  #mayHavePublished({ server, atUs }: Rewind): boolean {
+    return this.#scene.history.requests.some((sent) => {
+      const { to, request, answer, sentUs } = sent;
+      if (to !== server || sentUs < atUs || isDryRun(request) || outcomeOf(sent) === "refused") return false;
+      if (answer?.type === "published" && answer.version === server.status()?.rollout?.version) return false;
+      return publishingOrders.test(request.type) || request.type === "init" || request.type === "reconfigure";
+    });
+  }
+}
+
+/** With authors, a rollback comes as a publish. */
+function isUrgent(request: AdminRequest): boolean {
+  return request.type === "config-publish" ? request.rollback !== undefined : urgentOrders.test(request.type);
+}
+
+function isHeld(request: AdminRequest): boolean {
+  if (request.type === "drain") return request.request.type === "start";
+  return request.type === "config-publish" ? !isUrgent(request) : heldOrders.test(request.type);
 }

@@ -15,6 +15,9 @@ import type { Calm } from "../../world/calm.ts";
 /** The manual gives a peer this long to connect after a start or an admission. */
 const connectingUs = 10_000_000;
 
+const holdUps = /^(?:disk-slow|pause|slow|overload)$/u;
+export const clockFaults = ["clock-jump", "clock-freeze", "clock-drift"] as const;
+
 /** Since when one process has known each of its peers. */
 interface Acquaintances {
   readonly epoch: number;
@@ -37,6 +40,8 @@ export class Surroundings {
   readonly #reloads: { readonly sent: SentRequest; readonly intervalUs: number }[][] = [];
   readonly #acquaintances: Acquaintances[] = [];
   readonly #faults = new Set<Fault["fault"]>();
+  /** Each fault of a single server, with the name of that server. */
+  readonly #struck = new Set<string>();
   #clocksChangedUs = 0;
   #delayUs: number;
   #heartbeatUs: number | null = null;
@@ -64,6 +69,7 @@ export class Surroundings {
     if (!("fault" in event)) return;
     const endUs = ("until" in event ? event.until : undefined) ?? event.at;
     this.#faults.add(event.fault);
+    if ("bolt" in event) this.#struck.add(`${event.fault} ${event.bolt}`);
     if (event.fault.startsWith("clock")) this.#clocksChangedUs = Math.max(this.#clocksChangedUs, endUs);
     if (event.fault === "delay") this.#delayUs += event.by.max;
     if (event.fault === "reorder") this.#delayUs += event.by;
@@ -94,8 +100,6 @@ export class Surroundings {
       }
       this.#acquaintancesOf(server);
       if (server.processor?.isSlowed() === true) this.#slowedUs[server.index] = nowUs;
-      // A processor that is behind without a fault is as good as one with it.
-      if (!isPaused && server.isSlow()) this.#faults.add("slow");
     }
   }
 
@@ -122,9 +126,35 @@ export class Surroundings {
     return faults.some((fault) => this.#faults.has(fault));
   }
 
-  /** Whether some key may have two histories, because a disk went back or was copied. */
-  mayHaveTwoHistories(): boolean {
-    return this.hasHad("old-image", "wipe", "lose-disk", "clone", "thief", "copy-old-image");
+  /** Whether one of these faults has struck a server with this key. It is for faults whose traces stay. */
+  hasStruck(bolt: BoltId, faults: readonly Fault["fault"][]): boolean {
+    return this.withKey(bolt).some(({ name }) => faults.some((fault) => this.#struck.has(`${fault} ${name}`)));
+  }
+
+  /** Whether a server with this key was paused, or short of processor or disk, too lately to have got over it. */
+  wasHeldUp(bolt: BoltId): boolean {
+    const names = this.withKey(bolt).map(({ name }) => name);
+    const lately = { fromUs: this.nowUs - this.calm.settlingUs("links"), toUs: this.nowUs };
+    const isClear = this.calm.isClear(
+      lately,
+      "links",
+      ({ cause, server = "" }) => holdUps.test(cause) && names.includes(server),
+    );
+    return !this.judges("P10 a server keeps to its times", isClear);
+  }
+
+  /** Whether one of these keys may have two histories, because its disk went back or was copied. Only a new key ends that. */
+  mayHaveTwoHistories(...bolts: BoltId[]): boolean {
+    const { history, world } = this.#scene;
+    const isSplit = (bolt: BoltId): boolean =>
+      world.hasTwin(bolt) ||
+      history.hasRewoundSince(0, this.withKey(bolt)) ||
+      this.hasStruck(bolt, ["copy-old-image", "flood"]);
+    return !this.judges("P10 a key has one history", !bolts.some(isSplit));
+  }
+
+  judges(assertion: Assertion, isDue: boolean): boolean {
+    return this.#scene.judges(assertion, isDue);
   }
 
   /** How long the server has been running, paused or off. */

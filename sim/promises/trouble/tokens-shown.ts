@@ -51,7 +51,7 @@ export class TokensShown {
     );
     if (own.length === 0) return expectNoCheck(look, check);
     const nowMs = server.license()?.nowMs;
-    if (nowMs === undefined || around.mayHaveTwoHistories()) return;
+    if (nowMs === undefined || around.mayHaveTwoHistories(server.id, ...own.map(({ sent }) => sent.to.id))) return;
     const known = own.flatMap(({ sent: { answer }, pattern, count, noticeMs }) => {
       if (answer?.type !== "token-created" || answer.token === null) return [];
       const id = enrollmentTokenId(answer.token);

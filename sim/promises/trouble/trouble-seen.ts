@@ -19,7 +19,7 @@ import { DisksShown } from "./disks-shown.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 import { MachinesShown } from "./machines-shown.ts";
 import { PairShown } from "./pair-shown.ts";
-import { Surroundings } from "./surroundings.ts";
+import { clockFaults, Surroundings } from "./surroundings.ts";
 import { TokensShown } from "./tokens-shown.ts";
 import { TwinsShown } from "./twins-shown.ts";
 import { judgeAnswer } from "./views-shown.ts";
@@ -175,12 +175,17 @@ export class TroubleSeen implements Judge {
   #judgeAlarms(look: Look): void {
     const { status, around, history, problems } = look;
     const { processes } = this.#scene.world;
-    if (!around.mayHaveTwoHistories() && !around.hasHad("flood")) {
+    for (const { check, bolt } of problems.values()) {
+      if (!check.startsWith("journal of ")) continue;
+      const authors = processes.filter(({ id, name }) => id === bolt || check === `journal of ${name}`);
       const isTampered = history.events.some((event) => "do" in event && event.do === "tamper-journal");
-      for (const check of problems.keys())
-        if (check.startsWith("journal of ") && !isTampered) expectNoCheck(look, check);
-      look.expect(status.alarms.length === 0, () => `has the alarm ${status.alarms[0]?.kind} without a cause`);
+      if (!isTampered && !around.mayHaveTwoHistories(...authors.map(({ id }) => id))) expectNoCheck(look, check);
     }
+    for (const alarm of status.alarms)
+      look.expect(
+        "origin" in alarm ? around.mayHaveTwoHistories(alarm.origin) : around.hasHad("flood"),
+        () => `has the alarm ${alarm.kind} without a cause`,
+      );
     if (status.unconfirmed !== undefined) expectCheck(look, "unconfirmed", "machines wait to be admitted");
     if (status.foreign.length > 0) {
       const founded = history.requests.filter(({ request }) => request.type === "init").length;
@@ -189,7 +194,6 @@ export class TroubleSeen implements Judge {
     }
     const isOff = ({ clock }: SimProcess): boolean =>
       Math.abs(clock.wallMs(around.nowUs) - look.server.clock.wallMs(around.nowUs)) > 30_000;
-    if (problems.has("time") && !around.hasHad("clock-jump", "clock-freeze", "clock-drift") && !processes.some(isOff))
-      expectNoCheck(look, "time");
+    if (problems.has("time") && !around.hasHad(...clockFaults) && !processes.some(isOff)) expectNoCheck(look, "time");
   }
 }

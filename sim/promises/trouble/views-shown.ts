@@ -41,11 +41,10 @@ export function judgeAnswer(look: Look, request: AdminRequest, answer: AdminAnsw
       !isOfKey || evidence.every(({ about }) => about === request.bolt),
       () => "gives evidence of other bolts",
     );
-    if (!look.around.mayHaveTwoHistories() && !look.around.hasHad("flood"))
-      look.expect(
-        !evidence.some(({ text }) => text.startsWith("duplicate")),
-        () => "has evidence of a clone, and none ran",
-      );
+    look.expect(
+      !evidence.some(({ about, text }) => text.startsWith("duplicate") && !look.around.mayHaveTwoHistories(about)),
+      () => "has evidence of a clone, and none ran",
+    );
   }
 }
 

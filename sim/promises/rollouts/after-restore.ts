@@ -1,0 +1,55 @@
+/**
+ * R1: a bolt that was told of its restore has forgotten which machines it gave an unfinished version. So it gives that
+ * version to no further machine, and halts the rollout once it has caught up.
+ */
+import { isRestoreHalt } from "../../../src/core/protocol/restore.ts";
+import type { Rewind } from "../history.ts";
+import type { Scene } from "../judge.ts";
+import type { Surroundings } from "../trouble/surroundings.ts";
+import { listedMax, type Rollout } from "./rollout.ts";
+import type { RolloutJudge, Sight } from "./rollouts.ts";
+
+export function afterRestoreJudge(scene: Scene, around: Surroundings): RolloutJudge {
+  const { history, world } = scene;
+  /** When each server first showed each rollout, by the index of the server. */
+  const firstSeenUs = new Map<Rollout, number[]>();
+
+  function restoreOf({ server, brief }: Sight): Rewind | undefined {
+    const rewind = history.rewinds.findLast((one) => one.server === server);
+    return brief !== undefined && rewind?.isTold === true && !world.hasTwin(server.id) ? rewind : undefined;
+  }
+
+  /** It cannot miss a rollout that is in its backup, or that each of its peers had. */
+  function owesHalt({ server, rollout }: Sight, { toUs, atUs, hasCaughtUp }: Rewind): boolean {
+    const seenUs = firstSeenUs.get(rollout) ?? [];
+    const peers = world.processes.filter((one) => one !== server && one.outline()?.phase !== "unadmitted");
+    const isKnown =
+      (seenUs[server.index] ?? Infinity) < toUs ||
+      (hasCaughtUp === true && peers.every(({ index }) => (seenUs[index] ?? Infinity) < atUs));
+    const orders = rollout.orders("rollout-resume", "remove", "remove-signed");
+    return isKnown && orders.every(({ answeredUs }) => (answeredUs ?? Infinity) < toUs);
+  }
+
+  return {
+    onSight(sight) {
+      const { server, rollout, halts } = sight;
+      const seenUs = firstSeenUs.get(rollout) ?? [];
+      seenUs[server.index] ??= world.loop.nowUs;
+      firstSeenUs.set(rollout, seenUs);
+      const rewind = restoreOf(sight);
+      if (rewind === undefined || rewind.isBehind === true || !owesHalt(sight, rewind)) return;
+      const isServing = /^(?:member|standalone)$/u.test(server.outline()?.phase ?? "");
+      const isDue = isServing && around.calm.holdsSince(around.nowUs, "members") && halts.length < listedMax;
+      if (scene.judges("R1 a restored bolt halts", isDue) && !halts.some(({ report }) => isRestoreHalt(report)))
+        scene.fail("R1", server, `was restored, and does not halt ${rollout.name}`);
+    },
+    onGiven(sight, course) {
+      const { server, rollout } = sight;
+      const rewind = restoreOf(sight);
+      if (rewind === undefined || rollout.changes(course) !== true || course.isConfused || rollout.stintOf(course))
+        return;
+      if (rewind.isBehind === true || owesHalt(sight, rewind))
+        scene.fail("R1", server, `was restored, and gives ${rollout.name} to ${course.hostname} without a resume`);
+    },
+  };
+}

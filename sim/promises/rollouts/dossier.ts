@@ -1,0 +1,179 @@
+/**
+ * What a bolt cannot fail to know of one machine to which it has given a version. Bad news counts from when the bolt has
+ * acknowledged it, and each doubt is settled in favor of the machine. So a dossier is a lower bound of the harm, by which
+ * pauses and halts are demanded. A trial (trials.ts) is the upper bound, by which they are allowed.
+ */
+import type { AgentReply, AgentRequest, CheckIn } from "../../../src/core/fleet-model/agent.ts";
+import type { Run } from "../../../src/core/fleet-model/run.ts";
+import { failedIn } from "../../../src/core/fleet-model/run-series.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Scene } from "../judge.ts";
+import type { Course } from "./courses.ts";
+import { stated } from "./plan-twin.ts";
+import { bakeShare, type Rollout } from "./rollout.ts";
+
+/** An agent whose stream has ended is not offline before this time, and the span over which agents come back. */
+const comeBackUs = 10_000_000;
+/** A bolt looks for silent machines only now and then. */
+const sweepUs = 2_000_000;
+
+export class Dossier {
+  readonly rollout: Rollout;
+  readonly course: Course;
+  readonly server: SimProcess;
+  readonly givenUs: number;
+  /** What the machine has done that counts against the tolerance until an operator acts; null if nothing has. */
+  offense: string | null = null;
+  /** What its last acknowledged run says, and since when its runs have said that. */
+  state: "pending" | "well" | "failing" | "refuses" = "pending";
+  sinceUs: number;
+  /** Since when the present process of its bolt has been running. */
+  listeningUs = 0;
+  isRemoved = false;
+  isLeaving = false;
+  readonly #scene: Scene;
+  readonly #checkinUs: number;
+  readonly #oldFailures: ReadonlySet<string>;
+  #lastRun = 0;
+  #spells = 0;
+  #reverts = 0;
+  #mayHaveRunWell = false;
+  #mayHaveReached = false;
+  /** Its last request of any kind, and its last check-in that was served. */
+  #heardUs: number;
+  #servedUs: number;
+  /** Since when it cannot have counted as offline. */
+  #onlineUs: number;
+
+  constructor(scene: Scene, rollout: Rollout, course: Course, server: SimProcess, oldFailures: ReadonlySet<string>) {
+    this.#scene = scene;
+    this.#checkinUs = scene.scenario.bolts.checkin;
+    this.#oldFailures = oldFailures;
+    this.rollout = rollout;
+    this.course = course;
+    this.server = server;
+    this.givenUs = this.sinceUs = this.#heardUs = this.#servedUs = this.#onlineUs = this.#nowUs;
+  }
+
+  get #nowUs(): number {
+    return this.#scene.world.loop.nowUs;
+  }
+
+  /** Takes an exchange with its bolt. Returns false if the dossier proves nothing from now on. */
+  onReply(request: AgentRequest, reply: AgentReply): boolean {
+    this.#heardUs = this.#nowUs;
+    this.#mayHaveReached ||= bakeShare * (this.#nowUs - this.givenUs) < this.rollout.guardUs;
+    if (request.type === "report" && reply.type === "noted") return this.#onRun(request.run);
+    if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) this.#onCheckIn(request);
+    return true;
+  }
+
+  /** A bolt that starts measures all times anew, and may have stored a run that it could not acknowledge. */
+  onRestart(): void {
+    this.listeningUs = this.#nowUs;
+    this.#servedUs = -Infinity;
+    this.#mayHaveReached = true;
+  }
+
+  /** Whether it counts against the budget for failures. */
+  isSuspect(): boolean {
+    const isRecovering = this.#nowUs - this.sinceUs < bakeShare * stated.recoveryCheckins * this.#checkinUs;
+    return this.#spells > 0 && (this.state !== "well" || isRecovering) && this.isOnline();
+  }
+
+  isOnline(): boolean {
+    const { envoy, service } = this.course;
+    const agoUs = this.#nowUs - this.#servedUs;
+    if (this.isLeaving || this.isRemoved || agoUs > bakeShare * stated.offlineCheckins * this.#checkinUs) return false;
+    if (agoUs < bakeShare * comeBackUs) return true;
+    const hasStream = envoy.isHealthy() && (service?.sinceUs ?? Infinity) <= this.#servedUs && !envoy.isUnanswered;
+    const isSameAgent = service?.lives.startsWith(`${envoy.life()} `) === true;
+    return hasStream && isSameAgent && this.#scene.world.calm.clearForUs("links") > agoUs;
+  }
+
+  /** For how long it has counted as silent; not above zero if it need not yet. */
+  silentForUs(): number {
+    const { interval, spreadMs } = this.course.envoy;
+    const spreadUs = 1_000 * (spreadMs ?? 0);
+    const missedUs = stated.offlineCheckins * Math.max(this.#checkinUs, interval ?? 0);
+    const dueUs = this.listeningUs > this.#servedUs ? missedUs + spreadUs : Math.max(missedUs, spreadUs + comeBackUs);
+    const silentUs = this.#nowUs - Math.max(this.#heardUs, this.listeningUs) - dueUs / bakeShare - sweepUs;
+    return silentUs > 0 && this.#mayHaveRetired() ? 0 : silentUs;
+  }
+
+  /** Whether its silence counts against the tolerance at once. */
+  lacksSilenceBudget(): boolean {
+    return !this.rollout.hasBudgets || (this.#isEarly() && !this.#mayHaveBaked());
+  }
+
+  #mayHaveRetired(): boolean {
+    if (this.isRemoved) return this.#mayHaveBaked() || !this.rollout.hasBudgets;
+    return this.isLeaving && this.state === "well" && (this.#mayHaveBaked() || this.#wave() !== 1);
+  }
+
+  #mayHaveBaked(): boolean {
+    return this.#mayHaveRunWell && this.rollout.mayHaveBaked(this.course, this.#heardUs);
+  }
+
+  /** Null if it may go with the last wave instead of its own. */
+  #wave(): number | null {
+    const { rollout, course } = this;
+    const wave = rollout.waveOf(course);
+    return rollout.mayBeNewcomer(course) && wave !== rollout.lastWave ? null : wave;
+  }
+
+  #isEarly(): boolean {
+    const wave = this.#wave();
+    return wave === 1 || (this.rollout.preview?.waves[(wave ?? 0) - 1]?.machines ?? Infinity) < stated.smallWave;
+  }
+
+  #onCheckIn({ fingerprint, isTakenBack }: CheckIn): void {
+    if (!this.isOnline()) this.#onlineUs = this.#nowUs;
+    this.#servedUs = this.#nowUs;
+    this.#mayHaveReached ||= isTakenBack === undefined && fingerprint === this.rollout.fingerprintFor(this.course);
+    const lastedUs = bakeShare * (this.#nowUs - Math.max(this.sinceUs, this.#onlineUs));
+    if (this.state === "failing" && isTakenBack === undefined && lastedUs > stated.lastingCheckins * this.#checkinUs)
+      this.offense ??= "keeps failing";
+  }
+
+  #onRun(run: Run): boolean {
+    if (run.number <= this.#lastRun) return true;
+    this.#lastRun = run.number;
+    const hasFailed = [...failedIn(run).keys()].some((id) => !this.#oldFailures.has(id));
+    if (run.refusedPolicy === this.rollout.served.version) this.#onRefusal();
+    else if (run.refusedPolicy !== undefined) return false;
+    else if (run.fingerprint !== this.rollout.fingerprintFor(this.course))
+      return this.state === "pending" && !hasFailed;
+    else if (hasFailed) this.#onFailure();
+    // The bolt may take a failure for new that was only rare on the base, so this run need not end a spell.
+    else if (run.counts.failed > 0 && this.state === "failing") return false;
+    else this.#enter("well");
+    return true;
+  }
+
+  #onFailure(): void {
+    if (this.state === "failing") return;
+    this.#enter("failing");
+    if (!this.rollout.hasBudgets) this.offense ??= "has failed";
+    if (!this.#mayHaveRunWell && this.#isEarly()) this.offense ??= "is early and has failed its first run";
+    if (++this.#spells >= stated.spells) this.offense ??= "has failed for the third time";
+  }
+
+  #onRefusal(): void {
+    const { rollout, course, state } = this;
+    if (state === "refuses") return;
+    this.#enter("refuses");
+    if (state !== "failing") this.#spells++;
+    if (!rollout.hasBudgets) this.offense ??= "refuses it";
+    if (++this.#reverts > 1) this.offense ??= "has reverted it again";
+    if (!this.#mayHaveReached) this.offense ??= "has reverted it without having reached its bolt";
+    if (rollout.canaries.includes(course.hostname) && !this.#mayHaveBaked())
+      this.offense ??= "has reverted it as a baking canary";
+  }
+
+  #enter(state: Dossier["state"]): void {
+    if (state !== this.state) this.sinceUs = this.#nowUs;
+    this.state = state;
+    this.#mayHaveRunWell ||= state === "well";
+  }
+}

@@ -1,0 +1,32 @@
+/** R1: a machine that enrolls during a rollout goes with the last wave, whichever wave its name belongs to. */
+import type { SimProcess } from "../../world/process.ts";
+import { isBefore030 } from "../../world/release-names.ts";
+import type { Scene } from "../judge.ts";
+import type { Rollout } from "./rollout.ts";
+import type { RolloutJudge } from "./rollouts.ts";
+
+/** A bolt has read the base and sorted its machines into waves within this time. */
+const sortedUs = 1_000_000;
+
+export function newcomersJudge(scene: Scene): RolloutJudge {
+  /** Since when the present process of each server has shown its rollout. */
+  const shown = new Map<SimProcess, { readonly rollout: Rollout; readonly epoch: number; readonly sinceUs: number }>();
+  return {
+    onSight({ server, rollout }) {
+      const last = shown.get(server);
+      if (last?.rollout !== rollout || last.epoch !== server.epoch())
+        shown.set(server, { rollout, epoch: server.epoch(), sinceUs: scene.world.loop.nowUs });
+    },
+    onGiven({ server, rollout, brief }, course) {
+      const { bornUs, firstPlacement, hostname, envoy } = course;
+      if (brief === undefined || bornUs < rollout.startedUs) return;
+      if (rollout.changes(course) !== true || course.isConfused || rollout.canaries.includes(hostname)) return;
+      const hasStayed =
+        firstPlacement?.owner === server.id && firstPlacement.generation === envoy.placement()?.generation;
+      const isSeen = bornUs > (shown.get(server)?.sinceUs ?? Infinity) + sortedUs;
+      const isDue = hasStayed && isSeen && !isBefore030(server.build.release);
+      if (scene.judges("R1 a newcomer goes with the last wave", isDue) && brief.wave < rollout.lastWave)
+        scene.fail("R1", server, `gives ${rollout.name} to the newcomer ${hostname} in wave ${brief.wave}`);
+    },
+  };
+}
