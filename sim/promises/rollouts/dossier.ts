@@ -101,6 +101,21 @@ export class Dossier {
     return silentUs > 0 && this.#mayHaveRetired() ? 0 : silentUs;
   }
 
+  /** Whether it went away in the middle of a good bake, so that its wave can only pass once it counts as silent. */
+  hasGoneUnbaked(): boolean {
+    const { rollout, course, server } = this;
+    const stint = rollout.stintOf(course);
+    if ((course.envoy.isUp() && !course.envoy.isCutOff()) || stint?.giving?.isLate !== false || stint.wasHarmed)
+      return false;
+    const isAwaited =
+      !rollout.mayBeNewcomer(course) &&
+      !rollout.mayBeExcused(course) &&
+      !rollout.mayBeLeftOut(server) &&
+      server.config.policyAccept === null &&
+      rollout.orders("takeover", "promote", "remove", "join").length === 0;
+    return isAwaited && this.#spells === 0 && !this.#mayHaveBaked() && !this.#mayHaveRetired();
+  }
+
   /** Whether its silence counts against the tolerance at once. */
   lacksSilenceBudget(): boolean {
     return !this.rollout.hasBudgets || (this.#isEarly() && !this.#mayHaveBaked());

@@ -73,7 +73,8 @@ export class LeftOut implements RolloutJudge {
 
 function verdictOn(dossier: Dossier): MissingReason | "well" | null {
   const { state, course } = dossier;
-  if (dossier.silentForUs() > 0) return course.envoy.machine.hasUndone || course.hasRefused ? null : "silent";
+  if (dossier.silentForUs() > 0 || dossier.hasGoneUnbaked())
+    return course.envoy.machine.hasUndone || course.hasRefused ? null : "silent";
   if (!dossier.isOnline() || state === "pending" || (course.refusingSinceUs !== null) !== (state === "refuses"))
     return null;
   const stint = course.stints.at(-1);
