@@ -10,6 +10,7 @@ import type { PlanInput, Publish } from "./themes/rollout-versions.ts";
 import type { Period } from "./theme.ts";
 import { churnOf } from "./themes/ephemeral.ts";
 import { arrivals, noise, rolloutMs } from "./themes/noise.ts";
+import { flapping, sharedFailure, sharedOutage } from "./themes/rollout-noise.ts";
 
 const checkinMs = 10_000;
 
@@ -50,7 +51,7 @@ export function ordinaryDay(seed: number, beginMs: number) {
     },
     settings: [churn.bolts, ...(random.percent(20) ? [{ multicast: false }] : [])],
     runSettings: random.percent(10) ? [{ bytes: true }] : [],
-    eventGroups: [...events.map((event): EventGroup => [event]), ...churn.groups],
+    eventGroups: [...events.map((event): EventGroup => [event]), ...churn.groups, ...bursts(day)],
     faultsMs: [beginMs, endMs],
     activates: true,
   } as const;
@@ -96,7 +97,7 @@ function publishes(day: Day): TimedEvent[] {
 
 function plan(day: Day): PlanInput {
   const { random, roles } = day;
-  const first = random.percent(85) ? { canaries: 1 } : { match: [someMachine(day)] };
+  const first = random.percent(70) ? { canaries: 1 } : { match: [someMachine(day), "web-new*"] };
   const middle = roles.length > 1 ? [random.percent(70) ? { match: ["db*"] } : { share: "50%" }] : [];
   return {
     waves: [first, ...middle, "rest"],
@@ -118,6 +119,17 @@ function harm({ random }: Day, number: number): NonNullable<Publish["harm"]> {
     ...(does === "fails" && random.percent(40) && { runs: "50%" }),
     ...(does === "fails" && random.percent(40) && { shows_in: "health site" }),
   };
+}
+
+/** Noise that strikes several machines at once, or one several times. */
+function bursts(day: Day): EventGroup[] {
+  const underway = { ...day, checkinMs, machines: Array.from({ length: 8 }, () => someMachine(day)) };
+  const kinds = [
+    [20, sharedFailure],
+    [10, sharedOutage],
+    [10, flapping],
+  ] as const;
+  return kinds.flatMap(([percent, burst]) => (day.random.percent(percent) ? [burst(underway)] : []));
 }
 
 /** A server is stopped for a while, or something that all health checks need. */

@@ -22,6 +22,15 @@ const doubts = {
   clock: /^clock-/u,
   disk: /^(?:disk|copy)-/u,
   copy: /^copy-/u,
+  "set clock": /^clock-(?:jump|freeze)$/u,
+  slowness: /^(?:disk-)?slow$/u,
+  /** These leave traces that last until an operator deals with them. */
+  damage: /^(?:disk|copy)-(?:rot|lose-tail)$/u,
+  rot: /^disk-rot$/u,
+  "lost writes": /^disk-lose-tail$/u,
+  "old copy": /^copy-old-image$/u,
+  flood: /^flood$/u,
+  "agent damage": /^agent-damage$/u,
   /** A second server has the key. */
   twin: /^(?:clone|thief)$/u,
   /** The agent may use a number or a placement again. */

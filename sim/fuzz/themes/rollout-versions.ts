@@ -51,7 +51,9 @@ export class Versions {
     // A scenario file with a pattern that matches no machine could not be read again.
     const envoys = this.machines.some((hostname) => matchesText(drawn, hostname)) ? drawn : "*";
     const port = { resource: "file /etc/site.conf", contains: `listen ${this.#port};` };
-    return { does: random.pick(survivedHarms), ...port, after, envoys, ...given };
+    const does = given.does ?? random.pick(survivedHarms);
+    const isFitful = given.does === undefined && does === "fails" && random.percent(30);
+    return { does, ...port, after, envoys, ...(isFitful && { runs: "40%" }), ...given };
   }
 
   plan(context: GeneratorContext): PlanInput {
@@ -66,6 +68,7 @@ export class Versions {
     });
     const canaries = random.percent(70) ? [{ canaries: random.pick([1, 1, 2]), ...bake() }] : [];
     const tolerate = random.percent(35) ? { tolerate: random.pick([0, 0, 1, 2, "50%"]) } : {};
-    return { waves: [...canaries, ...middle, "rest"], ...bake(), ...tolerate };
+    const budgets = "tolerate" in tolerate && random.percent(35) && { budgets: true };
+    return { waves: [...canaries, ...middle, "rest"], ...bake(), ...tolerate, ...budgets };
   }
 }

@@ -15,6 +15,7 @@ import type { Theme } from "../theme.ts";
 import type { BoltSettings } from "../world-plan.ts";
 import { rolloutStory } from "./rollout-stories.ts";
 import { Versions, type Publish } from "./rollout-versions.ts";
+import { flapping, sharedFailure, sharedOutage } from "./rollout-noise.ts";
 
 function staged(context: GeneratorContext, versions: Versions, harmPercent: number): Publish {
   const { random } = context;
@@ -60,6 +61,20 @@ function unwell(versions: Versions): EventGenerator {
   };
 }
 
+/** Noise for the rollout that begins now. The name of a new machine fits a pattern that plans give to an early wave. */
+function noiseDuring(context: GeneratorContext, { checkinMs, machines }: Versions): EventGroup {
+  const { random, actors, nowMs, faultsEndMs } = context;
+  const underway = { random, checkinMs, machines, beginMs: nowMs, endMs: faultsEndMs };
+  const on = actors.anchor.name;
+  const arrival = (): EventGroup => [
+    {
+      atMs: momentAfter(context, 0, 4 * checkinMs),
+      event: { do: "enrol", on, envoys: 2, hostname: `web{n}.at${nowMs}.${on}.example.com` },
+    },
+  ];
+  return random.percent(50) ? random.pick([sharedFailure, sharedOutage, flapping, arrival])(underway) : [];
+}
+
 /** When the faults are over, an operator comes back to the status for as long as some waves take. */
 function tended({ actors, random, faultsEndMs }: GeneratorContext, checkinMs: number): EventGroup {
   const event = {
@@ -85,7 +100,10 @@ export const rolloutsTheme: Theme = (context) => {
   const at = (atMs: number, event: EventInput): EventGroup => [{ atMs, event }];
   const story = rolloutStory(versions);
   const early = { ...context, nowMs: nowMs - 24_000 };
-  const published: EventGenerator = (now) => at(now.nowMs, staged(now, versions, harmPercent));
+  const published: EventGenerator = (now) => [
+    ...at(now.nowMs, staged(now, versions, harmPercent)),
+    ...noiseDuring(now, versions),
+  ];
   const immediate: EventGenerator = (now) =>
     at(now.nowMs, random.percent(50) ? versions.next(now) : { ...staged(now, versions, 0), now: true });
   const groups = [

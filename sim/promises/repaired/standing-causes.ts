@@ -47,10 +47,7 @@ const hearsNoMulticast: Cause = ({ spanner, server }) => {
 /** Only a new key ends the warnings of such a key. The judge of restores sees that no bolt forks while it has to wait. */
 function hasTwoHistories({ scene }: Spanner, bolt: string | undefined): boolean {
   const servers = scene.world.processes.filter(({ id }) => id === bolt);
-  const hasFlooded = scene.history.events.some(
-    (one) => "fault" in one && one.fault === "flood" && servers.some(({ name }) => name === one.bolt),
-  );
-  return servers.length > 1 || hasFlooded || scene.history.hasRewoundSince(0, servers);
+  return servers.length > 1 || scene.struck.excuses("flood", servers) || scene.history.hasRewoundSince(0, servers);
 }
 
 /** That explains neither a bolt that is still declared dead, nor an orphaned one. */

@@ -11,7 +11,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { Suffered } from "../../world/harms.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { fingerprintFor, isMatch } from "../policy/catalog-twin.ts";
+import { fingerprintFor } from "../policy/catalog-twin.ts";
 import { isOwnTakeBack, runUs, signedPauseUs } from "../policy/timeouts.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Surroundings } from "../trouble/surroundings.ts";
@@ -317,10 +317,7 @@ export class Guards implements Judge {
   }
 
   /** Whether the agent's disk has all that it wrote there. */
-  #isPlain({ isConfused, hostname }: Course): boolean {
-    const isDamaged = this.#scene.history.events.some(
-      (one) => "fault" in one && one.fault === "agent-damage" && isMatch(one.envoys, hostname),
-    );
-    return !isConfused && !isDamaged;
+  #isPlain({ isConfused, envoy }: Course): boolean {
+    return !isConfused && !this.#scene.struck.excuses("agent damage", [envoy]);
   }
 }

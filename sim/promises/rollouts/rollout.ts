@@ -241,11 +241,11 @@ export class Rollout {
     return [...this.halts.values()].some((halt) => mayName(halt) && this.mayBeResumed(halt));
   }
 
-  /** Whether a hold may have kept the machine from being judged. */
+  /** Whether a hold may have kept the machine from being judged. One that the machine has long seen end does not. */
   mayBeHeld({ envoy, hostname }: Course): boolean {
     return (
       envoy.heldUntilUs >= Math.max(0, this.startedUs - heardUs) ||
-      ordersFor(this.#scene.history, hostname, "hold").length > 0
+      ordersFor(this.#scene.history, hostname, "hold").some(({ sentUs }) => sentUs > envoy.heldUntilUs)
     );
   }
 

@@ -133,7 +133,7 @@ function judgeDrain(look: Look, id: BoltId, name: string): void {
   const { server, around, history, problems } = look;
   if (
     !problems.has(`drain of ${name}`) ||
-    around.hasStruck(server.id, ["clock-jump", "clock-freeze"]) ||
+    around.struck.excuses("set clock", [server]) ||
     around.mayHaveTwoHistories(server.id, id)
   )
     return;

@@ -90,8 +90,8 @@ export class DamageShown {
     const tail = this.#tails.get(server.name);
     if (tail?.isShort === true && tail.restores === disk.restores)
       expectCheck(look, "acknowledged writes", "its disk has lost acknowledged writes", "failed");
-    else if (!around.hasStruck(server.id, ["disk-lose-tail"])) expectNoCheck(look, "acknowledged writes");
-    if (!around.hasStruck(server.id, ["disk-rot"])) expectNoCheck(look, "run history");
+    else if (!around.struck.excuses("lost writes", [server])) expectNoCheck(look, "acknowledged writes");
+    if (!around.struck.excuses("rot", [server])) expectNoCheck(look, "run history");
     const isRead = this.#hasRead(server, look);
     if (disk.isDamaged && isRead) expectCheck(look, "database", "its database has rotted", "failed");
     else if (!disk.isDamaged && !disk.hasRottenRecords && status.lostDatabase === undefined)
@@ -108,7 +108,7 @@ export class DamageShown {
     const check = ending.of === "ca" ? "CA certificate" : "certificate";
     if (ending.renews || (ending.until ?? Infinity) < around.nowUs) {
       const isLooked = Math.min(around.clocksSteadyUs(), around.unchangedUs(server)) > lookUs;
-      if (isLooked && !around.hasStruck(server.id, ["clock-jump"])) expectNoCheck(look, check);
+      if (isLooked && !around.struck.excuses("set clock", [server])) expectNoCheck(look, check);
       return;
     }
     const leftMs = epochMs + (ending.at + ending.after) / 1_000 - server.wallMs();

@@ -75,7 +75,7 @@ export class DisksShown {
   #judgePeer(look: Look, world: SimWorld, { id, name, linkUp }: BoltReport): void {
     const { server, around } = look;
     const check = `disk of ${name}`;
-    const isDamaged = around.hasStruck(id, ["disk-rot", "copy-rot", "disk-lose-tail", "copy-lose-tail"]);
+    const isDamaged = around.struck.excuses("damage", [{ id }]);
     const hasCause = isDamaged || around.wasHeldUp(id);
     if (linkUp !== true || !hasCause) return expectNoCheck(look, check);
     const peer = around.withKey(id).length > 1 ? undefined : world.byId(id);

@@ -6,7 +6,6 @@ import type { SimProcess } from "../../world/process.ts";
 import type { SimWorld } from "../../world/world.ts";
 import { outcomeOf } from "../history.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
-import { clockFaults } from "./surroundings.ts";
 
 /** The times of the manual, with some slack for clocks that drift. */
 const lagUs = 70_000_000;
@@ -71,9 +70,7 @@ function judgePair(look: Look, world: SimWorld): void {
         : around.fellowOf(server, bolt);
     if (fellow === null || state !== "paired") continue;
     expectNoCheck(look, check);
-    // After a restore the copy may have diverged, which lasts until an operator reseeds it.
-    if (around.mayHaveTwoHistories(server.id, fellow.peer.id) || (role === "standby" && mayHaveOverrunLog(server)))
-      continue;
+    if (mayHaveDiverged(look, fellow.peer) || (role === "standby" && mayHaveOverrunLog(server))) continue;
     expectNoCheck(look, role === "standby" ? "copy" : `copy of ${name}`);
     if (role === "standby") judgeSending(look);
   }
@@ -95,6 +92,10 @@ function mayHaveOverrunLog(primary: SimProcess): boolean {
 /** A write that the standby has not got for a minute is a warning. */
 function judgeLag(look: Look, standby: SimProcess): void {
   const { server, around, history } = look;
+  const sinceOff = {
+    fromUs: around.nowUs - around.unchangedUs(primary) - around.calm.settlingUs("links"),
+    toUs: around.nowUs,
+  };
   const offUs = standby.isUp() && !standby.isPaused() ? 0 : around.unchangedUs(standby);
   // The earlier release takes the lag from its wall clock.
   const steadyUs = server.build.isOldest ? around.clocksSteadyUs() - 31_000_000 : Infinity;
@@ -124,6 +125,11 @@ function judgeConflicts({ status, around, history, expect }: Look, world: SimWor
     );
 }
 
+/** After a restore of either server the copy may have diverged, which lasts until an operator reseeds it. */
+function mayHaveDiverged({ server, around }: Look, partner: SimProcess): boolean {
+  return around.mayHaveTwoHistories(server.id, partner.id) || around.struck.excuses("old copy", [server, partner]);
+}
+
 /** What a primary says of a copy to which nothing has happened for long. */
 function judgeSending(look: Look): void {
   const { sending = null, sync } = look.status.pair ?? {};
@@ -137,7 +143,7 @@ function judgeSending(look: Look): void {
 function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void {
   const { server, around } = look;
   const ageMs = copy?.ageMs ?? null;
-  const hasOddClock = [server.id, bolt].some((id) => id !== null && around.hasStruck(id, clockFaults));
+  const hasOddClock = around.struck.excuses("clock", [server, { id: bolt ?? server.id }]);
   if (bolt === null || ageMs === null || (hasOddClock && server.build.isOldest)) return;
   const [primary, ...twins] = around.withKey(bolt);
   if (primary === undefined || twins.length > 0) return;
@@ -145,11 +151,12 @@ function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void 
   const lateUs = 4 * around.delayUs + confirmedUs;
   const slackUs = 1_000 * skewMs + lateUs;
   // The last word of the primary may have been held up by a cut, a pause or a slow disk.
-  const offUs = primary.isUp() || around.hasStruck(server.id, ["disk-slow", "slow"]) ? 0 : around.calm.steadyForUs();
+  const offUs =
+    primary.isUp() || around.struck.excuses("slowness", [server, primary], sinceOff) ? 0 : around.calm.steadyForUs();
   const isHealthy =
     state === "paired" &&
     around.judgesAtRest("P10 a copy is shown as it is") &&
-    !around.mayHaveTwoHistories(server.id, bolt) &&
+    !mayHaveDiverged(look, primary) &&
     around.fellowOf(server, bolt) !== null &&
     !mayHaveOverrunLog(primary);
   // A stamp of the primary makes the copy look older if the clocks differed. No clock makes it look younger.

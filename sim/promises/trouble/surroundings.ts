@@ -11,12 +11,12 @@ import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Assertion, Scene } from "../judge.ts";
 import type { Calm } from "../../world/calm.ts";
+import type { Struck } from "../struck.ts";
 
 /** The manual gives a peer this long to connect after a start or an admission. */
 const connectingUs = 10_000_000;
 
 const holdUps = /^(?:disk-slow|pause|slow|overload)$/u;
-export const clockFaults = ["clock-jump", "clock-freeze", "clock-drift"] as const;
 
 /** Since when one process has known each of its peers. */
 interface Acquaintances {
@@ -40,8 +40,7 @@ export class Surroundings {
   readonly #reloads: { readonly sent: SentRequest; readonly intervalUs: number }[][] = [];
   readonly #acquaintances: Acquaintances[] = [];
   readonly #faults = new Set<Fault["fault"]>();
-  /** Each fault of a single server, with the name of that server. */
-  readonly #struck = new Set<string>();
+
   #clocksChangedUs = 0;
   #delayUs: number;
   #heartbeatUs: number | null = null;
@@ -54,6 +53,10 @@ export class Surroundings {
 
   get calm(): Calm {
     return this.#scene.world.calm;
+  }
+
+  get struck(): Struck {
+    return this.#scene.struck;
   }
 
   get nowUs(): number {
@@ -69,7 +72,7 @@ export class Surroundings {
     if (!("fault" in event)) return;
     const endUs = ("until" in event ? event.until : undefined) ?? event.at;
     this.#faults.add(event.fault);
-    if ("bolt" in event) this.#struck.add(`${event.fault} ${event.bolt}`);
+
     if (event.fault.startsWith("clock")) this.#clocksChangedUs = Math.max(this.#clocksChangedUs, endUs);
     if (event.fault === "delay") this.#delayUs += event.by.max;
     if (event.fault === "reorder") this.#delayUs += event.by;
@@ -126,11 +129,6 @@ export class Surroundings {
     return faults.some((fault) => this.#faults.has(fault));
   }
 
-  /** Whether one of these faults has struck a server with this key. It is for faults whose traces stay. */
-  hasStruck(bolt: BoltId, faults: readonly Fault["fault"][]): boolean {
-    return this.withKey(bolt).some(({ name }) => faults.some((fault) => this.#struck.has(`${fault} ${name}`)));
-  }
-
   /** Whether a server with this key was paused, or short of processor or disk, too lately to have got over it. */
   wasHeldUp(bolt: BoltId): boolean {
     const names = this.withKey(bolt).map(({ name }) => name);
@@ -140,7 +138,7 @@ export class Surroundings {
       "links",
       ({ cause, server = "" }) => holdUps.test(cause) && names.includes(server),
     );
-    return !this.judges("P10 a server keeps to its times", isClear);
+    return !this.#scene.judges("P10 a server keeps to its times", isClear);
   }
 
   /** Whether one of these keys may have two histories, because its disk went back or was copied. Only a new key ends that. */
@@ -149,12 +147,8 @@ export class Surroundings {
     const isSplit = (bolt: BoltId): boolean =>
       world.hasTwin(bolt) ||
       history.hasRewoundSince(0, this.withKey(bolt)) ||
-      this.hasStruck(bolt, ["copy-old-image", "flood"]);
-    return !this.judges("P10 a key has one history", !bolts.some(isSplit));
-  }
-
-  judges(assertion: Assertion, isDue: boolean): boolean {
-    return this.#scene.judges(assertion, isDue);
+      this.struck.excuses("flood", [{ id: bolt }]);
+    return !this.#scene.judges("P10 a key has one history", !bolts.some(isSplit));
   }
 
   /** How long the server has been running, paused or off. */

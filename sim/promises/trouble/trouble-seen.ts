@@ -19,7 +19,7 @@ import { DisksShown } from "./disks-shown.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 import { MachinesShown } from "./machines-shown.ts";
 import { PairShown } from "./pair-shown.ts";
-import { clockFaults, Surroundings } from "./surroundings.ts";
+import { Surroundings } from "./surroundings.ts";
 import { TokensShown } from "./tokens-shown.ts";
 import { TwinsShown } from "./twins-shown.ts";
 import { judgeAnswer } from "./views-shown.ts";
@@ -153,7 +153,7 @@ export class TroubleSeen implements Judge {
     if (isClockRead && leftMs(server) < -1_000) expectCheck(look, "licence", "the license has ended", "failed");
     else if (isClockRead && leftMs(server) < 29.9 * dayMs) expectCheck(look, "licence", "the license ends soon");
     else if (counted >= 0.9 * nodes) expectCheck(look, "licence", `${counted} of ${nodes} seats are taken`);
-    else if (!around.hasHad("clock-jump") && processes.every((one) => leftMs(one) > 30.1 * dayMs))
+    else if (!around.struck.excuses("set clock", processes) && processes.every((one) => leftMs(one) > 30.1 * dayMs))
       if (envoys.length * processes.length < 0.9 * nodes) expectNoCheck(look, "licence");
   }
 
@@ -183,7 +183,7 @@ export class TroubleSeen implements Judge {
     }
     for (const alarm of status.alarms)
       look.expect(
-        "origin" in alarm ? around.mayHaveTwoHistories(alarm.origin) : around.hasHad("flood"),
+        "origin" in alarm ? around.mayHaveTwoHistories(alarm.origin) : around.struck.excuses("flood", processes),
         () => `has the alarm ${alarm.kind} without a cause`,
       );
     if (status.unconfirmed !== undefined) expectCheck(look, "unconfirmed", "machines wait to be admitted");
@@ -194,6 +194,8 @@ export class TroubleSeen implements Judge {
     }
     const isOff = ({ clock }: SimProcess): boolean =>
       Math.abs(clock.wallMs(around.nowUs) - look.server.clock.wallMs(around.nowUs)) > 30_000;
-    if (problems.has("time") && !around.hasHad(...clockFaults) && !processes.some(isOff)) expectNoCheck(look, "time");
+    // A server also sees the times in the rows of others.
+    if (problems.has("time") && !around.struck.excuses("clock", processes) && !processes.some(isOff))
+      expectNoCheck(look, "time");
   }
 }

@@ -15,7 +15,10 @@ import { longTest } from "../../support/timeouts.ts";
 
 const root = topFolder();
 const { files } = openScenarios([join(shippedFolder(), "found")]);
-const { mutants, problems } = readCatalog(join(root, "test/support/mended-bugs.yaml"), root);
+const named = new Set(files.flatMap(({ scenario }) => scenario.catches ?? []));
+const { mutants: mended, problems } = readCatalog(join(root, "test/support/mended-bugs.yaml"), root);
+const planted = readCatalog(join(root, "sim/mutants/budgets.yaml"), root).mutants;
+const mutants = [...mended, ...planted.filter(({ name }) => named.has(name))];
 const otherSeeds = 20;
 
 test("a regression that is newer than 0.2.0 has an expect or catches a planted bug", () => {
@@ -26,7 +29,6 @@ test("a regression that is newer than 0.2.0 has an expect or catches a planted b
 
 test("each regression fails with the bug that it names", longTest, async ({ onTestFinished }) => {
   expect(problems.map((problem) => problemText(problem))).toEqual([]);
-  const named = new Set(files.flatMap(({ scenario }) => scenario.catches ?? []));
   expect([...named].sort()).toEqual(mutants.map(({ name }) => name).sort());
   const switched = withSwitches(root, mutants);
   const outside = mutants.filter((mutant) => !switched.functions.has(mutant)).map(({ name }) => name);
