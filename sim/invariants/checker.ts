@@ -112,7 +112,7 @@ export class Checker {
     const world = required(this.#world, "the checker is not attached to a world");
     this.#report(process, this.#logs.watch(process, input));
     if (input.type === "start") {
-      this.#report(process, this.#restarts.onStart(process));
+      this.#report(process, this.#restarts.onStart(process, world));
       this.#recoveries.onStart(process, world);
     }
     this.#ages.watch(process, world.loop.nowUs, input, effects);
