@@ -51,7 +51,7 @@ export function ordinaryDay(seed: number, beginMs: number) {
     },
     settings: [churn.bolts, ...(random.percent(20) ? [{ multicast: false }] : [])],
     runSettings: random.percent(10) ? [{ bytes: true }] : [],
-    eventGroups: [...events.map((event): EventGroup => [event]), ...churn.groups, ...bursts(day)],
+    eventGroups: [...events.map((event): EventGroup => [event]), ...churn.groups, ...bursts(day), reads(day)],
     faultsMs: [beginMs, endMs],
     activates: true,
   } as const;
@@ -121,12 +121,20 @@ function harm({ random }: Day, number: number): NonNullable<Publish["harm"]> {
   };
 }
 
+/** An operator follows the day, and so reads the result of a rollout before the next one replaces it. */
+function reads({ random, bolts, beginMs, endMs }: Day): EventGroup {
+  const gapMs = 3 * checkinMs;
+  return Array.from({ length: (endMs - beginMs) / gapMs }, (_, turn) =>
+    at(beginMs + (turn + 1) * gapMs, { do: "rollout-status", on: random.pick(bolts) }),
+  );
+}
+
 /** Noise that strikes several machines at once, or one several times. */
 function bursts(day: Day): EventGroup[] {
   const underway = { ...day, checkinMs, machines: Array.from({ length: 8 }, () => someMachine(day)) };
   const kinds = [
     [20, sharedFailure],
-    [10, sharedOutage],
+    [20, sharedOutage],
     [10, flapping],
   ] as const;
   return kinds.flatMap(([percent, burst]) => (day.random.percent(percent) ? [burst(underway)] : []));

@@ -26,14 +26,19 @@ function spell({ checkinMs, beginMs, endMs }: Underway, trouble: Trouble, from: 
   return untilMs > atMs ? [at(atMs, { ...trouble, until: momentText(untilMs) })] : [];
 }
 
+/** Most noise begins in the second wave, which is the first that may have budgets. */
+function someStart({ random }: Underway): number {
+  return random.percent(60) ? random.between(5, 8) : random.between(1, 12);
+}
+
 function someMachines({ random, machines }: Underway): string[] {
-  return [...new Set(Array.from({ length: random.between(2, 4) }, () => random.pick(machines)))];
+  return [...new Set(Array.from({ length: random.between(1, 4) }, () => random.pick(machines)))];
 }
 
 /** A few machines fail together, as when something that they share is down. */
 export function sharedFailure(underway: Underway): EventGroup {
   const { random } = underway;
-  const from = random.between(2, 9);
+  const from = someStart(underway);
   const lasts = random.pick([1.1, 1.1, 1.1, 4]);
   return someMachines(underway).flatMap((envoys) => spell(underway, { ...failing, envoys }, from, lasts));
 }
@@ -41,8 +46,8 @@ export function sharedFailure(underway: Underway): EventGroup {
 /** A few machines are off together, as when their rack is. */
 export function sharedOutage(underway: Underway): EventGroup {
   const { random } = underway;
-  const from = random.between(2, 9);
-  const lasts = random.pick([5, 10]);
+  const from = someStart(underway);
+  const lasts = random.pick([5, 10, 15]);
   return someMachines(underway).flatMap((envoys) => spell(underway, { fault: "agent-crash", envoys }, from, lasts));
 }
 
@@ -50,7 +55,7 @@ export function sharedOutage(underway: Underway): EventGroup {
 export function flapping(underway: Underway): EventGroup {
   const { random, machines } = underway;
   const trouble = { ...failing, envoys: random.pick(["*", random.pick(machines)]) };
-  const from = random.between(1, 6);
-  const turns = Array.from({ length: random.between(2, 5) }, (_, turn) => from + 2.5 * turn);
+  const from = random.pick([1, someStart(underway)]);
+  const turns = Array.from({ length: random.between(2, 6) }, (_, turn) => from + 2.5 * turn);
   return turns.flatMap((turn) => spell(underway, trouble, turn, 1.1));
 }

@@ -28,7 +28,7 @@ export class Dossier {
   state: "pending" | "well" | "failing" | "refuses" = "pending";
   sinceUs: number;
   /** Since when the present process of its bolt has been running. */
-  listeningUs = 0;
+  #listeningUs = 0;
   isRemoved = false;
   isLeaving = false;
   readonly #scene: Scene;
@@ -70,7 +70,7 @@ export class Dossier {
 
   /** A bolt that starts measures all times anew, and may have stored a run that it could not acknowledge. */
   onRestart(): void {
-    this.listeningUs = this.#nowUs;
+    this.#listeningUs = this.#nowUs;
     this.#servedUs = -Infinity;
     this.#mayHaveReached = true;
   }
@@ -96,8 +96,8 @@ export class Dossier {
     const { interval, spreadMs } = this.course.envoy;
     const spreadUs = 1_000 * (spreadMs ?? 0);
     const missedUs = stated.offlineCheckins * Math.max(this.#checkinUs, interval ?? 0);
-    const dueUs = this.listeningUs > this.#servedUs ? missedUs + spreadUs : Math.max(missedUs, spreadUs + comeBackUs);
-    const silentUs = this.#nowUs - Math.max(this.#heardUs, this.listeningUs) - dueUs / bakeShare - sweepUs;
+    const dueUs = this.#listeningUs > this.#servedUs ? missedUs + spreadUs : Math.max(missedUs, spreadUs + comeBackUs);
+    const silentUs = this.#nowUs - Math.max(this.#heardUs, this.#listeningUs) - dueUs / bakeShare - sweepUs;
     return silentUs > 0 && this.#mayHaveRetired() ? 0 : silentUs;
   }
 
@@ -127,7 +127,8 @@ export class Dossier {
   }
 
   #mayHaveBaked(): boolean {
-    return this.#mayHaveRunWell && this.rollout.mayHaveBaked(this.course, this.#heardUs);
+    const proofUs = bakeShare * stated.proofCheckins * this.#checkinUs;
+    return this.#mayHaveRunWell && this.rollout.mayHaveBaked(this.course, this.#heardUs - proofUs);
   }
 
   /** Null if it may go with the last wave instead of its own. */

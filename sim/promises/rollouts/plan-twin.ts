@@ -12,6 +12,8 @@ export const stated = {
   lastingCheckins: 2.5,
   recoveryCheckins: 3.5,
   offlineCheckins: 2.5,
+  /** After its bake time, a machine has to be heard healthy for so many further intervals. */
+  proofCheckins: 1.5,
   spells: 3,
   smallWave: 10,
   usualGuardUs: 600_000_000,
