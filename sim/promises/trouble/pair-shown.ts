@@ -92,10 +92,6 @@ function mayHaveOverrunLog(primary: SimProcess): boolean {
 /** A write that the standby has not got for a minute is a warning. */
 function judgeLag(look: Look, standby: SimProcess): void {
   const { server, around, history } = look;
-  const sinceOff = {
-    fromUs: around.nowUs - around.unchangedUs(primary) - around.calm.settlingUs("links"),
-    toUs: around.nowUs,
-  };
   const offUs = standby.isUp() && !standby.isPaused() ? 0 : around.unchangedUs(standby);
   // The earlier release takes the lag from its wall clock.
   const steadyUs = server.build.isOldest ? around.clocksSteadyUs() - 31_000_000 : Infinity;
@@ -150,6 +146,10 @@ function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void 
   const skewMs = Math.abs(primary.clock.wallMs(around.nowUs) - server.clock.wallMs(around.nowUs));
   const lateUs = 4 * around.delayUs + confirmedUs;
   const slackUs = 1_000 * skewMs + lateUs;
+  const sinceOff = {
+    fromUs: around.nowUs - around.unchangedUs(primary) - around.calm.settlingUs("links"),
+    toUs: around.nowUs,
+  };
   // The last word of the primary may have been held up by a cut, a pause or a slow disk.
   const offUs =
     primary.isUp() || around.struck.excuses("slowness", [server, primary], sinceOff) ? 0 : around.calm.steadyForUs();
