@@ -68,6 +68,8 @@ export class Checker {
   readonly excused = new Set<LimitationId>();
   /** For each assertion that holds only under a condition, how often it was judged and skipped. */
   readonly assertions = new Map<string, { judged: number; skipped: number }>();
+  /** Sees every violation, also those that the list does not keep. */
+  onViolation: ((violation: Violation) => void) | null = null;
   /** Where releases are mixed or disasters pile up, tells whether a finding is no violation there. */
   waives: ((oracle: string, concern: Concern | undefined) => boolean) | null = null;
   readonly #violations = new Violations();
@@ -286,6 +288,7 @@ export class Checker {
   }
 
   #add(violation: Violation): void {
+    this.onViolation?.(violation);
     this.#violations.add(violation, this.#world === null ? undefined : namerOf(this.#world));
   }
 

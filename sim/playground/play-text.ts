@@ -1,7 +1,7 @@
 /** Plays the text in the playground's editor as `vigosim run` would, and records the whole run for the picture. */
 import { required } from "../../src/core/kernel/assert.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
-import { play } from "../play/play.ts";
+import { play, type PlayOptions } from "../play/play.ts";
 import { HistoryProbe } from "../report/history-probe.ts";
 import { pictureLimits } from "../report/history.ts";
 import { reportOf } from "../report/verdict-text.ts";
@@ -11,6 +11,7 @@ import { boltNames, loadScenario } from "../scenario/load.ts";
 import { mixesReleases } from "../scenario/releases.ts";
 import type { SimWorld } from "../world/world.ts";
 import { playElsewhere, savedFile, textMax, type Outcome, type Played, type Preview } from "./protocol.ts";
+import { StandingFaults } from "./standing-faults.ts";
 
 /** A tab that runs out of memory dies with the text in its editor, so it gets this share of the simulator's limits. */
 const limitShare = 0.01;
@@ -56,19 +57,27 @@ export function playText(text: string, onProgress: OnProgress = () => undefined)
   }
 }
 
-function record(scenario: Scenario, onProgress: OnProgress): Pick<Played, "report" | "history"> {
+function record(scenario: Scenario, onProgress: OnProgress): Pick<Played, "report" | "history" | "standing"> {
   const endUs = Math.max(1, endOf(scenario));
   let probe: HistoryProbe | undefined;
+  let faults: StandingFaults | undefined;
   let percent = 0;
   let previewUs = firstPreviewUs;
-  const verdict = play(scenario, {
+  const options: PlayOptions = {
     seed: scenario.seed,
     inBytes: false,
     realCrypto: false,
     // A run that keeps no record would stay in memory (kept-runs.ts).
     keepRecords: 1,
-    probeOf: (run) => (probe = new HistoryProbe(run, { first: 0, last: eventsMax })),
     onEvent: (_event, { world }) => requireRoom(world),
+    onCheck: (_atUs, { world }) => requireRoom(world),
+  };
+  const verdict = play(scenario, {
+    ...options,
+    probeOf(run) {
+      faults = new StandingFaults(run);
+      return (probe = new HistoryProbe(run, { first: 0, last: eventsMax }));
+    },
     onCheck(atUs, { world }) {
       requireRoom(world);
       const reached = Math.min(99, Math.floor((100 * atUs) / endUs));
@@ -81,8 +90,11 @@ function record(scenario: Scenario, onProgress: OnProgress): Pick<Played, "repor
       onProgress({ type: "preview", about, report: { scenario: name, seed }, history, knownUs: atUs });
     },
   });
-  const history = required(probe, "a run was played without its probe").history(verdict);
-  return { report: reportOf(savedFile, verdict, 0), history };
+  const { violations, standing } = required(faults, "a run was played unwatched").sorted((other) =>
+    play(other, options),
+  );
+  const history = required(probe, "a run was played without its probe").history({ ...verdict, violations });
+  return { report: reportOf(savedFile, verdict, 0), history, standing };
 }
 
 /** Clones add servers and machines, and only the run shows how many events it has. */

@@ -12,11 +12,20 @@ export interface Exhibit {
   readonly text: string;
 }
 
+/** The faults that the user has left standing, if anything has come of them, and what. Both are in words. */
+export interface Standing {
+  readonly faults: readonly string[];
+  readonly effects: readonly string[];
+}
+
 export interface Played {
   readonly type: "played";
   readonly about: string;
+  /** What `vigosim run` reports. */
   readonly report: RunReport;
+  /** Its violations lack those that `standing` explains. */
   readonly history: History;
+  readonly standing: Standing;
   readonly warnings: readonly Problem[];
 }
 

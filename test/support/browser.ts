@@ -1,6 +1,9 @@
 /** A real browser for one test file, and pages of real servers in it. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import axe from "axe-core";
-import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core";
+import { chromium, firefox, type Browser, type BrowserContextOptions, type Page } from "playwright-core";
 import { afterAll, beforeAll } from "vitest";
 import { required } from "../../src/core/kernel/assert.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
@@ -11,21 +14,45 @@ export interface OpenPage {
   readonly page: Page;
   /** What the browser complained about: errors of scripts, and what the policy forbids. */
   readonly troubles: string[];
+  /** The folder in which the browser saves files. */
+  readonly downloads: string;
 }
 
+const launchers = {
+  // Without a graphics card, the processor would emulate one.
+  chromium: (downloadsPath: string) =>
+    chromium.launch({
+      downloadsPath,
+      executablePath: "/usr/bin/chromium",
+      args: ["--no-sandbox", "--disable-gpu", "--disable-software-rasterizer"],
+    }),
+  // This channel speaks WebDriver BiDi, so it needs no build of Firefox with Playwright's patches. It cannot emulate
+  // media, so motion is reduced by a preference.
+  firefox: (downloadsPath: string) =>
+    firefox.launch({
+      downloadsPath,
+      channel: "moz-firefox",
+      executablePath: "/usr/bin/firefox-esr",
+      firefoxUserPrefs: { "ui.prefersReducedMotion": 1 },
+    }),
+};
+
+export type BrowserName = keyof typeof launchers;
+
 /** The top of a test file calls this. */
-export function sharedBrowser(): {
+export function sharedBrowser(name: BrowserName = "chromium"): {
   readonly open: (options?: BrowserContextOptions) => Promise<OpenPage>;
   readonly signedIn: (at: TrialServer, options?: BrowserContextOptions) => Promise<OpenPage>;
 } {
-  // Without a graphics card, the processor would emulate one.
-  const args = ["--no-sandbox", "--disable-gpu", "--disable-software-rasterizer"];
   let browser: Browser | null = null;
+  let downloads = "";
   beforeAll(async () => {
-    browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args });
+    downloads = mkdtempSync(join(tmpdir(), "vigo-downloads-"));
+    browser = await launchers[name](downloads);
   });
   afterAll(async () => {
     await browser?.close();
+    rmSync(downloads, { recursive: true, force: true });
   });
   const open = async (options: BrowserContextOptions = {}): Promise<OpenPage> => {
     const desk = { ignoreHTTPSErrors: true, viewport: { width: 1400, height: 900 } };
@@ -39,7 +66,7 @@ export function sharedBrowser(): {
       if (message.type() === "error" && !isRefusal) troubles.push(message.text());
     });
     page.on("pageerror", (error) => troubles.push(String(error)));
-    return { page, troubles };
+    return { page, troubles, downloads };
   };
   const signedIn = async (at: TrialServer, options: BrowserContextOptions = {}): Promise<OpenPage> => {
     const opened = await open(options);

@@ -1,12 +1,13 @@
 /** The playground of a checkout or an installed package, opened as a file, and what vigosim itself makes of a scenario. */
 import { spawnSync } from "node:child_process";
+import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import type { RunReport } from "../../sim/report/verdict-text.ts";
 import type { OpenPage } from "./browser.ts";
 import { tempFolder } from "./temp-folder.ts";
 
-export async function openPlayground({ page, troubles }: OpenPage, top: string, address = "") {
+export async function openPlayground({ page, troubles, downloads }: OpenPage, top: string, address = "") {
   const cwd = tempFolder();
   const vigosim = (...words: string[]) =>
     spawnSync(process.execPath, [join(top, ".build/run/sim/main.js"), ...words], { cwd, encoding: "utf8" });
@@ -30,7 +31,9 @@ export async function openPlayground({ page, troubles }: OpenPage, top: string, 
     fingerprint,
     seek: async (seconds: number) => {
       await fingerprint();
-      await page.getByLabel("Second", { exact: true }).fill(String(seconds));
+      // In Firefox, `fill` sets the value by a script, after which Enter finds nothing changed.
+      await page.getByLabel("Second", { exact: true }).press("Control+a");
+      await page.keyboard.type(String(seconds));
       await page.keyboard.press("Enter");
     },
     expectGalleryAsInNode: async () => {
@@ -45,8 +48,16 @@ export async function openPlayground({ page, troubles }: OpenPage, top: string, 
     },
     expectSavedAsInNode: async () => {
       const shown = await fingerprint();
-      const [download] = await Promise.all([page.waitForEvent("download"), button("Save").click()]);
-      expect(inNode(await download.path())).toMatchObject([{ fingerprint: shown }]);
+      // Playwright has no event for this download in Firefox, so the folder is watched.
+      const before = readdirSync(downloads);
+      const saved = () =>
+        readdirSync(downloads)
+          .filter((name) => !before.includes(name) && !/^\.|\.(?:part|crdownload)$/u.test(name))
+          .map((name) => join(downloads, name))
+          .filter((path) => statSync(path).size > 0);
+      await button("Save").click();
+      await expect.poll(saved).toHaveLength(1);
+      expect(saved().flatMap(inNode)).toMatchObject([{ fingerprint: shown }]);
     },
   };
 }

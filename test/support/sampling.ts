@@ -3,7 +3,7 @@
  * VIGO_THOROUGH=1, which `npm run test:all` sets, and with a PROPERTY_SEED, as in `npm run fuzz`.
  */
 
-const isThorough = process.env["VIGO_THOROUGH"] === "1" || process.env["PROPERTY_SEED"] !== undefined;
+export const isThorough = process.env["VIGO_THOROUGH"] === "1" || process.env["PROPERTY_SEED"] !== undefined;
 
 /** How many of `count` random cases are tried. */
 export function sampled(count: number): number {

@@ -72,14 +72,23 @@ function Status({ session }: Props): JSX.Element {
   );
 }
 
-function Verdict({ session, report, history: { violations } }: Props & Played): JSX.Element {
+function Verdict({ session, report, standing, history: { violations } }: Props & Played): JSX.Element {
   const warnings = warningLines(report);
   const unjudged = report.unjudged === undefined ? null : `no oracle judged the end: ${report.unjudged}`;
-  const gist = violations[0]?.text ?? unjudged ?? convergenceText(report) ?? "all oracles and expectations hold";
+  const isUpset = violations.length === 0 && standing.faults.length > 0;
+  const faults = standing.faults.join(", ");
+  const upset = isUpset ? `No bug was found; ${standing.effects[0]}` : null;
+  const gist =
+    violations[0]?.text ?? upset ?? unjudged ?? convergenceText(report) ?? "all oracles and expectations hold";
   return (
     <details>
       <summary>
-        <b class={report.ok ? "pass" : "fail"}>{report.ok ? "pass" : "FAIL"}</b> {gist}
+        {isUpset ? (
+          <b class="upset">{faults}.</b>
+        ) : (
+          <b class={report.ok ? "pass" : "fail"}>{report.ok ? "pass" : "FAIL"}</b>
+        )}{" "}
+        {gist}
         {warnings.length > 0 && ", with a warning"}
       </summary>
       {violations.slice(0, violationsMax).map(({ atUs, text }) => (
@@ -91,6 +100,14 @@ function Verdict({ session, report, history: { violations } }: Props & Played): 
         </p>
       ))}
       {violations.length > violationsMax && <p>There are {violations.length - violationsMax} more violations.</p>}
+      {standing.effects.slice(0, violationsMax).map((effect) => (
+        <p class="warning">
+          Because {faults}: {effect}
+        </p>
+      ))}
+      {standing.faults.length > 0 && (
+        <p>On the command line, vigosim run counts the effects of such a fault as failures.</p>
+      )}
       {[...warnings, ...(unjudged === null ? [] : [unjudged])].map((line) => (
         <p class="warning">{line}</p>
       ))}
@@ -119,6 +136,7 @@ function Actions({ session, history, atUs, bolt: chosen, setBolt }: Props & Sele
   const [isStaged, setStaged] = useState(false);
   const bolt = history.bolts[chosen] ?? "";
   const isDown = fieldAt(history, chosen, "process", atUs) === "down";
+  const shown = session.shown.value;
   const isCurrent = (session.outcome.value?.type ?? "played") === "played";
   const takesOrders = !isDown && rosterGroups(history, atUs).some(({ bolts }) => bolts.includes(chosen));
   // A button that is really disabled would lose the keyboard's focus.
@@ -158,20 +176,19 @@ function Actions({ session, history, atUs, bolt: chosen, setBolt }: Props & Sele
           linkFaultsAt(history, atUs).length > 0,
         )}
       </div>
-      <p class="quiet hint">{hintAt(history, atUs)}</p>
+      <p class="quiet hint">{hintAt(history, atUs, shown?.type === "played" && shown.standing.faults.length > 0)}</p>
     </>
   );
 }
 
-/** Says what to try, or why a fault that was just clicked has turned the verdict red. */
-function hintAt(history: History, atUs: number): string {
+/** Says what to try, or why a fault that was just clicked has changed the verdict. */
+function hintAt(history: History, atUs: number, isUpset: boolean): string {
   const ahead = "The verdict looks ahead to the end of the run, where";
-  const failsLater = history.violations.some((violation) => violation.atUs > atUs);
   const down = history.bolts.find((_, bolt) =>
     [atUs, history.untilUs].every((us) => fieldAt(history, bolt, "process", us) === "down"),
   );
-  if (failsLater && linkFaultsAt(history, atUs).some(({ isCut, untilUs }) => isCut && untilUs === null))
+  if (isUpset && linkFaultsAt(history, atUs).some(({ isCut, untilUs }) => isCut && untilUs === null))
     return `${ahead} links are still cut. Publish to split the rosters, then heal.`;
-  if (failsLater && down !== undefined) return `${ahead} ${down} is still down. Let some time pass, then start it.`;
+  if (isUpset && down !== undefined) return `${ahead} ${down} is still down. Let some time pass, then start it.`;
   return "Click a link to cut or heal it. To make bolts disagree, isolate one and then publish. Each click goes into the YAML.";
 }

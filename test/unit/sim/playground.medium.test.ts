@@ -3,6 +3,9 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { applyClick, type Click } from "../../../sim/playground/clicks.ts";
 import { playText } from "../../../sim/playground/play-text.ts";
+import { StandingFaults } from "../../../sim/playground/standing-faults.ts";
+import { beginPlay } from "../../../sim/play/play.ts";
+import { loadScenario } from "../../../sim/scenario/load.ts";
 import { withItem, withKey } from "../../../sim/playground/yaml-edits.ts";
 import { fieldAt, linkFaultsAt, machinesAt, rosterGroups, strikes } from "../../../sim/report/snapshot.ts";
 
@@ -106,6 +109,37 @@ test("a bad version fails on all machines, and in waves only on its canary", () 
     machinesAt(clicked(base, { ...publish, isBad: true, isStaged }).history, 40e6).map(({ health }) => health);
   expect(healths(false)).toEqual(["failing", "failing"]);
   expect(healths(true).sort()).toEqual(["failing", "ok"]);
+});
+
+test.for([
+  [{ type: "crash", bolt: "b2" }, "b2 is down"],
+  [{ type: "isolate", bolt: "b2" }, "links are cut"],
+  [{ type: "link", bolt: "b1", peer: "b2" }, "links are cut"],
+] as const)("what comes of %j is no violation, though vigosim run fails it", ([click, fault]) => {
+  const { report, history, standing } = clicked(`expect: [{finally: {that: every link is up}}]\n${base}`, click);
+  expect([report.ok, history.violations, standing.faults]).toEqual([false, [], [fault]]);
+});
+
+test("an expectation that is also unmet without the crash stays a violation", () => {
+  const { history, standing } = clicked(`expect: [{finally: {on: b1, serves: 9}}]\n${base}`, {
+    type: "crash",
+    bolt: "b2",
+  });
+  expect(history.violations.map(({ text }) => text)).toEqual([expect.stringContaining("serves 9")]);
+  expect(standing.effects).toEqual(["1 machine waits for b2"]);
+});
+
+test("a violation stays one behind the machines of a bolt that is down", () => {
+  const text = `${base.replace('hostname: "web', 'envoys: 4, hostname: "web{n}')}  - {at: 10s, fault: crash, bolt: b1}`;
+  const loaded = loadScenario(text, "crash.yaml");
+  if (!loaded.ok) throw new Error(JSON.stringify(loaded));
+  const playing = beginPlay(loaded.scenario, { seed: 1, inBytes: false, realCrypto: false, keepRecords: 1 });
+  const faults = new StandingFaults(playing.run);
+  const verdict = playing.finish();
+  const planted = ["web1.b2.example.com is served by nobody", "web1.b1.example.com is served by b2, b3"];
+  for (const finding of planted) playing.run.checker.fail("I1", "", finding);
+  const { violations, standing } = faults.sorted(() => verdict);
+  expect([violations.map((one) => one.text), standing.effects]).toEqual([planted, ["4 machines wait for b1"]]);
 });
 
 test("the machine of a crashed bolt is unserved until the bolt is started", () => {
