@@ -78,8 +78,8 @@ describe.for(browsers)("in %s", (browserName) => {
     const second = async () => Number(await page.getByLabel("Second", { exact: true }).inputValue());
     expect(await second()).toBe(65);
     await press("Step");
+    await expect.poll(second).toBeGreaterThan(65);
     const stepped = await second();
-    expect(stepped).toBeGreaterThan(65);
     await press("Play");
     await expect.poll(second).toBeGreaterThan(stepped + 1);
     expect(troubles).toEqual([]);

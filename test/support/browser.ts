@@ -33,7 +33,8 @@ const launchers = {
       downloadsPath,
       channel: "moz-firefox",
       executablePath: "/usr/bin/firefox-esr",
-      firefoxUserPrefs: { "ui.prefersReducedMotion": 1 },
+      // The panel of downloads would take the keyboard from the page.
+      firefoxUserPrefs: { "ui.prefersReducedMotion": 1, "browser.download.alwaysOpenPanel": false },
     }),
 };
 
