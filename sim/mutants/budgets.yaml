@@ -8,8 +8,8 @@ budgets:
   good-run-clears-count-of-failures:
     bug: A good run resets the count of failures, so a third one never halts.
     in: src/core/rooms/rollouts/suspects.ts
-    replace: '{ hasRunWell: true, isFailing: false }'
-    with: '{ hasRunWell: true, isFailing: false, spells: 0 }'
+    replace: "{ hasRunWell: true, isFailing: false }"
+    with: "{ hasRunWell: true, isFailing: false, spells: 0 }"
   finish-omits-silenced-machines:
     bug: A finished rollout does not name the machines that fell silent within the budget.
     in: src/core/rooms/rollouts/left-out.ts
@@ -19,7 +19,7 @@ budgets:
     bug: A machine that enrolls during a rollout gets the candidate with the wave of its name.
     in: src/core/rooms/rollouts/tally.ts
     replace: else if (isNewcomer) tally.newcomers.push(envoy);
-    with: ''
+    with: ""
     and:
       - in: src/core/rooms/rollouts/offer.ts
         replace: "isNewcomer(scene, machine, details) ? rollout.lastWave : rollout.waveOf(machine.hostname);"
@@ -37,8 +37,8 @@ budgets:
   one-good-run-ends-suspicion:
     bug: A machine that has failed leaves the budget with its next good run.
     in: src/core/rooms/rollouts/judging.ts
-    replace: '>= recoveryCheckins * world.config.checkinUs'
-    with: '>= 0'
+    replace: ">= recoveryCheckins * world.config.checkinUs"
+    with: ">= 0"
   lasting-failure-halts-late:
     bug: A failure has to last twice as long before it halts.
     in: src/core/rooms/rollouts/suspects.ts
@@ -47,8 +47,8 @@ budgets:
   small-wave-gets-budgets:
     bug: The machines of a small wave are not early.
     in: src/core/rooms/rollouts/suspects.ts
-    replace: '< budgets.smallWave'
-    with: '< 0'
+    replace: "< budgets.smallWave"
+    with: "< 0"
   too-much-silence-never-halts:
     bug: A rollout stays paused while too many machines are silent, and never halts.
     in: src/core/rooms/rollouts/silence.ts

@@ -12,7 +12,7 @@ import type { Course } from "./courses.ts";
 import { stated } from "./plan-twin.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
 
-/** An agent whose stream has ended is not offline before this time, and the span over which agents come back. */
+/** An agent whose stream has ended is not offline before this time, unless it has missed its check-ins. */
 const comeBackUs = 10_000_000;
 /** A bolt looks for silent machines only now and then. */
 const sweepUs = 2_000_000;
@@ -29,6 +29,8 @@ export class Dossier {
   sinceUs: number;
   /** Since when the present process of its bolt has been running. */
   #listeningUs = 0;
+  /** When its bolt last saw its stream end. */
+  vanishedUs = -Infinity;
   isRemoved = false;
   isLeaving = false;
   readonly #scene: Scene;
@@ -96,7 +98,10 @@ export class Dossier {
     const { interval, spreadMs } = this.course.envoy;
     const spreadUs = 1_000 * (spreadMs ?? 0);
     const missedUs = stated.offlineCheckins * Math.max(this.#checkinUs, interval ?? 0);
-    const dueUs = this.#listeningUs > this.#servedUs ? missedUs + spreadUs : Math.max(missedUs, spreadUs + comeBackUs);
+    const dueUs =
+      this.#listeningUs > this.#servedUs
+        ? missedUs + spreadUs
+        : Math.max(missedUs, this.vanishedUs - this.#heardUs + spreadUs);
     const silentUs = this.#nowUs - Math.max(this.#heardUs, this.#listeningUs) - dueUs / bakeShare - sweepUs;
     return silentUs > 0 && this.#mayHaveRetired() ? 0 : silentUs;
   }

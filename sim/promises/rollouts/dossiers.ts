@@ -92,6 +92,8 @@ export class Dossiers implements RolloutJudge {
     else if (input.type === "link") this.#lives.get(server)?.links[input.up ? "add" : "delete"](input.peer);
     else if (input.type === "store-failed") Object.assign(this.#lives.get(server) ?? {}, { hasFailedWrite: true });
     if (this.#open.size === 0) return;
+    const vanished = input.type === "vanished" ? this.#open.get(input.envoy) : undefined;
+    if (vanished?.server === server) vanished.vanishedUs = this.#scene.world.loop.nowUs;
     for (const effect of effects) if (effect.type === "store") this.#onStore(server, effect);
   }
 
@@ -114,7 +116,7 @@ export class Dossiers implements RolloutJudge {
     this.#lives.set(server, { links: new Set(), hasFailedWrite: false, ableUs: 0 });
     for (const [id, dossier] of this.#open) {
       if (dossier.server !== server) continue;
-      const isStored = dossier.state === "well" || dossier.state === "pending" ? dossier.sinceUs < storedUs : false;
+      const isStored = (dossier.state === "well" || dossier.state === "pending") && dossier.sinceUs < storedUs;
       const isKept = isStored && !history.hasRewoundSince(dossier.givenUs, [server]);
       if (isKept && !isBefore030(server.build.release)) dossier.onRestart();
       else this.#open.delete(id);

@@ -135,6 +135,9 @@ export class Rollout {
     const before = course.stints.findLast((one) => this.#isBefore(course, one) && one.sinceUs < (own[0]?.sinceUs ?? 0));
     const leftUs = course.stints.find((one) => one.sinceUs > (before?.sinceUs ?? 0))?.sinceUs ?? 0;
     const recentUs = Math.min(leftUs, this.startedUs) - 3 * this.#scene.scenario.bolts.checkin;
+    // A machine that has since run an earlier candidate well has no old failures.
+    const between = course.stints.filter(({ sinceUs }) => sinceUs >= leftUs && sinceUs < (own[0]?.sinceUs ?? 0));
+    if (between.some(({ failingSinceUs }) => failingSinceUs === null)) return false;
     return own.every(({ everFailed }) =>
       [...everFailed].every((id) => (before?.failing.get(id) ?? Infinity) < recentUs),
     );

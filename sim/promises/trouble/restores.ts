@@ -2,6 +2,7 @@
  * The judge of servers that were told of their restore, by the table in docs/reference/backups.md. Until one has caught up,
  * or its operator deals with the loss, the check `restore` warns (P10), also after a restart. Until the wait after its start
  * is over it holds ordinary orders, signs no row of its own accord, and holds no order that stops harm (P2).
+ * A standalone one enters no spanner while a machine has a later version (P2).
  */
 import { problemsOf } from "../../../src/adapters/status/finding.ts";
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
@@ -12,6 +13,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { isBefore030 } from "../../world/release-names.ts";
 import { isDryRun, outcomeOf, type Rewind, type SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
+import { fingerprintFor } from "../policy/catalog-twin.ts";
 
 const heldOrders = /^(?:invite|pin|return|leave|rollout-resume|rollout-skip|unfreeze|release|recovery-replace)$/u;
 const urgentOrders =
@@ -51,6 +53,8 @@ export class Restores implements Judge {
   readonly #open = new Map<SimProcess, Restore>();
   /** The wait after the last start of each server. */
   readonly #waits = new Map<SimProcess, { readonly fromUs: number; readonly spanUs: number }>();
+  /** The orders that have to be refused, each with a machine that it would take back. */
+  readonly #undoing = new WeakMap<SentRequest, string>();
   #checks = 0;
 
   constructor(scene: Scene) {
@@ -77,7 +81,10 @@ export class Restores implements Judge {
     if (input.type === "start") this.#judgeWarning(server);
   }
 
-  onRequest({ to, request }: SentRequest): void {
+  onRequest(sent: SentRequest): void {
+    const { to, request } = sent;
+    const ahead = request.type === "init" || request.type === "join" ? this.#machineAhead(sent) : undefined;
+    if (ahead !== undefined) this.#undoing.set(sent, ahead);
     if (request.type === "restore-accept" && !request.dryRun) this.#close(to);
   }
 
@@ -86,6 +93,9 @@ export class Restores implements Judge {
     const isRefused = answer.type === "refused";
     if (isRefused && answer.refusal.code === "BUSY" && answer.refusal.message.includes("restored"))
       this.#judgeHeld(sent);
+    const ahead = this.#undoing.get(sent);
+    if (ahead !== undefined && !isRefused)
+      this.#scene.fail("P2", to, `was restored, and accepts ${request.type} although ${ahead} has a later version`);
     if (!this.#open.has(to) || isDryRun(request)) return;
     if (isHeld(request) && this.#scene.judges("P2 a restored bolt holds an order", this.#hasToHold(to)) && !isRefused)
       this.#scene.fail("P2", to, `was restored, and accepts ${request.type} before it has caught up`);
@@ -134,6 +144,18 @@ export class Restores implements Judge {
     if (living.every(({ id }) => id === server.id)) rewind.isBehind = false;
   }
 
+  #machineAhead(sent: SentRequest): string | undefined {
+    const { to: server } = sent;
+    const rewind = this.#open.get(server)?.rewind;
+    const served = rewind && server.status()?.policy;
+    if (rewind === undefined || served?.row !== null || this.#mayHavePublished(rewind, sent)) return undefined;
+    const held = server.disk.saved().envoys.flatMap(({ record }) => (record.state.type === "held" ? record.envoy : []));
+    return this.#scene.world.envoys.find(({ id, hostname, work, build }) => {
+      const isOther = (work?.policy?.catalog?.fingerprint ?? null) !== fingerprintFor(server.servedPolicy(), hostname);
+      return held.includes(id) && !build.isOldest && isOther && (work?.policy?.version ?? 0) > served.version;
+    })?.hostname;
+  }
+
   #hasToHold(server: SimProcess): boolean {
     const { fromUs = 0, spanUs = 0 } = this.#waits.get(server) ?? {};
     return (
@@ -162,13 +184,18 @@ export class Restores implements Judge {
       this.#scene.fail("P10", server, "was restored, and the check restore is ok");
   }
 
-  /** A version in waves counts once it has finished. To found a spanner publishes the policy anew. */
-  #mayHavePublished({ server, atUs }: Rewind): boolean {
+  /** A version in waves counts once it has finished. To found a spanner or form a pair publishes the policy anew. */
+  #mayHavePublished({ server, atUs }: Rewind, except?: SentRequest): boolean {
     return this.#scene.history.requests.some((sent) => {
       const { to, request, answer, sentUs } = sent;
-      if (to !== server || sentUs < atUs || isDryRun(request) || outcomeOf(sent) === "refused") return false;
+      if (sent === except || to !== server || sentUs < atUs || isDryRun(request) || outcomeOf(sent) === "refused")
+        return false;
       if (answer?.type === "published" && answer.version === server.status()?.rollout?.version) return false;
-      return publishingOrders.test(request.type) || request.type === "init" || request.type === "reconfigure";
+      return (
+        publishingOrders.test(request.type) ||
+        request.type === "init" ||
+        (request.type === "reconfigure" && server.config.peers !== undefined)
+      );
     });
   }
 }
