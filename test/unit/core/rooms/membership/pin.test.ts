@@ -1,6 +1,8 @@
 /** Pinning and unpinning hostnames. */
 import { expect, test } from "vitest";
+import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import type { AdminAnswer } from "../../../../../src/core/protocol/admin.ts";
+import { policySaying } from "../../../../support/authors.ts";
 import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
 import { Harness } from "../../../../support/harness.ts";
 import { codeOf, spanner } from "../../../../support/harness-membership.ts";
@@ -32,6 +34,21 @@ test("AD-1 what is no hostname, no member or not pinned is refused, and a dry ru
   expect(codeOf(pin(harness.bolt("alone"), "web-1", null))).toBe("NOT_A_MEMBER");
   expect(pin(east, "web-1", "west", true)).toMatchObject({ type: "pinned", row: null, dryRun: true });
   expect(east.rows()).toHaveLength(rows);
+});
+
+test("while the queue of rows is full, a pin and a publish are refused and not left without an answer", () => {
+  const [east] = spanner(new Harness(), "east", "west");
+  const pins = Array.from({ length: 260 }, (_, at) =>
+    east.ask({ type: "pin", hostname: `web-${at}`, to: "west", dryRun: false }),
+  );
+  const publish = east.ask({
+    type: "config-publish",
+    policy: encodePolicy(policySaying("new")),
+    comment: "",
+    dryRun: false,
+  });
+  const busy = { answer: { refusal: { code: "BUSY" } } };
+  expect([pins.at(-1), publish]).toMatchObject([busy, busy]);
 });
 
 test("T24 past 1,024 pinned names no other is pinned, and those that are may be moved or unpinned", () => {

@@ -70,6 +70,14 @@ test("an operator's cut must be rows of the target: CUT_INVALID", () => {
   }
 });
 
+test("a cut of more rows than a row can name is refused", () => {
+  const [east, west] = spanner(new Harness(), "east", "west");
+  const { admittedBy } = required(east.roster.view().byId.get(west.id), "west is no member");
+  const cutOf = (length: number): RowId[] => Array.from({ length }, () => admittedBy);
+  expect(codeOf(east.execute({ ...remove("west"), cut: cutOf(65) }))).toBe("CUT_INVALID");
+  expect(codeOf(east.execute({ ...remove("west"), cut: cutOf(64) }))).toBe("removed");
+});
+
 test("a younger bolt has the oldest linked elder do it", () => {
   const [east, west, north] = spanner(new Harness(), "east", "west", "north");
   expect(north.execute(remove("west"))).toMatchObject({ type: "removed", by: east.id, target: west.id });
