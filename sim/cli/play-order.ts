@@ -33,7 +33,7 @@ export interface PlayResult {
 
 /** Plays the run in this thread. If the simulator itself fails, the exception names the run. */
 export function playOrder(files: readonly ScenarioFile[], order: PlayOrder, mode: RunMode): PlayResult {
-  const breach = order.file === "convergence" ? tryHistories(order.seed).failure : null;
+  const breach = order.file === "convergence" ? tryHistories(order.seed, { shrinks: false }).failure : null;
   if (breach?.oracle === "exception") throw new Error(`A history of seed ${order.seed} threw. ${breach.text}`);
   if (breach !== null) return { report: historyReport(order.seed, breach), traceFailure: null, timeline: null };
   const one =

@@ -15,6 +15,7 @@ import type { SimProcess } from "../world/process.ts";
 import type { Watch } from "../world/context.ts";
 import type { SimWorld } from "../world/world.ts";
 import { Ages } from "./ages.ts";
+import { Inquiries } from "./inquiries.ts";
 import { leaverFindings } from "./leavers.ts";
 import { Counts } from "./counts.ts";
 import type { LimitationId } from "./gen/limitations.ts";
@@ -35,6 +36,7 @@ import {
 import { policyFindings } from "./policies.ts";
 import { Recoveries } from "./recoveries.ts";
 import { replayFindings } from "./replays.ts";
+import { Resting } from "./resting.ts";
 import { Restarts } from "./restarts.ts";
 import { RollbackPushes } from "./rollback-pushes.ts";
 import { memberFindings, setName, tokenFindings, type Finding } from "./roster-checks.ts";
@@ -78,6 +80,8 @@ export class Checker {
     (excuse) => this.excuse(excuse),
     (name, isDue) => this.judges(name, isDue),
   );
+  readonly #resting = new Resting();
+  readonly #inquiries = new Inquiries();
   readonly #logs = new Logs((excuse) => this.excuse(excuse));
   readonly #restarts = new Restarts();
   readonly #recoveries = new Recoveries();
@@ -116,6 +120,10 @@ export class Checker {
     if (input.type === "start") {
       this.#report(process, this.#restarts.onStart(process, world));
       this.#recoveries.onStart(process, world);
+    }
+    if (world.envoys.length === 0) {
+      this.#resting.watch(process, input, now, effects, world);
+      this.#inquiries.watch(process, effects, world);
     }
     this.#ages.watch(process, world.loop.nowUs, input, effects);
     if (world.processes.length <= smallWorld)
@@ -181,7 +189,7 @@ export class Checker {
     const world = required(this.#world, "the checker is not attached to a world");
     const { nowUs } = world.loop;
     world.calm.look();
-    const late = world.processes.length > smallWorld ? [] : this.#spreading.check(world);
+    const late = world.processes.length > smallWorld ? [] : this.#checkGossip(world);
     for (const [process, finding] of [...late, ...this.#recoveries.check(world)]) this.#report(process, [finding]);
     const isThorough = this.#checks++ % thoroughEvery === 0;
     // Building a status is expensive, so the machines take turns. This is the index of the one whose turn it is.
@@ -290,6 +298,15 @@ export class Checker {
   #add(violation: Violation): void {
     this.onViolation?.(violation);
     this.#violations.add(violation, this.#world === null ? undefined : namerOf(this.#world));
+  }
+
+  /** I19. Machines cause further heartbeats, so those are judged only in a world without any. */
+  #checkGossip(world: SimWorld): (readonly [SimProcess, Finding])[] {
+    const late = this.#spreading.check(world);
+    if (world.envoys.length > 0) return late;
+    const atRest = this.#resting.check(world);
+    this.judges("I19 gossip at rest keeps its intervals", atRest !== null);
+    return [...late, ...this.#inquiries.check(world), ...(atRest ?? [])];
   }
 
   /** I1, I2, I8 and I17 for the agents, at the end. */

@@ -42,6 +42,10 @@ export class Multicast {
     this.#segments[bolt] = segment;
   }
 
+  shareSegment(one: number, other: number): boolean {
+    return this.#segments[one] === this.#segments[other];
+  }
+
   /** Sends to everyone in the segment but the sender. */
   send(from: number, packet: Packet<DatagramMessage>): void {
     const segment = this.#segments[from];

@@ -21,10 +21,14 @@ function copyOfBuild(): string {
 
 test("when the time is over the exit code is 0, unless nothing ran", () => {
   const cwd = tempFolder();
-  const { status, stdout } = vigosim(cwd, "fuzz --about convergence --minutes 0.01 --seed 5 --jobs 1");
+  const { status, stdout } = vigosim(
+    cwd,
+    "fuzz --about convergence --minutes 0.01 --seed 5 --jobs 1 --junit new/folder/junit.xml",
+  );
+  expect(readFileSync(join(cwd, "new/folder/junit.xml"), "utf8")).toContain("<testcase");
   expect({ status, stdout }).toEqual({
     status: 0,
-    stdout: expect.stringMatching(/^played: .* --seeds 5\.\.\d+\ntried: \d+00 histories/u) as unknown,
+    stdout: expect.stringMatching(/^played: .* --seeds 5\.\.\d+\ntried: \d+ histories/u) as unknown,
   });
   expect(stdout).toMatch(/^tiers: \d+ [^]*^\d+ passed, 0 failed\n$/mu);
   const idle = vigosim(cwd, "fuzz --minutes 0.00000000001");

@@ -1,12 +1,12 @@
 /** Any two rosters of one world become equal by exchanging, cheaply. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { GrownRoster } from "../../sim/fuzz/convergence/history.ts";
+import type { History } from "../../sim/fuzz/convergence/history.ts";
 import { profileBytes, rowBytes } from "../../src/core/roster/exchange.ts";
 import { Roster } from "../../src/core/roster/roster.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import { headsBytes, vectorOf } from "../../src/core/roster/vector.ts";
-import { exchange } from "../support/exchange-runner.ts";
+import { exchange } from "../../sim/fuzz/convergence/exchange-runner.ts";
 import { makeProfile } from "../support/roster-builder.ts";
 import { closedPart, grownRosters } from "../support/roster-growth.ts";
 import { sampled } from "../support/sampling.ts";
@@ -18,11 +18,7 @@ const pairs = grownRosters(90).chain((grown) => {
   return fc.record({ grown: fc.constant(grown), one: picked, two: picked, stampsOne: stamps, stampsTwo: stamps });
 });
 
-function rosterOf(
-  grown: GrownRoster,
-  rows: readonly SignedRow[],
-  stamps: readonly (readonly [string, number])[],
-): Roster {
+function rosterOf(grown: History, rows: readonly SignedRow[], stamps: readonly (readonly [string, number])[]): Roster {
   const roster = Roster.create();
   roster.merge(rows);
   for (const [name, seq] of stamps) roster.mergeProfile(makeProfile(name, grown.genesis, { seq }));

@@ -1,7 +1,7 @@
 /** The view against a slow reference, over generated row sets in every order of arrival, whole and with gaps. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { GrownRoster } from "../../sim/fuzz/convergence/history.ts";
+import type { History } from "../../sim/fuzz/convergence/history.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { ServiceState } from "../../src/core/roster/profile.ts";
 import { Roster } from "../../src/core/roster/roster.ts";
@@ -12,8 +12,8 @@ import { hostname, regexOf } from "../support/patterns.ts";
 import { makeProfile } from "../support/roster-builder.ts";
 import { keyOf } from "../support/toy-signatures.ts";
 import { busyRosters } from "../support/roster-growth.ts";
-import { mergeable } from "../support/mergeable.ts";
-import { ReferenceView } from "../support/reference-view.ts";
+import { mergeable } from "../../sim/fuzz/convergence/mergeable.ts";
+import { ReferenceView } from "../../sim/fuzz/convergence/reference-view.ts";
 import { sampled } from "../support/sampling.ts";
 
 const pick = fc.nat({ max: 0xffff });
@@ -62,7 +62,7 @@ function meaningOf(roster: Roster): Meaning {
 }
 
 function slowMeaningOf(rows: readonly Row[]): Meaning {
-  const slow = new ReferenceView(rows);
+  const slow = ReferenceView.of(rows);
   const taken = slow.taken();
   return {
     genesis: slow.rows[0]?.id ?? null,
@@ -83,7 +83,7 @@ function slowMeaningOf(rows: readonly Row[]): Meaning {
 }
 
 /** A world and the rows that arrive: in any order, or as they were written. */
-function arrivals(maxSteps: number, minShare: number): fc.Arbitrary<{ grown: GrownRoster; order: readonly number[] }> {
+function arrivals(maxSteps: number, minShare: number): fc.Arbitrary<{ grown: History; order: readonly number[] }> {
   return busyRosters(maxSteps).chain((grown) => {
     const all = grown.rows.map((_, at) => at);
     const least = { minLength: Math.ceil(all.length * minShare) };
@@ -92,8 +92,7 @@ function arrivals(maxSteps: number, minShare: number): fc.Arbitrary<{ grown: Gro
   });
 }
 
-const inOrder = (grown: GrownRoster, order: readonly number[]): SignedRow[] =>
-  order.flatMap((at) => grown.rows[at] ?? []);
+const inOrder = (grown: History, order: readonly number[]): SignedRow[] => order.flatMap((at) => grown.rows[at] ?? []);
 const messagesOf = (rows: readonly SignedRow[]): Row[] => rows.map(({ message }) => message);
 
 test("VI-1 VI-2 VI-3 VI-4 VI-5 VI-6 VI-7 VI-8 VI-20 VI-22 in any order the view is that of the twin", () => {
@@ -170,13 +169,17 @@ function slowContests(active: readonly SlowClaim[]): Omit<Contest, "witness">[] 
 }
 
 function slowFenced(roster: Roster): BoltId[] {
-  return new ReferenceView(messagesOf(roster.index.all())).fenced().map(([bolt]) => bolt);
+  return ReferenceView.of(messagesOf(roster.index.all()))
+    .fenced()
+    .map(([bolt]) => bolt);
 }
 
 /** The bolt that a name is pinned to, or its successor; undefined when that is no active member. */
 function slowPin(roster: Roster, host: string, states: ReadonlyMap<BoltId, string>): BoltId | undefined {
   const rows = messagesOf(roster.index.all());
-  const pin = new ReferenceView(rows).pins().find(([name]) => name === host)?.[1];
+  const pin = ReferenceView.of(rows)
+    .pins()
+    .find(([name]) => name === host)?.[1];
   let bolt = pin;
   for (const { id, admittedBy } of roster.view().admitted) {
     const row = roster.get(admittedBy)?.message;

@@ -1,5 +1,5 @@
 /** Signatures whose keys and secrets anyone can compute: for tests of what bolts do, not of signatures. */
-import { keyOfName } from "../../sim/fuzz/convergence/history.ts";
+import { keyOfName } from "../../sim/fuzz/convergence/bodies.ts";
 import { boxSecret, openSecret, type SignatureScheme } from "../../src/core/driver/keys.ts";
 import { equalBytes } from "../../src/core/kernel/bytes.ts";
 import { boltIdOf, idBytes, type BoltId, type EnvoyId } from "../../src/core/kernel/id.ts";

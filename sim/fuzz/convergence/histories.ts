@@ -4,70 +4,105 @@ import { Bug } from "../../../src/core/kernel/assert.ts";
 import type { Violation } from "../../invariants/violation.ts";
 import { ScenarioRandom } from "../scenario-random.ts";
 import { failureKeyOf } from "../shrink.ts";
-import {
-  deeds,
-  emphases,
-  grow,
-  historyBolts,
-  historyStepSchema,
-  lies,
-  peacefulStart,
-  pickMax,
-  type HistoryStep,
-} from "./history.ts";
+import { drawHistory } from "./draw-history.ts";
+import { brokenExchange } from "./exchange-laws.ts";
+import { History } from "./history.ts";
 import { brokenLaw } from "./merge-laws.ts";
+import { inWords, pickedStepSchema, type PickedStep } from "./picked-steps.ts";
+import { brokenForm } from "./row-laws.ts";
+import { founding, rowsNamedBy, stepSchema, type Step } from "./steps.ts";
 
 /** These take about half as long as the seed's scenario. */
-const historiesPerSeed = 100;
+const historiesPerSeed = 25;
 
-export const historyFileSchema = z.strictObject({ seed: z.int().min(0), history: z.array(historyStepSchema).max(200) });
+type AnyStep = Step | PickedStep;
+
+/** A union would report the mistakes of a step against both forms. */
+const anyStepSchema = z.looseObject({}).transform((step, context): AnyStep => {
+  const read = ("pick" in step ? pickedStepSchema : stepSchema).safeParse(step);
+  for (const issue of read.error?.issues ?? []) context.addIssue({ ...issue, continue: false });
+  return read.data ?? z.NEVER;
+});
+
+const stepsSchema = z
+  .array(anyStepSchema)
+  .max(200)
+  .superRefine((steps, context) => {
+    const names = new Set([founding]);
+    for (const [at, step] of steps.entries()) {
+      const refuse = (message: string): void => context.addIssue({ code: "custom", path: [at], message });
+      for (const name of rowsNamedBy(step))
+        if (!names.has(name)) refuse(`No earlier step writes a row called ${name}. Give one that name with "as".`);
+      const own = ("as" in step ? step.as : undefined) ?? `${step.do}-${at + 1}`;
+      if (names.has(own)) refuse(`An earlier row is called ${own} too. Give this one another name with "as".`);
+      if (step.do !== "tell" && step.do !== "profile") names.add(own);
+    }
+  });
+
+export const historyFileSchema = z.strictObject({ seed: z.int().min(0), history: stepsSchema });
 
 export type Breach = Pick<Violation, "oracle" | "text">;
 
 export interface TriedHistories {
   readonly count: number;
-  readonly failure: (Breach & { readonly history: readonly HistoryStep[] }) | null;
+  readonly failure: (Breach & { readonly history: readonly Step[] }) | null;
 }
 
-export function tryHistories(seed: number): TriedHistories {
+export function tryHistories(seed: number, { shrinks = true } = {}): TriedHistories {
   const random = new ScenarioRandom(seed);
   for (let count = 1; count <= historiesPerSeed; count++) {
-    const history = drawHistory(random);
-    const breach = judgeHistory(history);
-    if (breach !== null) return { count, failure: shrunk(history, breach) };
+    const steps: Step[] = [];
+    const breach = breachOf(() => drawHistory(random, steps));
+    if (breach !== null) return { count, failure: shrinks ? shrunk(steps, breach) : { ...breach, history: steps } };
   }
   return { count: historiesPerSeed, failure: null };
 }
 
+export function grow(steps: readonly AnyStep[]): History {
+  const history = new History();
+  for (const [at, step] of steps.entries()) {
+    const worded = "pick" in step ? inWords(step, history) : step;
+    if (worded !== null) history.take(worded, at + 1, "pick" in step ? step.pick : undefined);
+  }
+  return history;
+}
+
 /** Null if all laws hold. */
-export function judgeHistory(history: readonly HistoryStep[]): Breach | null {
+export function judgeHistory(steps: readonly AnyStep[]): Breach | null {
+  return breachOf(() => grow(steps));
+}
+
+function breachOf(make: () => History): Breach | null {
   try {
-    const finding = brokenLaw(grow(history));
-    return finding === undefined ? null : { oracle: finding[0], text: finding[1] };
+    const history = make();
+    const finding = brokenForm(history) ?? brokenLaw(history) ?? brokenExchange(history);
+    return finding === undefined ? null : { oracle: finding[0], text: history.withNames(finding[1]) };
   } catch (caught) {
     return { oracle: caught instanceof Bug ? "bug" : "exception", text: String(caught) };
   }
 }
 
-export function drawHistory(random: ScenarioRandom): HistoryStep[] {
-  const emphasis = random.pick(emphases);
-  const steps = Array.from({ length: random.between(5, 50) }, () => ({
-    by: random.pick(historyBolts),
-    do: random.pick(random.percent(50) ? emphasis : deeds),
-    bolt: random.pick(historyBolts),
-    pick: random.between(0, pickMax),
-    lie: lies[random.between(0, lies.length - 1)],
-  }));
-  return random.percent(90) ? [...peacefulStart, ...steps] : steps;
+/** Takes out steps, and then choices, until the failure needs every one that is left. */
+function shrunk(steps: readonly Step[], breach: Breach): TriedHistories["failure"] {
+  let least = { ...breach, history: steps };
+  const stillFails = (history: readonly Step[]): boolean => {
+    const again = judgeHistory(history);
+    if (again === null || failureKeyOf([again]) !== failureKeyOf([breach])) return false;
+    least = { ...again, history };
+    return true;
+  };
+  for (let at = steps.length - 1; at >= 0; at--) stillFails(least.history.toSpliced(at, 1));
+  for (const [at, step] of least.history.entries())
+    plainer(step).some((one) => stillFails(least.history.with(at, one)));
+  return least.history === steps ? least : shrunk(least.history, least);
 }
 
-/** Takes out steps and lies until the failure needs every one that is left. */
-function shrunk(history: readonly HistoryStep[], breach: Breach): TriedHistories["failure"] {
-  const shorter = history.map((_, at) => history.toSpliced(at, 1)).reverse();
-  const plainer = history.flatMap(({ lie, ...honest }, at) => (lie === undefined ? [] : [history.with(at, honest)]));
-  for (const smaller of [...shorter, ...plainer]) {
-    const again = judgeHistory(smaller);
-    if (again !== null && failureKeyOf([again]) === failureKeyOf([breach])) return shrunk(smaller, again);
-  }
-  return { ...breach, history };
+/** The step without one of its optional fields, without one item of a list, or by the founder, who needs no admission. */
+function plainer(step: Step): Step[] {
+  return Object.entries(step).flatMap(([field, value]: [string, unknown]) => {
+    if (value === undefined || field === "as") return [];
+    if (field === "by") return value === "a" ? [] : [{ ...step, by: "a" as const }];
+    const values = Array.isArray(value) ? value.map((_, at): unknown => value.toSpliced(at, 1)) : [undefined];
+    return values.flatMap((less) => stepSchema.safeParse({ ...step, [field]: less }).data ?? []);
+  });
 }

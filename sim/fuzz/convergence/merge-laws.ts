@@ -1,129 +1,136 @@
 /**
- * Judges the roster as a CRDT. However the rows and profiles of a history reach a replica, it has to end as one that
- * merged them all at once (RO-1). That one has to mean what the slow models say, or replicas could agree on nonsense.
+ * Judges the roster as a CRDT. However the rows and profiles of a history reach a replica, and whenever it is read, it
+ * has to equal one that merged the same at once (RO-1). That one has to mean what the slow model says, or replicas could
+ * agree on nonsense.
  */
-import { mix32 } from "../../../src/core/kernel/random.ts";
-import type { SignedProfile } from "../../../src/core/roster/profile.ts";
-import { Roster, type RosterImage } from "../../../src/core/roster/roster.ts";
-import { ownersOf, scanFindings } from "../../invariants/owners.ts";
-import { memberFindings, tokenFindings, type Finding } from "../../invariants/roster-checks.ts";
-import { MemberList } from "../../promises/members/member-list.ts";
-import { historyBolts, keyOfName, historyHostnames, idsOf, type GrownRoster } from "./history.ts";
+import { hashText, mix32 } from "../../../src/core/kernel/random.ts";
+import { Roster } from "../../../src/core/roster/roster.ts";
+import type { Finding } from "../../invariants/roster-checks.ts";
+import { difference, differenceText } from "./difference.ts";
+import type { History, Written } from "./history.ts";
+import { conclusions, readings } from "./readings.ts";
+import { ReferenceRoster } from "./reference-roster.ts";
+import { Replica } from "./replica.ts";
 
-const deliveries: Readonly<Record<string, (grown: GrownRoster) => Roster>> = {
-  "took the rows one by one": (grown) => delivered(grown, 1),
-  "took some rows late or twice": (grown) => delivered(grown, 6),
-  "took the rows in any order": (grown) => delivered(grown, 1_000),
-  "merged the rosters of all bolts": mergedInGroups,
-};
-
-/** The first law that the history breaks. */
-export function brokenLaw(grown: GrownRoster): Finding | undefined {
-  const whole = Roster.restore({ ...grown, waiting: [] });
-  if (whole.size() !== grown.rows.length) return ["I6", "a roster that was given all rows does not hold them all"];
-  const expected = stateOf(whole);
-  for (const [how, deliver] of Object.entries(deliveries)) {
-    const state = stateOf(deliver(grown));
-    const part = Object.keys(expected).find((name) => !isSame(state[name], expected[name]));
-    if (part !== undefined)
-      return ["I6", `a replica that ${how} differs in its ${part} from one that took all at once`];
-  }
-  if (whole.merge(grown.rows).merged.length > 0 || grown.profiles.some((profile) => whole.mergeProfile(profile)))
-    return ["I6", "a roster takes for news what it has merged before"];
-  if (grown.profiles.some((profile) => isLost(profile, whole)))
-    return ["I6", "a roster does not hold the newest profile of a bolt"];
-  if (!meansWhatTheModelSays(whole)) return ["I4", "the members, claims or counting rows differ from the slow model"];
-  const [found] = [...tokenFindings(whole.view()), ...memberFindings(whole), ...scanFindings(whole, historyHostnames)];
-  return (
-    found && [found[0], historyBolts.reduce<string>((text, name) => text.replaceAll(keyOfName(name), name), found[1])]
-  );
+interface Delivery {
+  readonly how: string;
+  /** Whether all that comes between two readings is merged at once. */
+  readonly isBatched: boolean;
+  /** A step with a `pick` is overtaken by fewer writes than this. */
+  readonly delayMax: number;
 }
 
-/** Everything is overtaken by fewer than `delayMax` later writes. Its own step decides, so shrinking keeps the rest. */
-function delivered({ written, profiles }: GrownRoster, delayMax: number): Roster {
-  const arrivals = written.flatMap((one, at) =>
-    (mix32(one.pick, delayMax, 0) % 5 === 0 ? [1, 2] : [1]).map((copy) => {
-      const chance = mix32(one.pick, delayMax, copy);
-      return { one, at: at + (chance % delayMax), isRead: (chance >>> 16) % 4 === 0 };
-    }),
+const inOrder: Delivery = { how: "took the rows one by one", isBatched: false, delayMax: 1 };
+const delayed: Delivery = { how: "took some rows late or twice", isBatched: true, delayMax: 6 };
+const shuffled: Delivery = { how: "took the rows in any order", isBatched: false, delayMax: 1_000 };
+
+/** The index has the most questions and the fewest caches, so it is seldom asked before the end. */
+const quickReadings = readings.filter(([name]) => !name.startsWith("index."));
+
+/** The first law that the history breaks. */
+export function brokenLaw(history: History): Finding | undefined {
+  const { rows, profiles } = history;
+  const whole = Roster.restore({ rows, profiles, waiting: [] });
+  const wrong = againstModel(whole, new ReferenceRoster(history));
+  if (wrong !== undefined) return wrong;
+  for (const delivery of [inOrder, delayed, shuffled]) {
+    const text = deliver(history, delivery, whole);
+    if (text !== undefined) return ["I6", `a replica that ${delivery.how} ${text}`];
+  }
+  const text = againstFresh(mergedInGroups(history), whole);
+  if (text !== undefined) return ["I6", `a replica that merged the rosters of all bolts ${text}`];
+  const news = history.written.find((one) =>
+    "row" in one ? whole.merge([one.row]).merged.length > 0 : whole.mergeProfile(one.profile),
   );
-  const replica = Roster.create();
-  for (const { one, isRead } of arrivals.sort((a, b) => a.at - b.at)) {
-    if ("row" in one) replica.merge([one.row]);
-    else replica.mergeProfile(one.profile);
+  return news && ["I6", `a roster takes for news what it has merged before; that is ${news.name}`];
+}
+
+function againstModel(roster: Roster, slow: ReferenceRoster): Finding | undefined {
+  for (const [name, reading] of [...readings, ...conclusions]) {
+    if (reading.model === undefined) continue;
+    for (const argument of reading.over(roster)) {
+      const found = difference(reading.read(roster, argument), reading.model(slow, argument), false);
+      if (found === null) continue;
+      const oracle = name.startsWith("rout") ? "I7" : /^(?:index|profile|digest)/u.test(name) ? "I6" : "I4";
+      return [
+        oracle,
+        `a roster differs in its ${partOf(name)} from the slow model; ${differenceText(callText(name, argument), found)}`,
+      ];
+    }
+  }
+  return undefined;
+}
+
+function againstFresh(replica: Roster, fresh: Roster, asked = readings): string | undefined {
+  for (const [name, reading] of asked) {
+    for (const argument of reading.over(fresh)) {
+      const found = difference(reading.read(replica, argument), reading.read(fresh, argument));
+      if (found === null) continue;
+      return `differs in its ${partOf(name)} from one that took all at once; ${differenceText(callText(name, argument), found)}`;
+    }
+  }
+  return undefined;
+}
+
+function partOf(name: string): string {
+  return name.replace(/\..*/u, "");
+}
+
+function callText(name: string, argument: unknown): string {
+  return argument === undefined ? name : `${name}(${JSON.stringify(argument).replaceAll('"', "")})`;
+}
+
+/** What goes wrong when the history is delivered in this way, and what had arrived by then. */
+function deliver({ written, profiles }: History, delivery: Delivery, whole: Roster): string | undefined {
+  const arrivals = written
+    .flatMap((one, at) => copiesOf(one, delivery).map(({ late, isRead }) => ({ one, at: at + late, isRead })))
+    .sort((a, b) => a.at - b.at);
+  const replica = new Replica();
+  const { roster } = replica;
+  const story: string[] = [];
+  const withStory = (text: string | undefined): string | undefined => text && `${text}; it got ${story.join(", ")}`;
+  const batch: Written[] = [];
+  for (const [at, { one, isRead }] of arrivals.entries()) {
+    batch.push(one);
+    if (delivery.isBatched && !("pick" in one.arrival) && !isRead && at < arrivals.length - 1) continue;
+    story.push(batch.map(({ name }) => name).join(" + ") + (isRead ? " (read)" : ""));
+    const wrong = replica.take(batch.splice(0));
+    if (wrong !== undefined) return withStory(`merges other rows than it can; ${wrong}`);
     if (!isRead) continue;
-    // Reading fills the caches, which later arrivals have to renew.
-    replica.digest();
-    replica.routing();
+    // Reading fills the caches, which later arrivals have to renew. A stale one may heal, so every reading is judged.
+    const asked = hashText(one.name) % 8 === 0 ? readings : quickReadings;
+    const fresh = Roster.restore(roster.image());
+    const waiting = replica.wrongWaiting(roster) ?? replica.wrongWaiting(fresh);
+    const text =
+      waiting === undefined ? againstFresh(roster, fresh, asked) : `has other rows waiting than it should; ${waiting}`;
+    if (text !== undefined) return withStory(text);
   }
   // A profile that comes before the admission of its bolt is dropped, and a later exchange brings it again.
-  for (const profile of profiles) replica.mergeProfile(profile);
-  return replica;
+  for (const profile of profiles) roster.mergeProfile(profile);
+  return withStory(againstFresh(roster, whole));
+}
+
+/** How late each copy of a write arrives. Its own step decides, so shrinking keeps the rest. */
+function copiesOf({ name, arrival }: Written, delivery: Delivery): { late: number; isRead: boolean }[] {
+  const { delayMax } = delivery;
+  if ("pick" in arrival) {
+    const copies = mix32(arrival.pick, delayMax, 0) % 5 === 0 ? [1, 2] : [1];
+    const chances = copies.map((copy) => mix32(arrival.pick, delayMax, copy));
+    return chances.map((chance) => ({ late: chance % delayMax, isRead: (chance >>> 16) % 4 === 0 }));
+  }
+  const { late = 0, twice = false, read: isRead = false } = arrival;
+  if (delivery === inOrder) return [{ late: 0, isRead }];
+  if (delivery === shuffled) return [{ late: (hashText(name) >>> 0) % delayMax, isRead: false }];
+  return [{ late: late > 0 ? late + 0.5 : 0, isRead }, ...(twice ? [{ late: late + 3, isRead: false }] : [])];
 }
 
 /** Merges whole states, as (a + (b + (c + (d + e)))). */
-function mergedInGroups({ holdings, profiles }: GrownRoster): Roster {
+function mergedInGroups({ holdings, profiles }: History): Roster {
   const reversed = profiles.toReversed();
-  return holdings.reduceRight((others, holding) => {
-    const own: RosterImage = { rows: holding.all(), waiting: [], profiles: reversed };
-    const roster = Roster.restore(own);
+  return Object.values(holdings).reduceRight((others, holding) => {
+    const roster = Roster.restore({ rows: holding.all(), waiting: [], profiles: reversed });
     roster.merge(others.index.all());
     for (const profile of others.profiles()) roster.mergeProfile(profile);
     return roster;
   }, Roster.create());
-}
-
-/** All that can be read from a roster, by the words for it. Two rosters are equal if these are. */
-function stateOf(roster: Roster): Record<string, unknown> {
-  const view = roster.view();
-  const rows = idsOf(roster.index.all());
-  return {
-    rows: [rows, roster.waitingCount(), roster.missingIds()],
-    profiles: roster.profiles().map(({ message }) => roster.profileHash(message.origin)),
-    spanner: [view.genesis, view.spannerId, view.founder, view.recoveryKey, view.recoveryKeys],
-    members: [view.admitted, view.members, view.byId, view.orphans],
-    "counting rows": [rows.filter((id) => view.counts(id)), view.countingHeads, view.undone],
-    invites: [view.invites, view.consumedTokens],
-    alarms: view.alarms,
-    takeovers: view.fenced,
-    policies: view.policies,
-    pins: view.pins,
-    standbys: [view.namings, view.standbys],
-    "owners of hostnames": ownersOf(roster, historyHostnames),
-    digest: roster.digest(),
-  };
-}
-
-/** Deep equality, in which the order of maps and sets counts: it reaches lists and digests. */
-function isSame(a: unknown, b: unknown): boolean {
-  if (a === b || typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b;
-  const ours = partsOf(a);
-  const theirs = partsOf(b);
-  return ours.length === theirs.length && ours.every((part, at) => isSame(part, theirs[at]));
-}
-
-function partsOf(value: object): readonly unknown[] {
-  if (Array.isArray(value)) return value as unknown[];
-  return Symbol.iterator in value ? [...(value as Iterable<unknown>)] : (Object.values(value) as unknown[]);
-}
-
-function isLost({ message }: SignedProfile, roster: Roster): boolean {
-  const held = roster.profile(message.origin)?.message;
-  if (held === undefined) return roster.view().byId.has(message.origin);
-  return (message.term - held.term || message.incarnation - held.incarnation || message.seq - held.seq) > 0;
-}
-
-function meansWhatTheModelSays(roster: Roster): boolean {
-  const view = roster.view();
-  const rows = roster.index.all().map(({ message }) => message);
-  const model = MemberList.of(rows);
-  if (model === null || rows.some(({ id }) => view.counts(id) !== model.counts(id))) return false;
-  return isSame(
-    view.members.map(({ id, patterns }) => [id, view.fenced.has(id), patterns.map((one) => [one.pattern, one.age.id])]),
-    model.members.map(({ id, claims }) => [
-      id,
-      model.isFenced(id),
-      claims.map((one) => [one.pattern, rows[one.age]?.id]),
-    ]),
-  );
 }

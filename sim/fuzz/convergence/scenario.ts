@@ -1,8 +1,11 @@
 /**
  * Generates the scenarios of the topic `convergence`: bolts write to the roster while they are split, stale or racing
- * for an invite. There are no machines, standbys or lost rows, so a run is quick and needs few of the oracles.
+ * for an invite, and in the calm before and after that.
+ * There are no machines, standbys or lost rows, so a run is quick and needs few of the oracles.
  */
+import { traitsOf } from "../../scenario/fault-forms.ts";
 import { Actors } from "../actors.ts";
+import { withDryRuns } from "../dry-run-events.ts";
 import {
   at,
   momentAfter,
@@ -14,11 +17,20 @@ import {
   type TimedEvent,
 } from "../event-group.ts";
 import { invitesTheme } from "../invite-events.ts";
-import { ordinaryChanges } from "../membership-events.ts";
+import { lastingFaults } from "../lasting-faults.ts";
+import { membershipTheme, ordinaryChanges } from "../membership-events.ts";
+import { processEvents } from "../process-events.ts";
 import { ScenarioRandom } from "../scenario-random.ts";
 import { nextGroup, someOf } from "../swarm.ts";
-import { networkFaults } from "../temporary-faults.ts";
-import { drawWorld, usualIntervals, type DrawnWorld } from "../world-plan.ts";
+import { networkFaults, serverFaults } from "../temporary-faults.ts";
+import { claimsTheme } from "../themes/claims.ts";
+import { surplusDisasters } from "../tiers.ts";
+import { drawWorld, usualIntervals, type DrawnWorld, type RunSettings } from "../world-plan.ts";
+
+/** Without a spanner every order is rightly refused, and the run would pass without having tried anything. */
+const founded: RunSettings & { readonly expect: readonly object[] } = {
+  expect: [{ at: "10s", expect: { noted: "founded" } }],
+};
 
 /** A `GeneratedScenario` whose faults begin at `beginMs`. The file of that type imports this one. */
 export function convergenceScenario(seed: number, beginMs: number) {
@@ -27,6 +39,7 @@ export function convergenceScenario(seed: number, beginMs: number) {
   const actors = new Actors(world.members, world.spares, random.between(0, world.members - 1));
   const faultsEndMs = beginMs + 1_000 * random.between(60, 150);
   const context = { random, actors, world, nowMs: beginMs, faultsEndMs };
+  const ofMembers = membershipTheme(context).events;
   const lists = [
     [writesAcrossASplit, stalePeer],
     [writesAcrossASplit, stalePeer, overtakenRows],
@@ -34,12 +47,18 @@ export function convergenceScenario(seed: number, beginMs: number) {
     [lateJoin, overlappingJoin, raceAcrossASplit],
     someOf(networkFaults, 50, random),
     ...(random.percent(50) ? [ordinaryChanges] : []),
+    ...[ofMembers, ofMembers, claimsTheme(context).events, serverFaults, [...processEvents, ...lastingFaults]].filter(
+      () => random.percent(50),
+    ),
   ];
   const eventGroups: EventGroup[] = random.percent(20) ? [forgottenRestarts(context)] : [];
-  for (let nowMs = beginMs; nowMs < faultsEndMs - 5_000; nowMs += random.between(1, random.pick([2_000, 30_000]))) {
+  eventGroups.push(...calmWrites(20_000, beginMs - 4_000, context));
+  for (let nowMs = beginMs; nowMs < faultsEndMs - 5_000; nowMs += random.between(1, random.pick([2_000, 20_000]))) {
     const group = nextGroup(lists, { ...context, nowMs });
-    if (group !== null) eventGroups.push(group);
+    if (group?.every(belongsToTopic) === true) eventGroups.push(group);
   }
+  eventGroups.push(...calmWrites(faultsEndMs + 17_000, faultsEndMs + 30_000, context));
+  const surplus = surplusDisasters(eventGroups, 70, random);
   return {
     about: "convergence",
     seed,
@@ -48,11 +67,37 @@ export function convergenceScenario(seed: number, beginMs: number) {
     shaping,
     // Rare check-ins would only lengthen the time to settle.
     settings: [...settings, { checkin: usualIntervals.checkin }],
-    runSettings,
+    runSettings: [...runSettings, founded],
     faultsMs: [beginMs, faultsEndMs],
     activates: true,
-    eventGroups,
+    eventGroups: withDryRuns(
+      eventGroups.filter((group) => !surplus.has(group)),
+      random,
+    ),
   } as const;
+}
+
+function belongsToTopic({ event }: TimedEvent): boolean {
+  return "fault" in event ? traitsOf(event.fault).isDisaster !== true : event.do !== "enrol";
+}
+
+/** Rows that travel in each way: by multicast, after a heartbeat, and on all streams. Each has time to spread alone. */
+function calmWrites(fromMs: number, toMs: number, context: GeneratorContext): EventGroup[] {
+  const { actors, random } = context;
+  const groups: EventGroup[] = [];
+  for (let atMs = fromMs; atMs < toMs; atMs += random.between(3_100, 4_500)) {
+    const on = random.pick(actors.members()).name;
+    const event = random.pick<EventInput>([
+      write(on, context),
+      write(on, context),
+      { do: "invite", on, as: `calm-${atMs}` },
+      random.percent(50)
+        ? { do: "freeze", on, pattern: "calm*", for: "2s" }
+        : { do: "publish", on, says: `at ${atMs}` },
+    ]);
+    groups.push([at(atMs, event)]);
+  }
+  return groups;
 }
 
 function smallSpanner(random: ScenarioRandom): DrawnWorld {

@@ -4,25 +4,76 @@ import { figuresOf, countsOfRun } from "../../../sim/campaign/counts.ts";
 import { newShard, shardSchema, type Plan } from "../../../sim/campaign/shard.ts";
 import { summaryOf } from "../../../sim/campaign/summary.ts";
 import { assertionsText, figuresText } from "../../../sim/cli/campaign-text.ts";
-import { drawHistory, judgeHistory } from "../../../sim/fuzz/convergence/histories.ts";
-import { grow } from "../../../sim/fuzz/convergence/history.ts";
+import { difference, differenceText } from "../../../sim/fuzz/convergence/difference.ts";
+import { drawHistory } from "../../../sim/fuzz/convergence/draw-history.ts";
+import { grow, historyFileSchema, judgeHistory } from "../../../sim/fuzz/convergence/histories.ts";
+import { deeds } from "../../../sim/fuzz/convergence/picked-steps.ts";
+import type { Step } from "../../../sim/fuzz/convergence/steps.ts";
 import { convergenceScenario } from "../../../sim/fuzz/convergence/scenario.ts";
 import { generateScenario, loadShrunk } from "../../../sim/fuzz/generated-scenario.ts";
 import { ScenarioRandom } from "../../../sim/fuzz/scenario-random.ts";
 import { limitations } from "../../../sim/invariants/gen/limitations.ts";
 import { beginPlay } from "../../../sim/play/play.ts";
 import { scenarioSchema } from "../../../sim/scenario/grammar.ts";
+import { sha256Hex } from "../../../src/core/kernel/digest.ts";
+import { kindCodes } from "../../../src/core/roster/row-body.ts";
 import { Roster } from "../../../src/core/roster/roster.ts";
 
 const seeds = Array.from({ length: 20 }, (_, at) => at + 1);
 
-test("RO-1 histories with forks, undone rows and profiles keep the laws of merging", () => {
-  const histories = seeds.map((seed) => drawHistory(new ScenarioRandom(seed)));
-  expect(histories.map(judgeHistory)).toEqual(seeds.map(() => null));
-  const rosters = histories.map((history) => Roster.restore({ ...grow(history), waiting: [] }));
-  expect(rosters.flatMap((roster) => roster.view().alarms.map(({ kind }) => kind))).toContain("fork");
-  expect(rosters.flatMap((roster) => roster.view().undone)).not.toEqual([]);
-  expect(rosters.flatMap((roster) => roster.profiles())).not.toEqual([]);
+test("RO-1 histories have every kind of row, keep the laws of merging, and replay from their files", () => {
+  const rosters = seeds.map((seed) => {
+    const steps: Step[] = [];
+    const { rows, profiles } = drawHistory(new ScenarioRandom(seed), steps);
+    const { history } = historyFileSchema.parse({ seed, history: steps });
+    expect(grow(history).rows.at(-1)?.message.id).toBe(rows.at(-1)?.message.id);
+    expect(judgeHistory(history)).toBeNull();
+    return Roster.restore({ rows, profiles, waiting: [] });
+  });
+  const bodies = rosters.flatMap(({ index }) => index.all().map(({ message }) => message.body));
+  expect(new Set(bodies.map(({ kind }) => kind))).toEqual(new Set([...Object.keys(kindCodes), "inert"]));
+  expect(bodies.some((body) => body.kind === "return" && body.takeovers.length > 0)).toBe(true);
+  const views = rosters.map((roster) => roster.view());
+  for (const part of ["alarms", "undone", "fenced", "standbys", "policies"] as const)
+    expect(
+      views.some((view) => [...view[part]].length > 0),
+      part,
+    ).toBe(true);
+});
+
+test("steps with a pick write the same bytes as in release 0.3.0", () => {
+  const history = Array.from({ length: 200 }, (_, at) => ({
+    by: "aabac"[at % 5],
+    do: deeds[at % deeds.length],
+    bolt: "bcd"[at % 3],
+    pick: at * 7 + (at >> 2),
+    lie: ["fork", "backdate"][at % 7],
+  }));
+  const { rows, profiles } = grow(historyFileSchema.parse({ seed: 1, history }).history);
+  expect(sha256Hex([...rows, ...profiles].map(({ bytes }) => sha256Hex(bytes)).join(), 16)).toBe("6c1415a5f45114f4");
+});
+
+test.each([
+  [{ do: "revoke", invite: "other" }, "No earlier step writes a row called other."],
+  [{ do: "invite", as: "invite-1" }, "An earlier row is called invite-1 too."],
+  [{ do: "invite", cut: [] }, "cut"],
+])("a history with the step %j is refused", (step, message) => {
+  const history = [
+    { by: "a", do: "invite" },
+    { by: "a", ...step },
+  ];
+  expect(historyFileSchema.safeParse({ seed: 1, history }).error?.issues).toMatchObject([
+    { path: ["history", 1], message: expect.stringContaining(message) as unknown },
+  ]);
+});
+
+test("a difference names the row and both values", () => {
+  const history = grow([{ by: "a", do: "invite", as: "mine" }]);
+  const invites = (revoked: unknown): unknown => new Map([[history.rows[1]?.message.id, { revoked }]]);
+  const found = difference(invites(null), invites(history.genesis));
+  expect(found && history.withNames(differenceText("invites", found))).toBe(
+    "invites[mine].revoked is null, and should be founding",
+  );
 });
 
 test("the scenarios are valid files, with splits and joins but without machines and lost disks", () => {

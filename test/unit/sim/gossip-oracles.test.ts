@@ -1,7 +1,9 @@
 /** The oracles of the spreading of rows and of recordings report what is wrong. */
 import { expect, test } from "vitest";
+import { Inquiries } from "../../../sim/invariants/inquiries.ts";
 import { leaverFindings } from "../../../sim/invariants/leavers.ts";
 import { replayFindings } from "../../../sim/invariants/replays.ts";
+import { Resting } from "../../../sim/invariants/resting.ts";
 import { Spreading } from "../../../sim/invariants/spreading.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import { playLines } from "../../support/play-lines.ts";
@@ -41,6 +43,35 @@ test("SM-9 I19 a row that a linked bolt lacks after seconds is reported, unless 
   };
   expect(findingsAfter(false)).toEqual([["b2", ["I19", "lacks a row of the kind mint seconds after b1 wrote it"]]]);
   expect(findingsAfter(true)).toEqual([]);
+});
+
+test("SM-9 I19 a bolt at rest that misses a heartbeat, or fetches rows, is reported", () => {
+  const { run } = playLines(calmPair.slice(0, 5).concat("settle: 10s"));
+  const { world } = run;
+  const resting = new Resting();
+  expect(resting.check(world)).toBeNull();
+  world.run(world.loop.nowUs + 90_000_000);
+  expect(resting.check(world)).toEqual([]);
+  resting.watch(run.bolt("b1"), { type: "due" }, 0, [{ type: "call", request: { type: "fetch" } } as never], world);
+  resting.watch(run.bolt("b1"), { type: "due" }, 7_000_000, [], world);
+  expect(resting.check(world)?.map(([, [, text]]) => text)).toEqual([
+    "at rest it makes a needless request fetch",
+    "at rest it is too late with a heartbeat; 7.0 s have passed, and the interval is 5 s",
+  ]);
+});
+
+test("SM-9 I19 a bolt that was not seen to ask about a silent peer is reported", () => {
+  const { run, violations } = playLines([
+    "name: three",
+    "bolts: {count: 3, tier1: 5s}",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
+    "  - {at: 20s, fault: crash, bolt: b3}",
+    "settle: 30s",
+  ]);
+  expect(violations).toEqual([]);
+  expect(new Inquiries().check(run.world)[0]?.[1]).toEqual(["I19", "lets b3 go stale without asking another bolt"]);
 });
 
 test("SM-9 I20 a recording that lacks steps is reported", () => {

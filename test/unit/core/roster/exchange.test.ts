@@ -13,7 +13,7 @@ import {
 import { Roster } from "../../../../src/core/roster/roster.ts";
 import type { SignedRow } from "../../../../src/core/roster/row.ts";
 import { headsBytes, vectorLimits, vectorOf } from "../../../../src/core/roster/vector.ts";
-import { exchange } from "../../../support/exchange-runner.ts";
+import { exchange } from "../../../../sim/fuzz/convergence/exchange-runner.ts";
 import { makeProfile, RosterScript } from "../../../support/roster-builder.ts";
 import { keyOf } from "../../../support/toy-signatures.ts";
 import { rowIds } from "../../../support/roster-text.ts";

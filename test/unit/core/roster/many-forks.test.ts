@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { answerReconcile, exchangeLimits, planAfterReconcile } from "../../../../src/core/roster/exchange.ts";
 import { Roster } from "../../../../src/core/roster/roster.ts";
 import { vectorLimits, vectorOf } from "../../../../src/core/roster/vector.ts";
-import { exchange } from "../../../support/exchange-runner.ts";
+import { exchange } from "../../../../sim/fuzz/convergence/exchange-runner.ts";
 import { RosterScript } from "../../../support/roster-builder.ts";
 
 test("RO-11 T13 logs forked further than one message tells agree after a few exchanges", () => {

@@ -1,12 +1,13 @@
 /**
  * The view once more, slow and obvious: every question is answered from the list of rows alone, by the sentences of
- * the protocol, with loops and recursion and without any index. For property tests; nothing of src/core/roster is
- * called.
+ * the protocol, with loops and recursion and without any index. Nothing of src/core/roster is called.
  */
-import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
-import type { Admit, Leave, Mint, Remove, Row } from "../../src/core/roster/row.ts";
+import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
+import type { Admit, Leave, Mint, Remove, ReplaceRecovery, Row } from "../../../src/core/roster/row.ts";
 import type {
+  Age,
   Alarm,
+  RecoveryKeys,
   ClaimedPattern,
   Member,
   Orphan,
@@ -14,9 +15,11 @@ import type {
   MemberStanding,
   Invite,
   UndoneRow,
-} from "../../src/core/roster/view.ts";
+} from "../../../src/core/roster/view.ts";
 
 const seats = 1024;
+/** So many replacements of one recovery key are tried. */
+const tries = 8;
 
 /** A row of the kind whose body is B. */
 type RowOf<B> = Row & { readonly body: B };
@@ -26,17 +29,28 @@ export class ReferenceView {
   /** In row order. */
   readonly rows: readonly Row[];
   readonly founder: BoltId;
-  readonly recoveryKey: BoltId;
+  readonly byId: ReadonlyMap<RowId, Row>;
+  readonly recoveryKeys: RecoveryKeys;
+  readonly recoveryKey: BoltId | undefined;
+  /** Only older keys decide whether a row of a taken key counts, so the answer never changes. */
+  readonly #counting = new Map<Row, boolean>();
   /** Keys in the order they are taken, each with the row that does it. */
   readonly #taken: { readonly key: BoltId; readonly by: Row }[] = [];
 
   /** `rows` hold one GENESIS and, of each row, all that it names. */
-  constructor(rows: readonly Row[]) {
+  static of(rows: readonly Row[]): ReferenceView {
+    return new ReferenceView(rows).#withReplacements();
+  }
+
+  private constructor(rows: readonly Row[], recoveryKeys?: RecoveryKeys) {
+    this.byId = new Map(rows.map((row) => [row.id, row]));
     this.rows = [...rows].sort(before);
     const genesis = this.rows[0];
     if (genesis?.body.kind !== "genesis") throw new Error("the first row is GENESIS");
     this.founder = genesis.origin;
-    this.recoveryKey = genesis.body.recoveryKey;
+    this.recoveryKeys =
+      recoveryKeys ?? new Map([[genesis.body.recoveryKey, { since: genesis.id, cut: null, replacedBy: null }]]);
+    this.recoveryKey = [...this.recoveryKeys.keys()].at(-1);
     this.#take(this.founder, genesis);
     for (;;) {
       const next = this.#standingAdmits().find((row) => this.#isFree(row.body.key));
@@ -69,11 +83,18 @@ export class ReferenceView {
 
   /** Whether a row counts: its author was taken and nothing takes it away, or the recovery key wrote it. */
   counts(row: Row): boolean {
-    if (!this.#isTaken(row.origin)) return row.origin === this.recoveryKey;
-    if (row.body.kind === "genesis") return true;
-    if (this.#removesAgainst(row.origin).some((remove) => !this.#isWithin(row, remove))) return false;
+    const cut = this.recoveryKeys.get(row.origin)?.cut;
+    if (cut !== undefined) return cut === null || this.#isWithin(row, cut);
+    if (!this.#isTaken(row.origin)) return false;
+    const counts = this.#counting.get(row) ?? this.#isKept(row);
+    this.#counting.set(row, counts);
+    return counts;
+  }
+
+  #isKept(row: Row): boolean {
+    if (this.#cutOff(row) !== undefined) return false;
     const leave = this.#leave(row.origin);
-    return leave === undefined || !this.#follows(row, leave);
+    return leave === undefined || !this.follows(row, leave);
   }
 
   /** (author, heads among its counting rows), authors in id order. */
@@ -124,12 +145,17 @@ export class ReferenceView {
 
   /** Sorted by row. */
   undone(): UndoneRow[] {
+    const orphans = this.orphans();
+    const voided = this.#voidKeys(orphans);
     const undone = this.rows.flatMap((row): UndoneRow[] => {
       const winner = this.#lostTo(row);
       if (winner !== undefined) return [{ row: row.id, by: winner.id }];
+      const replaced = this.recoveryKeys.get(row.origin)?.replacedBy ?? undefined;
+      const ofKey = replaced ?? (isRemove(row) ? voided.get(row.origin) : undefined);
+      if (ofKey !== undefined && !this.counts(row)) return [{ row: row.id, by: ofKey }];
       const kinds = ["admit", "claim", "mint", "remove", "leave", "takeover", "return", "pin", "policy"];
       if (!kinds.includes(row.body.kind)) return [];
-      const by = this.#isTaken(row.origin) ? this.#cutOff(row)?.id : this.#orphanedBy(row.origin, this.orphans());
+      const by = this.#isTaken(row.origin) ? this.#cutOff(row)?.id : this.#orphanedBy(row.origin, orphans);
       return by === undefined ? [] : [{ row: row.id, by }];
     });
     return undone;
@@ -160,7 +186,7 @@ export class ReferenceView {
     });
   }
 
-  /** Policies of members, in row order. */
+  /** The counting POLICY rows of members, in row order. */
   policies(): PublishedPolicy[] {
     return this.rows.flatMap((row): PublishedPolicy[] => {
       const { id, origin, wallMs, body } = row;
@@ -185,7 +211,7 @@ export class ReferenceView {
   alarms(): Alarm[] {
     const alarms: Alarm[] = [];
     for (const origin of [...new Set(this.rows.map((row) => row.origin))].sort()) {
-      if (origin === this.recoveryKey) continue;
+      if (this.recoveryKeys.has(origin)) continue;
       const own = this.rows.filter((row) => row.origin === origin);
       const twinsOf = (row: Row): Row[] =>
         own.filter((other) => other.incarnation === row.incarnation && other.seq === row.seq);
@@ -197,6 +223,56 @@ export class ReferenceView {
       if (heads.length > 1) alarms.push({ kind: "fork", origin, heads: heads.map(idOf) });
     }
     return alarms;
+  }
+
+  // The recovery key (VI-24, VI-25).
+
+  /** The view after every valid replacement. Consent goes first, then the older bolt, then row order. */
+  #withReplacements(): ReferenceView {
+    const rows = this.#replacementsOf(this.recoveryKey)
+      .filter(({ body }) => body.key !== this.founder && !this.recoveryKeys.has(body.key))
+      .filter((row) => row.body.consent !== null || this.#isByOldest(row));
+    if (rows.length === 0) return this;
+    const elders = new ReferenceView(this.rows, new Map()).#taken.map(({ key }) => key);
+    const placeOf = ({ origin, body }: RowOf<ReplaceRecovery>): number =>
+      (body.consent === null ? 2 * seats : 0) + [...elders, origin].indexOf(origin);
+    const tried = rows.sort((a, b) => placeOf(a) - placeOf(b)).slice(0, tries);
+    const valid = tried.find((row) => this.#after(row, []).#isByOldest(row));
+    return valid === undefined ? this : this.#after(valid, null).#withReplacements();
+  }
+
+  #replacementsOf(key: BoltId | undefined): RowOf<ReplaceRecovery>[] {
+    return this.rows.filter(
+      (row): row is RowOf<ReplaceRecovery> => row.body.kind === "recovery" && row.body.former === key,
+    );
+  }
+
+  #after({ id, body }: RowOf<ReplaceRecovery>, cut: readonly RowId[] | null): ReferenceView {
+    const former = [...this.recoveryKeys].map(
+      ([key, one]) => [key, key === body.former ? { ...one, cut: body.cut, replacedBy: id } : one] as const,
+    );
+    return new ReferenceView(this.rows, new Map(former).set(body.key, { since: id, cut, replacedBy: null }));
+  }
+
+  #isByOldest(row: Row): boolean {
+    const wasGone = (key: BoltId): boolean =>
+      [this.#leave(key), ...this.#removesAgainst(key)].some((exit) => exit !== undefined && exit.rank < row.rank);
+    const elders = this.#taken.filter(({ key }) => this.#isOlder(key, row.origin));
+    return this.#isTaken(row.origin) && this.counts(row) && elders.every(({ key }) => wasGone(key));
+  }
+
+  /** The keys that only replacements without effect name, each with the row to blame. */
+  #voidKeys(orphans: readonly Orphan[]): Map<BoltId, RowId | undefined> {
+    const blamed = new Map<BoltId, RowId | undefined>([...this.recoveryKeys.keys()].map((key) => [key, undefined]));
+    for (const [former, inherited] of blamed) {
+      for (const row of this.#replacementsOf(former)) {
+        const { key } = row.body;
+        if (blamed.has(key) || this.#isTaken(key) || orphans.some(({ id }) => id === key)) continue;
+        const cut = this.#isTaken(row.origin) ? this.#cutOff(row) : undefined;
+        blamed.set(key, inherited ?? cut?.id ?? this.recoveryKeys.get(former)?.replacedBy ?? row.id);
+      }
+    }
+    return blamed;
   }
 
   // Taking.
@@ -213,7 +289,7 @@ export class ReferenceView {
   }
 
   #isFree(key: BoltId): boolean {
-    return !this.#isTaken(key) && key !== this.recoveryKey;
+    return !this.#isTaken(key) && !this.recoveryKeys.has(key);
   }
 
   #isOlder(key: BoltId, than: BoltId): boolean {
@@ -229,32 +305,32 @@ export class ReferenceView {
   #removesAgainst(key: BoltId): RowOf<Remove>[] {
     return this.rows.filter(isRemove).filter((row) => {
       if (row.body.target !== key) return false;
-      return row.origin === this.recoveryKey || (this.#isOlder(row.origin, key) && this.counts(row));
+      return (this.recoveryKeys.has(row.origin) || this.#isOlder(row.origin, key)) && this.counts(row);
     });
   }
 
-  #isWithin(row: Row, remove: RowOf<Remove>): boolean {
-    return remove.body.cut.some((head) => head === row.id || this.#follows(this.#row(head), row));
+  #isWithin(row: Row, cut: readonly RowId[]): boolean {
+    return cut.some((head) => head === row.id || this.follows(this.row(head), row));
   }
 
   #cutOff(row: Row): RowOf<Remove> | undefined {
     if (row.body.kind === "genesis") return undefined;
-    return this.#removesAgainst(row.origin).find((remove) => !this.#isWithin(row, remove));
+    return this.#removesAgainst(row.origin).find((remove) => !this.#isWithin(row, remove.body.cut));
   }
 
   /** Whether `prev`, within one log, leads from the row to the earlier one. */
-  #follows(row: Row, earlier: Row): boolean {
-    for (let at = this.#prev(row); at !== undefined; at = this.#prev(at)) if (at.id === earlier.id) return true;
+  follows(row: Row, earlier: Row): boolean {
+    for (let at = this.prev(row); at !== undefined; at = this.prev(at)) if (at.id === earlier.id) return true;
     return false;
   }
 
-  #prev(row: Row): Row | undefined {
-    const prev = this.rows.find(({ id }) => id === row.prev);
+  prev(row: Row): Row | undefined {
+    const prev = row.prev === null ? undefined : this.byId.get(row.prev);
     return prev?.origin === row.origin ? prev : undefined;
   }
 
-  #row(id: RowId): Row {
-    const row = this.rows.find((one) => one.id === id);
+  row(id: RowId): Row {
+    const row = this.byId.get(id);
     if (row === undefined) throw new Error(`no row ${id}`);
     return row;
   }
@@ -263,7 +339,7 @@ export class ReferenceView {
 
   /** ADMITs that count, are authorized, and kept their invite; in row order. */
   #standingAdmits(): RowOf<Admit>[] {
-    return this.#goodAdmits().filter((row) => this.#lostTo(row) === undefined);
+    return this.#goodAdmits().filter((row, _at, good) => this.#lostTo(row, good) === undefined);
   }
 
   #goodAdmits(): RowOf<Admit>[] {
@@ -273,18 +349,18 @@ export class ReferenceView {
   }
 
   #isAuthorized(admit: RowOf<Admit>): boolean {
-    const mint = this.#row(admit.body.mint);
+    const mint = this.row(admit.body.mint);
     if (!isMint(mint) || mint.body.tokenKey !== admit.body.tokenKey) return false;
     const { bound } = mint.body;
-    if (bound === null) return this.#follows(admit, mint);
+    if (bound === null) return this.follows(admit, mint);
     const asked = [admit.body.key, admit.body.name, admit.body.patterns];
     return JSON.stringify(asked) === JSON.stringify([bound.key, bound.name, bound.patterns]);
   }
 
   /** The ADMIT that took the invite of this one before it. */
-  #lostTo(row: Row): Row | undefined {
+  #lostTo(row: Row, good?: readonly RowOf<Admit>[]): Row | undefined {
     if (!isAdmit(row)) return undefined;
-    const rivals = this.#goodAdmits().filter((other) => other.body.mint === row.body.mint);
+    const rivals = (good ?? this.#goodAdmits()).filter((other) => other.body.mint === row.body.mint);
     const [first] = rivals;
     return rivals.includes(row) && first !== undefined && first.body.key !== row.body.key ? first : undefined;
   }
@@ -344,8 +420,8 @@ export class ReferenceView {
   }
 }
 
-export function before(a: Row, b: Row): number {
-  return a.rank === b.rank ? (a.id < b.id ? -1 : 1) : a.rank - b.rank;
+export function before(a: Age, b: Age): number {
+  return a.rank === b.rank ? (a.id < b.id ? -1 : Number(a.id > b.id)) : a.rank - b.rank;
 }
 
 function ageOf({ rank, id }: Row): { rank: number; id: RowId } {

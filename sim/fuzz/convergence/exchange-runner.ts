@@ -2,7 +2,7 @@
  * Runs an exchange between two rosters as between two bolts, over reliable calls, and counts the messages. Sizes are
  * upper bounds of those on the wire.
  */
-import { Bug } from "../../src/core/kernel/assert.ts";
+import { Bug } from "../../../src/core/kernel/assert.ts";
 import {
   answerFetch,
   answerReconcile,
@@ -16,11 +16,11 @@ import {
   type ReconcilePlan,
   type ReconcileRequest,
   type ReconcileReply,
-} from "../../src/core/roster/exchange.ts";
-import type { SignedProfile } from "../../src/core/roster/profile.ts";
-import type { Roster } from "../../src/core/roster/roster.ts";
-import type { SignedRow } from "../../src/core/roster/row.ts";
-import { headsBytes, vectorOf } from "../../src/core/roster/vector.ts";
+} from "../../../src/core/roster/exchange.ts";
+import type { SignedProfile } from "../../../src/core/roster/profile.ts";
+import type { Roster } from "../../../src/core/roster/roster.ts";
+import type { SignedRow } from "../../../src/core/roster/row.ts";
+import { headsBytes, vectorOf } from "../../../src/core/roster/vector.ts";
 
 /** The traffic of one exchange, in bytes. */
 export interface Traffic {
@@ -29,6 +29,9 @@ export interface Traffic {
   /** Rows and profiles, repeats included. */
   content: number;
   rows: number;
+  /** The number of fetches, and of offered profiles that the responder had in that state or a newer one. */
+  fetches: number;
+  staleOffers: number;
   largest: number;
 }
 
@@ -36,7 +39,7 @@ const idBytes = 34;
 
 /** One exchange, from the first `reconcile` to the last `offer`. Throws when it does not end. */
 export function exchange(asker: Roster, responder: Roster, limitBytes: number = exchangeLimits.pageBytes): Traffic {
-  const moved: Traffic = { naming: 0, content: 0, rows: 0, largest: 0 };
+  const moved: Traffic = { naming: 0, content: 0, rows: 0, fetches: 0, staleOffers: 0, largest: 0 };
   let request: ReconcileRequest | undefined = { vector: vectorOf(asker), digest: asker.digest() };
   for (let rounds = 0; request !== undefined; rounds++) {
     if (rounds > 1_000) throw new Bug("an exchange does not end");
@@ -65,6 +68,7 @@ function finish(
     size = asker.size();
     for (let fetch: FetchRequest | undefined = plan.fetch; fetch !== undefined;) {
       note(moved, { naming: fetchSize(fetch) });
+      moved.fetches++;
       const fetched = answerFetch(responder, fetch, limitBytes);
       note(moved, { rows: fetched.rows });
       fetch = fetchPastKnown(asker, fetch, fetched);
@@ -73,6 +77,9 @@ function finish(
   }
   for (const page of plan.offer) {
     note(moved, page);
+    for (const profile of page.profiles)
+      if (responder.profile(profile.message.origin) !== undefined && !responder.isNewProfile(profile))
+        moved.staleOffers++;
     take(responder, page);
   }
   return plan.next;

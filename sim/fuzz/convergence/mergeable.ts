@@ -1,6 +1,7 @@
 /** Which rows of a set with gaps a roster takes, slow and obvious as reference-view.ts is. */
-import type { RowId } from "../../src/core/kernel/id.ts";
-import type { Row } from "../../src/core/roster/row.ts";
+import { memoized } from "../../../src/core/kernel/collections.ts";
+import type { RowId } from "../../../src/core/kernel/id.ts";
+import type { Row } from "../../../src/core/roster/row.ts";
 import { before } from "./reference-view.ts";
 
 /** The rows that can be merged with the GENESIS: those whose named rows can be merged too. */
@@ -19,12 +20,13 @@ export function mergeable(rows: readonly Row[]): Row[] {
   return merged.sort(before);
 }
 
-function namesOf({ genesis, prev, seen, body }: Row): RowId[] {
-  return [genesis, prev, seen, ...namedIn(body)].filter((id) => id !== null);
-}
+/** The rows that have to be merged before this one. */
+export const namesOf: (row: Row) => readonly RowId[] = memoized(({ genesis, prev, seen, body }) =>
+  [genesis, prev, seen, ...namedIn(body)].filter((id) => id !== null),
+);
 
-function namedIn(body: Row["body"]): readonly RowId[] {
-  if (body.kind === "remove") return body.cut;
+export function namedIn(body: Row["body"]): readonly RowId[] {
+  if (body.kind === "remove" || body.kind === "recovery") return body.cut;
   if (body.kind === "return") return body.takeovers;
   return body.kind === "admit" || body.kind === "revoke" ? [body.mint] : [];
 }

@@ -1,0 +1,134 @@
+/**
+ * Oracle I19 for a spanner at rest: each bolt sends one heartbeat in each tier-1 interval, on the streams of just those
+ * peers that its multicast cannot reach (GS-7), compares rosters once in each tier-2 interval (GS-13), and gossips no more
+ * than that.
+ */
+import type { Effect, Input } from "../../src/core/bolt/machine.ts";
+import type { SimProcess } from "../world/process.ts";
+import type { SimWorld } from "../world/world.ts";
+import type { Finding } from "./roster-checks.ts";
+import { reachesByMulticast } from "./spreading.ts";
+
+/** The longest backoff, after which a bolt has done all that it put off during a fault. */
+const backoffUs = 66_000_000;
+/** By then bolts know who hears their multicast. */
+const heartbeats = 4;
+/** Intervals vary by a tenth, and an exchange begins after a short random wait. */
+const jitter = 0.1;
+const slackUs = 500_000;
+/** On a slower network, or with shorter intervals, bolts rightly ask for heartbeats that are still on their way. */
+const latencyMaxUs = 200_000;
+const intervalMinUs = 2_000_000;
+
+/** When a bolt last did something that it repeats, by its own clock. At first that is when the rest began. */
+interface Beat {
+  atUs: number;
+  isSeen: boolean;
+}
+
+export class Resting {
+  /** The members while they are at rest, and else nobody. */
+  #members: readonly SimProcess[] = [];
+  readonly #beats = new Map<string, Beat>();
+  /** The last reload of each bolt, unless it has succeeded. Until then its settings may differ from its server.yaml. */
+  readonly #reloads = new Map<SimProcess, number>();
+  /** What has to stay the same, and since when it has. */
+  #state: readonly unknown[] = [];
+  #sinceUs = 0;
+  /** These count only if the rest still lasts at the next check. */
+  #suspected: (readonly [SimProcess, Finding])[] = [];
+
+  watch(by: SimProcess, input: Input, nowUs: number, effects: readonly Effect[], world: SimWorld): void {
+    this.#followReloads(by, input, effects);
+    if (!this.#members.includes(by) || this.#reloads.has(by)) return;
+    const isAudit = (effect: Effect): boolean => effect.type === "call" && effect.request.type === "reconcile";
+    const texts = [
+      this.#offBeat(
+        by,
+        "heartbeat",
+        by.config.tier1Us,
+        nowUs,
+        effects.some(({ type }) => type === "beacon"),
+      ),
+      this.#offBeat(by, "comparison of rosters", by.config.tier2Us, nowUs, effects.some(isAudit)),
+      ...effects.map((effect) => this.#needless(by, effect, world)),
+    ];
+    for (const text of texts) if (text !== null) this.#suspected.push([by, ["I19", `at rest it ${text}`]]);
+  }
+
+  /** The findings since the last check; null if the spanner is not at rest. */
+  check(world: SimWorld): (readonly [SimProcess, Finding])[] | null {
+    const { loop, calm, processes } = world;
+    const members = processes.filter((one) => one.bolt()?.phase === "member");
+    const state = members.flatMap((one) => [one.config, one.bolt()?.roster.digest()]);
+    const isSame = state.length === this.#state.length && state.every((part, at) => part === this.#state[at]);
+    if (!isSame || !areInStep(members, world)) this.#sinceUs = loop.nowUs;
+    this.#state = state;
+    const restUs = Math.min(loop.nowUs - this.#sinceUs, calm.clearForUs("rest"));
+    const isAtRest = restUs > backoffUs + heartbeats * calm.heartbeatUs && calm.latencyUs <= latencyMaxUs;
+    const found = this.#suspected;
+    this.#suspected = [];
+    this.#members = isAtRest ? members : [];
+    if (!isAtRest) this.#beats.clear();
+    return isAtRest ? found : null;
+  }
+
+  #followReloads(by: SimProcess, input: Input, effects: readonly Effect[]): void {
+    if (
+      input.type === "request" &&
+      "admin" in input.request &&
+      input.request.admin.type === "reconfigure" &&
+      !input.request.admin.dryRun
+    )
+      this.#reloads.set(by, input.call);
+    const call = this.#reloads.get(by);
+    const isDone = (effect: Effect): boolean =>
+      effect.type === "respond" && effect.call === call && effect.answer.type !== "refused";
+    if (call !== undefined && (input.type === "start" || effects.some(isDone))) this.#reloads.delete(by);
+  }
+
+  #offBeat(by: SimProcess, what: string, everyUs: number, nowUs: number, isDone: boolean): string | null {
+    const key = `${by.name} ${what}`;
+    const last = this.#beats.get(key) ?? { atUs: nowUs, isSeen: false };
+    const gapUs = nowUs - last.atUs;
+    const isLate = gapUs > (1 + jitter) * everyUs + slackUs;
+    const isEarly = isDone && last.isSeen && gapUs < (1 - jitter) * everyUs - slackUs;
+    this.#beats.set(key, isDone || isLate ? { atUs: nowUs, isSeen: isDone } : last);
+    if (!isLate && !isEarly) return null;
+    return `is too ${isLate ? "late" : "early"} with a ${what}; ${(gapUs / 1e6).toFixed(1)} s have passed, and the interval is ${everyUs / 1e6} s`;
+  }
+
+  #needless(by: SimProcess, effect: Effect, world: SimWorld): string | null {
+    if (effect.type === "beacon") {
+      const peer = this.#members.find(
+        (one) => one !== by && effect.to.includes(one.id) === reachesByMulticast(by, one, world),
+      );
+      if (peer === undefined) return null;
+      return effect.to.includes(peer.id)
+        ? `sends heartbeats on the stream to ${peer.name}, which hears its multicast`
+        : `sends no heartbeats to ${peer.name}, which its multicast does not reach`;
+    }
+    // A bolt asks for a heartbeat at half of `stale_after`, which may be set to less than an interval.
+    if (by.config.staleAfterUs !== null) return null;
+    // The state of a disk can change by itself.
+    if (effect.type === "tell" && effect.message.type === "hearing" && effect.message.disk !== undefined) return null;
+    if (effect.type === "multicast" || (effect.type === "tell" && this.#members.some(({ id }) => id === effect.to)))
+      return `sends a needless message ${effect.message.type}`;
+    if (effect.type !== "call") return null;
+    const { type } = effect.request;
+    const isNeedless = type === "newest-beacon" || type === "fetch" || type === "offer";
+    return isNeedless ? `makes a needless request ${type}` : null;
+  }
+}
+
+/** Whether these are all members of one spanner, linked with each other, and with equal and complete rosters. */
+function areInStep(members: readonly SimProcess[], { streams }: SimWorld): boolean {
+  const first = members[0]?.bolt()?.roster;
+  if (members.length < 2 || first?.view().members.length !== members.length) return false;
+  return members.every((one) => {
+    const roster = one.bolt()?.roster;
+    if (roster?.digest() !== first.digest() || roster.waitingCount() > 0) return false;
+    if (Math.min(one.config.tier1Us, one.config.tier2Us) < intervalMinUs) return false;
+    return members.every((other) => other === one || streams.linkedForUs(one, other.id) > intervalMinUs);
+  });
+}
