@@ -40,6 +40,9 @@ export function ordinaryDay(seed: number, beginMs: number) {
   events.push(...noise(day, ["cron backup", "health site"]), ...maintenance(day));
   if (isGrowing || random.percent(40)) events.push(arrivals({ ...day, endMs }, isGrowing ? 15 : 2));
   const churn = random.percent(50) ? churnOf(day) : { bolts: {}, groups: [] };
+  const rough = bursts(day);
+  // A burst may halt the day's rollout for good, so R6 gets one more after it.
+  if (rough.length > 0) rough.push([at(endMs + 3 * checkinMs, { ...version(day, 9, roles), plan: plan(day) })]);
   return {
     about: "days",
     seed,
@@ -51,7 +54,7 @@ export function ordinaryDay(seed: number, beginMs: number) {
     },
     settings: [churn.bolts, ...(random.percent(20) ? [{ multicast: false }] : [])],
     runSettings: random.percent(10) ? [{ bytes: true }] : [],
-    eventGroups: [...events.map((event): EventGroup => [event]), ...churn.groups, ...bursts(day), reads(day)],
+    eventGroups: [...events.map((event): EventGroup => [event]), ...churn.groups, ...rough, reads(day)],
     faultsMs: [beginMs, endMs],
     activates: true,
   } as const;

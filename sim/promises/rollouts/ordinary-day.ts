@@ -157,7 +157,7 @@ export class OrdinaryDay implements RolloutJudge {
     const { course, trial } = one;
     const lastedUs = trial.longestFailureUs(this.#scene.world.loop.nowUs);
     if (trial.spells >= stated.spells || lastedUs > lastingCheckins * this.#checkinUs) return true;
-    if (trial.hasFailedFirst && isEarly(rollout, one)) return true;
+    if (trial.hasFailedFirst && isEarly(rollout, one, this.#courses.all())) return true;
     const isBakingCanary = trial.hasRevertedUnbaked && rollout.canaries.includes(course.hostname);
     return isBakingCanary || trial.reverts > (trial.hasReached ? 1 : 0);
   }
@@ -170,14 +170,18 @@ export class OrdinaryDay implements RolloutJudge {
     const areTooMany = away.length > budgetOf("silent", counted.length);
     account.tooSilentSinceUs = areTooMany ? Math.min(account.tooSilentSinceUs, nowUs) : Infinity;
     if (nowUs - account.tooSilentSinceUs > lastingCheckins * this.#checkinUs) return away;
-    return away.filter((one) => !one.trial.hasBaked && isEarly(rollout, one));
+    return away.filter((one) => !one.trial.hasBaked && isEarly(rollout, one, this.#courses.all()));
   }
 }
 
 /** A machine that has come about the time of the publish may go with its own wave, or as a newcomer with the last. */
-function isEarly(rollout: Rollout, { course, trial }: Tried): boolean {
+function isEarly(rollout: Rollout, { course, trial }: Tried, all: readonly Course[]): boolean {
   const waves = rollout.preview?.waves ?? [];
-  const isFirst = (wave: number): boolean => waves.slice(0, wave - 1).every(({ machines, off }) => machines === off);
+  const turnOf = (one: Course): number => one.givings.get(rollout.fingerprintFor(one) ?? "")?.staged?.turn ?? Infinity;
+  // The machines of the earlier waves may also have gone off too lately for the preview.
+  const isFirst = (wave: number): boolean =>
+    waves.slice(0, wave - 1).every(({ machines, off }) => machines === off) ||
+    (rollout.opened >= wave && all.every((one) => rollout.changes(one) === false || turnOf(one) >= wave));
   const isSmall = (wave: number): boolean => isFirst(wave) || (waves[wave - 1]?.machines ?? 0) < stated.smallWave;
   const mayBeNew = (course.stints[0]?.sinceUs ?? Infinity) >= rollout.startedUs;
   return trial.mayBeHurt || isSmall(rollout.waveOf(course) ?? 1) || (mayBeNew && isSmall(rollout.lastWave));
