@@ -11,7 +11,7 @@ export interface MutantReport {
   readonly area: string;
   readonly bug: string;
   readonly about: Mutant["about"];
-  /** A mutant is `broken` if it does not compile or ends its thread. That says nothing about the oracles. */
+  /** A mutant is `broken` if it does not compile, throws or hangs. That says nothing about the oracles. */
   readonly result: "killed" | "survived" | "broken";
   readonly seeds_played: number;
   readonly seeds_to_kill: number | null;
@@ -32,7 +32,7 @@ export interface MutantReport {
 export function mutantReport(mutant: Mutant, score: Score, { functions, sites }: Switched): MutantReport {
   const { name, area, bug, about } = mutant;
   const { found } = score;
-  const isKilled = found !== null && found.oracle !== null;
+  const isKilled = found !== null && found.oracle !== null && found.oracle !== "hang" && found.oracle !== "exception";
   const site = sites.get(mutant);
   return {
     name,
@@ -42,7 +42,7 @@ export function mutantReport(mutant: Mutant, score: Score, { functions, sites }:
     result: isKilled ? "killed" : found === null ? "survived" : "broken",
     seeds_played: score.played,
     seeds_to_kill: isKilled ? score.played : null,
-    seed: isKilled ? found.seed : null,
+    seed: found === null || found.oracle === null ? null : found.seed,
     oracle: found?.oracle ?? null,
     text: found?.text ?? null,
     failing_anyway: score.failingAnyway,
@@ -67,7 +67,9 @@ export function reportLines(report: MutantReport): string[] {
 function resultText({ result, seeds_played: played, oracle, text }: MutantReport): string {
   const seeds = `${played} ${played === 1 ? "seed" : "seeds"}`;
   if (result === "survived") return `SURVIVED ${seeds}`;
-  return result === "broken" ? `BROKEN: ${text}` : `killed after ${seeds} by ${oracleText(oracle ?? "")}: ${text}`;
+  return result === "broken"
+    ? `BROKEN: ${oracle === "hang" ? "It hangs. " : ""}${text}`
+    : `killed after ${seeds} by ${oracleText(oracle ?? "")}: ${text}`;
 }
 
 function survivorLines(report: MutantReport): string[] {

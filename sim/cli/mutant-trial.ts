@@ -47,8 +47,8 @@ export async function tryTogether(
   const progress = setInterval(() => {
     const reports = planted.map(reportOf);
     const played = countText(Math.max(...reports.map((report) => report.seeds_played)), "seed");
-    const killed = reports.filter(({ result }) => result === "killed").length;
-    const counts = `${played} in ${countText(player.runCount, "run")}, ${killed} of ${mutants.length} killed`;
+    const found = reports.filter(({ result }) => result !== "survived").length;
+    const counts = `${played} in ${countText(player.runCount, "run")}, ${found} of ${mutants.length} killed or broken`;
     process.stderr.write(`${spanText(performance.now() - beganMs)}: ${counts}\n`);
   }, progressEveryMs);
   await playSeeds(search, player, switched, seeds).finally(() => clearInterval(progress));

@@ -49,6 +49,7 @@ function countEvents(): void {
     lastMs = nowMs;
     if (burst > watch.most.burst) watch.count("burst", burst);
     watch.count("events", watch.most.events + 1);
+    watch.count("allTurns", watch.most.allTurns);
     return next.call(this, untilUs);
   };
 }

@@ -38,9 +38,8 @@ export function repeatFindings(roster: Roster, self: BoltId): Finding[] {
   return roster.ofAuthor(self).some(isRepeat) ? [["I9", "has written the finish of one rollout twice in a row"]] : [];
 }
 
-/** Finds oversized lists, maps and sets in the rooms' state. It copies that state, so it runs only at the end. */
-export function stateFindings(bolt: Bolt): Finding[] {
-  const { pending: desk, rooms } = bolt.image();
+/** Finds oversized lists, maps and sets in the rooms' state. An image is a copy, so this runs only at the end. */
+export function stateFindings({ pending: desk, rooms }: ReturnType<Bolt["image"]>): Finding[] {
   const { entries: envoys, ...fleet } = rooms.envoys;
   const found: Finding[] = envoys.length > 200_000 ? [["I9", `${envoys.length} envoys on record`]] : [];
   for (const [room, state] of Object.entries({ desk, ...rooms, fleet })) {

@@ -1,5 +1,5 @@
 /**
- * Runs the oracles, the invariants I1 to I23 that every simulated run must keep (docs/testbed/scenarios.md lists them). After
+ * Runs the oracles, the invariants I1 to I24 that every simulated run must keep (docs/testbed/scenarios.md lists them). After
  * every step it runs those whose inputs changed, periodically those that compare bolts, and at the end those that
  * expect a settled spanner.
  */
@@ -37,6 +37,7 @@ import { policyFindings } from "./policies.ts";
 import { Recoveries } from "./recoveries.ts";
 import { replayFindings } from "./replays.ts";
 import { Resting } from "./resting.ts";
+import { IdleBolts, strandedFindings } from "./idle-bolts.ts";
 import { Restarts } from "./restarts.ts";
 import { RollbackPushes } from "./rollback-pushes.ts";
 import { memberFindings, setName, tokenFindings, type Finding } from "./roster-checks.ts";
@@ -83,6 +84,7 @@ export class Checker {
   readonly #resting = new Resting();
   readonly #inquiries = new Inquiries();
   readonly #logs = new Logs((excuse) => this.excuse(excuse));
+  readonly #idle = new IdleBolts();
   readonly #restarts = new Restarts();
   readonly #recoveries = new Recoveries();
   readonly #rollbackPushes = new RollbackPushes();
@@ -125,6 +127,7 @@ export class Checker {
       this.#resting.watch(process, input, now, effects, world);
       this.#inquiries.watch(process, effects, world);
     }
+    this.#report(process, this.#idle.watch(process, input, effects, world.loop.nowUs));
     this.#ages.watch(process, world.loop.nowUs, input, effects);
     if (world.processes.length <= smallWorld)
       this.#report(process, this.#spreading.watch(process, input, effects, world));
@@ -191,6 +194,9 @@ export class Checker {
     world.calm.look();
     const late = world.processes.length > smallWorld ? [] : this.#checkGossip(world);
     for (const [process, finding] of [...late, ...this.#recoveries.check(world)]) this.#report(process, [finding]);
+    const needless = this.#idle.check(world);
+    this.judges("I24 an idle fleet causes only periodic work", needless !== null);
+    for (const [process, finding] of needless ?? []) this.#report(process, [finding]);
     const isThorough = this.#checks++ % thoroughEvery === 0;
     // Building a status is expensive, so the machines take turns. This is the index of the one whose turn it is.
     const inTurn = Math.floor(this.#checks / thoroughEvery) % world.processes.length;
@@ -242,7 +248,10 @@ export class Checker {
     for (const process of world.processes) {
       const bolt = process.bolt();
       if (bolt === null) continue;
-      this.#report(process, [...stateFindings(bolt), ...this.#ages.findings(process, world.loop.nowUs)]);
+      const image = bolt.image();
+      const isWorking = process.build.release === "current" && process.outline()?.storeFailed === null;
+      if (isWorking) this.#report(process, strandedFindings(bolt, image));
+      this.#report(process, [...stateFindings(image), ...this.#ages.findings(process, world.loop.nowUs)]);
       this.#compareSet(process, bolt.roster);
       this.#checkView(process, bolt.roster);
     }

@@ -23,3 +23,7 @@ export function traceAt(server: SimProcess, { id }: SimEnvoy, running: readonly 
   }
   return null;
 }
+
+export function isOnRecord(server: SimProcess, { id }: SimEnvoy): boolean {
+  return server.bolt()?.ledger.get(id) !== undefined;
+}

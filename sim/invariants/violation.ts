@@ -1,6 +1,6 @@
 /** A violated oracle or expectation. */
 export interface Violation {
-  /** `I1` to `I23`, `P1` to `P11`, `R1` to `R6`, `bug`, `expect`, `strict` or `differs`. */
+  /** `I1` to `I24`, `P1` to `P11`, `R1` to `R6`, `bug`, `expect`, `strict` or `differs`. */
   readonly oracle: string;
   readonly atUs: number;
   /** The event in which it was found; 0 for a periodic check between two events. */
@@ -37,6 +37,7 @@ export const oracleNames: ReadonlyMap<string, string> = new Map(
     I21: "fleet-recovered",
     I22: "overload-ends",
     I23: "leaver-falls-silent",
+    I24: "work-ends",
     P1: "refusals-change-nothing",
     P2: "orders-take-effect",
     P3: "policy-applied",

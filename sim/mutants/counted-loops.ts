@@ -22,7 +22,11 @@ export function withCountedLoops(ts: Compiler, file: string, text: string): stri
           before: "{ let $turns = 0; ",
           after: " }",
         },
-        { ...spanOf(node.statement), before: `{ ${count} `, after: " }" },
+        {
+          ...spanOf(node.statement),
+          before: `{ ${isProduct ? `${watchName}.most.allTurns++;` : ""} ${count} `,
+          after: " }",
+        },
       );
     }
     ts.forEachChild(node, visit);

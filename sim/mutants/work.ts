@@ -5,6 +5,8 @@ export interface Work {
   turns: number;
   /** The same for a loop of the simulator, which may follow what the product has built. */
   simulatorTurns: number;
+  /** The turns of all loops of the product. This ends a run early whose endless events are costly. */
+  allTurns: number;
   /** The events within one millisecond of simulated time. */
   burst: number;
   events: number;
@@ -16,6 +18,7 @@ export interface Work {
 export const usualLimits: Readonly<Work> = {
   turns: 200_000,
   simulatorTurns: 5_000_000,
+  allTurns: 10_000_000,
   burst: 50_000,
   events: 500_000,
   strikes: 100_000_000,
@@ -28,6 +31,7 @@ export function workOf(amountOf: (kind: keyof Work) => number): Work {
   return {
     turns: amountOf("turns"),
     simulatorTurns: amountOf("simulatorTurns"),
+    allTurns: amountOf("allTurns"),
     burst: amountOf("burst"),
     events: amountOf("events"),
     strikes: amountOf("strikes"),
@@ -41,6 +45,7 @@ export function limitsFor(withoutBugs: Work): Work {
 export function hangText(kind: keyof Work, limit: number, place: string): string {
   if (kind === "burst") return `Simulated time stands still: one millisecond has more than ${limit} events.`;
   if (kind === "events") return `The run has not ended after ${limit} events.`;
+  if (kind === "allTurns") return `The run has not ended after ${limit} turns of loops.`;
   if (kind === "strikes") return `The run has not ended after passing the bug ${limit} times.`;
   return `The loop at ${place} has not ended after ${limit} turns.`;
 }

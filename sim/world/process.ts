@@ -239,6 +239,11 @@ export class SimProcess implements Endpoint {
     return this.bolt()?.license() ?? null;
   }
 
+  /** The one part of `checkInputs` that is about ephemeral machines, at a fraction of the cost. */
+  ephemeralReport(): CheckInputs["ephemeral"] {
+    return this.bolt()?.checkInputs().ephemeral;
+  }
+
   beaconAgeMs(author: BoltId): number | null {
     const age = this.bolt()?.beaconAge(author, this.#now()) ?? null;
     return age === null ? null : toMs(age);

@@ -79,7 +79,7 @@ test("mutants that hang, throw or leave something behind are found, and spoil no
   writeFileSync(catalog, JSON.stringify({ faults }));
   const { stdout } = mutants("--catalog", catalog, ..."--together --about policy --seeds 1..1 -o json".split(" "));
   const found = (oracle: string, text: RegExp) => ({
-    result: "killed",
+    result: "broken",
     oracle,
     text: expect.stringMatching(text) as unknown,
   });

@@ -5,7 +5,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import type { Visits } from "./visits.ts";
-import { traceAt } from "../../invariants/traces.ts";
+import { isOnRecord, traceAt } from "../../invariants/traces.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import { isOlderVersion } from "../../../src/core/kernel/software-version.ts";
 
@@ -92,15 +92,18 @@ export class Forgetting implements Judge {
    */
   #mayBeKept(envoy: SimEnvoy): boolean {
     const { processes, envoys, installer } = this.#scene.world;
-    const hosts = processes.filter((one) => this.#visits.at(one).has(envoy) || one.bolt()?.ledger.get(envoy.id));
+    const hosts = processes.filter((one) => this.#visits.at(one).has(envoy) || isOnRecord(one, envoy));
     const hasOldStandby = hosts.some(({ config }) =>
       processes.some(
         (one) => one.name === config.peers?.standby && isOlderVersion(one.config.softwareVersion, "0.3.0"),
       ),
     );
-    const watchers = hosts.some((one) => !isServing(one)) ? processes : [...(this.#staged.get(envoy) ?? [])];
+    const hasLostBolt = hosts.some((one) => !isServing(one));
+    const watchers = hasLostBolt ? processes : [...(this.#staged.get(envoy) ?? [])];
     const isKept =
       hasOldStandby ||
+      // The time counts from the order, by the clock of the bolt that took it.
+      (hasLostBolt && hasUnevenClocks(this.#scene)) ||
       installer?.isMixed() === true ||
       envoys.some((one) => one.id === envoy.id && one.isUp()) ||
       watchers.some((one) => one.status()?.rollout !== undefined);
@@ -144,4 +147,11 @@ export class Forgetting implements Judge {
 
 function isServing(server: SimProcess): boolean {
   return /^(?:member|standalone)$/u.test(server.outline()?.phase ?? "");
+}
+
+function hasUnevenClocks({ struck, world, scenario }: Scene): boolean {
+  return (
+    Object.values(scenario.bolts.each).some(({ clock }) => clock !== undefined) ||
+    struck.excuses("clock", world.processes)
+  );
 }

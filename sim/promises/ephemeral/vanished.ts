@@ -48,11 +48,11 @@ export function vanishedJudge(scene: Scene, visits: Visits): Judge {
   return {
     check() {
       if (scene.world.installer?.isMixed() === true) return;
-      for (const server of processes.filter((one) => visits.at(one).size > 0 && one.bolt() !== null)) {
+      for (const server of processes.filter((one) => visits.at(one).size > 0 && one.outline() !== null)) {
         const byToken = new Map<string, Visit[]>();
         for (const visit of visits.at(server).values())
           append(byToken, visit.envoy.enrollment.token.message.pattern, visit);
-        const [{ says } = { says: "" }] = ephemeralFindings(server.bolt()?.checkInputs().ephemeral);
+        const [{ says } = { says: "" }] = ephemeralFindings(server.ephemeralReport());
         if (says.includes("other tokens")) continue;
         for (const [pattern, all] of byToken) judge(server, pattern, all, says.includes(pattern));
       }

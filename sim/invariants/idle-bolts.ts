@@ -1,0 +1,118 @@
+/**
+ * Oracle I24: work ends. A bolt addresses only bolts that it knows, and waits for nothing that it has not asked for. While
+ * the whole fleet is idle, it keeps to its periodic chores. A user sees a breach only much later, as traffic, as memory,
+ * or as a queue that has stood still.
+ */
+import type { Bolt } from "../../src/core/bolt/bolt.ts";
+import type { Effect, Input } from "../../src/core/bolt/machine.ts";
+import type { Write } from "../../src/core/protocol/durable.ts";
+import type { SimProcess } from "../world/process.ts";
+import type { SimWorld } from "../world/world.ts";
+import type { Finding } from "./roster-checks.ts";
+
+/** The requests and writes that go on for ever. */
+const chores = {
+  calls: /^(?:reconcile|removal-digests|newest-beacon|newcomers|journal|journal-head)$/u,
+  writes: /^(?:fleet-copy|high-water|presence|wall-|run-hours|agent-tables|journal|kept-|license)/u,
+};
+/** The longest backoff. After it and a few heartbeats, a bolt has done all that it put off. */
+const backoffUs = 70_000_000;
+const heartbeats = 4;
+
+export class IdleBolts {
+  /** When an agent last had more to say or to hear than that nothing has changed, or a bolt got a row. */
+  #busyUs = 0;
+  #isIdle = false;
+  /** These count only if the fleet is still idle at the next check. */
+  #suspected: (readonly [SimProcess, Finding])[] = [];
+
+  watch(by: SimProcess, input: Input, effects: readonly Effect[], nowUs: number): Finding[] {
+    if (input.type === "request" && isNews(input, effects)) this.#busyUs = nowUs;
+    for (const effect of effects) {
+      const to =
+        effect.type === "tell" ? effect.to : effect.type === "call" && "bolt" in effect.to ? effect.to.bolt : "";
+      if (typeof to !== "string" || to === by.id)
+        return [["I24", `sends a message to ${to === by.id ? "itself" : "nobody"}`]];
+      const work = this.#isIdle ? needlessWork(effect) : undefined;
+      if (work !== undefined) this.#suspected.push([by, ["I24", `${work} while the fleet is idle`]]);
+    }
+    return [];
+  }
+
+  /** The findings since the last check; null unless the fleet is idle. */
+  check(world: SimWorld): (readonly [SimProcess, Finding])[] | null {
+    const { calm, loop } = world;
+    const found = this.#suspected;
+    const restUs = backoffUs + heartbeats * calm.heartbeatUs;
+    this.#suspected = [];
+    this.#isIdle = loop.nowUs - this.#busyUs > restUs && calm.clearForUs("fleet") > restUs && isWhole(world);
+    // A rollout or a pause runs by its own timers, and other oracles hold it to them.
+    const hasTimers = (one: SimProcess): boolean =>
+      one.servedPolicy()?.plan !== undefined || one.status()?.pauses !== undefined;
+    return this.#isIdle && (found.length === 0 || !world.processes.some(hasTimers)) ? found : null;
+  }
+}
+
+/** Whether a request is an operator's, or an agent's that is not answered at once with "same". */
+function isNews({ request }: Extract<Input, { type: "request" }>, effects: readonly Effect[]): boolean {
+  if ("peer" in request) return false;
+  return !effects.some((effect) => effect.type === "respond" && effect.answer.type === "same");
+}
+
+/** Whether every machine is served, and no disk has lost what a bolt might go on asking for. */
+function isWhole({ processes, envoys, installer, calm }: SimWorld): boolean {
+  const isServing = (one: SimProcess): boolean => /^(?:member|standalone|unadmitted)$/u.test(one.bolt()?.phase ?? "");
+  return (
+    installer === null &&
+    calm.latencyUs < 200_000 &&
+    processes.every((one) => isServing(one) && one.disk.restores === 0) &&
+    envoys.every((envoy) => envoy.servedBy !== null)
+  );
+}
+
+function needlessWork(effect: Effect): string | undefined {
+  if (effect.type === "call")
+    return chores.calls.test(effect.request.type) ? undefined : `asks for ${effect.request.type}`;
+  if (effect.type === "push") return "pushes to a machine";
+  if (effect.type !== "store") return undefined;
+  const nameOf = (write: Write): string => (write.type === "setting" ? write.name : write.type);
+  const name = effect.writes.map(nameOf).find((one) => !chores.writes.test(one));
+  return name === undefined ? undefined : `writes ${name}`;
+}
+
+/** Finds work that a room takes to be under way, although the bolt awaits no answer and no write that could end it. */
+export function strandedFindings(bolt: Bolt, { rooms }: ReturnType<Bolt["image"]>): Finding[] {
+  if (Object.values(bolt.load()).some((count) => count > 0)) return [];
+  const { membership, gossip, envoys, policy, rollouts, pauses, query, journal, restore, newcomers } = rooms;
+  const underWay = {
+    rows: [membership.logWriter.writing, membership.admissions, membership.isWritingProfile, gossip.exchanges.running],
+    records: [
+      envoys.writing,
+      envoys.offers,
+      envoys.arrivalChecks,
+      envoys.fallback.isSigning,
+      envoys.ephemeral.deleting,
+    ],
+    runs: [envoys.runs.storing, envoys.runs.fetches],
+    pushes: [envoys.pushes.jobs, envoys.pushes.storing],
+    "the standby": [envoys.pair.asking, envoys.pair.walks],
+    publishes: [policy.publishing, policy.censuses, policy.withdrawnChecks, policy.isWritingUnasked],
+    policies: [policy.fetch, policy.storing, policy.loading, policy.computing, policy.readers, policy.files.fetch],
+    rollouts: [rollouts.isSaving, rollouts.isActing, rollouts.parked, policy.isLoadingBase],
+    pauses: [pauses.orders, pauses.questions, pauses.isCarrying, policy.frozen.isLoading],
+    questions: [query.queries, query.preparing, query.failureScans, query.refreshing.waiting, restore.held],
+    "the fleets of peers": [query.pull, query.agentTables.tablePull, query.lastFleets.isStoring, newcomers.asking],
+    journals: [journal.following],
+  };
+  return Object.entries(underWay).flatMap(([what, parts]): Finding[] => {
+    const at = parts.findIndex(isSet);
+    return at < 0
+      ? []
+      : [["I24", `has work on ${what} under way that nothing will end; see entry ${at + 1} of that list`]];
+  });
+}
+
+function isSet(value: unknown): boolean {
+  if (value instanceof Map || value instanceof Set) return value.size > 0;
+  return Array.isArray(value) ? value.length > 0 : Boolean(value);
+}
