@@ -27,3 +27,23 @@ export function traceAt(server: SimProcess, { id }: SimEnvoy, running: readonly 
 export function isOnRecord(server: SimProcess, { id }: SimEnvoy): boolean {
   return server.bolt()?.ledger.get(id) !== undefined;
 }
+
+/** These outlast a machine on purpose: the warning that many have vanished. */
+const lasting = /^rooms\.(?:envoys\.ephemeral\.losses)/u;
+
+/** The first map or set in the bolt's state that has an entry for one of the machines; null if none has. */
+export function memoryOf(server: SimProcess, envoys: readonly SimEnvoy[]): string | null {
+  const search = (value: unknown, path: string): string[] => {
+    if (
+      typeof value !== "object" ||
+      value === null ||
+      Array.isArray(value) ||
+      ArrayBuffer.isView(value) ||
+      lasting.test(path)
+    )
+      return [];
+    if (value instanceof Map || value instanceof Set) return envoys.some(({ id }) => value.has(id)) ? [path] : [];
+    return Object.entries(value).flatMap(([name, part]) => search(part, `${path}.${name}`));
+  };
+  return search(server.bolt()?.image().rooms, "rooms")[0] ?? null;
+}

@@ -26,7 +26,6 @@ ephemeral:
     with: ""
   nobody-stands-in:
     bug: "P6: no ephemeral machine enrolls while the owner of its name is drained or dead."
-    about: days
     in: src/core/rooms/envoys/enrollment/enrollment.ts
     replace: return standIn ?? world
     with: return world
@@ -48,3 +47,13 @@ ephemeral:
     in: src/core/rooms/envoys/ephemeral/vanished.ts
     replace: if (!isMany(lost.recent.size, of)) return;
     with: if (of > 0) return;
+  ban-of-one-name-ignored:
+    bug: "P2: a machine that was banned by its name while it was forgotten is served when it comes back."
+    in: src/core/rooms/envoys/removals/removal-log.ts
+    replace: (this.hasBan(pattern) || this.hasBan(key.hostname))
+    with: this.hasBan(pattern)
+  waiting-machine-never-shown:
+    bug: "P10: the two minutes count from the last attempt, so a machine that waits for room in its token never shows."
+    in: src/core/rooms/newcomers/refused.ts
+    replace: const firstAt = before?.firstAt ?? now;
+    with: const firstAt = before?.lastAt ?? now;

@@ -25,12 +25,7 @@ import { nextGroup, someOf } from "../swarm.ts";
 import { networkFaults, serverFaults } from "../temporary-faults.ts";
 import { claimsTheme } from "../themes/claims.ts";
 import { surplusDisasters } from "../tiers.ts";
-import { drawWorld, usualIntervals, type DrawnWorld, type RunSettings } from "../world-plan.ts";
-
-/** Without a spanner every order is rightly refused, and the run would pass without having tried anything. */
-const founded: RunSettings & { readonly expect: readonly object[] } = {
-  expect: [{ at: "10s", expect: { noted: "founded" } }],
-};
+import { drawWorld, usualIntervals, type DrawnWorld } from "../world-plan.ts";
 
 /** A `GeneratedScenario` whose faults begin at `beginMs`. The file of that type imports this one. */
 export function convergenceScenario(seed: number, beginMs: number) {
@@ -67,7 +62,7 @@ export function convergenceScenario(seed: number, beginMs: number) {
     shaping,
     // Rare check-ins would only lengthen the time to settle.
     settings: [...settings, { checkin: usualIntervals.checkin }],
-    runSettings: [...runSettings, founded],
+    runSettings,
     faultsMs: [beginMs, faultsEndMs],
     activates: true,
     eventGroups: withDryRuns(

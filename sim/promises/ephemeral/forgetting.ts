@@ -4,8 +4,8 @@ import { listRequest } from "../../scenario/steps/operator.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
-import type { Visits } from "./visits.ts";
-import { isOnRecord, traceAt } from "../../invariants/traces.ts";
+import { isServing, type Visits } from "./visits.ts";
+import { isOnRecord, memoryOf, traceAt } from "../../invariants/traces.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import { isOlderVersion } from "../../../src/core/kernel/software-version.ts";
 
@@ -81,6 +81,8 @@ export class Forgetting implements Judge {
       const listed = list?.type === "envoys" ? list.envoys : [];
       for (const { id, hostname } of gone)
         if (listed.some(({ envoy }) => envoy === id)) scene.fail("P6", server, `lists ${hostname}, which is long gone`);
+      const place = isServing(server) ? memoryOf(server, gone) : null;
+      if (place !== null) scene.fail("P6", server, `keeps a machine in memory that is long gone; in ${place}`);
       if ((server.license()?.counted ?? 0) > scene.world.envoys.length - gone.length)
         scene.fail("P6", server, "counts seats of machines that are long gone");
     }
@@ -143,10 +145,6 @@ export class Forgetting implements Judge {
       if (place !== null) this.#scene.fail("P6", server, `has ${envoy.hostname} ${place}, although it is long gone`);
     }
   }
-}
-
-function isServing(server: SimProcess): boolean {
-  return /^(?:member|standalone)$/u.test(server.outline()?.phase ?? "");
 }
 
 function hasUnevenClocks({ struck, world, scenario }: Scene): boolean {

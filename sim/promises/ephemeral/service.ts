@@ -9,7 +9,7 @@ import { askedBy, type GroundTruth } from "../enrollment/ground-truth.ts";
 import type { News } from "../enrollment/news.ts";
 import type { SentRequest } from "../history.ts";
 import type { Judge } from "../judge.ts";
-import type { Visits } from "./visits.ts";
+import { isServing, type Visits } from "./visits.ts";
 
 /** An agent that has failed for long asks again within this time, or within a few intervals. */
 const retryUs = 70_000_000;
@@ -94,5 +94,5 @@ function isWelcome(envoy: SimEnvoy): boolean {
 
 function isActive(server: SimProcess): boolean {
   const own = server.status()?.bolts.find(({ id }) => id === server.id);
-  return own?.marks.every((mark) => !/^(?:drain|fenced|orphaned)/u.test(mark)) === true;
+  return isServing(server) && own?.marks.every((mark) => !/^(?:drain|fenced|orphaned)/u.test(mark)) === true;
 }

@@ -2,6 +2,8 @@
 import { expect, test } from "vitest";
 import { loadFindings, stateFindings } from "../../../sim/invariants/bounds.ts";
 import { Counts } from "../../../sim/invariants/counts.ts";
+import { IdleBolts, strandedFindings } from "../../../sim/invariants/idle-bolts.ts";
+import { memoryOf } from "../../../sim/invariants/traces.ts";
 import { ownersOf, probesOf, scanFindings } from "../../../sim/invariants/owners.ts";
 import { Placements } from "../../../sim/invariants/placements.ts";
 import { Recoveries } from "../../../sim/invariants/recoveries.ts";
@@ -46,15 +48,14 @@ test("SM-9 I7 every claim is probed, and an owner that a scan does not find is r
 
 test("SM-9 I9 what is over its bound is reported, wherever in the state it lies", () => {
   const { bolt } = boltOf("b1");
-  expect([...loadFindings(bolt), ...stateFindings(bolt)]).toEqual([]);
+  expect([...loadFindings(bolt), ...stateFindings(bolt.image())]).toEqual([]);
   const load = { tickets: 65_537, calls: 131_073, open: 4_097 };
   const busy = { load: () => load, roster: { waitingCount: () => 16_385 } } as unknown as Bolt;
   expect(loadFindings(busy)).toHaveLength(4);
   const image = bolt.image();
   const attempts = new Map(Array.from({ length: 65_537 }, (_, at) => [String(at), 0]));
   const rooms = { ...image.rooms, admissions: { ...image.rooms.membership, attempts } };
-  const grown = { image: () => ({ ...image, rooms }) } as unknown as Bolt;
-  expect(stateFindings(grown)).toEqual([["I9", "admissions.attempts has 65537 entries"]]);
+  expect(stateFindings({ ...image, rooms })).toEqual([["I9", "admissions.attempts has 65537 entries"]]);
 });
 
 test("SM-9 I1 who serves by another placement than the agent holds is reported, and whom nobody serves", () => {
@@ -259,4 +260,31 @@ test("SM-9 I21 a restored bolt that lacks a machine which its peers know is repo
   };
   expect(findingsWith(false)).toEqual([["I21", expect.stringContaining("back from its peers")]]);
   expect(findingsWith(true)).toEqual([]);
+});
+
+test("SM-9 I24 work that nothing will end is reported, and so is what a bolt remembers of a machine", () => {
+  const { bolt, process, envoy } = boltOf("b1");
+  const image = bolt.image();
+  expect(strandedFindings(bolt, image)).toEqual([]);
+  image.rooms.rollouts.isSaving = true;
+  expect(strandedFindings(bolt, image)).toEqual([["I24", expect.stringContaining("work on rollouts")]]);
+  expect(memoryOf(process, [envoy])).toBeNull();
+  image.rooms.envoys.offers.set(envoy.id, process.id);
+  bolt.image = () => image;
+  expect(memoryOf(process, [envoy])).toBe("rooms.envoys.offers");
+});
+
+test("SM-9 I24 a needless request is reported in an idle fleet, unless an operator has asked for something", () => {
+  const { world } = playLines([...three.slice(0, -1), "settle: 3m"]).run;
+  const [b1, b2] = world.processes as [SimProcess, SimProcess];
+  const idle = new IdleBolts();
+  const after = (input: object, bolt: unknown, type: string) => [
+    ...idle.watch(b1, input as never, [{ type: "call", to: { bolt }, request: { type } } as never], world.loop.nowUs),
+    ...(idle.check(world) ?? []).map(([, finding]) => finding),
+  ];
+  expect(idle.check(world)).toEqual([]);
+  expect(after({ type: "due" }, b2.id, "reconcile")).toEqual([]);
+  expect(after({ type: "due" }, undefined, "reconcile")).toEqual([["I24", "sends a message to nobody"]]);
+  expect(after({ type: "due" }, b2.id, "fleet")).toEqual([["I24", "asks for fleet while the fleet is idle"]]);
+  expect(after({ type: "request", request: { admin: {} } }, b2.id, "fleet")).toEqual([]);
 });
