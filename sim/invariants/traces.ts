@@ -28,21 +28,17 @@ export function isOnRecord(server: SimProcess, { id }: SimEnvoy): boolean {
   return server.bolt()?.ledger.get(id) !== undefined;
 }
 
-/** These outlast a machine on purpose: the warning that many have vanished. */
-const lasting = /^rooms\.(?:envoys\.ephemeral\.losses)/u;
+/** These outlast a machine on purpose, and have bounds: the warning that many have vanished, and the last upgrades. */
+const lasting = /^rooms\.(?:envoys\.ephemeral\.losses|upgrades)/u;
 
-/** The first map or set in the bolt's state that has an entry for one of the machines; null if none has. */
+/** The first collection in the bolt's state that has an entry for one of the machines; null if none has. */
 export function memoryOf(server: SimProcess, envoys: readonly SimEnvoy[]): string | null {
+  const ids = new Set<unknown>(envoys.map(({ id }) => id));
+  const isEntry = (entry: unknown): boolean => ids.has(Array.isArray(entry) ? entry[0] : entry);
   const search = (value: unknown, path: string): string[] => {
-    if (
-      typeof value !== "object" ||
-      value === null ||
-      Array.isArray(value) ||
-      ArrayBuffer.isView(value) ||
-      lasting.test(path)
-    )
-      return [];
-    if (value instanceof Map || value instanceof Set) return envoys.some(({ id }) => value.has(id)) ? [path] : [];
+    if (typeof value !== "object" || value === null || ArrayBuffer.isView(value) || lasting.test(path)) return [];
+    if (value instanceof Map || value instanceof Set || Array.isArray(value))
+      return Array.from<unknown>(value).some(isEntry) ? [path] : [];
     return Object.entries(value).flatMap(([name, part]) => search(part, `${path}.${name}`));
   };
   return search(server.bolt()?.image().rooms, "rooms")[0] ?? null;

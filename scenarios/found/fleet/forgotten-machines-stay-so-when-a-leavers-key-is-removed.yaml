@@ -1,6 +1,6 @@
 name: forgotten machines stay so when a leaver's key is removed
 about: Their time counts from the leave of their bolt, and not again from the removal.
-bolts: {count: 3, tier1: 5s, checkin: 10s, forget_after: 2m}
+bolts: {count: 4, tier1: 5s, checkin: 10s, forget_after: 2m}
 settle: 1m
 steps:
   - {at: 0s, do: found, on: b1}
@@ -8,7 +8,7 @@ steps:
   - {at: 8s, do: make-token, on: b1, as: web, hostnames: "{id}.web.b3.example.com", uses: 3}
   - {at: 10s, do: enrol-with, enrollment_token: web, envoys: 3, hostname: "{id}"}
   - {at: 40s, fault: agent-crash, envoys: "*"}
-  - {at: 45s, do: leave, bolt: b3, successor: b2}
+  - {at: 45s, do: leave, bolt: b3, successor: b4}
   - {at: 5m, do: remove, on: b1, bolt: b3, recovery: true}
 expect:
   - {at: 2m, expect: {on: b1, check: fleet, is: warning}}

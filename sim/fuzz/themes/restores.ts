@@ -13,7 +13,8 @@ import {
 import type { Theme } from "../theme.ts";
 
 /** An order that writes a row or moves machines. Some have to wait at a restored bolt, and some must not. */
-function someOrder({ random }: GeneratorContext, on: string, atMs: number): EventInput {
+function someOrder({ actors, random }: GeneratorContext, on: string, atMs: number): EventInput {
+  const envoy = random.pick([...actors.envoys.keys()]);
   return random.pick<EventInput>([
     { do: "publish", on, says: `at ${momentText(atMs)}` },
     { do: "publish", on, says: `at ${momentText(atMs)}`, staged: random.percent(30) },
@@ -22,6 +23,9 @@ function someOrder({ random }: GeneratorContext, on: string, atMs: number): Even
     { do: "freeze", on, pattern: "web1.*", for: "40s" },
     { do: "unfreeze", on },
     { do: random.pick(["rollout-halt", "rollout-resume", "rollout-abort"] as const), on },
+    { do: "rollout-skip", on, bolt: random.pick(actors.members()).name },
+    random.percent(50) ? { do: "hold", on, envoy, for: "40s" } : { do: "release", on, envoy },
+    { do: "invite", on, as: `restored-${atMs}` },
     { do: "drain", on, bolt: on },
   ]);
 }

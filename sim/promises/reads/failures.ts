@@ -104,7 +104,7 @@ function seriesOf({ log, scene }: Evidence, of: { envoy: EnvoyId; number: number
 }
 
 function judgeReason(
-  { scene, calm }: Evidence,
+  { scene }: Evidence,
   { machine, newest }: Series,
   { resource, detail }: { readonly resource: Resource; readonly detail: string },
   { toUs }: Span,

@@ -44,7 +44,7 @@ function wasAdopted(
 
 /** Whether the run must have come along to a bolt that this answer has read. */
 export function cameAlong(evidence: Evidence, machine: LoggedMachine, taken: Acknowledged, reading: Sourced): boolean {
-  const { scene, calm } = evidence;
+  const { scene } = evidence;
   const { answer, fromUs, toUs } = reading;
   const { stays } = machine;
   const keepers = stays.map(({ server }) => server);

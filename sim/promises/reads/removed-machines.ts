@@ -11,7 +11,7 @@ import { judgesInCalm, readingsOf, type Reading } from "./readings.ts";
 import type { Span } from "../../world/calm.ts";
 
 /** The bolts that have declared this machine's bolt dead and then removed the machine, if nothing has undone either. */
-function removersOf({ scene, log, calm }: Evidence, envoy: EnvoyId, { fromUs, toUs }: Span): SimProcess[] {
+function removersOf({ scene, log }: Evidence, envoy: EnvoyId, { fromUs, toUs }: Span): SimProcess[] {
   const { requests } = scene.history;
   const machine = log.machines.get(envoy);
   const isUndoing = ({ request, sentUs }: SentRequest): boolean =>

@@ -83,7 +83,7 @@ function leftBehind(
   status: StatusReport,
   peers: readonly SimProcess[],
 ): Left | null {
-  const { scene, calm } = evidence;
+  const { scene } = evidence;
   const stay = machine.stays.at(-1);
   const held = machine.agent.saved?.receipt.message;
   if (stay === undefined || held === undefined || !isSamePlacement(held.placement, stay.placement)) return null;

@@ -268,10 +268,8 @@ test("SM-9 I24 work that nothing will end is reported, and so is what a bolt rem
   expect(strandedFindings(bolt, image)).toEqual([]);
   image.rooms.rollouts.isSaving = true;
   expect(strandedFindings(bolt, image)).toEqual([["I24", expect.stringContaining("work on rollouts")]]);
-  expect(memoryOf(process, [envoy])).toBeNull();
-  image.rooms.envoys.offers.set(envoy.id, process.id);
-  bolt.image = () => image;
-  expect(memoryOf(process, [envoy])).toBe("rooms.envoys.offers");
+  expect(memoryOf(process, [{ id: "a stranger" } as SimEnvoy])).toBeNull();
+  expect(memoryOf(process, [envoy])).toMatch(/^rooms\.envoys\./u);
 });
 
 test("SM-9 I24 a needless request is reported in an idle fleet, unless an operator has asked for something", () => {

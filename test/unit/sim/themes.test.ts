@@ -25,7 +25,7 @@ test("every two features meet within a few hundred default seeds", () => {
 });
 
 test("the topic basic has the scenarios that it had in 0.3.0", () => {
-  const steps = Array.from({ length: 48 }, (_, seed) =>
+  const steps = Array.from({ length: 48 }, (_, seed): unknown =>
     Reflect.get(fileContent(generateScenario("basic", seed)), "steps"),
   );
   expect(createHash("sha256").update(JSON.stringify(steps)).digest("hex").slice(0, 16)).toBe("d7837c98d50a5339");
@@ -35,7 +35,7 @@ test("--coverage names the pairs that met least, and none for shards that have n
   const shard = newShard({ seeds: [1, 200], topics, shards: 1, aim_every: 0, bytes: false }, 1);
   const textOf = (reached: Record<string, number>) =>
     coverageText(summaryOf([{ ...shard, played: 200, reached, folder: "" }]));
-  const often = Object.keys(featurePairs({ "pair drains+noise": 1 })).map((pair) => [`pair ${pair}`, 2]);
+  const often = Object.keys(featurePairs({ "pair drains+noise": 1 })).map((pair) => [`pair ${pair}`, 2] as const);
   expect(textOf({ ...Object.fromEntries(often), "pair guard+load": 1 })).toMatch(
     /^1 of \d+ pairs of features met in under 1% of the seeds\n.*: guard\+load 1; /mu,
   );
