@@ -28,7 +28,8 @@ import { findCause, kindsOf, type Cause } from "./causes.ts";
 import { countsOfRun } from "./counts.ts";
 import { addCoverage, cellsMet, type Coverage } from "./coverage.ts";
 import { phaseOf, phaseOfCopy, type Moment } from "./phases.ts";
-import { reachedIn } from "./reach.ts";
+import type { LimitationId } from "../invariants/gen/limitations.ts";
+import { excuseEntry, reachedIn } from "./reach.ts";
 import { oracleText } from "../invariants/violation.ts";
 
 export interface SeedOrder {
@@ -79,9 +80,15 @@ const timelessHost: SeedHost = { nowMs: () => 0, isStopped: () => false };
 
 export async function playSeed(order: SeedOrder, host = timelessHost): Promise<SeedResult> {
   const { topic, seed } = order;
-  const histories = topic === "convergence" ? tryHistories(seed) : { count: 0, failure: null };
+  const excused: string[] = [];
+  const excuse = (id: LimitationId): void => void excused.push(excuseEntry(id));
+  const histories = topic === "convergence" ? tryHistories(seed, { excuse }) : { count: 0, failure: null };
   const result = histories.failure === null ? await playScenario(order, host) : failedHistory(order, histories.failure);
-  return { ...result, counts: { ...result.counts, histories: histories.count } };
+  return {
+    ...result,
+    reached: [...new Set([...result.reached, ...excused])],
+    counts: { ...result.counts, histories: histories.count },
+  };
 }
 
 async function playScenario(order: SeedOrder, host: SeedHost): Promise<SeedResult> {

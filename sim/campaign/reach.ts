@@ -11,7 +11,7 @@ import { stepForms } from "../scenario/steps.ts";
 import { countsOf, type Coverage } from "./coverage.ts";
 import { pairsIn } from "./features.ts";
 import { coveragePoints } from "./gen/coverage-points.ts";
-import { limitations } from "../invariants/gen/limitations.ts";
+import { limitations, type LimitationId } from "../invariants/gen/limitations.ts";
 
 export interface NeverReached {
   readonly steps: readonly string[];
@@ -32,10 +32,14 @@ export function reachedIn({ scenario, model, checker }: ScenarioRun, covered: Re
       ...succeeded.map(({ request }) => `success ${wordOf(request.type)}`),
       ...pairsIn(scenario),
       ...Array.from(covered, (name) => `mark ${name}`),
-      ...Array.from(checker.excused, (id) => `excuse ${limitations[id]}`),
+      ...Array.from(checker.excused, excuseEntry),
       ...model.reaches().map(({ harms, harmed, of }) => `reach ${harms} ${harmed} ${of}`),
     ]),
   ];
+}
+
+export function excuseEntry(id: LimitationId): string {
+  return `excuse ${limitations[id]}`;
 }
 
 export function neverReached(reached: Coverage): NeverReached {

@@ -84,7 +84,7 @@ export class Checker {
   readonly #resting = new Resting();
   readonly #inquiries = new Inquiries();
   readonly #logs = new Logs((excuse) => this.excuse(excuse));
-  readonly #idle = new IdleBolts();
+  readonly idle = new IdleBolts();
   readonly #restarts = new Restarts();
   readonly #recoveries = new Recoveries();
   readonly #rollbackPushes = new RollbackPushes();
@@ -127,7 +127,7 @@ export class Checker {
       this.#resting.watch(process, input, now, effects, world);
       this.#inquiries.watch(process, effects, world);
     }
-    this.#report(process, this.#idle.watch(process, input, effects, world.loop.nowUs));
+    this.#report(process, this.idle.watch(process, input, effects, world.loop.nowUs));
     this.#ages.watch(process, world.loop.nowUs, input, effects);
     if (world.processes.length <= smallWorld)
       this.#report(process, this.#spreading.watch(process, input, effects, world));
@@ -194,7 +194,7 @@ export class Checker {
     world.calm.look();
     const late = world.processes.length > smallWorld ? [] : this.#checkGossip(world);
     for (const [process, finding] of [...late, ...this.#recoveries.check(world)]) this.#report(process, [finding]);
-    const needless = this.#idle.check(world);
+    const needless = this.idle.check(world);
     this.judges("I24 an idle fleet causes only periodic work", needless !== null);
     for (const [process, finding] of needless ?? []) this.#report(process, [finding]);
     const isThorough = this.#checks++ % thoroughEvery === 0;

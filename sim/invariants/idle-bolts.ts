@@ -13,18 +13,22 @@ import type { Finding } from "./roster-checks.ts";
 /** The requests and writes that go on for ever. */
 const chores = {
   calls: /^(?:reconcile|removal-digests|newest-beacon|newcomers|journal|journal-head)$/u,
-  writes: /^(?:fleet-copy|high-water|presence|wall-|run-hours|agent-tables|journal|kept-|license)/u,
+  writes: /^(?:fleet-copy|high-water|presence|wall-|run-hours|agent-tables|journal|kept-)/u,
 };
-/** The longest backoff. After it and a few heartbeats, a bolt has done all that it put off. */
-const backoffUs = 70_000_000;
-const heartbeats = 4;
+/** Some timers go off once, such as the end of a token. Work is endless if so many checks see it within the settling time. */
+const repeats = 3;
 
 export class IdleBolts {
-  /** When an agent last had more to say or to hear than that nothing has changed, or a bolt got a row. */
+  /** When an agent last had more to say or to hear than that nothing has changed, or the scenario had an event. */
   #busyUs = 0;
   #isIdle = false;
-  /** These count only if the fleet is still idle at the next check. */
-  #suspected: (readonly [SimProcess, Finding])[] = [];
+  readonly #suspected = new Map<SimProcess, string>();
+  /** By server and kind of work, the last checks that have seen it. */
+  readonly #seenUs = new Map<string, readonly number[]>();
+
+  onEvent(nowUs: number): void {
+    this.#busyUs = nowUs;
+  }
 
   watch(by: SimProcess, input: Input, effects: readonly Effect[], nowUs: number): Finding[] {
     if (input.type === "request" && isNews(input, effects)) this.#busyUs = nowUs;
@@ -34,22 +38,30 @@ export class IdleBolts {
       if (typeof to !== "string" || to === by.id)
         return [["I24", `sends a message to ${to === by.id ? "itself" : "nobody"}`]];
       const work = this.#isIdle ? needlessWork(effect) : undefined;
-      if (work !== undefined) this.#suspected.push([by, ["I24", `${work} while the fleet is idle`]]);
+      if (work !== undefined) this.#suspected.set(by, work);
     }
     return [];
   }
 
   /** The findings since the last check; null unless the fleet is idle. */
   check(world: SimWorld): (readonly [SimProcess, Finding])[] | null {
-    const { calm, loop } = world;
-    const found = this.#suspected;
-    const restUs = backoffUs + heartbeats * calm.heartbeatUs;
-    this.#suspected = [];
-    this.#isIdle = loop.nowUs - this.#busyUs > restUs && calm.clearForUs("fleet") > restUs && isWhole(world);
-    // A rollout or a pause runs by its own timers, and other oracles hold it to them.
-    const hasTimers = (one: SimProcess): boolean =>
-      one.servedPolicy()?.plan !== undefined || one.status()?.pauses !== undefined;
-    return this.#isIdle && (found.length === 0 || !world.processes.some(hasTimers)) ? found : null;
+    const {
+      calm,
+      loop: { nowUs },
+    } = world;
+    const restUs = calm.settlingUs("fleet");
+    const suspected = [...this.#suspected];
+    this.#suspected.clear();
+    const hasRested = nowUs - this.#busyUs > restUs && calm.clearForUs("fleet") > restUs;
+    this.#isIdle = hasRested && isWhole(world);
+    if (hasRested && !this.#isIdle) this.#busyUs = nowUs;
+    if (!this.#isIdle) return null;
+    return suspected.flatMap(([by, work]) => {
+      const key = `${by.name} ${work}`;
+      const seenUs = [...(this.#seenUs.get(key) ?? []), nowUs].filter((atUs) => nowUs - atUs < restUs);
+      this.#seenUs.set(key, seenUs);
+      return seenUs.length < repeats ? [] : [[by, ["I24", `${work} again and again while the fleet is idle`]] as const];
+    });
   }
 }
 
@@ -59,14 +71,18 @@ function isNews({ request }: Extract<Input, { type: "request" }>, effects: reado
   return !effects.some((effect) => effect.type === "respond" && effect.answer.type === "same");
 }
 
-/** Whether every machine is served, and no disk has lost what a bolt might go on asking for. */
+/**
+ * Whether every machine is served, and no disk has lost what a bolt might go on asking for. A rollout or a pause runs by
+ * its own timers, to which other oracles hold it.
+ */
 function isWhole({ processes, envoys, installer, calm }: SimWorld): boolean {
-  const isServing = (one: SimProcess): boolean => /^(?:member|standalone|unadmitted)$/u.test(one.bolt()?.phase ?? "");
+  const isServing = (one: SimProcess): boolean => one.isServing() || one.outline()?.phase === "unadmitted";
   return (
     installer === null &&
     calm.latencyUs < 200_000 &&
     processes.every((one) => isServing(one) && one.disk.restores === 0) &&
-    envoys.every((envoy) => envoy.servedBy !== null)
+    envoys.every((envoy) => envoy.servedBy !== null && !envoy.wasPausedLately()) &&
+    processes.every((one) => one.servedPolicy()?.plan === undefined || one.status()?.rollout === undefined)
   );
 }
 

@@ -378,6 +378,8 @@ function applyEvent(run: ScenarioRun, event: ScenarioEvent, { onEvent }: PlayOpt
 /** An event that a fault causes has no count of its own. */
 function playEvent(run: ScenarioRun, event: ScenarioEvent, strike: Strike = () => undefined): void {
   run.model.onEvent(event);
+  // A repair that finds nothing to do changes nothing.
+  if (!("do" in event) || event.do !== "repair") run.checker.idle.onEvent(run.world.loop.nowUs);
   run.world.loop.probe?.onScenarioStep(run.model.history.events.length - 1);
   run.log("do" in event ? "step" : "fault", "", eventText(event));
   if ("do" in event) run.dryRuns.during(event.dry_run, () => playStep(event, simOperator(run)));

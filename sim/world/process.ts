@@ -239,6 +239,18 @@ export class SimProcess implements Endpoint {
     return this.bolt()?.license() ?? null;
   }
 
+  /** Whether it runs as a member or as a standalone server. */
+  isServing(): boolean {
+    const phase = this.outline()?.phase;
+    return phase === "member" || phase === "standalone";
+  }
+
+  /** Whether its standby, among these servers, has a release that knows no ephemeral machines. */
+  hasOldStandby(servers: readonly SimProcess[]): boolean {
+    const standby = servers.find(({ name }) => name === this.config.peers?.standby);
+    return /^0\.[0-2]\./u.test(standby?.config.softwareVersion ?? "");
+  }
+
   /** The one part of `checkInputs` that is about ephemeral machines, at a fraction of the cost. */
   ephemeralReport(): CheckInputs["ephemeral"] {
     return this.bolt()?.checkInputs().ephemeral;

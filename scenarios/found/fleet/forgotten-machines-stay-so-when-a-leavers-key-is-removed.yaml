@@ -11,6 +11,6 @@ steps:
   - {at: 45s, do: leave, bolt: b3, successor: b4}
   - {at: 5m, do: remove, on: b1, bolt: b3, recovery: true}
 expect:
-  - {at: 2m, expect: {on: b1, check: fleet, is: warning}}
-  - {at: 4m, expect: {on: b1, check: fleet, is: ok}}
-  - {at: 5m30s, expect: {on: b1, check: fleet, is: ok}}
+  - {at: 2m, expect: {on: b1, check: unserved, is: warning}}
+  - {at: 4m, expect: {on: b1, check: unserved, is: ok}}
+  - {at: 5m30s, expect: {on: b1, check: unserved, is: ok}}

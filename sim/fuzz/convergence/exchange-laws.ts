@@ -7,6 +7,7 @@ import { answerFetch, answerReconcile, exchangeLimits, fetchMissing } from "../.
 import { Roster } from "../../../src/core/roster/roster.ts";
 import type { SignedRow } from "../../../src/core/roster/row.ts";
 import type { Finding } from "../../invariants/roster-checks.ts";
+import type { LimitationId } from "../../invariants/gen/limitations.ts";
 import { difference, differenceText } from "./difference.ts";
 import { exchange } from "./exchange-runner.ts";
 import type { History } from "./history.ts";
@@ -14,10 +15,12 @@ import { idsOf } from "./readings.ts";
 import { historyBolts, type BoltName } from "./steps.ts";
 import { vectorOf } from "../../../src/core/roster/vector.ts";
 
+export type Excuse = (limitation: LimitationId) => void;
+
 /** Each removal that comes to light may change which rows count, and so need a further exchange. */
 const roundsMax = 8;
 
-export function brokenExchange(history: History): Finding | undefined {
+export function brokenExchange(history: History, excuse: Excuse): Finding | undefined {
   // A small page has room for the largest row, and in a quarter of it for the heads of any log.
   const heads = Object.values(history.holdings).flatMap((one) => one.authors().map((key) => one.heads(key).length));
   const smallBytes = Math.max(600 + 300 * Math.max(...heads), ...history.rows.map(({ bytes }) => 3 * bytes.length));
@@ -27,7 +30,7 @@ export function brokenExchange(history: History): Finding | undefined {
     ["d", "a", smallBytes],
   ] as const;
   for (const [asker, responder, limitBytes] of meetings) {
-    const text = whyUneven(rosterOf(history, asker), rosterOf(history, responder), limitBytes);
+    const text = whyUneven(rosterOf(history, asker), rosterOf(history, responder), limitBytes, excuse);
     if (text !== undefined) return ["I12", `${text}; ${asker} asked ${responder}, in pages of ${limitBytes} bytes`];
   }
   const text = whyWaiting(rosterOf(history, "b"), rosterOf(history, "a"));
@@ -36,8 +39,7 @@ export function brokenExchange(history: History): Finding | undefined {
 
 /**
  * Whether the recovery key depends on a row that no exchange passes on, because it was cut off and no counting row
- * descends from it. A new key can cut off the LEAVE that made its author the oldest bolt, for example. This is a known
- * limitation of the exchange.
+ * descends from it. A new key can cut off the LEAVE that made its author the oldest bolt, for example.
  */
 function hasHiddenReplacement(roster: Roster): boolean {
   const { recoveryKeys, countingHeads } = roster.view();
@@ -52,7 +54,7 @@ function rosterOf({ holdings, profiles }: History, bolt: BoltName): Roster {
   return Roster.restore({ rows: holdings[bolt].all(), profiles: some, waiting: [] });
 }
 
-function whyUneven(asker: Roster, responder: Roster, limitBytes: number): string | undefined {
+function whyUneven(asker: Roster, responder: Roster, limitBytes: number, excuse: Excuse): string | undefined {
   const both = Roster.restore({ rows: [...asker.index.all(), ...responder.index.all()], profiles: [], waiting: [] });
   const isPlain = limitBytes === exchangeLimits.pageBytes && [asker, responder, both].every(isPlainRoster);
   const lacked = lackedBy(asker, both).length + lackedBy(responder, both).length;
@@ -69,7 +71,10 @@ function whyUneven(asker: Roster, responder: Roster, limitBytes: number): string
     if (round % 2 === 0) exchange(asker, responder, limitBytes);
     else exchange(responder, asker, limitBytes);
   const found = difference(summaryOf(asker), summaryOf(responder));
-  if (found !== null && [asker, responder].some(hasHiddenReplacement)) return undefined;
+  if (found !== null && [asker, responder].some(hasHiddenReplacement)) {
+    excuse("new-key-cuts-its-ground");
+    return undefined;
+  }
   if (found !== null)
     return `two rosters differ after ${rounds === 1 ? "an exchange" : `${rounds} exchanges`}; ${differenceText("vector", found)}`;
   if (isPlain && rows > lacked)

@@ -5,7 +5,7 @@ import type { Violation } from "../../invariants/violation.ts";
 import { ScenarioRandom } from "../scenario-random.ts";
 import { failureKeyOf } from "../shrink.ts";
 import { drawHistory } from "./draw-history.ts";
-import { brokenExchange } from "./exchange-laws.ts";
+import { brokenExchange, type Excuse } from "./exchange-laws.ts";
 import { History } from "./history.ts";
 import { brokenLaw } from "./merge-laws.ts";
 import { inWords, pickedStepSchema, type PickedStep } from "./picked-steps.ts";
@@ -48,11 +48,14 @@ export interface TriedHistories {
   readonly failure: (Breach & { readonly history: readonly Step[] }) | null;
 }
 
-export function tryHistories(seed: number, { shrinks = true } = {}): TriedHistories {
+export function tryHistories(
+  seed: number,
+  { shrinks = true, excuse }: { shrinks?: boolean; excuse?: Excuse } = {},
+): TriedHistories {
   const random = new ScenarioRandom(seed);
   for (let count = 1; count <= historiesPerSeed; count++) {
     const steps: Step[] = [];
-    const breach = breachOf(() => drawHistory(random, steps));
+    const breach = breachOf(() => drawHistory(random, steps), excuse);
     if (breach !== null) return { count, failure: shrinks ? shrunk(steps, breach) : { ...breach, history: steps } };
   }
   return { count: historiesPerSeed, failure: null };
@@ -68,14 +71,14 @@ export function grow(steps: readonly AnyStep[]): History {
 }
 
 /** Null if all laws hold. */
-export function judgeHistory(steps: readonly AnyStep[]): Breach | null {
-  return breachOf(() => grow(steps));
+export function judgeHistory(steps: readonly AnyStep[], excuse?: Excuse): Breach | null {
+  return breachOf(() => grow(steps), excuse);
 }
 
-function breachOf(make: () => History): Breach | null {
+function breachOf(make: () => History, excuse: Excuse = () => undefined): Breach | null {
   try {
     const history = make();
-    const finding = brokenForm(history) ?? brokenLaw(history) ?? brokenExchange(history);
+    const finding = brokenForm(history) ?? brokenLaw(history) ?? brokenExchange(history, excuse);
     return finding === undefined ? null : { oracle: finding[0], text: history.withNames(finding[1]) };
   } catch (caught) {
     return { oracle: caught instanceof Bug ? "bug" : "exception", text: String(caught) };

@@ -4,10 +4,9 @@ import { listRequest } from "../../scenario/steps/operator.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
-import { isServing, type Visits } from "./visits.ts";
+import type { Visits } from "./visits.ts";
 import { isOnRecord, memoryOf, traceAt } from "../../invariants/traces.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
-import { isOlderVersion } from "../../../src/core/kernel/software-version.ts";
 
 const hourUs = 3_600_000_000;
 
@@ -81,7 +80,7 @@ export class Forgetting implements Judge {
       const listed = list?.type === "envoys" ? list.envoys : [];
       for (const { id, hostname } of gone)
         if (listed.some(({ envoy }) => envoy === id)) scene.fail("P6", server, `lists ${hostname}, which is long gone`);
-      const place = isServing(server) ? memoryOf(server, gone) : null;
+      const place = server.isServing() ? memoryOf(server, gone) : null;
       if (place !== null) scene.fail("P6", server, `keeps a machine in memory that is long gone; in ${place}`);
       if ((server.license()?.counted ?? 0) > scene.world.envoys.length - gone.length)
         scene.fail("P6", server, "counts seats of machines that are long gone");
@@ -95,21 +94,27 @@ export class Forgetting implements Judge {
   #mayBeKept(envoy: SimEnvoy): boolean {
     const { processes, envoys, installer } = this.#scene.world;
     const hosts = processes.filter((one) => this.#visits.at(one).has(envoy) || isOnRecord(one, envoy));
-    const hasOldStandby = hosts.some(({ config }) =>
-      processes.some(
-        (one) => one.name === config.peers?.standby && isOlderVersion(one.config.softwareVersion, "0.3.0"),
-      ),
-    );
-    const hasLostBolt = hosts.some((one) => !isServing(one));
+    const hasLostBolt = hosts.some((one) => !one.isServing());
     const watchers = hasLostBolt ? processes : [...(this.#staged.get(envoy) ?? [])];
     const isKept =
-      hasOldStandby ||
+      hosts.some((one) => one.hasOldStandby(processes)) ||
       // The time counts from the order, by the clock of the bolt that took it.
-      (hasLostBolt && hasUnevenClocks(this.#scene)) ||
+      (hasLostBolt && this.#mayClocksDelay()) ||
       installer?.isMixed() === true ||
       envoys.some((one) => one.id === envoy.id && one.isUp()) ||
       watchers.some((one) => one.status()?.rollout !== undefined);
     return !this.#scene.judges("P6 nothing keeps an ephemeral machine that is gone", !isKept);
+  }
+
+  /** Whether the last change of the members may still look recent, or lie ahead, by some server's clock. */
+  #mayClocksDelay(): boolean {
+    const { struck, world } = this.#scene;
+    const clocksMs = world.processes.map((one) => one.wallMs());
+    const spanUs = 1_000 * (Math.max(...clocksMs) - Math.min(...clocksMs)) + this.#afterUs;
+    return (
+      world.calm.had("member", { fromUs: world.loop.nowUs - spanUs, toUs: Infinity }) ||
+      struck.excuses("clock", world.processes)
+    );
   }
 
   /** The last fleet of a bolt that is merely silent stays as it was. */
@@ -128,28 +133,22 @@ export class Forgetting implements Judge {
     if (!this.#visits.isSteadyFor(boundUs)) return [];
     return [...this.#visits.lives].flatMap(([envoy, { life, sinceUs }]) => {
       // The source of a move counts anew when the target has forgotten the machine.
-      const lastUs = Math.max(
-        sinceUs,
-        this.#keptUs.get(envoy) ?? 0,
-        world.calm.had("move") ? envoy.departures.forgottenUs() : 0,
-      );
-      const isGone = !envoy.isUp() && life === envoy.life() && nowUs - lastUs > boundUs;
+      const movedUs = world.calm.had("move") ? envoy.departures.forgottenUs() : 0;
+      // A clone may have checked in after the machine itself.
+      const heardUs = world.processes.map((one) => this.#visits.at(one).get(envoy)?.atUs ?? 0);
+      const isDue =
+        nowUs - Math.max(sinceUs, movedUs, ...heardUs) > boundUs &&
+        nowUs - (this.#keptUs.get(envoy) ?? 0) > 2 * spreadUs;
+      const isGone = !envoy.isUp() && life === envoy.life() && isDue;
       return isGone && envoy.removedPlacement === null ? envoy : [];
     });
   }
 
   #search(envoy: SimEnvoy): void {
-    const running = this.#scene.world.processes.filter(isServing);
+    const running = this.#scene.world.processes.filter((one) => one.isServing());
     for (const server of running) {
       const place = traceAt(server, envoy, running);
       if (place !== null) this.#scene.fail("P6", server, `has ${envoy.hostname} ${place}, although it is long gone`);
     }
   }
-}
-
-function hasUnevenClocks({ struck, world, scenario }: Scene): boolean {
-  return (
-    Object.values(scenario.bolts.each).some(({ clock }) => clock !== undefined) ||
-    struck.excuses("clock", world.processes)
-  );
 }

@@ -9,7 +9,7 @@ import { askedBy, type GroundTruth } from "../enrollment/ground-truth.ts";
 import type { News } from "../enrollment/news.ts";
 import type { SentRequest } from "../history.ts";
 import type { Judge } from "../judge.ts";
-import { isServing, type Visits } from "./visits.ts";
+import type { Visits } from "./visits.ts";
 
 /** An agent that has failed for long asks again within this time, or within a few intervals. */
 const retryUs = 70_000_000;
@@ -23,7 +23,7 @@ export class Service implements Judge {
   readonly #orderedUs = new Map<string, number>();
   readonly #bans = new Map<string, News>();
   /** By machine and server, the code of the last answer if that was a refusal. A newcomer asks several bolts in turn. */
-  readonly #refusals = new Map<string, string>();
+  readonly #refusals = new Map<string, { readonly code: string; readonly atUs: number }>();
 
   constructor(truth: GroundTruth, visits: Visits) {
     this.#truth = truth;
@@ -54,7 +54,10 @@ export class Service implements Judge {
     if (!envoy.isEphemeral) return;
     const { scene, knowledge } = this.#truth;
     const { hostname } = envoy;
-    this.#refusals.set(`${envoy.id} ${by.name}`, "refusal" in reply ? reply.refusal.code : "none");
+    this.#refusals.set(`${envoy.id} ${by.name}`, {
+      code: "refusal" in reply ? reply.refusal.code : "none",
+      atUs: scene.world.loop.nowUs,
+    });
     if (scene.world.installer?.isMixed() === true) return;
     const bans = namesOf(envoy).flatMap((name) => this.#bans.get(name) ?? []);
     if ("nextMs" in reply && bans.some((ban) => knowledge.binds(by, ban)))
@@ -73,9 +76,15 @@ export class Service implements Judge {
       if (sinceUs > fromUs || 1_000 * (envoy.servedMs ?? 0) > sinceUs - 2_000_000 || !isWelcome(envoy)) continue;
       const owner = envoy.placement()?.owner;
       const asked = owner === undefined ? envoy.enrollment.endpoints.map(({ bolt }) => bolt) : [owner];
-      const refusalOf = ({ name }: SimProcess): string => this.#refusals.get(`${envoy.id} ${name}`) ?? "none";
+      const refusalOf = ({ name }: SimProcess): string => {
+        const last = this.#refusals.get(`${envoy.id} ${name}`);
+        return last === undefined || last.atUs < fromUs - asked.length * timeoutUs ? "none" : last.code;
+      };
       const active = world.processes.filter((one) => asked.includes(one.id) && isActive(one));
-      const [server] = world.processes.some((one) => judgedElsewhere.test(refusalOf(one))) ? [] : active;
+      const hasReason = [envoy.refusal ?? "", ...world.processes.map(refusalOf)].some((code) =>
+        judgedElsewhere.test(code),
+      );
+      const [server] = scene.judges("P6 an ephemeral machine gets in", !hasReason) ? active : [];
       const isHindered = world.calm.had(/^(?:cut-off|lost-answer|agent-(?:slow|deaf))$/u, { fromUs, toUs: Infinity });
       if (server !== undefined && !isHindered && this.#visits.isSteadyFor(timeoutUs))
         scene.fail("P6", server, `does not let ${envoy.hostname} in; its last refusal was ${refusalOf(server)}`);
@@ -94,5 +103,5 @@ function isWelcome(envoy: SimEnvoy): boolean {
 
 function isActive(server: SimProcess): boolean {
   const own = server.status()?.bolts.find(({ id }) => id === server.id);
-  return isServing(server) && own?.marks.every((mark) => !/^(?:drain|fenced|orphaned)/u.test(mark)) === true;
+  return server.isServing() && own?.marks.every((mark) => !/^(?:drain|fenced|orphaned)/u.test(mark)) === true;
 }

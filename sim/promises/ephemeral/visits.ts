@@ -47,7 +47,3 @@ export class Visits implements Judge {
     return !(["server", "member", "move"] as const).some((scope) => calm.had(scope, span));
   }
 }
-
-export function isServing(server: SimProcess): boolean {
-  return /^(?:member|standalone)$/u.test(server.outline()?.phase ?? "");
-}

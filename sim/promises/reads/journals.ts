@@ -247,7 +247,13 @@ export class JournalJudge {
     const [first] = due;
     const last = due.at(-1);
     if (first === undefined || last === undefined || due.length <= refusalsAtOnce) return;
-    if (scene.struck.excuses("disk", [server])) return;
+    if (
+      scene.struck.excuses("disk", [server], {
+        fromUs: first.atUs - scene.world.calm.settlingUs("servers"),
+        toUs: Infinity,
+      })
+    )
+      return;
     if (history.requests.some(({ to, answer }) => to === server && answer === null) || first.via !== null) return;
     if (history.hasRewoundSince(first.atUs, [server])) return;
     const fail = (text: string): void => this.#scene.fail("P9", server, `its journal ${text}`);

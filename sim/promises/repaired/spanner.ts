@@ -23,7 +23,7 @@ export class Spanner {
   readonly #served = new Set<SimEnvoy>();
 
   constructor(scene: Scene) {
-    const serving = scene.world.processes.filter((one) => /^(?:member|standalone)$/u.test(one.outline()?.phase ?? ""));
+    const serving = scene.world.processes.filter((one) => one.isServing());
     const spanners = serving.map((one) =>
       serving.filter((other) => other === one || (lists(one, other) && lists(other, one))),
     );

@@ -89,8 +89,8 @@ function areAbsent(spanner: Spanner, hostnames: readonly string[]): boolean {
   return hostnames.every((hostname) => absent.includes(hostname));
 }
 
-const areManyOffline: Cause = ({ spanner, finding }) => {
-  const away = [...spanner.absentMachines(), ...lingeringMachines(spanner)];
+const areManyOffline: Cause = ({ spanner, finding, status }) => {
+  const away = [...spanner.absentMachines(), ...(status.overdue === undefined ? [] : lingeringMachines(spanner))];
   return (
     countsOnly(finding, away) && (away.length >= groupMin || away.length > offlineShare * spanner.machines().length)
   );
@@ -125,11 +125,8 @@ const haveVanished: Cause = ({ spanner, finding }) => {
   return vanished.length >= groupMin && countsOnly(finding, vanished);
 };
 
-const hasOldStandby: Cause = ({ spanner, server: { config }, finding }) =>
-  finding.count === undefined &&
-  spanner.scene.world.processes.some(
-    (one) => one.name === config.peers?.standby && /^0\.[0-2]\./u.test(one.config.softwareVersion),
-  );
+const hasOldStandby: Cause = ({ spanner, server, finding }) =>
+  finding.count === undefined && server.hasOldStandby(spanner.scene.world.processes);
 
 /** Accepting the loss does not delete a damaged run. */
 const hasDamagedRun: Cause = ({ spanner, server }) =>
@@ -138,6 +135,9 @@ const hasDamagedRun: Cause = ({ spanner, server }) =>
   );
 
 const isChoosy: Cause = ({ server }) => server.config.policyAccept !== null;
+
+/** Every bolt counts the machines of one that has accepted no policy. */
+const hasChoosyPeer: Cause = ({ spanner }) => spanner.members.some(({ config }) => config.policyAccept !== null);
 
 /** Each kind of check, by the name under which it is counted. */
 const causes: Readonly<Record<string, readonly [check: RegExp, ...Cause[]]>> = {
@@ -155,6 +155,7 @@ const causes: Readonly<Record<string, readonly [check: RegExp, ...Cause[]]>> = {
   enrollments: [/^enrollments$/u, areRefused],
   "ephemeral machines": [/^ephemeral machines$/u, haveVanished, hasOldStandby],
   "run history": [/^run history$/u, hasDamagedRun],
+  "policy coverage": [/^policy coverage$/u, hasChoosyPeer],
   policy: [/^policy/u, isChoosy],
 };
 

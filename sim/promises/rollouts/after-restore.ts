@@ -38,7 +38,7 @@ export function afterRestoreJudge(scene: Scene, around: Surroundings): RolloutJu
       firstSeenUs.set(rollout, seenUs);
       const rewind = restoreOf(sight);
       if (rewind === undefined || rewind.isBehind === true || !owesHalt(sight, rewind)) return;
-      const isServing = /^(?:member|standalone)$/u.test(server.outline()?.phase ?? "");
+      const isServing = server.isServing();
       const isDue = isServing && around.calm.holdsSince(around.nowUs, "members") && halts.length < listedMax;
       if (scene.judges("R1 a restored bolt halts", isDue) && !halts.some(({ report }) => isRestoreHalt(report)))
         scene.fail("R1", server, `was restored, and does not halt ${rollout.name}`);

@@ -43,7 +43,7 @@ export class Dossiers implements RolloutJudge {
   /** Whether nothing hinders the server from judging its machines and storing the result. A partition does not. */
   isAble(server: SimProcess): boolean {
     const { world } = this.#scene;
-    const isServing = /^(?:member|standalone)$/u.test(server.outline()?.phase ?? "") && !server.isSlow();
+    const isServing = server.isServing() && !server.isSlow();
     if (!isServing || this.#lives.get(server)?.hasFailedWrite !== false || world.hasTwin(server.id)) return false;
     if (server.config.peers?.sync === "one") return world.calm.holdsSince(world.loop.nowUs, "members");
     const isOwn = (one: Disturbance): boolean => one.server === server.name && !one.cause.startsWith("clock");

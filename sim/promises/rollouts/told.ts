@@ -148,8 +148,9 @@ export class Told implements RolloutJudge {
         return fail("R3", `has the canary ${hostname}, which it does not change`);
     }
     if (!this.#isPlain(sent.to, sent.sentUs)) return;
-    const all = this.#courses.all();
     const { nowUs } = this.#scene.world.loop;
+    if (this.#courses.all().some(({ envoy }) => envoy.departures.hasAnySince(nowUs - this.#lagUs()))) return;
+    const all = this.#courses.all().filter(({ envoy }) => !envoy.mayBeForgotten());
     const isKnown = ({ stints }: Course): boolean => (stints[0]?.sinceUs ?? Infinity) < nowUs - this.#lagUs();
     if (!all.every((course) => isKnown(course) && rollout.changes(course) !== null)) return;
     const changed = all.filter((course) => rollout.changes(course) === true);

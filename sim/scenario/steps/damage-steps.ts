@@ -95,9 +95,7 @@ function repairServer(server: SimProcess, simulator: Simulator): void {
 
 /** Plays `vigo enroll` with a new token of the machine's own bolt, or else of any member. */
 function enrollAgain(envoy: SimEnvoy, simulator: Simulator): void {
-  const serving = simulator.world.processes.filter((one) =>
-    /^(?:member|standalone)$/u.test(one.outline()?.phase ?? ""),
-  );
+  const serving = simulator.world.processes.filter((one) => one.isServing());
   const server = serving.find(({ id }) => id === envoy.placement()?.owner) ?? serving[0];
   if (server === undefined) return;
   // A restored bolt may know the key by an earlier hostname, which `vigo enroll` then names (HOSTNAME_ON_RECORD).

@@ -1,5 +1,6 @@
 /** The topic `convergence`, and the figures that fuzzing reports. */
 import { expect, test } from "vitest";
+import { parse } from "yaml";
 import { figuresOf, countsOfRun } from "../../../sim/campaign/counts.ts";
 import { newShard, shardSchema, type Plan } from "../../../sim/campaign/shard.ts";
 import { summaryOf } from "../../../sim/campaign/summary.ts";
@@ -134,4 +135,28 @@ test("the figures of shards add up, also beside a shard that has none", () => {
   });
   expect(assertionsText(summary)).toMatch(/^ +2 +5 +P2 a push$/mu);
   expect(figuresText(summary)).toContain("order-not-passed-on 3");
+});
+
+test("a recovery key that cuts off its own ground is counted as a known limitation", () => {
+  const { history } = historyFileSchema.parse(
+    parse(`
+seed: 1
+history:
+  - {by: a, do: invite}
+  - {by: a, do: admit, bolt: b, invite: invite-1}
+  - {by: a, do: invite}
+  - {by: a, do: admit, bolt: c, invite: invite-3}
+  - {by: a, do: tell, bolt: b}
+  - {by: a, do: tell, bolt: c}
+  - {by: b, do: invite}
+  - {by: b, do: invite}
+  - {by: a, do: leave}
+  - {by: a, do: tell, bolt: b}
+  - {by: b, do: replace-recovery, former: recovery, key: recovery-2, cut: []}
+  - {by: b, do: remove, bolt: a, cut: [admit-4], signer: recovery-2}
+`),
+  );
+  const excused = new Set<string>();
+  expect(judgeHistory(history, (id) => void excused.add(id))).toBeNull();
+  expect([...excused]).toEqual(["new-key-cuts-its-ground"]);
 });

@@ -283,6 +283,7 @@ test("SM-9 I24 a needless request is reported in an idle fleet, unless an operat
   expect(idle.check(world)).toEqual([]);
   expect(after({ type: "due" }, b2.id, "reconcile")).toEqual([]);
   expect(after({ type: "due" }, undefined, "reconcile")).toEqual([["I24", "sends a message to nobody"]]);
-  expect(after({ type: "due" }, b2.id, "fleet")).toEqual([["I24", "asks for fleet while the fleet is idle"]]);
+  const thrice = [1, 2, 3].map(() => after({ type: "due" }, b2.id, "fleet"));
+  expect(thrice).toEqual([[], [], [["I24", "asks for fleet again and again while the fleet is idle"]]]);
   expect(after({ type: "request", request: { admin: {} } }, b2.id, "fleet")).toEqual([]);
 });

@@ -17,8 +17,9 @@ export function hasExpired(gone: BoltId, { roster, rollout, config, wallMs }: Wo
   const standing = byId.get(gone)?.standing;
   const rows = [...(fenced.get(gone) ?? []), ...(standing !== undefined && "row" in standing ? [standing.row] : [])];
   // The key of a bolt that has left may be removed much later, which must not bring its machines back.
-  const last = roster.ofAuthor(gone).at(-1)?.message;
-  if (last?.body.kind === "leave") rows.push(last.id);
+  if (standing?.status === "removed")
+    for (const { message } of roster.ofAuthor(gone))
+      if (message.body.kind === "leave" && roster.view().counts(message.id)) rows.push(message.id);
   const goneMs = Math.min(...rows.map((row) => roster.get(row)?.message.wallMs ?? Infinity));
   return goneMs + toMs(config.forgetAfterUs ?? usualForgetAfter) <= (rollout?.staged.candidate.wallMs ?? wallMs);
 }
