@@ -258,3 +258,8 @@ standby:
     in: src/core/rooms/policy/kept-files.ts
     replace: "!isAwaited &&"
     with: ""
+  past-fleet-is-sought-for-ever:
+    bug: A restarted bolt asks for its earlier fleet at every heartbeat, although no peer has it any more.
+    in: src/core/rooms/query/pulling.ts
+    replace: room.lastFleets.movedOn = [...movedOn, pull.peer];
+    with: void 0;

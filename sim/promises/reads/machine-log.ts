@@ -173,10 +173,12 @@ export class MachineLog {
 
 function noteReport(machine: LoggedMachine, server: SimProcess, { run, held }: { run: Run; held: Placement }): void {
   const { wanted, delivered } = machine;
+  // A bolt that has forgotten the machine cannot tell that a run is reported again.
+  const forgottenUs = machine.agent.departures.forgottenUs(server.id);
   machine.wanted = null;
   if (wanted?.server !== server || wanted.epoch !== server.epoch() || wanted.number !== run.number)
     delivered.set(
-      `${server.name} ${server.genesis()} ${held.fence} ${held.generation} ${run.number} ${run.startedMs}`,
+      `${server.name} ${server.genesis()} ${forgottenUs} ${held.fence} ${held.generation} ${run.number} ${run.startedMs}`,
       run,
     );
 }

@@ -132,7 +132,9 @@ export class Restores implements Judge {
     const ownAt = (one: SimProcess | undefined): RowId[] =>
       one?.disk.saved().rows.flatMap(({ message }) => (message.origin === server.id ? message.id : [])) ?? [];
     const had = new Set(ownAt(server));
-    return new Set(world.hasTwin(peer) ? [] : ownAt(world.byId(peer)).filter((id) => !had.has(id)));
+    // A row whose sync has failed may be on the disk, although its bolt has never taken it.
+    const isUnsure = world.hasTwin(peer) || world.byId(peer)?.hasFailedWrite() === true;
+    return new Set(isUnsure ? [] : ownAt(world.byId(peer)).filter((id) => !had.has(id)));
   }
 
   /** The judges of membership hold these marks and phases to the rows on its disk. */

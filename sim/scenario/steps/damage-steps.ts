@@ -76,7 +76,8 @@ export function repairDamage(simulator: Simulator): void {
       simulator.cause({ at: micros(loop.nowUs), fault: "wipe", bolt: server.name });
     else if (isAnswering) repairServer(server, simulator);
   }
-  for (const envoy of envoys) if (envoy.unreadable === "place") enrollAgain(envoy, simulator);
+  // Nobody repairs an ephemeral machine.
+  for (const envoy of envoys) if (envoy.unreadable === "place" && !envoy.isEphemeral) enrollAgain(envoy, simulator);
 }
 
 function repairServer(server: SimProcess, simulator: Simulator): void {

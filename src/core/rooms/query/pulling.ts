@@ -198,6 +198,9 @@ function onPart(room: QueryRoom, pull: Pull, request: FleetRequest, part: FleetP
   }
   const { author } = request;
   const version = partVersion(request, part);
+  const { movedOn } = room.lastFleets;
+  if (author === world.self && world.ownIncarnations.has(version.incarnation) && !movedOn.includes(pull.peer))
+    room.lastFleets.movedOn = [...movedOn, pull.peer];
   // Only the first page comes with the proof.
   const proof = proofOf(room, author, version, part.proof ?? pull.partial?.proof ?? null, world);
   const held = room.replicas.get(author);

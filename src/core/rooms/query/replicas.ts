@@ -75,7 +75,8 @@ export function updateFromBeacons(room: QueryRoom, ctx: QueryContext): BoltId[] 
     if (isOtherMember(author, world) || author === beforeRestore?.message.author) continue;
     if (!departed.includes(author) && !hasUnserved(room, author, world)) room.replicas.delete(author);
   }
-  if (beforeRestore !== null) behind.push(beforeRestore.message.author);
+  if (beforeRestore !== null && [...world.links].some((peer) => !room.lastFleets.movedOn.includes(peer)))
+    behind.push(beforeRestore.message.author);
   for (const { id } of world.roster.view().members) {
     const beacon = id === world.self ? null : room.beacons.newestOf(id);
     if (beacon === null && id !== world.self && !world.links.has(id)) silent.push(id);
@@ -398,6 +399,7 @@ export function startRecovery(room: QueryRoom, beacon: SignedBeacon, ctx: QueryC
   if (self === null || room.nextPullAt === null) return;
   const { tree } = room.ownFleet.upToDate(ctx.world);
   room.beforeRestore = beacon;
+  room.lastFleets.movedOn = [];
   room.replicas.set(self, { history: FleetHistory.begin(versionZero, tree), proof: beacon, confirmedAt: now });
   room.nextPullAt = now;
 }

@@ -291,6 +291,8 @@ export interface LastFleets {
   silent: readonly BoltId[];
   /** The peers that have already been asked for the fleets of the silent bolts. */
   answered: readonly BoltId[];
+  /** The peers that have replaced this bolt's past fleet by its present one, and so are not worth asking for it again. */
+  movedOn: readonly BoltId[];
   /** What is known of the envoys of gone bolts beyond their replicas, and the searches for that (unserved/). */
   readonly inherited: Map<BoltId, Inherited>;
   readonly searches: Map<BoltId, Search>;

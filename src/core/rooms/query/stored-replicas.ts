@@ -29,6 +29,7 @@ export function lastFleetsOf(saved: readonly SavedFleetCopy[], settings: Readonl
     shownAt: new Map(),
     silent: [],
     answered: [],
+    movedOn: [],
     expired: [],
     inherited: savedInherited(settings),
     searches: new Map(),
