@@ -124,7 +124,7 @@ test.each([
   "--seed x",
   "--out package.json",
   "--out /proc/none",
-  "--junit no/x.xml",
+  "--junit package.json/x.xml",
 ])("TI-23 exit 2 and one sentence for %s, before anything runs", async (options) => {
   const { code, out } = await run(top, `${program} ${options}`);
   expect({ code, out }).toEqual({ code: 2, out: expect.stringMatching(/^fuzz: .+\n$/u) as unknown });

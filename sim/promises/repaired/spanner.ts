@@ -93,11 +93,13 @@ export class Spanner {
     return null;
   }
 
-  /** How many ephemeral machines this bolt has enrolled that never took its answer, and then enrolled at another. */
+  /** How many of its ephemeral machines are listed at another bolt, because they missed an answer and enrolled at both. */
   #enrolledTwice(server: SimProcess, rows: readonly EnvoyReport[]): number {
-    return server.disk.saved().envoys.filter(({ record: { envoy, state } }) => {
+    const records = this.members.flatMap(({ disk }) => disk.saved().envoys.map(({ record }) => record));
+    return server.disk.saved().envoys.filter(({ record: { envoy } }) => {
       const isElsewhere = rows.some((row) => row.envoy === envoy && row.bolt !== server.id);
-      return isEnrolling(state) && isElsewhere && this.scene.world.envoyById(envoy)?.isEphemeral === true;
+      const hasMissed = records.some((one) => one.envoy === envoy && isEnrolling(one.state));
+      return isElsewhere && hasMissed && this.scene.world.envoyById(envoy)?.isEphemeral === true;
     }).length;
   }
 
