@@ -12,6 +12,7 @@ import {
   type GeneratorContext,
 } from "../event-group.ts";
 import { unpaired } from "../lasting-faults.ts";
+import { nextGroup } from "../swarm.ts";
 import type { Theme } from "../theme.ts";
 
 function now({ nowMs }: GeneratorContext, event: EventInput): EventGroup {
@@ -131,19 +132,26 @@ function firstPolicy({ actors }: GeneratorContext): EventGroup {
   return [{ atMs: 45_000, event: { do: "publish-crates", on: actors.anchor.name, says: "before the damage", lines } }];
 }
 
-export const damageTheme: Theme = (context) => ({
-  groups: context.random.percent(70) ? [firstPolicy(context)] : [],
-  events: [
-    databaseRots,
-    recordsRot,
-    tailLost,
-    copyDamaged,
-    copyDamaged,
-    agentDamaged,
-    bitsFlip,
-    certificateEnds,
-    newTlsKey,
-    addressPasses,
-    misdirected,
-  ],
-});
+const events = [
+  databaseRots,
+  recordsRot,
+  tailLost,
+  copyDamaged,
+  copyDamaged,
+  agentDamaged,
+  bitsFlip,
+  certificateEnds,
+  newTlsKey,
+  addressPasses,
+  misdirected,
+];
+
+export const damageTheme: Theme = (context) => {
+  const { random } = context;
+  // Among the events of many themes, a short run would often have no damage at all.
+  const certain = nextGroup([events], { ...context, nowMs: momentAfter(context, 0, 20_000) });
+  return {
+    groups: [random.percent(70) ? firstPolicy(context) : null, certain].filter((group) => group !== null),
+    events,
+  };
+};
