@@ -15,6 +15,8 @@ const chores = {
   calls: /^(?:reconcile|removal-digests|newest-beacon|newcomers|journal|journal-head)$/u,
   writes: /^(?:fleet-copy|high-water|presence|wall-|run-hours|agent-tables|journal|kept-)/u,
 };
+/** These rightly go on for as long as a file or a version is lost, a move is stuck, or a bolt is declared dead. */
+const retries = /^(?:file-part|policy.*|arrived|offer-.*|reconcile-envoys)$/u;
 /** Some timers go off once, such as the end of a token. Work is endless if so many checks see it within the settling time. */
 const repeats = 3;
 
@@ -88,7 +90,9 @@ function isWhole({ processes, envoys, installer, calm }: SimWorld): boolean {
 
 function needlessWork(effect: Effect): string | undefined {
   if (effect.type === "call")
-    return chores.calls.test(effect.request.type) ? undefined : `asks for ${effect.request.type}`;
+    return chores.calls.test(effect.request.type) || retries.test(effect.request.type)
+      ? undefined
+      : `asks for ${effect.request.type}`;
   if (effect.type === "push") return "pushes to a machine";
   if (effect.type !== "store") return undefined;
   const nameOf = (write: Write): string => (write.type === "setting" ? write.name : write.type);
