@@ -4,7 +4,7 @@
  */
 import { matchesText } from "../../src/core/pattern/glob.ts";
 import { traitsOf, type Fault } from "../scenario/fault-forms.ts";
-import { overlaps, type Span } from "../world/calm.ts";
+import { always, overlaps, type Span } from "../world/calm.ts";
 import type { SimWorld } from "../world/world.ts";
 
 /** A server or a machine. A clone has the key of its original, and so shares its excuses. */
@@ -36,8 +36,6 @@ const doubts = {
   /** The agent may use a number or a placement again. */
   "agent image": /^agent-(?:old-image|clone)$/u,
 } as const;
-
-const always: Span = { fromUs: 0, toUs: Infinity };
 
 export class Struck {
   readonly #world: SimWorld;

@@ -56,7 +56,7 @@ const heartbeats = 8;
 const checkIns = 3;
 /** On a slower network answers time out without any fault. */
 const latencyMaxUs = 500_000;
-const always: Span = { fromUs: 0, toUs: Infinity };
+export const always: Span = { fromUs: 0, toUs: Infinity };
 
 export class Calm {
   /** The longest way of a message between two servers, without a fault. */

@@ -60,8 +60,15 @@ export class Forgetting implements Judge {
   }
 
   check(): void {
+    const runningKeys = new Set(
+      this.#scene.world.envoys.flatMap((one) => (one.isEphemeral && one.isUp() ? one.id : [])),
+    );
     for (const envoy of this.#visits.lives.keys())
-      if (!envoy.isUp() && this.#searched.get(envoy) !== envoy.life() && this.#mayBeKept(envoy))
+      if (
+        !envoy.isUp() &&
+        this.#searched.get(envoy) !== envoy.life() &&
+        this.#mayBeKept(envoy, runningKeys.has(envoy.id))
+      )
         this.#keptUs.set(envoy, this.#scene.world.loop.nowUs);
     for (const envoy of this.#overdue()) {
       if (this.#searched.get(envoy) === envoy.life()) continue;
@@ -91,8 +98,8 @@ export class Forgetting implements Judge {
    * A machine may be kept while its clone runs, while its bolt or the standby has too old a release, and while a rollout
    * runs that has given it the version or has lost its bolt. R1 to R6 hold that rollout to its end.
    */
-  #mayBeKept(envoy: SimEnvoy): boolean {
-    const { processes, envoys, installer } = this.#scene.world;
+  #mayBeKept(envoy: SimEnvoy, hasRunningClone: boolean): boolean {
+    const { processes, installer } = this.#scene.world;
     const hosts = processes.filter((one) => this.#visits.at(one).has(envoy) || isOnRecord(one, envoy));
     const hasLostBolt = hosts.some((one) => !one.isServing());
     const watchers = hasLostBolt ? processes : [...(this.#staged.get(envoy) ?? [])];
@@ -101,7 +108,7 @@ export class Forgetting implements Judge {
       // The time counts from the order, by the clock of the bolt that took it.
       (hasLostBolt && this.#mayClocksDelay()) ||
       installer?.isMixed() === true ||
-      envoys.some((one) => one.id === envoy.id && one.isUp()) ||
+      hasRunningClone ||
       watchers.some((one) => one.status()?.rollout !== undefined);
     return !this.#scene.judges("P6 nothing keeps an ephemeral machine that is gone", !isKept);
   }
@@ -131,9 +138,10 @@ export class Forgetting implements Judge {
     // A bolt that has seen long gaps between check-ins waits longer before it calls a machine offline.
     const boundUs = Math.max(1.1 * this.#afterUs, 8 * scenario.bolts.checkin) + spreadUs;
     if (!this.#visits.isSteadyFor(boundUs)) return [];
+    const hadMove = world.calm.had("move");
     return [...this.#visits.lives].flatMap(([envoy, { life, sinceUs }]) => {
       // The source of a move counts anew when the target has forgotten the machine.
-      const movedUs = world.calm.had("move") ? envoy.departures.forgottenUs() : 0;
+      const movedUs = hadMove ? envoy.departures.forgottenUs() : 0;
       // A clone may have checked in after the machine itself.
       const heardUs = world.processes.map((one) => this.#visits.at(one).get(envoy)?.atUs ?? 0);
       const isDue =
