@@ -155,7 +155,13 @@ async function addAuthors(): Promise<void> {
   await soon(motd).toBe("four");
   expect(await cli(overtaken, "east", asBob)).toMatch(/^6 PLAN_CHANGED/u);
   rmSync(home(".ssh"), { recursive: true });
-  for (const change of ["add anne new.pub", "remove anna", "need 1"])
+  const removal = "authors remove anna --key vigo-spare-key --key bob --dry-run";
+  expect(await cli("authors add anne new.pub --key vigo-spare-key --key bob")).toMatch(/^0 .*is published/su);
+  expect(await cli(removal)).not.toContain("freeze");
+  const freeze = (await cli("config freeze --reason sale --quiet -o name")).slice(2).trim();
+  expect(await cli(removal)).toContain("new machines under a freeze get no policy");
+  expect(await cli(`config unfreeze ${freeze}`)).toMatch(/^0 /u);
+  for (const change of ["remove anna", "need 1"])
     expect(await cli(`authors ${change} --key vigo-spare-key --key bob`)).toMatch(/^0 .*is published/su);
   await soon(() => machine().status().authors).toMatchObject({ list: { need: 1, names: ["spare", "bob", "anne"] } });
 }

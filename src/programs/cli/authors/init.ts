@@ -21,7 +21,7 @@ import { draftOf, newSalt, signDraft, type Draft } from "./draft.ts";
 import { listAfter, requireNoHalt } from "./list-changes.ts";
 import { fetchLive, fetchVersion, ownStacks, type Fetched } from "./live.ts";
 import { countMachines, groupText } from "./machines.ts";
-import { bodyDigest, listChanges, showSigned } from "./release.ts";
+import { bodyDigest, freezeWarnings, listChanges, showSigned } from "./release.ts";
 import { makeKey, namedKeys, noKey, publicKeyIn, usualKeys } from "./ssh-keygen.ts";
 import { isLoopback } from "../server/local-server.ts";
 import { newestKnown, remoteServer } from "./memory.ts";
@@ -65,6 +65,7 @@ export async function init(session: Session, options: InitOptions): Promise<void
   session.note(`Author: ${name}, ${keyFingerprint(own.key) ?? ""}, from ${own.file ?? "your ssh-agent"}`);
   session.note(`Spare key: ${spare.key === null ? `${spare.path}, to be made` : (keyFingerprint(spare.key) ?? "")}`);
   await noteEffects(session, live, planned, options);
+  for (const text of freezeWarnings(planned)) session.note(`Warning: ${text}.`);
   if (options.dryRun) return void showPublished(session, planned);
   const question = isOn
     ? "No machine follows the new list until root resets it there. Replace the authors?"

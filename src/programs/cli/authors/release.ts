@@ -109,7 +109,9 @@ export async function release(session: Session, order: ReleaseOrder): Promise<Pu
   const planned = { ...checked, tree, preview, ...(await machinesOf(session, order)) };
   const readFile: FileReader = async (file) => (await folder?.(file)) ?? serverReader(session)(file);
   const lists = parseLists(draft.signing.lists);
-  const authors = [...listChanges(live.lists.at(-1), lists.at(-1)), ...mergeWarnings(live.lists, lists)];
+  const changes = listChanges(live.lists.at(-1), lists.at(-1));
+  const frozen = changes.length === 0 ? [] : freezeWarnings(checked).map((text) => ["warning", text] as const);
+  const authors = [...changes, ...mergeWarnings(live.lists, lists), ...frozen];
   if (options.dryRun) return showDryRun(session, planned, readFile, [...authors, ["for --tree", tree]]);
   const isProposal = missingSignatures(duties, signers) > 0;
   const names = signers.map(({ name }) => name).join(" and ");
@@ -157,6 +159,15 @@ export function listChanges(before: AuthorList | undefined, after: AuthorList | 
     ["authors", `list ${after.number}, ${countText(after.need, "signature")} needed`],
     ...next.filter((one) => !old.includes(one)).map((one) => ["new key", one] as const),
     ...old.filter((one) => !next.includes(one)).map((one) => ["no longer", one] as const),
+  ];
+}
+
+/** What any change of the list of authors means while a freeze is in force. */
+export function freezeWarnings({ pauses }: Published): string[] {
+  if ((pauses?.freezes ?? 0) === 0) return [];
+  return [
+    "after this change of authors, new machines under a freeze get no policy until it ends, and frozen ones " +
+      "trust the same keys as before. To mend both, run `vigocli config unfreeze ID`, and freeze again once they have this version",
   ];
 }
 
