@@ -1,5 +1,6 @@
 /** What terminal and pages say about enrollment tokens. */
-import { isEphemeralPattern } from "../../core/pattern/ephemeral.ts";
+import { quoted } from "../../core/kernel/text.ts";
+import { isEphemeralPattern, withoutTag } from "../../core/pattern/ephemeral.ts";
 import type { TokenLines } from "../../core/policy/token-lines.ts";
 
 interface Token {
@@ -35,6 +36,21 @@ export function usedNotes(tokens: readonly Token[]): string[] {
     "Each bolt counts its own enrollments, so another bolt may still accept the token. To prevent that, run vigocli envoys token revoke ID";
   return tokens.some((token) => tokenState(token) === "used") ? [note] : [];
 }
+
+const lifeMaxMinutes = 365 * 1_440;
+
+/** The command that makes another token for the same hostnames. Without `lifeMs` it lasts as long as a token can. */
+export function renewalCommand(pattern: string, count: number | undefined, lifeMs = Infinity): string {
+  const minutes = Math.min(lifeMaxMinutes, Math.max(1, Math.ceil(lifeMs / 60_000)));
+  const ttl = minutes >= 1_440 ? `${Math.ceil(minutes / 1_440)}d` : `${minutes}m`;
+  const counted = count === undefined ? "" : ` --count ${count}`;
+  return `vigocli envoys token create ${quoted(withoutTag(pattern))}${counted} --ttl ${ttl}`;
+}
+
+/** What the removal of a bolt's key means for the machines that no fleet lists any more. */
+export const stoppedMachinesText =
+  "An ephemeral machine of that server that is stopped and forgotten, as in a warm pool, is not served when it starts again. " +
+  "It waits until you run vigocli envoys admit KEY";
 
 export function unheardRevocationText(bolts: readonly string[]): string {
   const risk = `The token may still work on ${bolts.join(", ")}, which did not confirm the revocation.`;

@@ -1,8 +1,10 @@
 /** Says what becomes of a server's journal and enrollment tokens when it is removed, leaves, or gets a new key. */
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { copyNotes } from "../../../adapters/wording/journal-text.ts";
+import { stoppedMachinesText } from "../../../adapters/wording/token-text.ts";
 import { quoted } from "../../../core/kernel/text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
+import { cancelledTokenLines, endingTokenLines } from "../members/ending-tokens.ts";
 import { refusalIn, type Session } from "../session.ts";
 
 const withoutHeir =
@@ -22,9 +24,14 @@ async function whatRemovalTakes(session: Session, bolt: string): Promise<string>
   return `That server's journal and enrollment tokens would be preserved in ${kept}.`;
 }
 
+async function noteHarmToGroups(session: Session, bolt: string): Promise<void> {
+  for (const line of [...(await endingTokenLines(session, bolt)), stoppedMachinesText]) session.note(line);
+}
+
 /** `key` names the bolt's key at the beginning of a sentence. */
 export async function confirmRemoval(session: Session, bolt: string, key: string): Promise<void> {
   if (session.options.yes === true) return;
+  if (session.host.canConfirm) await noteHarmToGroups(session, bolt);
   const takes = session.host.canConfirm ? await whatRemovalTakes(session, bolt) : "";
   await session.confirm(`Remove ${bolt} for good? ${key} can never come back. ${takes}`, false);
 }
@@ -56,10 +63,15 @@ export function noteHandedOn(session: Session, keepers: readonly string[] = []):
 
 /** After a removal: what is left of that bolt's journal and tokens. A question that fails here fails no removal. */
 export async function noteWhatIsLeft(session: Session, bolt: string, isDryRun: boolean): Promise<void> {
-  if (isDryRun) return session.note(await whatRemovalTakes(session, bolt));
+  if (isDryRun) {
+    session.note(await whatRemovalTakes(session, bolt));
+    return noteHarmToGroups(session, bolt);
+  }
+  session.note(stoppedMachinesText);
   try {
     for (const note of copyNotes(await session.ask("audit-log", { bolt, limit: 1 }))) session.note(note);
-    const made = (await session.ask("token-list", {})).vouchers.filter(({ issuer }) => issuer === bolt);
+    const list = await session.ask("token-list", {});
+    const made = list.vouchers.filter(({ issuer }) => issuer === bolt);
     const cancelled = made.filter((token) => token.cancelled !== undefined).length;
     const good = made.filter(({ heir, isRevoked }) => heir !== undefined && !isRevoked).length;
     if (cancelled > 0)
@@ -67,6 +79,7 @@ export async function noteWhatIsLeft(session: Session, bolt: string, isDryRun: b
         `The removal cancelled ${countText(cancelled, "enrollment token")} created on that server. ` +
           "For details, run vigocli envoys token list",
       );
+    for (const line of cancelledTokenLines(list, bolt)) session.note(line);
     if (good === 0) return;
     const next = "If the removed server was stolen, revoke them. To list them, run vigocli envoys token list";
     session.note(

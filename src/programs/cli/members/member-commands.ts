@@ -18,6 +18,7 @@ import { newIdentity, type NewIdentityJson, type NewIdentityOptions } from "./ne
 import { noteHandedOn, whatLeavingTakes } from "../journal/what-goes.ts";
 import type { CliHost } from "../host.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
+import { endingTokenLines } from "./ending-tokens.ts";
 import { askStatus } from "./status.ts";
 import { addKeygen } from "./keygen.ts";
 import { addPrepare, explainSkippedRestart } from "./prepare.ts";
@@ -223,6 +224,10 @@ function addLeave(spanner: Command, host: CliHost): void {
       const next = "on the successor, run vigocli spanner consent --genesis ROW --leaver KEY";
       throw badUsage(message, key ?? consent ?? "", next);
     }
+    // A bolt that has left lists no tokens, so they are read first.
+    const isAsked = !dryRun && session.options.yes !== true;
+    const tokens = isAsked && !host.canConfirm ? [] : await endingTokenLines(session, null);
+    if (isAsked) for (const line of tokens) session.note(line);
     await session.confirm(
       `Leave the spanner for good? This server's key can never come back. ${whatLeavingTakes}`,
       dryRun,
@@ -238,7 +243,7 @@ function addLeave(spanner: Command, host: CliHost): void {
       json: journalKeptBy === undefined ? { row } : { row, journalKeptBy },
       name: row ?? "",
     });
-    if (dryRun) return session.note(whatLeavingTakes);
+    if (dryRun) return [whatLeavingTakes, ...tokens].forEach((line) => session.note(line));
     session.note(
       "Anyone who has this server's key can still get new machines accepted. " +
         "If others may get its disk or backups, remove the key too.",
@@ -246,6 +251,7 @@ function addLeave(spanner: Command, host: CliHost): void {
     session.note("To do so, run this on another bolt, with the key that `vigocli spanner identity` prints here:");
     session.note("  vigocli spanner bolt remove KEY");
     noteHandedOn(session, journalKeptBy);
+    if (!isAsked) for (const line of tokens) session.note(line);
     if (successor === null) return;
     session.note("Next, on the successor, with any invite of the spanner:");
     session.note("  vigocli spanner bolt join --code-file FILE");

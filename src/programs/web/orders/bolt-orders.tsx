@@ -1,6 +1,7 @@
 /** Orders about one bolt: the steps of a drain, failing over, return, removal. */
 import type { JSX } from "preact";
 import { countText } from "../../../adapters/wording/amount-text.ts";
+import { stoppedMachinesText } from "../../../adapters/wording/token-text.ts";
 import type { BoltJson } from "../../../adapters/status/status-json.ts";
 import { boltPath } from "../attention.ts";
 import { commandFor } from "../command.ts";
@@ -109,6 +110,7 @@ function remove(bolt: BoltJson): OrderDefinition<"remove"> {
           Of its audit log, what other bolts have witnessed stays. Its enrollment tokens are cancelled, unless its
           standby has taken over: after a theft, revoke those.
         </p>
+        <p>{stoppedMachinesText}.</p>
         <Silent names={notAsked} />
       </>
     ),

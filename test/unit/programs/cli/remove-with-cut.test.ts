@@ -31,7 +31,12 @@ test("a dry run is one in both orders, and says who stays out", async () => {
   const { code, err, asked } = await runAt(`${line} --dry-run`, undone({ ...web, isNameTaken: true }));
   expect({ code, asked }).toMatchObject({
     code: 0,
-    asked: [{ input: { dryRun: true } }, { input: { dryRun: true, sinceMs: null } }, { verb: "status" }],
+    asked: [
+      { input: { dryRun: true } },
+      { input: { dryRun: true, sinceMs: null } },
+      { verb: "status" },
+      { verb: "status" },
+    ],
   });
   expect(err).toContain("stays out");
   expect(err).toContain("Their machines are then no longer listed");

@@ -127,7 +127,7 @@ test("CL-3 without a terminal and without --yes leave, remove and revoke are ref
 });
 
 test("CL-3 with --yes it is done, on a terminal it is asked, and a no changes nothing", async () => {
-  expect((await runAt("spanner leave --yes", left)).asked).toHaveLength(1);
+  expect((await runAt("spanner leave --yes", left)).asked).toMatchObject([{ verb: "status" }, { verb: "leave" }]);
   const questions: string[] = [];
   const asking = (answer: boolean): { canConfirm: boolean; confirm: (question: string) => Promise<boolean> } => ({
     canConfirm: true,
@@ -138,7 +138,7 @@ test("CL-3 with --yes it is done, on a terminal it is asked, and a no changes no
   });
   expect((await runAt("spanner leave", left, asking(true))).code).toBe(0);
   const no = await runAt("spanner leave", left, asking(false));
-  expect({ code: no.code, asked: no.asked }).toEqual({ code: 2, asked: [] });
+  expect({ code: no.code, asked: no.asked }).toMatchObject({ code: 2, asked: [{ verb: "status" }] });
   expect(questions).toHaveLength(2);
 });
 
@@ -178,7 +178,7 @@ test("leaving with half a successor is bad usage", async () => {
   expect({ code, asked }).toEqual({ code: 2, asked: [] });
   expect(err).toContain("--successor and --consent must be used together");
   const json = await runAt(`spanner leave --yes --successor ${west} --consent ${"ab".repeat(64)}`, left);
-  expect(json.asked[0]?.input).toMatchObject({ successor: { key: west, consent: "ab".repeat(64) } });
+  expect(json.asked.at(-1)?.input).toMatchObject({ successor: { key: west, consent: "ab".repeat(64) } });
   expect(json.err).toContain("on the successor");
 });
 
