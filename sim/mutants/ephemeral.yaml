@@ -57,3 +57,13 @@ ephemeral:
     in: src/core/rooms/newcomers/refused.ts
     replace: const firstAt = before?.firstAt ?? now;
     with: const firstAt = before?.lastAt ?? now;
+  revoked-token-carries-group:
+    bug: "P10: no check warns of a group whose only token is revoked."
+    in: src/core/rooms/envoys/enrollment/group-tokens.ts
+    replace: isRevoked(room, id, world) || room.ledger.log.hasBan(pattern)
+    with: room.ledger.log.hasBan(pattern)
+  group-ignores-tokens-of-others:
+    bug: "P10: a bolt warns of a group whose token another bolt has made."
+    in: src/core/rooms/envoys/enrollment/group-tokens.ts
+    replace: "!isMemberKey(note.issuer, world) && heirOf(note, world) === null"
+    with: "heirOf(note, world) === null"

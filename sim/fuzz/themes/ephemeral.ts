@@ -28,7 +28,10 @@ export function churnOf(period: Period): Churn {
   const all = tokens.map((token) => ({ token, owner: random.pick(bolts) }));
   return {
     bolts: { forget_after: random.pick(["30s", "30s", "1m", "1m", "1h"]) },
-    groups: all.flatMap((group) => (group.token === "batch" ? batch(period, group) : scaled(period, group))),
+    groups: [
+      ...all.flatMap((group) => (group.token === "batch" ? batch(period, group) : scaled(period, group))),
+      ...all.flatMap((group) => renewal(period, group)),
+    ],
     vary: (events) => (random.percent(50) ? aimedAt(random.pick(all), events) : events),
   };
 }
@@ -72,6 +75,17 @@ function batch(period: Period, group: Group): EventGroup[] {
     [at(offMs, { fault: random.pick(["agent-crash", "agent-leave"] as const), envoys, ...back })],
     ...(random.percent(45) ? [[at(bannedMs, ban(group, random.pick(bolts), random))]] : []),
   ];
+}
+
+/** Some tokens are revoked late, and some groups get another one at any bolt, which may itself end soon or expire. */
+function renewal({ random, bolts, beginMs, endMs }: Period, group: Group): EventGroup[] {
+  const { token } = group;
+  const terms = { hostnames: hostnamesOf(group), uses: 100, ttl: random.pick(["1m", "1h", "30d", "30d"]) };
+  const events = [
+    at(random.between(beginMs, endMs), { do: "make-token", on: random.pick(bolts), as: `${token}-next`, ...terms }),
+    at(endMs, { do: "revoke-token", on: random.pick(bolts), enrollment_token: token }),
+  ];
+  return events.flatMap((event) => (random.percent(50) ? [[event]] : []));
 }
 
 function ban(group: Group, on: string, random: ScenarioRandom): EventInput {

@@ -53,7 +53,7 @@ export function mustOutliveMaker(
 }
 
 /** Whether its maker has a standby, and some bolt may have been declared dead. */
-export function mayBeInherited(scene: Scene, { order }: MadeToken): boolean {
+export function mayBeInherited(scene: Scene, { order }: Pick<MadeToken, "order">): boolean {
   const hasStandby = (order.to.config.peers?.standby ?? null) !== null;
   return hasStandby && ordersOf(scene, /^(?:promote|takeover)$/u).length > 0;
 }

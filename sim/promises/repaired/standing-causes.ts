@@ -7,6 +7,8 @@ import { problemsOf, type Finding } from "../../../src/adapters/status/finding.t
 import { segmentsOf } from "../../scenario/segments.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
+import { groupProspects } from "../trouble/group-prospects.ts";
+import { groupsIn } from "../trouble/groups-shown.ts";
 import { enrolledAs, type Spanner } from "./spanner.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -125,6 +127,15 @@ const haveVanished: Cause = ({ spanner, finding }) => {
   return vanished.length >= groupMin && countsOnly(finding, vanished);
 };
 
+const lackTokens: Cause = ({ spanner: { scene }, server, status, finding }) => {
+  const { named, hasOthers } = groupsIn(finding);
+  const prospects = groupProspects({ scene, server, status });
+  return (
+    !hasOthers &&
+    named.map((group) => prospects.get(group)).every((one) => one === "no token that will last" || one === "unsure")
+  );
+};
+
 const hasOldStandby: Cause = ({ spanner, server, finding }) =>
   finding.count === undefined && server.hasOldStandby(spanner.scene.world.processes);
 
@@ -153,6 +164,7 @@ const causes: Readonly<Record<string, readonly [check: RegExp, ...Cause[]]>> = {
   unserved: [/^unserved$/u, haveLostTheirBolt],
   unconfirmed: [/^unconfirmed$/u, areUnconfirmed],
   enrollments: [/^enrollments$/u, areRefused],
+  "enrollment tokens": [/^enrollment tokens$/u, lackTokens],
   "ephemeral machines": [/^ephemeral machines$/u, haveVanished, hasOldStandby],
   "run history": [/^run history$/u, hasDamagedRun],
   "policy coverage": [/^policy coverage$/u, hasChoosyPeer],

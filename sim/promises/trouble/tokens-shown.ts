@@ -1,10 +1,13 @@
 /**
  * P10 for enrollment tokens: a bolt warns before the end of one that it made for several machines and for more than a
- * week, until that is revoked or replaced, and of no other but those that it has inherited as a standby.
+ * week, until that is revoked or replaced, and of no other but those that it has inherited as a standby. What the
+ * check says of groups that have machines is judged in groups-shown.ts.
  */
 import { enrollmentTokenId } from "../../../src/core/fleet-model/statement.ts";
+import { isEphemeralPattern } from "../../../src/core/pattern/ephemeral.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
+import { groupsIn } from "./groups-shown.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 
 const check = "enrollment tokens";
@@ -49,7 +52,7 @@ export class TokensShown {
     const own = this.#lasting.filter(
       ({ sent }) => (sent.to.id === server.id || mayHaveInherited(sent.to)) && outcomeOf(sent) !== "refused",
     );
-    if (own.length === 0) return expectNoCheck(look, check);
+    if (own.length === 0) return expectOnlyGroups(look);
     const nowMs = server.license()?.nowMs;
     if (nowMs === undefined || around.mayHaveTwoHistories(server.id, ...own.map(({ sent }) => sent.to.id))) return;
     const known = own.flatMap(({ sent: { answer }, pattern, count, noticeMs }) => {
@@ -66,11 +69,21 @@ export class TokensShown {
       known.filter(({ pattern, leftMs }) => pattern === token.pattern && leftMs > token.leftMs);
     const ending = known.filter(({ leftMs, noticeMs }) => leftMs > -slackMs && leftMs < noticeMs + slackMs);
     const open = ending.filter((one) => !this.#revoked.has(one.id) && !laterThan(one).some(({ isUsable }) => isUsable));
+    const mayBeRenewed = ({ pattern }: (typeof known)[number]): boolean =>
+      isEphemeralPattern(pattern) && this.#lasting.some((one) => one.pattern === pattern && !own.includes(one));
     const due = open.find(
       (one) =>
-        one.isUsable && one.leftMs > slackMs && one.leftMs < one.noticeMs - slackMs && laterThan(one).length === 0,
+        one.isUsable &&
+        one.leftMs > slackMs &&
+        one.leftMs < one.noticeMs - slackMs &&
+        laterThan(one).length === 0 &&
+        !mayBeRenewed(one),
     );
     if (due !== undefined) expectCheck(look, check, `the token for ${due.pattern} ends soon`);
-    else if (open.length === 0) expectNoCheck(look, check);
+    else if (open.length === 0) expectOnlyGroups(look);
   }
+}
+
+function expectOnlyGroups(look: Look): void {
+  if (groupsIn(look.problems.get(check)).hasOthers) expectNoCheck(look, check);
 }

@@ -16,6 +16,7 @@ import type { Audit, Judge, Scene } from "../judge.ts";
 import { judgeBolts } from "./bolts-shown.ts";
 import { DamageShown } from "./damage-shown.ts";
 import { DisksShown } from "./disks-shown.ts";
+import { GroupsShown } from "./groups-shown.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 import { MachinesShown } from "./machines-shown.ts";
 import { PairShown } from "./pair-shown.ts";
@@ -43,6 +44,7 @@ export class TroubleSeen implements Judge {
   readonly #refusals = new RefusalsShown();
   readonly #twins = new TwinsShown();
   readonly #tokens = new TokensShown();
+  readonly #groups = new GroupsShown();
   readonly #machines: MachinesShown | null;
   #checks = 0;
 
@@ -62,6 +64,7 @@ export class TroubleSeen implements Judge {
   onRequest(sent: SentRequest): void {
     const { request } = sent;
     this.#tokens.onRequest(sent);
+    this.#groups.onRequest(sent);
     this.#damage.onRequest(sent);
     if (request.type === "reconfigure" && !request.dryRun)
       this.#around.onReload(sent, 1_000 * request.settings.tier1Ms);
@@ -138,6 +141,7 @@ export class TroubleSeen implements Judge {
     this.#twins.judge(look);
     this.#refusals.judge(look);
     this.#tokens.judge(look, world.envoys.length);
+    this.#groups.judge(look, this.#scene);
     this.#judgeLicense(look);
     this.#judgeClones(look);
     this.#judgeAlarms(look);

@@ -1,11 +1,13 @@
 /**
  * The health checks of tokens that end. The notice grows with a token's life, so that one which is rotated every week
- * does not warn all the time. Each server checks the tokens that it has made.
+ * does not warn all the time. Each server checks the tokens that it has made, and those of the groups that it serves.
  */
 import { wallText } from "../../core/kernel/time.ts";
-import type { IssuedEnrollmentToken } from "../../core/protocol/enrollment-tokens.ts";
+import { withoutTag } from "../../core/pattern/ephemeral.ts";
+import type { GroupReport, GroupToken, IssuedEnrollmentToken } from "../../core/protocol/enrollment-tokens.ts";
 import { ok, type Finding } from "../status/finding.ts";
-import { shortId } from "../wording/amount-text.ts";
+import { countText, shortId } from "../wording/amount-text.ts";
+import { renewalCommand } from "../wording/token-text.ts";
 
 /** An access token that has an end and is not revoked. It may have ended. */
 export interface DatedToken {
@@ -19,6 +21,7 @@ export interface TokenInputs {
   readonly accessTokens?: readonly DatedToken[];
   /** The enrollment tokens that machines may depend on; `lastingTokens` of the core says which those are. */
   readonly enrollmentTokens?: readonly IssuedEnrollmentToken[];
+  readonly groups?: readonly GroupReport[];
 }
 
 type Life = Pick<DatedToken, "madeMs" | "expiresMs">;
@@ -35,8 +38,11 @@ export function noticeMs({ madeMs, expiresMs }: Life): number {
 }
 
 /** `nowMs` is the time by which tokens end, which does not go back with the clock. */
-export function tokenFindings({ accessTokens = [], enrollmentTokens = [] }: TokenInputs, nowMs = 0): Finding[] {
-  return [...accessFindings(accessTokens, nowMs), ...enrollmentFindings(enrollmentTokens, nowMs)];
+export function tokenFindings(
+  { accessTokens = [], enrollmentTokens = [], groups = [] }: TokenInputs,
+  nowMs = 0,
+): Finding[] {
+  return [...accessFindings(accessTokens, nowMs), ...enrollmentFindings(enrollmentTokens, groups, nowMs)];
 }
 
 function accessFindings(tokens: readonly DatedToken[], nowMs: number): Finding[] {
@@ -69,19 +75,51 @@ function needsRotating(token: DatedToken, nowMs: number): boolean {
   return expiresMs - madeMs > dayMs && wasInUse && nowMs - expiresMs <= notice;
 }
 
-function enrollmentFindings(tokens: readonly IssuedEnrollmentToken[], nowMs: number): Finding[] {
+/** The groups that cannot grow come first, then those that soon cannot, and then other tokens. */
+function enrollmentFindings(
+  tokens: readonly IssuedEnrollmentToken[],
+  groups: readonly GroupReport[],
+  nowMs: number,
+): Finding[] {
+  const atRisk = groups
+    .filter(({ token }) => token?.state !== "valid" || token.leftMs <= noticeMs(token))
+    .sort((a, b) => growsForMs(a) - growsForMs(b));
+  const named = new Set(atRisk.map(({ group }) => group));
   const due = tokens
-    .filter((token) => token.expiresMs - nowMs <= noticeMs(token))
+    .filter((token) => token.expiresMs - nowMs <= noticeMs(token) && !named.has(withoutTag(token.pattern)))
     .sort((a, b) => a.expiresMs - b.expiresMs);
-  if (due.length === 0) return [];
-  const title = "An enrollment token expires soon";
-  const says = listText(
-    due.map((one) => `${shortId(one.id)} for ${one.pattern} expires at ${wallText(one.expiresMs)}`),
-  );
+  const texts = [...atRisk.map(groupText), ...due.map(expiryText)];
+  if (texts.length === 0) return [];
+  const [first] = atRisk;
+  const hasEnded = first !== undefined && growsForMs(first) === 0;
+  const title = hasEnded ? "A group has no valid enrollment token" : "An enrollment token expires soon";
   const next =
-    "to replace the token, run `vigocli envoys token create` here with the same pattern. " +
-    "If it is no longer needed, run vigocli envoys token revoke ID";
-  return [{ check: "enrollment tokens", result: "warning", title, says, next, count: due.length }];
+    first === undefined
+      ? "to replace the token, run `vigocli envoys token create` here with the same pattern. " +
+        "If it is no longer needed, run vigocli envoys token revoke ID"
+      : `run \`${renewalCommand(first.group, first.token?.count)}\`, and put the new token into the group's launch template`;
+  return [{ check: "enrollment tokens", result: "warning", title, says: listText(texts), next, count: texts.length }];
+}
+
+function growsForMs({ token }: GroupReport): number {
+  return token?.state === "valid" ? token.leftMs : 0;
+}
+
+function expiryText({ id, pattern, expiresMs }: Omit<IssuedEnrollmentToken, "isRevoked">): string {
+  return `${shortId(id)} for ${pattern} expires at ${wallText(expiresMs)}`;
+}
+
+function groupText({ group, machines, token }: GroupReport): string {
+  const size = `${countText(machines, "machine")} here`;
+  if (token?.state === "valid") return `${expiryText(token)} (its group has ${size})`;
+  return `the group ${group} has ${size} and no valid token (${endText(token)})`;
+}
+
+function endText(token: GroupToken | null): string {
+  if (token === null) return "none is known here";
+  const id = shortId(token.id);
+  if (token.state === "expired") return `${id} expired at ${wallText(token.expiresMs)}`;
+  return token.state === "revoked" ? `${id} was revoked` : `${id} was cancelled with its bolt's membership`;
 }
 
 function listText(texts: readonly string[]): string {

@@ -56,6 +56,7 @@ import type { PausesView } from "../protocol/pauses.ts";
 import { Restore } from "../rooms/restore/restore.ts";
 import { initialRestore, type RestoreState } from "../rooms/restore/state.ts";
 import type { Hostname } from "../pattern/hostname.ts";
+import type { GroupReport } from "../protocol/enrollment-tokens.ts";
 import type { EphemeralReport } from "../protocol/ephemeral.ts";
 import type { AgentTable } from "../fleet-model/agent-table.ts";
 import { Newcomers, type NewcomersState } from "../rooms/newcomers/newcomers.ts";
@@ -318,9 +319,11 @@ export class Rooms {
     accept: readonly string[] | null;
     isCopyOpening: boolean;
     ephemeral: EphemeralReport | null;
+    groups: readonly GroupReport[];
   } {
     return {
       ephemeral: this.envoys.ephemeralReport(world),
+      groups: this.envoys.groupReports(world),
       brokenJournals: this.journal.broken(world),
       versions: this.policy.versions(world),
       time: world.license.report(),

@@ -39,6 +39,20 @@ export interface TokenNote extends Omit<IssuedEnrollmentToken, "isRevoked"> {
   readonly spent: number;
 }
 
+/** A token with {id}, as one bolt judges it by its own clock. */
+export interface GroupToken extends Omit<IssuedEnrollmentToken, "isRevoked"> {
+  readonly leftMs: number;
+  readonly state: "valid" | "expired" | "revoked" | "cancelled";
+}
+
+/** The ephemeral machines at one bolt whose tokens were made for the pattern `group`. */
+export interface GroupReport {
+  readonly group: string;
+  readonly machines: number;
+  /** The valid token that ends last, or else one that has ended; null if the bolt knows of neither. */
+  readonly token: GroupToken | null;
+}
+
 /** The setting in which a bolt stores its own tokens. */
 export const tokensSettingName = "vouchers";
 

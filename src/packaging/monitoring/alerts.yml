@@ -184,7 +184,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "One of the {{ $labels.check }} of {{ $labels.instance }} expires soon, or has expired while in use."
+          summary: "One of the {{ $labels.check }} of {{ $labels.instance }} expires soon, or has ended while in use."
           description: "vigocli doctor there names it."
 
       # These two cover every check for which no rule above is pending or firing. They have to stay last in the group.

@@ -13,7 +13,7 @@ import { extended } from "../../kernel/collections.ts";
 import { NextDeadline, type Deadline, type Micros } from "../../kernel/time.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Counters } from "../../protocol/fleet.ts";
-import type { IssuedEnrollmentToken } from "../../protocol/enrollment-tokens.ts";
+import type { GroupReport, IssuedEnrollmentToken } from "../../protocol/enrollment-tokens.ts";
 import { followKeepers, tellNewToken, tellTokens } from "./enrollment/kept-tokens.ts";
 import type { CallId, Ahead, WaitsView, World } from "../context.ts";
 import { aheadOf, hasUntold, tellHeldVersions } from "./check-in/ahead.ts";
@@ -28,6 +28,7 @@ import { applyDrain, continueDrain } from "./moves/drain.ts";
 import { endpointsOf } from "./check-in/endpoints.ts";
 import * as tokens from "./enrollment/enrollment-tokens.ts";
 import { enrollAgent, enrolledReply } from "./enrollment/enrollment.ts";
+import { groupReports } from "./enrollment/group-tokens.ts";
 import { lastingTokens } from "./enrollment/lasting-tokens.ts";
 import { markFallbackStale, onFallbackSigned } from "./check-in/fallback-list.ts";
 import * as handOver from "./moves/hand-over.ts";
@@ -128,6 +129,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   /** The enrollment tokens whose end a health check announces. */
   lastingTokens(world: World): IssuedEnrollmentToken[] {
     return lastingTokens(this.#room, world);
+  }
+
+  groupReports(world: World): GroupReport[] {
+    return groupReports(this.#room, world);
   }
 
   ephemeralReport(world: World): EphemeralReport | null {

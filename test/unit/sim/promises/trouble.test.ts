@@ -55,6 +55,14 @@ const checking =
 
 const move = "at: 20s, do: reassign, on: b2, envoy: web1.b1.example.com, from: b1, to: b2";
 
+function groupWithToken(ttl: string): string[] {
+  return [
+    `at: 11s, do: make-token, on: b2, as: group, hostnames: "{id}.b1.example.com", ttl: ${ttl}`,
+    'at: 12s, do: enrol-with, enrollment_token: group, hostname: "{id}"',
+    "at: 150s, do: doctor, on: b1",
+  ];
+}
+
 test("SM-9 P1 a dry run that is carried out is reported", () => {
   const pin = "at: 20s, do: pin, on: b1, hostname: a.example.com, to: b2, dry_run: true";
   const found = violationsOf([pin], ({ world }) => {
@@ -132,6 +140,12 @@ test.each<[string, string[], (run: ScenarioRun) => void]>([
       "at: 30s, fault: clock-jump, bolt: b2, by: 25d",
     ],
     checking({ enrollmentTokens: [] }),
+  ],
+  ["does not warn of the group {id}.b1.example.com", groupWithToken("1m"), checking({ groups: [] })],
+  [
+    "warns of the group {id}.b1.example.com, which has a token that will last",
+    groupWithToken("1d"),
+    checking({ groups: [{ group: "{id}.b1.example.com", machines: 1, token: null }] }),
   ],
   [
     "says complete: true",

@@ -35,6 +35,7 @@ import * as refusals from "../refusals.ts";
 import { envoysLimits, type EnvoysContext, type EnvoysContinuation, type EnvoysRoom, type Rename } from "../state.ts";
 import { takenElsewhere } from "../records/lookup.ts";
 import { whyNotAccepted } from "../../accepted-bolts.ts";
+import { noteUsedToken } from "../enrollment/kept-tokens.ts";
 import { logUse } from "../removals/token-uses.ts";
 import { isEphemeral, isEphemeralPattern } from "../../../pattern/ephemeral.ts";
 
@@ -110,6 +111,7 @@ function grantName(room: EnvoysRoom, call: CallId, rename: Rename, type: Enrollm
   if (type === "enrolled" && former !== undefined)
     ctx.note({ what: "envoy-renamed", detail: renameText(envoy, former.hostname, hostname) });
   logUse(room, token, record, ctx.world);
+  noteUsedToken(room, token, ctx);
 }
 
 /** Hands the envoy over and frees its old hostname, once the owner of the new one has stored it. */

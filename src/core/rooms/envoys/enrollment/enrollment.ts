@@ -37,7 +37,7 @@ import { whyNoWrites } from "../../storage.ts";
 import { waitReply } from "../check-in/replies.ts";
 import { isRemembering } from "../removals/catch-up.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
-import { inheritedUses } from "./kept-tokens.ts";
+import { inheritedUses, noteUsedToken } from "./kept-tokens.ts";
 import { fallbackAbove } from "../check-in/fallback-list.ts";
 import { latestRecords, toLocated, withLastKnown, locateQuestion } from "../records/lookup.ts";
 import { enrolledRecord } from "../records/placement-transitions.ts";
@@ -189,6 +189,7 @@ function enrollHere(
     enrollmentTokenId(newcomer.token),
     self,
   );
+  noteUsedToken(room, newcomer.token, ctx);
   writeRecord(room, record, true, { type, call }, ctx);
   // The log of removals only grows, and the count of an ephemeral token needs no past.
   if (isEphemeral(record)) ctx.note({ what: "ephemeral-enrolled", detail: `${record.hostname} (${record.envoy})` });

@@ -1,15 +1,18 @@
 /**
  * Keeps the lists of other bolts' enrollment tokens, so that a token stays listed and revocable without its maker
  * (EN-103). A bolt tells its keepers of each token that it makes, and a standby also reads them from its copy. The
- * keepers pass on those of a former bolt, and give a restored one back what it has forgotten.
+ * keepers pass on those of a former bolt, and give a restored one back what it has forgotten. The maker and the keepers
+ * tell all members of a token with {id}, since its machines may live at any of them (group-tokens.ts).
  *
  * The tokens of a former bolt are cancelled, because its key may be stolen and sign any. But a standby inherits those
  * that it knows when its primary is declared dead. It tells all members, who accept exactly these for as long as the
  * heir is a member (EN-102).
  */
+import { enrollmentTokenId, type SignedEnrollmentToken } from "../../../fleet-model/statement.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { ofMs } from "../../../kernel/time.ts";
+import { isEphemeralPattern } from "../../../pattern/ephemeral.ts";
 import type { LoadPage } from "../../../protocol/durable.ts";
 import { enrollmentTokenLimits, tokensSettingName, type TokenNote } from "../../../protocol/enrollment-tokens.ts";
 import type { PeerReply, PeerRequest } from "../../../protocol/peer.ts";
@@ -89,13 +92,42 @@ function tell(notes: readonly TokenNote[], peers: Iterable<BoltId>, ctx: EnvoysC
   const issuers = [...new Set(notes.map(({ issuer }) => issuer))];
   const isSpokenFor = (bolt: BoltId): boolean => bolt !== world.self && isMemberKey(bolt, world);
   const told = new Map(issuers.map((bolt) => [bolt, isSpokenFor(bolt) ? [bolt] : keepersOf(bolt, world)]));
+  const spread = new Set(notes.filter((note) => isSpreadFromHere(note, world)));
   for (const peer of peers) {
-    const own = notes.filter(({ issuer, heir }) => heir === world.self || told.get(issuer)?.includes(peer) === true);
+    const own = notes.filter((note) => {
+      if (note.heir === world.self || told.get(note.issuer)?.includes(peer) === true) return true;
+      return spread.has(note) && !wouldInherit(peer, note.issuer, world);
+    });
     for (let at = 0; at < own.length; at += enrollmentTokenLimits.noted) {
       const request = { type: "note-tokens", notes: own.slice(at, at + enrollmentTokenLimits.noted) } as const;
       ctx.call({ bolt: peer }, request, timeout, null);
     }
   }
+}
+
+function isSpreadFromHere({ issuer, pattern }: TokenNote, world: World): boolean {
+  if (!isEphemeralPattern(pattern) || !isMemberKey(issuer, world)) return false;
+  return issuer === world.self || keepersOf(issuer, world).some((keeper) => keeper === world.self);
+}
+
+/** The key of a dead bolt may be stolen, so what it signs after the takeover must not reach its heir by way of others. */
+function wouldInherit(bolt: BoltId | null, issuer: BoltId, { roster }: World): boolean {
+  const { fenced, namings } = roster.view();
+  return fenced.has(issuer) && namings.get(issuer)?.standby === bolt;
+}
+
+/**
+ * Notes a token that lets a machine in and is unknown here, and tells its maker, which a restore may have made forget it.
+ * A token does not say when it was made, so this use stands for that.
+ */
+export function noteUsedToken(room: EnvoysRoom, token: SignedEnrollmentToken, ctx: EnvoysContext): void {
+  const { world } = ctx;
+  const { issuer } = token.message;
+  const id = enrollmentTokenId(token);
+  if (room.tokenNotes.byId.has(id) || room.tokens.some((one) => one.id === id)) return;
+  const note = noteOf({ ...token.message, id, madeMs: Math.floor(world.wallMs) }, issuer, world.wallMs);
+  if (issuer === world.self) recall(room, [note], ctx);
+  else if (!wouldInherit(world.self, issuer, world)) tell(keep(room, [note], ctx), world.links, ctx);
 }
 
 /** Tells the keepers of a token that is on disk. */
@@ -134,7 +166,13 @@ export function takeNotes(
       ? note
       : { ...note, heir: known?.heir ?? null, spent: known?.spent ?? 0 };
   });
-  keep(room, others, ctx);
+  // A maker of release 0.3.0 tells only its keepers, and any maker only the bolts that it reaches.
+  const news = keep(room, others, ctx).filter((note) => note.issuer === from && isSpreadFromHere(note, ctx.world));
+  tell(
+    news,
+    [...ctx.world.links].filter((peer) => peer !== from),
+    ctx,
+  );
   recall(
     room,
     notes.filter(({ issuer }) => issuer === self),
@@ -157,6 +195,11 @@ function recall(room: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContex
   });
   room.tokens = [...room.tokens, ...recalled].sort((a, b) => a.madeMs - b.madeMs);
   if (whyNoWrites(world) === null) ctx.store([tokensSetting(room)], [], null);
+  tell(
+    ownNotes(room, world).filter(({ id }) => !known.has(id)),
+    world.links,
+    ctx,
+  );
 }
 
 /** Stores the notes that are news, and returns them. Those that a failed disk misses are told again on the next stream. */
@@ -166,8 +209,10 @@ function keep({ tokenNotes: { byId } }: EnvoysRoom, notes: readonly TokenNote[],
   for (const note of notes.filter(({ expiresMs }) => expiresMs > wallMs)) {
     const known = byId.get(note.id);
     const { heir, spent, asOfMs } = note;
-    byId.set(note.id, known === undefined ? note : { ...known, heir, spent, asOfMs: Math.max(known.asOfMs, asOfMs) });
-    if (known?.heir !== heir || known.spent !== spent) news.push(note);
+    // A note that was taken at a use has a later time than the maker's.
+    const madeMs = Math.min(note.madeMs, known?.madeMs ?? Infinity);
+    byId.set(note.id, { ...(known ?? note), heir, spent, madeMs, asOfMs: Math.max(known?.asOfMs ?? 0, asOfMs) });
+    if (known?.heir !== heir || known.spent !== spent || known.madeMs !== madeMs) news.push(note);
   }
   if (news.length === 0) return news;
   for (const [id, { expiresMs }] of byId) if (expiresMs <= wallMs) byId.delete(id);

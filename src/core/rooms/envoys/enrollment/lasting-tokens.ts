@@ -1,13 +1,14 @@
 /**
  * Finds the enrollment tokens whose end an operator should hear of: those that may lie in an image or a provisioning
  * script, where nobody looks at them until a new machine is refused. A token for one machine or for a few days is made
- * for an occasion, and is meant to end.
+ * for an occasion, and is meant to end. A group that has machines is watched whatever its token is (group-tokens.ts).
  */
 import type { IssuedEnrollmentToken } from "../../../protocol/enrollment-tokens.ts";
 import type { World } from "../../context.ts";
 import { spentUses } from "../removals/token-uses.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
+import { tokensByGroup } from "./group-tokens.ts";
 import { inheritedTokens } from "./kept-tokens.ts";
 import { openTokens } from "./token-store.ts";
 import { isEphemeralPattern, withoutTag } from "../../../pattern/ephemeral.ts";
@@ -16,7 +17,7 @@ const occasionMaxMs = 7 * 86_400_000;
 
 /**
  * The valid tokens for several machines and for more than a week that this bolt has made or inherited. Of those for one
- * pattern it gives only the last to end, which replaces the others.
+ * pattern it gives only the last to end, which replaces the others. One with {id} may be replaced at any bolt.
  * Uses at other bolts are not known here, so a token that is spent there stays.
  */
 export function lastingTokens(room: EnvoysRoom, world: World): IssuedEnrollmentToken[] {
@@ -25,12 +26,21 @@ export function lastingTokens(room: EnvoysRoom, world: World): IssuedEnrollmentT
   const own = openTokens(room, world).filter(({ issuer }) => issuer === undefined);
   const inherited = inheritedTokens(room, world).map((note) => ({ ...note, isRevoked: false }));
   for (const token of [...inherited, ...own].reverse()) {
-    const { id, count, madeMs, expiresMs } = token;
+    const { id, count, expiresMs } = token;
     const pattern = withoutTag(token.pattern);
-    if (count === 1 || expiresMs - madeMs <= occasionMaxMs) continue;
+    if (isForOccasion(token)) continue;
     if (expiresMs <= (byPattern.get(pattern)?.expiresMs ?? 0)) continue;
     const isSpent = !isEphemeralPattern(pattern) && spentUses(room, token, world) >= count;
     if (!isSpent && !token.isRevoked && !isRevoked(room, id, world)) byPattern.set(pattern, token);
   }
-  return [...byPattern.values()];
+  if (byPattern.size === 0) return [];
+  const groups = tokensByGroup(room, world);
+  return [...byPattern].flatMap(([pattern, token]) => {
+    const later = groups.get(pattern)?.filter(({ expiresMs }) => expiresMs > token.expiresMs) ?? [];
+    return later.some((one) => one.state === "valid" && !isForOccasion(one)) ? [] : token;
+  });
+}
+
+function isForOccasion({ count, madeMs, expiresMs }: Omit<IssuedEnrollmentToken, "isRevoked">): boolean {
+  return count === 1 || expiresMs - madeMs <= occasionMaxMs;
 }
