@@ -806,7 +806,7 @@ subtle:
     bug: "P6: another key is enrolled under the hostname of a machine whose bolt is gone."
     about: reads
     in: src/core/rooms/envoys/enrollment/enrollment.ts
-    replace: ", ...world.unserved.named(hostname)]"
+    replace: ", ...world.machines.unservedNamed(hostname)]"
     with: "]"
   brief-tokens-warn:
     bug: "P10: the check `enrollment tokens` warns of a token that was made for minutes."

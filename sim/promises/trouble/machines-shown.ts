@@ -124,9 +124,11 @@ export class MachinesShown {
    * offline, or five or more that are most of one bolt's. Those that have signed off do not count.
    */
   #judgeChecks(look: Look): void {
-    const { bolts, unserved = [], overdue, signedOff = {} } = look.status;
+    const { bolts, unserved = [], overdue, signedOff = {}, recounted = {} } = look.status;
     const living = [
-      ...bolts.filter(({ marks, linkUp }) => !marks.includes("fenced") || linkUp !== false),
+      ...bolts
+        .filter(({ marks, linkUp }) => !marks.includes("fenced") || linkUp !== false)
+        .map(({ id, name, counters }) => ({ name, counters: recounted[id] ?? counters })),
       ...unserved,
       ...(overdue === undefined ? [] : [{ name: "", counters: overdue }]),
     ].map(({ name, counters }) => ({

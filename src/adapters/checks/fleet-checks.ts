@@ -2,7 +2,7 @@
 import { ok, type Finding } from "../status/finding.ts";
 import type { StatusJson } from "../status/status-json.ts";
 import type { VersionState } from "../status/trouble-text.ts";
-import { fleetParts, type FleetPart } from "../status/unserved-json.ts";
+import { fleetParts, type FleetPart, servingBolts } from "../status/unserved-json.ts";
 import { countText, namesText } from "../wording/amount-text.ts";
 
 export interface FleetInputs {
@@ -23,7 +23,7 @@ export function fleetFindings(status: StatusJson, inputs: FleetInputs): Finding[
   const parts = fleetParts(status);
   const moving = (status.moving ?? 0) - (status.overdue?.envoys ?? 0);
   if (sumOf(parts, "envoys") + moving === 0) return [];
-  const caveats = caveatsText(status, parts, moving);
+  const caveats = caveatsText(status, moving);
   return [offlineFinding(parts, status, inputs), convergenceFinding(parts, status.machines?.pending ?? 0)].map(
     (one) => ({
       ...one,
@@ -33,11 +33,11 @@ export function fleetFindings(status: StatusJson, inputs: FleetInputs): Finding[
 }
 
 /** What the sums cannot vouch for: counts that nobody keeps current, and envoys that they leave out. */
-function caveatsText({ bolts, unserved = [] }: StatusJson, parts: readonly FleetPart[], moving: number): string {
-  const counted = new Set(parts);
-  const silent = bolts.filter((bolt) => counted.has(bolt) && bolt.marks.includes("stale"));
-  const unheard = bolts.flatMap((bolt) => (counted.has(bolt) && bolt.ageMs === null ? bolt.name : []));
-  const ofUnserved = sumOf(unserved, "envoys");
+function caveatsText(status: StatusJson, moving: number): string {
+  const bolts = servingBolts(status);
+  const silent = bolts.filter((bolt) => bolt.marks.includes("stale"));
+  const unheard = bolts.flatMap((bolt) => (bolt.ageMs === null ? bolt.name : []));
+  const ofUnserved = sumOf(status.unserved ?? [], "envoys");
   const ofSilent = sumOf(silent, "envoys");
   return (
     remarkText("counted as last known", [

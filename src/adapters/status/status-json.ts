@@ -230,6 +230,10 @@ export const statusSchema = z
       .array(z.object({ bolt: z.string(), name: z.string(), counters: countersSchema }))
       .exactOptional()
       .describe("All moving envoys by the bolt that they move to, at which lists have them."),
+    recounted: z
+      .record(z.string(), countersSchema)
+      .exactOptional()
+      .describe("For each bolt that still counts envoys which are elsewhere, by its key, its counters without them."),
     signedOff: z
       .record(z.string(), z.number())
       .exactOptional()

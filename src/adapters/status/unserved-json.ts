@@ -9,15 +9,17 @@ export type FleetPart = Pick<BoltJson, "name" | "counters">;
  * machines that others have adopted, so its unserved machines stand in its place, as do those of former members.
  * A moving machine counts once it is overdue; until then it is no cause for alarm.
  */
-export function fleetParts({ bolts, unserved = [], overdue }: StatusJson): readonly FleetPart[] {
+export function fleetParts(status: StatusJson): readonly FleetPart[] {
+  const { unserved = [], overdue } = status;
   const moving =
     overdue === undefined ? [] : [{ name: "a new bolt, where they have yet to check in", counters: overdue }];
-  return [...bolts.filter((bolt) => !isGone(bolt)), ...unserved, ...moving];
+  return [...servingBolts(status), ...unserved, ...moving];
 }
 
 /** By the key of each bolt, also of a former one, what a list of its envoys has: served, moving and unserved (QU-120). */
-export function listedByBolt({ bolts, unserved = [], arriving = [] }: StatusJson): ReadonlyMap<string, FleetPart> {
-  const listed = new Map<string, FleetPart>(bolts.flatMap((bolt) => (isGone(bolt) ? [] : [[bolt.id, bolt] as const])));
+export function listedByBolt(status: StatusJson): ReadonlyMap<string, FleetPart> {
+  const { unserved = [], arriving = [] } = status;
+  const listed = new Map<string, FleetPart>(servingBolts(status).map((bolt) => [bolt.id, bolt]));
   for (const part of [...unserved, ...arriving])
     listed.set(part.bolt, { name: part.name, counters: totalOf([part, listed.get(part.bolt) ?? []].flat()) });
   return listed;
@@ -28,6 +30,9 @@ export function listedTotal(status: StatusJson): Counters {
   return totalOf(status.arriving === undefined ? fleetParts(status) : [...listedByBolt(status).values()]);
 }
 
-function isGone({ marks, linkUp }: BoltJson): boolean {
-  return marks.includes("fenced") && linkUp === false;
+/** The members that are not dead, each without the machines that are known to have left it. */
+export function servingBolts({ bolts, recounted = {} }: StatusJson): readonly BoltJson[] {
+  return bolts
+    .filter(({ marks, linkUp }) => !marks.includes("fenced") || linkUp !== false)
+    .map((bolt) => ({ ...bolt, counters: recounted[bolt.id] ?? bolt.counters }));
 }

@@ -10,20 +10,33 @@ import { findingsOf } from "../checks/checks.ts";
 import { problemsOf, checkName } from "../status/finding.ts";
 import { diskText, isDead, rosterTroubles, nameOf } from "../status/trouble-text.ts";
 import type { BoltJson, SightingJson, StatusJson } from "../status/status-json.ts";
-import { listedTotal } from "../status/unserved-json.ts";
+import { listedTotal, listedByBolt } from "../status/unserved-json.ts";
+import { noEnvoys } from "../../core/protocol/fleet.ts";
 
 /**
  * Columns of bolts, wherever they are listed. A `wide` column is shown only with `-o wide`. `released` has the name and
  * values that a column had in release 0.1, which --sort-by and --filter still accept.
  */
-export const boltColumns: readonly Column<BoltJson>[] = [
+/** A bolt with the counts of a list of its envoys. Its own `counters`, in the JSON, are those of its last heartbeat. */
+export type BoltRow = BoltJson & { readonly listed: Counters };
+
+export function boltRows(status: StatusJson): BoltRow[] {
+  const listed = listedByBolt(status);
+  return status.bolts.map((bolt) => ({ ...bolt, listed: listed.get(bolt.id)?.counters ?? noEnvoys }));
+}
+
+export function boltJsonOf({ listed: _, ...bolt }: BoltRow): BoltJson {
+  return bolt;
+}
+
+export const boltColumns: readonly Column<BoltRow>[] = [
   { name: "NAME", of: ({ name }) => name },
   { name: "KEY", of: ({ id }) => shortId(id) },
   { name: "STATUS", of: statusText, tone: toneOf, released: { name: "STATUS", of: releasedStatus } },
   { name: "LAST SEEN", of: seenText, sortKey: ({ ageMs }) => ageMs, released: { name: "AGE", of: seenText } },
   { name: "ROWS", wide: true, of: ({ rowsAgeMs }) => ageText(rowsAgeMs), sortKey: ({ rowsAgeMs }) => rowsAgeMs },
   { name: "CONNECTION", of: connectionText, released: { name: "HEARD BY", of: connectionText } },
-  { name: "ENVOYS", of: (bolt) => counterText(bolt, "envoys"), sortKey: ({ counters }) => counters.envoys },
+  { name: "ENVOYS", of: (bolt) => counterText(bolt, "envoys"), sortKey: ({ listed }) => listed.envoys },
   { name: "CONVERGED", wide: true, of: (bolt) => counterText(bolt, "converged") },
   { name: "DEGRADED", wide: true, of: (bolt) => counterText(bolt, "degraded") },
   { name: "FAILED", wide: true, of: (bolt) => counterText(bolt, "failed") },
@@ -44,12 +57,13 @@ export const boltColumns: readonly Column<BoltJson>[] = [
 ];
 
 /** The rows of the table are the bolts, while the JSON is the whole status. */
-export function statusListing(status: StatusJson): Listing<BoltJson> {
+export function statusListing(status: StatusJson): Listing<BoltRow> {
+  const rows = boltRows(status);
   return {
-    rows: status.bolts,
-    columns: statusColumns(status.bolts),
+    rows,
+    columns: statusColumns(rows),
     nameOf: ({ name }) => name,
-    json: (bolts) => ({ ...status, bolts }),
+    json: (bolts) => ({ ...status, bolts: bolts.map(boltJsonOf) }),
     heading: wrapped(headingOf(status, false)),
     wideHeading: headingOf(status, true),
   };
@@ -64,8 +78,8 @@ const spareColumns = ["CONNECTION", "KEY", "LAST SEEN"];
  * The columns for `spanner status`. The `countColumns` are shown even without `-o wide`, and `spareColumns` give way
  * until the table fits into 100 characters. Two spaces separate the columns.
  */
-function statusColumns(bolts: readonly BoltJson[]): readonly Column<BoltJson>[] {
-  const widthOf = ({ name, of, wide }: Column<BoltJson>): number =>
+function statusColumns(bolts: readonly BoltRow[]): readonly Column<BoltRow>[] {
+  const widthOf = ({ name, of, wide }: Column<BoltRow>): number =>
     wide === true ? 0 : 2 + Math.max(name.length, ...bolts.map((bolt) => of(bolt).length));
   let columns = boltColumns.map((column) => (countColumns.includes(column.name) ? { ...column, wide: false } : column));
   for (const spare of spareColumns) {
@@ -120,8 +134,8 @@ function releasedStatus({ marks, linkUp, ageMs }: SightingJson): string {
 }
 
 /** One count of a bolt's envoys; "?" if there is neither a heartbeat of that bolt nor a copy of its fleet. */
-export function counterText({ ageMs, counters }: BoltJson, name: keyof Counters): string {
-  return ageMs === null ? "?" : String(counters[name]);
+export function counterText({ ageMs, listed }: BoltRow, name: keyof Counters): string {
+  return ageMs === null && listed.envoys === 0 ? "?" : String(listed[name]);
 }
 
 function seenText({ ageMs }: BoltJson): string {
@@ -241,6 +255,6 @@ function multicastText({ multicastWorks, findings }: StatusJson): string {
   return `${isHarmless ? "not in use" : "does not work"}: heartbeats arrive over direct connections instead`;
 }
 
-function licenseText({ counted, nodes, stage, why }: StatusJson["licence"]): string {
-  return stage === "within" ? `${counted} of ${countText(nodes, "node")}` : `${stage}: ${why}`;
+function licenseText({ counted, expected = 0, nodes, stage, why }: StatusJson["licence"]): string {
+  return stage === "within" ? `${counted + expected} of ${countText(nodes, "node")}` : `${stage}: ${why}`;
 }

@@ -32,7 +32,6 @@ import type { BaseLack, Offer, RecordedAct, VersionFor } from "../fleet-model/ro
 import { Licensing, type LicenseState, type PeerReports } from "../rooms/license/licensing.ts";
 import { Query } from "../rooms/query/query.ts";
 import type { QueryState } from "../rooms/query/state.ts";
-import type { FleetTree } from "../fleet-model/fleet-tree.ts";
 import { Upgrades, type UpgradesState } from "../rooms/upgrades/upgrades.ts";
 import type { FleetHead } from "../protocol/fleet.ts";
 import type { OldAgentsPage, VersionReport } from "../protocol/policy.ts";
@@ -58,9 +57,9 @@ import { initialRestore, type RestoreState } from "../rooms/restore/state.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { GroupReport } from "../protocol/enrollment-tokens.ts";
 import type { EphemeralReport } from "../protocol/ephemeral.ts";
-import type { AgentTable } from "../fleet-model/agent-table.ts";
 import { Newcomers, type NewcomersState } from "../rooms/newcomers/newcomers.ts";
 import { initialEnvoys } from "../rooms/envoys/image.ts";
+import type { ClaimedFleetOf } from "../protocol/machines.ts";
 
 /** The rooms as plain state. */
 export interface RoomStates {
@@ -158,26 +157,21 @@ export class Rooms {
     const { world, view } = dependencies;
     this.gossip = new Gossip(states.gossip);
     this.membership = new Membership(states.membership, this.gossip);
-    this.envoys = new Envoys(states.envoys);
+    const claimedBy: ClaimedFleetOf = (bolt) => this.query.claimedBy(bolt);
+    this.envoys = new Envoys(states.envoys, claimedBy);
     this.policy = new PolicyPublishing(states.policy);
-    this.rollouts = new Rollouts(states.rollouts, this.envoys.machines, this.policy);
+    this.rollouts = new Rollouts(states.rollouts, this.envoys.machines, claimedBy, this.policy);
     this.upgrades = new Upgrades(states.upgrades);
-    this.query = new Query(states.query, this.gossip, this.envoys.rows, this.envoys.runs(world));
+    const { rows } = this.envoys;
+    this.query = new Query(states.query, this.gossip, rows, this.envoys.runs(world), rows.moving(world));
     this.pauses = new Pauses(states.pauses, this.envoys.machines, this.query);
     world.pausedAt = (machine, details): Paused | null => this.pauses.pausedAt(machine, details, world);
     world.pauses = (): PausesView => this.pauses.inForce(world);
     world.frozenVersion = (tree): ReturnType<PolicyPublishing["frozenVersion"]> =>
       this.policy.frozenVersion(tree, world);
     world.fleetHead = (): FleetHead => headOf(this.envoys.rows.upToDate(world));
-    world.fleetOf = (bolt): FleetTree | null => {
-      if (bolt !== world.self) return this.query.lastFleetOf(bolt);
-      const { rows } = this.envoys;
-      return (world.isInStep ? rows.upToDate(world) : rows.last)?.tree ?? null;
-    };
-    world.agentsOf = (bolt): AgentTable => this.query.agentsOf(bolt, world);
-    world.unserved = this.query.unserved(world);
+    world.machines = this.query.machines(world, () => world.isInStep);
     world.duplicates = (): readonly DuplicateEnvoy[] => this.envoys.duplicates.current(world);
-    world.moving = this.envoys.rows.moving(world);
     world.locationsFrom = (by, envoy): readonly EnvoyLocation[] =>
       this.envoys.withRemovals(this.query.lastKnownLocations(by, envoy), world);
     world.standingOf = (key): AgentStanding => standingOf(this.envoys, key, world);
@@ -187,7 +181,7 @@ export class Rooms {
       this.rollouts.offerFor(machine, details, isAhead, paused, world);
     world.isWatched = (envoy): boolean => this.rollouts.isWatched(envoy);
     world.isSuspect = (envoy): boolean => this.rollouts.isSuspect(envoy, world);
-    world.versionFor = (hostname): VersionFor => this.rollouts.versionFor(hostname, world);
+    world.versionFor = (hostname, fleets): VersionFor => this.rollouts.versionFor(hostname, world, fleets);
     world.lacksFile = (): boolean => world.policy !== null && this.policy.lacksFile(world.policy.digest);
     world.baseLack = (): BaseLack | null => this.policy.baseLack(world);
     world.isRolloutStuck = (): boolean => this.rollouts.isStuck(world);

@@ -2,7 +2,6 @@
  * The world is the state that all rooms (features) of a bolt share: time, roster, configuration and phase. This file
  * also builds the world at a start, and has the rate limit on rows from other bolts.
  */
-import type { FleetTree } from "../fleet-model/fleet-tree.ts";
 import type { ServedRollout, Staged } from "../fleet-model/rollout.ts";
 import type { FleetKey } from "../fleet-model/fleet-row.ts";
 import { takeFromLimit, rateLimitWait, type RateLimit, type RateLimits } from "../kernel/rate-limit.ts";
@@ -28,13 +27,15 @@ import type { SignedRow } from "../roster/row.ts";
 import type { Boot } from "./machine.ts";
 import { WallClock, wallAtStart, type WallImage } from "./wall-clock.ts";
 import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
-import { noMoves } from "../protocol/moving.ts";
-import { noAgents } from "../fleet-model/agent-table.ts";
 
-const noneUnserved: World["unserved"] = {
-  named: () => [],
-  first: () => [],
-  fleetOf: () => null,
+const noMachines: World["machines"] = {
+  fleets: () => [],
+  at: () => null,
+  rowOf: () => undefined,
+  takenFrom: () => new Map(),
+  unservedAt: () => null,
+  unservedNamed: () => [],
+  firstUnserved: () => [],
   leftBy: () => null,
   isFetching: () => false,
 };
@@ -89,8 +90,7 @@ export class SharedWorld implements World {
   isInStep: boolean = false;
   /** This and the following fields, up to `license`, are placeholders that `Rooms` replaces once the rooms exist. */
   fleetHead: () => FleetHead = () => ({ version: 0, root: "" });
-  moving: World["moving"] = noMoves;
-  unserved: World["unserved"] = noneUnserved;
+  machines: World["machines"] = noMachines;
   waits: World["waits"] = noWaits;
   restore: World["restore"] = notRestored;
   duplicates: () => readonly DuplicateEnvoy[] = () => [];
@@ -99,7 +99,6 @@ export class SharedWorld implements World {
     throw new Bug("an envoy was looked up before the rooms were there");
   };
   oldAgents: World["oldAgents"] = () => ({ agents: [], more: false });
-  agentsOf: World["agentsOf"] = () => noAgents;
   ahead: World["ahead"] = () => ({ machines: [], versions: [] });
   offerFor: World["offerFor"] = () => {
     throw new Bug("a check-in was answered before the rooms were there");
@@ -121,7 +120,6 @@ export class SharedWorld implements World {
   firstPublishedAlone: () => number | null = () => null;
   isBarred: World["isBarred"] = () => false;
   withdrawnVersions: () => readonly number[] = () => [];
-  fleetOf: (bolt: BoltId) => FleetTree | null = () => null;
   license: LicenseView = {
     report: () => {
       throw new Bug("the license was read before the rooms were there");

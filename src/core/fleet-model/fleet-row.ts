@@ -5,7 +5,7 @@
 import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { sha256Hex } from "../kernel/digest.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
-import { envoyIdOf, type EnvoyId } from "../kernel/id.ts";
+import { envoyIdOf, type BoltId, type EnvoyId } from "../kernel/id.ts";
 import { compareText } from "../kernel/collections.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
 import type { Hostname } from "../pattern/hostname.ts";
@@ -52,6 +52,12 @@ export interface FleetRowFields extends FleetKey {
 /** A row with the hash of its bytes, 32 hex digits. */
 export interface FleetRow extends FleetRowFields {
   readonly digest: string;
+}
+
+/** A row, and the bolt whose fleet it is in. */
+export interface SourcedRow {
+  readonly row: FleetRow;
+  readonly bolt: BoltId;
 }
 
 const fingerprintBytes = 16;

@@ -232,6 +232,23 @@ export class FleetTree {
     return new FleetTree(builder.finish());
   }
 
+  /** The changes that lead from an earlier tree to this one. Rows are compared as objects, and shared chunks not at all. */
+  changesSince(earlier: FleetTree): RowChange[] {
+    const old = rowsOf(without(earlier.chunks, this.chunks));
+    const changes: RowChange[] = [];
+    let at = 0;
+    for (const after of rowsOf(without(this.chunks, earlier.chunks))) {
+      let before = old[at];
+      for (; before !== after && before !== undefined && compareKeys(before, after) < 0; before = old[++at])
+        changes.push({ before, after: null });
+      const isSameKey = before === after || (before !== undefined && compareKeys(before, after) === 0);
+      if (before !== after) changes.push({ before: isSameKey ? (before ?? null) : null, after });
+      if (isSameKey) at++;
+    }
+    for (const before of old.slice(at)) changes.push({ before, after: null });
+    return changes;
+  }
+
   #chunkStarts(): readonly number[] {
     if (this.#starts !== null) return this.#starts;
     const starts: number[] = [];
@@ -263,6 +280,11 @@ export class FleetTree {
       at++;
     return Math.min(at, this.chunks.length);
   }
+}
+
+function without(chunks: readonly Chunk[], others: readonly Chunk[]): readonly Chunk[] {
+  const known = new Set(others);
+  return chunks.filter((chunk) => !known.has(chunk));
 }
 
 function rowsOf(chunks: readonly Chunk[]): FleetRow[] {

@@ -49,23 +49,10 @@ export interface MovingView {
   changesOf(bolt: BoltId, fleet: FleetTree): readonly RowChange[];
   /** Undefined unless the envoy of this row is on its way to that bolt. */
   reportOf(row: Pick<FleetRow, "envoy" | "fence" | "generation">, bolt: BoltId): MovingReport | undefined;
-  /** The envoys that lists show at their targets, whose fleets may not have them yet. */
-  listed(): readonly Pick<MoveNotice, "row" | "to">[];
-  /** The row of this envoy, if it is among those. */
-  listedRow(envoy: EnvoyId): ServedRow | undefined;
   /** When a moving envoy was last heard; null if that is not known. */
   seenMs(envoy: EnvoyId): number | null;
   open(): readonly OpenMove[];
 }
-
-export const noMoves: MovingView = {
-  changesOf: () => [],
-  reportOf: () => undefined,
-  listed: () => [],
-  listedRow: () => undefined,
-  seenMs: () => null,
-  open: () => [],
-};
 
 /** `kept` limits the moves that a bolt remembers of the whole spanner, and `page` those in one message. */
 export const movingLimits = { kept: 10_000, page: 128 } as const;

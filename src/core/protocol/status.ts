@@ -197,6 +197,8 @@ export interface StatusReport {
   readonly overdue?: Counters;
   /** All of them by their target, at which lists have them. */
   readonly arriving?: readonly { readonly bolt: BoltId; readonly name: string; readonly counters: Counters }[];
+  /** For each bolt that still counts machines which are elsewhere, by its key, its counters without them. */
+  readonly recounted?: Readonly<Record<string, Counters>>;
   /** The enrollments that this bolt and the linked ones refuse, the latest first; left out without any. */
   readonly refusedEnrollments?: readonly RefusedEnrollment[];
   /** By the name of a bolt, how many of its offline machines have signed off, and are not forgotten yet. */

@@ -6,7 +6,6 @@
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { AgentReply, Software } from "../fleet-model/agent.ts";
 import type { FleetKey, FleetRow } from "../fleet-model/fleet-row.ts";
-import type { FleetTree } from "../fleet-model/fleet-tree.ts";
 import type { Placement } from "../fleet-model/placement.ts";
 import type {
   BaseLack,
@@ -37,7 +36,6 @@ import type { ReadSource } from "../protocol/envoys.ts";
 import type { LicenseView } from "../protocol/license.ts";
 import type { EnvoyLocation, JoinClaim, PeerReply, PeerRequest, PeerNotification } from "../protocol/peer.ts";
 import type { HeldVersion, OldAgentsPage } from "../protocol/policy.ts";
-import type { MovingView } from "../protocol/moving.ts";
 import type { Phase } from "../protocol/status.ts";
 import type { FileOperation } from "../protocol/files.ts";
 import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
@@ -45,12 +43,11 @@ import type { Question } from "./gather.ts";
 import type { PeerSettings } from "../protocol/pair.ts";
 import type { CopyStatus } from "../protocol/copy.ts";
 import type { TinyLimit } from "../protocol/tiny-limits.ts";
-import type { ExpectedEnvoy } from "../protocol/enrollment-tokens.ts";
 import type { Paused } from "../fleet-model/pauses.ts";
 import type { FrozenLack, PausesView } from "../protocol/pauses.ts";
 import type { PauseRow } from "../roster/pause-rows.ts";
 import type { RestoreReport } from "../protocol/restore.ts";
-import type { AgentTable } from "../fleet-model/agent-table.ts";
+import type { MachinesView, ListedFleet } from "../protocol/machines.ts";
 
 /** Identifies a call, outgoing or incoming, until it is answered. */
 export type CallId = number;
@@ -119,19 +116,6 @@ export interface Ahead {
   readonly versions: readonly HeldVersion[];
 }
 
-/** The unserved envoys, for other rooms. */
-export interface UnservedView {
-  /** Those with this hostname, key or beginning of a key. */
-  named(text: string): readonly EnvoyLocation[];
-  first(most: number): readonly ExpectedEnvoy[];
-  /** Those of one bolt; null without any. */
-  fleetOf(bolt: BoltId): FleetTree | null;
-  /** How many envoys wait once this bolt is gone; null if nothing is held of its fleet. */
-  leftBy(bolt: BoltId): number | null;
-  /** Whether a call or a load is under way that may bring further ones. */
-  isFetching(): boolean;
-}
-
 /** The waits after a start, for other rooms; see catch-up.ts. */
 export interface WaitsView {
   /** Whether peers must not get this bolt's fleet yet. They would put it in place of the copy that it is fetching. */
@@ -190,7 +174,7 @@ export interface World {
   /** The version that a freeze names by this digest, or why this bolt cannot give it. */
   frozenVersion(tree: string): LivePolicy | FrozenLack;
   /** The version that a hostname is to have now: the served one, or the base while it waits for its wave. */
-  versionFor(hostname: Hostname): VersionFor;
+  versionFor(hostname: Hostname, fleets?: readonly ListedFleet[]): VersionFor;
   /** Whether a file that the served policy names is not on this disk. */
   lacksFile(): boolean;
   /** What this bolt lacks of the base of that rollout; null if nothing. */
@@ -207,10 +191,8 @@ export interface World {
   readonly license: LicenseView;
   /** The head of this bolt's fleet, for its beacons; brought up to date when read. */
   fleetHead(): FleetHead;
-  /** This bolt's own fleet, or the copy held here of another one's; null without one. */
-  fleetOf(bolt: BoltId): FleetTree | null;
-  /** The agents and facts of that fleet. */
-  agentsOf(bolt: BoltId): AgentTable;
+  /** Which machines exist, at which bolt and in which state. */
+  readonly machines: MachinesView;
   /** The envoys that match a key, a hostname or the beginning of one, in the copy held here of another bolt's fleet. */
   locationsFrom(by: BoltId, envoy: FleetKey | string): readonly EnvoyLocation[];
   standingOf(envoy: FleetKey): AgentStanding;
@@ -227,10 +209,6 @@ export interface World {
   withdrawnVersions(): readonly number[];
   /** The envoys of all bolts whose key two machines use. */
   duplicates(): readonly DuplicateEnvoy[];
-  /** The envoys, of any bolt, that are moving from one bolt to another. */
-  readonly moving: MovingView;
-  /** The envoys of bolts that are gone, which no bolt has taken over. */
-  readonly unserved: UnservedView;
   readonly waits: WaitsView;
   readonly restore: RestoreView;
   /** The peers with an open stream. */

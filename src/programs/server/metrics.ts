@@ -14,6 +14,7 @@ import { addPairGauges } from "./pair-metrics.ts";
 import { registerProcessMetrics } from "./process-metrics.ts";
 import { addRolloutGauges } from "./rollout-metrics.ts";
 import { addUpkeepGauges } from "./upkeep-metrics.ts";
+import { listedTotal } from "../../adapters/status/unserved-json.ts";
 
 // Labels are spelled out here or in the status types, so that a rename in the program cannot change them.
 type AgentRefusals = ReadonlyMap<"no-key" | "bad-key" | "malformed" | "busy" | "attempts" | "replaced", number>;
@@ -154,13 +155,13 @@ export class Metrics {
     const read = (): StatusJson | undefined => this.#status;
     new Gauge({
       name: "vigo_license_nodes",
-      help: "Nodes of the license, by what: limit (allowed), counted.",
+      help: "Nodes of the license, by what: limit (allowed), counted (the seats that are taken).",
       labelNames: ["what"],
       registers,
       collect() {
         const license = read()?.licence;
         this.set({ what: "limit" }, license?.nodes ?? 0);
-        this.set({ what: "counted" }, license?.counted ?? 0);
+        this.set({ what: "counted" }, (license?.counted ?? 0) + (license?.expected ?? 0));
       },
     });
     new Gauge({
@@ -282,15 +283,21 @@ export class Metrics {
       const status = this.#status;
       return status?.bolts.find(({ id }) => id === status.self)?.counters ?? noEnvoys;
     };
-    // `vigo_nodes_total` is the name that earlier releases used.
-    for (const name of ["vigo_nodes", "vigo_nodes_total"])
+    const listed = (): BoltJson["counters"] => (this.#status === undefined ? noEnvoys : listedTotal(this.#status));
+    const gauges = [
+      ["vigo_nodes", "Envoys this bolt serves", own],
+      // This is the name that earlier releases used.
+      ["vigo_nodes_total", "Envoys this bolt serves", own],
+      ["vigo_fleet_nodes", "Envoys of all bolts as lists have them, also moving and unserved ones", listed],
+    ] as const;
+    for (const [name, which, counters] of gauges)
       new Gauge({
         name,
-        help: "Envoys this bolt serves, by state: all, or those in one state of status, drift or reachability.",
+        help: `${which}, by state: all, or those in one state of status, drift or reachability.`,
         labelNames: ["state"],
         registers,
         collect() {
-          const { envoys, noData, ...states } = own();
+          const { envoys, noData, ...states } = counters();
           for (const [state, count] of Object.entries({ all: envoys, "no-data": noData, ...states })) {
             this.set({ state }, count);
           }

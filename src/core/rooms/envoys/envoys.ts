@@ -75,6 +75,7 @@ import { ephemeralReport } from "./ephemeral/vanished.ts";
 import type { EphemeralReport } from "../../protocol/ephemeral.ts";
 import { listOverdue, noteAbsent, startAbsent } from "./records/absent.ts";
 import { imageOf, roomOf } from "./image.ts";
+import type { ClaimedFleetOf } from "../../protocol/machines.ts";
 
 /** The status names at most this many of the agents that wait for an operator to admit them. */
 const unconfirmedNamed = 3;
@@ -89,8 +90,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   readonly #sharedHostnames: SharedHostnames;
   readonly #nextDeadline = new NextDeadline();
 
-  constructor(state: EnvoysState) {
-    this.#room = roomOf(state);
+  constructor(state: EnvoysState, claimedBy: ClaimedFleetOf) {
+    this.#room = roomOf(state, claimedBy);
     const { ledger } = this.#room;
     this.#rollbackPush = new RollbackPush(state.rollbackPush);
     this.#sharedHostnames = new SharedHostnames(ledger);
@@ -169,6 +170,9 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   /** The ledger and the served envoys, for checkers; to be read only. */
   get ledger(): Ledger {
     return this.#room.ledger;
+  }
+  get claimedBy(): ClaimedFleetOf {
+    return this.#room.claimedBy;
   }
   get served(): ServedEnvoys {
     return this.#room.served;

@@ -21,7 +21,7 @@ import type { Room, Handlers } from "../room.ts";
 import { allowanceOf, enrollmentRefusal, nextFullSince, reportOf, countBolt, type Count } from "./counting.ts";
 import { freeNodes } from "./license-checks.ts";
 import { parseLicense, type License } from "./terms.ts";
-import { goneBolts } from "../gone-bolts.ts";
+import { goneBolts, whyGone } from "../gone-bolts.ts";
 
 /** The continuations of this room, by operation. */
 export interface LicenseContinuations {
@@ -34,16 +34,12 @@ export interface LicenseState {
   readonly limits: ReadonlyMap<BoltId, { readonly hash: string; readonly nodes: number | null }>;
   readonly fullSinceMs: number | null;
   readonly nextCountAt: Micros | null;
-  /** The number of envoys that others took over from silent bolts, at the last count. */
-  readonly takenOver: TakenOverByBolt;
 }
 
-type TakenOverByBolt = ReadonlyMap<BoltId, ReadonlyMap<BoltId, number>>;
-
 /** The part of the query room that this room reads. */
-export interface TakenOverCounts {
-  /** How many envoys each other bolt took over from each of these. Call it only while the bolt handles an input. */
-  takenOverFrom(silent: readonly BoltId[], world: World): TakenOverByBolt;
+export interface ForgottenCounts {
+  /** How many ephemeral machines in the last heartbeat of a gone bolt are forgotten since. */
+  forgottenAt(bolt: BoltId): number;
 }
 
 /** What this room reads of gossip, and of the reports of newcomers. */
@@ -65,25 +61,21 @@ type LicensingContext = RoomContext<LicenseContinuations>;
 
 const settingName = "licence-full-since";
 const countInterval = ofMs(60_000);
-/** The interval while a bolt is silent: envoys that others take over count twice until the next count. */
-const silentCountInterval = ofMs(10_000);
 const parseOnce = memoized(parseLicense);
 
 export class Licensing implements Room<LicenseContinuations, LicenseState> {
   readonly #limits: Map<BoltId, { readonly hash: string; readonly nodes: number | null }>;
   #fullSinceMs: number | null;
   #nextCountAt: Micros | null;
-  #takenOver: TakenOverByBolt;
   readonly #peers: PeerReports;
-  readonly #replicas: TakenOverCounts;
+  readonly #replicas: ForgottenCounts;
   readonly #envoys: ExpectedEnvoys;
   readonly #soonest = new NextDeadline();
 
-  constructor(state: LicenseState, peers: PeerReports, replicas: TakenOverCounts, envoys: ExpectedEnvoys) {
+  constructor(state: LicenseState, peers: PeerReports, replicas: ForgottenCounts, envoys: ExpectedEnvoys) {
     this.#limits = new Map(state.limits);
     this.#fullSinceMs = state.fullSinceMs;
     this.#nextCountAt = state.nextCountAt;
-    this.#takenOver = state.takenOver;
     this.#peers = peers;
     this.#replicas = replicas;
     this.#envoys = envoys;
@@ -93,7 +85,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
   static initial(settings: ReadonlyMap<string, string>): LicenseState {
     const saved = Number(settings.get(settingName) ?? "0");
     const fullSinceMs = Number.isSafeInteger(saved) && saved > 0 ? saved : null;
-    return { limits: new Map(), fullSinceMs, nextCountAt: null, takenOver: new Map() };
+    return { limits: new Map(), fullSinceMs, nextCountAt: null };
   }
 
   handlers(ctx: LicensingContext): Handlers<LicenseContinuations> {
@@ -127,14 +119,10 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     return enrollmentRefusal(this.#count(world));
   }
 
-  /** The periodic count. Updates the envoys taken over from silent bolts, and the time at which the limit was reached. */
+  /** The periodic count. Updates the time at which the limit was reached. */
   #onDue(ctx: LicensingContext): void {
     const { world } = ctx;
-    const others = this.#peers.reports(world).filter(({ id }) => id !== world.self);
-    const silent = others.filter(({ ageMs, staleAfterMs }) => ageMs !== null && ageMs >= staleAfterMs);
-    const isSummed = world.config.licenseMode === "aggregate" && silent.length > 0;
-    this.#nextCountAt = after(world.now, isSummed ? silentCountInterval : countInterval);
-    this.#takenOver = isSummed ? this.#replicas.takenOverFrom(idsOf(silent), world) : new Map();
+    this.#nextCountAt = after(world.now, countInterval);
     const since = nextFullSince(this.#count(world));
     if (since === this.#fullSinceMs || world.storeFailed !== null) return;
     this.#fullSinceMs = since;
@@ -150,7 +138,6 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
       limits: new Map(this.#limits),
       fullSinceMs: this.#fullSinceMs,
       nextCountAt: this.#nextCountAt,
-      takenOver: this.#takenOver,
     };
   }
 
@@ -194,9 +181,10 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
         limit: allowance.nodes,
         takenOver: 0,
       }),
-      ...others.map(({ id, name, counters, ageMs }) => {
+      ...others.map(({ id, name, counters, ageMs, staleAfterMs }) => {
         const limit = this.#limits.get(id)?.nodes ?? null;
-        const takenOver = this.#takenOverFrom(id, world);
+        const isSilent = whyGone(id, world) !== null || (ageMs ?? 0) >= staleAfterMs;
+        const takenOver = isSilent && counters.envoys > 0 ? this.#takenOverFrom(id, world) : 0;
         return countBolt({ bolt: id, name, envoys: counters.envoys, ageMs, isSelf: false, limit, takenOver });
       }),
     ];
@@ -215,7 +203,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     for (const { bolt, envoys, limit } of others)
       if (!gone.includes(bolt)) sum += Math.max(0, Math.min(this.#peers.seatsAt(bolt), limit) - envoys);
     for (const bolt of gone) {
-      const unserved = Math.min(world.unserved.fleetOf(bolt)?.size ?? 0, this.#limits.get(bolt)?.nodes ?? freeNodes);
+      const unserved = Math.min(world.machines.unservedAt(bolt)?.size ?? 0, this.#limits.get(bolt)?.nodes ?? freeNodes);
       sum += Math.max(0, unserved - (others.find((one) => one.bolt === bolt)?.weighed ?? 0));
     }
     return sum;
@@ -232,8 +220,9 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
    * cannot lower the sum by more than that.
    */
   #takenOverFrom(bolt: BoltId, world: World): number {
-    let sum = 0;
-    for (const [by, count] of this.#takenOver.get(bolt) ?? []) {
+    // The seats of a dead bolt's forgotten machines are free on this bolt's own word.
+    let sum = this.#replicas.forgottenAt(bolt);
+    for (const [by, count] of world.machines.takenFrom(bolt)) {
       cover("a license counted envoys that were taken over from a silent bolt");
       sum += by === world.self ? count : Math.min(count, this.#limits.get(by)?.nodes ?? freeNodes);
     }
@@ -245,10 +234,6 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     const parsed = parseOnce(config.license);
     return parsed.ok ? parsed.value : null;
   }
-}
-
-function idsOf(reports: readonly Pick<BoltReport, "id">[]): BoltId[] {
-  return reports.map(({ id }) => id);
 }
 
 /**

@@ -284,7 +284,7 @@ function answerBy({ message }: SignedRow, { order, by }: RemoteOrder, world: Wor
       by,
       cut: body.cut,
       notAsked,
-      waiting: world.unserved.leftBy(target),
+      waiting: world.machines.leftBy(target),
       dryRun: false,
     };
   }

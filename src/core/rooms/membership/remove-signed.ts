@@ -31,6 +31,6 @@ export function answerSignedRemoval(call: CallId, row: SignedRow, dryRun: boolea
   const { id, origin: by, body } = row.message;
   const { target, cut } = body as Remove;
   if (!dryRun) ctx.note({ what: "removed", about: target, detail: id });
-  const waiting = ctx.world.unserved.leftBy(target);
+  const waiting = ctx.world.machines.leftBy(target);
   ctx.respond(call, { type: "removed", target, row: dryRun ? null : id, by, cut, notAsked: [], waiting, dryRun });
 }

@@ -75,7 +75,7 @@ function dryRunAnswer(target: Member, by: BoltId | null, given: readonly RowId[]
   const cut = given ?? cutHeld(world.roster, target);
   const canTell = given !== null && cutRefusal(world.roster, target, cut) === null;
   const preview = canTell ? { preview: previewCut(target.id, by, cut, world) } : {};
-  const waiting = world.unserved.leftBy(target.id);
+  const waiting = world.machines.leftBy(target.id);
   return { type: "removed", target: target.id, row: null, by, cut, notAsked: [], waiting, ...preview, dryRun: true };
 }
 
@@ -207,7 +207,7 @@ export function onRemoveSettled(order: RemoveOrder, outcome: Outcome<SignedRow>,
     by: origin,
     cut: body.kind === "remove" ? body.cut : [],
     notAsked,
-    waiting: ctx.world.unserved.leftBy(order.target),
+    waiting: ctx.world.machines.leftBy(order.target),
     dryRun: false,
   });
 }

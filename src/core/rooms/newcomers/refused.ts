@@ -103,7 +103,7 @@ export function forgetAdmitted(entries: RefusedEntries, { envoy, hostname }: Att
 
 /** Forgets the machines that have stopped asking, and those that have got in through another bolt. */
 export function forgetSettled(entries: RefusedEntries, world: World): void {
-  const fleets = entries.size === 0 ? [] : world.roster.view().members.map(({ id }) => world.fleetOf(id));
+  const fleets = entries.size === 0 ? [] : world.machines.fleets().map(({ tree }) => tree);
   for (const [hostname, { envoy, lastAt }] of entries) {
     const isIn = isHostname(hostname) && fleets.some((one) => one?.get({ envoy, hostname })?.reachability === "online");
     if (isIn || world.now - lastAt >= keptFor) entries.delete(hostname);

@@ -7,11 +7,9 @@
  * the bolt as uncounted. Each machine is listed with whether its agent removes dropped cron jobs by itself, which
  * agents do from the software level `composedLevel` on.
  */
-import { isServedRow } from "../../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { append, firstTexts } from "../../kernel/collections.ts";
 import { eachInSlices, type Sliced } from "../../kernel/slices.ts";
-import type { BoltId } from "../../kernel/id.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import { changingMachinesInSlices } from "../../policy/change-groups.ts";
 import { allChangesInSlices } from "../../policy/difference.ts";
@@ -25,6 +23,8 @@ import { nameOf } from "../../roster/names.ts";
 import type { CallId, World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
 import type { Census, PolicyContext, PolicyRoom, PublishRequest } from "./state.ts";
+import { isLost } from "../../roster/view.ts";
+import type { ListedFleet } from "../../protocol/machines.ts";
 
 /** A bolt with more envoys in its copy is not asked. */
 const askedMax = 2_000;
@@ -38,13 +38,13 @@ export function startCensus(
   ctx: PolicyContext,
 ): Census | null {
   const { world } = ctx;
-  const { members, fenced } = world.roster.view();
-  const asked = members.filter(
-    ({ id }) => id !== world.self && !fenced.has(id) && (world.fleetOf(id)?.size ?? 0) <= askedMax,
-  );
+  const view = world.roster.view();
+  const asked = world.machines
+    .fleets()
+    .filter(({ bolt, tree }) => bolt !== world.self && !isLost(view, bolt) && (tree?.size ?? 0) <= askedMax);
   const census: Census = { answered: new Set(), machines: new Map(), rows: new Map() };
   if (asked.length === 0) return census;
-  const question = { kind: "publish", bolts: asked.map(({ id }) => id), request: pageAfter(null) } as const;
+  const question = { kind: "publish", bolts: asked.map(({ bolt }) => bolt), request: pageAfter(null) } as const;
   if (ctx.gather(call, question, { type: "census" })) room.censuses.set(call, { ...request, census });
   return null;
 }
@@ -74,8 +74,7 @@ export function takeCensusPage(
   const { rows, more, agents } = reply;
   for (const { hostname, envoy } of rows)
     census.machines.set(hostname, (agents?.get(envoy)?.level ?? composedLevel) >= composedLevel);
-  for (const row of rows) if (isServedRow(row)) append(census.rows, bolt, row);
-  for (const row of rows) if (isPastBase(row, ctx.world)) (census.pastBase ??= new Set()).add(row.hostname);
+  for (const row of rows) append(census.rows, bolt, row);
   const last = rows.at(-1);
   if (!more) census.answered.add(bolt);
   if (!more || last === undefined || page >= pagesMax) return false;
@@ -83,19 +82,22 @@ export function takeCensusPage(
   return true;
 }
 
+/** The machines of all bolts: by the answers of those that have named all of theirs, and else by the copies here. */
+export function listedBy(census: Census | undefined, { machines }: World): readonly ListedFleet[] {
+  return machines.fleets(census && new Map([...census.answered].map((bolt) => [bolt, census.rows.get(bolt) ?? []])));
+}
+
 /** The machines and policies of one moment. Nothing in it changes, so a report may read it for many slices. */
 export interface Fleets extends Pick<World, "policy" | "rollout"> {
   readonly census: Census | undefined;
-  readonly bolts: readonly { readonly id: BoltId; readonly name: string; readonly fleet: FleetTree | null }[];
+  readonly bolts: readonly { readonly name: string; readonly fleet: FleetTree | null }[];
   /** Rows of a fleet do not show the level of an agent, so a new one is assumed. This bolt knows its own old ones. */
   readonly oldAgents: ReadonlyMap<Hostname, number>;
 }
 
 export function fleetsOf(census: Census | undefined, world: World): Fleets {
   const oldAgents = census === undefined ? new Map<Hostname, number>() : oldAgentsOf(world);
-  const bolts = world.roster
-    .view()
-    .members.map(({ id }) => ({ id, name: nameOf(world, id), fleet: world.fleetOf(id) }));
+  const bolts = listedBy(census, world).map(({ bolt, tree }) => ({ name: nameOf(world, bolt), fleet: tree }));
   return { census, bolts, oldAgents, policy: world.policy, rollout: world.rollout };
 }
 
@@ -119,14 +121,12 @@ export interface Counted {
 }
 
 export function* machinesOf(fleets: Fleets): Sliced<Counted> {
-  const { census, bolts } = fleets;
-  const hostnames = new Set(census?.machines.keys());
-  const copied = bolts.filter(({ id }) => census?.answered.has(id) !== true);
-  for (const { rows } of copied.flatMap(({ fleet }) => fleet?.chunks ?? [])) {
-    for (const row of rows) if (isServedRow(row)) hostnames.add(row.hostname);
+  const hostnames = new Set<Hostname>();
+  for (const { rows } of fleets.bolts.flatMap(({ fleet }) => fleet?.chunks ?? [])) {
+    for (const row of rows) hostnames.add(row.hostname);
     yield;
   }
-  const uncounted = copied.flatMap(({ name, fleet }) => (fleet === null ? [name] : []));
+  const uncounted = fleets.bolts.flatMap(({ name, fleet }) => (fleet === null ? [name] : []));
   return { fleets, hostnames: [...hostnames], uncounted: uncounted.toSorted() };
 }
 
@@ -161,7 +161,7 @@ export function* machinesReport({ fleets, hostnames, uncounted }: Counted, next:
 /** The test of whether a machine has run nothing later than the base of a rollout; false without one. */
 function* keepingBase(fleets: Fleets): Sliced<(hostname: Hostname) => boolean> {
   if (fleets.rollout === null) return () => false;
-  const past = new Set(fleets.census?.pastBase);
+  const past = new Set<Hostname>();
   for (const { rows } of fleets.bolts.flatMap(({ fleet }) => fleet?.chunks ?? [])) {
     for (const row of rows) if (isPastBase(row, fleets)) past.add(row.hostname);
     yield;

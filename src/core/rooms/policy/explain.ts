@@ -30,8 +30,9 @@ export function answerCrates(room: PolicyRoom, call: CallId, hostnames: readonly
   const unseen = world.policy === null ? countingVersions(room, world).at(-1) : undefined;
   if (unseen !== undefined) return ctx.refuse(call, versionNotHere(unseen.version));
   const crates: (readonly string[])[] = [];
+  const fleets = world.machines.fleets();
   for (const hostname of hostnames) {
-    const { policy, isLoading } = world.versionFor(hostname);
+    const { policy, isLoading } = world.versionFor(hostname, fleets);
     if (isLoading) return ctx.refuse(call, baseLoading);
     crates.push(policy?.lineFor(hostname)?.crates ?? []);
   }

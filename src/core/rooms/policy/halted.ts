@@ -5,13 +5,15 @@
  * A machine's halt lets a publish in waves pass: that may be the fix, and else the machine halts it again before any
  * other gets it (WV-125). No machine would repeat an operator's halt, and nobody waits for one that cannot try the version.
  */
-import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
+import type { FleetRow } from "../../fleet-model/fleet-row.ts";
 import { Malformed } from "../../kernel/bytes.ts";
 import type { HaltedMachine } from "../../roster/rollout-rows.ts";
 import type { World } from "../context.ts";
 import { ordersOf, type RecordedHalt } from "../rollout-acts.ts";
 import { isRestaged } from "./staging.ts";
 import type { HaltedVersion, PolicyRoom, PublishRequest } from "./state.ts";
+import { listedBy } from "./census.ts";
+import { movedRowsOf } from "../../fleet-model/fleet-tree.ts";
 
 /** The halted version whose changes this publish must not have; null without one. */
 export function haltedFor(room: PolicyRoom, tree: string, request: PublishRequest, world: World): HaltedVersion | null {
@@ -43,15 +45,11 @@ function canOneTry(machines: readonly HaltedMachine[], { census, takers }: Publi
   const { members, fenced } = world.roster.view();
   // Copies of fleets may be out of date. A publish in waves asks the other bolts, and then comes here again.
   if (takers === undefined && members.some(({ id }) => id !== world.self && !fenced.has(id))) return true;
-  const named = new Set(machines.map(({ envoy }) => envoy));
   const pauses = world.pauses();
-  const canTry = (row: FleetRow | undefined): boolean =>
-    row?.reachability === "online" && named.has(row.envoy) && isServedRow(row) && !pauses.isPaused(row);
-  return members.some(({ id }) => {
-    if (id !== world.self && takers?.includes(id) !== true) return false;
-    if (census?.answered.has(id) === true) return census.rows.get(id)?.some(canTry) === true;
-    const fleet = world.fleetOf(id);
-    return machines.some((machine) => canTry(fleet?.get(machine)));
+  const canTry = (row: FleetRow | undefined): boolean => row?.reachability === "online" && !pauses.isPaused(row);
+  return listedBy(census, world).some(({ bolt, tree }) => {
+    if (tree === null || (bolt !== world.self && takers?.includes(bolt) !== true)) return false;
+    return machines.some((machine) => canTry(tree.get(machine) ?? movedRowsOf(tree).get(machine.envoy)));
   });
 }
 

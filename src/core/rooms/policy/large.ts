@@ -22,9 +22,7 @@ export function isLargeWithServed(world: World, ...policies: readonly Uint8Array
 }
 
 export function hasLargeFleet(world: World): boolean {
-  const others = world.roster.view().members.filter(({ id }) => id !== world.self);
-  const size = others.reduce((sum, { id }) => sum + (world.fleetOf(id)?.size ?? 0), world.counters.envoys);
-  return size > smallMax.machines;
+  return world.machines.fleets().reduce((sum, { tree }) => sum + (tree?.size ?? 0), 0) > smallMax.machines;
 }
 
 /** Has a large policy read into the cache, after which `computed.read` follows. Returns false for a small one. */

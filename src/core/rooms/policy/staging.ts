@@ -2,7 +2,7 @@
  * Decides whether a publish goes out in waves, and if so drafts its STAGE row and the preview of its waves. Canaries are
  * chosen here, once for the whole spanner: one for each bolt would strike every region's only database at once.
  */
-import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
+import type { FleetRow } from "../../fleet-model/fleet-row.ts";
 import { isFailing } from "../../fleet-model/run.ts";
 import { firstTexts } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
@@ -22,7 +22,7 @@ import { nameOf } from "../../roster/names.ts";
 import { rolloutRowLimits, shortKey, type Stage } from "../../roster/rollout-rows.ts";
 import type { PausesView } from "../../protocol/pauses.ts";
 import type { World } from "../context.ts";
-import { lastDeparted, whyGone } from "../gone-bolts.ts";
+import { lastDeparted } from "../gone-bolts.ts";
 import { isDone } from "../rollout-acts.ts";
 import { nextBase } from "./base.ts";
 import { baseLackOf } from "./base-lack.ts";
@@ -32,6 +32,7 @@ import { listedHistory } from "./past-versions.ts";
 import * as refusals from "./refusals.ts";
 import type { Census, PolicyRoom, PublishRequest, Survey } from "./state.ts";
 import { invariant } from "../../kernel/assert.ts";
+import { listedBy } from "./census.ts";
 
 /** The hostnames that a preview shows of each wave. */
 const namedMax = 10;
@@ -170,10 +171,10 @@ export function surveyOf(
 ): Sliced<Survey> {
   return survey(plan, policy, {
     base: surveyedBase(room, world),
-    bolts: world.roster.view().members.map(({ id }) => ({
+    bolts: listedBy(census, world).map(({ bolt: id, tree }) => ({
       isTaker: id === world.self || takers.includes(id),
       judgesByResource: !older.includes(id),
-      parts: rowsOf(id, census, world),
+      parts: tree?.chunks.map(({ rows }) => rows) ?? [],
     })),
     earlier: earlierRollouts(room, world),
     tooOld: new Set(behind?.machines),
@@ -183,7 +184,7 @@ export function surveyOf(
 }
 
 /**
- * Sorts the machines of all bolts into waves, and chooses the canaries. Each served row counts once, in `unchanged` or
+ * Sorts the machines of all bolts into waves, and chooses the canaries. Each row counts once, in `unchanged` or
  * in `changed`. `halters` and the canaries are among `changed`, and every canary counts in `waves[0]`.
  */
 export function* survey(
@@ -200,7 +201,7 @@ export function* survey(
   const isSliceEnd = sliceEnds();
   let unchanged = 0;
   for (const { isTaker, judgesByResource, parts } of bolts) {
-    for (const row of parts.flat().filter(isServedRow)) {
+    for (const row of parts.flat()) {
       const { envoy, hostname, status, reachability } = row;
       const { compared } = groups;
       const group = groups.groupOf(hostname);
@@ -245,12 +246,6 @@ function goingFirst(halters: readonly Changed[], { chosen }: Canaries): Omit<Aft
     .filter(({ hostname, wave, status }) => wave === 0 || named.has(hostname) || isFailing(status))
     .map(({ hostname }) => hostname);
   return { machines: hostnames.length, hostnames: firstTexts(hostnames, namedMax) };
-}
-
-function rowsOf(bolt: BoltId, census: Census | undefined, world: World): readonly (readonly FleetRow[])[] {
-  if (census?.answered.has(bolt) === true) return [census.rows.get(bolt) ?? []];
-  const fleet = whyGone(bolt, world) === null ? world.fleetOf(bolt) : world.unserved.fleetOf(bolt);
-  return fleet?.chunks.map(({ rows }) => rows) ?? [];
 }
 
 function* wavesOf(

@@ -145,8 +145,6 @@ export interface Census {
   readonly answered: Set<BoltId>;
   /** For each machine, whether its agent removes the jobs that have left its policy. */
   readonly machines: Map<Hostname, boolean>;
-  /** Those that have run a later version than the base of a rollout. */
-  pastBase?: Set<Hostname>;
   /** Their rows, by bolt. */
   readonly rows: Map<BoltId, FleetRow[]>;
 }

@@ -3,10 +3,8 @@
  * by the facts and agents that this bolt knows of. Nothing is said of a machine without facts, or of a condition that
  * they leave open.
  */
-import { entryOf, type AgentEntry, type AgentTable } from "../../fleet-model/agent-table.ts";
+import { entryOf, type AgentEntry } from "../../fleet-model/agent-table.ts";
 import { levelOfAgent } from "../../fleet-model/agent.ts";
-import { isServedRow } from "../../fleet-model/fleet-row.ts";
-import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { factValues, ownFact, type PackedFacts } from "../../fleet-model/packed-facts.ts";
 import { compareText, firstTexts } from "../../kernel/collections.ts";
 import { eachInSlices, type Sliced } from "../../kernel/slices.ts";
@@ -25,14 +23,10 @@ import { assertionNeeds, assertionOf, assertionsLevel } from "../../policy/editi
 import { fillText, unescapeBraces } from "../../policy/fill.ts";
 import { hidePrivateKeys } from "../../policy/private-keys.ts";
 import { invariant } from "../../kernel/assert.ts";
+import type { ListedFleet } from "../../protocol/machines.ts";
 
 const namedMax = 5;
 const groupsMax = 20;
-
-interface Fleet {
-  readonly tree: FleetTree | null;
-  readonly agents: AgentTable;
-}
 
 type Report = { readonly unable?: readonly UnableMachines[] };
 
@@ -50,11 +44,7 @@ type Group = Pick<UnableMachines, "system" | "needs"> & { readonly ids: Set<stri
 export function unableReport(policy: Policy, world: World): Sliced<Report> | null {
   const mayFail = (one: Resource): boolean => (kindOf(one).needs ?? assertionOf(one)) !== undefined;
   if (!policy.crates.some(({ resources }) => resources.some(mayFail))) return null;
-  const { members } = world.roster.view();
-  return findUnable(
-    policy,
-    members.map(({ id }) => ({ tree: world.fleetOf(id), agents: world.agentsOf(id) })),
-  );
+  return findUnable(policy, world.machines.fleets());
 }
 
 /**
@@ -66,7 +56,7 @@ export function unableReport(policy: Policy, world: World): Sliced<Report> | nul
  *   platform and line    which resources of that line?                  `byLine`
  *   machine              do its facts meet their conditions?            `isWanted`
  */
-function* findUnable(policy: Policy, fleets: readonly Fleet[]): Sliced<Report> {
+function* findUnable(policy: Policy, fleets: readonly ListedFleet[]): Sliced<Report> {
   const lackingOf = lackFinder(policy);
   const groups = new Map<string, Group>();
   const lines = tableOf(policy.lines);
@@ -78,7 +68,7 @@ function* findUnable(policy: Policy, fleets: readonly Fleet[]): Sliced<Report> {
       if (lacking !== null) lackingByAgent.set(entry, lacking);
     });
     for (const { rows } of lackingByAgent.size === 0 ? [] : (tree?.chunks ?? [])) {
-      for (const { envoy, hostname } of rows.filter(isServedRow)) {
+      for (const { envoy, hostname } of rows) {
         const entry = entryOf(agents, envoy);
         const lacking = lackingByAgent.get(entry);
         const line = lacking && lines.find(hostname);

@@ -1,6 +1,6 @@
 /** Builds the answer to a finished query about envoys: merges the parts of all bolts, and names the source of each. */
 import type { Software } from "../../fleet-model/agent.ts";
-import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
+import { isServedRow, type FleetRow, type SourcedRow } from "../../fleet-model/fleet-row.ts";
 import { factValues } from "../../fleet-model/packed-facts.ts";
 import type { PolicyStates } from "../../fleet-model/policy-state.ts";
 import { invariant } from "../../kernel/assert.ts";
@@ -24,13 +24,14 @@ import { tableRequestFor } from "./agent-tables.ts";
 import { boltPrefix, encodeEnvoyCursor, vectorText, versionText } from "./cursors.ts";
 import { isMisplaced } from "./envoy-scan.ts";
 import { factCountsOf, heldFacts } from "./facts.ts";
-import { compareByPlacement, mergePages, type SourcedRow } from "./merging.ts";
+import { compareByPlacement, mergePages } from "./merging.ts";
 import * as refusals from "./refusals.ts";
 import { policyStatesOf } from "./policy-states.ts";
 import { detailOf } from "./presence.ts";
 import { countsOf, fitsState } from "./row-tally.ts";
 import type { Part, PendingQuery, QueryCaller, QueryContext, QueryRoom } from "./state.ts";
 import { unservedAt } from "./unserved/unserved.ts";
+import { isOutdated } from "./machines/listing.ts";
 
 type AdminCaller = Extract<QueryCaller, { type: "admin" }>;
 
@@ -66,13 +67,13 @@ function withRemarks(given: AdminAnswer, room: QueryRoom, world: World): AdminAn
     const duplicate = known.get(report.envoy);
     // A bolt that was asked may have seen the envoy arrive, while the notice and its fleet have not got here yet.
     const hasArrived = report.reachability === "online" || seenMs !== null;
-    const moving = hasArrived ? undefined : world.moving.reportOf(report, report.bolt);
+    const moving = hasArrived ? undefined : room.moving.reportOf(report, report.bolt);
     const unserved = unservedAt(room, report.bolt, world);
     const pauses = inForce.reportsOf(report).slice(0, pausesNamed);
     return {
       ...report,
       ...(duplicate && { duplicate }),
-      ...(moving && { moving, offlineSinceMs: world.moving.seenMs(report.envoy) }),
+      ...(moving && { moving, offlineSinceMs: room.moving.seenMs(report.envoy) }),
       ...(unserved && { unserved }),
       ...(pauses.length > 0 && { pauses }),
     };
@@ -107,7 +108,7 @@ export function talliesOf(parts: readonly Part[]): readonly ReadonlyMap<number, 
 
 function pageAnswer(
   room: QueryRoom,
-  { caller, parts }: PendingQuery,
+  { caller, parts, fleets }: PendingQuery,
   { filter, sort, descending, limit }: EnvoyQuery,
   answerSources: AnswerSources,
   states: PolicyStates,
@@ -115,7 +116,8 @@ function pageAnswer(
 ): AdminAnswer {
   const pages = new Map(parts.map(({ source, page }) => [source.bolt, page] as const));
   // An older bolt knows no filter with several words, and one with another policy leaves policy states to this one.
-  const isWanted = (row: FleetRow): boolean => {
+  const isWanted = ({ row, bolt }: SourcedRow): boolean => {
+    if (isOutdated(row, fleets.get(bolt))) return false;
     const { status, drift, reachability } = row;
     return fitsState({ status, drift, reachability, policyState: states.ofRow(row) }, filter);
   };

@@ -7,12 +7,11 @@
  *
  * Only a few pages are read of each kind, so in a large fleet a series is known from its last runs alone.
  */
-import { isServedRow, type FleetKey } from "../../fleet-model/fleet-row.ts";
-import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
+import { isServedRow, type SourcedRow } from "../../fleet-model/fleet-row.ts";
 import type { RunPosition } from "../../fleet-model/run.ts";
 import { failedIn, failuresOf, isTraced, tracedBack, type RunFailures } from "../../fleet-model/run-series.ts";
 import { append } from "../../kernel/collections.ts";
-import type { BoltId } from "../../kernel/id.ts";
+import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import { runPageMax } from "../../protocol/durable.ts";
 import { allEnvoys, envoyPageMax } from "../../protocol/envoys.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
@@ -20,11 +19,11 @@ import type { FailurePart, FailureQuery, PeerRun, RunQuery } from "../../protoco
 import type { CallId } from "../context.ts";
 import { askCopy } from "./copied-runs.ts";
 import { countFailing, keepFirst, noFailures } from "./failure-tally.ts";
-import { compareByPlacement, type SourcedRow } from "./merging.ts";
-import { heldFleets } from "./replicas.ts";
+import { compareByPlacement } from "./merging.ts";
 import { positionOf } from "./runs.ts";
 import type { QueryContext, QueryRoom, RunReading } from "./state.ts";
 import { invariant } from "../../kernel/assert.ts";
+import { listingOf } from "./machines/listing.ts";
 
 type Status = NonNullable<RunReading["status"]>;
 
@@ -80,11 +79,12 @@ export function takeRuns(room: QueryRoom, reading: RunReading, reply: PeerReply,
     reading.isCut = true;
     return false;
   }
-  const members = ctx.world.roster.view().members.map(({ id }) => [id, null] as const);
-  const fleets = heldFleets(room, members, ctx.world);
+  room.ownFleet.upToDate(ctx.world);
+  const { ranking } = listingOf(room, ctx.world);
   if (reply.type === "envoys") {
     // An envoy with a higher placement in another fleet has moved, and would otherwise be counted at both bolts.
-    const rows = reply.rows.filter((row) => isServedRow(row) && highestRow(row, { row, bolt }, fleets)?.row === row);
+    const counts = (one: SourcedRow): boolean => compareByPlacement(one, ranking.rowOf(one.row.envoy) ?? one) >= 0;
+    const rows = reply.rows.filter((row) => isServedRow(row) && counts({ row, bolt }));
     reading.rows = new Map(rows.map((row) => [row.envoy, row]));
     reading.listed += rows.length;
     reading.isCut ||= reply.more;
@@ -97,7 +97,7 @@ export function takeRuns(room: QueryRoom, reading: RunReading, reply: PeerReply,
     const highest = newest.get(envoy)?.run.number ?? 0;
     if (reading.status === null) {
       if (run.number < highest) append(reading.earlier, envoy, failuresOf(run));
-    } else if (hostname !== null && run.number >= highest && isNewest(reading, { envoy, hostname }, run.number, fleets))
+    } else if (hostname !== null && run.number >= highest && isNewest(reading, envoy, run.number, ranking.rowOf(envoy)))
       newest.set(envoy, { envoy, hostname, run });
   }
   const last = reply.runs.at(-1);
@@ -137,22 +137,9 @@ function failuresIn({ earlier }: RunReading, { envoy, run }: Pick<PeerRun, "envo
 }
 
 /** A copy may be newer than the rows held here, so these only rule out runs that were followed by another. */
-function isNewest({ bolt, rows }: RunReading, key: FleetKey, number: number, fleets: Fleets): boolean {
-  if (rows !== null) return rows.get(key.envoy)?.lastRun === number;
-  const best = highestRow(key, null, fleets);
-  return best === null || (best.bolt === bolt && isServedRow(best.row) && best.row.lastRun <= number);
-}
-
-type Fleets = ReadonlyMap<BoltId, FleetTree>;
-
-/** The envoy's row with the highest placement. The fleet of a bolt that it has left may still have another. */
-function highestRow(key: FleetKey, known: SourcedRow | null, fleets: Fleets): SourcedRow | null {
-  let best = known;
-  for (const [bolt, tree] of fleets) {
-    const row = tree.get(key);
-    if (row !== undefined && (best === null || compareByPlacement({ row, bolt }, best) > 0)) best = { row, bolt };
-  }
-  return best;
+function isNewest({ bolt, rows }: RunReading, envoy: EnvoyId, number: number, best: SourcedRow | undefined): boolean {
+  if (rows !== null) return rows.get(envoy)?.lastRun === number;
+  return best === undefined || (best.bolt === bolt && isServedRow(best.row) && best.row.lastRun <= number);
 }
 
 /** What the bolt would have replied. `held` is the number of its failing envoys by the rows held here. */

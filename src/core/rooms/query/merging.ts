@@ -2,19 +2,13 @@
  * Merges the pages of several bolts into one. Live and cached pages are merged alike, so the same versions give the
  * same answer (QU-2). An envoy in the fleets of two bolts, one of them outdated, is listed by its higher placement.
  */
-import { isMoved, type FleetRow } from "../../fleet-model/fleet-row.ts";
+import { isMoved, type FleetRow, type SourcedRow } from "../../fleet-model/fleet-row.ts";
 import { comparePlacements } from "../../fleet-model/placement.ts";
 import { countLeading } from "../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
 import type { EnvoyPage, EnvoyPosition, EnvoySort } from "../../protocol/envoys.ts";
 import { comparePositions, positionOf } from "./envoy-scan.ts";
-
-/** A row, and the bolt whose fleet it is in. */
-export interface SourcedRow {
-  readonly row: FleetRow;
-  readonly bolt: BoltId;
-}
 
 export interface Merged {
   readonly rows: readonly SourcedRow[];
@@ -42,7 +36,7 @@ interface Head extends SourcedRow {
 export function mergePages(
   pages: ReadonlyMap<BoltId, EnvoyPage>,
   { sort, descending, limit }: PageOrder,
-  isWanted: (row: FleetRow) => boolean = () => true,
+  isWanted: (one: SourcedRow) => boolean = () => true,
 ): Merged {
   const headOf = (bolt: BoltId, rows: readonly FleetRow[], at: number): Head[] => {
     const row = rows[at];
@@ -64,7 +58,7 @@ export function mergePages(
       cover("a list met an envoy at two bolts");
       continue;
     }
-    if (isTakenOut(head.row, takenOut) || !isWanted(head.row)) continue;
+    if (isTakenOut(head.row, takenOut) || !isWanted(head)) continue;
     const isBeyond = bound !== null && comparePositions(head.position, bound, descending) > 0;
     if (isBeyond) return { rows: merged.map(sourcedRow), next: bound };
     if (merged.length === limit) return { rows: merged.map(sourcedRow), next: last?.position ?? null };

@@ -98,8 +98,6 @@ export function gapsIn(runs: readonly RunReport[], query: RunQuery, isLastPage: 
 
 /** The number of the newest run of the listed envoy by the fleets held here, since it may be on an earlier page. */
 function lastRunOf(runs: readonly RunReport[], world: World): number {
-  const { envoy, hostname = null } = runs.find((run) => run.hostname !== null) ?? {};
-  if (envoy === undefined || hostname === null) return 0;
-  const rows = world.roster.view().members.map(({ id }) => world.fleetOf(id)?.get({ envoy, hostname }));
-  return Math.max(0, ...rows.map((row) => row?.lastRun ?? 0));
+  const envoy = runs.find((run) => run.hostname !== null)?.envoy;
+  return envoy === undefined ? 0 : (world.machines.rowOf(envoy)?.row.lastRun ?? 0);
 }

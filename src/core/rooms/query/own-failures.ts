@@ -13,9 +13,8 @@ import { limitOf } from "../../protocol/tiny-limits.ts";
 import type { CallId } from "../context.ts";
 import { countFailing, fittingRows, keepFirst, noFailures } from "./failure-tally.ts";
 import * as refusals from "./refusals.ts";
-import { heldFleets } from "./replicas.ts";
 import { queryLimits, type QueryContext, type QueryRoom, type FailureScan } from "./state.ts";
-import { takenOverFrom } from "./taken-over.ts";
+import { listingOf } from "./machines/listing.ts";
 
 /** The envoys and resources that one step looks at. */
 const budget = 20_000;
@@ -31,18 +30,18 @@ export function scanFailures(
   const gone = adoptedElsewhere(room, ctx);
   const all = room.ownRuns.candidates();
   const envoys = gone.size === 0 ? all : all.filter((envoy) => !gone.has(envoy));
-  const failing = room.ownRuns.failingCount() - [...gone.keys()].filter((key) => room.ownRuns.failingOf(key)).length;
+  const failing = room.ownRuns.failingCount() - [...gone].filter((key) => room.ownRuns.failingOf(key)).length;
   const scan = { isForPeer, query, envoys, failing, tally: noFailures(), rows: [], loads: 0 };
   room.failureScans.set(call, scan);
   continueScan(room, call, scan, ctx);
 }
 
-/** A bolt that was declared dead may not have heard yet that others serve its envoys. */
-function adoptedElsewhere(room: QueryRoom, { world }: QueryContext): ReadonlyMap<EnvoyId, unknown> {
-  const { self, roster } = world;
-  if (self === null || !roster.view().fenced.has(self)) return new Map();
-  const members = roster.view().members.map(({ id }) => [id, null] as const);
-  return takenOverFrom([self], heldFleets(room, members, world)).get(self) ?? new Map();
+/** A bolt that was declared dead, or restored, may not have heard yet that others serve its envoys. */
+function adoptedElsewhere(room: QueryRoom, { world }: QueryContext): ReadonlySet<EnvoyId> {
+  room.ownFleet.upToDate(world);
+  const own = world.self === null ? undefined : listingOf(room, world).bolts.get(world.self);
+  const changes = own?.tree.changesSince(own.claimed) ?? [];
+  return new Set(changes.flatMap(({ before, after }) => (after === null && before !== null ? before.envoy : [])));
 }
 
 export function hasFailureScans({ failureScans }: QueryRoom): boolean {

@@ -9,25 +9,22 @@
 import { factIndexOf } from "../../fleet-model/fact-index.ts";
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
 import { isServedRow } from "../../fleet-model/fleet-row.ts";
-import type { FleetTree, RowChange } from "../../fleet-model/fleet-tree.ts";
-import { Bug } from "../../kernel/assert.ts";
-import type { BoltId, EnvoyId } from "../../kernel/id.ts";
-import { allEnvoys, type EnvoyDetail, type EnvoyFilter, type EnvoySource } from "../../protocol/envoys.ts";
+import { Bug, required } from "../../kernel/assert.ts";
+import type { BoltId } from "../../kernel/id.ts";
+import { allEnvoys, type EnvoyFilter, type EnvoySource } from "../../protocol/envoys.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
 import { nameOf } from "../../roster/names.ts";
-import { isLost } from "../../roster/view.ts";
 import type { World } from "../context.ts";
 import { whyMissing, type MemberReply, type Question } from "../gather.ts";
 import { answer, talliesOf } from "./envoy-answers.ts";
-import { rowMatcher, pageOf, continueScan, type RowMatcher } from "./envoy-scan.ts";
+import { rowMatcher, pageOf, continueScan, type RowMatcher, scanStart } from "./envoy-scan.ts";
 import { groupingByFacts, matchingFacts, RowFacts, tableOf } from "./facts.ts";
 import { groupingOf, nextStep, type Counted } from "./offset-search.ts";
 import { policyStatesOf } from "./policy-states.ts";
 import { detailOf, presenceOf } from "./presence.ts";
-import { continueTally, countsOf } from "./row-tally.ts";
+import { continueTally, countsOf, startTally } from "./row-tally.ts";
 import { readFailures } from "./run-failures.ts";
-import { takenOverEnvoys } from "./taken-over.ts";
-import { findRows, heldFleet, listedFleet, localScan } from "./replicas.ts";
+import { findRows } from "./replicas.ts";
 import {
   queryLimits,
   type QueryCaller,
@@ -38,6 +35,7 @@ import {
   type QueryContext,
   type EnvoyRequest,
 } from "./state.ts";
+import { fleetsFor, sourceOf } from "./held-fleets.ts";
 
 /** A bolt whose fleet is queried. `at` is the requested version, or null for the current one. */
 export interface Target {
@@ -66,7 +64,8 @@ export function startQuery(
   const number = room.nextQuery++;
   const versions = new Map(targets.map(({ bolt, at }) => [bolt, at] as const));
   const bolts = targets.flatMap(({ bolt, isCalled }) => (isCalled ? [bolt] : []));
-  const pending: PendingQuery = { caller, request, parts: [], scans: [], versions, isAsking: bolts.length > 0 };
+  const fleets = fleetsFor(room, { caller, versions }, ctx.world);
+  const pending: PendingQuery = { caller, request, parts: [], scans: [], versions, fleets, isAsking: bolts.length > 0 };
   const question: Question = {
     kind: "envoys",
     bolts,
@@ -75,7 +74,7 @@ export function startQuery(
   // `gather` returns false if it cannot start the calls; it has then refused the caller.
   if (pending.isAsking && !ctx.gather(caller.call, question, { type: "parts", query: number })) return budget;
   room.queries.set(number, pending);
-  for (const { bolt, at, isCalled, why } of targets) if (!isCalled) startScan(room, pending, bolt, at, why, ctx.world);
+  for (const { bolt, isCalled, why } of targets) if (!isCalled) startScan(room, pending, bolt, why, ctx.world);
   return continueQuery(room, number, pending, budget, ctx);
 }
 
@@ -104,7 +103,7 @@ export function onParts(room: QueryRoom, number: number, replies: readonly Membe
   for (const one of replies) {
     const part = livePart(one, ctx.world);
     if (part !== null) pending.parts.push(part);
-    else startScan(room, pending, one.bolt, pending.versions.get(one.bolt) ?? null, whyMissing(one), ctx.world);
+    else startScan(room, pending, one.bolt, whyMissing(one), ctx.world);
   }
   continueQuery(room, number, pending, queryLimits.budget, ctx);
 }
@@ -129,17 +128,10 @@ function requestOf(request: EnvoyRequest, at: FleetVersion | null, { policy, rol
   return { type: "envoys", query: isByPolicy ? { ...query, policyDigest: policy.digest } : query };
 }
 
-function startScan(
-  room: QueryRoom,
-  pending: PendingQuery,
-  bolt: BoltId,
-  at: FleetVersion | null,
-  why: string | null,
-  world: World,
-): void {
-  const scan = localScan(room, bolt, at, why, world);
-  if ("progress" in scan) pending.scans.push(scan);
-  else pending.parts.push({ source: scan, page: noPage, found: [] });
+function startScan(room: QueryRoom, pending: PendingQuery, bolt: BoltId, why: string | null, world: World): void {
+  const source = sourceOf(room, pending, bolt, why, world);
+  if (source.source === "missing") pending.parts.push({ source, page: noPage, found: [] });
+  else pending.scans.push({ source, progress: scanStart, tally: startTally() });
 }
 
 /** Scans within the budget, answers the query when it is complete, and returns the rest of the budget. */
@@ -200,35 +192,13 @@ function followStep(
   ctx: QueryContext,
 ): number {
   const { world } = ctx;
-  const fleets = pending.parts.flatMap(({ source: { bolt, version }, counted }): Counted[] => {
-    const tree = version === null ? null : scannedTree(room, bolt, version, counted?.moves ?? [], world);
-    if (tree === null || counted === undefined) return [];
-    const fleet = { bolt, takenOver: counted.takenOver };
-    return [{ tree, counts: counted.counts, matches: matcherOf(room, request.query.filter, fleet, world).matches }];
+  const fleets = pending.parts.flatMap(({ source: { bolt }, counted }): Counted[] => {
+    const tree = pending.fleets.get(bolt)?.tree;
+    if (tree === undefined || counted === undefined) return [];
+    return [{ tree, counts: counted.counts, matches: matcherOf(room, request.query.filter, bolt, world).matches }];
   });
   const targets = [...pending.versions].map(([bolt, at]) => ({ bolt, at, isCalled: false, why: null }));
   return startQuery(room, pending.caller, nextStep(request, fleets), targets, ctx, budget);
-}
-
-/**
- * Moves are the changes to a fleet's rows for envoys that are on their way from one bolt to another. This cache holds
- * each fleet with its moves applied, so that all steps of a scan share one tree.
- */
-const treesWithMoves = new WeakMap<readonly RowChange[], FleetTree>();
-
-/** A version of a fleet with these moves applied; null if that version has been dropped. */
-function scannedTree(
-  room: QueryRoom,
-  bolt: BoltId,
-  version: FleetVersion,
-  moves: readonly RowChange[],
-  world: World,
-): FleetTree | null {
-  const tree = listedFleet(room, bolt, world)?.treeAt(version) ?? null;
-  if (tree === null || moves.length === 0) return tree;
-  const changed = treesWithMoves.get(moves) ?? tree.with(moves);
-  treesWithMoves.set(moves, changed);
-  return changed;
 }
 
 /**
@@ -236,50 +206,29 @@ function scannedTree(
  * looks up one envoy, counts rows, or collects a page. A finished scan is replaced by its part of the answer.
  */
 function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budget: number, world: World): number {
-  const { source, version } = scan;
-  const tree = scannedTree(room, source.bolt, version, scan.moves, world);
-  if (tree === null) {
-    pending.scans.shift();
-    const gone: EnvoySource = {
-      ...source,
-      source: "missing",
-      ageMs: null,
-      version: null,
-      why: "its fleet changed during the query",
-    };
-    pending.parts.push({ source: gone, page: noPage, found: [] });
-    return 1;
-  }
+  const { source } = scan;
+  const { bolt } = source;
+  const { tree } = required(pending.fleets.get(bolt), "a scan has no fleet");
   if (pending.request.type === "envoy") {
+    const rows = findRows(tree, pending.request.text).filter(isServedRow);
     pending.scans.shift();
     pending.parts.push({
       source,
       page: noPage,
-      found: findEnvoys(room, pending, tree, source.bolt, world),
+      found: rows.map((row) => ({ row, ...detailOf(room, bolt, row, world) })),
     });
     return 1 + tree.size / 4;
   }
-  scan.takenOver ??= takenOverEnvoys(room, withVersionsRead(room, pending, source.bolt, world), source.bolt, world);
-  const fleet = { bolt: source.bolt, takenOver: scan.takenOver };
   if (pending.request.type !== "page") {
     const { filter, ...grouping } = groupingOf(pending.request);
     const isByFacts = pending.request.type === "counts" && pending.request.by !== undefined;
     const facts = isByFacts ? rowFactsOf(room, source.bolt, world) : undefined;
     const groups = facts === undefined ? grouping : groupingByFacts(grouping, facts, scan.tally.commons);
-    const cost = continueTally(scan.tally, tree, matcherOf(room, filter, fleet, world, facts), groups, budget);
+    const cost = continueTally(scan.tally, tree, matcherOf(room, filter, bolt, world, facts), groups, budget);
     if (scan.tally.chunk === tree.chunks.length) {
       pending.scans.shift();
-      pending.parts.push({
-        source,
-        page: noPage,
-        found: [],
-        counted: {
-          counts: scan.tally.counts,
-          commons: scan.tally.commons,
-          moves: scan.moves,
-          takenOver: scan.takenOver,
-        },
-      });
+      const { counts, commons } = scan.tally;
+      pending.parts.push({ source, page: noPage, found: [], counted: { counts, commons } });
     }
     return 1 + cost;
   }
@@ -288,7 +237,7 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
     scan.progress,
     tree,
     query,
-    matcherOf(room, query.filter, fleet, world),
+    matcherOf(room, query.filter, bolt, world),
     budget,
   );
   scan.progress = progress;
@@ -304,46 +253,17 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
   return 1 + cost;
 }
 
-/**
- * The query at the versions of the parts that it has. A fleet may have taken an envoy over since its part was made, as
- * while a dead bolt was waited for. That envoy has to stay in the dead bolt's part, or it would be in none.
- */
-function withVersionsRead(room: QueryRoom, pending: PendingQuery, scanned: BoltId, world: World): PendingQuery {
-  if (!isLost(world.roster.view(), scanned)) return pending;
-  const versions = new Map(pending.versions);
-  for (const { bolt, version } of pending.parts.map(({ source }) => source))
-    if (version !== null && heldFleet(room, bolt, world)?.has(version) === true) versions.set(bolt, version);
-  return { ...pending, versions };
-}
-
-/** Matches the rows that fit the filter, without those of envoys that others have taken over. */
 function matcherOf(
   room: QueryRoom,
   filter: EnvoyFilter,
-  { bolt, takenOver }: { readonly bolt: BoltId; readonly takenOver: ReadonlySet<EnvoyId> },
+  bolt: BoltId,
   world: World,
   facts: RowFacts | undefined = filter.facts === undefined ? undefined : rowFactsOf(room, bolt, world),
 ): RowMatcher {
   const plain = rowMatcher(filter, bolt, world.roster.routing(), policyStatesOf(room, world));
-  const matcher = facts === undefined ? plain : matchingFacts(plain, filter.facts, facts);
-  if (takenOver.size === 0) return matcher;
-  return { ...matcher, isByState: false, matches: (row) => matcher.matches(row) && !takenOver.has(row.envoy) };
+  return facts === undefined ? plain : matchingFacts(plain, filter.facts, facts);
 }
 
 function rowFactsOf(room: QueryRoom, bolt: BoltId, world: World): RowFacts {
   return new RowFacts(factIndexOf(tableOf(room, bolt, world)));
-}
-
-/** The served envoys with this hostname, key or beginning of a key. */
-function findEnvoys(
-  room: QueryRoom,
-  pending: PendingQuery,
-  tree: FleetTree,
-  bolt: BoltId,
-  world: World,
-): EnvoyDetail[] {
-  const text = pending.request.type === "envoy" ? pending.request.text : "";
-  const takenOver = takenOverEnvoys(room, pending, bolt, world);
-  const rows = findRows(tree, text).filter((row) => isServedRow(row) && !takenOver.has(row.envoy));
-  return rows.map((row) => ({ row, ...detailOf(room, bolt, row, world) }));
 }

@@ -6,19 +6,14 @@
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import { PolicyStates, wantedBy } from "../../fleet-model/policy-state.ts";
-import { append, extended } from "../../kernel/collections.ts";
-import type { BoltId, EnvoyId } from "../../kernel/id.ts";
+import { extended } from "../../kernel/collections.ts";
 import type { MachineCounts } from "../../protocol/status.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { World } from "../context.ts";
-import { goneBolts, whyGone } from "../gone-bolts.ts";
 import { queueCatalogs, workOutCatalogs } from "./needed-catalogs.ts";
 import { policyNotWorkedOut } from "./refusals.ts";
-import { heldFleet } from "./replicas.ts";
 import { queryLimits, type QueryContext, type QueryRoom } from "./state.ts";
-import { takenOverFrom } from "./taken-over.ts";
-import { lastFleetOf } from "./unserved/inherited.ts";
-import { unservedFleets } from "./unserved/unserved.ts";
+import type { Listing } from "./machines/listing.ts";
 
 /** What a row takes of the budget of a step. */
 const rowCost = 4;
@@ -43,10 +38,7 @@ export function continuePreparing(room: QueryRoom, world: World): void {
   room.preparing = null;
   if (preparing === null || world.policy === null) return;
   const wanted = wantedBy(world.policy, world.rollout);
-  const chunks = [
-    ...world.roster.view().members.map(({ id }) => heldFleet(room, id, world)),
-    ...goneBolts(world).map((bolt) => lastFleetOf(room, bolt)),
-  ].flatMap((fleet) => fleet?.tree.chunks ?? []);
+  const chunks = world.machines.fleets().flatMap(({ tree }) => tree?.chunks ?? []);
   let done = preparing.chunks;
   let left = queryLimits.budget;
   while (left > 0) {
@@ -77,7 +69,6 @@ export function refuseWhilePreparing({ preparing, queries }: QueryRoom, ctx: Que
   }
 }
 
-type Fleets = ReadonlyMap<BoltId, FleetTree>;
 type Counted = Omit<MachineCounts, "uncounted">;
 
 /** Counts machines for the status, which is read far more often than fleets change. It holds no state of the bolt. */
@@ -85,49 +76,29 @@ export class MachineCounter {
   #last: { readonly from: readonly unknown[]; readonly counted: Counted } | null = null;
 
   /** Undefined without a policy, and while its states are unknown. */
-  count(room: QueryRoom, world: World): MachineCounts | undefined {
+  count({ bolts }: Listing, { preparing }: QueryRoom, world: World): MachineCounts | undefined {
     const { self, policy, rollout, roster } = world;
-    if (self === null || policy === null || room.preparing !== null) return undefined;
-    const { members, fenced } = roster.view();
-    const fleets = new Map([[self, room.ownFleet.last?.tree ?? FleetTree.empty]]);
-    const uncounted: string[] = [];
-    for (const { id } of members) {
-      if (id === self) continue;
-      const tree = room.replicas.get(id)?.history.tree;
-      if (tree === undefined && !room.lastFleets.inherited.has(id)) uncounted.push(nameOf(world, id));
-      else if (tree !== undefined && whyGone(id, world) === null) fleets.set(id, tree);
-    }
-    const moved = new Map([...fleets].map(([id, tree]) => [id, [...world.moving.changesOf(id, tree)]]));
-    for (const { bolt, tree, enrolled } of unservedFleets(room, world))
-      fleets.set(bolt, tree.with(enrolled.map((before) => ({ before, after: null }))));
-    for (const { row, to } of world.moving.open()) {
-      if (whyGone(to, world) === null) continue;
-      if (!fleets.has(to)) fleets.set(to, FleetTree.empty);
-      append(moved, to, { before: null, after: row });
-    }
-    const dead = [...fenced.keys()].filter((bolt) => bolt !== self && whyGone(bolt, world) === null);
-    const movedRows = [...moved.values()].flat().flatMap(({ before, after }) => [before, after]);
-    const from = [policy, rollout, ...dead, ...fleets.keys(), ...fleets.values(), ...movedRows];
-    if (this.#last?.from.length !== from.length || this.#last.from.some((one, at) => one !== from[at])) {
-      for (const [id, tree] of fleets) fleets.set(id, tree.with(moved.get(id) ?? []));
-      this.#last = { from, counted: countMachines(fleets, self, dead, wantedBy(policy, rollout).states) };
-    }
+    if (self === null || policy === null || preparing !== null) return undefined;
+    const uncounted = roster.view().members.flatMap(({ id }) => (bolts.has(id) ? [] : nameOf(world, id)));
+    const own = bolts.get(self)?.tree ?? FleetTree.empty;
+    const trees = Array.from(bolts.values(), ({ tree }) => tree);
+    const from = [policy, rollout, own, ...trees];
+    if (this.#last?.from.length !== from.length || this.#last.from.some((one, at) => one !== from[at]))
+      this.#last = { from, counted: countMachines(trees, own, wantedBy(policy, rollout).states) };
     return extended(this.#last.counted, { uncounted });
   }
 }
 
-function countMachines(fleets: Fleets, self: BoltId, dead: readonly BoltId[], states: PolicyStates): Counted {
-  const takenOver = dead.length === 0 ? undefined : takenOverFrom(dead, fleets);
+function countMachines(trees: readonly FleetTree[], ownTree: FleetTree, states: PolicyStates): Counted {
   const sums = { applied: 0, pending: 0, "no-policy": 0, waiting: 0 };
   const hostnames: string[] = [];
-  for (const [bolt, whole] of fleets) {
-    const tree = without(whole, takenOver?.get(bolt));
+  for (const tree of trees) {
     const counts = states.ofTree(tree);
     for (const state of ["applied", "pending", "no-policy", "waiting"] as const) sums[state] += counts[state];
     if (counts["no-policy"] > 0) hostnames.push(...firstUnmatched(tree, states).map(({ hostname }) => hostname));
   }
   const { applied, pending, "no-policy": noPolicy, waiting } = sums;
-  const own = states.ofTree(fleets.get(self) ?? FleetTree.empty);
+  const own = states.ofTree(ownTree);
   return {
     total: applied + pending + noPolicy + waiting,
     applied,
@@ -137,11 +108,6 @@ function countMachines(fleets: Fleets, self: BoltId, dead: readonly BoltId[], st
     noPolicyHostnames: hostnames.sort().slice(0, namedMax),
     here: { pending: own.pending, noPolicy: own["no-policy"] },
   };
-}
-
-function without(tree: FleetTree, envoys: ReadonlyMap<EnvoyId, BoltId> | undefined): FleetTree {
-  if (envoys === undefined || envoys.size === 0) return tree;
-  return tree.with([...tree.rows()].flatMap((before) => (envoys.has(before.envoy) ? { before, after: null } : [])));
 }
 
 function firstUnmatched({ chunks }: FleetTree, states: PolicyStates): readonly FleetRow[] {

@@ -14,7 +14,7 @@ export function detailOf(room: QueryRoom, bolt: BoltId, row: FleetRow, world: Wo
   const held = room.tables.get(bolt);
   const proof = room.replicas.get(bolt)?.proof.message;
   // An envoy that is on its way to that bolt may have an entry from an earlier stay.
-  const entry = held && world.moving.reportOf(row, bolt) === undefined ? entryOf(held.table, row.envoy) : undefined;
+  const entry = held && room.moving.reportOf(row, bolt) === undefined ? entryOf(held.table, row.envoy) : undefined;
   if (entry === undefined || entry.seenMs === 0) return { token: null, seenMs: null, agent: entry?.agent };
   const { agent, seenMs, withinMs } = entry;
   const isOnline = row.reachability === "online";

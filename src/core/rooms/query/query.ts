@@ -2,19 +2,18 @@
  * The query room answers operators about the envoys and runs of all bolts, and peers about this bolt's. For that it
  * keeps a replica of every other bolt's fleet. Rules: docs/contributing/rules/FLEET.md.
  */
-import { clonePlain } from "../../kernel/collections.ts";
+import { clonePlain, memoized } from "../../kernel/collections.ts";
 import { NextDeadline, toMs, type Deadline, type Micros } from "../../kernel/time.ts";
-import type { BoltId, EnvoyId } from "../../kernel/id.ts";
+import type { BoltId } from "../../kernel/id.ts";
 import { comparePlacements } from "../../fleet-model/placement.ts";
 import { FleetHistory } from "../../fleet-model/fleet-history.ts";
 import type { Software } from "../../fleet-model/agent.ts";
-import { isServedRow, type FleetKey } from "../../fleet-model/fleet-row.ts";
+import type { FleetKey } from "../../fleet-model/fleet-row.ts";
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import type { EnvoyLocation } from "../../protocol/peer.ts";
 import type { Room, Handlers, RequestHandlers } from "../room.ts";
-import type { RoomEvent, World, UnservedView } from "../context.ts";
-import { isFormerRow } from "../former-names.ts";
-import { findRows, reportFencedBolts, showMissedProof, startRecovery, heldFleets, rowsAge } from "./replicas.ts";
+import type { RoomEvent, World } from "../context.ts";
+import { findRows, reportFencedBolts, showMissedProof, startRecovery, rowsAge } from "./replicas.ts";
 import { continueAll, hasScans, onParts } from "./pending-queries.ts";
 import { answerPart, showFailures } from "./requests.ts";
 import { onPulled, onPullDue, schedulePulls } from "./pulling.ts";
@@ -23,7 +22,6 @@ import { continueFailureScans, hasFailureScans, onReasons, scanFailures } from "
 import { answerFailures, listFailing, takeFailures } from "./run-failures.ts";
 import { answerTrend, askTrend } from "./run-trend.ts";
 import type { RunsView } from "../../protocol/runs.ts";
-import { countByBolt, takenOverFrom } from "./taken-over.ts";
 import * as refusals from "./refusals.ts";
 import { answerChunks, answerFleet } from "./serving.ts";
 import type {
@@ -41,9 +39,8 @@ import { answerTables, onTablesPulled } from "./agent-tables.ts";
 import { onRefreshed, readAfterRefresh, refreshAfterOrder, watch, watchedMax } from "./refreshing.ts";
 import { savedTables, storeTables } from "./stored-agent-tables.ts";
 import { continuePreparing, MachineCounter, refuseWhilePreparing, startPreparing } from "./policy-states.ts";
-import type { BoltReport, MachineCounts } from "../../protocol/status.ts";
+import type { BoltReport, StatusReport } from "../../protocol/status.ts";
 import { answerFromCopy, askCopy, onCopiedName, onKeeperReply, readCopy } from "./copied-runs.ts";
-import type { UnservedReport } from "../../protocol/unserved.ts";
 import { lastFleetOf } from "./unserved/inherited.ts";
 import {
   followGoneBolts,
@@ -53,26 +50,29 @@ import {
   onInheritedPage,
   searchDueAt,
 } from "./unserved/inheriting.ts";
-import { countLeftBy, expectedUnserved, isFetching, unservedFleets, unservedReports } from "./unserved/unserved.ts";
-import { compareByPlacement, type SourcedRow } from "./merging.ts";
 import { detailOf } from "./presence.ts";
 import { forgottenAt } from "./unserved/expiry.ts";
-import { tableOf } from "./facts.ts";
-import type { AgentTable } from "../../fleet-model/agent-table.ts";
+import type { MovingView } from "../../protocol/moving.ts";
+import { type ListedCounts, movingCounts, correctedCounts } from "./machines/counts.ts";
+import { listingOf } from "./machines/listing.ts";
+import type { MachinesView } from "../../protocol/machines.ts";
+import { machinesView } from "./machines/machines-view.ts";
+import { copyOfQueries } from "./held-fleets.ts";
 
 export class Query implements Room<QueryContinuations, QueryState> {
   readonly #room: QueryRoom;
   readonly #soonest = new NextDeadline();
   readonly #counter = new MachineCounter();
 
-  constructor(state: QueryState, beacons: PeerBeacons, ownFleet: OwnFleet, ownRuns: RunsView) {
+  constructor(state: QueryState, beacons: PeerBeacons, ownFleet: OwnFleet, ownRuns: RunsView, moving: MovingView) {
     const replicas = [...state.replicas].map(([author, { history, proof, confirmedAt }]) => {
       return [author, { history: new FleetHistory(history), proof, confirmedAt }] as const;
     });
     this.#room = {
       beacons,
       ownFleet,
-      queries: new Map(clonePlain(state.queries)),
+      moving,
+      queries: copyOfQueries(state.queries, (rows) => FleetTree.of(rows)),
       nextQuery: state.nextQuery,
       ownRuns,
       failureScans: new Map(clonePlain(state.failureScans)),
@@ -135,27 +135,24 @@ export class Query implements Room<QueryContinuations, QueryState> {
     return isNewer ? { ...report, counters: proof.counters } : report;
   }
 
-  /** The machines of all bolts by their policy state, for the status. */
-  machines(world: World): MachineCounts | undefined {
-    return this.#counter.count(this.#room, world);
+  /** What a status says about the machines of all bolts, beyond the counts in their heartbeats. */
+  counts(world: World): ListedCounts & Pick<StatusReport, "machines"> {
+    const listing = listingOf(this.#room, world);
+    const machines = this.#counter.count(listing, this.#room, world);
+    return {
+      ...(machines && { machines }),
+      ...movingCounts(listing, this.#room.moving.open(), world),
+      ...(hasFleet(world) && correctedCounts(listing, world)),
+    };
   }
 
-  /** How many envoys each other bolt took over from each of these. Call it only while the bolt handles an input. */
-  takenOverFrom(silent: readonly BoltId[], world: World): ReadonlyMap<BoltId, ReadonlyMap<BoltId, number>> {
-    const held = world.roster.view().members.map(({ id }) => [id, null] as const);
-    const fleets = heldFleets(this.#room, held, world);
-    return new Map(
-      [...takenOverFrom(silent, fleets)].map(([bolt, taken]) => {
-        // The seats of a dead bolt's forgotten machines are free on this bolt's own word.
-        const forgotten = forgottenAt(this.#room, bolt).map((envoy) => [envoy, world.self ?? bolt] as const);
-        return [bolt, countByBolt(new Map([...taken, ...forgotten]))];
-      }),
-    );
+  forgottenAt(bolt: BoltId): number {
+    return forgottenAt(this.#room, bolt);
   }
 
   /** Where the replica of that bolt's fleet has this envoy, or those with this hostname, key or key prefix. */
   lastKnownLocations(bolt: BoltId, envoy: FleetKey | string): readonly EnvoyLocation[] {
-    const tree = this.lastFleetOf(bolt) ?? FleetTree.empty;
+    const tree = this.claimedBy(bolt) ?? FleetTree.empty;
     const rows = typeof envoy === "string" ? findRows(tree, envoy.toLowerCase()) : [tree.get(envoy) ?? []].flat();
     return rows.map((row): EnvoyLocation => {
       const { envoy: key, fence, generation, hostname, placedBy } = row;
@@ -168,48 +165,22 @@ export class Query implements Room<QueryContinuations, QueryState> {
 
   /** The machines with this hostname, key or beginning of a key in the fleets held here, each with its agent if known. */
   find(text: string, world: World): readonly (FleetKey & { readonly agent: Software | undefined })[] {
-    const best = new Map<EnvoyId, SourcedRow>();
-    for (const { id: bolt } of world.roster.view().members) {
-      for (const row of findRows(world.fleetOf(bolt) ?? FleetTree.empty, text.toLowerCase())) {
-        if (isFormerRow(text, row, bolt, world)) continue;
-        const known = best.get(row.envoy);
-        if (known === undefined || compareByPlacement({ row, bolt }, known) > 0) best.set(row.envoy, { row, bolt });
-      }
-    }
-    return [...best.values()]
-      .filter(({ row }) => isServedRow(row))
-      .map(({ row, bolt }) => ({
+    return world.machines.fleets().flatMap(({ bolt, tree }) =>
+      findRows(tree ?? FleetTree.empty, text.toLowerCase()).map((row) => ({
         envoy: row.envoy,
         hostname: row.hostname,
         agent: detailOf(this.#room, bolt, row, world).agent,
-      }));
+      })),
+    );
   }
 
   /** The replica of another bolt's fleet with the rows that are inherited of it; null without either. */
-  lastFleetOf(bolt: BoltId): FleetTree | null {
+  claimedBy(bolt: BoltId): FleetTree | null {
     return lastFleetOf(this.#room, bolt)?.tree ?? null;
   }
 
-  agentsOf(bolt: BoltId, world: World): AgentTable {
-    return tableOf(this.#room, bolt, world);
-  }
-
-  unserved(world: World): UnservedView {
-    const room = this.#room;
-    return {
-      named: (text) =>
-        unservedFleets(room, world).flatMap(({ bolt, tree }) =>
-          findRows(tree, text.toLowerCase()).flatMap((row) => world.locationsFrom(bolt, row)),
-        ),
-      first: (most) => expectedUnserved(room, most, world),
-      fleetOf: (bolt) => unservedFleets(room, world).find((one) => one.bolt === bolt)?.tree ?? null,
-      leftBy: (bolt) => countLeftBy(room, bolt, world),
-      isFetching: () => isFetching(room, world),
-    };
-  }
-
-  unservedReports(world: World): readonly UnservedReport[] {
-    return hasFleet(world) ? unservedReports(this.#room, world) : [];
+  machines(world: World, isInStep: () => boolean): MachinesView {
+    return machinesView(this.#room, world, isInStep);
   }
 
   /** The replica of another bolt's fleet; null without one. */
@@ -370,7 +341,15 @@ export class Query implements Room<QueryContinuations, QueryState> {
       lastFleets: clonePlain(this.#room.lastFleets),
       failureScans: clonePlain(this.#room.failureScans),
     };
-    return { queries: clonePlain(queries), nextQuery, replicas: new Map(images), ...pulls };
+    return {
+      queries: copyOfQueries(
+        queries,
+        memoized((tree: FleetTree) => [...tree.rows()]),
+      ),
+      nextQuery,
+      replicas: new Map(images),
+      ...pulls,
+    };
   }
 }
 

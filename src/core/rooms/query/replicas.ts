@@ -16,20 +16,14 @@ import { isKeyBeginning } from "../../fleet-model/record.ts";
 import { required } from "../../kernel/assert.ts";
 import { parseEnvoyId, type BoltId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
-import { micros, ofMs, toMs, type Micros } from "../../kernel/time.ts";
+import { micros, ofMs, type Micros } from "../../kernel/time.ts";
 import { isHostname } from "../../pattern/hostname.ts";
 import { noFleet, type SignedBeacon } from "../../protocol/fleet.ts";
-import type { EnvoySource } from "../../protocol/envoys.ts";
-import { nameOf } from "../../roster/names.ts";
-import type { MemberStanding } from "../../roster/view.ts";
 import type { World } from "../context.ts";
 import { lastDeparted } from "../gone-bolts.ts";
-import { startTally } from "./row-tally.ts";
-import { scanStart } from "./envoy-scan.ts";
 import { versionText } from "./cursors.ts";
-import { queryLimits, type QueryRoom, type LocalScan, type QueryContext } from "./state.ts";
+import { queryLimits, type QueryRoom, type QueryContext } from "./state.ts";
 import { prepareForRows } from "./needed-catalogs.ts";
-import { lastFleetOf } from "./unserved/inherited.ts";
 import { hasUnserved } from "./unserved/unserved.ts";
 
 /** The fleet version in a beacon. */
@@ -280,21 +274,6 @@ export function heldFleet(room: QueryRoom, bolt: BoltId, world: World): FleetHis
   return room.replicas.get(bolt)?.history ?? null;
 }
 
-/** The fleets of these bolts, current or at the given version; without those that are not held. */
-export function heldFleets(
-  room: QueryRoom,
-  versions: Iterable<readonly [BoltId, FleetVersion | null]>,
-  world: World,
-): ReadonlyMap<BoltId, FleetTree> {
-  const fleets = new Map<BoltId, FleetTree>();
-  for (const [bolt, version] of versions) {
-    const held = heldFleet(room, bolt, world);
-    const tree = version === null ? held?.tree : held?.treeAt(version);
-    if (tree) fleets.set(bolt, tree);
-  }
-  return fleets;
-}
-
 /** The rows with this hostname, key or key prefix: at most `queryLimits.found`, served envoys first. */
 export function findRows(tree: FleetTree, text: string): FleetRow[] {
   const rows: FleetRow[] = [];
@@ -326,64 +305,6 @@ export function rowsAge(room: QueryRoom, bolt: BoltId, world: World): Micros | n
   const beaconAge = isNewest ? room.beacons.ageOf(bolt, world.now) : null;
   const replicaAge = (world.now - replica.confirmedAt) as Micros;
   return beaconAge === null || beaconAge > replicaAge ? replicaAge : beaconAge;
-}
-
-/**
- * Prepares a scan of a fleet held here, at the version `at`, or at the current one if that is null. If that version is
- * not held, it returns a source marked as missing. `why` tells the operator why the bolt itself gave no answer.
- */
-export function localScan(
-  room: QueryRoom,
-  bolt: BoltId,
-  at: FleetVersion | null,
-  why: string | null,
-  world: World,
-): LocalScan | EnvoySource {
-  const last = bolt === world.self ? null : lastFleetOf(room, bolt);
-  const held = listedFleet(room, bolt, world);
-  const name = nameOf(world, bolt);
-  const member = world.roster.view().byId.get(bolt);
-  const former = bolt === world.self || member === undefined ? undefined : formerTexts[member.standing.status];
-  const missing = (reason: string): EnvoySource => {
-    return { bolt, name, source: "missing", ageMs: null, version: null, why: reason };
-  };
-  if (held === null) return missing(why ?? "its list of envoys has not reached this server yet");
-  if (at !== null && !held.has(at)) {
-    return missing(`the copy here is at version ${versionText(held.version)}, and ${versionText(at)} is not kept`);
-  }
-  // Without a replica nothing tells how old the inherited rows are, except that they are younger than their bolt.
-  const admittedMs = member === undefined ? 0 : (world.roster.get(member.admittedBy)?.message.wallMs ?? 0);
-  const ageMs = Math.round(toMs(rowsAge(room, bolt, world) ?? micros(world.now - momentOf(admittedMs, world))));
-  const version = at ?? held.version;
-  const source: EnvoySource = { bolt, name, source: bolt === world.self ? "live" : "cache", ageMs, version, why };
-  const moves = at === null ? world.moving.changesOf(bolt, last?.tree ?? held.tree) : [];
-  return {
-    source: former === undefined ? source : { ...source, why: former, isFinal: true },
-    version,
-    moves: withInherited(moves, last?.changes ?? []),
-    progress: scanStart,
-    tally: startTally(),
-    takenOver: null,
-  };
-}
-
-/** Why a former member is not asked. */
-const formerTexts: Partial<Record<MemberStanding["status"], string>> = {
-  removed: "it was removed",
-  left: "it has left",
-};
-
-/** The fleet that a scan begins with. It is empty for a bolt of which only inherited rows are held. */
-export function listedFleet(room: QueryRoom, bolt: BoltId, world: World): FleetHistory | null {
-  const held = heldFleet(room, bolt, world);
-  return held ?? (room.lastFleets.inherited.has(bolt) ? FleetHistory.begin(versionZero, FleetTree.empty) : null);
-}
-
-/** Both kinds of changes to a replica. Of two changes of one envoy, that of its move counts. */
-function withInherited(moves: readonly RowChange[], inherited: readonly RowChange[]): readonly RowChange[] {
-  if (moves.length === 0 || inherited.length === 0) return moves.length === 0 ? inherited : moves;
-  const moving = new Set(moves.map(({ before, after }) => (after ?? before)?.envoy));
-  return [...moves, ...inherited.filter(({ before, after }) => !moving.has((after ?? before)?.envoy))];
 }
 
 /** Below the version in any beacon. */

@@ -4,13 +4,12 @@
  *
  *   started --> calls to other bolts, own runs loaded --all complete--> merged by time, answered
  */
-import { parseEnvoyId, type BoltId, type EnvoyId } from "../../kernel/id.ts";
+import { parseEnvoyId, type BoltId } from "../../kernel/id.ts";
 import { done } from "../../kernel/refusal.ts";
 import { findBolt, nameOf } from "../../roster/names.ts";
 import { compareRunPositions, statusOfRun, type RunPosition } from "../../fleet-model/run.ts";
 import { encodeRun } from "../../fleet-model/run-codec.ts";
 import { isServedRow } from "../../fleet-model/fleet-row.ts";
-import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { runPageMax, type LoadPage, type StoredRunQuery } from "../../protocol/durable.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
@@ -18,11 +17,10 @@ import { fleetLimits } from "../../protocol/fleet.ts";
 import type { RunReport, RunQuery, PeerRun } from "../../protocol/runs.ts";
 import type { CallId, World } from "../context.ts";
 import { whyMissing, type MemberReply } from "../gather.ts";
-import { isFormerRow } from "../former-names.ts";
-import { findRows, heldFleet } from "./replicas.ts";
+import { findRows } from "./replicas.ts";
 import { boltPrefix, decodeRunCursor, encodeRunCursor, skippedReason } from "./cursors.ts";
 import { sourcesOf } from "./envoy-answers.ts";
-import { compareByPlacement, type SourcedRow } from "./merging.ts";
+import { compareByPlacement } from "./merging.ts";
 import * as refusals from "./refusals.ts";
 import type { QueryRoom, QueryContext, PendingRunQuery, RunPart } from "./state.ts";
 import { keeperOf } from "../copy-keeper.ts";
@@ -31,6 +29,7 @@ import type { PeerReply } from "../../protocol/peer.ts";
 import { compareText } from "../../kernel/collections.ts";
 import { wallText } from "../../kernel/time.ts";
 import { hasDeparted } from "../../roster/view.ts";
+import { listingOf } from "./machines/listing.ts";
 
 /** Bytes of a run in a message besides its encoding. */
 const overheadBytes = 320;
@@ -96,23 +95,16 @@ function startRunQuery(room: QueryRoom, start: RunQueryStart, only: BoltId | nul
  */
 function keyOf(room: QueryRoom, text: string | null, world: World): string | null {
   if (text === null || parseEnvoyId(text) !== undefined) return text;
-  const found = world.roster.view().members.flatMap(({ id: bolt }) => {
-    const tree = heldFleet(room, bolt, world)?.tree ?? FleetTree.empty;
-    return findRows(tree, text).flatMap((row): SourcedRow[] =>
-      isFormerRow(text, row, bolt, world) ? [] : [{ row, bolt }],
-    );
-  });
+  room.ownFleet.upToDate(world);
+  const found = [...listingOf(room, world).bolts].flatMap(([bolt, { tree }]) =>
+    findRows(tree, text).map((row) => ({ row, bolt })),
+  );
   // The beginning of several keys names no envoy.
   if (found.some(({ row }) => row.hostname !== text && row.envoy !== found[0]?.row.envoy)) return text;
   // The row with the highest placement comes first.
   found.sort((a, b) => compareByPlacement(b, a));
-  // Keys that were removed are skipped: a fenced bolt may still list one, while the reinstalled machine has a new key.
-  const out = new Set<EnvoyId>();
-  for (const { row } of found) {
-    if (!isServedRow(row)) out.add(row.envoy);
-    else if (!out.has(row.envoy)) return row.envoy;
-  }
-  return found[0]?.row.envoy ?? text;
+  // A key that was removed comes last, since the reinstalled machine has a new one.
+  return (found.find(({ row }) => isServedRow(row)) ?? found[0])?.row.envoy ?? text;
 }
 
 /** Loads runs from this bolt's disk. */
@@ -241,8 +233,9 @@ function mergeRuns(
   const all = parts.flatMap(({ source, runs }) =>
     runs.map((peerRun) => ({ peerRun, bolt: source.bolt, position: positionOf(peerRun) })),
   );
+  const fleets = new Map(world.machines.fleets().map(({ bolt, tree }) => [bolt, tree]));
   const serves = ({ bolt, peerRun: { envoy, hostname } }: (typeof all)[number]): number =>
-    Number(hostname !== null && world.fleetOf(bolt)?.get({ envoy, hostname }) !== undefined);
+    Number(hostname !== null && fleets.get(bolt)?.get({ envoy, hostname }) !== undefined);
   all.sort(
     (a, b) =>
       compareRunPositions(a.position, b.position) ||

@@ -24,12 +24,13 @@ import type {
 import type { CallId, RoomContext, World } from "../context.ts";
 import type { ScanProgress } from "./envoy-scan.ts";
 import type { Tally } from "./row-tally.ts";
-import type { RowChange } from "../../fleet-model/fleet-tree.ts";
+import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import type { EnvoyRecord } from "../../fleet-model/record.ts";
 import type { InheritedRequest, InheritedPage } from "../../protocol/unserved.ts";
 import type { FailureTally } from "./failure-tally.ts";
 import type { Health } from "../../fleet-model/run.ts";
 import type { RunFailures } from "../../fleet-model/run-series.ts";
+import type { MovingView } from "../../protocol/moving.ts";
 
 /** The part of gossip that this room reads. */
 export interface PeerBeacons {
@@ -59,7 +60,7 @@ export interface OwnFleet {
   hostnameOf(envoy: EnvoyId): Hostname | null;
   /** Whether the envoy is on record, or known to be on its way, under another hostname than this. */
   knowsOtherName(key: FleetKey): boolean;
-  /** The present rows of those wanted envoys that may have changed since `last`. */
+  /** The present rows of those wanted envoys that have got their placement here since `last`. */
   unreadRows(isWanted: (envoy: EnvoyId) => boolean, world: World): readonly FleetRow[];
   /** The records of the envoys that have gone to this bolt. */
   movedTo(bolt: BoltId): readonly EnvoyRecord[];
@@ -110,37 +111,39 @@ export interface Part {
   readonly page: EnvoyPage;
   /** The matches for a request for one envoy; at most `queryLimits.found`. */
   readonly found: readonly EnvoyDetail[];
-  /** Numbers of rows by their group, without those of envoys that others have taken over. */
+  /** Numbers of rows by their group. */
   readonly counted?: {
     readonly counts: ReadonlyMap<number, number>;
     readonly commons: Tally["commons"];
-    readonly moves: readonly RowChange[];
-    readonly takenOver: ReadonlySet<EnvoyId>;
   };
 }
 
-/** A scan of a fleet that is held here, at one version. */
+/** A fleet that is held here, as it was when a query began. */
+export interface HeldFleet<Fleet = FleetTree> {
+  readonly version: FleetVersion;
+  readonly claimed: Fleet;
+  /** What a list has of it; see machines/listing.ts. */
+  readonly tree: Fleet;
+  /** When it was last known to be right. */
+  readonly asOf: Micros;
+}
+
+/** A scan of such a fleet. */
 export interface LocalScan {
   readonly source: EnvoySource;
-  readonly version: FleetVersion;
-  /**
-   * The changes that moving envoys make to that version, as of the scan's start (QU-13); none if a version was named.
-   */
-  readonly moves: readonly RowChange[];
   progress: ScanProgress;
   readonly tally: Tally;
-  /** The envoys of a fenced bolt that others have taken over; null until the scan starts. */
-  takenOver: ReadonlySet<EnvoyId> | null;
 }
 
 /** A query without an answer yet. */
-export interface PendingQuery {
+export interface PendingQuery<Fleet = FleetTree> {
   readonly caller: QueryCaller;
   readonly request: EnvoyRequest;
   readonly parts: Part[];
   readonly scans: LocalScan[];
   /** The queried bolts with the requested versions of their fleets; null: the current one. */
   readonly versions: ReadonlyMap<BoltId, FleetVersion | null>;
+  readonly fleets: ReadonlyMap<BoltId, HeldFleet<Fleet>>;
   /** Whether other bolts still have to reply. */
   isAsking: boolean;
 }
@@ -401,7 +404,7 @@ export interface NeededCatalogs {
 
 /** The room as plain state. */
 export interface QueryState {
-  readonly queries: ReadonlyMap<number, PendingQuery>;
+  readonly queries: ReadonlyMap<number, PendingQuery<readonly FleetRow[]>>;
   readonly nextQuery: number;
   readonly failureScans: ReadonlyMap<CallId, FailureScan>;
   readonly preparing: Preparing | null;
@@ -444,6 +447,7 @@ export type QueryContext = RoomContext<QueryContinuations>;
 export interface QueryRoom extends AgentTables {
   readonly beacons: PeerBeacons;
   readonly ownFleet: OwnFleet;
+  readonly moving: MovingView;
   readonly queries: Map<number, PendingQuery>;
   nextQuery: number;
   readonly ownRuns: RunsView;

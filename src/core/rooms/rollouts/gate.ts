@@ -122,7 +122,7 @@ function suspectWaves(
     const bolts = lost.filter((bolt) => {
       const troubled = progressOf(scene, bolt)?.waves[wave]?.troubled ?? 0;
       if (troubled === 0 || troubled > most) return false;
-      return world.unserved.isFetching() || world.unserved.fleetOf(bolt) !== null || settledWithout(bolt) <= wave;
+      return world.machines.isFetching() || world.machines.unservedAt(bolt) !== null || settledWithout(bolt) <= wave;
     });
     if (bolts.length > 0 && troubledIn(scene, progressOfAll(scene, [...heededBolts(scene), ...bolts]), wave) > most)
       for (const bolt of bolts) suspects.set(bolt, wave);

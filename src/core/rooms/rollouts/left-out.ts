@@ -103,5 +103,5 @@ export function missingInFleet(
 }
 
 function mayHaveMachines(bolt: BoltId, world: World): boolean {
-  return whyGone(bolt, world) === null ? world.fleetOf(bolt)?.size !== 0 : world.unserved.fleetOf(bolt) !== null;
+  return whyGone(bolt, world) === null ? world.machines.at(bolt)?.size !== 0 : world.machines.unservedAt(bolt) !== null;
 }

@@ -22,9 +22,9 @@ interface Named {
  */
 export function lowestMissing(scene: Scene, bolt: BoltId): number {
   const { rollout, orders, world } = scene;
-  const fleet = world.fleetOf(bolt);
-  if (fleet === null || world.unserved.isFetching()) return 0;
-  const unserved = world.unserved.fleetOf(bolt);
+  const fleet = scene.room.claimedBy(bolt);
+  if (fleet === null || world.machines.isFetching()) return 0;
+  const unserved = world.machines.unservedAt(bolt);
   const pauses = world.pauses();
   const last = progressOf(scene, bolt);
   // Last fleets are kept for good, so all rows are read only where a baking machine has to be accounted for.
@@ -52,7 +52,7 @@ function* rowsCountedBy(scene: Scene, report: Progress, fleet: FleetTree): Gener
   yield* fleet.rows();
   const asked = new Set(report.asked);
   for (const bolt of asked.size === 0 ? [] : heededBolts(scene))
-    for (const chunk of scene.world.fleetOf(bolt)?.chunks ?? [])
+    for (const chunk of scene.world.machines.at(bolt)?.chunks ?? [])
       for (const row of chunk.moved()) if (asked.delete(row.envoy) && fleet.get(row) === undefined) yield row;
 }
 

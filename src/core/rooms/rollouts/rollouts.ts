@@ -52,6 +52,7 @@ import { waveOfWatch } from "./watch.ts";
 import { boltsToAsk, listMissing, missingHere, missingInFleet, takeLists } from "./left-out.ts";
 import { noteUnheard } from "./hurt.ts";
 import { isSuspect, onForgotten, onSignedOff } from "./leavers.ts";
+import type { ListedFleet, ClaimedFleetOf } from "../../protocol/machines.ts";
 
 /** What this room reads of the policy room. */
 export interface History {
@@ -63,8 +64,13 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
   readonly #room: RolloutsRoom;
   readonly #history: History;
 
-  constructor(state: RolloutsState, machines: OwnMachines, history: History) {
-    this.#room = { state: clonePlain(state), machines, derived: { orders: null, silenced: null, open: null } };
+  constructor(state: RolloutsState, machines: OwnMachines, claimedBy: ClaimedFleetOf, history: History) {
+    this.#room = {
+      state: clonePlain(state),
+      machines,
+      claimedBy,
+      derived: { orders: null, silenced: null, open: null },
+    };
     this.#history = history;
   }
 
@@ -174,9 +180,9 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     return isSuspect(this.#room, envoy, world);
   }
 
-  versionFor(hostname: Hostname, world: World): VersionFor {
+  versionFor(hostname: Hostname, world: World, fleets?: readonly ListedFleet[]): VersionFor {
     const scene = sceneOf(this.#room, world);
-    return scene === null ? { policy: world.policy } : versionFor(scene, hostname);
+    return scene === null ? { policy: world.policy } : versionFor(scene, hostname, fleets ?? world.machines.fleets());
   }
 
   /** Null unless a rollout is under way. */

@@ -11,6 +11,7 @@ import type { MissingMachines, RolloutStatus, WaveCounts } from "../../protocol/
 import type { Trouble } from "../../roster/rollout-rows.ts";
 import type { CallId, RoomContext, WaitingCheckIn } from "../context.ts";
 import type { Orders } from "../rollout-acts.ts";
+import type { ClaimedFleetOf } from "../../protocol/machines.ts";
 
 /** The two budgets, named as the counts of a report in which their machines stand. */
 export const suspicions = ["failed", "silent"] as const;
@@ -233,6 +234,8 @@ export interface Derived {
 export interface RolloutsRoom {
   readonly state: RolloutsState;
   readonly machines: OwnMachines;
+  /** The last report of a gone bolt is matched with its last fleet. */
+  readonly claimedBy: ClaimedFleetOf;
   readonly derived: Derived;
 }
 

@@ -40,6 +40,7 @@ import { hurtInFleet } from "./hurt.ts";
 import { firstTexts } from "../../kernel/collections.ts";
 import { splitComment } from "../../protocol/version-comment.ts";
 import { expectedEndOf } from "./expected-end.ts";
+import type { ListedFleet } from "../../protocol/machines.ts";
 
 const haltsNamed = 20;
 const namedMax = 10;
@@ -176,7 +177,7 @@ export function statusOf(scene: Scene): RolloutStatus {
  * it from the run before the rollout in a fleet that is out of date. An agent that is too old has never had the version.
  */
 function takenBackBy({ rollout, orders, world }: Scene): readonly Hostname[] {
-  const fleets = world.roster.view().members.flatMap(({ id }) => world.fleetOf(id) ?? []);
+  const fleets = world.machines.fleets().flatMap(({ tree }) => tree ?? []);
   const halts = orders.halts.slice(0, haltsNamed).filter(({ act }) => !act.detail.includes("POLICY_TOO_NEW"));
   const named = halts.flatMap(({ act }) => act.machines.slice(0, namedMax).map(({ hostname }) => hostname));
   return [...new Set(named)].filter((hostname) => {
@@ -186,14 +187,12 @@ function takenBackBy({ rollout, orders, world }: Scene): readonly Hostname[] {
 }
 
 /** The candidate for a machine that it does not change, or that has run it by its bolt's fleet. Else the base. */
-export function versionFor({ rollout, world }: Scene, hostname: Hostname): VersionFor {
+export function versionFor({ rollout }: Scene, hostname: Hostname, fleets: readonly ListedFleet[]): VersionFor {
   const { candidate, base, version } = rollout;
   const wanted = rollout.wanted(hostname);
-  const hasRun = world.roster
-    .view()
-    .members.some(({ id }) =>
-      [...(world.fleetOf(id)?.named(hostname) ?? [])].some(({ fingerprint }) => fingerprint === wanted),
-    );
+  const hasRun = fleets.some(({ tree }) =>
+    [...(tree?.named(hostname) ?? [])].some(({ fingerprint }) => fingerprint === wanted),
+  );
   if (!hasRun && rollout.isLoading) return { policy: null, isLoading: true };
   if (hasRun || wanted === (base?.fingerprintFor(hostname) ?? "")) return { policy: candidate };
   return { policy: base, waitsFor: { version: version.version, wave: rollout.waveOf(hostname) + 1 } };

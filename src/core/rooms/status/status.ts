@@ -2,12 +2,12 @@
  * The status room: read-only reports about the bolt, its spanner, routes and evidence, and the fan-outs of
  * `--all-views` and `--verify`. Only this room reads the reports of the others.
  */
-import { append, extended } from "../../kernel/collections.ts";
+import { extended } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { done, type Outcome } from "../../kernel/refusal.ts";
 import type { AdminAnswer, AdminRequest } from "../../protocol/admin.ts";
 import type { BoltReport, Phase, ServedPolicy, StatusReport } from "../../protocol/status.ts";
-import { nameOf, findBolt, ownName } from "../../roster/names.ts";
+import { findBolt, ownName } from "../../roster/names.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
 import { whyLost } from "../membership/lost-database.ts";
@@ -17,13 +17,7 @@ import type { Room, Handlers } from "../room.ts";
 import { peerViewOf, askForViews, onViews, verifyAnswer, type ViewsContinuations } from "./all-views.ts";
 import { pinReports, routeReport, undoneReports } from "./reports.ts";
 import { duplicateLimits } from "../../protocol/duplicates.ts";
-import { FleetTree } from "../../fleet-model/fleet-tree.ts";
-import { takenOverFrom } from "../query/taken-over.ts";
 import type { OwnPhase } from "../membership/own-phase.ts";
-import type { UnservedReport } from "../../protocol/unserved.ts";
-import { StatusCounts } from "../envoys/records/own-fleet.ts";
-import type { OpenMove } from "../../protocol/moving.ts";
-import type { Counters } from "../../protocol/fleet.ts";
 
 interface StatusContinuations extends ViewsContinuations {
   readonly load: { readonly type: "evidence"; readonly call: CallId };
@@ -41,10 +35,9 @@ export interface GossipReports extends Neighbors {
 export interface ReplicaAges {
   /** Age of the rows of a bolt; null without any. */
   rowsAgeMs(bolt: BoltId, world: World): number | null;
-  unservedReports(world: World): readonly UnservedReport[];
   withLastKnown(report: Omit<BoltReport, "rowsAgeMs">, world: World): Omit<BoltReport, "rowsAgeMs">;
   withRefreshed(report: Omit<BoltReport, "rowsAgeMs">): Omit<BoltReport, "rowsAgeMs">;
-  machines(world: World): StatusReport["machines"];
+  counts(world: World): Pick<StatusReport, "machines" | "moving" | "overdue" | "arriving" | "unserved" | "recounted">;
 }
 
 /** A few facts of a status report. They cost almost nothing, and only a step of the bolt changes them. */
@@ -72,9 +65,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
     const lostDatabase = whyLost(world);
     const shown = shownPhase(world, phase);
     const genesis = isStandalone(view) ? null : view.genesis;
-    const unserved = replicas.unservedReports(world);
     const duplicates = world.duplicates().slice(0, duplicateLimits.named);
-    const machines = replicas.machines(world);
     const pauses = world.pauses().brief();
     const isInGossip = isSpanner && gossipPhases.has(phase.phase);
     return {
@@ -106,10 +97,8 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
       foreign: gossip.foreign(world),
       ...(duplicates.length === 0 ? {} : { duplicates }),
       ...(view.standbys.size === 0 ? {} : { standbys: Object.fromEntries(view.standbys) }),
-      ...(machines && { machines }),
       ...(pauses && { pauses }),
-      ...movingReport(world),
-      ...(unserved.length === 0 ? {} : { unserved }),
+      ...replicas.counts(world),
       ...(lostDatabase === null ? {} : { lostDatabase }),
     };
   }
@@ -120,7 +109,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
       admin: {
         status: (_, call) => {
           // A report changes nothing, so it counts this bolt's machines as they were last read.
-          if (world.self !== null) world.fleetOf(world.self);
+          if (world.self !== null) world.fleetHead();
           ctx.respond(call, { type: "status", status: withAdopted(this.#view(), world) });
         },
         "bolt-show": ({ bolt }, call) => ctx.respond(call, answerOf(this.#bolt(bolt, world))),
@@ -180,34 +169,16 @@ function shownPhase(world: World, standing: OwnPhase): OwnPhase {
   };
 }
 
-/**
- * Adds how many envoys were adopted from each fenced bolt that is away. This compares fleets, which is allowed
- * only while the bolt handles an input, so it is not part of every status report.
- */
+/** Adds how many envoys were adopted from each fenced bolt that is away. */
 function withAdopted(status: StatusReport, world: World): StatusReport {
   const dead = status.bolts.flatMap(({ id, marks }) =>
     marks.includes("fenced") && (marks.includes("stale") || marks.includes("link down")) ? [id] : [],
   );
   if (dead.length === 0) return status;
-  const fleets = new Map(status.bolts.map(({ id }) => [id, world.fleetOf(id) ?? FleetTree.empty]));
-  const taken = [...takenOverFrom(dead, fleets)].filter(([id]) => world.fleetOf(id) !== null);
-  return { ...status, adopted: Object.fromEntries(taken.map(([id, { size }]) => [id, size])) };
-}
-
-function movingReport(world: World): Pick<StatusReport, "moving" | "overdue" | "arriving"> {
-  const moves = world.moving.open();
-  if (moves.length === 0) return {};
-  const byTarget = new Map<BoltId, OpenMove[]>();
-  for (const move of moves) append(byTarget, move.to, move);
-  const arriving = [...byTarget].map(([bolt, own]) => ({ bolt, name: nameOf(world, bolt), counters: countersOf(own) }));
-  const overdue = countersOf(moves.filter(({ isOverdue }) => isOverdue));
-  return { moving: moves.length, arriving, ...(overdue.envoys > 0 && { overdue }) };
-}
-
-function countersOf(moves: readonly OpenMove[]): Counters {
-  const counts = new StatusCounts();
-  for (const { row } of moves) counts.add({ health: row, isOffline: true }, 1);
-  return counts.counters();
+  const { machines } = world;
+  const sumOf = (id: BoltId): number => [...machines.takenFrom(id).values()].reduce((sum, count) => sum + count, 0);
+  const known = dead.filter((id) => machines.at(id) !== null);
+  return { ...status, adopted: Object.fromEntries(known.map((id) => [id, sumOf(id)])) };
 }
 
 function servedPolicy(policy: World["policy"]): ServedPolicy | null {

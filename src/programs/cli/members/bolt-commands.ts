@@ -26,7 +26,14 @@ import { addBoltRuns } from "../runs/run-commands.ts";
 import { boundedInput, fileInput } from "../bounded-input.ts";
 import { addBoltEnvoys } from "../envoys/envoy-commands.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
-import { boltColumns, counterText, statusText } from "../../../adapters/terminal/status-listing.ts";
+import {
+  boltColumns,
+  counterText,
+  statusText,
+  boltRows,
+  type BoltRow,
+  boltJsonOf,
+} from "../../../adapters/terminal/status-listing.ts";
 import { askStatus } from "./status.ts";
 import type { CliHost } from "../host.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
@@ -78,8 +85,13 @@ function addList(group: Command, host: CliHost): void {
     "vigocli spanner bolt list -o name",
   );
   attachList(command, host, async (session) => {
-    const { bolts } = await askStatus(session);
-    session.show({ rows: bolts, columns: boltColumns, nameOf: ({ name }) => name, json: (rows) => rows });
+    const bolts = boltRows(await askStatus(session));
+    session.show({
+      rows: bolts,
+      columns: boltColumns,
+      nameOf: ({ name }) => name,
+      json: (rows) => rows.map(boltJsonOf),
+    });
   });
 }
 
@@ -88,7 +100,7 @@ function addShow(group: Command, host: CliHost): void {
   withExample(command, "vigocli spanner bolt show east-1");
   attachShow(command, host, async (session, _options, [bolt = ""]) => {
     const { status, bolt: id } = await session.ask("bolt-show", { bolt });
-    const found = status.bolts.find((one) => one.id === id);
+    const found = boltRows(status).find((one) => one.id === id);
     if (found === undefined)
       throw new Refused({
         code: "BOLT_UNKNOWN",
@@ -96,11 +108,11 @@ function addShow(group: Command, host: CliHost): void {
         value: bolt,
         next: "vigocli spanner bolt list",
       });
-    session.showFacts(factsOf(found), found, found.name);
+    session.showFacts(factsOf(found), boltJsonOf(found), found.name);
   });
 }
 
-function factsOf(bolt: BoltJson): readonly HeadingLine[] {
+function factsOf(bolt: BoltRow): readonly HeadingLine[] {
   const { addresses } = bolt;
   return [
     ["name", bolt.name],

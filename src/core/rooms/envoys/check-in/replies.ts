@@ -13,6 +13,7 @@ import { hasDeparted } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import * as refusals from "../refusals.ts";
 import { endpointOf } from "./endpoints.ts";
+import type { ClaimedFleetOf } from "../../../protocol/machines.ts";
 
 /**
  * The span in ms over which `envoys` agents spread their reconnections, as after a restart of their bolt (EV-13).
@@ -46,13 +47,17 @@ export function placedReply({ state }: EnvoyRecord, assignment: SignedAssignment
  * spanner, the reply says so (PL-26). The agent may have no other way to learn that, because the bolt that answers here
  * may be the owner's own server under a new key.
  */
-export function elsewhereReply(held: Placement, world: World): Extract<AgentReply, { type: "wait" }> {
+export function elsewhereReply(
+  claimedBy: ClaimedFleetOf,
+  held: Placement,
+  world: World,
+): Extract<AgentReply, { type: "wait" }> {
   const owner = nameOf(world, held.owner);
   const refusal = hasDeparted(world.roster.view(), held.owner)
     ? refusals.ownerGone(owner)
     : refusals.ownerElsewhere(owner);
   const intervalMs = Math.round(toMs(world.config.checkinUs));
-  const spreadMs = spreadOf(Math.max(1, world.fleetOf(held.owner)?.size ?? 0), intervalMs);
+  const spreadMs = spreadOf(Math.max(1, claimedBy(held.owner)?.size ?? 0), intervalMs);
   // The agent comes back sooner if its owner has a standby, which may be promoted at any moment.
   const isSoon = world.roster.view().standbys.has(held.owner);
   const answer = waitReply(refusal, isSoon ? Math.min(spreadMs, intervalMs) : retryMsMax(intervalMs, spreadMs));

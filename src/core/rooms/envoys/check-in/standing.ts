@@ -8,7 +8,7 @@ import type { EnvoysRoom } from "../state.ts";
 
 /** An envoy that is expected here counts: its agent has enrolled, or was handed over, and not checked in yet. */
 export function standingOf(
-  { ledger, served }: Pick<EnvoysRoom, "ledger" | "served">,
+  { ledger, served, claimedBy }: Pick<EnvoysRoom, "ledger" | "served" | "claimedBy">,
   key: FleetKey,
   world: World,
 ): AgentStanding {
@@ -22,5 +22,5 @@ export function standingOf(
   const last = lastKnown(ledger, key, world).find(({ envoy }) => envoy === key.envoy);
   if (last === undefined) return { type: "refused", refusal: refusals.envoyUnknown(key.hostname) };
   if (last.state === "removed") return { type: "refused", refusal: refusals.envoyRemoved(last.hostname) };
-  return elsewhereReply(last.placement, world);
+  return elsewhereReply(claimedBy, last.placement, world);
 }

@@ -18,7 +18,6 @@ import { locationsMax, type EnvoyLocation, type PeerReply } from "../../../proto
 import { nameOf } from "../../../roster/names.ts";
 import { hasDeparted } from "../../../roster/view.ts";
 import type { CallId, World } from "../../context.ts";
-import { latestRow } from "../../former-names.ts";
 import { missingBolts, type MemberReply } from "../../gather.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { heldRecords, takenElsewhere } from "../records/lookup.ts";
@@ -147,7 +146,7 @@ function isServedAbove(
   world: World,
 ): boolean {
   const { members } = world.roster.view();
-  const key = latestRow(waiting.envoy, members, world) ?? waiting;
+  const key = world.machines.rowOf(waiting.envoy)?.row ?? waiting;
   const rows = members.flatMap(({ id }) => world.locationsFrom(id, key));
   const served = [ledger.receiptOf(waiting.envoy)?.message ?? [], rows.filter(({ state }) => state === "held")].flat();
   return served.some(({ placement }) => comparePlacements(placement, waiting.placement) > 0);

@@ -203,7 +203,7 @@ export function whyNotNamed(room: EnvoysRoom, newcomer: EnrollmentRequest, world
   const noWrites = whyNoWrites(world);
   if (noWrites !== null) return noWrites;
   if (isRemembering(room, world)) return refusals.remembering;
-  if (mustWait(room, envoy) || world.unserved.isFetching()) return refusals.busy;
+  if (mustWait(room, envoy) || world.machines.isFetching()) return refusals.busy;
   if (isFull(room)) return refusals.tooManyEnvoys;
   const holder = ledger.holderOf(hostname) ?? writing.holderOf(hostname);
   if (holder !== undefined && holder !== envoy) return refusals.identityConflict(hostname);
@@ -219,7 +219,10 @@ function whyNotFree({ ledger }: EnvoysRoom, envoy: EnvoyId, hostname: Hostname, 
   const { members } = world.roster.view();
   const isSearched = members.length <= searchedMembersMax || world.roster.routing().pin(hostname) !== undefined;
   const others = isSearched ? members.filter(({ id }) => id !== world.self && whyGone(id, world) === null) : [];
-  const rows = [...others.flatMap(({ id }) => world.locationsFrom(id, hostname)), ...world.unserved.named(hostname)];
+  const rows = [
+    ...others.flatMap(({ id }) => world.locationsFrom(id, hostname)),
+    ...world.machines.unservedNamed(hostname),
+  ];
   const isTaken = rows.some((row) => {
     if (row.hostname !== hostname || row.envoy === envoy || row.state === "removed") return false;
     const known = ledger.recordOrRemoval(row.envoy);
@@ -406,7 +409,7 @@ function isServed(record: EnvoyRecord, world: World): boolean {
 
 export function answerExpected(call: CallId, replies: readonly MemberReply[], ctx: EnvoysContext): void {
   const lists = replies.flatMap(({ reply }) => (reply?.type === "located" ? [reply.found] : []));
-  const unserved = ctx.world.unserved.first(unservedMax + 1);
+  const unserved = ctx.world.machines.firstUnserved(unservedMax + 1);
   const more = lists.some((found) => found.length === expectedMax) || unserved.length > unservedMax;
   // Source and target may both name an envoy, and it may have been handed on: the highest placement counts.
   const named = lists.flatMap((found) => found.slice(0, expectedMax - 1));
@@ -416,11 +419,12 @@ export function answerExpected(call: CallId, replies: readonly MemberReply[], ct
   const waiting = unserved.slice(0, unservedMax);
   // A grant that the agent has yet to take serves nobody, so such an envoy is listed as the check `unserved` counts it.
   for (const { envoy } of waiting) if (each.get(envoy)?.state === "granted") each.delete(envoy);
+  const fleets = new Map(ctx.world.machines.fleets().map(({ bolt, tree }) => [bolt, tree]));
   const told = [...each.values()].map(({ envoy, hostname, state, placement }): ExpectedEnvoy => {
     const why = state === "held" ? "unconfirmed" : state === "moved" ? "moved" : "enrolled";
     const { owner: bolt } = placement;
     const gone = why === "moved" ? whyGone(bolt, ctx.world) : null;
-    const isOverdue = why === "enrolled" && ctx.world.fleetOf(bolt)?.get({ envoy, hostname }) !== undefined;
+    const isOverdue = why === "enrolled" && fleets.get(bolt)?.get({ envoy, hostname }) !== undefined;
     const remarks = { ...(gone !== null && { unserved: gone }), ...(isOverdue && { isOverdue }) };
     return { envoy, hostname, why, bolt, boltName: nameOf(ctx.world, bolt), ...remarks };
   });

@@ -122,7 +122,7 @@ function dueEnvoys(room: EnvoysRoom, world: World): EnvoyId[] {
     if (!banned.has(envoy)) {
       if (room.served.get(envoy)?.isOffline === false) continue;
       const isOver = machine.absence === "left" || world.now - lastSignOf(room, envoy, machine) >= forgetAfterUs;
-      if (!isOver || isNeeded(recordOf(room, envoy), world)) continue;
+      if (!isOver || isNeeded(room, recordOf(room, envoy), world)) continue;
     }
     if (!isBusy(room, envoy) && due.push(envoy) === pageMax) break;
   }
@@ -133,14 +133,12 @@ function dueEnvoys(room: EnvoysRoom, world: World): EnvoyId[] {
  * A rollout needs the machines that its version may have harmed. And while the last fleet of a gone bolt lists a machine,
  * only the record here says that it has found another bolt.
  */
-function isNeeded(record: EnvoyRecord, world: World): boolean {
+function isNeeded({ claimedBy }: EnvoysRoom, record: EnvoyRecord, world: World): boolean {
   if (world.isSuspect(record.envoy)) {
     cover("an ephemeral machine was kept for a rollout");
     return true;
   }
-  return (
-    record.state.type === "held" && goneBolts(world).some((bolt) => world.fleetOf(bolt)?.get(record) !== undefined)
-  );
+  return record.state.type === "held" && goneBolts(world).some((bolt) => claimedBy(bolt)?.get(record) !== undefined);
 }
 
 /** Whether work is under way whose end would write of the envoy again. */

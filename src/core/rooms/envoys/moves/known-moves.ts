@@ -29,6 +29,7 @@ import { hasDeparted } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import type { HandedOverEnvoy, Ledger } from "../records/ledger.ts";
 import { silentCadences } from "../records/presence.ts";
+import type { ClaimedFleetOf } from "../../../protocol/machines.ts";
 
 interface KnownMove extends MoveNotice {
   /** The last bolts that it left; copies of their fleets may still have it. */
@@ -60,6 +61,7 @@ const slowSourceTimeout = ofMs(55_000);
 interface Room {
   readonly moving: MovingState;
   readonly ledger: Ledger;
+  readonly claimedBy: ClaimedFleetOf;
 }
 
 export const renewInterval: Micros = ofMs(300_000);
@@ -192,7 +194,7 @@ export function forgetOldMoves(room: Room, world: World): void {
   for (const [envoy, move] of room.moving.known) {
     if (move.until > world.now) continue;
     const isNeeded = move.sources.some((bolt) => {
-      const fleet = hidesRowOf(move, bolt, world) ? world.fleetOf(bolt) : null;
+      const fleet = hidesRowOf(move, bolt, world) ? room.claimedBy(bolt) : null;
       return fleet !== null && rowIn(fleet, bolt, move.row, world) !== undefined;
     });
     if (!isNeeded) room.moving.known.delete(envoy);
@@ -214,12 +216,12 @@ function rowIn(fleet: FleetTree, bolt: BoltId, key: FleetKey, { links, self }: W
 
 /** The height of the placement by which a bolt serves the envoy, as far as is known here. */
 function servedAt(
-  { ledger }: Room,
+  { ledger, claimedBy }: Room,
   bolt: BoltId,
   key: FleetKey,
   world: World,
 ): Pick<FleetRow, "fence" | "generation"> | undefined {
-  return bolt === world.self ? ledger.receiptOf(key.envoy)?.message.placement : world.fleetOf(bolt)?.get(key);
+  return bolt === world.self ? ledger.receiptOf(key.envoy)?.message.placement : claimedBy(bolt)?.get(key);
 }
 
 function hasReached(room: Room, bolt: BoltId, { row }: MoveNotice, world: World): boolean {
@@ -249,9 +251,13 @@ function isOpen(room: Room, move: KnownMove, world: World): boolean {
 }
 
 /** Whether the source has not reported the move again, and serves the envoy under the name that it had before. */
-function isRenameForgotten({ moving }: Room, { from, row, isUnconfirmed }: KnownMove, world: World): boolean {
+function isRenameForgotten(
+  { moving, claimedBy }: Room,
+  { from, row, isUnconfirmed }: KnownMove,
+  world: World,
+): boolean {
   const isUnreported = world.links.has(from) && (moving.unconfirmedUntil.get(from) ?? Infinity) <= world.now;
-  const fleet = isUnconfirmed === true && isUnreported ? world.fleetOf(from) : null;
+  const fleet = isUnconfirmed === true && isUnreported ? claimedBy(from) : null;
   return fleet !== null && servedRowsOf(fleet).has(row.envoy);
 }
 
@@ -313,18 +319,20 @@ export function movingView(room: Room, world: World): MovingView {
   const isOverdue = ({ heard, heardAt }: KnownMove): boolean =>
     heard?.isOffline === true || heardAt < world.now - silentCadences * world.config.checkinUs;
   return {
-    changesOf: (bolt, fleet) => moves().flatMap((move) => changeOf(room, move, bolt, fleet, world) ?? []),
+    changesOf: (bolt, fleet) => {
+      const changes: RowChange[] = [];
+      for (const move of room.moving.known.values()) {
+        const change = changeOf(room, move, bolt, fleet, world);
+        if (change !== null) changes.push(change);
+      }
+      return changes;
+    },
     reportOf: (row, bolt) => {
       const move = room.moving.known.get(row.envoy);
       if (move?.to !== bolt || compareHeights(move.row, row) !== 0 || !isOpen(room, move, world)) return undefined;
       const { from, sinceMs } = move;
       const report = { from, fromName: nameOf(world, from), sinceMs: sinceMs === 0 ? null : sinceMs };
       return isOverdue(move) ? { ...report, isOverdue: true } : report;
-    },
-    listed: () => moves().filter((move) => isListed(room, move, world)),
-    listedRow: (envoy) => {
-      const move = room.moving.known.get(envoy);
-      return move !== undefined && isListed(room, move, world) ? move.row : undefined;
     },
     seenMs: (envoy) => room.moving.known.get(envoy)?.heard?.seenMs ?? null,
     open: () =>

@@ -308,7 +308,7 @@ export function answerPushed(
 
 /** The former members at which some of these envoys were left unserved. */
 function formerOwners(names: readonly string[], world: World): { bolt: BoltId; name: string; why: RefusalCode }[] {
-  const left = names.flatMap((name) => world.unserved.named(name)).filter(({ state }) => state === "held");
+  const left = names.flatMap((name) => world.machines.unservedNamed(name)).filter(({ state }) => state === "held");
   const bolts = [...new Set(left.map(({ placement }) => placement.owner))];
   const former = bolts.filter((bolt) => hasDeparted(world.roster.view(), bolt));
   return former.map((bolt) => ({ bolt, name: nameOf(world, bolt), why: boltGone }));

@@ -4,10 +4,10 @@
  */
 import { entryOf, type AgentTable } from "../../../fleet-model/agent-table.ts";
 import type { FleetHistory } from "../../../fleet-model/fleet-history.ts";
-import { fleetRow, type FleetKey, type FleetRow } from "../../../fleet-model/fleet-row.ts";
+import { fleetRow, type FleetKey, type FleetRow, isServedRow } from "../../../fleet-model/fleet-row.ts";
 import { servedRowsOf } from "../../../fleet-model/fleet-tree.ts";
 import { isEnrolling, misplaced, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
-import { comparePlacements, type Placement } from "../../../fleet-model/placement.ts";
+import { comparePlacements, type Placement, compareHeights } from "../../../fleet-model/placement.ts";
 import { noHealth } from "../../../fleet-model/run.ts";
 import { parseEnvoyId, type BoltId, type EnvoyId } from "../../../kernel/id.ts";
 import type { Hostname } from "../../../pattern/hostname.ts";
@@ -106,8 +106,8 @@ export function withLastKnown(replies: readonly MemberReply[], text: string, wor
     const found = one.reply === null ? world.locationsFrom(one.bolt, text) : [];
     return found.length === 0 ? one : { bolt: one.bolt, reply: { type: "located", found } };
   });
-  const unserved = world.unserved
-    .named(text)
+  const unserved = world.machines
+    .unservedNamed(text)
     .filter(({ placement }) => hasDeparted(world.roster.view(), placement.owner));
   const former = unserved.map((one): MemberReply => ({
     bolt: one.placement.owner,
@@ -195,9 +195,15 @@ export class OwnRows {
     return this.#room.ownFleet.last();
   }
 
-  /** The present rows of those wanted envoys that may have changed since the rows were last read. */
+  /** The present rows of those wanted envoys that have got their placement here since the rows were last read. */
   unreadRows(isWanted: (envoy: EnvoyId) => boolean, world: World): readonly FleetRow[] {
-    const envoys = [...this.#room.ownFleet.unread()].filter(isWanted);
+    const { ownFleet, ledger } = this.#room;
+    const isPlacedAnew = (envoy: EnvoyId): boolean => {
+      const row = ownFleet.lastRowOf(envoy);
+      const held = ledger.receiptOf(envoy)?.message.placement;
+      return row === undefined || held === undefined || !isServedRow(row) || compareHeights(row, held) !== 0;
+    };
+    const envoys = [...ownFleet.unread()].filter((envoy) => isWanted(envoy) && isPlacedAnew(envoy));
     return envoys.flatMap((envoy) => rowOf(this.#room, envoy, world) ?? []);
   }
 
@@ -217,7 +223,12 @@ export class OwnRows {
   /** The number of envoys that hold a seat here and have no row: they have just enrolled, or are moving to this bolt. */
   expected(world: World): number {
     const { absent, writing, ledger } = this.#room;
-    const arriving = ledger.promised() === 0 ? [] : world.moving.open().filter(({ to }) => to === world.self);
+    const arriving =
+      ledger.promised() === 0
+        ? []
+        : this.moving(world)
+            .open()
+            .filter(({ to }) => to === world.self);
     // A notice is only a peer's word, so it takes no seat without a record.
     const promised = arriving.filter(({ row }) => ledger.isPromised(row.envoy));
     return absent.awaited.size + writing.enrolling() + promised.length;
@@ -288,10 +299,11 @@ function agentOf({ served, absent }: EnvoysRoom, envoy: EnvoyId, world: World): 
 }
 
 /** The row of an envoy; null when it is neither served, absent nor removed in a way that others have to know. */
-function rowOf({ ledger, served }: EnvoysRoom, envoy: EnvoyId, world: World): FleetRow | null {
+function rowOf(room: EnvoysRoom, envoy: EnvoyId, world: World): FleetRow | null {
+  const { ledger, served } = room;
   const record = ledger.get(envoy)?.record;
   if (record?.state.type === "removed")
-    return isFromDead(record, record.state.last, world) ? removedRow(record, record.state.last) : null;
+    return isFromDead(room, record, record.state.last, world) ? removedRow(record, record.state.last) : null;
   const isAbsent = served.absent().has(envoy);
   if (record === undefined || (record.state.type !== "held" && !isAbsent)) return null;
   const { hostname, placedBy } = record;
@@ -308,12 +320,12 @@ function rowOf({ ledger, served }: EnvoysRoom, envoy: EnvoyId, world: World): Fl
  * is another bolt that is fenced, or if the last known fleet of a fenced or departed bolt still lists the envoy.
  * Without the row, other bolts would go on listing the envoy and might adopt it.
  */
-function isFromDead({ envoy }: EnvoyRecord, { owner }: Placement, world: World): boolean {
+function isFromDead({ claimedBy }: EnvoysRoom, { envoy }: EnvoyRecord, { owner }: Placement, world: World): boolean {
   const view = world.roster.view();
   const { fenced, admitted, members } = view;
   const departed = admitted.length === members.length ? [] : admitted.filter(({ id }) => hasDeparted(view, id));
   const hasRow = (bolt: BoltId): boolean => {
-    const fleet = bolt === world.self ? null : world.fleetOf(bolt);
+    const fleet = bolt === world.self ? null : claimedBy(bolt);
     return fleet !== null && servedRowsOf(fleet).has(envoy);
   };
   return (

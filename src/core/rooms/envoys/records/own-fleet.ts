@@ -88,6 +88,10 @@ export class OwnFleet {
     return this.#dirty;
   }
 
+  lastRowOf(envoy: EnvoyId): FleetRow | undefined {
+    return this.#rows.get(envoy);
+  }
+
   /** The fleet as it was last read; null before. */
   last(): FleetHistory | null {
     return this.#history;

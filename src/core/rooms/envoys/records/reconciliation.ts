@@ -162,7 +162,7 @@ export function onTaken(room: EnvoysRoom, outcome: CallOutcome, bolt: BoltId, ct
   if (!outcome.ok || outcome.reply.type !== "reconcile-envoys") return void room.reconciliation.awaited.delete(bolt);
   storeTaken(room, outcome.reply, ctx);
   const { envoys } = room.reconciliation;
-  if (next >= envoys.length && envoys.some((envoy) => isListedAt(bolt, ownRecord(room, envoy), ctx.world)))
+  if (next >= envoys.length && envoys.some((envoy) => isListedAt(room, bolt, ownRecord(room, envoy))))
     reconcileOnce(room, ctx);
   askPage(room.reconciliation, bolt, next, ctx);
 }
@@ -171,8 +171,8 @@ export function onTaken(room: EnvoysRoom, outcome: CallOutcome, bolt: BoltId, ct
  * Whether a member lists a machine of this bolt at a higher placement. If it has shown no receipt, it may have lost its
  * disk. It gets the receipt back at the next check-in, and no change of its list tells of that.
  */
-function isListedAt(owner: BoltId, record: EnvoyRecord | null, world: World): boolean {
-  const fleet = world.fleetOf(owner);
+function isListedAt(room: EnvoysRoom, owner: BoltId, record: EnvoyRecord | null): boolean {
+  const fleet = room.claimedBy(owner);
   if (record?.state.type !== "held" || fleet === null) return false;
   const row = fleet.get(record) ?? movedRowsOf(fleet).get(record.envoy);
   return row !== undefined && comparePlacements({ ...row, owner }, placementOf(record)) > 0;

@@ -16,7 +16,6 @@ import { removalLimits, type UndoRemovals, type UndoneRemoval } from "../../../p
 import { findBolt } from "../../../roster/names.ts";
 import type { Member } from "../../../roster/view.ts";
 import type { CallId, World } from "../../context.ts";
-import { latestRow } from "../../former-names.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { conflictOf } from "../check-in/unconfirmed.ts";
 import { lastKnown } from "../records/lookup.ts";
@@ -108,7 +107,7 @@ function standingRemovals({ ledger }: EnvoysRoom, envoy: EnvoyId, choice: Choice
       chosen.delete(heightKey(last));
   const [highest] = standing;
   if (highest === undefined || !chosen.has(heightKey(highest.last))) return [];
-  const key = latestRow(envoy, world.roster.view().members, world) ?? highest;
+  const key = world.machines.rowOf(envoy)?.row ?? highest;
   // The row that announces a removal, and a tombstone made from it, are a little above the removal itself.
   const isBack = lastKnown(ledger, key, world).some(({ state, placement }) =>
     state === "removed" ? placement.fence > highest.last.fence : comparePlacements(placement, highest.last) > 0,

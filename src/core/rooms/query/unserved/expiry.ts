@@ -2,9 +2,9 @@
  * A gone bolt forgets nothing, so the others take the ephemeral machines out of its last fleet (EP-103). They do that
  * `envoys.forget_after` after the row by which it went, so that a restart does not bring them back.
  */
-import type { FleetTree, RowChange } from "../../../fleet-model/fleet-tree.ts";
+import type { FleetTree } from "../../../fleet-model/fleet-tree.ts";
 import { memoized } from "../../../kernel/collections.ts";
-import type { EnvoyId, BoltId } from "../../../kernel/id.ts";
+import type { BoltId } from "../../../kernel/id.ts";
 import { toMs } from "../../../kernel/time.ts";
 import { isEphemeral } from "../../../pattern/ephemeral.ts";
 import { usualForgetAfter } from "../../../protocol/ephemeral.ts";
@@ -24,17 +24,12 @@ export function hasExpired(gone: BoltId, { roster, rollout, config, wallMs }: Wo
   return goneMs + toMs(config.forgetAfterUs ?? usualForgetAfter) <= (rollout?.staged.candidate.wallMs ?? wallMs);
 }
 
-/** The changes that take the ephemeral machines out of a fleet. */
-export const ephemeralsOut: (tree: FleetTree) => readonly RowChange[] = memoized((tree: FleetTree) =>
-  [...tree.rows()].filter(isEphemeral).map((before) => ({ before, after: null })),
-);
-
 export const withoutEphemerals: (tree: FleetTree) => FleetTree = memoized((tree: FleetTree) =>
-  tree.with(ephemeralsOut(tree)),
+  tree.with([...tree.rows()].filter(isEphemeral).map((before) => ({ before, after: null }))),
 );
 
-/** The machines that the last heartbeat of a bolt counts, and that are forgotten since. */
-export function forgottenAt({ lastFleets, replicas }: QueryRoom, bolt: BoltId): EnvoyId[] {
+/** The number of machines that the last heartbeat of a bolt counts, and that are forgotten since. */
+export function forgottenAt({ lastFleets, replicas }: QueryRoom, bolt: BoltId): number {
   const tree = lastFleets.expired.includes(bolt) ? replicas.get(bolt)?.history.tree : undefined;
-  return tree === undefined ? [] : ephemeralsOut(tree).flatMap(({ before }) => before?.envoy ?? []);
+  return tree === undefined ? 0 : tree.size - withoutEphemerals(tree).size;
 }

@@ -7,27 +7,24 @@
  * run, so the order in which pages come does not matter.
  */
 import { decodeRows, encodeRows, type FleetRow } from "../../../fleet-model/fleet-row.ts";
-import { FleetTree, type RowChange } from "../../../fleet-model/fleet-tree.ts";
+import { FleetTree } from "../../../fleet-model/fleet-tree.ts";
 import { compareHeights } from "../../../fleet-model/placement.ts";
 import { Malformed } from "../../../kernel/bytes.ts";
 import { extended } from "../../../kernel/collections.ts";
 import { fromHex, toHex } from "../../../kernel/hex.ts";
-import { parseBoltId, type BoltId, type EnvoyId } from "../../../kernel/id.ts";
+import { parseBoltId, type BoltId } from "../../../kernel/id.ts";
 import type { Write } from "../../../protocol/durable.ts";
 import { inheritedLimits, type InheritedPage } from "../../../protocol/unserved.ts";
 import { whyNoWrites } from "../../storage.ts";
 import type { QueryContext, QueryRoom, Inherited } from "../state.ts";
 import { prepareForRows } from "../needed-catalogs.ts";
-import { ephemeralsOut, withoutEphemerals } from "./expiry.ts";
-import { isEphemeral } from "../../../pattern/ephemeral.ts";
+import { withoutEphemerals } from "./expiry.ts";
 
 /** A replica with the inherited rows. */
 export interface LastFleet {
   readonly tree: FleetTree;
   /** Its rows of envoys that never checked in. */
   readonly enrolled: ReadonlySet<FleetRow>;
-  /** What the other inherited rows change in the replica. */
-  readonly changes: readonly RowChange[];
 }
 
 interface Merge extends LastFleet {
@@ -37,20 +34,13 @@ interface Merge extends LastFleet {
 
 /** A cache, so that each page is merged once. */
 const merges = new WeakMap<Inherited, Merge>();
-const nothing: Omit<LastFleet, "tree"> = { enrolled: new Set(), changes: [] };
+const nothing: Omit<LastFleet, "tree"> = { enrolled: new Set() };
 
 /** Null if neither a replica nor an inherited row of this bolt is held. */
 export function lastFleetOf(room: QueryRoom, bolt: BoltId): LastFleet | null {
   const whole = wholeFleetOf(room, bolt);
-  if (whole === null || !room.lastFleets.expired.includes(bolt) || ephemeralsOut(whole.tree).length === 0) return whole;
-  const replica = room.replicas.get(bolt)?.history.tree ?? FleetTree.empty;
-  return {
-    tree: withoutEphemerals(whole.tree),
-    enrolled: whole.enrolled,
-    get changes() {
-      return [...whole.changes.filter(({ after }) => after === null || !isEphemeral(after)), ...ephemeralsOut(replica)];
-    },
-  };
+  if (whole === null || !room.lastFleets.expired.includes(bolt)) return whole;
+  return { tree: withoutEphemerals(whole.tree), enrolled: whole.enrolled };
 }
 
 function wholeFleetOf({ replicas, lastFleets }: QueryRoom, bolt: BoltId): LastFleet | null {
@@ -76,42 +66,10 @@ function withPages(merge: Merge, pages: readonly InheritedPage[]): Merge {
     const rows = new Map([...news.enrolled, ...news.rows].map((row) => [row.envoy, row]));
     tree = tree.with([...rows.values()].map((after) => ({ before: null, after })));
   }
-  const fleet = { tree, enrolled, replica, pages: pages.length };
-  let changes: readonly RowChange[] | undefined;
-  // Only queries need the changes, and none may come before the next page.
-  return {
-    ...fleet,
-    get changes() {
-      return (changes ??= changesOf(fleet));
-    },
-  };
+  return { tree, enrolled, replica, pages: pages.length };
 }
 
-function changesOf({ tree, replica, enrolled }: Omit<Merge, "changes">): RowChange[] {
-  const shared = new Set(replica.chunks);
-  const rows = tree.chunks.flatMap((chunk) => (shared.has(chunk) ? [] : chunk.rows));
-  const renamed = formerNames(tree);
-  return [...new Set([...rows, ...renamed])].flatMap((row): RowChange[] => {
-    const before = replica.get(row) ?? null;
-    if (renamed.has(row)) return before === null ? [] : [{ before, after: null }];
-    return before === row || enrolled.has(row) ? [] : [{ before, after: row }];
-  });
-}
-
-/** Rows are found by hostname, so a renamed envoy has two if only one source knows of the rename. These are the older. */
-function formerNames(tree: FleetTree): ReadonlySet<FleetRow> {
-  const last = new Map<EnvoyId, FleetRow>();
-  const former = new Set<FleetRow>();
-  for (const row of tree.rows()) {
-    const other = last.get(row.envoy);
-    const isLast = other === undefined || compareHeights(row, other) > 0;
-    if (isLast) last.set(row.envoy, row);
-    if (other !== undefined) former.add(isLast ? other : row);
-  }
-  return former;
-}
-
-function newsIn(page: InheritedPage, { tree, enrolled }: Omit<LastFleet, "changes">): InheritedPage {
+function newsIn(page: InheritedPage, { tree, enrolled }: LastFleet): InheritedPage {
   const isNews = (row: FleetRow, isServed: boolean): boolean => {
     const before = tree.get(row);
     if (before === undefined) return true;

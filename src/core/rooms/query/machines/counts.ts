@@ -1,0 +1,79 @@
+/**
+ * What the listing adds to a status. The heartbeat of a bolt is newer than the copy of its fleet, so its counts stand
+ * unless the listing knows better: of machines that move, that nobody serves, or that another bolt has taken.
+ */
+import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
+import { Chunk, type FleetTree } from "../../../fleet-model/fleet-tree.ts";
+import { append, memoized } from "../../../kernel/collections.ts";
+import type { BoltId } from "../../../kernel/id.ts";
+import { noEnvoys, type Counters } from "../../../protocol/fleet.ts";
+import type { OpenMove } from "../../../protocol/moving.ts";
+import type { StatusReport } from "../../../protocol/status.ts";
+import type { UnservedReport } from "../../../protocol/unserved.ts";
+import { nameOf } from "../../../roster/names.ts";
+import type { World } from "../../context.ts";
+import { whyGone } from "../../gone-bolts.ts";
+import { firstRows, unservedIn } from "../unserved/unserved.ts";
+import { servedIn, type Listing } from "./listing.ts";
+
+export type ListedCounts = Pick<StatusReport, "moving" | "overdue" | "arriving" | "unserved" | "recounted">;
+
+const hostnamesNamed = 3;
+
+/** A move that a higher placement has overtaken is in no list, and so is not counted. */
+export function movingCounts({ bolts, ranking }: Listing, open: readonly OpenMove[], world: World): ListedCounts {
+  const moves = open.filter(({ row, to }) => !bolts.has(to) || ranking.rowOf(row.envoy)?.row === row);
+  if (moves.length === 0) return {};
+  const countersOf = (some: readonly OpenMove[]): Counters => countersIn(new Chunk(some.map(({ row }) => row)));
+  const byTarget = new Map<BoltId, OpenMove[]>();
+  for (const move of moves) append(byTarget, move.to, move);
+  const arriving = [...byTarget].map(([bolt, own]) => {
+    return { bolt, name: nameOf(world, bolt), counters: countersOf(own) };
+  });
+  const overdue = countersOf(moves.filter(({ isOverdue }) => isOverdue));
+  return { moving: moves.length, arriving, ...(overdue.envoys > 0 && { overdue }) };
+}
+
+export function correctedCounts(listing: Listing, world: World): ListedCounts {
+  const unserved = unservedIn(listing, world).map(({ bolt, why, tree, enrolled }): UnservedReport => {
+    const hostnames = firstRows(tree, hostnamesNamed).map(({ hostname }) => hostname);
+    const counters = countersWithout(tree, enrolled);
+    return { bolt, name: nameOf(world, bolt), why, counters, enrolled: enrolled.length, hostnames };
+  });
+  const recounted: (readonly [BoltId, Counters])[] = [];
+  for (const [bolt, { claimed, tree, arriving }] of listing.bolts) {
+    if (tree === claimed || whyGone(bolt, world) !== null) continue;
+    const kept = servedIn(tree).size - arriving.length;
+    // Those that are still on their way are offline, and `movingCounts` has them.
+    const onTheirWay = arriving.filter(({ reachability }) => reachability === "offline");
+    if (kept < servedIn(claimed).size) recounted.push([bolt, countersWithout(servedIn(tree), onTheirWay)]);
+  }
+  return {
+    ...(unserved.length > 0 && { unserved }),
+    ...(recounted.length > 0 && { recounted: Object.fromEntries(recounted) }),
+  };
+}
+
+type Sums = Record<keyof Counters, number>;
+
+function countersWithout({ chunks }: FleetTree, rows: readonly FleetRow[]): Counters {
+  const sums = { ...noEnvoys };
+  for (const chunk of chunks) add(sums, countersIn(chunk), 1);
+  add(sums, countersIn(new Chunk(rows)), -1);
+  return sums;
+}
+
+const countersIn = memoized(({ rows }: Chunk): Counters => {
+  const counters: Sums = { ...noEnvoys, envoys: rows.length };
+  for (const { status, drift, reachability } of rows) {
+    counters[status === "no-data" ? "noData" : status]++;
+    if (drift !== "none") counters[drift]++;
+    if (reachability === "offline") counters.offline++;
+  }
+  return counters;
+});
+
+function add(sums: Sums, counters: Counters, times: 1 | -1): void {
+  // The keys of `noEnvoys` are exactly the names of the counters.
+  for (const name of Object.keys(noEnvoys) as (keyof Counters)[]) sums[name] += times * counters[name];
+}

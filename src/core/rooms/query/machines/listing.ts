@@ -1,0 +1,130 @@
+/**
+ * Says which machines exist, at which bolt and in which state (QU-120). Whatever lists, counts or previews machines reads
+ * this, and never the fleets that bolts claim: those lag while machines move, and stand still once a bolt is gone.
+ *
+ *   claimed --with the machines on their way to it--> ranked against all others --without those that have left--> listed
+ *
+ * Nothing here changes the state of the bolt, so a status may ask. The fleets are immutable, and are the same objects
+ * for as long as nothing changes.
+ */
+import { isServedRow, type FleetRow } from "../../../fleet-model/fleet-row.ts";
+import { FleetTree, servedRowsOf, type RowChange } from "../../../fleet-model/fleet-tree.ts";
+import { compareHeights } from "../../../fleet-model/placement.ts";
+import { memoized } from "../../../kernel/collections.ts";
+import type { BoltId } from "../../../kernel/id.ts";
+import { hasDeparted } from "../../../roster/view.ts";
+import type { World } from "../../context.ts";
+import { goneBolts } from "../../gone-bolts.ts";
+import type { QueryRoom } from "../state.ts";
+import { lastFleetOf } from "../unserved/inherited.ts";
+import { Ranking, type Claim } from "./ranking.ts";
+
+export interface Listed {
+  /** What the bolt has last said, with the rows that others know of it. */
+  readonly claimed: FleetTree;
+  /** Its machines. A row that says that a machine was removed is among them, for the merge with other bolts' answers. */
+  readonly tree: FleetTree;
+  /** The rows of `tree` that only the notice of a move has. */
+  readonly arriving: readonly FleetRow[];
+  /** The machines that enrolled at a gone bolt and never checked in. Only `envoys expected` lists them. */
+  readonly enrolled: readonly FleetRow[];
+}
+
+export interface Listing {
+  /** In the order of the roster, without the bolts of whose fleet nothing is known. */
+  readonly bolts: ReadonlyMap<BoltId, Listed>;
+  /** It answers for this listing only until the next one is made. */
+  readonly ranking: Pick<Ranking, "rowOf" | "takenFrom">;
+}
+
+/** Asks for a listing other than the present one. */
+export interface Supposing {
+  /** Earlier versions of some fleets. Notices have no versions, so no move is shown then (QU-2). */
+  readonly earlier?: ReadonlyMap<BoltId, FleetTree>;
+  readonly removed?: BoltId;
+}
+
+const cachesOf = memoized((_: QueryRoom) => ({ ranking: new Ranking(), added: changer(), dropped: changer() }));
+const none: readonly never[] = [];
+
+export function listingOf(room: QueryRoom, world: World, { earlier, removed }: Supposing = {}): Listing {
+  const { ranking, added, dropped } = cachesOf(room);
+  const view = world.roster.view();
+  const claims = new Map<BoltId, Claim & Pick<Listed, "claimed"> & { readonly moves: readonly RowChange[] }>();
+  for (const { id, standing: member } of view.admitted) {
+    const isDeparted = id === removed || hasDeparted(view, id);
+    if (member.status !== "member" && !isDeparted && id !== world.self) continue;
+    const claimed = earlier?.get(id) ?? (id === world.self ? ownClaim(room, world) : lastFleetOf(room, id)?.tree);
+    if (claimed === undefined) continue;
+    const moves = earlier === undefined ? room.moving.changesOf(id, claimed) : none;
+    const standing = isDeparted ? "departed" : view.fenced.has(id) ? "fenced" : "active";
+    claims.set(id, {
+      claimed,
+      moves,
+      standing,
+      tree: added(
+        claimed,
+        moves.filter(({ after }) => after !== null),
+      ),
+    });
+  }
+  ranking.rank(claims);
+  const bolts = new Map<BoltId, Listed>();
+  for (const [bolt, { claimed, moves }] of claims) {
+    const ranked = ranking.fleetOf(bolt);
+    const unseen = room.lastFleets.inherited.has(bolt) ? [...(lastFleetOf(room, bolt)?.enrolled ?? none)] : none;
+    if (moves.length + unseen.length === 0) {
+      bolts.set(bolt, { claimed, tree: ranked, arriving: none, enrolled: none });
+      continue;
+    }
+    const counts = (row: FleetRow | null): row is FleetRow => row !== null && ranking.rowOf(row.envoy)?.row === row;
+    const left = new Set(moves.map(({ before, after }) => (after === null ? before : null)).filter(counts));
+    const enrolled = unseen.filter((row) => counts(row) && !left.has(row));
+    const tree = dropped(ranked, removalsOf([...left, ...enrolled]));
+    bolts.set(bolt, { claimed, tree, arriving: moves.map(({ after }) => after).filter(counts), enrolled });
+  }
+  return { bolts, ranking };
+}
+
+/** The own fleet as it was last read. A machine that was taken from a gone bolt since then must not look unserved. */
+function ownClaim(room: QueryRoom, world: World): FleetTree {
+  const tree = room.ownFleet.last?.tree ?? FleetTree.empty;
+  const gone = goneBolts(world).map((bolt) => servedRowsOf(lastFleetOf(room, bolt)?.tree ?? FleetTree.empty));
+  if (gone.length === 0) return tree;
+  const unread = room.ownFleet.unreadRows((envoy) => gone.some((rows) => rows.has(envoy)), world);
+  return tree.with(unread.map((after) => ({ before: null, after })));
+}
+
+/** Returns `FleetTree.with`, except that the same changes of a tree as last time give the same object. */
+function changer(): (tree: FleetTree, changes: readonly RowChange[]) => FleetTree {
+  const results = new WeakMap<FleetTree, { readonly changes: readonly RowChange[]; readonly result: FleetTree }>();
+  return (tree, changes) => {
+    if (changes.length === 0) return tree;
+    const last = results.get(tree);
+    const isSame = ({ before, after }: RowChange, at: number): boolean =>
+      before === changes[at]?.before && after === changes[at].after;
+    if (last?.changes.length === changes.length && last.changes.every(isSame)) return last.result;
+    const result = tree.with(changes);
+    results.set(tree, { changes, result });
+    return result;
+  };
+}
+
+export function removalsOf(rows: readonly FleetRow[]): RowChange[] {
+  return rows.map((before) => ({ before, after: null }));
+}
+
+/** A fleet without the rows of removed machines. */
+export const servedIn: (tree: FleetTree) => FleetTree = memoized((tree: FleetTree) =>
+  tree.with(removalsOf(tree.chunks.flatMap((chunk) => chunk.moved().filter((row) => !isServedRow(row))))),
+);
+
+/**
+ * Whether a row that a bolt has just sent is of a machine that is known to be elsewhere. If the bolt says that the machine
+ * checks in with it, the copies here may be the ones that lag.
+ */
+export function isOutdated(row: FleetRow, listed: Pick<Listed, "claimed" | "tree"> | undefined): boolean {
+  if (listed === undefined || listed.tree === listed.claimed || row.reachability === "online") return false;
+  const claimed = listed.claimed.get(row);
+  return claimed !== undefined && compareHeights(claimed, row) >= 0 && listed.tree.get(row) === undefined;
+}

@@ -1,0 +1,47 @@
+/** Gives the listing (listing.ts) to the other rooms. */
+import { FleetTree } from "../../../fleet-model/fleet-tree.ts";
+import type { ListedFleet, MachinesView } from "../../../protocol/machines.ts";
+import type { World } from "../../context.ts";
+import { tableOf } from "../facts.ts";
+import { findRows } from "../replicas.ts";
+import type { QueryRoom } from "../state.ts";
+import { expectedUnserved, isFetching, unservedFleets } from "../unserved/unserved.ts";
+import { isOutdated, listingOf, servedIn, type Listing, type Supposing } from "./listing.ts";
+
+/** Between two steps nothing may change, so the own fleet is brought up to date only while `isInStep`. */
+export function machinesView(room: QueryRoom, world: World, isInStep: () => boolean): MachinesView {
+  const current = (supposing?: Supposing): Listing => {
+    if (isInStep() && world.self !== null) room.ownFleet.upToDate(world);
+    return listingOf(room, world, supposing);
+  };
+  return {
+    fleets: (told) => {
+      const { bolts } = current();
+      return world.roster.view().admitted.flatMap(({ id: bolt, standing }): ListedFleet[] => {
+        const listed = bolts.get(bolt);
+        const rows = told?.get(bolt)?.filter((row) => !isOutdated(row, listed));
+        const whole = rows === undefined ? listed?.tree : FleetTree.of(rows);
+        const tree = whole === undefined ? null : servedIn(whole);
+        const isListed = standing.status === "member" || (tree?.size ?? 0) > 0;
+        return isListed ? [{ bolt, tree, agents: tableOf(room, bolt, world) }] : [];
+      });
+    },
+    at: (bolt) => {
+      const listed = current().bolts.get(bolt);
+      return listed === undefined ? null : servedIn(listed.tree);
+    },
+    rowOf: (envoy) => current().ranking.rowOf(envoy),
+    takenFrom: (bolt) => listingOf(room, world).ranking.takenFrom(bolt),
+    unservedAt: (bolt) => unservedFleets(room, world).find((one) => one.bolt === bolt)?.tree ?? null,
+    unservedNamed: (text) =>
+      unservedFleets(room, world).flatMap(({ bolt, tree }) =>
+        findRows(tree, text.toLowerCase()).flatMap((row) => world.locationsFrom(bolt, row)),
+      ),
+    firstUnserved: (most) => expectedUnserved(room, most, world),
+    leftBy: (bolt) => {
+      const listed = current({ removed: bolt }).bolts.get(bolt);
+      return listed === undefined ? null : servedIn(listed.tree).size + listed.enrolled.length;
+    },
+    isFetching: () => isFetching(room, world),
+  };
+}

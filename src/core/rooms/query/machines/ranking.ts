@@ -1,0 +1,133 @@
+/**
+ * Decides where a machine is when several fleets have it: the highest placement counts (QU-120). The result is a function
+ * of the fleets and of the standings of their bolts. Every status needs it, so this cache looks only at the rows that have
+ * changed since it was last asked.
+ */
+import { compareKeys, isServedRow, type FleetRow, type SourcedRow } from "../../../fleet-model/fleet-row.ts";
+import { FleetTree, type RowChange } from "../../../fleet-model/fleet-tree.ts";
+import { compareHeights } from "../../../fleet-model/placement.ts";
+import { compareText } from "../../../kernel/collections.ts";
+import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+
+export interface Claim {
+  readonly tree: FleetTree;
+  readonly standing: "active" | "fenced" | "departed";
+}
+
+/** What is left of the claim of one bolt. */
+interface Ranked {
+  claim: Claim;
+  /** The rows that do not count, each with the bolt whose row does. */
+  readonly outranked: Map<FleetRow, BoltId>;
+  readonly takenBy: Map<BoltId, number>;
+  /** The claim without those rows; null when it has to be made anew. */
+  tree: FleetTree | null;
+  /** The rows that have entered or left `outranked` since `tree` was made. */
+  readonly flipped: Set<FleetRow>;
+}
+
+const noClaim: Claim = { tree: FleetTree.empty, standing: "active" };
+
+export class Ranking {
+  readonly #bolts = new Map<BoltId, Ranked>();
+  /** The row that counts, for every machine. */
+  readonly #best = new Map<EnvoyId, SourcedRow>();
+  /** All rows of the few machines that have several. */
+  readonly #rivals = new Map<EnvoyId, readonly SourcedRow[]>();
+
+  /** Ranks these fleets. The other methods answer for the last call. */
+  rank(claims: ReadonlyMap<BoltId, Claim>): void {
+    for (const bolt of this.#bolts.keys()) if (!claims.has(bolt)) this.#follow(bolt, noClaim);
+    for (const [bolt, claim] of claims) this.#follow(bolt, claim);
+  }
+
+  rowOf(envoy: EnvoyId): SourcedRow | undefined {
+    return this.#best.get(envoy);
+  }
+
+  /** The fleet of a bolt without the rows that do not count. It is the very tree of its claim if all do. */
+  fleetOf(bolt: BoltId): FleetTree {
+    const ranked = this.#at(bolt);
+    const { claim, outranked, flipped } = ranked;
+    const changeOf = (row: FleetRow): RowChange => ({ before: row, after: outranked.has(row) ? null : row });
+    if (outranked.size === 0) ranked.tree = claim.tree;
+    else
+      ranked.tree =
+        ranked.tree?.with([...flipped].map(changeOf)) ?? claim.tree.with([...outranked.keys()].map(changeOf));
+    if (flipped.size > 0) flipped.clear();
+    return ranked.tree;
+  }
+
+  /** How many machines of this bolt's claim each other bolt has, or has removed. */
+  takenFrom(bolt: BoltId): ReadonlyMap<BoltId, number> {
+    return new Map([...this.#at(bolt).takenBy].filter(([by, count]) => by !== bolt && count > 0));
+  }
+
+  #at(bolt: BoltId): Ranked {
+    let ranked = this.#bolts.get(bolt);
+    if (ranked === undefined) {
+      ranked = { claim: noClaim, outranked: new Map(), takenBy: new Map(), tree: null, flipped: new Set() };
+      this.#bolts.set(bolt, ranked);
+    }
+    return ranked;
+  }
+
+  #follow(bolt: BoltId, claim: Claim): void {
+    const ranked = this.#at(bolt);
+    const before = ranked.claim;
+    ranked.claim = claim;
+    if (claim.tree !== before.tree) {
+      ranked.tree = null;
+      for (const change of claim.tree.changesSince(before.tree)) this.#change(bolt, change);
+    }
+    if (claim.standing !== before.standing) for (const [envoy, rows] of this.#rivals) this.#judge(envoy, rows);
+  }
+
+  #change(bolt: BoltId, { before, after }: RowChange): void {
+    const envoy = (before ?? after)?.envoy;
+    if (envoy === undefined) return;
+    const best = this.#best.get(envoy);
+    const rivals = this.#rivals.get(envoy);
+    if (best === undefined || (before !== null && rivals === undefined)) {
+      if (after === null) this.#best.delete(envoy);
+      else this.#best.set(envoy, { row: after, bolt });
+      return;
+    }
+    if (before !== null) this.#setOutranked({ row: before, bolt }, undefined);
+    const others = (rivals ?? [best]).filter((one) => one.bolt !== bolt || one.row !== before);
+    this.#judge(envoy, after === null ? others : [...others, { row: after, bolt }]);
+  }
+
+  /**
+   * The key of a former member may have been stolen, and may have signed any placement. So its rows do not count against
+   * an active bolt that serves the machine.
+   */
+  #judge(envoy: EnvoyId, rows: readonly SourcedRow[]): void {
+    const standingOf = ({ bolt }: SourcedRow): Claim["standing"] => this.#at(bolt).claim.standing;
+    const isServed = rows.some((one) => standingOf(one) === "active" && isServedRow(one.row));
+    const trusted = isServed ? rows.filter((one) => standingOf(one) !== "departed") : rows;
+    const best = trusted.reduce((a, b) => (compareRivals(b, a) > 0 ? b : a));
+    this.#best.set(envoy, best);
+    if (rows.length > 1) this.#rivals.set(envoy, rows);
+    else this.#rivals.delete(envoy);
+    for (const one of rows) this.#setOutranked(one, one === best ? undefined : best.bolt);
+  }
+
+  #setOutranked({ row, bolt }: SourcedRow, by: BoltId | undefined): void {
+    const { outranked, takenBy, flipped } = this.#at(bolt);
+    const before = outranked.get(row);
+    if (before === by) return;
+    if (by === undefined) outranked.delete(row);
+    else outranked.set(row, by);
+    if ((by === undefined || before === undefined) && !flipped.delete(row)) flipped.add(row);
+    if (!isServedRow(row)) return;
+    if (before !== undefined) takenBy.set(before, (takenBy.get(before) ?? 0) - 1);
+    if (by !== undefined) takenBy.set(by, (takenBy.get(by) ?? 0) + 1);
+  }
+}
+
+/** The row of a removal has the lowest placement that the machine can get again, so it loses a tie. */
+function compareRivals(a: SourcedRow, b: SourcedRow): number {
+  const byService = Number(isServedRow(a.row)) - Number(isServedRow(b.row));
+  return compareHeights(a.row, b.row) || byService || compareText(a.bolt, b.bolt) || compareKeys(a.row, b.row);
+}
