@@ -37,6 +37,7 @@ export const coveragePoints: readonly string[] = [
   "a machine took back the version that had made it unhealthy",
   "a machine was ahead of its bolt",
   "a machine was held after it had got the candidate",
+  "a machine's first run failed",
   "a member showed its admission to a bolt that did not know it",
   "a member without its database came back by another invite",
   "a primary took its database back from the copy",

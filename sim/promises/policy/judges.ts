@@ -7,6 +7,7 @@ import { Ahead } from "./ahead.ts";
 import { Answers } from "./answers.ts";
 import { Errands } from "./errands.ts";
 import { Explanations } from "./explanations.ts";
+import { FirstRuns } from "./first-runs.ts";
 import { Folders } from "./folders.ts";
 import { Interruptions } from "./interruptions.ts";
 import { LastWord } from "./last-word.ts";
@@ -30,6 +31,7 @@ export function policyJudges(scene: Scene): Judge[] {
     Signatures,
     Errands,
     KeptVersions,
+    FirstRuns,
   ];
   const own = [
     publications,

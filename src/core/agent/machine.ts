@@ -110,6 +110,8 @@ export interface AgentBoot {
   readonly unfinished: number;
   /** Started with `--once`, or never served: checks in at once instead of at a random moment. */
   readonly isOnce: boolean;
+  /** Started with `--once`, so a failed first run is not repeated. */
+  readonly isSingleRun?: boolean;
   /** Started only to sign off. It checks in at once, changes nothing of its work, and ends when `hasEnded` says so. */
   readonly isLeaving?: boolean;
   /** The check-in interval in its owner's last reply before this start; null when it was never served. */

@@ -6,6 +6,7 @@
  *            applying --its version is withdrawn--> told to end before its next resource
  *   a policy that it cannot read --> it goes on with the one it holds, and every run says so (SK-5)
  *   an older one from a bolt of 0.1.0 --> the same, until an operator pushes (going-back.ts)
+ *   its first run fails --> first-run.ts has it repeated soon
  *   a version in a rollout --> guard.ts may have runs apply the catalog before it
  *   held --its bolt has answered--> idle              after each start
  *        --no answer in time--> idle                  unless the start follows an unfinished run (EV-15)
@@ -19,6 +20,7 @@ import type { RowId } from "../kernel/id.ts";
 import { decodeCatalog } from "../policy/codec.ts";
 import { signedPause } from "../policy/signing.ts";
 import type { AgentBoot, AgentEffect, HeldPolicy, RefusedPolicy, SavedWork } from "./machine.ts";
+import { firstRunAfter, firstRunAtStart, type FirstRun } from "./first-run.ts";
 import { whyOlder } from "./going-back.ts";
 import { Guard, guardAfter } from "./guard.ts";
 import { untilAnswered } from "./start.ts";
@@ -58,6 +60,10 @@ export class Work {
   /** Begin and end of the last run; null before the first. */
   #begunAt: Micros | null = null;
   #endedAt: Micros | null = null;
+  /** Null once no quick repeat can follow. */
+  #firstRun: FirstRun | null;
+  /** If the last run was a quick repeat, the begin of the run that it repeated. Repeats put off no regular run. */
+  #repeatedAt: Micros | null = null;
   /**
    * Whether the queue was renumbered in this contact (see `onNoted`). That happens once a contact at most, or a bolt
    * could make the agent report for ever.
@@ -71,7 +77,7 @@ export class Work {
   #hasAuthors: boolean;
 
   constructor(
-    boot: Pick<AgentBoot, "work" | "unfinished" | "isOnce" | "hasAuthors" | "isLeaving">,
+    boot: Pick<AgentBoot, "work" | "unfinished" | "isOnce" | "isSingleRun" | "hasAuthors" | "isLeaving">,
     heldUntilMs: number,
   ) {
     const { work: saved, unfinished, isOnce, hasAuthors } = boot;
@@ -79,6 +85,7 @@ export class Work {
     this.#isOnce = isOnce;
     this.#hasAuthors = hasAuthors === true;
     this.#unfinished = unfinished;
+    this.#firstRun = firstRunAtStart(boot);
     this.#heldUntilMs = heldUntilMs;
     this.#policy = saved?.policy ?? null;
     this.#stamp = saved?.mark ?? "";
@@ -339,11 +346,11 @@ export class Work {
 
   /** The moment of the next run, 0 if at once; undefined while one is under way or there is nothing to apply. */
   dueAt(interval: Micros): Micros | undefined {
-    const due = this.#dueWithoutHolds(interval);
+    const due = this.#dueWithoutHolds(interval, this.#firstRun?.repeatAt ?? Infinity);
     return due !== undefined && due < this.pausedUntil ? this.pausedUntil : due;
   }
 
-  #dueWithoutHolds(interval: Micros): Micros | undefined {
+  #dueWithoutHolds(interval: Micros, repeatUs: number): Micros | undefined {
     if (this.#applying !== null || (this.#target()?.catalog ?? null) === null) return undefined;
     if (this.#heldUntilMs === untilAnswered || this.isLeaving) return undefined;
     if (this.#heldUntilMs !== 0) return ofMs(this.#heldUntilMs);
@@ -352,8 +359,8 @@ export class Work {
     if (this.#trigger !== null) return earliest;
     // There is a pause after a long run, too.
     const rested = after(this.#endedAt, Math.floor((interval * 2) / 3) as Micros);
-    const due = after(this.#begunAt, interval);
-    return Math.max(due, rested, earliest) as Micros;
+    const due = after(this.#repeatedAt ?? this.#begunAt, interval);
+    return Math.max(Math.min(Math.max(due, rested), repeatUs), earliest) as Micros;
   }
 
   applyIfDue(now: Micros, interval: Micros): AgentEffect[] {
@@ -363,6 +370,8 @@ export class Work {
     const target = this.#target() ?? this.#policy;
     const { catalog, version } = target;
     if (catalog === null) return [];
+    const isRepeat = this.#firstRun !== null && now < (this.#dueWithoutHolds(interval, Infinity) ?? 0);
+    this.#repeatedAt = isRepeat ? (this.#repeatedAt ?? this.#begunAt) : null;
     const trigger = this.#trigger ?? "interval";
     this.#trigger = null;
     this.#heldUntilMs = 0;
@@ -384,6 +393,7 @@ export class Work {
     this.#isUndoing = false;
     this.#unfinished = 0;
     this.#endedAt = now;
+    this.#firstRun &&= firstRunAfter(this.#firstRun, result, guarded !== undefined, now);
     const isNews = isWorthReporting(applied, this.#queue.at(-1) ?? this.#last);
     if (isNews) this.#queue = [...this.#queue, extended(applied, { number: this.#highest() + 1 })].slice(-queueMax);
     if (!isNews && this.#guard?.saved === guarded) return [];
