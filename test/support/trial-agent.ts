@@ -25,7 +25,7 @@ export class TrialAgent extends TrialMachine {
 
   /** As the command says it, without a process of its own. */
   status(): AgentStatus {
-    return readAgentStatus(statusText(new StateDir(this.state, () => undefined), "json"));
+    return readAgentStatus(statusText(new StateDir(this.state, () => undefined), "json", this.root));
   }
 
   override start(command: readonly string[] = ["run"]): void {

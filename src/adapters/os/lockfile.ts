@@ -19,6 +19,7 @@ import { setTimeout } from "node:timers/promises";
 import { wallMs } from "./clock.ts";
 import { loadText, openFileMode, saveFile } from "./files.ts";
 import { Refused, storageRefusal, systemCode } from "./refused.ts";
+import { bootId } from "./boot-id.ts";
 
 /** A lock that this process holds. */
 export interface DataDirLock {
@@ -268,14 +269,6 @@ function startedAt(pid: number): string | undefined {
   const ticks = statusOf(pid)?.[19];
   const boot = bootId();
   return ticks === undefined || boot === undefined ? undefined : `${boot}/${ticks}`;
-}
-
-function bootId(): string | undefined {
-  try {
-    return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
-  } catch {
-    return undefined;
-  }
 }
 
 /**

@@ -53,6 +53,9 @@ import { labelOwn, restoreLabels, unlabeled } from "./resources/files/labels.ts"
 import { PathConditions } from "./path-conditions.ts";
 import { makeParents, parentRights } from "./resources/files/parent-folders.ts";
 
+/** The detail of a resource that a stop of the agent has kept from its turn. */
+export const agentStopsText = "the agent stops";
+
 export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   /** The folder that stands for `/`; null: the whole machine. */
   readonly root: string | null;
@@ -346,7 +349,7 @@ class ApplyRun {
   }
 
   #skipped({ dependsOn }: Resource): Verdict | null {
-    if (this.#options.cancel?.aborted === true) return { result: "skipped", detail: "the agent stops" };
+    if (this.#options.cancel?.aborted === true) return { result: "skipped", detail: agentStopsText };
     if (this.#options.withdrawn?.aborted === true) return { result: "skipped", detail: rolledBackText };
     for (const id of dependsOn) {
       const result = this.#results.get(id);

@@ -2,26 +2,21 @@
  * Judges whether the enrollment on a disk is the one that is asked for, or came with an image of another machine.
  * `vigo enroll --check` does that for the bootstrap line. It takes no lock and changes nothing.
  */
-import { join } from "node:path";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { envoyTlsOf } from "../../adapters/crypto/envoy-certificate.ts";
-import { saveFile, secretFileMode } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { nameToAsk } from "../../core/agent/contact.ts";
 import type { EnrollmentSettings, SavedEnrollment } from "../../core/agent/machine.ts";
-import { sha256Hex } from "../../core/kernel/digest.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { isEphemeral } from "../../core/pattern/ephemeral.ts";
 import { decodeToken } from "../../core/wire/token-text.ts";
 import { loadAuthors } from "./authors/saved.ts";
 import { fetchPublished } from "./dry-run/ask-bolt.ts";
 import { givesName, settingsOf, type AskOptions } from "./enroll.ts";
+import { isCopy, type Folders } from "./instance.ts";
 import { hostnameOf } from "./options.ts";
 import { provenBoltsIn } from "./proven-bolts.ts";
-import { textOf } from "./resources/accounts/accounts.ts";
-import { placeIn, type RunOptions } from "./run.ts";
-
-type Folders = Pick<RunOptions, "state" | "root">;
+import { placeIn } from "./run.ts";
 
 const onCopy = "on a copy of that machine, enroll with --new-key";
 
@@ -67,21 +62,8 @@ function enrolledOtherwise({ receipt: { message } }: SavedEnrollment, how: strin
   return { code: "ALREADY_ENROLLED", message: `This disk is enrolled as ${value}, ${how}.`, value, next: onCopy };
 }
 
-/** The name of an ephemeral machine fits every copy of its disk, so the agent notes where it has enrolled. */
-export function noteInstance({ state, root }: Folders, place: SavedEnrollment): void {
-  if (!isEphemeral(place.receipt.message)) return;
-  const bytes = Buffer.from(instanceOf(root));
-  state.unsaved.save("where it enrolled", () => saveFile(join(state.folder, "instance"), bytes, secretFileMode));
-}
-
-function whyCopied(place: SavedEnrollment, { state, root }: Folders): Refusal | null {
-  const noted = isEphemeral(place.receipt.message) ? textOf(join(state.folder, "instance")) : "";
-  return noted === "" || noted === instanceOf(root) ? null : enrolledOtherwise(place, "which is another instance");
-}
-
-function instanceOf(root: string | null): string {
-  const ids = ["etc/machine-id", "var/lib/cloud/data/instance-id"].map((path) => textOf(join(root ?? "/", path)));
-  return `${sha256Hex(ids.join())}\n`;
+function whyCopied(place: SavedEnrollment, folders: Folders): Refusal | null {
+  return isCopy(folders, place) ? enrolledOtherwise(place, "which is another instance") : null;
 }
 
 /** A machine that holds another list may have followed the authors since the pin was written down. */

@@ -16,6 +16,7 @@ import { FileTree, MissingFolder } from "./resources/files/file-tree.ts";
 import { refusalLine, refusalOf } from "./resources/resource-refusal.ts";
 import { RunNotes } from "./run-notes.ts";
 import { cronPath } from "../../core/policy/kinds/system.ts";
+import { bootId } from "../../adapters/os/boot-id.ts";
 
 const graceMs = 3_600_000;
 
@@ -100,11 +101,6 @@ function isJob({ name, waitedMs = 0, ms = 0 }: Partial<Record<keyof Job, unknown
 
 function uptime(): Uptime {
   const ms = Number(process.hrtime.bigint() / 1_000_000n);
-  try {
-    return { boot: readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim(), ms };
-  } catch (caught) {
-    if (systemCode(caught) === undefined) throw caught;
-    // Without a boot id all boots look like one, which can only make the hour longer.
-    return { boot: "", ms };
-  }
+  // Without a boot id all boots look like one, which can only make the hour longer.
+  return { boot: bootId() ?? "", ms };
 }

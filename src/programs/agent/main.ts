@@ -3,6 +3,7 @@
  * 2 bad usage or input, 4 refused, 5 no answer, 6 conflict.
  */
 import { exitCodes, type ExitCode } from "../../core/kernel/errors/exit-codes.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
 import { quoted, sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { connectMs } from "../../core/agent/delays.ts";
 import { createLoggers, type Log, type LogLevel } from "../../adapters/os/log.ts";
@@ -22,6 +23,7 @@ import {
   type CommonFlags,
 } from "./options.ts";
 import { runUpgradable } from "./upgrade/upgradable-run.ts";
+import { noteInstance, type Folders } from "./instance.ts";
 import { StateDir } from "./state-dir.ts";
 import { pinOf, savePin } from "./authors/pin.ts";
 import type { HoldFlags } from "./hold-command.ts";
@@ -51,7 +53,12 @@ interface LeaveFlags extends CommonFlags {
 }
 interface StatusFlags extends CommonFlags {
   readonly output: string;
+  readonly wait?: true;
+  readonly timeout?: string;
 }
+
+/** Long enough for the quick repeats of a first run, and for the regular run after them. */
+const waitDefault = "10m";
 
 const program = createProgram();
 
@@ -100,6 +107,8 @@ addApply(program).action(() => program.error("apply has to be the first word aft
 addCommonFlags(program.command("status"))
   .description("What this agent holds: its place, its policy, its last run.")
   .option("-o, --output <form>", "table, wide, json, jsonl, yaml or name", "table")
+  .option("--wait", "first wait until the policy is applied: 0 if it is, 1 if runs still fail, 5 if none has ended")
+  .option("--timeout <duration>", `with --wait: how long to wait, by default ${waitDefault}`)
   .action((options: StatusFlags) => runCommand(options, () => statusHere(options)));
 
 addCommonFlags(program.command("hold"))
@@ -175,7 +184,7 @@ async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
   if (options.check === true && (isReenrollment || options.newKey === true))
     throw badUsage("--check changes nothing, so it goes with neither --again nor --new-key.", "--check");
   const asked = { ...(await askOptionsOf(options, options.hostname)), root: foldersOf(options).root };
-  const { checkEnrollment, noteInstance } = await import("./enrolled-as-asked.ts");
+  const { checkEnrollment } = await import("./enrolled-as-asked.ts");
   if (options.check === true) {
     process.stdout.write(`${(await checkEnrollment(asked)).receipt.message.hostname} is enrolled as asked.\n`);
     return exitCodes.done;
@@ -219,8 +228,20 @@ async function statusHere(options: StatusFlags): Promise<ExitCode> {
   // This is imported on demand, because runs need neither tables nor YAML.
   const { statusFormatOf, statusText } = await import("./status.ts");
   const format = statusFormatOf(options.output);
-  process.stdout.write(statusText(openState(options).state, format));
+  if (options.wait !== true && options.timeout !== undefined)
+    throw badUsage("The option --timeout needs --wait.", options.timeout);
+  const folders = openState(options);
+  const obstacle = options.wait === true ? await waitHere(folders, options.timeout ?? waitDefault) : null;
+  process.stdout.write(statusText(folders.state, format, folders.root));
+  if (obstacle !== null) throw new Refused(obstacle);
   return exitCodes.done;
+}
+
+async function waitHere(folders: Folders, timeout: string): Promise<Refusal | null> {
+  const { waitUntilApplied } = await import("./status-wait.ts");
+  // The log of a launch hook is often all that is left of a machine, so this is written without a terminal too.
+  const onDelay = (why: string): void => void process.stderr.write(`Waiting: ${sanitizeForTerminal(why, 1_000)}\n`);
+  return waitUntilApplied(folders, timeoutMsOf(timeout), onDelay);
 }
 
 async function holdHere(options: CommonFlags & HoldFlags): Promise<ExitCode> {

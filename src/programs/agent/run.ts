@@ -15,6 +15,7 @@ import { startAgent, type RunningAgent, type AgentOptions } from "./running-agen
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { runCatalog, type RunTarget } from "./catalog-run.ts";
 import { ContactRecorder, observeConnections } from "./contact.ts";
+import { copyNotice, isCopy } from "./instance.ts";
 import { sweepJobs } from "./left-jobs.ts";
 import { DryRunJobs } from "./dry-run/jobs.ts";
 import { FileTree } from "./resources/files/file-tree.ts";
@@ -96,7 +97,10 @@ async function runUntilStopped(options: RunOptions, atStart: RunTarget, log: Log
     },
     onApplied: (applied) => {
       progress.applied = applied;
+      options.state.saveBootOfRun();
       logRun(log, applied);
+      // cloud-init may name the instance only after the agent has started.
+      warnOfCopy(options, agent);
       // V8 would otherwise let the garbage of many runs pile up. engine.ts provides `gc`.
       if (!options.once) setImmediate(() => globalThis.gc?.());
     },
@@ -119,6 +123,7 @@ async function runUntilStopped(options: RunOptions, atStart: RunTarget, log: Log
     },
   });
   log.info("running", { envoy: agent.envoy, hostname: machine.hostname, version: softwareVersion });
+  warnOfCopy(options, agent);
   // An upgrade pauses the agent: it ends as soon as the runs and dry runs that are already queued have ended.
   void options.pauseRequested?.then(() => dryRuns.inTurn(() => nextTurn(null))).then(end);
   const failed = await Promise.race([over, options.stopRequested.then(() => null)]);
@@ -131,6 +136,12 @@ async function runUntilStopped(options: RunOptions, atStart: RunTarget, log: Log
   log.info("stopped");
   if (!options.once) return exitCodes.done;
   return options.state.loadRefusedPolicy() === null ? exitOf(progress) : exitCodes.failed;
+}
+
+function warnOfCopy(options: RunOptions, agent: RunningAgent): void {
+  if (!isCopy(options, agent.process.saved())) return;
+  const { code, message, next } = copyNotice(options.state);
+  options.log.warn("running as another machine", { code, message, next });
 }
 
 /**

@@ -221,7 +221,7 @@ function bootOf(
   gate: AuthorsGate,
 ): Pick<
   AgentBoot,
-  "hasAuthors" | "work" | "unfinished" | "isOnce" | "enrollment" | "interval" | "spreadMs" | "pauses"
+  "hasAuthors" | "work" | "unfinished" | "isOnce" | "isSingleRun" | "enrollment" | "interval" | "spreadMs" | "pauses"
 > {
   const interval = intervalMs === null ? null : ofMs(intervalMs);
   state.unsaved.save("the second copies of key and enrollment", () => state.mend());
@@ -230,7 +230,17 @@ function bootOf(
   const unfinished = state.loadUnfinished();
   const hasAuthors = gate.isOn();
   const pauses = state.holds.taken();
-  return { work, unfinished, hasAuthors, pauses, isOnce: isOnce || interval === null, enrollment, interval, spreadMs };
+  return {
+    work,
+    unfinished,
+    hasAuthors,
+    pauses,
+    isOnce: isOnce || interval === null,
+    isSingleRun: isOnce,
+    enrollment,
+    interval,
+    spreadMs,
+  };
 }
 
 function isSameCadence(a: Cadence, b: Cadence): boolean {

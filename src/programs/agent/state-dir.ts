@@ -28,6 +28,7 @@ import {
   saveBothCopies,
 } from "../../adapters/os/backed-up-file.ts";
 import { refusalText } from "../../adapters/terminal/refusal-text.ts";
+import { bootId } from "../../adapters/os/boot-id.ts";
 import type { DataDirLock } from "../../adapters/os/lockfile.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { requireSecretMode } from "../../adapters/os/secrets.ts";
@@ -70,7 +71,7 @@ const waysBack: Readonly<Record<string, string>> = {
 };
 
 /** Files that the agent can do without. */
-type OptionalFile = "cadence" | "spread" | "contact" | "unfinished" | "refused" | "renaming" | "mark";
+type OptionalFile = "cadence" | "spread" | "contact" | "unfinished" | "refused" | "renaming" | "mark" | "boot";
 
 /** The timing that the owner's last answer set, in ms; null before the first answer. */
 export interface Cadence {
@@ -290,6 +291,21 @@ export class StateDir {
     else saveFile(this.#path("unfinished"), Buffer.from(`${count}\n`), secretFileMode);
   }
 
+  /** Notes that a run has ended in this boot of the machine. The runs in "work" do not tell, since equal ones are dropped. */
+  saveBootOfRun(): void {
+    const boot = bootId();
+    if (boot === undefined || this.#loadOptional("boot", 64) === boot) return;
+    this.unsaved.save("the boot of the last run", () =>
+      saveFile(this.#path("boot"), Buffer.from(boot), secretFileMode),
+    );
+  }
+
+  /** False before the first run, and after runs of a release that notes no boot. */
+  hasBootedSinceRun(): boolean {
+    const noted = this.#loadOptional("boot", 64);
+    return noted !== undefined && noted !== bootId();
+  }
+
   /** The policy that this agent cannot read; null when there is none, or the file cannot be read. */
   loadRefusedPolicy(): RefusedPolicy | null {
     const [number = "", why, end] = (this.#loadOptional("refused", contactBytesMax) ?? "").split("\n");
@@ -347,6 +363,7 @@ export class StateDir {
       "renaming",
       "mark",
       "guard",
+      "boot",
     ] as const) {
       removeFile(backupPathOf(this.#path(name)));
       removeFile(this.#path(name));

@@ -5,6 +5,7 @@ import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { isEphemeral } from "../../core/pattern/ephemeral.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
+import { copyNotice, isCopy } from "./instance.ts";
 import { badUsage } from "./options.ts";
 import type { Contact, StateDir } from "./state-dir.ts";
 import { AuthorsGate } from "./authors/gate.ts";
@@ -22,8 +23,8 @@ export function statusFormatOf(text: string): StatusFormat {
 }
 
 /** The text of the status in that form. Throws `Refused` when the state directory cannot be read. */
-export function statusText(state: StateDir, format: StatusFormat): string {
-  const status = statusOf(state);
+export function statusText(state: StateDir, format: StatusFormat, root: string | null = null): string {
+  const status = statusOf(state, root);
   switch (format) {
     case "json":
       return jsonText(status);
@@ -35,7 +36,7 @@ export function statusText(state: StateDir, format: StatusFormat): string {
       return `${status.hostname ?? status.envoy ?? "-"}\n`;
     case "table":
     case "wide":
-      return tableOf(status, format === "wide");
+      return tableOf(status, state, format === "wide");
   }
 }
 
@@ -56,6 +57,8 @@ export interface AgentStatus {
   readonly hostname: string | null;
   /** Its token gave it its name, and it is forgotten when it stays away; else left out. */
   readonly isEphemeral?: true;
+  /** Its disk has enrolled on another instance; else left out. */
+  readonly isCopy?: true;
   /** `vigo leave` was given since the agent last started; else left out. */
   readonly isLeaving?: true;
   /** The path of a token file that waits to be used; else left out. */
@@ -84,7 +87,7 @@ export interface AgentStatus {
   } | null;
 }
 
-function statusOf(state: StateDir): AgentStatus {
+function statusOf(state: StateDir, root: string | null): AgentStatus {
   const envoy = state.loadEnvoy();
   const place = state.loadPlace();
   const work = new AuthorsGate(state.folder).restore(state.loadWork());
@@ -106,6 +109,7 @@ function statusOf(state: StateDir): AgentStatus {
     envoy,
     hostname: assigned?.hostname ?? null,
     ...(assigned !== null && isEphemeral(assigned) && { isEphemeral: true }),
+    ...(isCopy({ state, root }, place) && { isCopy: true }),
     ...(state.isLeaving() && { isLeaving: true }),
     ...(state.hasTokenFile() && { tokenFile: state.tokenFile }),
     owner: door,
@@ -122,7 +126,7 @@ function statusOf(state: StateDir): AgentStatus {
   };
 }
 
-function tableOf(status: AgentStatus, isWide: boolean): string {
+function tableOf(status: AgentStatus, directory: StateDir, isWide: boolean): string {
   const { owner, placement, refused, lastRun, tokenFile } = status;
   const state = status.isEphemeral === true ? `${status.state} as an ephemeral machine` : status.state;
   const idle =
@@ -130,6 +134,7 @@ function tableOf(status: AgentStatus, isWide: boolean): string {
   const isRemoved = status.contact?.trouble?.startsWith("ENVOY_REMOVED:") === true;
   const facts: readonly (readonly [string, string])[] = [
     ["state", isRemoved ? `${state}, but then removed from the fleet` : state],
+    ...(status.isCopy === true ? [["copy", copyText(directory)] as const] : []),
     ["agent", status.process === null ? idle : `runs, process ${status.process}`],
     ["contact", contactText(status.contact)],
     ...(tokenFile === undefined ? [] : [["token file", `${tokenFile}, until the agent has enrolled from it`] as const]),
@@ -149,6 +154,11 @@ function tableOf(status: AgentStatus, isWide: boolean): string {
     ...(isRemoved ? [["next", "to stop applying the last policy, run systemctl disable --now vigo"] as const] : []),
   ];
   return factsText(facts.filter(([label]) => isWide || label !== "placement"));
+}
+
+function copyText(state: StateDir): string {
+  const { message, next } = copyNotice(state);
+  return state.hasTokenFile() ? message : `${message} Next: ${next}`;
 }
 
 function policyText({ policy, backOn }: AgentStatus): string {

@@ -145,6 +145,11 @@ export const envoyErrors = {
     "see policy.accept in its server.yaml",
     "hostname-denied",
   ],
+  DISK_COPIED: [
+    "conflict",
+    "The disk of an ephemeral machine has enrolled on another instance.",
+    "give the copy a token file",
+  ],
   DRAINING: [
     "failed",
     "The bolt is being drained, so its envoys are moving already.",
@@ -212,6 +217,11 @@ export const envoyErrors = {
   ],
   OWNER_UNAVAILABLE: ["unanswered", "The machine's bolt does not answer.", "vigocli spanner status"],
   PLACEMENT_CHANGED: ["conflict", "The envoy has moved or is moving.", "vigocli spanner route explain HOST"],
+  POLICY_PENDING: [
+    "unanswered",
+    "The machine has not applied its policy in time.",
+    "remove the cause that the message names, or wait longer",
+  ],
   REMEMBERING: [
     "passing",
     "The bolt has just started or was restored, and is asking its peers which envoys it serves.",
@@ -219,6 +229,11 @@ export const envoyErrors = {
     "shows-next",
   ],
   RETURN_UNCERTAIN: ["uncertain", "The bolt that was asked to end its fence did not answer.", "vigocli spanner status"],
+  RUN_FAILED: [
+    "failed",
+    "The machine's last run has failed, or it refuses its policy.",
+    "correct the policy or the machine",
+  ],
   STATEMENT_INVALID: ["invalid", "The agent's proof of enrollment is not valid.", "vigo enroll --again --token TEXT"],
   TAKEOVER_SELF: ["misused", "A running bolt cannot declare itself dead.", "drain it without --dead"],
   TARGET_DRAINING: ["denied", "The target is being drained.", "vigocli spanner bolt activate BOLT"],
