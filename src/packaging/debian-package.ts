@@ -3,7 +3,7 @@ import { cpSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { Processor } from "../programs/admin-api/bootstrap/agent-files.ts";
-import { agentUnit } from "../programs/admin-api/bootstrap/agent-unit.ts";
+import { agentUnit, tokenFileUnit } from "../programs/admin-api/bootstrap/agent-unit.ts";
 import { architectures, programFolders, put, runTool, sourceText, type Build, type Program } from "./build.ts";
 import { completionScript } from "./completion-scripts.ts";
 import { helpTree } from "./help-tree.ts";
@@ -25,12 +25,8 @@ export async function preparePackages(build: Build): Promise<void> {
   const server = sharedFolder(build, "vigosrv");
   const agent = sharedFolder(build, "vigo");
   const units = "usr/lib/systemd/system";
-  const withPlaceOrToken = `Wants=vigo.path
-ConditionPathExistsGlob=|/var/lib/vigo/place*
-ConditionPathExists=|/var/lib/vigo/enroll.conf
-`;
-  put(join(agent, units, "vigo.path"), sourceText(build, "debian/vigo/vigo.path"));
-  put(join(agent, units, "vigo.service"), agentUnit("/usr/bin/vigo run --log-format json", withPlaceOrToken));
+  put(join(agent, units, "vigo.path"), tokenFileUnit());
+  put(join(agent, units, "vigo.service"), agentUnit("/usr/bin/vigo run --log-format json"));
   for (const unit of ["vigosrv.service", "vigosrv-backup.service", "vigosrv-backup.timer"])
     put(join(server, units, unit), sourceText(build, `debian/vigosrv/${unit}`));
   for (const name of ["alerts.yml", "dashboard.json"])

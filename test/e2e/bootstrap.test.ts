@@ -34,6 +34,11 @@ test("AM-11 the script installs the agent, enrolls the machine, and again change
   const run = (more: string): Promise<Ended> =>
     sh(`sh bootstrap.sh --root '${agent.root}' --hostname ${agent.hostname} ${more}`, folder);
   expect(await run("--tokens x")).toMatchObject({ code: 2, err: expect.stringContaining("unknown option") as string });
+  writeFileSync(join(folder, "empty.txt"), "");
+  for (const options of ["--token ''", "--token-file ''", "--token-file empty.txt", "--new-key"])
+    expect(await run(`--hostname '' ${options}`), options).toMatchObject({ code: 2 });
+  expect(await run("--hostname ''")).toMatchObject({ code: 0, out: expect.stringContaining("not enrolled") as string });
+  expect(agent.status().envoy).toBeNull();
   writeFileSync(join(folder, "token.txt"), await tokenOf(east, agent.hostname));
   const inPath = join(agent.root, "usr", "local", "bin");
   mkdirSync(inPath, { recursive: true });

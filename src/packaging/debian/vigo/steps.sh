@@ -50,7 +50,9 @@ postrm() {
       ;;
     purge)
       purge_units
-      if own_units | grep -qx vigo.service; then rm -f "$units/vigo.service" "$units/vigo.service.before-package"; fi
+      if own_units | grep -qx vigo.service; then
+        rm -f "$units/vigo.service" "$units/vigo.service.before-package" "$units/vigo.path"
+      fi
       if [ -f "$units/vigo.service" ] || [ -e /opt/vigo/current ] || [ -e /usr/local/bin/vigo ]; then
         echo "vigo: another agent is installed, so /var/lib/vigo stays"
       else

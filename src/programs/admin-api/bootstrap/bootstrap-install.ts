@@ -171,7 +171,7 @@ const limits = `tell_limits() {
     *) echo "bootstrap: vigo manages packages and locales only in the Debian and Red Hat families, so not here" >&2 ;;
   esac
   [ "$service" = no ] || [ -d /run/systemd/system ] ||
-    echo "bootstrap: systemd does not run here, so vigo cannot manage services, and you have to start it yourself" >&2
+    echo "bootstrap: systemd does not run here, so vigo cannot manage services, and is not started now" >&2
 }
 `;
 

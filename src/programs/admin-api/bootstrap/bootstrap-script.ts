@@ -3,9 +3,10 @@
  * for all machines and has no secret; the token is an argument (AM-11).
  */
 import type { AgentManifest } from "./agent-files.ts";
-import { agentUnit } from "./agent-unit.ts";
+import { packagedState } from "./agent-unit.ts";
 import { installFunctions } from "./bootstrap-install.ts";
 import { proxyFunction } from "./bootstrap-proxy.ts";
+import { serviceFunctions } from "./bootstrap-service.ts";
 import { proxyFile } from "../../../adapters/os/proxy-settings.ts";
 
 export interface BootstrapInputs extends AgentManifest {
@@ -57,6 +58,7 @@ export function installCommand(url: string, tlsPin: string): string {
 /**
  * The part of the script that is the same at every server. It reads the options, installs the agent (see
  * bootstrap-install.ts), enrolls the machine or checks that it is enrolled as asked, and starts the systemd service.
+ * Without a token it leaves the enrollment to the service, as for an image.
  *
  * The script usually runs as root. `hold` and its helpers make sure that no other user can change a program or folder
  * that root is about to use, since that user could then run anything as root.
@@ -64,6 +66,8 @@ export function installCommand(url: string, tlsPin: string): string {
 const body = `prefix=
 token=
 token_file=
+token_option=
+awaits_token=no
 hostname=
 authors=
 new_key=no
@@ -74,7 +78,8 @@ runtime=auto
 
 usage() {
   cat <<'END'
-usage: sh -s -- --token TEXT | --token-file FILE  [options]
+usage: sh -s -- [--token TEXT | --token-file FILE] [options]
+Without a token it only installs, as for an image; the service then enrolls from ${packagedState}/enroll.conf.
   --hostname NAME   the name to enroll, instead of this machine's
   --authors PIN     take only policies of these authors
   --new-key         on a copy of an enrolled machine: enroll as a machine of its own
@@ -145,10 +150,10 @@ absolute() {
 need() {
   [ "$1" -ge 2 ] || fail "$2 needs a value" 2
 }
-${installFunctions}${proxyFunction}while [ $# -gt 0 ]; do
+${installFunctions}${proxyFunction}${serviceFunctions}while [ $# -gt 0 ]; do
   case "$1" in
-    --token) need $# "$1"; token=$2; shift 2 ;;
-    --token-file) need $# "$1"; token_file=$2; shift 2 ;;
+    --token) need $# "$1"; token=$2; token_option=$1; shift 2 ;;
+    --token-file) need $# "$1"; token_file=$2; token_option=$1; shift 2 ;;
     --hostname) need $# "$1"; hostname=$2; shift 2 ;;
     --authors) need $# "$1"; authors=$2; shift 2 ;;
     --prefix) need $# "$1"; prefix=$2; shift 2 ;;
@@ -193,7 +198,9 @@ vigo="$prefix/bin/vigo"
 set --
 [ -z "$root" ] || set -- "$@" --root "$root"
 [ -z "$state" ] || set -- "$@" --state "$state"
-[ -d /run/systemd/system ] && [ "$(id -u)" = 0 ] || service=no
+folder=\${state:-\${root:+$root/.vigo}}
+folder=\${folder:-${packagedState}}
+can_have_service || service=no
 enroll() {
   [ -z "$hostname" ] || set -- "$@" --hostname "$hostname"
   [ -z "$authors" ] || set -- "$@" --authors "$authors"
@@ -220,11 +227,23 @@ if [ "$new_key" = no ] && "$vigo" status "$@" -o json | grep -q '"state": "enrol
     fi
   fi
   echo "vigo is installed in $prefix; this machine is enrolled already, as $("$vigo" status "$@" -o name)."
+  "$vigo" status "$@" | sed -n 's/^copy: */Warning: /p' >&2
   [ -z "$authors" ] || echo "--authors is for new machines; on this one: vigo authors reset --authors $authors"
 elif [ -z "$token$token_file" ]; then
-  fail "vigo is installed in $prefix; enroll with: $vigo enroll --token TEXT" 2
+  # A variable that was never set must not pass for the wish to build an image.
+  [ -z "$token_option" ] || fail "$token_option is empty; give it a value, or leave it out to install without enrolling" 2
+  [ -z "$hostname$authors" ] && [ "$new_key" = no ] ||
+    fail "--hostname, --authors and --new-key need a token; give one, or set them in $folder/enroll.conf" 2
+  "$vigo" status "$@" >/dev/null || fail "vigo is installed in $prefix, but cannot read $folder" 2
+  [ "$service" = no ] || spare_enrolled_service
+  if [ -e "$folder/enroll.conf" ]; then
+    echo "vigo is installed in $prefix, and enrolls from $folder/enroll.conf when it runs."
+  else
+    awaits_token=yes
+    echo "vigo is installed in $prefix, and not enrolled. To enroll it, write a token to $folder/enroll.conf."
+  fi
 elif [ "$new_key" = yes ]; then
-  if [ "$service" = yes ] && systemctl --quiet is-active vigo.service; then
+  if [ "$service" = yes ] && systemd_runs && systemctl --quiet is-active vigo.service; then
     # A refusal leaves the machine as it was.
     trap 'systemctl start vigo.service' EXIT
     systemctl stop vigo.service
@@ -236,17 +255,13 @@ else
 fi
 
 if [ "$service" = yes ]; then
-  [ "$packaged" = yes ] || cat >/etc/systemd/system/vigo.service <<END
-${agentUnit(`"$vigo" run --log-format json\${state:+ --state "$state"}`)}END
-  keep_proxy ${proxyFile}
-  # With SELinux, the label of a program decides what its service may do.
-  if [ "$packaged" = no ] && [ -e /sys/fs/selinux/enforce ]; then
-    restorecon -R "$prefix/bin" "$prefix/releases" /etc/systemd/system/vigo.service ||
-      echo "bootstrap: the agent has no SELinux labels; install policycoreutils and run this again" >&2
-  fi
-  systemctl daemon-reload
-  systemctl enable vigo.service
-  systemctl restart vigo.service
+  # An image does not get the proxy of whoever builds it, which may have a password.
+  [ "$awaits_token" = yes ] || keep_proxy ${proxyFile}
+  set_up_service
+fi
+if [ "$service" = yes ] && [ "$awaits_token" = yes ]; then
+  echo "The service is enabled, and starts once that file is there."
+elif [ "$service" = yes ] && systemd_runs; then
   echo "vigo runs as a service. To check it, run systemctl status vigo"
 else
   echo "Next: $vigo run\${root:+ --root "$root"}\${state:+ --state "$state"}"
