@@ -67,3 +67,13 @@ ephemeral:
     in: src/core/rooms/envoys/enrollment/group-tokens.ts
     replace: "!isMemberKey(note.issuer, world) && heirOf(note, world) === null"
     with: "heirOf(note, world) === null"
+  failed-machines-not-told:
+    bug: "P10: only the bolt that has forgotten failing machines warns of them."
+    in: src/core/rooms/newcomers/newcomers.ts
+    replace: reports.get(id)?.failed ?? []
+    with: reports.get(id)?.failed.slice(0, 0) ?? []
+  healthy-leaver-counts-as-failed:
+    bug: "P10: every machine that is forgotten counts as failed."
+    in: src/core/rooms/envoys/runs/failed-and-gone.ts
+    replace: if (!hasFailed || ledger.log.isBanned(record)) return null;
+    with: if (ledger.log.isBanned(record)) return null;

@@ -270,7 +270,7 @@ test("an envoy is replaced, and the next one removed", async () => {
 test("a group is added by its token file, and the runs of a machine outlast it", async () => {
   await ann.visit("/enrollment");
   await ann.begin("Add a machine", { Hostname: "{id}.web.east.example.com" });
-  await ann.sees("1 machine at once");
+  await ann.sees("000 machines at once");
   await ann.confirm("enroll.conf");
   const member = new TrialAgent("unused");
   mkdirSync(member.state);

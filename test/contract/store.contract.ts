@@ -255,6 +255,27 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect([...settings.keys()]).toEqual(Object.values(envoySettings(y)));
   });
 
+  test(`EP-110 ${name}: last names come with runs and find them, and a start does not load them`, async () => {
+    const disk = createDisk();
+    const opened = await openOn(disk);
+    const x = presenceWrite("x", 1).envoy;
+    const y = presenceWrite("y", 1).envoy;
+    const hostname = "12345678-1234567890123456.web.com";
+    const names = [x, y].map((key) => settingWrite(`last-name/${key}`, `${hostname} IP-7.internal 10.0.0.71`));
+    commitAll(opened.store, [runWrite("x", runOf(1)), runWrite("z", runOf(1)), ...names, settingWrite("later", "1")]);
+    const any = { envoy: null, number: null, status: null, sinceMs: null, beforeMs: null, after: null };
+    const runsOf = (lastName: string) => load(opened, { type: "runs", ...any, lastName, outcomes: false, limit: 9 });
+    const lastNames = new Map([[x, { envoy: x, hostname, own: { nodename: "IP-7.internal", address: "10.0.0.71" } }]]);
+    for (const text of [hostname, hostname.slice(0, 25), "ip-7", "10.0.0.71", x.slice(0, 10)])
+      expect(await runsOf(text), text).toMatchObject({ runs: [{ envoy: x }], lastNames });
+    for (const text of ["10.0.0.7", "web", "%", "'"]) expect(await runsOf(text), text).toMatchObject({ runs: [] });
+    const unused = () => load(opened, { type: "unused-names", after: "", limit: 2 });
+    expect(await unused()).toMatchObject({ keys: [y], next: x > y ? x : y });
+    commitAll(opened.store, [settingWrite(`last-name/${y}`, "")]);
+    expect(await unused()).toMatchObject({ keys: [], next: null });
+    expect([...(await reopened(disk, opened)).settings.keys()]).toEqual(["later"]);
+  });
+
   test(`${name}: the journal forgets its oldest entries, and is read both ways in pages`, async () => {
     const opened = await openOn(createDisk());
     const all: JournalRecord[] = [];

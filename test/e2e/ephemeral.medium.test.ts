@@ -47,6 +47,18 @@ test("an order that cannot do what it says is refused: a mistyped ban, and a rep
   expectRefused(await order("remove", pattern.replace(".east", "")), "ENVOY_UNKNOWN", 2);
   expect(await order("remove", pattern)).toMatchObject({ code: 0 });
   expect((await order("remove", "00000000-{id}.db.east.example.com")).err).toContain("check the spelling");
+  const slipped = (text: string, at: number): string =>
+    `${text.slice(0, at)}${(Number(text[at]) + 1) % 10}${text.slice(at + 1)}`;
+  for (const typed of [
+    pattern.replace(".db", ".bd"),
+    name.slice(0, 25),
+    slipped(pattern, 3),
+    slipped(name, 10),
+    slipped(name, 24),
+  ])
+    expect(await server("east").ask("envoy-ban", { name: typed }), typed).toMatchObject({
+      refusal: { code: "ENVOY_UNKNOWN" },
+    });
   expectRefused(await order("replace", name), "REQUEST_INVALID", 2);
 });
 
@@ -60,9 +72,14 @@ test("the run of a forgotten machine is shown by what the list calls it", async 
   const agent = await servedAgent("{id}.job.east.example.com");
   const { envoy, hostname } = agent.status();
   expect(await agent.vigo("leave")).toMatchObject({ code: 0 });
-  await expect.poll(async () => (await vigocli(east, ["runs", "list"])).out).toContain(envoy);
-  expect((await vigocli(east, ["runs", "show", envoy ?? ""])).out).toContain("file /motd");
-  expect((await vigocli(east, ["runs", "show", hostname ?? ""])).err).toContain("envoy-forgotten");
+  await expect
+    .poll(async () => (await vigocli(east, ["envoys", "show", hostname ?? ""])).err)
+    .toContain("runs list --envoy");
+  const runs = (...args: string[]) => vigocli(server("west"), ["runs", ...args]);
+  expect((await runs("list")).out).toMatch(new RegExp(`NODENAME +ADDRESS.*${hostname}`, "su"));
+  for (const text of [hostname, envoy?.slice(0, 10)])
+    expect((await runs("show", text ?? "")).out).toContain("file /motd");
+  expect(await runs("list", "--envoy", hostname ?? "", "--status", "failed")).toMatchObject({ code: 0 });
 });
 
 test("vigo leave says that no bolt has confirmed it, also where another bolt answers", async () => {

@@ -186,6 +186,9 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   fleetKey.map((key) => ({ type: "duplicate" as const, ...key, addresses: ["192.0.2.1:1", "[::1]:2"], lastsMs: 900 })),
   fc.record({
     type: as("newcomers"),
+    failed: few(
+      fleetKey.map((key) => ({ machines: 2, last: { ...key, number: 3, resource: "file /a", forgottenMs: 4 } })),
+    ),
     signedOff: fc.nat(),
     seats: small,
     refused: few(

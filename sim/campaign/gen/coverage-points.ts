@@ -14,6 +14,7 @@ export const coveragePoints: readonly string[] = [
   "a copy of a fleet was refreshed after an order",
   "a cut undid removals of machines",
   "a dry run was sent to its bolt again",
+  "a failing machine was forgotten",
   "a failure of a machine passed during a rollout",
   "a fenced bolt published over the fix",
   "a finish of a rollout met a halt",

@@ -74,6 +74,7 @@ function batch(period: Period, group: Group): EventGroup[] {
     launch(period, group, random.pick([2, 2, 4, 5, 6])),
     [at(offMs, { fault: random.pick(["agent-crash", "agent-leave"] as const), envoys, ...back })],
     ...(random.percent(45) ? [[at(bannedMs, ban(group, random.pick(bolts), random))]] : []),
+    ...(random.percent(back === false ? 80 : 30) ? [badImage(group, offMs)] : []),
   ];
 }
 
@@ -86,6 +87,12 @@ function renewal({ random, bolts, beginMs, endMs }: Period, group: Group): Event
     at(endMs, { do: "revoke-token", on: random.pick(bolts), enrollment_token: token }),
   ];
   return events.flatMap((event) => (random.percent(50) ? [[event]] : []));
+}
+
+/** The machines fail until they go. */
+function badImage(group: Group, offMs: number): EventGroup {
+  const fault = { fault: "resource-fails", envoys: hostnamesOf(group, "*"), resource: "file /etc/scenario" } as const;
+  return [at(15_000, { ...fault, until: momentText(Math.max(offMs, 15_000) + 2_000) })];
 }
 
 function ban(group: Group, on: string, random: ScenarioRandom): EventInput {

@@ -1919,7 +1919,26 @@ export type Status = {
       readonly offline: number;
     };
   }>;
+  /** For each bolt that still counts envoys which are elsewhere, by its key, its counters without them. */ readonly recounted?: { readonly [name: string]: {
+    readonly envoys: number;
+    readonly converged: number;
+    readonly degraded: number;
+    readonly failed: number;
+    readonly noData: number;
+    readonly changed: number;
+    readonly diverged: number;
+    readonly offline: number;
+  } };
   /** By the name of a bolt, how many of its offline machines have signed off. */ readonly signedOff?: { readonly [name: string]: number };
+  /** The failing ephemeral machines that this bolt or a linked one has lately forgotten. */ readonly failedAndGone?: ReadonlyArray<{
+    /** Of one token. A bolt counts up to 50. */ readonly machines: number;
+    /** The one that was forgotten last, with the number of its last run. */ readonly last: {
+      readonly envoy: string;
+      readonly hostname: string;
+      readonly number: number;
+      readonly forgottenMs: number;
+    };
+  }>;
   /** The machines whose enrollment this bolt or a linked one has lately refused, the latest first. */ readonly refusedEnrollments?: ReadonlyArray<{
     /** As the machine gave it, in printable ASCII; it need not be valid. */ readonly hostname: string;
     readonly code: string;

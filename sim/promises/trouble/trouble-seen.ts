@@ -25,6 +25,8 @@ import { TokensShown } from "./tokens-shown.ts";
 import { TwinsShown } from "./twins-shown.ts";
 import { judgeAnswer } from "./views-shown.ts";
 import { RefusalsShown } from "./refusals-shown.ts";
+import { FailedShown } from "./failed-shown.ts";
+import type { AgentAct } from "../../world/context.ts";
 
 /** A look costs as much as some dozen events, so only every so many checks has one. */
 const lookEvery = 7;
@@ -42,6 +44,7 @@ export class TroubleSeen implements Judge {
   readonly #disks = new DisksShown();
   readonly #pair = new PairShown();
   readonly #refusals = new RefusalsShown();
+  readonly #failed: FailedShown;
   readonly #twins = new TwinsShown();
   readonly #tokens = new TokensShown();
   readonly #groups = new GroupsShown();
@@ -52,6 +55,7 @@ export class TroubleSeen implements Judge {
     this.#scene = scene;
     this.#around = new Surroundings(scene);
     this.#damage = new DamageShown(scene);
+    this.#failed = new FailedShown(scene);
     const agents = scene.scenario.steps.reduce((sum, step) => sum + agentsStartedBy(step), 0);
     this.#machines = agents <= agentsMax ? new MachinesShown(scene) : null;
   }
@@ -87,7 +91,12 @@ export class TroubleSeen implements Judge {
     this.#machines?.onInput(server, input, effects, nowUs);
   }
 
+  onAgent(envoy: SimEnvoy, _act: AgentAct, message?: AgentRequest | AgentReply): void {
+    this.#failed.onAgent(envoy, message);
+  }
+
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
+    this.#failed.onBoltReply(envoy, by, request, reply);
     this.#refusals.onBoltReply(envoy.id, by, request, reply, this.#scene.world.loop.nowUs);
     this.#machines?.onBoltReply(envoy.id, by, request, reply, this.#scene.world.loop.nowUs);
   }
@@ -139,6 +148,7 @@ export class TroubleSeen implements Judge {
     this.#pair.judge(look, world);
     this.#machines?.judge(look);
     this.#twins.judge(look);
+    this.#failed.judge(look);
     this.#refusals.judge(look);
     this.#tokens.judge(look, world.envoys.length);
     this.#groups.judge(look, this.#scene);

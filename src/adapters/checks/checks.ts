@@ -35,6 +35,7 @@ import { tokenFindings, type TokenInputs } from "./token-checks.ts";
 import { ephemeralFindings } from "./ephemeral-checks.ts";
 import type { EphemeralReport } from "../../core/protocol/ephemeral.ts";
 import { enrollmentFindings } from "./enrollment-checks.ts";
+import { failedMachineFindings } from "./failed-machine-checks.ts";
 
 /** Inputs that a status does not contain. A check whose inputs are missing reports less, or nothing. */
 export interface CheckInputs extends PairInputs, LintInputs, DiskCheckInputs, FleetInputs, TokenInputs {
@@ -80,6 +81,7 @@ export function runChecks(status: StatusJson, inputs: CheckInputs): Finding[] {
     ...pairFindings(status, inputs),
     ...fleetFindings(status, inputs),
     ...ephemeralFindings(inputs.ephemeral),
+    ...failedMachineFindings(status),
     ...journalFindings(inputs),
     ...coverageFindings(status, inputs.versions),
     ...backupFindings(inputs.backups),

@@ -59,6 +59,8 @@ import { queries, statements } from "./schema.ts";
 import { readSettings } from "./settings.ts";
 import { faultTexts, FileGuard, type FileFault, type FileState } from "./file-guard.ts";
 import { Tally } from "./tally.ts";
+import { lastNamePrefix, type UnusedNamesQuery } from "../../core/protocol/last-names.ts";
+import { loadUnusedNames } from "./last-names.ts";
 
 type Name = keyof typeof statements;
 
@@ -191,6 +193,10 @@ export class Database {
     return loadRuns(this.#connection, query);
   }
 
+  unusedNames(query: UnusedNamesQuery): LoadPage {
+    return loadUnusedNames(this.#connection, query);
+  }
+
   /** A part of a policy. The receiver checks the digest of the whole, so the record's checksum is not needed. */
   policyPart({ digest, from, limit }: StoredPolicyQuery): LoadPage {
     const [found] = this.#connection.prepare(queries.policyPart).all(from + 1, limit, fromHex(digest));
@@ -232,6 +238,8 @@ export class Database {
         return void this.#prepared.forgetJournal.run(write.forgetUpTo);
       }
       case "setting":
+        if (write.value === "" && write.name.startsWith(lastNamePrefix))
+          return void this.#prepared.dropSetting.run(write.name);
         return void setting.run(...settingColumns(write));
       case "envoy":
         return void envoy.run(...envoyColumns(write));

@@ -15,6 +15,7 @@ import type {
 import type { LogQuery, ScanQuery } from "../../core/protocol/copy.ts";
 import type { StoredJournalQuery } from "../../core/protocol/journal.ts";
 import type { FileState } from "./file-guard.ts";
+import type { UnusedNamesQuery } from "../../core/protocol/last-names.ts";
 
 /** One write in columns. Ids are bytes. */
 export type PlainWrite =
@@ -177,6 +178,7 @@ export type StoreRequest =
   | StoredJournalQuery
   | LogQuery
   | ScanQuery
+  | UnusedNamesQuery
   | { readonly type: "runs"; readonly query: StoredRunQuery }
   | { readonly type: "policy"; readonly query: StoredPolicyQuery }
   /** Whether the database could be opened again now. */

@@ -7,6 +7,8 @@ import { runPage } from "../store/stored-runs.ts";
 import type { Connection, Value } from "./binding.ts";
 import { DamagedRecord } from "./columns.ts";
 import { readRun } from "./records.ts";
+import { lastNamesIn } from "../../core/protocol/last-names.ts";
+import { lastNameReader, namesakesOf } from "./last-names.ts";
 
 const batchMax = 4_096;
 
@@ -17,15 +19,17 @@ export function loadRuns(
 ): { readonly page: LoadPage; readonly hasDamagedRuns: boolean } {
   // One more than a page is needed, so that the page can tell whether it is the last.
   const wanted = Math.min(Math.max(query.limit, 0), runPageMax) + 1;
-  const { sql, values } = selection(query);
+  const { sql, values } = selection(connection, query);
   const select = connection.prepare(sql);
   const runs: StoredRun[] = [];
   // SQLite walks past the whole offset each time, and commits wait meanwhile. So the batches grow among damaged runs.
   for (let offset = 0, size = wanted; ; offset += size, size = Math.min(2 * size, batchMax)) {
     const found = select.all(...values, size, offset);
     runs.push(...found.flatMap((columns) => heldRun(columns)));
-    if (runs.length >= wanted || found.length < size)
-      return { page: runPage(runs, query), hasDamagedRuns: runs.length < offset + found.length };
+    if (runs.length < wanted && found.length === size) continue;
+    const page = runPage(runs, query);
+    const names = lastNamesIn(page.runs, lastNameReader(connection));
+    return { page: { ...page, ...names }, hasDamagedRuns: runs.length < offset + found.length };
   }
 }
 
@@ -42,7 +46,10 @@ export function heldRun(columns: unknown): StoredRun[] {
 }
 
 /** The statement takes a limit and an offset after the values. */
-function selection({ envoy, number, status, sinceMs, beforeMs, after, newestOnly }: StoredRunQuery): {
+function selection(
+  connection: Connection,
+  { envoy, lastName, number, status, sinceMs, beforeMs, after, newestOnly }: StoredRunQuery,
+): {
   readonly sql: string;
   readonly values: readonly Value[];
 } {
@@ -53,6 +60,10 @@ function selection({ envoy, number, status, sinceMs, beforeMs, after, newestOnly
     values.push(...its);
   };
   if (envoy !== null) where("envoy = ?", idBytes(envoy));
+  else if (lastName !== undefined) {
+    const keys = namesakesOf(connection, lastName).map(idBytes);
+    where(`envoy IN (${keys.map(() => "?").join(", ")})`, ...keys);
+  }
   if (number !== null) where("number = ?", number);
   if (status !== null) where("status = ?", statuses.indexOf(status));
   if (sinceMs !== null) where("started_ms >= ?", sinceMs);

@@ -11,6 +11,7 @@ import { Columns } from "./columns.ts";
 import type { PlainSetting, StoredRecords } from "./messages.ts";
 import { readSetting } from "./records.ts";
 import { queries } from "./schema.ts";
+import { lastNamePrefix } from "../../core/protocol/last-names.ts";
 
 /** Settings that are read at once. The pages among them share one buffer. */
 const partRecords = 128;
@@ -24,14 +25,14 @@ export function settingsAfter(connection: Connection, after: Uint8Array, limit: 
 
 /**
  * Throws `DamagedRecord` at the first record whose checksum is wrong. The entries that are kept of other bolts' journals
- * are passed over: they are many, and have hashes that `audit verify` checks.
+ * are passed over: they are many, and have hashes that `audit verify` checks. So are the names of forgotten machines.
  */
 export function readSettings(connection: Connection): Pick<StoredRecords, "settings" | "removalPages"> {
   const settings: PlainSetting[] = [];
   const removalPages = new Map<number, RemovalPage>();
   for (let after: string | undefined = ""; after !== undefined;) {
     const found = settingsAfter(connection, Buffer.from(after), partRecords);
-    const part: PlainSetting[] = found.filter((one) => !nameIn(one).startsWith(keptEntryPrefix)).map(readSetting);
+    const part: PlainSetting[] = found.filter((one) => unloadedPrefixOf(nameIn(one)) === undefined).map(readSetting);
     const pages = new Map<number, string>();
     for (const setting of part) {
       const slot = pageSlotOf(setting.name);
@@ -40,9 +41,14 @@ export function readSettings(connection: Connection): Pick<StoredRecords, "setti
     }
     decodePages(pages, removalPages);
     after = found.length < partRecords ? undefined : nameIn(found.at(-1));
-    if (after?.startsWith(keptEntryPrefix) === true) after = `${keptEntryPrefix}~`;
+    const prefix = unloadedPrefixOf(after ?? "");
+    if (prefix !== undefined) after = `${prefix}~`;
   }
   return removalPages.size === 0 ? { settings } : { settings, removalPages };
+}
+
+function unloadedPrefixOf(name: string): string | undefined {
+  return [keptEntryPrefix, lastNamePrefix].find((prefix) => name.startsWith(prefix));
 }
 
 function nameIn(found: unknown): string {

@@ -208,7 +208,7 @@ class ThreadStore implements StorePort {
   }
 
   load(query: LoadQuery, done: (page: LoadPage) => void): void {
-    if (query.type === "journal" || query.type === "log" || query.type === "scan")
+    if (query.type === "journal" || query.type === "log" || query.type === "scan" || query.type === "unused-names")
       return this.#request(query, { type: "load", query, done });
     if (query.type === "runs") return this.#request({ type: "runs", query }, { type: "load", query, done });
     if (query.type === "policy") return this.#request({ type: "policy", query }, { type: "load", query, done });
@@ -354,6 +354,7 @@ function emptyPage({ type: load }: LoadQuery): LoadPage {
   switch (load) {
     case "log":
     case "scan":
+    case "unused-names":
       return { type: "unreadable" };
     case "journal":
       return { type: "journal", records: [], more: false };

@@ -73,6 +73,9 @@ function serve(database: Database, first: StoreRequest): void {
       case "runs":
         send({ type: "page", ...database.runs(request.query) });
         break;
+      case "unused-names":
+        send({ type: "page", page: database.unusedNames(request) });
+        break;
       case "policy":
         send({ type: "page", page: database.policyPart(request.query) });
         break;

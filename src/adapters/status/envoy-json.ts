@@ -6,6 +6,7 @@ import { factNames, facts, type FactName } from "../../core/policy/facts.ts";
 import type { Json } from "./json.ts";
 import { unservedReasons } from "../../core/protocol/unserved.ts";
 import { pauseSchema } from "./pause-json.ts";
+import { failedGroupLimits } from "../../core/protocol/failed-groups.ts";
 
 export const runStatusSchema = z.enum(["no-data", "converged", "degraded", "failed"]);
 export const placedBySchema = z.enum(["route", "operator", "drain"]);
@@ -46,6 +47,18 @@ const factsSchema = z.object(
     }),
   ) as { [Name in FactName]: Name extends HostFact ? z.ZodExactOptional<SchemaOf<Name>> : SchemaOf<Name> },
 );
+
+export const ownNamesSchema = z.object({
+  nodename: z.string().describe(facts.nodename.about),
+  address: z.string().describe(facts.address.about),
+});
+
+export const failedGroupSchema = z.object({
+  machines: z.number().describe(`Of one token. A bolt counts up to ${failedGroupLimits.machines}.`),
+  last: z
+    .object({ envoy: z.string(), hostname: z.string(), number: z.number(), forgottenMs: z.number() })
+    .describe("The one that was forgotten last, with the number of its last run."),
+});
 
 export const envoySchema = z
   .object({
@@ -91,6 +104,9 @@ export const envoySchema = z
     facts: factsSchema
       .exactOptional()
       .describe("As its agent last told them; left out if none are known, and at a vector."),
+    own: ownNamesSchema
+      .exactOptional()
+      .describe("In a page without facts: of an ephemeral machine, and of any that a filter has found by them."),
     agent: agentSchema.nullable().describe("As it last reported itself; null if that is not known."),
   })
   .meta({ id: "Envoy" });

@@ -1,6 +1,6 @@
 /** The JSON of a status, in REST answers, with `-o json`, and from vigosim. */
 import { z } from "zod";
-import { duplicateSchema } from "./envoy-json.ts";
+import { duplicateSchema, failedGroupSchema } from "./envoy-json.ts";
 import { refusalSchema, strings, type Json } from "./json.ts";
 import { pairSchema } from "./pair-json.ts";
 import { pausesBriefSchema } from "./pause-json.ts";
@@ -238,6 +238,10 @@ export const statusSchema = z
       .record(z.string(), z.number())
       .exactOptional()
       .describe("By the name of a bolt, how many of its offline machines have signed off."),
+    failedAndGone: z
+      .array(failedGroupSchema)
+      .exactOptional()
+      .describe("The failing ephemeral machines that this bolt or a linked one has lately forgotten."),
     refusedEnrollments: z
       .array(
         z.object({

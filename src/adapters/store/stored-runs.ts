@@ -16,6 +16,15 @@ import {
   type LoadPage,
   type StoredRunQuery,
 } from "../../core/protocol/durable.ts";
+import {
+  lastNamePrefix,
+  lastNamesIn,
+  namesakesMax,
+  parseLastName,
+  wasCalled,
+  type LastName,
+  type UnusedNamesQuery,
+} from "../../core/protocol/last-names.ts";
 
 /** How many of the oldest runs each write examines for deletion. */
 export const forgetAtOnce = 8;
@@ -29,6 +38,8 @@ export class StoredRuns {
   readonly damaged: Set<StoredRun> = new Set();
   /** Whether a query has left one of them out. */
   hasLeftOut = false;
+  /** By key, the values of the settings with the names of forgotten machines. */
+  readonly #lastNames = new Map<string, string>();
 
   all(): StoredRun[] {
     return [...this.#runs.values()];
@@ -39,6 +50,7 @@ export class StoredRuns {
     for (const [name, stored] of this.#runs) copy.#runs.set(name, stored);
     for (const [envoy, numbers] of this.#numbers) copy.#numbers.set(envoy, numbers);
     for (const stored of this.damaged) copy.damaged.add(stored);
+    for (const [key, value] of this.#lastNames) copy.#lastNames.set(key, value);
     return copy;
   }
 
@@ -61,7 +73,32 @@ export class StoredRuns {
     found.sort((a, b) => compareRunPositions(cursorOf(a), cursorOf(b)));
     const sound = this.damaged.size === 0 ? found : found.filter((one) => !this.damaged.has(one));
     this.hasLeftOut ||= sound.length < found.length;
-    return runPage(sound, query);
+    const page = runPage(sound, query);
+    return this.#lastNames.size === 0
+      ? page
+      : { ...page, ...lastNamesIn(page.runs, (envoy) => this.#lastNameOf(envoy)) };
+  }
+
+  putLastName(key: string, value: string): void {
+    if (value === "") this.#lastNames.delete(key);
+    else this.#lastNames.set(key, value);
+  }
+
+  lastNameSettings(): [name: string, value: string][] {
+    return [...this.#lastNames].map(([key, value]) => [lastNamePrefix + key, value]);
+  }
+
+  unusedNames({ after, limit }: UnusedNamesQuery): LoadPage {
+    const used = new Set<string>(this.#numbers.keys());
+    const keys = [...this.#lastNames.keys()]
+      .filter((key) => key > after)
+      .sort()
+      .slice(0, limit);
+    return { type: "unused-names", keys: keys.filter((key) => !used.has(key)), next: keys[limit - 1] ?? null };
+  }
+
+  #lastNameOf(key: string): LastName | undefined {
+    return parseLastName(key, this.#lastNames.get(key) ?? "");
   }
 
   heldSince(sinceMs: number): KeyedWrites {
@@ -73,8 +110,15 @@ export class StoredRuns {
       ]);
   }
 
-  #candidates({ envoy }: StoredRunQuery): StoredRun[] {
-    if (envoy === null) return this.all();
+  #candidates({ envoy, lastName }: StoredRunQuery): StoredRun[] {
+    if (envoy !== null) return this.#runsOf(envoy);
+    if (lastName === undefined) return this.all();
+    const names = [...this.#lastNames.keys()].sort().flatMap((key) => this.#lastNameOf(key) ?? []);
+    const namesakes = names.filter((one) => wasCalled(one, lastName)).slice(0, namesakesMax);
+    return namesakes.flatMap((one) => this.#runsOf(one.envoy));
+  }
+
+  #runsOf(envoy: EnvoyId): StoredRun[] {
     const numbers = this.#numbers.get(envoy) ?? [];
     return numbers.map((number) => required(this.#runs.get(nameOf(envoy, number)), "a listed run is missing"));
   }
@@ -94,7 +138,10 @@ export class StoredRuns {
 }
 
 /** The first runs that fit into one page; `found` is filtered and sorted. */
-export function runPage(found: Iterable<StoredRun>, { outcomes, limit }: StoredRunQuery): LoadPage {
+export function runPage(
+  found: Iterable<StoredRun>,
+  { outcomes, limit }: StoredRunQuery,
+): Extract<LoadPage, { type: "runs" }> {
   const runs: StoredRun[] = [];
   const most = Math.min(Math.max(limit, 0), runPageMax);
   let bytes = 0;

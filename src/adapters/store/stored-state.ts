@@ -23,6 +23,7 @@ import { StoredRuns } from "./stored-runs.ts";
 import { StoredFiles } from "./stored-files.ts";
 import type { FleetRow } from "../../core/fleet-model/fleet-row.ts";
 import type { FleetCopyHead, FleetCopyWrite } from "../../core/protocol/fleet.ts";
+import { lastNamePrefix } from "../../core/protocol/last-names.ts";
 
 /** How many pieces of evidence are kept; the oldest go. */
 export const evidenceLimit = 1_000;
@@ -109,6 +110,7 @@ export class StoredState {
       return selectJournal(kept, query);
     }
     if (query.type === "runs") return this.#runs.load(query);
+    if (query.type === "unused-names") return this.#runs.unusedNames(query);
     if (query.type === "scan") return this.isDamaged ? { type: "unreadable" } : this.#scan(query);
     if (query.type === "log") {
       const entries = this.#log.filter(({ position: { number } }) => number >= query.from && number <= query.to);
@@ -131,7 +133,10 @@ export class StoredState {
     if (table === "runs") return selectScan(this.#runs.heldSince(query.heldSinceMs), query);
     if (table !== "journal") {
       const saved = this.saved();
-      const settings = table === "settings" ? new Map([...saved.settings, ...this.#keptEntries]) : saved.settings;
+      const settings =
+        table === "settings"
+          ? new Map([...saved.settings, ...this.#keptEntries, ...this.#runs.lastNameSettings()])
+          : saved.settings;
       return selectScan(savedWrites({ ...saved, settings })[table], query);
     }
     const all: KeyedWrites = [...this.#journal].map(([seq, record]) => [
@@ -179,6 +184,8 @@ export class StoredState {
         }
         return;
       case "setting":
+        if (write.name.startsWith(lastNamePrefix))
+          return this.#runs.putLastName(write.name.slice(lastNamePrefix.length), write.value);
         (write.name.startsWith(keptEntryPrefix) ? this.#keptEntries : this.#settings).set(write.name, write.value);
         return;
       case "envoy":

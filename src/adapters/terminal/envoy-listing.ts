@@ -7,6 +7,7 @@ import type { Column, HeadingLine } from "./listing.ts";
 import { ageColumn } from "./moments.ts";
 import { fateText, formerText, unservedText } from "../wording/unserved-text.ts";
 import { pauseWords } from "../wording/pause-text.ts";
+import type { OwnNames } from "../../core/fleet-model/packed-facts.ts";
 
 /** For an unknown agent version: its bolt has not told it. */
 const notKnown = "?";
@@ -62,6 +63,18 @@ export function envoyColumns(
     brief: (envoy) => remarkOf(envoy, true, `moving to ${envoy.boltName}, not checked in there yet`),
   };
   return rowColumns.flatMap((column) => (column === remarkColumn ? [seen, remark] : [column]));
+}
+
+/** The columns NODENAME and ADDRESS, if any of the rows has them. */
+export function ownNameColumns<Row>(
+  rows: readonly Row[],
+  ownOf: (row: Row) => Partial<OwnNames> | undefined,
+): readonly Column<Row>[] {
+  if (rows.every((row) => ownOf(row)?.nodename === undefined)) return [];
+  return (["nodename", "address"] as const).map((name) => ({
+    name: name.toUpperCase(),
+    of: (row) => ownOf(row)?.[name] ?? "-",
+  }));
 }
 
 /** For scripts, the policy state adds no blank, which would shift the later columns. */

@@ -163,7 +163,9 @@ export class Rooms {
     this.rollouts = new Rollouts(states.rollouts, this.envoys.machines, claimedBy, this.policy);
     this.upgrades = new Upgrades(states.upgrades);
     const { rows } = this.envoys;
-    this.query = new Query(states.query, this.gossip, rows, this.envoys.runs(world), rows.moving(world));
+    this.query = new Query(states.query, this.gossip, rows, this.envoys.runs(world), rows.moving(world), () =>
+      this.newcomers.failedGroups(world),
+    );
     this.pauses = new Pauses(states.pauses, this.envoys.machines, this.query);
     world.pausedAt = (machine, details): Paused | null => this.pauses.pausedAt(machine, details, world);
     world.pauses = (): PausesView => this.pauses.inForce(world);
@@ -191,7 +193,7 @@ export class Rooms {
     world.firstPublishedAlone = (): number | null => this.policy.firstPublishedAlone();
     world.isBarred = (tree): boolean => this.policy.isBarred(tree);
     world.withdrawnVersions = (): readonly number[] => this.policy.withdrawn(world);
-    this.newcomers = new Newcomers(states.newcomers, this.envoys.rows);
+    this.newcomers = new Newcomers(states.newcomers, this.envoys.rows, this.envoys.runs(world).failedAndGone);
     const peers: PeerReports = {
       seatsAt: (bolt) => this.newcomers.seatsAt(bolt),
       reports: (now) => this.gossip.reports(now).map((report) => this.query.withLastKnown(report, now)),

@@ -46,6 +46,18 @@ export function addressCondition(search: string): string | null {
   return `addresses=${text}${isWhole ? "" : "*"}`;
 }
 
+/** The pattern for a search text, which matches anywhere in a name unless it has wildcards. */
+export function searchPattern(search: string): string {
+  const text = search.trim().toLowerCase();
+  return text === "" || /[*?]/u.test(text) ? text : `*${text}*`;
+}
+
+/** The condition that seeks a search text in the machines' own hostnames; null if none can match it. */
+export function nodenameCondition(search: string): string | null {
+  const pattern = searchPattern(search);
+  return isValueOf("nodename", pattern) ? `nodename=${pattern}` : null;
+}
+
 /** Several `=` for a fact that has one value add up, as the words of other filters do; together they could never hold. */
 export function parseFactFilter(filter: string): Outcome<readonly FactCondition[]> {
   const texts = conditionTexts(filter);
@@ -108,6 +120,7 @@ function isValueOf(fact: FactName, value: string): boolean {
   const { type } = facts[fact];
   if (value === unknownFact) return true;
   if (type === "number" || type === "flag") return isFactText(fact, value);
+  if (fact === "nodename" && /^\*[\w.+-]+\*?$/u.test(value)) return true;
   return value !== "" && isFactText(fact, value.toLowerCase().replace(/\*$/u, "00"));
 }
 
@@ -159,6 +172,12 @@ function testOf({ fact, operator, values }: FactCondition): (text: string) => bo
   }
   const tests = values.map((given): ((text: string) => boolean) => {
     const value = given.toLowerCase();
+    if (value.length > 1 && value.startsWith("*")) {
+      const part = value.replaceAll("*", "");
+      return value.endsWith("*")
+        ? (text) => text.toLowerCase().includes(part)
+        : (text) => text.toLowerCase().endsWith(part);
+    }
     const start = value.endsWith("*") ? value.slice(0, -1) : null;
     const fits = (word: string): boolean => (start === null ? word === value : word.startsWith(start));
     if (type === "list") return (text) => text.includes(start ?? value) && text.split(" ").some(fits);

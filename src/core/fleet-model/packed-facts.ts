@@ -79,6 +79,17 @@ export function ownFact({ addresses, host }: PackedFacts, name: Exclude<FactName
   return name === "addresses" ? addresses : (host?.split(" ")[hostFacts.indexOf(name)] ?? unknownFact);
 }
 
+/** What a cloud and the machine itself call it. Either may be `unknown`. */
+export interface OwnNames {
+  readonly nodename: string;
+  readonly address: string;
+}
+
+export function ownNamesOf(given: PackedFacts | null | undefined): OwnNames | undefined {
+  if (given?.host === undefined) return undefined;
+  return { nodename: ownFact(given, "nodename"), address: ownFact(given, "address") };
+}
+
 interface ValueOfType extends Record<FactType, unknown> {
   readonly word: string;
   readonly version: string;

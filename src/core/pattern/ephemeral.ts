@@ -66,7 +66,7 @@ export function ephemeralName(pattern: string, envoy: EnvoyId): string {
   return nameWithId(pattern, idOf(envoy));
 }
 
-function idOf(envoy: EnvoyId): string {
+function idOf(envoy: string): string {
   const number = BigInt(`0x${sha256Hex(`vigo.name.1 ${envoy}`, 32)}`);
   return String(number).padStart(idDigits, "0").slice(-idDigits);
 }
@@ -76,8 +76,18 @@ export function tokenPatternOf(hostname: string): string | null {
   return idInName.test(hostname) ? hostname.replace(idInName, idPlaceholder) : null;
 }
 
+export function hasEphemeralForm(hostname: string): boolean {
+  return idInName.test(hostname);
+}
+
+/** Where the tag of an ephemeral name begins, and where its id ends; null for any other name. */
+export function digitsIn(hostname: string): { readonly from: number; readonly to: number } | null {
+  const at = hostname.search(idInName);
+  return at < 0 ? null : { from: at - tagDigits - 1, to: at + idDigits };
+}
+
 /** The form is not enough: an earlier release may have let an ordinary machine in under such a name. */
-export function isEphemeral({ envoy, hostname }: { readonly envoy: EnvoyId; readonly hostname: string }): boolean {
+export function isEphemeral({ envoy, hostname }: { readonly envoy: string; readonly hostname: string }): boolean {
   const id = idInName.exec(hostname)?.[0];
   return id !== undefined && id === idOf(envoy);
 }

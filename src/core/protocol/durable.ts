@@ -23,6 +23,7 @@ import type { JournalPage, JournalRecord, StoredJournalQuery } from "./journal.t
 import type { SavedSettings } from "./removals.ts";
 import type { SignedReport } from "./rollout-reports.ts";
 import type { RemovalPage } from "../fleet-model/removal-page.ts";
+import type { LastName, UnusedNamesPage, UnusedNamesQuery } from "./last-names.ts";
 
 /**
  * One durable write, which replaces an earlier one of the same name. Profiles and high-water marks only rise: a lower
@@ -134,6 +135,7 @@ export type LoadQuery =
   | LogQuery
   | ScanQuery
   | StoredPolicyQuery
+  | UnusedNamesQuery
   | StoredRunQuery;
 
 /** What a bolt may load: from its store, or from the copies that it keeps. */
@@ -155,6 +157,8 @@ export interface StoredRunQuery {
   /** If set, the query reads the copy of this bolt's database. */
   readonly copyOf?: BoltId;
   readonly envoy: EnvoyId | null;
+  /** Only the runs of forgotten machines for which `wasCalled` holds with this text. */
+  readonly lastName?: string;
   /** Only the run with this number; null: any. */
   readonly number: number | null;
   /** Only runs with this status; null: any. */
@@ -185,6 +189,7 @@ export interface StoredRun {
 export type LoadPage =
   | JournalPage
   | CopiedEnvoysPage
+  | UnusedNamesPage
   /** The setting with the enrollment tokens of a primary, as its copy has it. */
   | { readonly type: "copied-tokens"; readonly value: string }
   | { readonly type: "log"; readonly entries: readonly LogEntry[] }
@@ -206,6 +211,7 @@ export type LoadPage =
       readonly runs: readonly StoredRun[];
       readonly more: boolean;
       readonly hostnames?: ReadonlyMap<EnvoyId, Hostname>;
+      readonly lastNames?: ReadonlyMap<EnvoyId, LastName>;
     };
 
 /** Runs of one envoy that are kept. */

@@ -5,7 +5,7 @@
  */
 import type { FleetVersion } from "../fleet-model/fleet-history.ts";
 import type { FleetKey, FleetRow, Reachability } from "../fleet-model/fleet-row.ts";
-import type { CommonFact, FactValues, PackedFacts } from "../fleet-model/packed-facts.ts";
+import type { CommonFact, FactValues, PackedFacts, OwnNames } from "../fleet-model/packed-facts.ts";
 import type { PolicyState, PolicyStateCounts } from "../fleet-model/policy-state.ts";
 import type { Drift, EnvoyStatus } from "../fleet-model/run.ts";
 import type { PlacedBy } from "../fleet-model/record.ts";
@@ -124,6 +124,8 @@ export interface EnvoyReport {
   readonly pauses?: readonly PauseReport[];
   /** As its agent last told them; left out if none are known, and in answers at a vector. */
   readonly facts?: FactValues;
+  /** In a page without facts: of an ephemeral machine, and of any that a filter has found by them. */
+  readonly own?: OwnNames;
 }
 
 /**

@@ -3,6 +3,9 @@ import { ofMs, type Micros } from "../kernel/time.ts";
 
 export const usualForgetAfter: Micros = ofMs(3_600_000);
 
+/** The count that vigocli and the pages give a token with {id}. */
+export const usualGroupCount = 1_000;
+
 /** Shuts out for good the ephemeral machine of this name, or all those of the token with this pattern. */
 export interface BanRequest {
   readonly type: "envoy-ban";

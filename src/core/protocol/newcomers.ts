@@ -1,5 +1,6 @@
 /** What a bolt tells the others of machines that its fleet does not show: the seats that they hold, or their refusals. */
 import type { RefusalCode } from "../kernel/refusal.ts";
+import type { FailedGroup } from "./failed-groups.ts";
 
 /** The attempts to enroll under one hostname that were refused, with the latest cause. */
 export interface RefusedEnrollment {
@@ -20,11 +21,12 @@ export interface NewcomersReport {
   /** The envoys in the bolt's fleet and those that it expects; 0 while it expects none, as its beacons then say all. */
   readonly seats: number;
   readonly refused: readonly RefusedEnrollment[];
+  readonly failed: readonly FailedGroup[];
   /** The machines that its beacons count as offline, although they have signed off. */
   readonly signedOff: number;
 }
 
-export const noNewcomers: NewcomersReport = { seats: 0, refused: [], signedOff: 0 };
+export const noNewcomers: NewcomersReport = { seats: 0, refused: [], failed: [], signedOff: 0 };
 
 /** `refused` limits the hostnames that a bolt remembers, and those in a status. A full report fits one message. */
 export const newcomerLimits = { refused: 32, textCharacters: 640, addressCharacters: 64 } as const;

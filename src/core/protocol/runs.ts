@@ -4,13 +4,17 @@ import type { RunFailures, SeriesStart } from "../fleet-model/run-series.ts";
 import type { EnvoyStatus, ResourceOutcome, Run, RunCounts, RunPosition, RunTrigger } from "../fleet-model/run.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
-import type { StoredRun } from "./durable.ts";
+import type { StoredRun, Write } from "./durable.ts";
 import type { AnswerSources } from "./envoys.ts";
+import type { OwnNames } from "../fleet-model/packed-facts.ts";
+import type { FailedGroup } from "./failed-groups.ts";
 
 /** A query of one bolt for a page of runs; null matches any value. */
 export interface RunQuery {
   /** A hostname, a key or the beginning of a key. */
   readonly envoy: string | null;
+  /** `envoy` is any name or the address of forgotten machines. A bolt before 0.4.0 ignores this. */
+  readonly isForgotten?: true | undefined;
   readonly number: number | null;
   readonly status: EnvoyStatus | null;
   /** Bounds of the start by the machines' wall clocks, ms: `sinceMs` inclusive, `beforeMs` exclusive. */
@@ -28,8 +32,10 @@ export interface RunQuery {
 
 /** A run in a reply to a peer. */
 export interface PeerRun extends StoredRun {
-  /** Null without a record of the envoy at that bolt. */
+  /** Null if that bolt has neither a record of the envoy nor its last name. */
   readonly hostname: Hostname | null;
+  /** Only of an ephemeral machine. */
+  readonly own?: OwnNames | undefined;
 }
 
 /** One bolt's reply to a `RunQuery`. */
@@ -56,6 +62,7 @@ export interface RunGap {
 export interface RunReport {
   readonly envoy: EnvoyId;
   readonly hostname: Hostname | null;
+  readonly own?: OwnNames;
   /** The bolt that stores it. */
   readonly bolt: BoltId;
   readonly boltName: string;
@@ -192,6 +199,15 @@ export interface RunsView {
   leftAt(envoy: EnvoyId | null, sinceMs: number | null): readonly BoltId[];
   /** The hours from this one on, and the last one before it. */
   hoursFrom(hour: number): RunHours;
+  readonly failedAndGone: FailedAndGone;
+}
+
+/** The failing machines that this bolt has forgotten lately. */
+export interface FailedAndGone {
+  isEmpty(): boolean;
+  groups(): readonly FailedGroup[];
+  /** Drops those that are no reason to warn any more. The caller stores the writes. */
+  dropSettled(): readonly Write[];
 }
 
 /** A resource that failed in the newest run of some envoys, since the oldest of their series began. */
@@ -240,6 +256,8 @@ export type RunsAnswer =
   | ({
       readonly type: "run-failures";
       readonly failures: readonly FailingResource[];
+      /** Left out without any. They are not among the `failing`. */
+      readonly failedAndGone?: readonly FailedGroup[];
       /** The number of envoys that failed or are degraded. Those of a silent bolt are counted in its last rows. */
       readonly failing: number;
       /** Whether there are others: runs of failing envoys that were not read, or resources that are not listed. */

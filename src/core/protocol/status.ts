@@ -17,6 +17,7 @@ import type { UnservedReport } from "./unserved.ts";
 import type { PausesBrief } from "./pauses.ts";
 import type { RestoreReport } from "./restore.ts";
 import type { RefusedEnrollment } from "./newcomers.ts";
+import type { FailedGroupBrief } from "./failed-groups.ts";
 
 /** The phases of a server in its spanner. A new one needs a number in spanner.proto. */
 export const allPhases = [
@@ -203,6 +204,8 @@ export interface StatusReport {
   readonly refusedEnrollments?: readonly RefusedEnrollment[];
   /** By the name of a bolt, how many of its offline machines have signed off, and are not forgotten yet. */
   readonly signedOff?: Readonly<Record<string, number>>;
+  /** The failing machines that this bolt and the linked ones have forgotten lately; left out without any. */
+  readonly failedAndGone?: readonly FailedGroupBrief[];
   /** What has happened and what helps; left out unless this server has lost its database. */
   readonly lostDatabase?: { readonly code: RefusalCode; readonly message: string; readonly next?: string };
 }

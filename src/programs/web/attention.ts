@@ -25,6 +25,7 @@ export function boltPath({ id }: Pick<BoltJson, "id">): string {
 /** By the name of a check, the link of its notice. */
 const links: Readonly<Record<string, Notice["link"]>> = {
   convergence: { to: "/envoys?status=failed,degraded", text: "View envoys" },
+  "failed machines": { to: "/runs/failing", text: "View failures" },
   "policy coverage": { to: "/envoys?policyState=no-policy", text: "View envoys" },
   "access tokens": { to: "/access", text: "View tokens" },
   "enrollment tokens": { to: "/enrollment", text: "View tokens" },

@@ -18,6 +18,10 @@ import { EnvoyFacts } from "./envoy-facts.tsx";
 import { EnvoyOrders } from "./subject-orders.tsx";
 import { When } from "./when.tsx";
 import { Pauses } from "./pauses.tsx";
+import { MachineName } from "./machine-name.tsx";
+import { knownNames } from "../../adapters/wording/machine-text.ts";
+import type { OwnNames } from "../../core/fleet-model/packed-facts.ts";
+import { hasEphemeralForm } from "../../core/pattern/ephemeral.ts";
 
 const historyRows = 20;
 
@@ -100,12 +104,19 @@ function WithoutRecord({ id, envoy, run, runs }: Answers): JSX.Element {
     const cli = commandFor("vigocli envoys show", id);
     return <Loading title="Envoy" cli={cli} columns={["Outcome", "Resource"]} about={envoy} />;
   }
+  // An ordinary hostname may have passed to another machine.
+  const name = kept.hostname !== null && hasEphemeralForm(kept.hostname) ? kept.hostname : kept.envoy;
   return (
     <>
       <Head
-        title={`Envoy ${kept.hostname ?? shortId(kept.envoy)}`}
-        basis="No bolt serves this machine. It may be forgotten or removed; its runs are kept."
-        cli={commandFor("vigocli runs show", kept.envoy)}
+        title={<Path name={kept.hostname ?? shortId(kept.envoy)} />}
+        basis={
+          <>
+            <CalledItself of={kept.own} />
+            No bolt serves this machine. It may be forgotten or removed; its runs are kept.
+          </>
+        }
+        cli={commandFor("vigocli runs show", name)}
         about={run}
       />
       <div class="columns">
@@ -118,6 +129,22 @@ function WithoutRecord({ id, envoy, run, runs }: Answers): JSX.Element {
   );
 }
 
+function Path({ name }: { name: string }): JSX.Element {
+  return (
+    <span>
+      <a href="/envoys">Envoys</a> /{" "}
+      <span class="whole">
+        <MachineName of={name} />
+      </span>
+    </span>
+  );
+}
+
+function CalledItself({ of }: { of: Partial<OwnNames> | undefined }): JSX.Element | null {
+  const names = knownNames(of);
+  return names.length === 0 ? null : <b>{names.join(" at ")}. </b>;
+}
+
 function Title({ of, about }: { of: Envoy; about: Live<Envoy> }): JSX.Element {
   const { hostname, status, bolt, boltName, reachability, policyState, unserved } = of.envoy;
   const source = of.bolts.find((one) => one.bolt === bolt);
@@ -126,12 +153,7 @@ function Title({ of, about }: { of: Envoy; about: Live<Envoy> }): JSX.Element {
     <Head
       title={
         <>
-          <span>
-            <a href="/envoys">Envoys</a> /{" "}
-            <span class="whole">
-              <Name>{hostname}</Name>
-            </span>
-          </span>{" "}
+          <Path name={hostname} />{" "}
           <span class={isStatusCurrent(of.envoy) ? "" : "old"}>
             <EnvoyState of={status} />
           </span>{" "}
@@ -141,6 +163,7 @@ function Title({ of, about }: { of: Envoy; about: Live<Envoy> }): JSX.Element {
       }
       basis={
         <>
+          <CalledItself of={of.envoy.facts} />
           {unserved === undefined ? "Managed" : "Last managed"} by{" "}
           {isBoltGone(of.envoy) ? boltName : <a href={`/spanner/bolts/${bolt}`}>{boltName}</a>}
           {unserved === undefined && `, ${reachability}`}

@@ -12,6 +12,8 @@ import { Blank, Head, Headings, Name, Part, Trouble, Waiting, amountOf, countOf 
 import { printable } from "./printable.ts";
 import { Lacking, RunChoices } from "./run-parts.tsx";
 import { When } from "./when.tsx";
+import { MachineName } from "./machine-name.tsx";
+import { failedGroupText } from "../../adapters/wording/machine-text.ts";
 
 const everyMs = 10_000;
 /** While the heartbeats show no failure. */
@@ -30,26 +32,59 @@ export function Failures({
 }): JSX.Element | null {
   const answer = useLive(() => ask("run-failures", {}), String(isExpected), isExpected ? everyMs : calmEveryMs);
   const current = answer.value.value;
-  if (current === null ? !isExpected : current.failing === 0) return null;
+  const gone = current?.failedAndGone === undefined ? null : <Gone of={current.failedAndGone} />;
+  if (current === null ? !isExpected : current.failing === 0) return gone;
   const others = (current?.failures.length ?? 0) - rows;
   return (
-    <Part title="Failing resources" note={current !== null && `on ${amountOf(current.failing, "envoy")}`}>
-      <Trouble about={answer} />
-      {current === null ? (
-        <Waiting columns={["Resource", "Envoys"]} about={answer} />
-      ) : (
-        <>
-          {current.failures.length > 0 && <Resources of={current.failures.slice(0, rows)} />}
-          {current.more && <p class="muted">Not all failures are counted here.</p>}
-          <Lacking bolts={current.bolts} />
-          {location.pathname !== path && (
-            <p class="onward">
-              <a href={path}>All failing envoys{others > 0 && `, and ${amountOf(others, "more resource")}`}</a>
-              <a href={`${path}?since=publish`}>Failing since the last publish</a>
-            </p>
-          )}
-        </>
-      )}
+    <>
+      {" "}
+      <Part title="Failing resources" note={current !== null && `on ${amountOf(current.failing, "envoy")}`}>
+        <Trouble about={answer} />
+        {current === null ? (
+          <Waiting columns={["Resource", "Envoys"]} about={answer} />
+        ) : (
+          <>
+            {current.failures.length > 0 && <Resources of={current.failures.slice(0, rows)} />}
+            {current.more && <p class="muted">Not all failures are counted here.</p>}
+            <Lacking bolts={current.bolts} />
+            {location.pathname !== path && (
+              <p class="onward">
+                <a href={path}>All failing envoys{others > 0 && `, and ${amountOf(others, "more resource")}`}</a>
+                <a href={`${path}?since=publish`}>Failing since the last publish</a>
+              </p>
+            )}
+          </>
+        )}
+      </Part>
+      {gone}
+    </>
+  );
+}
+
+function Gone({ of }: { of: NonNullable<VerbAnswer<"run-failures">["failedAndGone"]> }): JSX.Element {
+  return (
+    <Part title="Failed and gone" note="ephemeral machines that are forgotten">
+      <table class="failures" aria-label="Machines that have failed and are gone">
+        <Headings of={{ "Machines, and their last failure": "", Forgotten: "since" }} />
+        <tbody>
+          {of.map(({ machines, last }) => (
+            <tr key={last.envoy}>
+              <th scope="row">
+                <Name>{failedGroupText({ machines, last })}</Name>
+                <small>
+                  <a href={`/envoys/${last.envoy}?run=${last.number}`}>
+                    <MachineName of={last.hostname} />
+                  </a>
+                  : {resourceText(last.resource)}
+                </small>
+              </th>
+              <td class="since">
+                <When ms={last.forgottenMs} />
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
     </Part>
   );
 }
@@ -68,8 +103,10 @@ function Resources({ of }: { of: VerbAnswer<"run-failures">["failures"] }): JSX.
                   <Name>{resource ?? "The policy was not applied"}</Name>
                 </a>
                 <small>
-                  <a href={`/envoys/${example.envoy}?run=${example.number}`}>{example.hostname}</a>:{" "}
-                  {reasonText(detail)}
+                  <a href={`/envoys/${example.envoy}?run=${example.number}`}>
+                    <MachineName of={example.hostname} />
+                  </a>
+                  : {reasonText(detail)}
                 </small>
               </th>
               <td class="num hot">{countOf(envoys)}</td>
@@ -170,7 +207,7 @@ function Envoys({ of }: { of: VerbAnswer<"run-failing">["envoys"] }): JSX.Elemen
           <tr key={one.envoy}>
             <th scope="row">
               <a href={`/envoys/${one.envoy}?run=${one.number}`}>
-                <Name>{one.hostname}</Name>
+                <MachineName of={one.hostname} />
               </a>
               <br />
               <Name>{resourceText(one.resource)}</Name>

@@ -17,8 +17,9 @@ import {
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import type { Live } from "./live.ts";
 import { RolloutActions } from "./orders/rollout-orders.tsx";
-import { Cli, countOf, Mix, Name, Part, State, Trouble, type Share } from "./parts.tsx";
+import { Cli, countOf, Mix, Part, State, Trouble, type Share } from "./parts.tsx";
 import { When } from "./when.tsx";
+import { MachineName } from "./machine-name.tsx";
 
 const shapes: Readonly<Record<RolloutJson["state"] | WaveJson["state"], Shape>> = {
   "not begun": "none",
@@ -127,7 +128,7 @@ function Wave({ wave, number, rollout }: { wave: WaveJson; number: number; rollo
       {canaries.slice(0, canariesShown).map(({ hostname, state }) => (
         <p key={hostname}>
           <a href={envoyPath(hostname)}>
-            <Name>{hostname}</Name>
+            <MachineName of={hostname} />
           </a>{" "}
           <State shape={canaryShapes[state]}>{state}</State>
         </p>

@@ -3,7 +3,7 @@
  * shown is in the URL as `by`, and the conditions as `fact`.
  */
 import type { JSX } from "preact";
-import { addressCondition, conditionTexts } from "../../core/fleet-model/fact-filter.ts";
+import { conditionTexts } from "../../core/fleet-model/fact-filter.ts";
 import { unknownFact } from "../../core/policy/facts.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask, type Query } from "./ask.ts";
@@ -11,6 +11,7 @@ import { linkOf } from "./counters.tsx";
 import { useLive } from "./live.ts";
 import { Cli, Trouble, amountOf, countOf } from "./parts.tsx";
 import { follow } from "./view.ts";
+import { searchedFact } from "./roster-search.ts";
 
 const systems = "system,release";
 const breakdowns = new Map([
@@ -31,12 +32,6 @@ const atMost = new Map([
 
 export function conditionsIn(chosen: URLSearchParams): readonly string[] {
   return conditionTexts(chosen.getAll("fact").join(" "));
-}
-
-/** The condition that the search text stands for, if that is an address. */
-export function searchedAddress(chosen: URLSearchParams): readonly string[] {
-  const condition = addressCondition(chosen.get("q") ?? "");
-  return condition === null ? [] : [condition];
 }
 
 /** A link to this list with these conditions on facts. */
@@ -70,7 +65,7 @@ export function FactCounts({ chosen, filter, command }: Props): JSX.Element {
   const by = [...breakdowns.keys()].find((one) => one === chosen.get("by")) ?? systems;
   // As among the states, a breakdown ignores its own filter, so that it shows what another choice would give.
   const others = conditionsIn(chosen).filter((text) => !by.split(",").includes(/^\w*/u.exec(text)?.[0] ?? ""));
-  const asked = [...others, ...searchedAddress(chosen)];
+  const asked = [...others, ...searchedFact(chosen)];
   const query = { ...filter, fact: asked.length === 0 ? null : asked.join(" "), by };
   const counts = useLive(() => ask("envoy-counts", query), JSON.stringify(query));
   const found = counts.value.value?.by;

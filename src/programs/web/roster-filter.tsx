@@ -11,10 +11,12 @@ import { boltName } from "./orders/moves.tsx";
 import { Blank, amountOf } from "./parts.tsx";
 import { printable } from "./printable.ts";
 import { Export } from "./roster-export.tsx";
-import { conditionsIn, FactCounts, FactsButton, linkWith, searchedAddress } from "./roster-facts.tsx";
+import { conditionsIn, FactCounts, FactsButton, linkWith } from "./roster-facts.tsx";
 import { hasSelection } from "./roster-selection.tsx";
 import { status } from "./shell.tsx";
 import { follow, showTyped } from "./view.ts";
+import { searchedFact, useNodenameSearch } from "./roster-search.ts";
+import { searchPattern } from "../../core/fleet-model/fact-filter.ts";
 
 /** The same envoys in a terminal. */
 export function listCommand(chosen: URLSearchParams, bolt: string | null): string {
@@ -49,12 +51,11 @@ const axes: ReadonlySet<string> = new Set(filters.slice(0, 4));
 
 /**
  * The filters of the URL as the REST API takes them. Search text without wildcards matches anywhere in a hostname,
- * unless it is an address. On the page of one bolt, `bolt` is that bolt and overrides the URL.
+ * unless it stands for a fact. On the page of one bolt, `bolt` is that bolt and overrides the URL.
  */
 export function filterOf(chosen: URLSearchParams, bolt: string | null): Query<"envoy-counts"> {
-  const searched = searchedAddress(chosen);
-  const text = searched.length > 0 ? "" : (chosen.get("q") ?? "").trim().toLowerCase();
-  const hostname = text === "" || /[*?]/u.test(text) ? text : `*${text}*`;
+  const searched = searchedFact(chosen);
+  const hostname = searched.length > 0 ? "" : searchPattern(chosen.get("q") ?? "");
   const others = Object.fromEntries(filters.map((name) => [name, chosen.get(name)]));
   const fact = [...conditionsIn(chosen), ...searched].join(" ");
   return { ...others, hostname, ...(fact === "" ? {} : { fact }), ...(bolt === null ? {} : { bolt }) };
@@ -139,7 +140,8 @@ export function Search(props: { total: number | null; chosen: URLSearchParams; b
 export function Empty({ chosen, refusal }: { chosen: URLSearchParams; refusal: RefusedByServer | null }): JSX.Element {
   const isFiltered = chosen.has("q") || chosen.has("fact") || filters.some((name) => chosen.has(name));
   const isBadSearch = refusal?.code === "PATTERN_INVALID";
-  const none = isFiltered ? "No envoys match." : "No envoys.";
+  const isSearching = useNodenameSearch(chosen);
+  const none = isSearching ? "Searching…" : isFiltered ? "No envoys match." : "No envoys.";
   return (
     <Blank title={isBadSearch ? "No hostname can match this search." : (refusal?.message ?? none)}>
       {isBadSearch && (

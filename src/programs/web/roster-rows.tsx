@@ -12,6 +12,7 @@ import { status as boltStatus } from "./shell.tsx";
 import { follow } from "./view.ts";
 import { areTimesExact, When } from "./when.tsx";
 import { pauseWords } from "../../adapters/wording/pause-text.ts";
+import { MachineName, OwnLine } from "./machine-name.tsx";
 
 /** As in the style sheet. A wide screen would only hide the summaries, so scrolling is spared their making. */
 const narrow = matchMedia("(max-width: 62rem)");
@@ -109,8 +110,9 @@ export function Row(props: { place: number; envoy: EnvoyJson | undefined; withBo
       </td>
       <th scope="row">
         <a href={`/envoys/${envoy.envoy}`} title={hostname}>
-          {hostname}
+          <MachineName of={hostname} isOneLine />
         </a>
+        {envoy.own !== undefined && <OwnLine of={envoy.own} />}
         {isNarrow.value && <Summary of={envoy} ageMs={ageMs} />}
       </th>
       <td class={isStatusCurrent(envoy) ? "mid" : "mid old"}>{stateWord(status)}</td>

@@ -4,7 +4,7 @@
  * empty space stands in for the rest. Filters, sort order and search text are in the URL, so a view can be shared.
  */
 import type { JSX, RefObject } from "preact";
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask, type Query } from "./ask.ts";
@@ -33,7 +33,11 @@ export function Roster({ bolt, label }: { bolt: string | null; label: string }):
   const refusal = counts.value.value === null ? (counts.trouble.value?.refusal ?? null) : null;
   const current = (last.current = refusal === null ? (counts.value.value ?? last.current) : null);
   const total = current?.total ?? null;
-  useScrolled(body, total ?? 0, seen.size > 0, setPlace);
+  // All rows have one height, so once any of them has a line with its own names, all keep room for it.
+  const hasOwn = useRef(false);
+  hasOwn.current ||= answerHasOwn(about.value.value);
+  useScrolled(body, total ?? 0, seen.size === 0 ? 0 : hasOwn.current ? 2 : 1, setPlace);
+  useSameRowsInView(body, place.rowHeight);
   // After a change of filter or order, scroll back up to the first row.
   useEffect(() => {
     const top = body.current?.closest("section")?.getBoundingClientRect().top ?? 0;
@@ -60,6 +64,7 @@ export function Roster({ bolt, label }: { bolt: string | null; label: string }):
             label={label}
             chosen={chosen}
             withBolt={bolt === null}
+            withOwn={hasOwn.current}
           />
         )}
         <Selection loaded={() => envoysOf(seen)} />
@@ -94,10 +99,11 @@ interface RowsProps {
   readonly total: number | null;
   readonly label: string;
   readonly withBolt: boolean;
+  readonly withOwn: boolean;
   readonly chosen: URLSearchParams;
 }
 
-function Rows({ seen, about, body, place, total, label, withBolt, chosen }: RowsProps): JSX.Element {
+function Rows({ seen, about, body, place, total, label, withBolt, withOwn, chosen }: RowsProps): JSX.Element {
   const moved = about.movedRows.value;
   const count = Math.min(total ?? seen.size, Math.floor(heightMax / place.rowHeight));
   const first = Math.min(place.first, Math.max(0, count - 1));
@@ -110,7 +116,11 @@ function Rows({ seen, about, body, place, total, label, withBolt, chosen }: Rows
           {amountOf(moved, "row")} updated. Sort again
         </button>
       )}
-      <table class="roster" aria-label={label} aria-rowcount={total === null ? -1 : total + 1}>
+      <table
+        class={withOwn ? "roster with-own" : "roster"}
+        aria-label={label}
+        aria-rowcount={total === null ? -1 : total + 1}
+      >
         <Columns
           chosen={chosen}
           withBolt={withBolt}
@@ -139,6 +149,10 @@ type OrderedEnvoys = Ordered<Envoys, Live<Envoys>["trouble"]["value"]>;
  * first appear, so an envoy keeps its element within one list, and a list with other filters reuses the elements.
  */
 type Seen = ReadonlyMap<number, { readonly envoy: EnvoyJson; readonly key: number }>;
+
+function answerHasOwn(answer: Envoys | null): boolean {
+  return answer?.envoys.some(({ own }) => own !== undefined) === true;
+}
 
 function envoysOf(seen: Seen): readonly EnvoyJson[] {
   return [...seen.values()].map(({ envoy }) => envoy);
@@ -207,7 +221,7 @@ function firstPlace(): Place {
 function useScrolled(
   body: RefObject<HTMLTableSectionElement | null>,
   total: number,
-  hasRows: boolean,
+  linesInRow: number,
   setPlace: (next: (old: Place) => Place) => void,
 ): void {
   useEffect(() => {
@@ -227,7 +241,18 @@ function useScrolled(
       removeEventListener("scroll", look);
       removeEventListener("resize", look);
     };
-  }, [total, hasRows]);
+  }, [total, linesInRow]);
+}
+
+/** Scrolls along when the rows above those in view change their height. */
+function useSameRowsInView(body: RefObject<HTMLTableSectionElement | null>, rowHeight: number): void {
+  const before = useRef(rowHeight);
+  useLayoutEffect(() => {
+    const growth = rowHeight - before.current;
+    const above = Math.abs(growth) < 2 ? 0 : -(body.current?.getBoundingClientRect().top ?? 0) / before.current;
+    if (above > 0) scrollBy(0, above * growth);
+    before.current = rowHeight;
+  }, [rowHeight]);
 }
 
 /** Empty space in place of the rows above or below. */

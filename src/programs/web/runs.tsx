@@ -9,11 +9,12 @@ import { serverNowMs } from "./clock.ts";
 import { optionText } from "./command.ts";
 import { EnvoyState, linkOf } from "./counters.tsx";
 import { live } from "./live.ts";
-import { Blank, Head, Headings, Name, Waiting } from "./parts.tsx";
+import { Blank, Head, Headings, Waiting } from "./parts.tsx";
 import { printable } from "./printable.ts";
 import { Lacking, RunChoices } from "./run-parts.tsx";
 import { Trend } from "./trend.tsx";
 import { When } from "./when.tsx";
+import { MachineName, OwnLine } from "./machine-name.tsx";
 
 const pageRows = 100;
 const statuses = ["failed", "degraded", "converged"] as const;
@@ -132,12 +133,13 @@ function Table({ runs: shown }: { runs: VerbAnswer<"runs">["runs"] }): JSX.Eleme
         }}
       />
       <tbody>
-        {shown.map(({ envoy, hostname, number, status, startedMs, counts, policyVersion, boltName }) => (
+        {shown.map(({ envoy, hostname, own, number, status, startedMs, counts, policyVersion, boltName }) => (
           <tr key={`${envoy} ${number}`}>
             <th scope="row">
               <a href={`/envoys/${envoy}?run=${number}`}>
-                <Name>{hostname ?? envoy.slice(0, 10)}</Name>
+                <MachineName of={hostname ?? envoy.slice(0, 10)} />
               </a>
+              {own !== undefined && <OwnLine of={own} />}
               <small class="narrow">
                 <EnvoyState of={status} />
               </small>

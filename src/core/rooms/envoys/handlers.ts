@@ -32,6 +32,7 @@ import { removalOutcomes, removalRequests } from "./removals/removals.ts";
 import { onFormerReply, onFormerRuns, onOwnRuns } from "./runs/fetching.ts";
 import { undoRemovals } from "./removals/undoing.ts";
 import { ban } from "./ephemeral/bans.ts";
+import { onUnusedNames } from "./runs/last-names.ts";
 
 type Outcomes = OutcomeHandlers<EnvoysContinuations>;
 
@@ -123,6 +124,7 @@ export function copyHandlers(
   return {
     loaded: {
       "former-runs": ({ envoy }, page) => onFormerRuns(room, envoy, page.type === "runs" ? page : null, ctx),
+      "unused-names": (_, page) => onUnusedNames(page, ctx),
       "own-runs": ({ envoy }, page) => onOwnRuns(room, envoy, page, ctx),
       "check-in": ({ call, envoy, request }, page) => {
         const wasOutdated = catchUp(room, envoy, request.held, foundIn(page), ctx);

@@ -1,7 +1,8 @@
 /**
  * The newcomers room tells all bolts of the machines that this bolt's fleet does not show: how many seats are taken
- * with those that it expects (QU-120), whose enrollment it has refused (EN-120), and how many have signed off.
- * It sends nothing while there are none. A bolt of an earlier release refuses the report, and sends none.
+ * with those that it expects (QU-120), whose enrollment it has refused (EN-120), how many have signed off, and which
+ * have failed and are forgotten (EP-111). It sends nothing while there are none. A bolt before 0.3.0 refuses the report,
+ * and sends none.
  */
 import type { AgentCaller, AgentReply, AgentRequest } from "../../fleet-model/agent.ts";
 import { clonePlain } from "../../kernel/collections.ts";
@@ -15,6 +16,9 @@ import type { CallId, RoomContext, World } from "../context.ts";
 import type { Handlers, Room } from "../room.ts";
 import * as refusals from "./refused.ts";
 import type { StatusReport } from "../../protocol/status.ts";
+import { mergeFailedGroups, type FailedGroup } from "../../protocol/failed-groups.ts";
+import type { FailedAndGone } from "../../protocol/runs.ts";
+import { whyNoWrites } from "../storage.ts";
 
 export interface NewcomersState {
   /** The enrollments that have no answer yet. */
@@ -51,11 +55,13 @@ const notePace: RateLimit = { burst: 10, every: ofMs(600_000), namesMax: 64 };
 export class Newcomers implements Room<NoContinuations, NewcomersState> {
   readonly #state: NewcomersState;
   readonly #envoys: OwnSeats;
+  readonly #failed: FailedAndGone;
   readonly #soonest = new NextDeadline();
 
-  constructor(state: NewcomersState, envoys: OwnSeats) {
+  constructor(state: NewcomersState, envoys: OwnSeats, failed: FailedAndGone) {
     this.#state = clonePlain(state);
     this.#envoys = envoys;
+    this.#failed = failed;
   }
 
   static initial(): NewcomersState {
@@ -66,15 +72,15 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
     const state = this.#state;
     const followSeats = (): void => {
       const { seats, signedOff } = state.told?.report ?? noNewcomers;
-      if (this.#envoys.mayExpect() || seats > 0 || signedOff !== this.#envoys.signedOff()) this.#lookSoon(ctx.world);
+      if (this.#mayChange() || seats > 0 || signedOff !== this.#envoys.signedOff()) this.#lookSoon(ctx.world);
       else if (state.told === null && state.refused.size === 0) state.dueAt = null;
     };
     return {
       start: followSeats,
       due: () => this.#onDue(ctx),
       member: {
-        newcomers: ({ seats, refused, signedOff }, call, from) => {
-          state.reports.set(from, { seats, refused, signedOff });
+        newcomers: ({ seats, refused, failed, signedOff }, call, from) => {
+          state.reports.set(from, { seats, refused, failed, signedOff });
           ctx.respond(call, { type: "accepted" });
         },
       },
@@ -117,8 +123,16 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
     return this.#state.reports.get(bolt)?.seats ?? 0;
   }
 
+  complete(status: StatusReport, world: World): StatusReport {
+    const failedAndGone = this.failedGroups(world).map(({ machines, last: { resource: _resource, ...last } }) => ({
+      machines,
+      last,
+    }));
+    return this.#withRefused(failedAndGone.length === 0 ? status : { ...status, failedAndGone }, world);
+  }
+
   /** The status with the enrollments that this bolt and the linked ones refuse, and the machines that have signed off. */
-  complete(status: StatusReport, { self, roster, links }: World): StatusReport {
+  #withRefused(status: StatusReport, { self, roster, links }: World): StatusReport {
     const { refused, reports } = this.#state;
     if (refused.size + reports.size + this.#envoys.signedOff() === 0) return status;
     const peers = roster.view().members.filter(({ id }) => id !== self && links.has(id));
@@ -130,6 +144,13 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
     });
     const counted = left.length === 0 ? status : { ...status, signedOff: Object.fromEntries(left) };
     return refusedEnrollments.length === 0 ? counted : { ...counted, refusedEnrollments };
+  }
+
+  /** The failing machines that this bolt and the linked ones have forgotten lately. */
+  failedGroups({ roster, links }: World): readonly FailedGroup[] {
+    const { reports } = this.#state;
+    const peers = reports.size === 0 ? [] : roster.view().members.filter(({ id }) => links.has(id));
+    return mergeFailedGroups([...this.#failed.groups(), ...peers.flatMap(({ id }) => reports.get(id)?.failed ?? [])]);
   }
 
   deadline(): Deadline | undefined {
@@ -149,6 +170,11 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
     ctx.note({ what: "enrollment-refused", detail: `${hostname}${from}: ${code}: ${message}` });
   }
 
+  /** Whether the report may change without an event. */
+  #mayChange(): boolean {
+    return this.#envoys.mayExpect() || !this.#failed.isEmpty();
+  }
+
   #lookSoon({ now }: World): void {
     this.#state.dueAt = micros(Math.min(this.#state.dueAt ?? Infinity, now + gap));
   }
@@ -157,12 +183,19 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
     const state = this.#state;
     const { world } = ctx;
     refusals.forgetSettled(state.refused, world);
-    state.dueAt = this.#envoys.mayExpect() || state.refused.size > 0 ? after(world.now, world.config.tier1Us) : null;
+    const writes = whyNoWrites(world) === null ? this.#failed.dropSettled() : [];
+    if (writes.length > 0) ctx.store(writes, [], null);
+    state.dueAt = this.#mayChange() || state.refused.size > 0 ? after(world.now, world.config.tier1Us) : null;
     const expected = this.#envoys.expected(world);
     const seats = expected === 0 ? 0 : expected + world.counters.envoys;
-    const report = { seats, refused: refusals.shownOf(state.refused), signedOff: this.#envoys.signedOff() };
+    const report = {
+      seats,
+      refused: refusals.shownOf(state.refused),
+      failed: this.#failed.groups(),
+      signedOff: this.#envoys.signedOff(),
+    };
     const { report: before, at } = state.told ?? { report: noNewcomers, at: world.now };
-    const isRepeated = seats + report.refused.length > 0 && world.now - at >= repeatAfter;
+    const isRepeated = seats + report.refused.length + report.failed.length > 0 && world.now - at >= repeatAfter;
     if (!isRepeated && JSON.stringify(report) === JSON.stringify(before)) return;
     // From now on peers go by the beacon, so they need one with the expected envoys, and without the forgotten ones.
     if ((seats === 0 && before.seats > 0) || report.signedOff < before.signedOff) ctx.emit({ type: "moved" });

@@ -14,6 +14,7 @@ import type { CallId, CallOutcome } from "../context.ts";
 import { keeperOf, wholeUpTo } from "../copy-keeper.ts";
 import { gatherLimits } from "../gather.ts";
 import type { CopiedRuns, QueryContext } from "./state.ts";
+import { byLastName } from "../../protocol/last-names.ts";
 
 /** Asks a copy in place of the bolt that gave no reply. Returns false if no copy can be reached. */
 export function askCopy(call: CallId, query: RunQuery, bolt: BoltId, ctx: QueryContext): boolean {
@@ -31,6 +32,7 @@ export function readCopy(asked: CopiedRuns, ctx: QueryContext): void {
   const text = asked.query.envoy;
   const key = text === null ? undefined : parseEnvoyId(text);
   if (wholeUpTo(asked.bolt, ctx.world) === undefined) return answerFromCopy(asked, null, ctx);
+  if (asked.query.isForgotten) return loadRunsOf(undefined, asked, ctx);
   if (text === null || key !== undefined || !isHostname(text)) return loadRunsOf(key, asked, ctx);
   ctx.load({ type: "copied-envoys", envoys: [], hostname: text }, { ...asked, type: "copied-name" });
 }
@@ -45,10 +47,14 @@ export function onCopiedName(asked: CopiedRuns, page: LoadPage, ctx: QueryContex
 
 function loadRunsOf(envoy: EnvoyId | undefined, asked: CopiedRuns, ctx: QueryContext): void {
   const { query, bolt } = asked;
+  const forgotten = envoy === undefined ? byLastName(query) : null;
   // A copy cannot be searched for the beginning of a key, so it cannot say that it has no runs of that envoy.
-  if (query.envoy !== null && envoy === undefined)
+  if (query.envoy !== null && envoy === undefined && forgotten === null)
     return answerFromCopy(asked, isKeyBeginning(query.envoy) ? null : { runs: [], more: false }, ctx);
-  ctx.load({ type: "runs", ...query, envoy: envoy ?? null, copyOf: bolt }, { ...asked, type: "copied-runs" });
+  ctx.load(
+    { type: "runs", ...query, ...forgotten, envoy: envoy ?? null, copyOf: bolt },
+    { ...asked, type: "copied-runs" },
+  );
 }
 
 /** Stands for a copy that could not be read. Any reply other than `runs` leaves the bolt listed as missing. */

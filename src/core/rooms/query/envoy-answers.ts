@@ -1,7 +1,7 @@
 /** Builds the answer to a finished query about envoys: merges the parts of all bolts, and names the source of each. */
 import type { Software } from "../../fleet-model/agent.ts";
 import { isServedRow, type FleetRow, type SourcedRow } from "../../fleet-model/fleet-row.ts";
-import { factValues } from "../../fleet-model/packed-facts.ts";
+import { factValues, ownNamesOf } from "../../fleet-model/packed-facts.ts";
 import type { PolicyStates } from "../../fleet-model/policy-state.ts";
 import { invariant } from "../../kernel/assert.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
@@ -32,6 +32,7 @@ import { countsOf, fitsState } from "./row-tally.ts";
 import type { Part, PendingQuery, QueryCaller, QueryContext, QueryRoom } from "./state.ts";
 import { unservedAt } from "./unserved/unserved.ts";
 import { isOutdated } from "./machines/listing.ts";
+import { hasEphemeralForm } from "../../pattern/ephemeral.ts";
 
 type AdminCaller = Extract<QueryCaller, { type: "admin" }>;
 
@@ -133,6 +134,7 @@ function pageAnswer(
   // A bolt that was called may know other pins and patterns than this one.
   const isPlacedAsAsked = ({ row, bolt }: SourcedRow): boolean =>
     filter.misplaced === null || isMisplaced(row, bolt, world.roster.routing()) === filter.misplaced;
+  const isByOwnNames = /nodename|address/u.test(filter.facts ?? "");
   const envoys = rows.filter(isPlacedAsAsked).map((one) => {
     const { row, bolt } = one;
     if (caller.type !== "admin" || caller.isAtVersions) return reportOf(one, states, world);
@@ -141,7 +143,12 @@ function pageAnswer(
     if (known.seenMs !== null) lastSeen[row.envoy] = Math.round(known.seenMs);
     if (known.isRoughlySeen === true) roughlySeen.push(row.envoy);
     const report = withOfflineSince(reportOf(one, states, world), known);
-    const facts = caller.omitsFacts === true ? undefined : heldFacts(room, bolt, row.envoy, world);
+    if (caller.omitsFacts === true) {
+      const isNeeded = isByOwnNames || hasEphemeralForm(row.hostname);
+      const own = isNeeded ? ownNamesOf(heldFacts(room, bolt, row.envoy, world)) : undefined;
+      return own === undefined ? report : { ...report, own };
+    }
+    const facts = heldFacts(room, bolt, row.envoy, world);
     return facts === undefined ? report : { ...report, facts: factValues(facts) };
   });
   const known = {

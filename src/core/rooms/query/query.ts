@@ -64,7 +64,14 @@ export class Query implements Room<QueryContinuations, QueryState> {
   readonly #soonest = new NextDeadline();
   readonly #counter = new MachineCounter();
 
-  constructor(state: QueryState, beacons: PeerBeacons, ownFleet: OwnFleet, ownRuns: RunsView, moving: MovingView) {
+  constructor(
+    state: QueryState,
+    beacons: PeerBeacons,
+    ownFleet: OwnFleet,
+    ownRuns: RunsView,
+    moving: MovingView,
+    failedGroups: QueryRoom["failedGroups"],
+  ) {
     const replicas = [...state.replicas].map(([author, { history, proof, confirmedAt }]) => {
       return [author, { history: new FleetHistory(history), proof, confirmedAt }] as const;
     });
@@ -75,6 +82,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
       queries: copyOfQueries(state.queries, (rows) => FleetTree.of(rows)),
       nextQuery: state.nextQuery,
       ownRuns,
+      failedGroups,
       failureScans: new Map(clonePlain(state.failureScans)),
       preparing: state.preparing,
       neededCatalogs: clonePlain(state.neededCatalogs),

@@ -127,7 +127,9 @@ export function answerFailures(
     return { resource: resource === wholeRun ? null : resource, envoys: count, example, detail, ...sinceOf(since) };
   });
   const more = !isRead || tally.more || parts.some((part) => part.more);
-  ctx.respond(call, { type: "run-failures", failures, failing: sum("failing"), more, complete, bolts });
+  const failedAndGone = room.failedGroups();
+  const gone = failedAndGone.length > 0 && { failedAndGone };
+  ctx.respond(call, { type: "run-failures", failures, ...gone, failing: sum("failing"), more, complete, bolts });
 }
 
 function sinceOf({ startedMs, policyVersion, isExact }: SeriesStart): FailingSince {

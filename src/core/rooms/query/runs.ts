@@ -4,7 +4,7 @@
  *
  *   started --> calls to other bolts, own runs loaded --all complete--> merged by time, answered
  */
-import { parseEnvoyId, type BoltId } from "../../kernel/id.ts";
+import { parseEnvoyId, type BoltId, type EnvoyId } from "../../kernel/id.ts";
 import { done } from "../../kernel/refusal.ts";
 import { findBolt, nameOf } from "../../roster/names.ts";
 import { compareRunPositions, statusOfRun, type RunPosition } from "../../fleet-model/run.ts";
@@ -30,9 +30,14 @@ import { compareText } from "../../kernel/collections.ts";
 import { wallText } from "../../kernel/time.ts";
 import { hasDeparted } from "../../roster/view.ts";
 import { listingOf } from "./machines/listing.ts";
+import { byLastName } from "../../protocol/last-names.ts";
+import { ownNamesOf } from "../../fleet-model/packed-facts.ts";
+import { hasEphemeralForm } from "../../pattern/ephemeral.ts";
+import { entryOf } from "../../fleet-model/agent-table.ts";
 
 /** Bytes of a run in a message besides its encoding. */
 const overheadBytes = 320;
+const ownNamesBytes = 120;
 
 /** Starts a query for a page of runs. */
 export function listRuns(
@@ -77,7 +82,9 @@ function startRunQuery(room: QueryRoom, start: RunQueryStart, only: BoltId | nul
   const chosen = sources.flatMap(({ id }) => (only === null || id === only ? [id] : []));
   const isSkipped = (bolt: BoltId): boolean => bolt !== self && silent.includes(boltPrefix(bolt));
   const bolts = chosen.filter((bolt) => !isSkipped(bolt));
-  const query = { ...start.query, envoy: keyOf(room, start.query.envoy, ctx.world) };
+  const query = start.query.isForgotten
+    ? start.query
+    : { ...start.query, envoy: keyOf(room, start.query.envoy, ctx.world) };
   const pending: PendingRunQuery = {
     type: "runs",
     wanted,
@@ -116,9 +123,12 @@ export function loadRuns(
 ): void {
   const { envoy: text, ...rest } = runQuery;
   // A whole key needs no record: the runs of an envoy that was taken out are still kept.
-  const envoy = text === null ? null : (parseEnvoyId(text) ?? room.ownFleet.find(text));
+  const envoy = text === null || runQuery.isForgotten ? null : (parseEnvoyId(text) ?? room.ownFleet.find(text));
   // An unknown envoy has no runs: no run has the number 0.
-  const query = text !== null && envoy === null ? { ...rest, envoy, number: 0 } : { ...rest, envoy };
+  const query =
+    text !== null && envoy === null
+      ? { ...rest, envoy, ...(byLastName(runQuery) ?? { number: 0 }) }
+      : { ...rest, envoy };
   const stored = { type: "runs", ...query } as const;
   ctx.load(stored, { type, call, query: stored });
 }
@@ -127,7 +137,7 @@ export function loadRuns(
 export function ownReply(room: QueryRoom, page: LoadPage, query: StoredRunQuery): PeerReply {
   const { envoy, number, sinceMs, outcomes } = query;
   const { runs, more } = withHostnames(room, page, query);
-  const left = number === 0 ? [] : room.ownRuns.leftAt(envoy, sinceMs);
+  const left = number === 0 || query.lastName !== undefined ? [] : room.ownRuns.leftAt(envoy, sinceMs);
   const failures = envoy !== null && outcomes ? room.ownRuns.seriesOf(envoy) : undefined;
   return { type: "runs", runs, more, ...(left.length > 0 && { left }), ...(failures && { failures }) };
 }
@@ -142,12 +152,25 @@ export function withHostnames(
   const runs: PeerRun[] = [];
   let bytes = 0;
   for (const held of page.runs) {
-    bytes += encodeRun(held.run).length + overheadBytes;
+    // In a query for the newest runs, a hostname says that the envoy is served.
+    const names = newestOnly ? { hostname: page.hostnames?.get(held.envoy) ?? null } : namesOf(room, held.envoy, page);
+    bytes += encodeRun(held.run).length + overheadBytes + ("own" in names ? ownNamesBytes : 0);
     if (runs.length > 0 && bytes > fleetLimits.pageBytes) return { runs, more: true };
-    const own = newestOnly ? null : room.ownFleet.hostnameOf(held.envoy);
-    runs.push({ ...held, hostname: page.hostnames?.get(held.envoy) ?? own });
+    runs.push({ ...held, ...names });
   }
   return { runs, more: page.more };
+}
+
+function namesOf(
+  { ownFleet }: QueryRoom,
+  envoy: EnvoyId,
+  page: Extract<LoadPage, { type: "runs" }>,
+): Pick<PeerRun, "hostname" | "own"> {
+  const last = page.lastNames?.get(envoy);
+  const hostname = page.hostnames?.get(envoy) ?? ownFleet.hostnameOf(envoy) ?? last?.hostname ?? null;
+  if (hostname === null || !hasEphemeralForm(hostname)) return { hostname };
+  const own = ownNamesOf(entryOf(ownFleet.agents, envoy)?.facts) ?? last?.own;
+  return own === undefined ? { hostname } : { hostname, own };
 }
 
 export function liveSource(bolt: BoltId, world: World): EnvoySource {
@@ -262,19 +285,28 @@ function mergeRuns(
     taken.push(one);
   }
   const next = isCut ? (taken.at(-1)?.position ?? null) : null;
-  return { reports: taken.map(({ peerRun, bolt }) => reportOf(peerRun, bolt, world)), next };
+  // Of the bolts that have served a machine, only the last may know all its names.
+  const named = new Map<EnvoyId, PeerRun>();
+  for (const { peerRun } of all)
+    if (peerRun.hostname !== null && named.get(peerRun.envoy)?.own === undefined) named.set(peerRun.envoy, peerRun);
+  const reports = taken.map(({ peerRun, bolt }) => {
+    const { hostname, own } = named.get(peerRun.envoy) ?? peerRun;
+    return reportOf({ ...peerRun, hostname: peerRun.hostname ?? hostname, own }, bolt, world);
+  });
+  return { reports, next };
 }
 
 export function positionOf({ envoy, run }: PeerRun): RunPosition {
   return { startedMs: run.startedMs, envoy, number: run.number };
 }
 
-function reportOf({ envoy, hostname, heldMs, run }: PeerRun, bolt: BoltId, world: World): RunReport {
+function reportOf({ envoy, hostname, own, heldMs, run }: PeerRun, bolt: BoltId, world: World): RunReport {
   const { number, trigger, startedMs, tookMs, policyVersion, fingerprint, counts, error, outcomes } = run;
   const { refusedPolicy } = run;
   return {
     envoy,
     hostname,
+    ...(own && { own }),
     bolt,
     boltName: nameOf(world, bolt),
     number,

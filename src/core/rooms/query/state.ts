@@ -31,6 +31,7 @@ import type { FailureTally } from "./failure-tally.ts";
 import type { Health } from "../../fleet-model/run.ts";
 import type { RunFailures } from "../../fleet-model/run-series.ts";
 import type { MovingView } from "../../protocol/moving.ts";
+import type { FailedGroup } from "../../protocol/failed-groups.ts";
 
 /** The part of gossip that this room reads. */
 export interface PeerBeacons {
@@ -451,6 +452,8 @@ export interface QueryRoom extends AgentTables {
   readonly queries: Map<number, PendingQuery>;
   nextQuery: number;
   readonly ownRuns: RunsView;
+  /** The failing machines that any bolt has forgotten lately. */
+  readonly failedGroups: () => readonly FailedGroup[];
   readonly failureScans: Map<CallId, FailureScan>;
   readonly refreshing: Refreshing;
   /** Null once the policy states of all envoys are known. */

@@ -1,7 +1,7 @@
 /** The messages about enrolling envoys and about enrollment tokens, which the .proto files call `voucher`. */
 import { statementLimits } from "../../fleet-model/statement.ts";
 import { enrollmentTokenLimits, type IssuedEnrollmentToken, type TokenNote } from "../../protocol/enrollment-tokens.ts";
-import { codec, named, type Codec } from "../codec.ts";
+import { codec, named, group, type Codec } from "../codec.ts";
 import { checked, moment, count, flag, hex, list, nullable, text, trueOrAbsent, uint32 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { refusalCode, boltId, enrollmentToken, envoyId, hostname, placement } from "./parts.ts";
@@ -9,6 +9,7 @@ import { idPrefix, type Reply, type Request } from "./peer-parts.ts";
 import { isPrintable } from "../../kernel/text.ts";
 import { hostnameLimit } from "../../pattern/hostname.ts";
 import { newcomerLimits, type RefusedEnrollment } from "../../protocol/newcomers.ts";
+import { failedGroupLimits, type FailedGroup } from "../../protocol/failed-groups.ts";
 
 export const enroll: Codec<Request<"enroll">, wire.EnrolFor> = codec(wire.EnrolForSchema, {
   envoy: envoyId,
@@ -44,10 +45,22 @@ const refusedEnrollment: Codec<RefusedEnrollment, wire.RefusedEnrollment> = code
   lastMs: moment,
 });
 
+const failedGroup: Codec<FailedGroup, wire.FailedGroup> = codec(wire.FailedGroupSchema, {
+  machines: uint32,
+  last: group({
+    envoy: envoyId,
+    hostname,
+    number: count,
+    resource: nullable(text(failedGroupLimits.resourceCharacters)),
+    forgottenMs: moment,
+  }),
+});
+
 export const newcomers: Codec<Request<"newcomers">, wire.Newcomers> = codec(wire.NewcomersSchema, {
   seats: uint32,
   signedOff: uint32,
   refused: list(refusedEnrollment, newcomerLimits.refused),
+  failed: list(failedGroup, failedGroupLimits.groups),
 });
 
 const tokenId = hex(32);

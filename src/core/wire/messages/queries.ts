@@ -29,12 +29,16 @@ import {
   optional,
   trueOrAbsent,
   uint32,
+  checked,
+  anyText,
 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, envoyId, facts, hostname, rowId, run } from "./parts.ts";
 import { runFailures } from "./failures.ts";
 import { fleetVersion } from "./fleets.ts";
 import { envoyName, fleetRow, fleetRows, idPrefix, type Reply, type Request } from "./peer-parts.ts";
+import type { OwnNames } from "../../fleet-model/packed-facts.ts";
+import { isFactText, type FactName } from "../../policy/facts.ts";
 
 const status = nullable(oneOf(wire.EnvoyStatus));
 
@@ -216,8 +220,18 @@ export const runQuery: Codec<RunQuery, wire.RunsAsk> = codec(wire.RunsAskSchema,
   after: nullable(runPosition),
   copyOf: optional(boltId),
   newestOnly: trueOrAbsent,
+  isForgotten: trueOrAbsent,
   outcomes: flag,
   limit: between(1, runPageMax),
+});
+
+function factText(name: FactName): Codec<string, string> {
+  return checked(anyText, (value) => isFactText(name, value), "a fact out of bounds");
+}
+
+const ownNames: Codec<OwnNames, wire.OwnNames> = codec(wire.OwnNamesSchema, {
+  nodename: factText("nodename"),
+  address: factText("address"),
 });
 
 const peerRun: Codec<PeerRun, wire.ToldRun> = codec(wire.ToldRunSchema, {
@@ -225,6 +239,7 @@ const peerRun: Codec<PeerRun, wire.ToldRun> = codec(wire.ToldRunSchema, {
   hostname: nullable(hostname),
   heldMs: count,
   run: inline(run),
+  own: optional(ownNames),
 });
 
 export const runsReply: Codec<Reply<"runs">, wire.RunsReply> = codec(wire.RunsReplySchema, {

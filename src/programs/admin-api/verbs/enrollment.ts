@@ -13,6 +13,8 @@ import { isStranger } from "../questions/foreign-token.ts";
 import { answer, verb } from "../verb.ts";
 import { bolt, createdBy, dryRun, envoy, hex, key, maybe, noInput, rowId } from "./fields.ts";
 import { goneReasons } from "../../../core/protocol/unserved.ts";
+import { checkBan, namesAt } from "../questions/mistyped-ban.ts";
+import { isBannable } from "../../../core/pattern/ephemeral.ts";
 
 const voucherSchema = z
   .object({
@@ -224,7 +226,10 @@ export const enrollmentVerbs = {
       missing: strings.describe("The bolts that have not confirmed the ban, or are too old to enforce it."),
       dryRun: z.boolean(),
     }),
-    request: (input) => ({ type: "envoy-ban", ...input }),
+    request: async (input, { ask }): Promise<Outcome<AdminRequest>> => {
+      const checked = isBannable(input.name.toLowerCase()) ? await checkBan(input.name, namesAt(ask)) : null;
+      return checked?.ok === false ? checked : done({ type: "envoy-ban", ...input });
+    },
   }),
   "removals-undo": verb({
     route: "POST /spanner/bolts/{bolt}/undo-removals",

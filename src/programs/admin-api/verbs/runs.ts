@@ -1,6 +1,6 @@
 /** The verbs that show runs: what happened when agents applied their policy. */
 import { z } from "zod";
-import { runStatusSchema } from "../../../adapters/status/envoy-json.ts";
+import { runStatusSchema, failedGroupSchema, ownNamesSchema } from "../../../adapters/status/envoy-json.ts";
 import type { Json } from "../../../adapters/status/json.ts";
 import { envoyNaming } from "../../../core/fleet-model/record.ts";
 import { runPageMax } from "../../../core/protocol/durable.ts";
@@ -10,6 +10,7 @@ import { wholeRun } from "../../../core/fleet-model/run-series.ts";
 import { answer, verb } from "../verb.ts";
 import { envoyWords } from "../words.ts";
 import { bolt, cursor, envoy, maybe, moment, noInput, sources, withSources } from "./fields.ts";
+import { namesakesMax } from "../../../core/protocol/last-names.ts";
 
 const outcomeSchema = z.object({
   id: z.string(),
@@ -21,6 +22,7 @@ const runSchema = z
   .object({
     envoy: z.string(),
     hostname: z.string().nullable(),
+    own: ownNamesSchema.exactOptional().describe("Of an ephemeral machine, also after it is forgotten."),
     bolt: z.string().describe("The bolt that stores the run."),
     boltName: z.string(),
     number: z.number(),
@@ -86,6 +88,14 @@ const failureSchema = z.object({
 
 const runFailuresSchema = z.object({
   failures: z.array(failureSchema).describe("Resources that failed in newest runs, those of most envoys first."),
+  failedAndGone: z
+    .array(
+      failedGroupSchema.extend({
+        last: failedGroupSchema.shape.last.extend({ resource: failureSchema.shape.resource }),
+      }),
+    )
+    .exactOptional()
+    .describe("The failing ephemeral machines that were lately forgotten. The other fields do not count them."),
   failing: z.number().describe("How many envoys failed or are degraded; those of a silent bolt by its last list."),
   more: z.boolean().describe("Not all of these envoys are counted in `failures`, or not all resources are listed."),
 });
@@ -98,6 +108,9 @@ export const runVerbs = {
     input: z.strictObject({
       bolt: maybe(bolt).describe("Only the runs that this bolt stores."),
       envoy: maybe(envoy).describe(`Only the runs of this envoy: ${envoyNaming}.`),
+      forgotten: maybe(z.literal("true")).describe(
+        `Seeks \`envoy\` among forgotten machines, also as a nodename or an address; up to ${namesakesMax} at each bolt.`,
+      ),
       status: maybe(z.enum(envoyWords.status)).describe("Only the runs that ended so."),
       sinceMs: maybe(moment).describe("Begun at this moment or later, by the machine's clock, in ms since 1970."),
       beforeMs: maybe(moment).describe("Begun before this moment."),
@@ -113,7 +126,12 @@ export const runVerbs = {
         .describe("In a list of all runs of one envoy: the numbers between them that no bolt has."),
       ...sources,
     }),
-    request: ({ bolt, cursor, ...query }) => ({ type: "runs", bolt, query: { ...query, number: null }, cursor }),
+    request: ({ bolt, cursor, forgotten, ...query }) => ({
+      type: "runs",
+      bolt,
+      query: { ...query, number: null, ...(forgotten !== null && { isForgotten: true }) },
+      cursor,
+    }),
     json: (page) => withSources(page),
   }),
   "run-failures": verb({

@@ -5,14 +5,28 @@ import { Option, type Command } from "commander";
 import type { SourceJson } from "../../../adapters/status/envoy-json.ts";
 import { isCopyUnread } from "../../../adapters/status/pair-text.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
-import { countLine, envoyColumns, sourceLines, whereText } from "../../../adapters/terminal/envoy-listing.ts";
+import {
+  countLine,
+  envoyColumns,
+  sourceLines,
+  whereText,
+  ownNameColumns,
+} from "../../../adapters/terminal/envoy-listing.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
 import { attachList, attachShow, missingIn, unanswered, withExample, wideOnly } from "../actions.ts";
 import { addCount } from "./envoy-count.ts";
-import { filterOf, filterOptions, isFiltered, once, pagesMax, type FilterOptions } from "./envoy-filter.ts";
+import {
+  filterOf,
+  filterOptions,
+  isFiltered,
+  once,
+  pagesMax,
+  searchFilters,
+  type FilterOptions,
+} from "./envoy-filter.ts";
 import { factColumns, noteUntold } from "./envoy-facts.ts";
 import { factLines, noFactsText } from "../../../adapters/wording/fact-text.ts";
 import { factNames } from "../../../core/policy/facts.ts";
@@ -30,6 +44,7 @@ import { unservedText } from "../../../adapters/wording/unserved-text.ts";
 import { pauseWord, termsText } from "../../../adapters/wording/pause-text.ts";
 import { addHoldCommands } from "../pauses/pause-commands.ts";
 import { addInventory } from "./envoy-inventory.ts";
+import { hasEphemeralForm } from "../../../core/pattern/ephemeral.ts";
 
 export interface Outputs {
   readonly "envoys list": Answer<"envoys">;
@@ -50,6 +65,7 @@ interface SourceOptions {
 }
 
 interface ListOptions extends SourceOptions, FilterOptions {
+  readonly search?: string;
   readonly limit: string;
   readonly cursor?: string;
   readonly all: boolean;
@@ -102,12 +118,21 @@ function addList(group: Command, host: CliHost): void {
   attachList<ListOptions>(command, host, async (session, options) => {
     const listed = await showList(session, options);
     const isWhole = session.isTable && options.source !== "local";
-    if (isWhole && options.cursor === undefined && !isFiltered(options)) await noteExpected(session, listed);
+    if (isWhole && (options.cursor ?? options.search) === undefined && !isFiltered(options))
+      await noteExpected(session, listed);
   });
 }
 
 function listOptions(command: Command): Command {
   filterOptions(command.option("--hostname <pattern>", "only envoys whose hostname matches", once))
+    .addOption(
+      new Option(
+        "--search <text>",
+        "only envoys with this address, or with this text in their hostname, or else in their nodename",
+      )
+        .argParser(once)
+        .conflicts("hostname"),
+    )
     .option("--limit <count>", "rows of a page, 1 to 500", "500")
     .option("--cursor <cursor>", "go on after an earlier page: its `next` in -o json")
     .option("--all", "all pages", false)
@@ -128,7 +153,8 @@ function sourceOptions(command: Command): Command {
 }
 
 /** Prints one page of envoys, or every page with --all. If the part of a bolt is missing, it throws after printing. */
-async function showList(session: Session, options: ListOptions): Promise<Listed> {
+async function showList(session: Session, given: ListOptions): Promise<Listed> {
+  const options = { ...given, ...(given.search !== undefined && (await searchFilters(session, given.search, given))) };
   const first = await askPage(session, options, options.cursor ?? null);
   const pages = [first];
   let { next } = first;
@@ -143,11 +169,18 @@ async function showList(session: Session, options: ListOptions): Promise<Listed>
   const missing = new Set(pages.flatMap(missingIn));
   const bolts = worstSources(pages);
   const complete = missing.size === 0;
+  const ofFilter = factColumns(options.fact);
+  // Without headers, scripts find columns by their position.
+  const showsOwn =
+    session.options.headers &&
+    (given.search !== undefined || envoys.some(({ hostname }) => hasEphemeralForm(hostname)));
+  const own = ownNameColumns(showsOwn ? envoys : [], ({ facts }) => facts);
   session.show({
     rows: envoys,
     columns: [
       ...envoyColumns(lastSeen, new Set(roughlySeen), session.format === "table" && session.options.headers),
-      ...factColumns(options.fact),
+      ...ofFilter,
+      ...own.filter(({ name }) => ofFilter.every((other) => other.name !== name)),
     ],
     nameOf: ({ hostname }) => hostname,
     json: (rows) => ({ envoys: rows, next, complete, vector: first.vector, bolts, lastSeen, roughlySeen }),

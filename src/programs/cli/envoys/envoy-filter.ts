@@ -6,8 +6,10 @@ import { envoyWords } from "../../admin-api/words.ts";
 import { envoyPageMax } from "../../../core/protocol/envoys.ts";
 import { missingIn } from "../actions.ts";
 import { factOption, factsHelp } from "./envoy-facts.ts";
-import type { Answer, Session } from "../session.ts";
+import { badUsage, type Answer, type Session } from "../session.ts";
 import { globOfToken } from "../../../core/pattern/ephemeral.ts";
+import { addressCondition, nodenameCondition, searchPattern } from "../../../core/fleet-model/fact-filter.ts";
+import { parsePattern } from "../../../core/pattern/glob.ts";
 
 export interface FilterOptions {
   readonly bolt?: string;
@@ -92,6 +94,23 @@ export function filterOf(options: FilterOptions): VerbInput<"envoy-counts"> {
     ...(options.fact !== undefined && { fact: options.fact }),
     at: at ?? null,
   };
+}
+
+/** The filters that `--search` stands for, as on the page: an address, or else hostnames, or else nodenames. */
+export async function searchFilters(
+  session: Session,
+  search: string,
+  { fact }: FilterOptions,
+): Promise<Pick<FilterOptions, "hostname" | "fact">> {
+  const withFact = (condition: string) => ({ fact: fact === undefined ? condition : `${fact} ${condition}` });
+  const hostname = searchPattern(search);
+  if (hostname === "") throw badUsage("The search text is empty.", search, "give a part of a name, or an address");
+  const address = addressCondition(search);
+  if (address !== null) return withFact(address);
+  const nodename = nodenameCondition(search);
+  if (nodename === null) return { hostname };
+  const isInHostname = parsePattern(hostname).ok && (await session.ask("envoy-counts", { hostname })).total > 0;
+  return isInHostname ? { hostname } : withFact(nodename);
 }
 
 export function isFiltered(options: FilterOptions): boolean {

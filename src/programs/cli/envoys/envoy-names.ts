@@ -6,14 +6,13 @@ import { isKeyBeginning } from "../../../core/fleet-model/record.ts";
 import { parseHostname } from "../../../core/pattern/hostname.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { isFactText, unknownFact } from "../../../core/policy/facts.ts";
-import { tokenPatternOf } from "../../../core/pattern/ephemeral.ts";
+import { hasEphemeralForm } from "../../../core/pattern/ephemeral.ts";
+import { runPageMax } from "../../../core/protocol/durable.ts";
 
 /** For help texts. */
 export const envoyNames = "its hostname, its short name such as web1, or its key (ten digits are enough)";
 
 const namedMax = 5;
-const ifForgotten =
-  "if it is forgotten, take its whole key from the line envoy-forgotten in its bolt's log, and run vigocli runs list --envoy KEY";
 
 const unknownCodes: ReadonlySet<RefusalCode> = new Set(["ENVOY_UNKNOWN", "RUN_UNKNOWN", "ANSWERS_MISSING"]);
 
@@ -37,9 +36,40 @@ export async function askByName<Result>(
     if (!(caught instanceof Refused && unknownCodes.has(caught.refusal.code))) throw caught;
     const hostname = (await beginningWith(session, text)) ?? (await withFact(session, text));
     if (hostname !== null) return ask(hostname);
-    const mayBeForgotten = tokenPatternOf(text) !== null && caught.refusal.code !== "ANSWERS_MISSING";
-    throw mayBeForgotten ? new Refused({ ...caught.refusal, next: ifForgotten }) : caught;
+    throw mayBeForgotten(text, caught)
+      ? new Refused({ ...caught.refusal, next: `if it is forgotten, run vigocli runs list --envoy ${text}` })
+      : caught;
   }
+}
+
+/** Like `askByName`, and then tries the forgotten machines, whose runs are kept under their names. */
+export async function askByAnyName<Result>(
+  session: Session,
+  text: string,
+  ask: (envoy: string) => Promise<Result>,
+): Promise<Result> {
+  try {
+    return await askByName(session, text, ask);
+  } catch (caught) {
+    if (!(caught instanceof Refused && unknownCodes.has(caught.refusal.code))) throw caught;
+    // A server that is too old to keep names refuses the question.
+    const found = await session
+      .ask("runs", { envoy: plainAddress(text), forgotten: "true", limit: runPageMax })
+      .catch(refusalIn);
+    const hostnames = "code" in found ? [] : [...new Set(found.runs.flatMap(({ hostname }) => hostname ?? []))];
+    if (hostnames.length > 0 && (await recordOf(session, text)) === null)
+      return ask(theOnly(hostnames, text, isIP(text) === 0 ? "name" : "address"));
+    throw mayBeForgotten(text, caught) ? new Refused({ ...caught.refusal, next: "vigocli runs list" }) : caught;
+  }
+}
+
+function mayBeForgotten(text: string, { refusal }: Refused): boolean {
+  return hasEphemeralForm(text) && refusal.code !== "ANSWERS_MISSING";
+}
+
+/** An IPv6 address as agents write it; any other text as it is. */
+function plainAddress(text: string): string {
+  return isIP(text) === 6 ? new SocketAddress({ address: text, family: "ipv6" }).address : text;
 }
 
 /** Throws `Refused` when no bolt that answers has this hostname or key on record. */
@@ -92,7 +122,7 @@ async function beginningWith(session: Session, text: string): Promise<string | n
 /** The only hostname of a machine that has this address or nodename; null as for `beginningWith`. */
 async function withFact(session: Session, text: string): Promise<string | null> {
   const family = isIP(text);
-  const value = family === 6 ? new SocketAddress({ address: text, family: "ipv6" }).address : text;
+  const value = plainAddress(text);
   const names = family === 0 ? (["nodename"] as const) : (["address", "addresses"] as const);
   for (const name of names.filter((one) => value !== unknownFact && isFactText(one, value))) {
     // A server that is too old for the fact refuses the filter.

@@ -14,8 +14,9 @@ import {
 import { badUsage, type Answer, type Session } from "../session.ts";
 import { envoyNames, nameForOrder } from "./envoy-names.ts";
 import { banAndShow, bannedText, type BanJson } from "./envoy-ban.ts";
-import { isBannable, isEphemeralPattern, tagOf, tokenPatternOf } from "../../../core/pattern/ephemeral.ts";
+import { isBannable, isEphemeralPattern } from "../../../core/pattern/ephemeral.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
+import { checkBan } from "../../admin-api/questions/mistyped-ban.ts";
 
 export interface Outputs {
   readonly "envoys remove": TakenOut | RemovalsJson | BanJson;
@@ -75,21 +76,15 @@ async function needsBan(session: Session, text: string): Promise<boolean> {
   return (await session.ask("where", { envoy: text })).where.found === null;
 }
 
-/** A ban of a short or mistyped name would report success and shut nobody out. The tag tells what the rest must be. */
+/** The server checks this too, but only after the question, and not before release 0.4.0. */
 async function requireWholeName(session: Session, text: string): Promise<void> {
-  const pattern = tokenPatternOf(text.toLowerCase()) ?? text.toLowerCase();
-  const tag = tagOf(pattern);
-  if (tag === undefined) return;
-  const { vouchers } = await session.ask("token-list", {});
-  // Machines outlive their token.
-  const { envoys } = await session.ask("envoys", { hostname: `*${tag}*` });
-  const all = [...vouchers.map((one) => one.pattern), ...envoys.flatMap((one) => tokenPatternOf(one.hostname) ?? [])];
-  if (all.includes(pattern)) return;
-  const known = all.find((one) => tagOf(one) === tag);
-  if (known === undefined)
-    return session.note(`Warning: no listed token or machine has names like ${pattern}, so check the spelling.`);
-  const message = `This would shut nobody out, because the names of its token have the form ${known}.`;
-  throw new Refused({ code: "ENVOY_UNKNOWN", message, value: text, next: "repeat the command with the whole name" });
+  const checked = await checkBan(text, {
+    patterns: async () => (await session.ask("token-list", {})).vouchers.map(({ pattern }) => pattern),
+    hostnames: async (hostname) => (await session.ask("envoys", { hostname })).envoys.map((one) => one.hostname),
+  });
+  if (!checked.ok) throw new Refused(checked.refusal);
+  if (checked.value === "unknown" && isBannable(text.toLowerCase()))
+    session.note(`Warning: no listed token or machine has names like ${text}, so check the spelling.`);
 }
 
 async function takeOut(session: Session, kind: TakeOutKind, name: string, dryRun: boolean): Promise<void> {

@@ -41,6 +41,7 @@ import { compareText } from "../../../core/kernel/collections.ts";
 import { askForSecret, noteShortName } from "../access/secret-output.ts";
 import { globOfToken, isEphemeralPattern } from "../../../core/pattern/ephemeral.ts";
 import { bannedText, noteUnenforced } from "./envoy-ban.ts";
+import { usualGroupCount } from "../../../core/protocol/ephemeral.ts";
 
 export interface Outputs {
   readonly "envoys token create": Mutation<"token-create", "voucher" | "doors" | "token" | "lines">;
@@ -57,8 +58,6 @@ interface CreateOptions extends MutationOptions {
   readonly out?: string;
 }
 
-const ephemeralCount = "1000";
-
 export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
   const group = envoys.command("token").description("Tokens that let agents enroll.");
   withExample(group, "vigocli envoys token create '*.east.example.com' --count 50 --ttl 7d --out token.txt");
@@ -73,7 +72,7 @@ export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
     )
     .option(
       "--count <n>",
-      `how many machines each bolt lets in with it; with {id}, at once, and ${ephemeralCount} unless given`,
+      `how many machines each bolt lets in with it; with {id}, at once, and ${usualGroupCount} unless given`,
       "1",
     )
     .option(
@@ -90,7 +89,7 @@ export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
   );
   attachMutation<CreateOptions>(create, host, (session, options, [pattern = ""]) => {
     const isGroup = isEphemeralPattern(pattern) && create.getOptionValueSource("count") === "default";
-    return createToken(session, isGroup ? { ...options, count: ephemeralCount } : options, pattern);
+    return createToken(session, isGroup ? { ...options, count: String(usualGroupCount) } : options, pattern);
   });
   addList(group, host);
   addUses(group, host);

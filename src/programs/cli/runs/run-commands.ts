@@ -1,6 +1,6 @@
 /** `runs`: list and show, over all bolts; and `spanner bolt runs`, of one. */
 import { Option, type Command } from "commander";
-import { countLine, sourceLines, statusTone } from "../../../adapters/terminal/envoy-listing.ts";
+import { countLine, sourceLines, statusTone, ownNameColumns } from "../../../adapters/terminal/envoy-listing.ts";
 import { gapsText } from "../../../adapters/wording/run-text.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { RunJson } from "../../admin-api/verbs/runs.ts";
@@ -16,8 +16,9 @@ import type { CliHost } from "../host.ts";
 import { runsMissing } from "./missing-runs.ts";
 import { addFailures } from "./run-failures.ts";
 import type { Answer, Session } from "../session.ts";
-import { askByName, envoyNames, requireKnown } from "../envoys/envoy-names.ts";
+import { askByAnyName, envoyNames, requireKnown } from "../envoys/envoy-names.ts";
 import { momentOf } from "../option-values.ts";
+import { hasEphemeralForm } from "../../../core/pattern/ephemeral.ts";
 
 export interface Outputs {
   readonly "runs list": Answer<"runs">;
@@ -94,7 +95,8 @@ async function showRuns(session: Session, options: ListOptions): Promise<void> {
   const { runs, next, gaps, complete, bolts } = answer;
   session.show({
     rows: runs,
-    columns: runColumns,
+    // Without headers, scripts find columns by their position.
+    columns: [...runColumns, ...ownNameColumns(session.options.headers ? runs : [], ({ own }) => own)],
     nameOf: nameOfRun,
     json: (rows) => ({ runs: rows, next, gaps, complete, bolts }),
     footing: [["shown", countLine(runs.length, next === null, "run")], ...sourceLines(bolts, "runs")],
@@ -133,16 +135,19 @@ async function askByStatus(
 
 /** Asks for the runs of one envoy. An unknown name is refused, because an empty list would read as good news. */
 function askRunsOf(session: Session, name: string, input: VerbInput<"runs">): Promise<Answer<"runs">> {
-  return askByName(session, name, async (envoy) => {
+  return askByAnyName(session, name, async (envoy) => {
     const answer = await session.ask("runs", { ...input, envoy });
-    if (answer.runs.length === 0) await requireKnown(session, envoy);
+    if (answer.runs.length > 0) return answer;
+    // The filters may have left out all runs of a forgotten machine.
+    const hasOthers = hasEphemeralForm(envoy) && (await session.ask("runs", { envoy, limit: 1 })).runs.length > 0;
+    if (!hasOthers) await requireKnown(session, envoy);
     return answer;
   });
 }
 
 const runColumns: readonly Column<RunJson>[] = [
   ageColumn("STARTED", ({ startedMs }) => startedMs),
-  // Without a record, only the whole key finds the runs of a machine.
+  // A machine that an earlier release has forgotten has no name, and only its whole key finds its runs.
   { name: "HOSTNAME", of: ({ hostname, envoy }) => hostname ?? envoy },
   { name: "RUN", of: ({ number }) => String(number), sortKey: ({ number }) => number },
   { name: "STATUS", of: ({ status }) => status, tone: ({ status }) => statusTone(status) },
@@ -175,9 +180,13 @@ function addShow(group: Command, host: CliHost): void {
   );
   attachShow<object>(command, host, async (session, _options, [envoy = "", number]) => {
     const ask = (name: string) => session.ask("run-show", { envoy: name, number: number ?? null });
-    const shown = await askByName(session, envoy, ask);
+    const shown = await askByAnyName(session, envoy, ask);
     const { run, complete, bolts } = shown;
-    session.showFacts([...factsOf(run), ...sourceLines(bolts, "runs")], { run, complete, bolts }, nameOfRun(run));
+    session.showFacts(
+      [...factsOf(run, session.options.headers), ...sourceLines(bolts, "runs")],
+      { run, complete, bolts },
+      nameOfRun(run),
+    );
     if (!complete) throw runsMissing(shown, "vigocli runs list");
   });
 }
@@ -187,10 +196,12 @@ function refusalLabel({ outcomes }: RunJson): string {
   return isTooNew ? "too new for it" : "refused";
 }
 
-function factsOf(run: RunJson): readonly HeadingLine[] {
+/** Without headers, scripts find lines by their position. */
+function factsOf(run: RunJson, hasHeaders: boolean): readonly HeadingLine[] {
   const { ok, changed, failed, skipped } = run.counts;
   return [
     ["hostname", run.hostname ?? "-"],
+    ...(hasHeaders ? Object.entries(run.own ?? {}) : []),
     ["key", run.envoy],
     ["run", String(run.number)],
     ["status", run.status],

@@ -13,6 +13,7 @@ import { runsMissing } from "./missing-runs.ts";
 import type { CliHost } from "../host.ts";
 import { momentOf } from "../option-values.ts";
 import type { Answer, Session } from "../session.ts";
+import { failedGroupText } from "../../../adapters/wording/machine-text.ts";
 
 export interface Outputs {
   readonly "runs failures": Answer<"run-failures">;
@@ -93,21 +94,26 @@ export function addFailures(group: Command, host: CliHost): void {
 
 async function showFailures(session: Session): Promise<void> {
   const answer = await session.ask("run-failures", {});
-  const { failures, failing, more, complete, bolts } = answer;
+  const { failures, failedAndGone, failing, more, complete, bolts } = answer;
   session.show({
     rows: failures,
     columns: failureColumns,
     nameOf: ({ resource }) => resource ?? "",
-    json: (rows) => ({ failures: rows, failing, more, complete, bolts }),
+    json: (rows) => ({ failures: rows, failedAndGone, failing, more, complete, bolts }),
     isSorted: true,
-    heading: [["failing", countText(failing, "envoy")]],
+    heading: [["failing", countText(failing, "envoy")], ...(failedAndGone ?? []).map(goneLine)],
     footing: sourceLines(bolts, "runs"),
   });
-  const example = session.isTable && session.options.headers ? failures[0]?.example : undefined;
+  const example =
+    session.isTable && session.options.headers ? (failures[0]?.example ?? failedAndGone?.[0]?.last) : undefined;
   if (example !== undefined)
     session.note(`To see the first example, run vigocli runs show ${example.hostname} ${example.number}`);
   if (more) session.note("The counts are incomplete: some resources are omitted, or some envoys' runs were not read.");
   if (!complete) throw runsMissing(answer, "vigocli envoys expected");
+}
+
+function goneLine(group: NonNullable<Answer<"run-failures">["failedAndGone"]>[number]): HeadingLine {
+  return ["failed and gone", `${failedGroupText(group)}; the last failure: ${resourceText(group.last.resource)}`];
 }
 
 async function showFailing(session: Session, options: FailingOptions): Promise<void> {

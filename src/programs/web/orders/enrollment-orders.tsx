@@ -18,6 +18,7 @@ import type { OrderDefinition } from "./use-order.ts";
 import { useLive } from "../live.ts";
 import { globOfToken, isEphemeralPattern } from "../../../core/pattern/ephemeral.ts";
 import { lineWarnings } from "../../../adapters/wording/token-text.ts";
+import { usualGroupCount } from "../../../core/protocol/ephemeral.ts";
 
 export const addMachine: OrderDefinition<"token-create"> = {
   verb: "token-create",
@@ -28,7 +29,13 @@ export const addMachine: OrderDefinition<"token-create"> = {
       label: "Hostname",
       hint: "Or a pattern, such as *.east.example.com. For an autoscaling group: {id}.web.east.example.com.",
     },
-    { name: "count", label: "Machines", initial: "1", max: 100_000, hint: "How many may enroll with it at each bolt." },
+    {
+      name: "count",
+      label: "Machines",
+      initial: (value) => String(isEphemeralPattern(value("pattern")) ? usualGroupCount : 1),
+      max: 100_000,
+      hint: "How many may enroll with it at each bolt.",
+    },
     ttlField("24h"),
   ],
   input: (value) => ({ pattern: value("pattern"), count: Number(value("count")), ttl: value("ttl") }),

@@ -20,9 +20,17 @@ interface FormProps<Verb extends PageOrder> {
 export function OrderForm<Verb extends PageOrder>({ order, onClose }: FormProps<Verb>): JSX.Element {
   const { verb, label, subject = "", fields = [] } = order;
   const [values, setValues] = useState<Readonly<Record<string, string>>>(() =>
-    Object.fromEntries(fields.map(({ name, initial, choices }) => [name, initial ?? choices?.[0]?.[0] ?? ""])),
+    Object.fromEntries(
+      fields.flatMap(({ name, initial, choices }) =>
+        typeof initial === "function" ? [] : [[name, initial ?? choices?.[0]?.[0] ?? ""]],
+      ),
+    ),
   );
-  const value = (name: string): string => values[name]?.trim() ?? "";
+  const textOf = (name: string): string => {
+    const initial = fields.find((field) => field.name === name)?.initial;
+    return values[name] ?? (typeof initial === "function" ? initial(value) : "");
+  };
+  const value = (name: string): string => textOf(name).trim();
   const set = (name: string, text: string): void => setValues((old) => ({ ...old, [name]: text }));
   // `round` is part of the preview's key, so `again` gets a new preview although no field has changed.
   const [round, setRound] = useState(0);
@@ -50,7 +58,7 @@ export function OrderForm<Verb extends PageOrder>({ order, onClose }: FormProps<
     void confirm(preview, value("proof"));
   };
   const input = (field: Field): JSX.Element => (
-    <Input key={field.name} field={field} set={set} text={values[field.name] ?? ""} isOff={!isEditing} />
+    <Input key={field.name} field={field} set={set} text={textOf(field.name)} isOff={!isEditing} />
   );
   return (
     <form class="order" onSubmit={submit} aria-busy={stage.is === "sending"}>

@@ -19,7 +19,8 @@ export type Values = (name: string) => string;
 export interface Field {
   readonly name: string;
   readonly label: string;
-  readonly initial?: string;
+  /** A function follows the other fields, until the user types into this one. */
+  readonly initial?: string | ((value: Values) => string);
   readonly hint?: string;
   readonly isOptional?: true;
   /** The largest value, if the field takes a whole number from 1. */

@@ -24,6 +24,7 @@ import { failuresAfter, keepFailures, seriesWrites } from "../runs/series.ts";
 import { envoysLimits, type EnvoysContext, type EnvoysContinuations, type EnvoysRoom } from "../state.ts";
 import { isServed } from "./decision.ts";
 import { waitReply } from "./replies.ts";
+import { pruneNames } from "../runs/last-names.ts";
 
 type Report = Extract<AgentRequest, { type: "report" }>;
 
@@ -95,6 +96,7 @@ export function onRunStored(
   if (run !== undefined && before !== undefined) ctx.emit({ type: "reported", envoy, run, before });
   keepFailures(room.runs, envoy, failures);
   room.served.setHealth(envoy, health);
+  pruneNames(room, ctx);
   if (isAfterGap && !isTraced(failures)) {
     want(room.runs, envoy, []);
     continueFetches(room, ctx);

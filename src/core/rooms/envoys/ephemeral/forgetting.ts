@@ -25,6 +25,8 @@ import { countEnvoys } from "../runs/hours.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import { oldStandby } from "./old-bolts.ts";
 import { followLosses, lastSignOf, onReturn } from "./vanished.ts";
+import { rememberFailed } from "../runs/failed-and-gone.ts";
+import { lastNameWrites, pruneNames } from "../runs/last-names.ts";
 
 /** The records that are deleted in one commit. */
 const pageMax = 1_000;
@@ -111,7 +113,9 @@ function deleteDue(room: EnvoysRoom, ctx: EnvoysContext): void {
     ephemeral.deleting.add(envoy);
   }
   const writes = envoys.map((envoy) => ({ type: "forget", envoy }) as const);
-  ctx.store(writes, [], { type: "forgotten", envoys });
+  const records = envoys.map((envoy) => recordOf(room, envoy));
+  const traces = [...lastNameWrites(room, records), ...rememberFailed(room, records, ctx.world)];
+  ctx.store([...writes, ...traces], [], { type: "forgotten", envoys });
 }
 
 function dueEnvoys(room: EnvoysRoom, world: World): EnvoyId[] {
@@ -187,6 +191,7 @@ export function onForgotten(room: EnvoysRoom, envoys: readonly EnvoyId[], ctx: E
     for (const kept of byEnvoy) kept.delete(envoy);
   }
   countEnvoys(room, ctx.world);
+  pruneNames(room, ctx);
   ctx.emit({ type: "forgotten", envoys });
 }
 

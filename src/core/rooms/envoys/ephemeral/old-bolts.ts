@@ -8,9 +8,9 @@ import type { World } from "../../context.ts";
 const firstVersion = "0.3.0";
 
 /** Every release has numbers in its version. */
-export function isTooOld(bolt: BoltId, { roster, self }: World): boolean {
+export function isTooOld(bolt: BoltId, { roster, self }: World, needed: string = firstVersion): boolean {
   const version = bolt === self ? "" : (roster.profile(bolt)?.message.softwareVersion ?? "");
-  return /^\d+\./u.test(version) && isOlderVersion(version, firstVersion);
+  return /^\d+\./u.test(version) && isOlderVersion(version, needed);
 }
 
 export function namesOfOldMembers(world: World): string[] {
@@ -18,9 +18,9 @@ export function namesOfOldMembers(world: World): string[] {
 }
 
 /** The name of this bolt's standby, if its copy would keep the records that are deleted here. */
-export function oldStandby(world: World): string | null {
+export function oldStandby(world: World, needed: string = firstVersion): string | null {
   const standby = world.self === null ? undefined : world.roster.view().standbys.get(world.self);
-  return standby !== undefined && isTooOld(standby, world) ? nameOf(world, standby) : null;
+  return standby !== undefined && isTooOld(standby, world, needed) ? nameOf(world, standby) : null;
 }
 
 export function tooOldRefusal(names: readonly string[]): Refusal {

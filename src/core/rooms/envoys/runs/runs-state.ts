@@ -5,14 +5,20 @@
  *   failing/KEY      the series of failures in the newest run of an envoy (series.ts)
  *   runs-left/KEY    the former bolts of an envoy whose runs of it could not be fetched (fetching.ts)
  *   run-hours/N      the counts of one hour (hours.ts)
+ *   failed-and-gone  the failing machines that were forgotten lately (failed-and-gone.ts)
+ *   has-last-names   whether a name of a forgotten machine was ever stored (last-names.ts)
  */
 import type { Placement } from "../../../fleet-model/placement.ts";
 import type { RunPosition } from "../../../fleet-model/run.ts";
 import { sharedId, shortened, type RunFailures } from "../../../fleet-model/run-series.ts";
 import { parseEnvoyId, type BoltId, type EnvoyId } from "../../../kernel/id.ts";
-import type { Micros } from "../../../kernel/time.ts";
+import { micros, type Micros } from "../../../kernel/time.ts";
 import { envoySettings, type SavedState, type StoredRun, type Write } from "../../../protocol/durable.ts";
 import { runHoursMax, type RunHour } from "../../../protocol/runs.ts";
+import type { FailedMachine } from "../../../protocol/failed-groups.ts";
+
+export const failedAndGoneSetting = "failed-and-gone";
+export const hasLastNamesSetting = "has-last-names";
 
 export interface RunsState {
   /** The failures in the newest run known here of each envoy that has any. */
@@ -36,6 +42,10 @@ export interface RunsState {
   countedSinceMs: number | null;
   /** When the newest hour is stored; null while the disk has it. */
   hourDueAt: Micros | null;
+  /** Of each token the newest first. */
+  failedAndGone: readonly FailedMachine[];
+  /** From when on useless names may be looked for again; null if the disk never had a name. */
+  pruneNamesAt: Micros | null;
 }
 
 export interface LeftRuns {
@@ -70,7 +80,10 @@ export interface NumberedHour extends RunHour {
 export interface RunContinuations {
   readonly store: { readonly type: "fetched-runs"; readonly envoy: EnvoyId };
   readonly call: { readonly type: "former-runs"; readonly envoy: EnvoyId };
-  readonly load: RunContinuations["call"] | { readonly type: "own-runs"; readonly envoy: EnvoyId };
+  readonly load:
+    | RunContinuations["call"]
+    | { readonly type: "own-runs"; readonly envoy: EnvoyId }
+    | { readonly type: "unused-names" };
 }
 
 type Left = readonly (readonly [bolt: BoltId, atMs: number])[];
@@ -95,7 +108,7 @@ export function noteLeft({ left }: Pick<RunsState, "left">, envoy: EnvoyId, bolt
   left.set(bolt, there);
 }
 
-/** The state at a start. The casts are safe because only the functions above write these settings. */
+/** The state at a start. The casts are safe because only this folder writes these settings. */
 export function savedRuns({ settings, health }: Pick<SavedState, "settings" | "health">): RunsState {
   const failures = new Map<EnvoyId, RunFailures>();
   const left = new Map<BoltId, LeftRuns>();
@@ -126,6 +139,8 @@ export function savedRuns({ settings, health }: Pick<SavedState, "settings" | "h
     hours,
     countedSinceMs: hours.length === 0 && health.length > 0 ? 0 : (hours.at(-1)?.countedSinceMs ?? null),
     hourDueAt: null,
+    failedAndGone: JSON.parse(settings.get(failedAndGoneSetting) ?? "[]") as FailedMachine[],
+    pruneNamesAt: settings.has(hasLastNamesSetting) ? micros(0) : null,
   };
 }
 

@@ -7,6 +7,7 @@ import { awaitedRow } from "../moves/known-moves.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { awaitedBolts, wouldBeKept } from "./fetching.ts";
 import { currentFailures, fetchedFailures } from "./series.ts";
+import { dropSettled, failedGroups } from "./failed-and-gone.ts";
 
 export function runsView(room: EnvoysRoom, world: World): RunsView {
   const { runs, served } = room;
@@ -33,6 +34,11 @@ export function runsView(room: EnvoysRoom, world: World): RunsView {
         return atMs !== undefined && atMs >= (sinceMs ?? 0) && wouldBeKept(atMs, world) ? [bolt] : [];
       });
       return [...new Set([...left, ...(envoy === null ? [] : awaitedBolts(runs, envoy))])].slice(0, leftBoltsMax);
+    },
+    failedAndGone: {
+      isEmpty: () => runs.failedAndGone.length === 0,
+      groups: () => failedGroups(room),
+      dropSettled: () => dropSettled(room, world),
     },
     hoursFrom: (from) => {
       const before = runs.hours.findLastIndex(({ hour }) => hour < from);

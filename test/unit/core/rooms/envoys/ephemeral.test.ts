@@ -18,6 +18,8 @@ import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
 import { settled } from "../../../../support/harness-gossip.ts";
 import { envoyOf, keyOf, signerOf } from "../../../../support/toy-signatures.ts";
 import { fleetFindings } from "../../../../../src/adapters/checks/fleet-checks.ts";
+import type { Run } from "../../../../../src/core/fleet-model/run.ts";
+import { runOf } from "../../../../support/sim-runs.ts";
 
 function said(reply: { readonly type: string; readonly refusal?: { readonly code: string } }): string {
   return reply.refusal?.code ?? reply.type;
@@ -48,6 +50,10 @@ function machineOf(key: string, token: SignedEnrollmentToken) {
       const reply = bolt.askAsAgent(envoy, { type: "enroll", hostname, token, again: false });
       if (reply.type === "enrolled") ({ assignment } = reply);
       return reply;
+    },
+    report(bolt: HarnessBolt, over: Partial<Run> = {}): void {
+      const { hostname, placement: held } = required(assignment, "not enrolled").message;
+      expect(said(bolt.askAsAgent(envoy, { type: "report", hostname, held, run: runOf(1, over) }))).toBe("noted");
     },
     checkIn(bolt: HarnessBolt, over: Partial<CheckIn> = {}): string {
       const { genesis, hostname, placement } = required(assignment, "not enrolled").message;
@@ -236,4 +242,66 @@ test.each([
   expect(resultWith(machines.slice(gone), 25)).toEqual(result);
   expect(recordsAt(first)).toEqual(all - gone);
   expect(resultWith(machines, 2)).toBe("ok");
+});
+
+function failedAt(bolt: HarnessBolt): number {
+  const answer = bolt.execute({ type: "run-failures" });
+  return answer.type === "run-failures" ? (answer.failedAndGone?.[0]?.machines ?? 0) : -1;
+}
+
+test("EP-111 every bolt knows of failing machines that are forgotten, until they are back or banned", () => {
+  const { harness, first, second, token } = site();
+  const leaver = served(first, "a", token);
+  const killed = served(first, "b", token);
+  for (const machine of [leaver, killed]) machine.report(first, { error: "no disk" });
+  served(first, "c", token).report(first);
+  leaver.checkIn(first, { isLeaving: true });
+  harness.run(15_000);
+  expect([first, second].map(failedAt)).toEqual([2, 2]);
+  first.restart();
+  harness.link();
+  harness.run(5_000);
+  expect([first, second].map(failedAt)).toEqual([2, 2]);
+  killed.checkIn(first);
+  harness.run(2_000);
+  expect([first, second].map(failedAt)).toEqual([1, 1]);
+  second.execute({ type: "envoy-ban", name: leaver.name, dryRun: false });
+  harness.run(35_000);
+  expect([first, second].map(failedAt)).toEqual([0, 0]);
+});
+
+test.each([
+  { hours: 1, isReplaced: true },
+  { hours: 24, isReplaced: false },
+])("a failed machine counts for $hours hours; replaced: $isReplaced", ({ hours, isReplaced }) => {
+  const { harness, first } = settled(2, { checkinUs: ofMs(3_600_000), tier1Us: ofMs(300_000) });
+  const token = tokenFor(first, "b0-{id}.web");
+  const machine = served(first, "a", token);
+  machine.report(first, { error: "no disk" });
+  machine.checkIn(first, { isLeaving: true });
+  if (isReplaced) served(first, "b", token).report(first);
+  harness.run(hours * 3_600_000 - 60_000);
+  expect(failedAt(first)).toBe(1);
+  harness.run(600_000);
+  expect(failedAt(first)).toBe(0);
+});
+
+test("EP-110 the name of a forgotten machine finds its runs at any bolt, and goes when they have expired", () => {
+  const { harness, first, second, token } = site({ retentionUs: ofMs(20_000) });
+  const machine = served(first, "a", token);
+  const settings = (): string =>
+    JSON.stringify(first.disk.load({ type: "scan", table: "settings", after: "", heldSinceMs: 0, limit: 999 }));
+  machine.report(first);
+  machine.checkIn(first, { isLeaving: true });
+  harness.run(20);
+  first.restart();
+  harness.link();
+  harness.run(35_000);
+  expect(second.execute({ type: "run-show", envoy: machine.name, number: null })).toMatchObject({
+    run: { hostname: machine.name },
+  });
+  expect(settings()).toContain(`last-name/${machine.envoy}`);
+  served(first, "b", token).report(first, { startedMs: 4_000_000_000_000 });
+  harness.run(20);
+  expect(settings()).not.toContain("last-name/");
 });
