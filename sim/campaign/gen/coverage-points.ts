@@ -71,6 +71,7 @@ export const coveragePoints: readonly string[] = [
   "an ephemeral machine was kept for a rollout",
   "an invite was closed while its admission waited for its turn",
   "an offer met an envoy that had left its source already",
+  "an offline ephemeral machine gave way to a newcomer",
   "an order was answered without its entry",
   "another bolt still heard the target of a takeover",
   "entries of a former bolt were passed on",

@@ -51,6 +51,8 @@ function mendMachines(exercise: Exercise): void {
     if ("fault" in event && event.fault === "resource-fails")
       for (const { machine } of world.envoys) machine.repairResource(event.resource);
   if (world.envoys.some(({ holdFiles }) => holdFiles.own !== null)) exercise.play({ do: "vigo-release", envoys: "*" });
+  // No step can name a machine whose hostname a later one has asked for.
+  for (const envoy of world.envoys) if (envoy.holdFiles.own !== null) envoy.holdHere(null);
 }
 
 /** A bolt whose patterns overlap those of another, or look wrong, gets some of its own. */

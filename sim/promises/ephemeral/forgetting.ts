@@ -7,12 +7,15 @@ import type { Audit, Judge, Scene } from "../judge.ts";
 import type { Visits } from "./visits.ts";
 import { isOnRecord, memoryOf, traceAt } from "../../invariants/traces.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { GivingWay } from "./giving-way.ts";
+import { isEnrolling } from "../../../src/core/fleet-model/record.ts";
 
 const hourUs = 3_600_000_000;
 
 export class Forgetting implements Judge {
   readonly #scene: Scene;
   readonly #visits: Visits;
+  readonly #givingWay: GivingWay;
   readonly #afterUs: number;
   readonly #startedUs = new Map<SimProcess, number>();
   /** The life in which each machine was last looked for. */
@@ -22,7 +25,8 @@ export class Forgetting implements Judge {
   /** When the manual last had a reason to keep each machine. */
   readonly #keptUs = new Map<SimEnvoy, number>();
 
-  constructor(scene: Scene, visits: Visits) {
+  constructor(scene: Scene, visits: Visits, givingWay: GivingWay) {
+    this.#givingWay = givingWay;
     this.#scene = scene;
     this.#visits = visits;
     this.#afterUs = scene.scenario.bolts.forget_after ?? hourUs;
@@ -31,10 +35,14 @@ export class Forgetting implements Judge {
   onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
     const { world } = this.#scene;
     if (input.type === "start") this.#startedUs.set(server, world.loop.nowUs);
-    for (const write of effects.flatMap((effect) => (effect.type === "store" ? effect.writes : []))) {
+    if (!effects.some(({ type }) => type === "store")) return;
+    const writes = effects.flatMap((effect) => (effect.type === "store" ? effect.writes : []));
+    for (const write of writes) {
       const envoy = write.type === "forget" ? world.envoyById(write.envoy) : undefined;
       if (envoy === undefined) continue;
-      const wrong = this.#whyKept(server, envoy);
+      const early = this.#whyKept(server, envoy);
+      const givesWay = early !== null && envoy.isEphemeral && this.#givingWay.isAsked(input, effects);
+      const wrong = givesWay ? this.#givingWay.whyNot(server, envoy, effects, this.#startedUs.get(server) ?? 0) : early;
       if (wrong !== null) this.#scene.fail("P6", server, `forgets ${envoy.hostname}, ${wrong}`, "records");
       if (envoy.isEphemeral) envoy.departures.add({ kind: "forgotten", bolt: server.id, atUs: world.loop.nowUs });
     }
@@ -54,6 +62,11 @@ export class Forgetting implements Judge {
     if (!envoy.isEphemeral) return "which is not ephemeral";
     const last = this.#visits.at(server).get(envoy);
     if (last?.reply === "left" || envoy.bannedUs < Infinity) return null;
+    // It has missed the answer to its enrollment here, and has enrolled at another bolt.
+    const isTwice = (one: SimProcess): boolean =>
+      one !== server && (isOnRecord(one, envoy) || envoy.departures.forgottenUs(one.id) >= 0);
+    const record = server.disk.saved().envoys.find((one) => one.record.envoy === envoy.id)?.record;
+    if (record !== undefined && isEnrolling(record.state) && this.#scene.world.processes.some(isTwice)) return null;
     const silentUs = this.#scene.world.loop.nowUs - Math.max(last?.atUs ?? 0, this.#startedUs.get(server) ?? 0);
     // Its clock may be a tenth fast.
     return 1.1 * silentUs < this.#afterUs ? "before forget_after has passed" : null;
@@ -124,10 +137,10 @@ export class Forgetting implements Judge {
     );
   }
 
-  /** The last fleet of a bolt that is merely silent stays as it was. */
+  /** The last fleet of a bolt that is merely silent stays as it was, and a bolt that is out hears of no change. */
   #hearsAll(server: SimProcess): boolean {
     const { world } = this.#scene;
-    const bolts = server.status()?.bolts;
+    const bolts = server.isServing() ? server.status()?.bolts : undefined;
     return bolts?.every(({ id, marks }) => world.byId(id)?.isUp() === true || marks.includes("fenced")) === true;
   }
 

@@ -6,11 +6,19 @@ import { Forgetting } from "./forgetting.ts";
 import { Service } from "./service.ts";
 import { vanishedJudge } from "./vanished.ts";
 import { Visits } from "./visits.ts";
+import { GivingWay } from "./giving-way.ts";
 
 export function ephemeralJudges(truth: GroundTruth): Judge[] {
   const { scene } = truth;
   const isAboutOne = (value: unknown): boolean => typeof value === "string" && isEphemeralPattern(value);
   if (!scene.scenario.steps.some((step) => Object.values(step).some(isAboutOne))) return [];
   const visits = new Visits(scene);
-  return [visits, new Forgetting(scene, visits), new Service(truth, visits), vanishedJudge(scene, visits)];
+  const givingWay = new GivingWay(scene, visits);
+  return [
+    visits,
+    givingWay,
+    new Forgetting(scene, visits, givingWay),
+    new Service(truth, visits),
+    vanishedJudge(scene, visits),
+  ];
 }

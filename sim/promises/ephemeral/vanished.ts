@@ -29,8 +29,11 @@ export function vanishedJudge(scene: Scene, visits: Visits): Judge {
     const isSteady = (): boolean => visits.isSteadyFor((noticed.to + 1) * checkin);
     if (silent >= fewest && (!isNew || silent >= survivors.length || !isSteady())) reasonUs.set(key, loop.nowUs);
     if (warns) {
-      // After a start a bolt no longer knows which of the machines that it has kept have signed off.
-      const mayNotKnow = server.epoch() > 1 && all.length - steady.length >= fewest;
+      // A sign-off is lost with the disk, or if the bolt is hindered before it is stored.
+      const isLost = ({ reply, atUs }: Visit): boolean =>
+        reply === "left" && scene.world.calm.had("server", { fromUs: atUs, toUs: atUs + 2_000_000 });
+      const hasLost = server.disk.restores > 0 || scene.world.installer !== null || all.some(isLost);
+      const mayNotKnow = server.epoch() > 1 && hasLost && all.length - steady.length >= fewest;
       if (intervalsSince(reasonUs.get(key)) > 2 && !mayNotKnow)
         scene.fail("P10", server, `warns that the machines of ${pattern} have vanished; only ${silent} are silent`);
       return;

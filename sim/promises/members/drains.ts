@@ -104,8 +104,12 @@ export class DrainsJudge implements Judge {
       return;
     const counted = state === "drained" ? 0 : left + underway;
     if (held.size <= counted) return;
+    // Nobody waits for an ephemeral machine that is offline.
+    const dueMs = (world.loop.nowUs - server.config.checkinUs) / 1_000;
+    const isAwaited = (envoy: SimEnvoy): boolean =>
+      !envoy.isEphemeral || (envoy.isUp() && (envoy.servedMs ?? 0) > dueMs);
     const machines = [...held].flatMap(([envoy, { placement }]) =>
-      envoy.placement() === placement && this.#placements.dependsOnOwner(envoy) ? envoy : [],
+      envoy.placement() === placement && isAwaited(envoy) && this.#placements.dependsOnOwner(envoy) ? envoy : [],
     );
     const rewoundUs = history.rewinds.findLast((one) => one.server === server)?.atUs ?? -1;
     const servedUs = (envoy: SimEnvoy): number => held.get(envoy)?.servedUs ?? 0;

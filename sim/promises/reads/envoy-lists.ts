@@ -213,6 +213,11 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"envoys", "envoys">>
   const listed = groupBy(rows, ({ envoy }) => envoy);
   const isPlain = sort === "hostname" && Object.values(filter).every((value) => value === null);
   for (const row of rows) judgeRow(evidence, row, view, isPlain);
+  // One page from the copies of one bolt is of one moment, at which that bolt can tell the highest row of each machine.
+  const [{ request, answer: page }] = walk;
+  const isOfCopies = page.bolts.every(({ bolt, source }) => bolt === view.server.id || source !== "live");
+  const isRanked = walk.length === 1 && request.at === null && isOfCopies && evidence.scene.world.installer === null;
+  if (isRanked && listed.size < rows.length) fail("from its own copies has a machine twice");
   const [first] = places;
   const last = lastOf(walk).answer.next === null ? null : places.at(-1);
   for (const machine of evidence.log.machines.values()) {

@@ -1,6 +1,7 @@
 /**
  * P5 for machines that no bolt serves (QU-120). At rest a list has those that enrolled and never checked in, and says
- * when they and the moving ones were last heard. The numbers on the pages, and the seats of a license, are its rows.
+ * when they and the moving ones were last heard. Counts, the numbers on pages and in metrics, the seats of a license,
+ * and the preview and waves of a publish are its rows.
  */
 import { listedByBolt } from "../../../src/adapters/status/unserved-json.ts";
 import { isEnrolling } from "../../../src/core/fleet-model/record.ts";
@@ -9,6 +10,8 @@ import type { SimProcess } from "../../world/process.ts";
 import type { Audit } from "../judge.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
 import { boltsOf } from "./machine-log.ts";
+import { encodePolicy } from "../../../src/core/policy/codec.ts";
+import { policySaying } from "../../scenario/publish.ts";
 
 const everyRow = {
   type: "envoys",
@@ -43,9 +46,45 @@ export function judgeSameMachines(evidence: Evidence, audit: Audit): void {
     if (scene.struck.excuses("agent image", world.envoys)) continue;
     const changedUs = world.loop.nowUs - restUs;
     const machines = [...evidence.log.machines.values()];
-    if (machines.every(({ enrolledUs, stays }) => Math.max(enrolledUs, stays.at(-1)?.fromUs ?? 0) < changedUs))
-      judgeSums(evidence, server, answer.envoys);
+    if (machines.some(({ enrolledUs, stays }) => Math.max(enrolledUs, stays.at(-1)?.fromUs ?? 0) >= changedUs))
+      continue;
+    judgeSums(evidence, server, answer.envoys);
+    judgeAnswers(evidence, audit, server, answer.envoys);
   }
+}
+
+function judgeAnswers({ scene, calm }: Evidence, audit: Audit, server: SimProcess, rows: readonly EnvoyReport[]): void {
+  const sinceUs = scene.world.loop.nowUs - 4 * calm.heartbeatUs;
+  const byState = server.status()?.machines?.total;
+  const counts = audit.ask(server, { type: "envoy-counts", bolt: null, filter: allEnvoys, at: null });
+  const byRun = audit.ask(server, { ...everyRow, sort: "last-run" });
+  const policy = encodePolicy(policySaying("a change for every machine"));
+  const order = {
+    type: "config-publish",
+    policy,
+    comment: "",
+    dryRun: true,
+    withMachines: true,
+    staging: "staged",
+  } as const;
+  const shown = audit.ask(server, order);
+  const preview = shown?.type === "published" ? shown : undefined;
+  const again = audit.ask(server, everyRow);
+  // A preview asks the other bolts, which may have forgotten a machine since their last heartbeat.
+  const hasLostOne = scene.world.envoys.some(({ departures }) => departures.hasAnySince(sinceUs));
+  const isSame = again?.type === "envoys" && again.envoys.length === rows.length && !hasLostOne;
+  if (!scene.judges("P5 counts, previews and waves cover the listed machines", isSame)) return;
+  const hostnames = new Set(rows.map(({ hostname }) => hostname)).size;
+  const answers = [
+    ["its status", byState, rows.length],
+    ["a count", counts?.type === "envoy-counts" ? counts.total : undefined, rows.length],
+    ["a list by last run", byRun?.type === "envoys" ? byRun.envoys.length : undefined, rows.length],
+    ["the preview of a publish", preview?.machines?.of, hostnames],
+    ["the waves of a publish", preview?.rollout?.waves.reduce((sum, { machines }) => sum + machines, 0), rows.length],
+  ] as const;
+  for (const [what, count, due] of answers)
+    if (count !== undefined && count !== due)
+      scene.fail("P5", server, `has ${count} machines in ${what}, and lists ${due}`);
 }
 
 function judgeEnrolled(evidence: Evidence, server: SimProcess, rows: readonly EnvoyReport[], restUs: number): void {

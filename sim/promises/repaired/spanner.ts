@@ -1,5 +1,4 @@
 /** P11 for lists: the servers and machines that a settled run has left, which every list has to equal. */
-import { isEnrolling } from "../../../src/core/fleet-model/record.ts";
 import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -84,23 +83,9 @@ export class Spanner {
       const listed = `${own.length} machines, ${own.filter(({ reachability }) => reachability !== "online").length} offline`;
       const { envoys, offline } = server.status()?.bolts.find(({ id }) => id === server.id)?.counters ?? {};
       const counted = `${envoys} machines, ${offline} offline`;
-      if (listed === counted) continue;
-      const twice = this.#enrolledTwice(server, rows);
-      if (listed === `${(envoys ?? 0) - twice} machines, ${(offline ?? 0) - twice} offline`)
-        this.scene.excuse("counted-twice");
-      else return `has ${listed} at ${server.name}, whose status counts ${counted}`;
+      if (listed !== counted) return `has ${listed} at ${server.name}, whose status counts ${counted}`;
     }
     return null;
-  }
-
-  /** How many of its ephemeral machines are listed at another bolt, because they missed an answer and enrolled at both. */
-  #enrolledTwice(server: SimProcess, rows: readonly EnvoyReport[]): number {
-    const records = this.members.flatMap(({ disk }) => disk.saved().envoys.map(({ record }) => record));
-    return server.disk.saved().envoys.filter(({ record: { envoy } }) => {
-      const isElsewhere = rows.some((row) => row.envoy === envoy && row.bolt !== server.id);
-      const hasMissed = records.some((one) => one.envoy === envoy && isEnrolling(one.state));
-      return isElsewhere && hasMissed && this.scene.world.envoyById(envoy)?.isEphemeral === true;
-    }).length;
   }
 
   #whyNotServed(envoy: SimEnvoy, row: EnvoyReport | undefined): string | null {

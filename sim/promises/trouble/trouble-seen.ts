@@ -191,7 +191,9 @@ export class TroubleSeen implements Judge {
     const { processes } = this.#scene.world;
     for (const { check, bolt } of problems.values()) {
       if (!check.startsWith("journal of ")) continue;
-      const authors = processes.filter(({ id, name }) => id === bolt || check === `journal of ${name}`);
+      // A successor has the name of its predecessor.
+      const named = status.bolts.find(({ name }) => check === `journal of ${name}`)?.id;
+      const authors = processes.filter(({ id, name }) => id === (bolt ?? named) || check === `journal of ${name}`);
       const isTampered = history.events.some((event) => "do" in event && event.do === "tamper-journal");
       if (!isTampered && !around.mayHaveTwoHistories(...authors.map(({ id }) => id))) expectNoCheck(look, check);
     }

@@ -228,8 +228,8 @@ export function plainOf(write: Write): PlainWrite {
     case "health":
       return { type: "health", key: idBytes(write.envoy), payload: encodeHealth(write.health) };
     case "presence": {
-      const { seenMs, cadenceMs, isOffline, isPushed } = write.presence;
-      const marks = (isOffline ? offlineFlag : 0) + (isPushed ? pushedFlag : 0);
+      const { seenMs, cadenceMs, isOffline, isPushed, hasSignedOff = false } = write.presence;
+      const marks = (isOffline ? offlineFlag : 0) + (isPushed ? pushedFlag : 0) + (hasSignedOff ? signedOffFlag : 0);
       return { type: "presence", key: idBytes(write.envoy), seenMs: whole(seenMs), cadenceMs: whole(cadenceMs), marks };
     }
     case "policy": {
@@ -247,6 +247,8 @@ export function plainOf(write: Write): PlainWrite {
 
 const offlineFlag = 1;
 const pushedFlag = 2;
+/** Releases up to 0.3.0 pass over this one. */
+const signedOffFlag = 4;
 
 function plainRun({ envoy, run, heldMs }: StoredRun): PlainRun {
   const { number, startedMs } = run;
@@ -274,7 +276,8 @@ export function savedOf(contents: StoredRecords, verifier: Verifier): SavedState
     presence: contents.presence.map(({ key, seenMs, cadenceMs, marks }) => {
       const isOffline = (marks & offlineFlag) !== 0;
       const presence = { seenMs, cadenceMs, isOffline, isPushed: (marks & pushedFlag) !== 0 };
-      return { envoy: envoyIdOf(key), presence };
+      const hasSignedOff = (marks & signedOffFlag) !== 0;
+      return { envoy: envoyIdOf(key), presence: hasSignedOff ? { ...presence, hasSignedOff } : presence };
     }),
     policies: contents.policies.map(({ digest, payload }) => ({ digest: toHex(digest), bytes: payload })),
   };

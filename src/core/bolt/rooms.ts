@@ -201,7 +201,7 @@ export class Rooms {
     };
     const license = new Licensing(states.license, peers, this.query, this.envoys.rows);
     this.license = license;
-    world.license = { report: () => license.report(world), refusal: () => license.refusal(world) };
+    world.license = { report: () => license.report(world), refusal: (freed) => license.refusal(freed, world) };
     this.status = new Status(view);
     this.journal = new Journal(states.journal, () => dependencies.journal.head());
     this.restore = new Restore(states.restore, {

@@ -74,6 +74,13 @@ export function isSameFacts(a: PackedFacts | undefined, b: PackedFacts | undefin
   return a === b || (a?.common === b?.common && a?.addresses === b?.addresses && a?.host === b?.host);
 }
 
+/** The address of the default route, or else the only one. Of several others, any may be that of a bridge. */
+export function mainAddressOf(facts: PackedFacts = untold): string | null {
+  const routed = ownFact(facts, "address");
+  const address = routed === unknownFact ? facts.addresses : routed;
+  return address === unknownFact || address === "" || address.includes(" ") ? null : address;
+}
+
 /** The text of a fact that each machine has for itself. */
 export function ownFact({ addresses, host }: PackedFacts, name: Exclude<FactName, CommonFact>): string {
   return name === "addresses" ? addresses : (host?.split(" ")[hostFacts.indexOf(name)] ?? unknownFact);

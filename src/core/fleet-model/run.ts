@@ -114,6 +114,8 @@ export interface Presence {
   readonly cadenceMs: number;
   readonly isOffline: boolean;
   readonly isPushed: boolean;
+  /** Set for an ephemeral machine that has said that it stops. The copy at a standby has no place for it. */
+  readonly hasSignedOff?: boolean;
 }
 
 /** The place of a run in lists: the newest first, in the same order on every bolt, so that lists merge. */

@@ -233,6 +233,8 @@ export type EnvoysRequest =
       readonly readPreference: ReadPreference;
       /** The rows need no facts, which are half of their size. */
       readonly omitsFacts?: true;
+      /** Leaves out the offline ephemeral machines whose address an online machine has, so a page may be short. */
+      readonly omitsDisplaced?: true;
     }
   /** Counts the envoys of all bolts, or of one, from local replicas; no bolt is called. */
   | {

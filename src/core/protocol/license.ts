@@ -48,8 +48,8 @@ export interface LicenseReport {
 /** What the other rooms of a bolt may ask about the license. */
 export interface LicenseView {
   report(): LicenseReport;
-  /** The refusal for another enrollment; null when there is a seat. */
-  refusal(): Refusal | null;
+  /** The refusal for another enrollment once so many seats are freed; null when there is a seat. */
+  refusal(freed: number): Refusal | null;
 }
 
 export type LicenseRequest =

@@ -186,6 +186,8 @@ type BareRequest =
   | { readonly type: "enrollment-token-uses"; readonly ids: readonly string[]; readonly silent: readonly BoltId[] }
   /** Requests the expected envoys of the called bolt; the reply is `located`, with unconfirmed ones as `held`. */
   | { readonly type: "expected" }
+  /** Asks that an offline ephemeral machine give way to a newcomer at the caller. The reply is `accepted` if one has. */
+  | { readonly type: "free-seat" }
   /** Finds envoys that wait at the called bolt to be admitted; the reply is `located`. */
   | { readonly type: "unconfirmed"; readonly envoy: string }
   /** Admits one of them, for an operator; the reply is `accepted`. */

@@ -70,12 +70,13 @@ import { runsView } from "./runs/runs-view.ts";
 import { failedResources, untraced } from "./runs/series.ts";
 import type { RunsView } from "../../protocol/runs.ts";
 import { SharedHostnames } from "./records/shared-hostnames.ts";
-import { endDeleting, followEphemeral, onForgotten, sweep } from "./ephemeral/forgetting.ts";
+import { endDeleting, followEphemeral, onForgotten, sweep, followTakeovers } from "./ephemeral/forgetting.ts";
 import { ephemeralReport } from "./ephemeral/vanished.ts";
 import type { EphemeralReport } from "../../protocol/ephemeral.ts";
 import { listOverdue, noteAbsent, startAbsent } from "./records/absent.ts";
 import { imageOf, roomOf } from "./image.ts";
 import type { ClaimedFleetOf } from "../../protocol/machines.ts";
+import { hasSignedOff } from "./ephemeral/silence.ts";
 
 /** The status names at most this many of the agents that wait for an operator to admit them. */
 const unconfirmedNamed = 3;
@@ -101,6 +102,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       all: () => [...ledger.heldEnvoys()],
       isRemoved: (envoy) => (ledger.get(envoy)?.record.state.type ?? "removed") === "removed",
       hasEnrolledHere: (envoy) => (ledger.get(envoy)?.record.token ?? null) !== null,
+      hasSignedOff: (envoy) => hasSignedOff(this.#room, envoy),
       failedResources: (envoy) => failedResources(this.#room, envoy),
     };
     this.duplicates = new Duplicates(this.#room);
@@ -116,6 +118,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     const { drain, rebalance } = this.#room.moves;
     reconcileUnheard(this.#room, ctx.world);
     followFence(this.#room, ctx);
+    followTakeovers(this.#room, ctx.world);
     followPairs(this.#room, ctx.world);
     notices.retellMoves(this.#room);
     tokens.recallRevoked(this.#room, ctx.world);
@@ -224,6 +227,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     const room = this.#room;
     const followRoster = (): void => {
       followFence(room, ctx);
+      followTakeovers(room, ctx.world);
       markFallbackStale(room);
       followPairs(room, ctx.world);
       followSpanner(room, ctx);
@@ -308,9 +312,9 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           handOver.checkArrivalsSooner(room, records.length, ctx);
           enforce(room, ctx);
         },
-        forgotten: ({ envoys }) => {
-          onForgotten(room, envoys, ctx);
-          for (const envoy of envoys) this.#sharedHostnames.follow(envoy, ctx.world.self);
+        forgotten: (forgotten) => {
+          onForgotten(room, forgotten, ctx);
+          for (const envoy of forgotten.envoys) this.#sharedHostnames.follow(envoy, ctx.world.self);
         },
         run: (stored) => onRunStored(room, stored, ctx),
         "fetched-runs": ({ envoy }) => onFetchEnded(room, envoy, true, ctx),
@@ -341,7 +345,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           answerNotStored(room, answer, record, why, ctx);
         },
         arrived: ({ records }) => records.forEach(({ envoy }) => room.writing.remove(envoy)),
-        forgotten: ({ envoys }) => endDeleting(room, envoys),
+        forgotten: ({ envoys, forNewcomer }, why) => {
+          endDeleting(room, envoys);
+          if (forNewcomer !== undefined && forNewcomer.call !== null) ctx.refuse(forNewcomer.call, failedWrite(why));
+        },
         run: ({ call, envoy }, why) => onRunFailed(room, call, envoy, why, ctx),
         "fetched-runs": ({ envoy }) => onFetchEnded(room, envoy, false, ctx),
         "push-stored": (page, why) => pushes.onPushNotStored(room, page, why, ctx),

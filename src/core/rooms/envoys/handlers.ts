@@ -33,6 +33,7 @@ import { onFormerReply, onFormerRuns, onOwnRuns } from "./runs/fetching.ts";
 import { undoRemovals } from "./removals/undoing.ts";
 import { ban } from "./ephemeral/bans.ts";
 import { onUnusedNames } from "./runs/last-names.ts";
+import { freeSeat } from "./ephemeral/giving-way.ts";
 
 type Outcomes = OutcomeHandlers<EnvoysContinuations>;
 
@@ -67,6 +68,7 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
         if (needsCopiesForName(request.hostname, world)) askCopies(asked, ctx);
         else enrollOrRename(room, asked, ctx);
       },
+      "free-seat": (_, call) => freeSeat(room, call, ctx),
       duplicate: (request, call) => {
         keepDuplicate(room, request, world);
         ctx.respond(call, { type: "accepted" });
@@ -176,6 +178,7 @@ export function replyHandlers(room: EnvoysRoom, ctx: EnvoysContext): Outcomes["c
       receipts: (_, outcome) => onReceipts(room, outcome, ctx),
       "taken-out": ({ job, bolt }, outcome) => onTakeOutReply(room, outcome, job, bolt, ctx),
       offer: (offer, outcome) => handOver.onOffered(outcome, offer, room, ctx),
+      seat: (search, outcome) => enrollment.onSeatAsked(room, search, outcome, ctx),
       "moves-told": (_, outcome) => onMovesTold(room, outcome, ctx),
       "former-runs": ({ envoy }, outcome) => onFormerReply(room, envoy, outcome, ctx),
       arrivals: ({ target }, outcome) => handOver.onArrivals(outcome, target, room, ctx),

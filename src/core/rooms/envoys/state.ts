@@ -156,7 +156,12 @@ export interface EnvoysContinuations {
     | { readonly type: "drain"; readonly drain: Drain | null; readonly caller: MoveCaller }
     | { readonly type: "rebalance"; readonly rebalance: Rebalance | null; readonly caller: MoveCaller }
     | { readonly type: "rebalanced" }
-    | { readonly type: "forgotten"; readonly envoys: readonly EnvoyId[] }
+    | {
+        readonly type: "forgotten";
+        readonly envoys: readonly EnvoyId[];
+        /** Set if they give way. `call` is that of the peer at which the newcomer enrolls. */
+        readonly forNewcomer?: { readonly call: CallId | null };
+      }
     | { readonly type: "fallback" }
     | { readonly type: "first-fallback"; readonly call: CallId; readonly assignment: SignedAssignment }
     | {
@@ -199,6 +204,15 @@ export interface EnvoysContinuations {
         readonly by: EnvoyRecord["placedBy"];
         readonly target: BoltId;
         readonly caller: HandOverCaller;
+      }
+    /** `others` are asked for a seat next, and `refusal` is the answer if none has one. */
+    | {
+        readonly type: "seat";
+        readonly call: CallId;
+        readonly newcomer: EnrollmentRequest;
+        readonly form: "enrolled" | "peer-enrolled";
+        readonly refusal: Refusal;
+        readonly others: readonly BoltId[];
       }
     | { readonly type: "moves-told" }
     | { readonly type: "arrivals"; readonly target: BoltId }

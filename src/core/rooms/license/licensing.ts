@@ -115,8 +115,9 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     return reportOf(this.#count(world));
   }
 
-  refusal(world: World): Refusal | null {
-    return enrollmentRefusal(this.#count(world));
+  refusal(freed: number, world: World): Refusal | null {
+    const count = this.#count(world);
+    return enrollmentRefusal({ ...count, expected: count.expected - freed }) && enrollmentRefusal(count);
   }
 
   /** The periodic count. Updates the time at which the limit was reached. */

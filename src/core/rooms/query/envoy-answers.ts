@@ -33,6 +33,7 @@ import type { Part, PendingQuery, QueryCaller, QueryContext, QueryRoom } from ".
 import { unservedAt } from "./unserved/unserved.ts";
 import { isOutdated } from "./machines/listing.ts";
 import { hasEphemeralForm } from "../../pattern/ephemeral.ts";
+import { displacedAmong } from "./machines/displaced.ts";
 
 type AdminCaller = Extract<QueryCaller, { type: "admin" }>;
 
@@ -135,7 +136,9 @@ function pageAnswer(
   const isPlacedAsAsked = ({ row, bolt }: SourcedRow): boolean =>
     filter.misplaced === null || isMisplaced(row, bolt, world.roster.routing()) === filter.misplaced;
   const isByOwnNames = /nodename|address/u.test(filter.facts ?? "");
-  const envoys = rows.filter(isPlacedAsAsked).map((one) => {
+  const displaced = caller.type === "admin" && caller.omitsDisplaced ? displacedAmong(room, rows, world) : null;
+  const shown = rows.filter((one) => isPlacedAsAsked(one) && displaced?.has(one.row.envoy) !== true);
+  const envoys = shown.map((one) => {
     const { row, bolt } = one;
     if (caller.type !== "admin" || caller.isAtVersions) return reportOf(one, states, world);
     const known = called.has(bolt) ? toldOf(row, pages.get(bolt)) : detailOf(room, bolt, row, world);

@@ -80,6 +80,7 @@ function listEnvoys(room: QueryRoom, call: CallId, request: ListRequest, ctx: Qu
   const targets = targetsOf(room, readPreference, { only, versions, silent, unserved: request.unserved }, world);
   const caller = {
     ...callerOf(call, readPreference, versions !== null, world),
+    ...(request.omitsDisplaced && { omitsDisplaced: request.omitsDisplaced }),
     ...(request.omitsFacts && { omitsFacts: request.omitsFacts }),
   };
   if (!isOfCopies) return ask(room, caller, { type: "page", query }, targets, ctx);

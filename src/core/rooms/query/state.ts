@@ -83,6 +83,7 @@ export type QueryCaller =
       /** The request names versions: replicas with these are as good as live answers. */
       readonly isAtVersions: boolean;
       readonly omitsFacts?: true;
+      readonly omitsDisplaced?: true;
     }
   | { readonly type: "peer"; readonly call: CallId }
   /** An operator's query for failing resources, whose first step counts envoys. */

@@ -29,7 +29,7 @@ export interface Past {
   readonly hasReached?: boolean;
   readonly hasRunWell?: boolean;
   readonly hasBaked?: boolean;
-  /** It has signed off during its bake, while it was running well. */
+  /** Only 0.3.0 sets this, for a sign-off during the bake. That is now stored with the machine. */
   readonly hasLeftWell?: boolean;
   /** How often it has begun to fail, whether it still does, and whether that is too recent to be forgotten. */
   readonly spells?: number;

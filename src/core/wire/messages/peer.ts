@@ -40,6 +40,7 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
 
   enroll: named("enrol", enrollment.enroll),
   expected: part.empty,
+  "free-seat": named("freeSeat", part.empty),
   unconfirmed: only("envoy", envoyName),
   "admit-envoy": named("admitEnvoy", enrollment.admitEnvoy),
   "token-envoys": named("tokenEnvoys", enrollment.tokenEnvoys),

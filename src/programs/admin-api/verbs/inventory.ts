@@ -76,6 +76,7 @@ async function pageOf(input: z.output<typeof pageInput>, user: string, ask: AskB
     cursor: input.cursor,
     offset: null,
     limit: envoyPageMax,
+    omitsDisplaced: true,
     readPreference: { source: "local", maxAgeMs: null, fresh: false },
   });
   if (page.type === "refused") throw new Refused(page.refusal);

@@ -38,6 +38,7 @@ import { whyNotAccepted } from "../../accepted-bolts.ts";
 import { noteUsedToken } from "../enrollment/kept-tokens.ts";
 import { logUse } from "../removals/token-uses.ts";
 import { isEphemeral, isEphemeralPattern } from "../../../pattern/ephemeral.ts";
+import { whyNoRoom } from "../ephemeral/admission.ts";
 
 type RenameRequest = Extract<AgentRequest, { type: "enroll" }> & { readonly renames: Placement };
 
@@ -101,7 +102,8 @@ export function renameForPeer(room: EnvoysRoom, call: CallId, from: BoltId, rena
 
 /** Stores the envoy under its new name. The license is not checked, because the fleet does not grow. */
 function grantName(room: EnvoysRoom, call: CallId, rename: Rename, type: EnrollmentReply, ctx: EnvoysContext): void {
-  const refusal = whyNotNamed(room, rename, ctx.world) ?? takenElsewhere(rename, ctx.world);
+  const refusal =
+    whyNotNamed(room, rename, ctx.world) ?? whyNoRoom(room, rename.token.message) ?? takenElsewhere(rename, ctx.world);
   if (refusal !== null) return ctx.respond(call, refusedReply(type, refusal));
   const { envoy, hostname, token, last: base } = rename;
   const self = required(ctx.world.self, "the owner of a hostname has no key");

@@ -43,15 +43,17 @@ import { latestRecords, toLocated, withLastKnown, locateQuestion } from "../reco
 import { enrolledRecord } from "../records/placement-transitions.ts";
 import { isFull, hasCurrentAssignment, mustWait, writeRecord } from "../records/record-writer.ts";
 import * as refusals from "../refusals.ts";
-import type { EnvoysRoom, EnvoysContext } from "../state.ts";
+import type { EnvoysRoom, EnvoysContext, EnvoysContinuation } from "../state.ts";
 import { unconfirmedHere } from "../check-in/unconfirmed.ts";
 import { isCountingUses } from "../standby/copy-walk.ts";
 import { hasForgottenUse, logUse, spentUses, usesAtPartners } from "../removals/token-uses.ts";
 import { isEphemeral, isEphemeralPattern, tokenPatternOf } from "../../../pattern/ephemeral.ts";
-import { standInFor, whyNoRoom, whyNotItsName, whyShutOut } from "../ephemeral/admission.ts";
+import { standInFor, whyNotItsName, whyShutOut } from "../ephemeral/admission.ts";
 import { isTooOld, tooOldRefusal } from "../ephemeral/old-bolts.ts";
+import { makePlace } from "../ephemeral/giving-way.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);
+const seatTimeout = ofMs(2_000);
 
 /** In a larger spanner, an enrollment searches the fleets of all members only for a hostname that is pinned. */
 const searchedMembersMax = 64;
@@ -179,9 +181,12 @@ function enrollHere(
   newcomer: EnrollmentRequest,
   type: EnrollmentReply,
   ctx: EnvoysContext,
+  hasSeat = false,
 ): void {
-  const refusal = whyNotNamed(room, newcomer, ctx.world) ?? ctx.world.license.refusal();
+  const refusal = whyNotNamed(room, newcomer, ctx.world);
   if (refusal !== null) return ctx.respond(call, refusedReply(type, refusal));
+  const noPlace = makePlace(room, newcomer.token.message, hasSeat, ctx);
+  if (noPlace !== null) return askForSeat({ type: "seat", call, newcomer, form: type, ...noPlace }, ctx);
   const self = required(ctx.world.self, "the owner of a hostname has no key");
   const record = enrolledRecord(
     room.ledger.recordOrRemoval(newcomer.envoy),
@@ -194,6 +199,25 @@ function enrollHere(
   // The log of removals only grows, and the count of an ephemeral token needs no past.
   if (isEphemeral(record)) ctx.note({ what: "ephemeral-enrolled", detail: `${record.hostname} (${record.envoy})` });
   else logUse(room, newcomer.token, record, ctx.world);
+}
+
+type SeatSearch = Extract<EnvoysContinuation, { type: "seat" }>;
+
+function askForSeat(search: SeatSearch, ctx: EnvoysContext): void {
+  const [bolt, ...others] = search.others;
+  if (bolt === undefined) ctx.respond(search.call, refusedReply(search.form, search.refusal));
+  else ctx.call({ bolt }, { type: "free-seat" }, seatTimeout, { ...search, others });
+}
+
+/** A bolt of 0.3.0 or earlier does not know the request, and refuses it. */
+export function onSeatAsked(room: EnvoysRoom, search: SeatSearch, outcome: CallOutcome, ctx: EnvoysContext): void {
+  const { call, newcomer, form } = search;
+  const { world } = ctx;
+  if (isKnown(room, newcomer.envoy)) answerKnown(room, call, newcomer.envoy, form, ctx);
+  else if (!outcome.ok || outcome.reply.type !== "accepted") askForSeat(search, ctx);
+  else if (world.phase === "member" && enrollingBolt(newcomer, world) === world.self)
+    enrollHere(room, call, newcomer, form, ctx, true);
+  else ctx.respond(call, refusedReply(form, refusals.busy));
 }
 
 /** Why this bolt, the owner of the hostname, does not give it to the key. */
@@ -261,8 +285,7 @@ function judgeEnrollmentToken(
   const misnamed = whyMisnamed({ envoy, hostname }, token);
   if (misnamed !== null) return misnamed;
   if (isRevoked(room, id, world)) return refusals.enrollmentTokenRefused("an operator revoked it");
-  if (isEphemeralPattern(pattern))
-    return whyShutOut(room, { envoy, hostname }, world) ?? whyNoRoom(room, token.message);
+  if (isEphemeralPattern(pattern)) return whyShutOut(room, { envoy, hostname }, world);
   if (isCountingUses(room, world)) return refusals.busy;
   const { walks } = room.pair;
   if (walks.size > 0 && usesAtPartners(room, id, world, (bolt) => walks.has(bolt)) > 0)

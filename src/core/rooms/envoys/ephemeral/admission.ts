@@ -3,7 +3,7 @@ import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
 import type { EnrollmentToken } from "../../../fleet-model/statement.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
-import { ephemeralName, isEphemeral, subjectOf } from "../../../pattern/ephemeral.ts";
+import { ephemeralName, isEphemeral, subjectOf, isEphemeralPattern } from "../../../pattern/ephemeral.ts";
 import { accepts } from "../../accepted-bolts.ts";
 import type { World } from "../../context.ts";
 import * as refusals from "../refusals.ts";
@@ -27,13 +27,18 @@ export function whyShutOut({ ledger: { log } }: EnvoysRoom, key: FleetKey, world
 }
 
 /** The count of such a token is of the machines that a bolt has at once, so the agent waits for one to go. */
-export function whyNoRoom({ ledger, writing }: EnvoysRoom, { pattern, count }: EnrollmentToken): Refusal | null {
+export function whyNoRoom(
+  { ledger, writing }: EnvoysRoom,
+  { pattern, count }: EnrollmentToken,
+  freed = 0,
+): Refusal | null {
+  if (!isEphemeralPattern(pattern)) return null;
   const subject = subjectOf(pattern);
-  if (ledger.usesOf(subject) + writing.usesOf(subject) < count) return null;
+  if (ledger.usesOf(subject) + writing.usesOf(subject) - freed < count) return null;
   const refusal = refusals.enrollmentTokenRefused(
     `this bolt has as many of its machines as it allows at once, ${count}`,
   );
-  return { ...refusal, next: "wait until one is forgotten, or create a token with a higher --count", retryAfterS: 30 };
+  return { ...refusal, next: "wait until one is offline, or create a token with a higher --count", retryAfterS: 30 };
 }
 
 /**

@@ -7,8 +7,12 @@ export interface EphemeralMachine {
   /** The pattern of its token. */
   readonly pattern: string;
   readonly changedAt: Micros;
-  /** `left`: it has signed off. `vanished`: it has gone offline without that. */
-  absence: "left" | "vanished" | null;
+  /** For one that was moved while it was offline, when it was last heard before. */
+  silentSince: number | null;
+  /** Whether it has gone offline without signing off, and was counted among the `losses`. */
+  hasVanished: boolean;
+  /** Whether the presence on disk says that it has signed off. */
+  isSignOffStored: boolean;
 }
 
 /** The machines of one token that have vanished and not come back; see vanished.ts. */
@@ -28,6 +32,9 @@ export interface EphemeralState {
   readonly losses: Map<string, Losses>;
   /** The number of served machines that have signed off, and that the last sweep had to keep. */
   signedOff: number;
+  /** When a bolt was last declared dead, or has come back from that, and the keys of the dead ones since. */
+  takeoverAt: number;
+  fenced: string;
   /** Null while there is nothing to look after. */
   sweepAt: Micros | null;
 }
@@ -39,6 +46,8 @@ export function noEphemerals(): EphemeralState {
     deleting: new Set(),
     losses: new Map(),
     signedOff: 0,
+    takeoverAt: 0,
+    fenced: "",
     sweepAt: null,
   };
 }

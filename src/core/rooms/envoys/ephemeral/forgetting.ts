@@ -4,11 +4,12 @@
  *
  *   on record --neither heard nor changed for `envoys.forget_after`--.
  *             --it signs off-----------------------------------------+--unless it is needed--> being deleted --> forgotten
+ *             --it gives way to a newcomer (giving-way.ts)-----------+                         |
  *             --a ban names it-----------------------------------------------------------------^
  */
 import type { CheckIn } from "../../../fleet-model/agent.ts";
 import { comparePlacements } from "../../../fleet-model/placement.ts";
-import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
+import { placementOf, type EnvoyRecord, isEnrolling } from "../../../fleet-model/record.ts";
 import { required } from "../../../kernel/assert.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
@@ -22,29 +23,47 @@ import { noteForgotten } from "../moves/move-notices.ts";
 import { mustWait } from "../records/record-writer.ts";
 import { forgetLeft } from "../runs/fetching.ts";
 import { countEnvoys } from "../runs/hours.ts";
-import type { EnvoysContext, EnvoysRoom } from "../state.ts";
+import type { EnvoysContext, EnvoysRoom, EnvoysContinuation } from "../state.ts";
 import { oldStandby } from "./old-bolts.ts";
-import { followLosses, lastSignOf, onReturn } from "./vanished.ts";
 import { rememberFailed } from "../runs/failed-and-gone.ts";
 import { lastNameWrites, pruneNames } from "../runs/last-names.ts";
+import { followLosses, onReturn } from "./vanished.ts";
+import { lastSignOf, hasSignedOff, followMove, isOfflineEphemeral } from "./silence.ts";
+import type { Write } from "../../../protocol/durable.ts";
+
+type Forgotten = Extract<EnvoysContinuation, { type: "forgotten" }>;
 
 /** The records that are deleted in one commit. */
 const pageMax = 1_000;
 const sweepEveryMax = ofMs(30_000);
 
 /** Called for each record at a start, and whenever one is stored. */
-export function followEphemeral({ ephemeral, ledger }: EnvoysRoom, record: EnvoyRecord, world: World): void {
+export function followEphemeral(room: EnvoysRoom, record: EnvoyRecord, world: World): void {
+  const { ephemeral, ledger } = room;
   const { envoy, hostname, state } = record;
   const pattern = tokenPatternOf(hostname);
-  const { absence = null } = ephemeral.machines.get(envoy) ?? {};
+  const before = ephemeral.machines.get(envoy);
   ephemeral.machines.delete(envoy);
   ephemeral.banned.delete(envoy);
   if (pattern === null || state.type === "removed" || !isEphemeral(record)) return;
   const isHeard = state.type === "held";
   if (isHeard) onReturn(ephemeral, pattern, envoy);
-  ephemeral.machines.set(envoy, { pattern, changedAt: world.now, absence: isHeard ? null : absence });
+  ephemeral.machines.set(envoy, {
+    pattern,
+    changedAt: world.now,
+    silentSince: state.type === "moved" || ledger.isPromised(envoy) ? (before?.silentSince ?? null) : null,
+    hasVanished: !isHeard && before?.hasVanished === true,
+    isSignOffStored: before?.isSignOffStored === true || hasSignedOff(room, envoy),
+  });
   if (ledger.log.isBanned(record)) ephemeral.banned.add(envoy);
   ephemeral.sweepAt ??= nextSweep(world);
+}
+
+/** Called when the roster has changed. */
+export function followTakeovers({ ephemeral }: EnvoysRoom, { roster, now }: World): void {
+  const fenced = [...roster.view().fenced.keys()].join();
+  if (fenced !== ephemeral.fenced) ephemeral.takeoverAt = now;
+  ephemeral.fenced = fenced;
 }
 
 /** Called when the log has a new ban. */
@@ -70,14 +89,14 @@ export function isSignOff({ ledger, writing }: EnvoysRoom, envoy: EnvoyId, reque
   return record === undefined || comparePlacements(held, placementOf(record)) >= 0;
 }
 
-/** The answer does not wait for the disk, since the machine is shutting down. After a crash its time simply runs out. */
+/** The answer does not wait for the disk, since the machine is shutting down. The next sweep follows at once. */
 export function signOff(room: EnvoysRoom, call: CallId, envoy: EnvoyId, ctx: EnvoysContext): void {
   const machine = room.ephemeral.machines.get(envoy);
   ctx.respond(call, { type: "left" });
   if (machine === undefined) return;
-  machine.absence = "left";
   onReturn(room.ephemeral, machine.pattern, envoy);
-  room.served.onSignedOff(envoy, ctx.world.now);
+  if (room.served.get(envoy) !== undefined) room.served.onSignedOff(envoy, ctx.world.now);
+  else room.absent.heard.set(envoy, { seenMs: Math.round(ctx.world.wallMs), isOffline: true, hasSignedOff: true });
   ctx.emit({ type: "signed-off", envoy });
   room.ephemeral.sweepAt = micros(Math.min(room.ephemeral.sweepAt ?? Infinity, ctx.world.now + restOf(room)));
 }
@@ -93,29 +112,51 @@ export function sweep(room: EnvoysRoom, ctx: EnvoysContext): void {
   if (ephemeral.sweepAt === null || ephemeral.sweepAt > world.now) return;
   followLosses(room, world);
   ephemeral.sweepAt = ephemeral.machines.size + ephemeral.losses.size === 0 ? null : nextSweep(world);
-  if (whyNoWrites(world) === null && oldStandby(world) === null) deleteDue(room, ctx);
+  const due = canForget(world) ? dueEnvoys(room, world) : [];
+  if (due.length === pageMax) ephemeral.sweepAt = after(world.now, micros(restOf(room)));
+  if (due.length > 0) forget(room, due, ctx);
+  followSignOffs(room, ctx);
+}
+
+/** Counts the machines that have signed off and are kept. Their presence is stored now, and not with the next batch. */
+function followSignOffs({ ephemeral, served, writing, pushes }: EnvoysRoom, ctx: EnvoysContext): void {
+  const { now, wallMs } = ctx.world;
   const before = ephemeral.signedOff;
+  const canWrite = whyNoWrites(ctx.world) === null;
+  const writes: Write[] = [];
   ephemeral.signedOff = 0;
-  for (const [envoy, { absence }] of ephemeral.machines)
-    if (absence === "left" && room.served.get(envoy) !== undefined && !ephemeral.deleting.has(envoy))
-      ephemeral.signedOff++;
+  for (const [envoy, machine] of ephemeral.machines) {
+    const hasLeft = ephemeral.deleting.has(envoy) ? undefined : served.get(envoy)?.hasSignedOff;
+    if (hasLeft === true) ephemeral.signedOff++;
+    if (hasLeft === undefined || hasLeft === machine.isSignOffStored || !canWrite) continue;
+    const presence = served.presenceOf(envoy, now, wallMs);
+    if (presence === undefined || writing.has(envoy) || pushes.storing.has(envoy) || writes.length === pageMax)
+      continue;
+    machine.isSignOffStored = hasLeft;
+    writes.push({ type: "presence", envoy, presence });
+  }
+  if (writes.length > 0) ctx.store(writes, [], null);
   if (ephemeral.signedOff !== before) ctx.emit({ type: "seats" });
 }
 
-function deleteDue(room: EnvoysRoom, ctx: EnvoysContext): void {
-  const { ephemeral } = room;
-  const { world } = ctx;
-  const envoys = dueEnvoys(room, world);
-  if (envoys.length === 0) return;
-  if (envoys.length === pageMax) ephemeral.sweepAt = after(world.now, micros(restOf(room)));
+export function canForget(world: World): boolean {
+  return whyNoWrites(world) === null && oldStandby(world) === null;
+}
+
+export function forget(
+  room: EnvoysRoom,
+  envoys: readonly EnvoyId[],
+  ctx: EnvoysContext,
+  forNewcomer?: Forgotten["forNewcomer"],
+): void {
   for (const envoy of envoys) {
     room.writing.add(recordOf(room, envoy));
-    ephemeral.deleting.add(envoy);
+    room.ephemeral.deleting.add(envoy);
   }
   const writes = envoys.map((envoy) => ({ type: "forget", envoy }) as const);
   const records = envoys.map((envoy) => recordOf(room, envoy));
   const traces = [...lastNameWrites(room, records), ...rememberFailed(room, records, ctx.world)];
-  ctx.store([...writes, ...traces], [], { type: "forgotten", envoys });
+  ctx.store([...writes, ...traces], [], { type: "forgotten", envoys, ...(forNewcomer && { forNewcomer }) });
 }
 
 function dueEnvoys(room: EnvoysRoom, world: World): EnvoyId[] {
@@ -125,12 +166,28 @@ function dueEnvoys(room: EnvoysRoom, world: World): EnvoyId[] {
   for (const [envoy, machine] of machines) {
     if (!banned.has(envoy)) {
       if (room.served.get(envoy)?.isOffline === false) continue;
-      const isOver = machine.absence === "left" || world.now - lastSignOf(room, envoy, machine) >= forgetAfterUs;
-      if (!isOver || isNeeded(room, recordOf(room, envoy), world)) continue;
+      followMove(room, envoy, machine, world);
+      const record = recordOf(room, envoy);
+      const isOver = hasSignedOff(room, envoy) || world.now - lastSignOf(room, envoy, machine) >= forgetAfterUs;
+      if (!(isOver || hasEnrolledElsewhere(room, record, world)) || isNeeded(room, record, world)) continue;
     }
     if (!isBusy(room, envoy) && due.push(envoy) === pageMax) break;
   }
   return due;
+}
+
+/**
+ * A machine that misses the answer to its enrollment asks again, and another bolt may stand in then (EP-102). The
+ * enrollment that it never takes up would count a second time, and might outrank the one that it uses.
+ */
+function hasEnrolledElsewhere(room: EnvoysRoom, record: EnvoyRecord, world: World): boolean {
+  if (!isEnrolling(record.state) || !isOfflineEphemeral(room, record.envoy, world)) return false;
+  return [...world.links].some((bolt) => room.claimedBy(bolt)?.get(record) !== undefined);
+}
+
+/** Whether there is a reason not to forget an offline machine now. */
+export function isKept(room: EnvoysRoom, envoy: EnvoyId, world: World): boolean {
+  return isBusy(room, envoy) || isNeeded(room, recordOf(room, envoy), world);
 }
 
 /**
@@ -160,7 +217,7 @@ export function endDeleting({ writing, ephemeral }: EnvoysRoom, envoys: readonly
 }
 
 /** Called when the records are off the disk. */
-export function onForgotten(room: EnvoysRoom, envoys: readonly EnvoyId[], ctx: EnvoysContext): void {
+export function onForgotten(room: EnvoysRoom, { envoys, forNewcomer }: Forgotten, ctx: EnvoysContext): void {
   const { ephemeral, runs, pair } = room;
   const byEnvoy = [
     ephemeral.machines,
@@ -182,7 +239,7 @@ export function onForgotten(room: EnvoysRoom, envoys: readonly EnvoyId[], ctx: E
   endDeleting(room, envoys);
   for (const envoy of envoys) {
     const record = recordOf(room, envoy);
-    if (record.state.type !== "moved") logForgotten(room, record, ctx);
+    if (record.state.type !== "moved") logForgotten(room, record, forNewcomer !== undefined, ctx);
     noteForgotten(room, record, ctx.world);
     room.ledger.forget(record);
     room.served.forget(record);
@@ -193,12 +250,18 @@ export function onForgotten(room: EnvoysRoom, envoys: readonly EnvoyId[], ctx: E
   countEnvoys(room, ctx.world);
   pruneNames(room, ctx);
   ctx.emit({ type: "forgotten", envoys });
+  if (forNewcomer === undefined || forNewcomer.call === null) return;
+  // The peer counts the freed seat until it has this bolt's next heartbeat.
+  ctx.emit({ type: "moved" });
+  ctx.emit({ type: "seats" });
+  ctx.respond(forNewcomer.call, { type: "accepted" });
 }
 
 /** The log is the only trace of the machine from now on, beside its runs. */
-function logForgotten({ ephemeral, served }: EnvoysRoom, { envoy, hostname }: EnvoyRecord, ctx: EnvoysContext): void {
-  const hasLeft = ephemeral.machines.get(envoy)?.absence === "left";
-  const why = ephemeral.banned.has(envoy) ? "is banned" : hasLeft ? "has left" : "was not heard";
+function logForgotten(room: EnvoysRoom, { envoy, hostname }: EnvoyRecord, gaveWay: boolean, ctx: EnvoysContext): void {
+  const { ephemeral, served } = room;
+  const silence = gaveWay ? "was not heard, and gave way to a new machine" : "was not heard";
+  const why = ephemeral.banned.has(envoy) ? "is banned" : hasSignedOff(room, envoy) ? "has left" : silence;
   const addresses = served.get(envoy)?.facts?.addresses ?? "";
   const detail = `${hostname} (${envoy})${addresses === "" ? "" : ` at ${addresses}`} ${why}`;
   ctx.note({ what: "envoy-forgotten", detail });

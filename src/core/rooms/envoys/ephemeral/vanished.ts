@@ -11,17 +11,13 @@ import { usualForgetAfter, type EphemeralReport } from "../../../protocol/epheme
 import type { World } from "../../context.ts";
 import { silentCadences } from "../records/presence.ts";
 import type { EnvoysRoom } from "../state.ts";
-import type { EphemeralMachine, EphemeralState, Losses } from "./ephemeral-state.ts";
+import type { EphemeralState, Losses } from "./ephemeral-state.ts";
 import { oldStandby } from "./old-bolts.ts";
 import { append } from "../../../kernel/collections.ts";
+import { lastSignOf, hasSignedOff } from "./silence.ts";
 
 const vanishedMin = 5;
 const alarmLasts = { replaced: ofMs(3_600_000), atMost: ofMs(86_400_000) } as const;
-
-/** When the machine was last heard, or its record last changed. */
-export function lastSignOf({ served }: EnvoysRoom, envoy: EnvoyId, { changedAt }: EphemeralMachine): number {
-  return Math.max(changedAt, served.heardAt(envoy));
-}
 
 export function onReturn({ losses }: EphemeralState, pattern: string, envoy: EnvoyId): void {
   const lost = losses.get(pattern);
@@ -57,14 +53,14 @@ function findAbsent(room: EnvoysRoom, { now, config }: World): Attendance {
   const { ephemeral, served } = room;
   const found: Attendance = { online: new Map(), lastSigns: new Map() };
   for (const [envoy, machine] of ephemeral.machines) {
-    const { pattern, absence, changedAt } = machine;
+    const { pattern, hasVanished, changedAt } = machine;
     const isOffline = served.get(envoy)?.isOffline;
     if (isOffline === false) {
-      if (absence !== null) onReturn(ephemeral, pattern, envoy);
-      machine.absence = null;
+      if (hasVanished) onReturn(ephemeral, pattern, envoy);
+      machine.hasVanished = false;
       append(found.online, pattern, changedAt);
-    } else if (isOffline === true && absence === null && !ephemeral.banned.has(envoy)) {
-      machine.absence = "vanished";
+    } else if (isOffline === true && !hasVanished && !hasSignedOff(room, envoy) && !ephemeral.banned.has(envoy)) {
+      machine.hasVanished = true;
       const lost: Losses = ephemeral.losses.get(pattern) ?? { recent: new Map(), alarm: null };
       lost.recent.set(envoy, now);
       ephemeral.losses.set(pattern, lost);

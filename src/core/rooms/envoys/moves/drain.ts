@@ -30,6 +30,7 @@ import { awaitsConfirmation, isMovable, isOfferedBack } from "./known-moves.ts";
 import * as refusals from "../refusals.ts";
 import { envoysLimits, refuseHandOver, type EnvoysRoom, type EnvoysContext } from "../state.ts";
 import { accepts, whyNotAccepted } from "../../accepted-bolts.ts";
+import { isOfflineEphemeral } from "../ephemeral/silence.ts";
 
 export type DrainRequest = Exclude<MoveRequest, RebalanceRequest>;
 
@@ -167,15 +168,23 @@ function leftToDrain(room: EnvoysRoom, world: World): number {
   return room.ledger.held() + [...room.ledger.expectedEnvoys()].filter(isLeft).length;
 }
 
-/** How many envoys were handed over and have not arrived anywhere. */
+/**
+ * How many envoys were handed over and have not arrived anywhere. An ephemeral one that is offline will most likely never
+ * arrive, so nobody waits for it.
+ */
 export function underwayFrom(room: EnvoysRoom, world: World): number {
-  return room.ledger.underway() + offeredBack(room, world).length;
+  const awaited = room.ephemeral.machines.size === 0 ? room.ledger.underway() : [...handedOver(room, world)].length;
+  return awaited + offeredBack(room, world).length;
+}
+
+function* handedOver(room: EnvoysRoom, world: World): Generator<EnvoyId, void, undefined> {
+  for (const envoy of room.ledger.underwayEnvoys()) if (!isOfflineEphemeral(room, envoy, world)) yield envoy;
 }
 
 function offeredBack(room: EnvoysRoom, world: World): readonly EnvoyRecord[] {
   return [...room.ledger.expectedEnvoys()]
     .flatMap((envoy) => room.ledger.get(envoy)?.record ?? [])
-    .filter((record) => isOfferedBack(room, record, world));
+    .filter((record) => isOfferedBack(room, record, world) && !isOfflineEphemeral(room, record.envoy, world));
 }
 
 export function isTargetTooOld({ moves }: EnvoysRoom, envoy: EnvoyId): boolean {
@@ -256,11 +265,10 @@ export function stragglers(room: EnvoysRoom, world: World): MoveReport["straggle
     if (record?.state.type === "held" || record?.state.type === "granted")
       named.push({ envoy, hostname: record.hostname, why });
   }
-  for (const target of room.ledger.targets()) {
-    for (const { envoy } of room.ledger.underwayTo(target, drainLimits.stragglers - named.length, () => 0)) {
-      const record = required(room.ledger.get(envoy)?.record, "an envoy under way has no record");
-      named.push({ envoy, hostname: record.hostname, why: notArrived });
-    }
+  for (const envoy of handedOver(room, world)) {
+    if (named.length === drainLimits.stragglers) return named;
+    const record = required(room.ledger.get(envoy)?.record, "an envoy under way has no record");
+    named.push({ envoy, hostname: record.hostname, why: notArrived });
   }
   for (const { envoy, hostname } of offeredBack(room, world))
     if (named.length < drainLimits.stragglers && !room.moves.refused.has(envoy))

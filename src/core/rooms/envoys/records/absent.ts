@@ -12,9 +12,12 @@ import type { World } from "../../context.ts";
 import { isRemembered, type Ledger, type LedgerEntry } from "./ledger.ts";
 import type { OwnFleet } from "./own-fleet.ts";
 import { silentCadences, type ServedEnvoys } from "./presence.ts";
+import type { Presence } from "../../../fleet-model/run.ts";
+
+type Heard = LastHeard & Pick<Presence, "hasSignedOff">;
 
 export interface AbsentState {
-  readonly heard: Map<EnvoyId, LastHeard>;
+  readonly heard: Map<EnvoyId, Heard>;
   /** The enrolled envoys without a row, and when each gets one. */
   readonly awaited: Map<EnvoyId, Micros>;
   dueAt: Micros | null;
@@ -38,8 +41,7 @@ export function savedAbsent({ envoys, presence }: Pick<SavedState, "envoys" | "p
   const keys = new Set(entries.map(({ record }) => record.envoy));
   for (const { record } of entries) if (isEnrolling(record.state)) absent.awaited.set(record.envoy, ofMs(0));
   for (const { envoy, presence: stored } of presence)
-    if (keys.has(envoy) && stored.seenMs > 0)
-      absent.heard.set(envoy, { seenMs: stored.seenMs, isOffline: stored.isOffline });
+    if (keys.has(envoy) && stored.seenMs > 0) absent.heard.set(envoy, heardIn(stored));
   return absent;
 }
 
@@ -61,14 +63,18 @@ function wasLastHeardHere({ state }: EnvoyRecord): boolean {
 }
 
 /** When the envoy was last heard, if this record enrolls it or hands it over; otherwise null. */
-function heardBefore(room: Room, record: EnvoyRecord, { now, wallMs }: World): LastHeard | null {
+function heardBefore(room: Room, record: EnvoyRecord, { now, wallMs }: World): Heard | null {
   const { envoy, state } = record;
   if (isEnrolling(state)) return { seenMs: Math.round(wallMs), isOffline: false };
   const wasMoved = room.ledger.get(envoy)?.record.state.type === "moved";
   if (state.type !== "moved" || state.agent === "arrived" || wasMoved) return null;
   const known = room.absent.heard.get(envoy) ?? room.moving.known.get(envoy)?.heard;
-  const { seenMs, isOffline } = room.served.presenceOf(envoy, now, wallMs) ?? known ?? neverHeard;
-  return { seenMs: Math.round(seenMs), isOffline: isOffline || room.served.absent().has(envoy) };
+  const heard = heardIn(room.served.presenceOf(envoy, now, wallMs) ?? known ?? neverHeard);
+  return room.served.absent().has(envoy) ? { ...heard, isOffline: true } : heard;
+}
+
+function heardIn({ seenMs, isOffline, hasSignedOff = false }: Heard): Heard {
+  return { seenMs: Math.round(seenMs), isOffline, ...(hasSignedOff && { hasSignedOff }) };
 }
 
 /** What to store together with this record. It also replaces the time of an earlier stay at this bolt. */

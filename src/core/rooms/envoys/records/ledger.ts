@@ -174,8 +174,12 @@ export class Ledger {
 
   /** Envoys on their way from here, then those that were offered. */
   *movingEnvoys(): Generator<EnvoyId, void, undefined> {
-    for (const envoys of this.#underwayByTarget()) yield* envoys.keys();
+    yield* this.underwayEnvoys();
     yield* this.#promised;
+  }
+
+  *underwayEnvoys(): Generator<EnvoyId, void, undefined> {
+    for (const envoys of this.#underwayByTarget()) yield* envoys.keys();
   }
 
   /** Number of envoys that were handed over and have not arrived. */

@@ -241,7 +241,7 @@ export class ServedEnvoys {
     if (entry.cadence < intervalMs) entry.cadence = intervalMs;
     entry.seenAt = nowMs;
     if (timeoutOf(entry, intervalMs) !== timeout) this.#changed(envoy);
-    if (entry.isOffline) this.#change(entry, () => (entry.isOffline = false));
+    if (entry.isOffline) this.#change(entry, () => (entry.isOffline = entry.hasSignedOff = false));
     if (entry.dueAt === never) this.#watch(entry);
     if (!entry.isDirty) this.#markDirty(entry, now);
     if (entry.live !== live) {
@@ -273,7 +273,8 @@ export class ServedEnvoys {
   /** The agent has said that it stops. */
   onSignedOff(envoy: EnvoyId, now: Micros): void {
     const entry = this.#served.get(envoy);
-    if (entry === undefined || entry.isOffline) return;
+    if (entry === undefined) return;
+    entry.hasSignedOff = true;
     if (entry.dueAt !== never) this.#wheel.remove(entry, entry.dueAt);
     this.#lost.delete(envoy);
     this.#setOffline(entry, now);
@@ -283,6 +284,11 @@ export class ServedEnvoys {
     entry.dueAt = never;
     this.#change(entry, () => (entry.isOffline = true));
     if (!entry.isDirty) this.#markDirty(entry, now);
+  }
+
+  /** Since when this bolt has run without standing still. */
+  listensSince(): Micros {
+    return ofMs(this.#listensSince);
   }
 
   /** When the envoy last checked in, or else since when this bolt could have heard it. */

@@ -21,6 +21,7 @@ export interface ServedEnvoy extends Receipt {
   readonly health: Health;
   readonly isOffline: boolean;
   readonly isPushed: boolean;
+  readonly hasSignedOff: boolean;
   /** The software its agent last reported; unknown before its first check-in, for it is not stored. */
   readonly software?: Software | undefined;
   /** The facts that its agent has told this process; null if the agent cannot tell any. The agent table has older ones. */
@@ -62,6 +63,7 @@ export class ServedEnvoyEntry implements ServedEnvoy, ServedEnvoyState {
   facts: PackedFacts | null | undefined;
   health: Health;
   lastPush: number;
+  hasSignedOff: boolean;
   readonly envoy: EnvoyId;
   hostname: Hostname;
   readonly seenMs: number;
@@ -74,6 +76,7 @@ export class ServedEnvoyEntry implements ServedEnvoy, ServedEnvoyState {
     this.dueAt = image.dueAt;
     this.isOffline = image.isOffline;
     this.isPushed = image.isPushed;
+    this.hasSignedOff = image.hasSignedOff;
     this.health = image.health;
     this.lastPush = image.lastPush;
     this.software = image.software;
@@ -94,26 +97,33 @@ export class ServedEnvoyEntry implements ServedEnvoy, ServedEnvoyState {
 
   image(): ServedEnvoyState {
     const { envoy, health, isOffline, isPushed, seenMs, seenAt, cadence, dueAt, lastPush, software } = this;
-    const ofAgent = { software, isAskedForFacts: this.isAskedForFacts, facts: this.facts };
+    const ofAgent = {
+      software,
+      isAskedForFacts: this.isAskedForFacts,
+      facts: this.facts,
+      hasSignedOff: this.hasSignedOff,
+    };
     return { envoy, health, isOffline, isPushed, seenMs, seenAt, cadence, dueAt, lastPush, ...ofAgent };
   }
 
   /** The `presence` to store now. */
   presence(now: Micros, wallMs: number): Presence {
-    const { seenMs, seenAt, cadence, isOffline, isPushed } = this;
+    const { seenMs, seenAt, cadence, isOffline, isPushed, hasSignedOff } = this;
     const lastMs = seenAt === never ? seenMs : Math.max(0, wallMs - Math.round(toMs(now) - seenAt));
-    return { seenMs: lastMs, cadenceMs: cadence, isOffline, isPushed };
+    const presence = { seenMs: lastMs, cadenceMs: cadence, isOffline, isPushed };
+    return hasSignedOff ? { ...presence, hasSignedOff } : presence;
   }
 }
 
 /** The state of an envoy from what is on disk; without `health` and `presence`, that of a new one. */
 export function loadedEnvoy(envoy: EnvoyId, health: Health = noHealth, presence: Presence = unknown): ServedEnvoyState {
-  const { seenMs, cadenceMs, isOffline, isPushed } = presence;
+  const { seenMs, cadenceMs, isOffline, isPushed, hasSignedOff = false } = presence;
   return {
     envoy,
     health,
     isOffline,
     isPushed,
+    hasSignedOff,
     lastPush: 0,
     isAskedForFacts: false,
     seenMs,

@@ -12,7 +12,7 @@ import type { World } from "../../context.ts";
 import type { QueryRoom } from "../state.ts";
 
 /** Time stands still during a rollout, since its version may be why those machines have found no other bolt. */
-export function hasExpired(gone: BoltId, { roster, rollout, config, wallMs }: World): boolean {
+export function hasExpired(room: QueryRoom, gone: BoltId, { roster, rollout, config, wallMs, now }: World): boolean {
   const { byId, fenced } = roster.view();
   const standing = byId.get(gone)?.standing;
   const rows = [...(fenced.get(gone) ?? []), ...(standing !== undefined && "row" in standing ? [standing.row] : [])];
@@ -20,7 +20,10 @@ export function hasExpired(gone: BoltId, { roster, rollout, config, wallMs }: Wo
   if (standing?.status === "removed")
     for (const { message } of roster.ofAuthor(gone))
       if (message.body.kind === "leave" && roster.view().counts(message.id)) rows.push(message.id);
-  const goneMs = Math.min(...rows.map((row) => roster.get(row)?.message.wallMs ?? Infinity));
+  const orderedMs = Math.min(...rows.map((row) => roster.get(row)?.message.wallMs ?? Infinity));
+  // The clock of the bolt that took the order may be behind, and a bolt that is declared dead may go on serving for long.
+  const heardAt = room.lastFleets.unconfirmed.has(gone) ? undefined : room.replicas.get(gone)?.confirmedAt;
+  const goneMs = heardAt === undefined ? orderedMs : Math.max(orderedMs, wallMs - toMs(now) + toMs(heardAt));
   return goneMs + toMs(config.forgetAfterUs ?? usualForgetAfter) <= (rollout?.staged.candidate.wallMs ?? wallMs);
 }
 

@@ -37,7 +37,7 @@ export function followGoneBolts(room: QueryRoom, ctx: QueryContext): void {
   const { world } = ctx;
   const { searches, inherited } = room.lastFleets;
   const gone = goneBolts(world);
-  room.lastFleets.expired = gone.filter((bolt) => hasExpired(bolt, world));
+  room.lastFleets.expired = gone.filter((bolt) => hasExpired(room, bolt, world));
   if (gone.length + searches.size + inherited.size === 0) return;
   const departed = lastDeparted(world);
   const isSought = (bolt: BoltId): boolean => departed.includes(bolt) || whyGone(bolt, world) === "dead";

@@ -20,6 +20,8 @@ import { envoyOf, keyOf, signerOf } from "../../../../support/toy-signatures.ts"
 import { fleetFindings } from "../../../../../src/adapters/checks/fleet-checks.ts";
 import type { Run } from "../../../../../src/core/fleet-model/run.ts";
 import { runOf } from "../../../../support/sim-runs.ts";
+import { untold } from "../../../../../src/core/fleet-model/packed-facts.ts";
+import { listOrder, local } from "../../../../support/sim-fleet.ts";
 
 function said(reply: { readonly type: string; readonly refusal?: { readonly code: string } }): string {
   return reply.refusal?.code ?? reply.type;
@@ -304,4 +306,101 @@ test("EP-110 the name of a forgotten machine finds its runs at any bolt, and goe
   served(first, "b", token).report(first, { startedMs: 4_000_000_000_000 });
   harness.run(20);
   expect(settings()).not.toContain("last-name/");
+});
+
+const patient = { forgetAfterUs: ofMs(60_000) };
+const namesAt = (bolt: HarnessBolt): string[] =>
+  bolt.disk
+    .saved()
+    .envoys.map(({ record }) => record.hostname)
+    .sort();
+
+test("EP-105 one offline machine gives way to each newcomer of its token, the longest silent first", () => {
+  const { harness, first, token: other } = site(patient);
+  const token = tokenFor(first, "b0-{id}.db", 2);
+  const stranger = served(first, "stranger", other);
+  const a = served(first, "a", token);
+  served(first, "b", token);
+  harness.run(1_000);
+  a.checkIn(first);
+  expect(said(machineOf("c", token).enroll(first))).toBe("VOUCHER_REFUSED");
+  harness.run(5_000);
+  const c = served(first, "c", token);
+  expect(namesAt(first)).toEqual([stranger.name, a.name, c.name].sort());
+  served(first, "d", token);
+  expect(said(machineOf("e", token).enroll(first))).toBe("VOUCHER_REFUSED");
+});
+
+test("EP-105 none gives way just after a start or a takeover, or while the count is exceeded", () => {
+  const { harness, first, second } = site(patient);
+  const token = tokenFor(first, "b0-{id}.db", 1);
+  const a = served(first, "a", token);
+  const enrolls = (key: string): string => said(machineOf(key, token).enroll(first));
+  harness.run(5_000);
+  first.restart();
+  harness.run(1_500);
+  expect(enrolls("b")).toBe("VOUCHER_REFUSED");
+  second.crash();
+  harness.run(5_000);
+  first.execute({ type: "takeover", bolt: second.id, dryRun: false });
+  harness.run(1_500);
+  expect(enrolls("b")).toBe("VOUCHER_REFUSED");
+  harness.run(1_500);
+  expect(enrolls("b")).toBe("enrolled");
+  expect(a.checkIn(first)).toBe("same");
+  harness.run(5_000);
+  expect(enrolls("c")).toBe("VOUCHER_REFUSED");
+  expect(recordsAt(first)).toBe(2);
+});
+
+test("EP-105 a seat of the license is freed here or at another bolt, and the warning of vanished machines stays", () => {
+  const { harness, first, second, token } = site({ ...patient, licenseMode: "aggregate" });
+  const { nodes } = first.machine.license();
+  const elsewhere = tokenFor(second, "b1-{id}.db");
+  for (let n = 0; n < nodes; n++) served(first, `m${n}`, token);
+  harness.run(8_000);
+  served(first, "near", tokenFor(first, "b0-{id}.db"));
+  expect(recordsAt(first)).toBe(nodes);
+  harness.run(2_000);
+  served(second, "far", elsewhere);
+  expect(recordsAt(first)).toBe(nodes - 1);
+  expect(first.machine.checkInputs().ephemeral).toMatchObject({ vanished: [{ vanished: nodes }] });
+});
+
+test("a drain does not wait for dead ephemeral machines, their time runs on, and they give way at their target", () => {
+  const { harness, first, second } = site({ forgetAfterUs: ofMs(20_000) });
+  const token = tokenFor(first, "b0-{id}.db", 2);
+  const move = (request) => first.execute({ type: "drain", bolt: first.id, to: second.id, request });
+  served(first, "a", token);
+  served(first, "b", token);
+  harness.run(12_000);
+  move({ type: "start", to: second.id, perS: 10, dryRun: false });
+  harness.run(2_000);
+  expect(recordsAt(second)).toBe(2);
+  expect(move({ type: "status" })).toMatchObject({ report: { state: "drained", stragglers: [] } });
+  const c = served(second, "c", token);
+  first.crash();
+  harness.run(4_000);
+  expect(recordsAt(second)).toBe(2);
+  harness.run(4_000);
+  expect(namesAt(second)).toEqual([c.name]);
+});
+
+test("a dead machine leaves the inventory, and no list, once an online one at any bolt has its address", () => {
+  const { harness, first, second, token } = site(patient);
+  const at = (address: string) => ({
+    software: { version: "0.4.0", level: 6 },
+    facts: { ...untold, addresses: address },
+  });
+  const listed = (over = {}): number => second.execute(listOrder({ readPreference: local, ...over })).envoys.length;
+  served(first, "dead", token).checkIn(first, at("192.0.2.7"));
+  served(first, "dead too", token).checkIn(first, at("192.0.2.7"));
+  served(first, "apart", token).checkIn(first, at("192.0.2.8"));
+  checkIn(first, "ordinary");
+  checkIn(first, "ordinary", at("192.0.2.7"));
+  harness.run(8_000);
+  expect(listed({ omitsDisplaced: true })).toBe(4);
+  served(second, "new", tokenFor(second, "b1-{id}.db")).checkIn(second, at("192.0.2.7"));
+  expect(listed({ omitsDisplaced: true })).toBe(3);
+  expect(listed()).toBe(5);
 });

@@ -1,0 +1,45 @@
+/** Says whether an ephemeral machine is offline, since when, and whether it has signed off, also while it is being moved. */
+import type { EnvoyId } from "../../../kernel/id.ts";
+import { ofMs } from "../../../kernel/time.ts";
+import type { World } from "../../context.ts";
+import { silentCadences } from "../records/presence.ts";
+import type { EnvoysRoom } from "../state.ts";
+import type { EphemeralMachine } from "./ephemeral-state.ts";
+
+/** A sign-off is part of the machine's presence, and is stored with it. The next check-in ends it. */
+export function hasSignedOff({ served, absent }: EnvoysRoom, envoy: EnvoyId): boolean {
+  return (served.get(envoy) ?? absent.heard.get(envoy))?.hasSignedOff === true;
+}
+
+/** False for any machine that is not ephemeral. One that is not served is offline if it was before, or is overdue. */
+export function isOfflineEphemeral(room: EnvoysRoom, envoy: EnvoyId, { now, config }: World): boolean {
+  const { ephemeral, served, absent, moving } = room;
+  const machine = ephemeral.machines.get(envoy);
+  if (machine === undefined) return false;
+  const isOffline = served.get(envoy)?.isOffline;
+  if (isOffline !== undefined) return isOffline;
+  if ((absent.heard.get(envoy) ?? moving.known.get(envoy)?.heard)?.isOffline === true) return true;
+  return now - Math.max(machine.changedAt, served.listensSince()) >= silentCadences * config.checkinUs;
+}
+
+/** When the machine was last heard, or was put on record. A time in which this bolt could hear nobody does not count. */
+export function lastSignOf({ served }: EnvoysRoom, envoy: EnvoyId, machine: EphemeralMachine): number {
+  return Math.max(machine.silentSince ?? machine.changedAt, served.heardAt(envoy));
+}
+
+/**
+ * Carries the silence of a moving machine over from before its move. Both times of a notice are by the clock of the
+ * source, so clocks that differ do no harm.
+ */
+export function followMove(room: EnvoysRoom, envoy: EnvoyId, machine: EphemeralMachine, world: World): void {
+  const move = room.moving.known.get(envoy);
+  if (move?.heard === undefined || move.sinceMs === 0 || machine.silentSince !== null) return;
+  if (room.served.get(envoy) !== undefined || !isOfflineEphemeral(room, envoy, world)) return;
+  if (!mayBeWatchedElsewhere(room, envoy, world))
+    machine.silentSince = move.heardAt - ofMs(Math.max(0, move.sinceMs - move.heard.seenMs));
+}
+
+/** Only the source of a move knows whether a rollout needs the machine. */
+export function mayBeWatchedElsewhere({ ledger }: EnvoysRoom, envoy: EnvoyId, { rollout }: World): boolean {
+  return rollout !== null && ledger.isPromised(envoy);
+}
