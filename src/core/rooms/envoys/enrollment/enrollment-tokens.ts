@@ -43,7 +43,7 @@ import {
 import { announce, expectEntry } from "../removals/log-writer.ts";
 import type { Announcement } from "../removals/removals-state.ts";
 import { listedUses } from "./kept-tokens.ts";
-import { openTokens, tokensSetting } from "./token-store.ts";
+import { firstListed, openTokens, tokensSetting } from "./token-store.ts";
 import { done, refused, type Outcome } from "../../../kernel/refusal.ts";
 import { isEphemeralPattern, subjectOf, tagDigits, taggedPattern } from "../../../pattern/ephemeral.ts";
 import { namesOfOldMembers, tooOldRefusal } from "../ephemeral/old-bolts.ts";
@@ -200,7 +200,7 @@ export function answerTokens(
 /** Tokens signed by this bolt whose id begins with `id`, the newest first. */
 export function issuedTokens(room: EnvoysRoom, id: string, world: World): PeerReply {
   const fitting = openTokens(room, world).filter((one) => one.issuer === undefined && one.id.startsWith(id));
-  const listed = fitting.slice(-enrollmentTokenLimits.listed).reverse().map(issuedOf);
+  const listed = firstListed(fitting.toReversed(), enrollmentTokenLimits.listed).map(issuedOf);
   return { type: "enrollment-tokens", tokens: listed, more: fitting.length > listed.length };
 }
 

@@ -21,7 +21,7 @@ import { isMemberKey, keepersOf } from "../../keepers.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { replaces, spentUses, usesAtPartners } from "../removals/token-uses.ts";
 import type { EnvoysContext, EnvoysRoom, TokenNotes } from "../state.ts";
-import { openTokens, savedEnrollmentTokens, tokensSetting } from "./token-store.ts";
+import { firstListed, openTokens, savedEnrollmentTokens, tokensSetting } from "./token-store.ts";
 import { wholeUpTo } from "../../copy-keeper.ts";
 
 const settingName = "vouchers-of-others";
@@ -296,7 +296,8 @@ export function notesReply(
   world: World,
 ): PeerReply {
   const fitting = openNotes(room, world).filter((one) => one.id.startsWith(id) && isAbsent(one.issuer, silent, world));
-  const notes = fitting.sort((a, b) => b.madeMs - a.madeMs).slice(0, enrollmentTokenLimits.noted);
+  fitting.sort((a, b) => b.madeMs - a.madeMs);
+  const notes = firstListed(fitting, enrollmentTokenLimits.noted);
   const copies = [...room.tokenNotes.copies].flatMap(([bolt, { isRead }]) => {
     const asOfMs = upToMsOf(bolt, world);
     const isCounted = (room.pair.walks.get(bolt)?.uses ?? null) !== null && !world.links.has(bolt);

@@ -1,5 +1,6 @@
 /** The list of the enrollment tokens that this bolt has made or revoked: how it is stored, and which are still open. */
 import type { BoltId, RowId } from "../../../kernel/id.ts";
+import { isEphemeralPattern } from "../../../pattern/ephemeral.ts";
 import { tokensSettingName } from "../../../protocol/enrollment-tokens.ts";
 import type { World } from "../../context.ts";
 import type { EnvoysRoom, KeptEnrollmentToken } from "../state.ts";
@@ -28,6 +29,17 @@ export function savedEnrollmentTokens(settings: ReadonlyMap<string, string>): re
 export function openTokens({ tokens }: EnvoysRoom, { wallMs, roster }: World): readonly KeptEnrollmentToken[] {
   const current = roster.view().genesis;
   return tokens.filter(({ expiresMs, genesis = current }) => expiresMs > wallMs && genesis === current);
+}
+
+/** At most `most` of the first tokens, in their order. Those for single machines must not push out that of a group. */
+export function firstListed<Token extends { readonly pattern: string }>(
+  tokens: readonly Token[],
+  most: number,
+): Token[] {
+  // Half of the room stays for the newest of any kind, since somebody has just made them.
+  const ofGroups = tokens.filter(({ pattern }) => isEphemeralPattern(pattern)).slice(0, most / 2);
+  const chosen = new Set([...new Set([...ofGroups, ...tokens])].slice(0, most));
+  return tokens.filter((token) => chosen.has(token));
 }
 
 /** The write that stores the tokens. */

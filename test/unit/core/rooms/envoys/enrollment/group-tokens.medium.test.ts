@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import type { Verdict } from "../../../../../../sim/play/play.ts";
 import { checksOf } from "../../../../../../sim/world/doctor.ts";
+import { enrollmentTokenLimits } from "../../../../../../src/core/protocol/enrollment-tokens.ts";
 import { playLines } from "../../../../../support/play-lines.ts";
 import { askSim } from "../../../../../support/sim-fleet.ts";
 
@@ -91,4 +92,24 @@ test.each(["b1", "b2"])("EN-103 a token of %s that all bolts have forgotten is l
   const verdict = played(steps, "count: 2", "b2");
   expect(askSim(verdict, "b1", { type: "token-list" })).toMatchObject({ tokens: [{ issuerName: maker, used: 2 }] });
   expect(warnings(verdict)).toBe("");
+});
+
+test("EN-102 a token that a primary signs after the takeover does not reach its heir by way of another bolt", () => {
+  const steps = [
+    "at: 5s, fault: one-way, from: b2, to: b3, until: 70s",
+    "at: 15s, fault: partition, groups: [[b1, b3], [b2]], until: 45s",
+    "at: 40s, do: promote, on: b3",
+    make("55s", "b2", "30d"),
+    launch("56s"),
+    "at: 60s, fault: crash, bolt: b2",
+    "at: 65s, do: remove, on: b1, bolt: b2",
+  ];
+  expect(warnings(played(steps, "count: 3, each: {b2: {peers: {standby: b3}}}"))).toContain("was cancelled");
+});
+
+test("many newer tokens do not push that of a group out of the list", () => {
+  const verdict = played([make("10s", "b1", "30d")], "count: 2", "b2");
+  for (let made = 0; made < enrollmentTokenLimits.listed; made++)
+    askSim(verdict, "b1", { type: "token-create", pattern: "db1", count: 1, ttlMs: 86_400_000, dryRun: false });
+  expect(JSON.stringify(askSim(verdict, "b1", { type: "token-list" }))).toContain(group);
 });
