@@ -58,6 +58,7 @@ test.skipIf(!canRunSystemd)(
       "Warning: This disk is a copy",
     );
     expect(late(`systemctl --quiet disable --now vigo; ${activity}`)).toBe("inactive\ninactive");
+    expect(late(`vigo enroll --new-key --token ${await groupToken()}`)).toContain("Next: systemctl start vigo");
   },
 );
 

@@ -1,4 +1,5 @@
 /** The command-line options of `vigo`, checked. */
+import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Command } from "commander";
 import type { BoltEndpoint } from "../../core/fleet-model/statement.ts";
@@ -40,10 +41,11 @@ export function folderFlagsText({ root, state }: PlaceFlags): string {
   return state === undefined ? rootFlag : `${rootFlag} --state ${quoted(state)}`;
 }
 
-/** The command that starts this agent. An agent from the Debian package is started by its unit. */
+/** The command that starts this agent. An agent from the Debian package or the bootstrap line is started by its unit. */
 export function startText(flags: CommonFlags): string {
   const folders = folderFlagsText(flags);
-  return folders === "" && process.execPath === "/usr/bin/vigo" ? "systemctl start vigo" : `vigo run${folders}`;
+  const hasUnit = process.execPath === "/usr/bin/vigo" || existsSync("/etc/systemd/system/vigo.path");
+  return folders === "" && hasUnit ? "systemctl start vigo" : `vigo run${folders}`;
 }
 
 export function logFormatOf({ logFormat }: CommonFlags): "pretty" | "json" {
