@@ -18,3 +18,4 @@ steps:
   - {at: 2m, fault: crash, bolt: b1, until: 2m5s}
 expect:
   - {finally: {forgotten: true, envoys: "*"}}
+  - {finally: {on: b2, check: failed machines, is: warning}}

@@ -27,6 +27,7 @@ const plainChecks = [
   "access tokens",
   "enrollment tokens",
   "ephemeral machines",
+  "failed machines",
   "phase",
   "isolation",
   "multicast",

@@ -145,6 +145,13 @@ const hasDamagedRun: Cause = ({ spanner, server }) =>
     (one) => "fault" in one && one.fault === "disk-rot" && one.in === "runs" && one.bolt === server.name,
   );
 
+/** The warning outlasts the exercise. Its count is judged in ../trouble/failed-shown.ts. */
+const haveFailedAndGone: Cause = ({ spanner, status: { failedAndGone = [] } }) =>
+  failedAndGone.every(
+    ({ last: { envoy } }) =>
+      spanner.scene.history.failedMachines.has(envoy) && spanner.machines().every(({ id }) => id !== envoy),
+  );
+
 const isChoosy: Cause = ({ server }) => server.config.policyAccept !== null;
 
 /** Every bolt counts the machines of one that has accepted no policy. */
@@ -166,6 +173,7 @@ const causes: Readonly<Record<string, readonly [check: RegExp, ...Cause[]]>> = {
   enrollments: [/^enrollments$/u, areRefused],
   "enrollment tokens": [/^enrollment tokens$/u, lackTokens],
   "ephemeral machines": [/^ephemeral machines$/u, haveVanished, hasOldStandby],
+  "failed machines": [/^failed machines$/u, haveFailedAndGone],
   "run history": [/^run history$/u, hasDamagedRun],
   "policy coverage": [/^policy coverage$/u, hasChoosyPeer],
   policy: [/^policy/u, isChoosy],

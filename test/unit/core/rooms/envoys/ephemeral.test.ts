@@ -276,7 +276,11 @@ test.each([
   { hours: 1, isReplaced: true },
   { hours: 24, isReplaced: false },
 ])("a failed machine counts for $hours hours; replaced: $isReplaced", ({ hours, isReplaced }) => {
-  const { harness, first } = settled(2, { checkinUs: ofMs(3_600_000), tier1Us: ofMs(300_000) });
+  const { harness, first } = settled(2, {
+    checkinUs: ofMs(3_600_000),
+    tier1Us: ofMs(300_000),
+    tier2Us: ofMs(3_600_000),
+  });
   const token = tokenFor(first, "b0-{id}.web");
   const machine = served(first, "a", token);
   machine.report(first, { error: "no disk" });
