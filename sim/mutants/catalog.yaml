@@ -435,9 +435,9 @@ outside:
   license-not-asked:
     bug: "Breaks: A full or expired license lets no further machine in."
     about: enrollment
-    in: src/core/rooms/envoys/enrollment/enrollment.ts
-    replace: whyNotNamed(room, newcomer, ctx.world) ?? ctx.world.license.refusal();
-    with: whyNotNamed(room, newcomer, ctx.world);
+    in: src/core/rooms/envoys/ephemeral/giving-way.ts
+    replace: "const noSeat = byLicense(0);"
+    with: "const noSeat = null;"
   journal-head-not-saved:
     bug: "Breaks: The audit journal is one unbroken chain across restarts."
     about: all
@@ -556,8 +556,8 @@ promises:
   restart-drops-waiting-push:
     bug: "Breaks: a push that has not reached its machine yet still waits for it after the bolt has restarted."
     in: src/core/rooms/envoys/records/served-envoy.ts
-    replace: "isPushed, lastPush: 0,"
-    with: "isPushed: false, lastPush: 0,"
+    replace: "isPushed, hasSignedOff, lastPush: 0,"
+    with: "isPushed: false, hasSignedOff, lastPush: 0,"
   one-signature-is-enough-for-machine:
     bug: "Breaks: with authors need 2, a machine applies no release that only one author has signed, whichever bolt sends it."
     in: src/core/authors/judge.ts
@@ -729,8 +729,8 @@ subtle:
   runs-of-replaced-key:
     bug: The runs of a hostname are those of its removed key, not of the machine that has replaced it.
     in: src/core/rooms/query/runs.ts
-    replace: if (!isServedRow(row)) out.add(row.envoy);
-    with: if (!isServedRow(row)) return row.envoy;
+    replace: "found.find(({ row }) => isServedRow(row)) ?? found[0]"
+    with: "found[0]"
   count-by-policy-wrong:
     bug: Totals and offsets of a list filtered by policy version are wrong while machines in one state run different versions.
     in: src/core/rooms/query/envoy-scan.ts
@@ -738,9 +738,9 @@ subtle:
     with: glob === null && requiresMisplaced
   removed-listed-from-copy:
     bug: A machine that was removed while its bolt is silent is still listed from the copy of that bolt's fleet.
-    in: src/core/rooms/query/merging.ts
-    replace: if (isTakenOut(head.row, takenOut) || !isWanted(head.row)) continue;
-    with: if (isTakenOut(head.row, pages.get(head.bolt)?.takenOut ?? []) || !isWanted(head.row)) continue;
+    in: src/core/rooms/query/machines/ranking.ts
+    replace: "return compareHeights(a.row, b.row) || byService ||"
+    with: "return byService || compareHeights(a.row, b.row) ||"
   show-prefers-first-source:
     bug: While the copy of its former bolt still has a moved machine, envoys show can give that bolt and its old status.
     in: src/core/rooms/query/envoy-answers.ts
@@ -748,9 +748,9 @@ subtle:
     with: held === undefined
   adopted-miscounted:
     bug: While only some machines of a dead bolt are adopted, totals count machines twice or not at all.
-    in: src/core/rooms/query/pending-queries.ts
-    replace: "...matcher, isByState: false, matches"
-    with: ...matcher, matches
+    in: src/core/rooms/query/machines/ranking.ts
+    replace: "if (outranked.size === 0) ranked.tree"
+    with: "if (outranked.size < claim.tree.size) ranked.tree"
   stored-copy-looks-fresh:
     bug: After a restart, the stored copy of a long silent bolt passes as new, and a list with a maximum age says complete.
     in: src/core/rooms/query/stored-replicas.ts
@@ -799,15 +799,15 @@ subtle:
   removed-bolt-takes-its-machines:
     bug: "P5: the machines of a removed bolt are in no list until they ask another bolt."
     about: reads
-    in: src/core/rooms/query/unserved/unserved.ts
-    replace: if (tree !== undefined && tree.size > 0) gone.set(bolt, tree);
-    with: if (tree !== undefined && whyGone(bolt, world) === "dead") gone.set(bolt, tree);
+    in: src/core/rooms/query/machines/listing.ts
+    replace: "member.status !== \"member\" && !isDeparted &&"
+    with: "member.status !== \"member\" &&"
   unserved-hostname-is-free:
     bug: "P6: another key is enrolled under the hostname of a machine whose bolt is gone."
     about: reads
     in: src/core/rooms/envoys/enrollment/enrollment.ts
-    replace: ", ...world.machines.unservedNamed(hostname)]"
-    with: "]"
+    replace: "...world.machines.unservedNamed(hostname),"
+    with: ""
   brief-tokens-warn:
     bug: "P10: the check `enrollment tokens` warns of a token that was made for minutes."
     about: enrollment
@@ -1242,8 +1242,8 @@ drawn:
   drained-when-target-unlinked:
     bug: "P7: Machines on their way to an unreachable bolt are not counted, so their source is reported as drained too early."
     in: src/core/rooms/envoys/moves/drain.ts
-    replace: "return room.ledger.underway() + offeredBack(room, world).length;"
-    with: "return (room.ledger.targets().some((bolt) => world.links.has(bolt)) ? room.ledger.underway() : 0) + offeredBack(room, world).length;"
+    replace: "return awaited + offeredBack"
+    with: "return (room.ledger.targets().some((bolt) => world.links.has(bolt)) ? awaited : 0) + offeredBack"
   search-omits-earlier-names:
     bug: "P9: A search by machine misses the entries that name it only by its hostname before a rename."
     in: src/core/rooms/journal/search.ts

@@ -10,8 +10,8 @@ ephemeral:
     bug: "P6: only machines that sign off are forgotten."
     about: days
     in: src/core/rooms/envoys/ephemeral/forgetting.ts
-    replace: if (!isOver ||
-    with: if (machine.absence !== "left" ||
+    replace: "if (!(isOver ||"
+    with: "if (!(hasSignedOff(room, envoy) ||"
   health-stays-on-disk:
     bug: "P6: the health of a forgotten machine is never deleted."
     about: days
@@ -77,3 +77,15 @@ ephemeral:
     in: src/core/rooms/envoys/runs/failed-and-gone.ts
     replace: if (!hasFailed || ledger.log.isBanned(record)) return null;
     with: if (ledger.log.isBanned(record)) return null;
+  dead-machines-keep-their-places:
+    bug: "P6: no offline machine gives way to a newcomer."
+    about: days
+    in: src/core/rooms/envoys/ephemeral/giving-way.ts
+    replace: if (first === undefined) return false;
+    with: return false;
+  living-machines-give-way:
+    bug: "P6: a machine that is online gives way to a newcomer."
+    about: days
+    in: src/core/rooms/envoys/ephemeral/giving-way.ts
+    replace: "!isOfflineEphemeral(room, envoy, world) || !helps(envoy)"
+    with: "!helps(envoy)"

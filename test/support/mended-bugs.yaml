@@ -20,7 +20,7 @@ fleet:
   renamed-machine-waits-again:
     bug: A machine that was admitted and renamed waits to be admitted again.
     in: src/core/rooms/envoys/check-in/unconfirmed.ts
-    replace: latestRow(waiting.envoy, members, world) ?? waiting
+    replace: "world.machines.rowOf(waiting.envoy)?.row ?? waiting"
     with: waiting
   unused-offer-keeps-a-hostname:
     bug: An unused offer keeps the former hostname of a renamed machine.
@@ -45,8 +45,8 @@ fleet:
   filter-by-placement-is-left-to-peers:
     bug: A list has rows that its filter by placement rules out.
     in: src/core/rooms/query/envoy-answers.ts
-    replace: rows.filter(isPlacedAsAsked)
-    with: rows
+    replace: "isPlacedAsAsked(one) &&"
+    with: ""
   drain-forgets-followers:
     bug: A drain leaves out the machines that have yet to follow their bolt into its spanner.
     in: src/core/rooms/envoys/records/ledger.ts
@@ -219,8 +219,8 @@ rollouts:
   looking-updates-the-fleet:
     bug: Reading the status between two inputs changes the fleet of the bolt.
     in: src/core/bolt/rooms.ts
-    replace: "world.isInStep ? rows.upToDate(world) : rows.last"
-    with: rows.upToDate(world)
+    replace: "() => world.isInStep"
+    with: "() => true"
   bolt-without-a-policy-ends-a-guard:
     bug: A bolt that has no policy yet ends the guard of a machine.
     in: src/core/rooms/envoys/check-in/delivery.ts
@@ -263,3 +263,13 @@ standby:
     in: src/core/rooms/query/pulling.ts
     replace: room.lastFleets.movedOn = [...movedOn, pull.peer];
     with: void 0;
+  machines-expire-by-a-slow-clock:
+    bug: The living ephemeral machines of a bolt wait to be admitted, if a bolt whose clock is behind removes it.
+    in: src/core/rooms/query/unserved/expiry.ts
+    replace: "const goneMs = heardAt === undefined ?"
+    with: "const goneMs = true ?"
+  preview-misses-moving-machines:
+    bug: The preview of a publish lacks the machines that are on their way to this bolt.
+    in: src/core/rooms/query/machines/machines-view.ts
+    replace: "rows === undefined ? listed?.tree"
+    with: "rows === undefined ? listed?.claimed"
