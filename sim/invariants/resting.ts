@@ -29,7 +29,7 @@ interface Beat {
 export class Resting {
   /** The members while they are at rest, and else nobody. */
   #members: readonly SimProcess[] = [];
-  readonly #beats = new Map<string, Beat>();
+  readonly #beats = new Map<SimProcess, Map<string, Beat>>();
   /** The last reload of each bolt, unless it has succeeded. Until then its settings may differ from its server.yaml. */
   readonly #reloads = new Map<SimProcess, number>();
   /** What has to stay the same, and since when it has. */
@@ -88,12 +88,13 @@ export class Resting {
   }
 
   #offBeat(by: SimProcess, what: string, everyUs: number, nowUs: number, isDone: boolean): string | null {
-    const key = `${by.name} ${what}`;
-    const last = this.#beats.get(key) ?? { atUs: nowUs, isSeen: false };
+    const beats = this.#beats.get(by) ?? new Map<string, Beat>();
+    if (beats.size === 0) this.#beats.set(by, beats);
+    const last = beats.get(what) ?? { atUs: nowUs, isSeen: false };
     const gapUs = nowUs - last.atUs;
     const isLate = gapUs > (1 + jitter) * everyUs + slackUs;
     const isEarly = isDone && last.isSeen && gapUs < (1 - jitter) * everyUs - slackUs;
-    this.#beats.set(key, isDone || isLate ? { atUs: nowUs, isSeen: isDone } : last);
+    beats.set(what, isDone || isLate ? { atUs: nowUs, isSeen: isDone } : last);
     if (!isLate && !isEarly) return null;
     return `is too ${isLate ? "late" : "early"} with a ${what}; ${(gapUs / 1e6).toFixed(1)} s have passed, and the interval is ${everyUs / 1e6} s`;
   }

@@ -800,8 +800,8 @@ subtle:
     bug: "P5: the machines of a removed bolt are in no list until they ask another bolt."
     about: reads
     in: src/core/rooms/query/machines/listing.ts
-    replace: "member.status !== \"member\" && !isDeparted &&"
-    with: "member.status !== \"member\" &&"
+    replace: 'member.status !== "member" && !isDeparted &&'
+    with: 'member.status !== "member" &&'
   unserved-hostname-is-free:
     bug: "P6: another key is enrolled under the hostname of a machine whose bolt is gone."
     about: reads
@@ -1242,8 +1242,8 @@ drawn:
   drained-when-target-unlinked:
     bug: "P7: Machines on their way to an unreachable bolt are not counted, so their source is reported as drained too early."
     in: src/core/rooms/envoys/moves/drain.ts
-    replace: "return awaited + offeredBack"
-    with: "return (room.ledger.targets().some((bolt) => world.links.has(bolt)) ? awaited : 0) + offeredBack"
+    replace: "return room.ledger.underway() + offeredBack"
+    with: "return (room.ledger.targets().some((bolt) => world.links.has(bolt)) ? room.ledger.underway() : 0) + offeredBack"
   search-omits-earlier-names:
     bug: "P9: A search by machine misses the entries that name it only by its hostname before a rename."
     in: src/core/rooms/journal/search.ts

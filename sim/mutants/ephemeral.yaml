@@ -81,11 +81,11 @@ ephemeral:
     bug: "P6: no offline machine gives way to a newcomer."
     about: days
     in: src/core/rooms/envoys/ephemeral/giving-way.ts
-    replace: if (first === undefined) return false;
+    replace: "if (!canForget(world) || !isSettled(room, world)) return false;"
     with: return false;
   living-machines-give-way:
     bug: "P6: a machine that is online gives way to a newcomer."
     about: days
-    in: src/core/rooms/envoys/ephemeral/giving-way.ts
-    replace: "!isOfflineEphemeral(room, envoy, world) || !helps(envoy)"
-    with: "!helps(envoy)"
+    in: src/core/rooms/envoys/ephemeral/silence.ts
+    replace: "if (isOffline !== undefined) return isOffline;"
+    with: "if (isOffline !== undefined) return true;"

@@ -1,18 +1,20 @@
 /** The ranking of fleets follows their changes, and always gives what a plain reading of its rule does. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { fleetRow } from "../../src/core/fleet-model/fleet-row.ts";
+import { fleetRow, type SourcedRow } from "../../src/core/fleet-model/fleet-row.ts";
 import { FleetTree } from "../../src/core/fleet-model/fleet-tree.ts";
 import { noHealth } from "../../src/core/fleet-model/run.ts";
-import { Ranking } from "../../src/core/rooms/query/machines/ranking.ts";
+import { Ranking, type Claim } from "../../src/core/rooms/query/machines/ranking.ts";
+import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
+import type { Hostname } from "../../src/core/pattern/hostname.ts";
 
-const bolts = ["a", "b", "c"];
+const bolts = ["a", "b", "c"] as BoltId[];
 // Keys that end in 00 to 02 begin a chunk, so these fleets have several.
-const envoys = [0, 1, 2, 3, 4].map((n) => String(n).padStart(64, "0"));
+const envoys = [0, 1, 2, 3, 4].map((n) => String(n).padStart(64, "0") as EnvoyId);
 const row = fc
   .record({
     envoy: fc.constantFrom(...envoys),
-    hostname: fc.constantFrom("web", "renamed"),
+    hostname: fc.constantFrom(...(["web", "renamed"] as Hostname[])),
     fence: fc.nat(1),
     generation: fc.nat(2),
     placedBy: fc.constantFrom("route", "route", "nobody"),
@@ -25,15 +27,27 @@ const edit = fc.record({
   row,
 });
 
-function winnerOf(envoy, claims) {
+function winnerOf(envoy: EnvoyId, claims: ReadonlyMap<BoltId, Claim>) {
   const all = [...claims].flatMap(([bolt, { tree, standing }]) =>
     [...tree.rows()].flatMap((one) => (one.envoy === envoy ? { bolt, standing, row: one } : [])),
   );
   const isServed = all.some((one) => one.standing === "active" && one.row.placedBy !== "nobody");
-  const rank = ({ bolt, row: one }) => [one.fence, one.generation, one.placedBy, bolt, one.hostname].join();
+  const rank = ({ bolt, row: one }: SourcedRow) => [one.fence, one.generation, one.placedBy, bolt, one.hostname].join();
   return all
     .filter(({ standing }) => !isServed || standing !== "departed")
     .sort((a, b) => (rank(a) < rank(b) ? 1 : -1))[0];
+}
+
+function expectRanked(ranking: Ranking, claims: ReadonlyMap<BoltId, Claim>): void {
+  const winners = new Map(envoys.map((envoy) => [envoy, winnerOf(envoy, claims)]));
+  for (const [envoy, winner] of winners) expect(ranking.rowOf(envoy)?.row).toBe(winner?.row);
+  for (const [bolt, { tree }] of claims) {
+    const rows = [...tree.rows()];
+    const kept = rows.filter((one) => winners.get(one.envoy)?.row === one);
+    expect(ranking.fleetOf(bolt).root()).toBe(FleetTree.of(kept).root());
+    const taken = rows.filter((one) => one.placedBy !== "nobody" && winners.get(one.envoy)?.bolt !== bolt);
+    expect([...ranking.takenFrom(bolt).values()].reduce((a, b) => a + b, 0)).toBe(taken.length);
+  }
 }
 
 test("QU-120 each machine is in the one fleet with its highest placement, whatever was ranked before", () => {
@@ -41,7 +55,7 @@ test("QU-120 each machine is in the one fleet with its highest placement, whatev
   fc.assert(
     fc.property(histories, (history) => {
       const ranking = new Ranking();
-      const claims = new Map();
+      const claims = new Map<BoltId, Claim>();
       for (const edits of history) {
         for (const { bolt, standing, does, row: one } of edits) {
           const changes = does === "nothing" ? [] : [{ before: one, after: does === "put" ? one : null }];
@@ -49,15 +63,7 @@ test("QU-120 each machine is in the one fleet with its highest placement, whatev
           else claims.set(bolt, { standing, tree: (claims.get(bolt)?.tree ?? FleetTree.empty).with(changes) });
         }
         ranking.rank(claims);
-        const winners = new Map(envoys.map((envoy) => [envoy, winnerOf(envoy, claims)]));
-        for (const [envoy, winner] of winners) expect(ranking.rowOf(envoy)?.row).toBe(winner?.row);
-        for (const [bolt, { tree }] of claims) {
-          const rows = [...tree.rows()];
-          const kept = rows.filter((one) => winners.get(one.envoy).row === one);
-          expect(ranking.fleetOf(bolt).root()).toBe(FleetTree.of(kept).root());
-          const taken = rows.filter((one) => one.placedBy !== "nobody" && winners.get(one.envoy).bolt !== bolt);
-          expect([...ranking.takenFrom(bolt).values()].reduce((a, b) => a + b, 0)).toBe(taken.length);
-        }
+        expectRanked(ranking, claims);
       }
     }),
   );

@@ -271,5 +271,5 @@ standby:
   preview-misses-moving-machines:
     bug: The preview of a publish lacks the machines that are on their way to this bolt.
     in: src/core/rooms/query/machines/machines-view.ts
-    replace: "rows === undefined ? listed?.tree"
-    with: "rows === undefined ? listed?.claimed"
+    replace: "bolts.get(bolt)?.tree;"
+    with: "bolts.get(bolt)?.claimed;"

@@ -40,7 +40,7 @@ export class GivingWay implements Judge {
     if (hasRunSince && this.#intervalsSince(last.atUs) < 1 && this.#isCalm(server)) return "which is online";
     const longer = this.#deadAt(server, envoy).find(({ atUs }) => atUs < last.atUs - 2_000_000 && atUs > startedUs);
     if (longer !== undefined) return `although ${longer.envoy.hostname} has been silent for longer`;
-    if (!enrolls(effects) || server.license()?.stage === "blocked") return null;
+    if (!enrolls(effects) || ["grace", "blocked"].includes(server.license()?.stage ?? "")) return null;
     const excess = this.#groupAt(server, envoy).length - envoy.enrollment.token.message.count;
     // Enrollments and deletions that are on their way to the disk would have to be counted too.
     const isSteady = this.#groupAt(server, envoy).every((one) => !this.#isBeingForgotten(server, one));

@@ -97,12 +97,16 @@ export class DrainsJudge implements Judge {
   }
 
   /** Every machine that knows no other bolt as its own is left or under way. So a drained bolt has none. */
-  #judgeCounts(server: SimProcess, { state, left, underway }: MoveReport, held: ReadonlyMap<SimEnvoy, Held>): void {
+  #judgeCounts(
+    server: SimProcess,
+    { state, left, underway, unawaited = 0 }: MoveReport,
+    held: ReadonlyMap<SimEnvoy, Held>,
+  ): void {
     const { history, world } = this.#scene;
     // Of two servers with one key, each knows only its own machines.
     if (!this.#sights.isSmallWorld() || world.processes.some((other) => other !== server && other.id === server.id))
       return;
-    const counted = state === "drained" ? 0 : left + underway;
+    const counted = state === "drained" ? 0 : left + underway - unawaited;
     if (held.size <= counted) return;
     // Nobody waits for an ephemeral machine that is offline.
     const dueMs = (world.loop.nowUs - server.config.checkinUs) / 1_000;
@@ -138,14 +142,14 @@ export class DrainsJudge implements Judge {
     return envoy.placement()?.generation === 0 || isRenamed || source?.linkUp === false;
   }
 
-  #judgeState(server: SimProcess, { state, left, underway }: MoveReport, fromUs: number): void {
+  #judgeState(server: SimProcess, { state, left, underway, unawaited = 0 }: MoveReport, fromUs: number): void {
     const orders = this.#orders;
     const mayDrain = orders.drains(server, fromUs).length > 0;
     const isAllowed = {
       active: orders.mayBeActive(server, fromUs),
-      draining: orders.runningDrains(server, fromUs).length > 0 && left + underway > 0,
+      draining: orders.runningDrains(server, fromUs).length > 0 && left + underway - unawaited > 0,
       paused: mayDrain && orders.mayBePaused(server, fromUs),
-      drained: mayDrain && left + underway === 0,
+      drained: mayDrain && left + underway - unawaited === 0,
       rebalancing: false,
     };
     if (!isAllowed[state])
@@ -153,11 +157,11 @@ export class DrainsJudge implements Judge {
   }
 
   /** After a long quiet, only machines that the report names with a true reason hold a drain up (DR-1, DR-3). */
-  #judgeProgress(server: SimProcess, { left, underway, stragglers }: MoveReport, quietUs: number): void {
+  #judgeProgress(server: SimProcess, { left, underway, unawaited = 0, stragglers }: MoveReport, quietUs: number): void {
     const sight = this.#sights.of(server);
     const drains = this.#orders.drains(server, this.#scene.world.loop.nowUs);
     if (sight === null || drains.some(({ perS }) => (left + underway) * 4_000_000 > perS * quietUs)) return;
-    if (stragglers.length < Math.min(left + underway, 100))
+    if (stragglers.length < Math.min(left + underway - unawaited, 100))
       this.#scene.fail("P2", server, "does not go on with its drain, and does not say why");
     const targets = server.config.policyAccept === null ? targetsOf(sight) : [];
     const hasTarget = drains.every(({ to }) => (to === null ? targets.length > 0 : targets.includes(to)));

@@ -158,8 +158,11 @@ export class MachinesShown {
       around.nowUs - (this.#moving.get(server)?.sinceUs ?? 0) > dueUs &&
       around.judgesAtRest("P10 a machine that stays between bolts counts as offline", dueUs);
     const counted = overdue?.offline ?? 0;
+    // Nobody misses a machine that has signed off.
+    const hasLeft = ({ departures }: SimEnvoy): boolean => departures.signedOffUs() > departures.forgottenUs();
+    const isMissed = isDue && moving > 0 && moving > this.#scene.world.envoys.filter(hasLeft).length;
     look.expect(
-      counted <= moving && (!isDue || moving === 0 || counted > 0),
+      counted <= moving && (!isMissed || counted > 0),
       () => `counts ${counted} of ${moving} moving machines as offline`,
     );
     if (!isDue || counted === 0) return;

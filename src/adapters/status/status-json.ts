@@ -225,7 +225,9 @@ export const statusSchema = z
     moving: z.number().exactOptional().describe("Envoys between two bolts, which are in no bolt's counters."),
     overdue: countersSchema
       .exactOptional()
-      .describe("The moving envoys that were offline or have not arrived for 2.5 check-in intervals, by last state."),
+      .describe(
+        "The moving envoys that were offline or have not arrived for 2.5 check-in intervals, by last state, unless they have signed off.",
+      ),
     arriving: z
       .array(z.object({ bolt: z.string(), name: z.string(), counters: countersSchema }))
       .exactOptional()

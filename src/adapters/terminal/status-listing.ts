@@ -13,10 +13,6 @@ import type { BoltJson, SightingJson, StatusJson } from "../status/status-json.t
 import { listedTotal, listedByBolt } from "../status/unserved-json.ts";
 import { noEnvoys } from "../../core/protocol/fleet.ts";
 
-/**
- * Columns of bolts, wherever they are listed. A `wide` column is shown only with `-o wide`. `released` has the name and
- * values that a column had in release 0.1, which --sort-by and --filter still accept.
- */
 /** A bolt with the counts of a list of its envoys. Its own `counters`, in the JSON, are those of its last heartbeat. */
 export type BoltRow = BoltJson & { readonly listed: Counters };
 
@@ -29,6 +25,10 @@ export function boltJsonOf({ listed: _, ...bolt }: BoltRow): BoltJson {
   return bolt;
 }
 
+/**
+ * Columns of bolts, wherever they are listed. A `wide` column is shown only with `-o wide`. `released` has the name and
+ * values that a column had in release 0.1, which --sort-by and --filter still accept.
+ */
 export const boltColumns: readonly Column<BoltRow>[] = [
   { name: "NAME", of: ({ name }) => name },
   { name: "KEY", of: ({ id }) => shortId(id) },

@@ -88,7 +88,6 @@ export interface OwnMachines {
   isRemoved(envoy: EnvoyId): boolean;
   /** False for one that has come from another bolt. */
   hasEnrolledHere(envoy: EnvoyId): boolean;
-  hasSignedOff(envoy: EnvoyId): boolean;
   /** The ids of the resources that failed in its last run; null if none did, or this bolt does not know them all. */
   failedResources(envoy: EnvoyId): readonly string[] | null;
 }

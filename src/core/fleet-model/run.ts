@@ -115,7 +115,7 @@ export interface Presence {
   readonly isOffline: boolean;
   readonly isPushed: boolean;
   /** Set for an ephemeral machine that has said that it stops. The copy at a standby has no place for it. */
-  readonly hasSignedOff?: boolean;
+  readonly hasSignedOff?: boolean | undefined;
 }
 
 /** The place of a run in lists: the newest first, in the same order on every bolt, so that lists merge. */

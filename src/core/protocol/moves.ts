@@ -56,6 +56,8 @@ export interface MoveReport {
   readonly left: number;
   /** Envoys that were handed over and have not arrived. */
   readonly underway: number;
+  /** Those of them that are ephemeral and offline, and so will most likely never arrive; left out without any. */
+  readonly unawaited?: number;
   /** The number of envoys that the drain began with. */
   readonly began?: number;
   /** The targets of the envoys that have yet to move, by reason. */
@@ -203,3 +205,8 @@ export type PlacementAnswer =
       readonly name: string;
       readonly missing: readonly string[];
     } & Omit<TakeOut, "last">);
+
+/** How many of the envoys under way a drain or a rebalance waits for. */
+export function awaitedIn({ underway, unawaited = 0 }: Pick<MoveReport, "underway" | "unawaited">): number {
+  return underway - unawaited;
+}

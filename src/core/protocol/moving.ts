@@ -15,7 +15,7 @@ export const moveStages = ["promised", "moving", "arrived", "removed"] as const;
 export type MoveStage = (typeof moveStages)[number];
 
 /** When a bolt last heard an envoy that no bolt serves now, and whether it had it as offline when it let it go. */
-export type LastHeard = Pick<Presence, "seenMs" | "isOffline">;
+export type LastHeard = Pick<Presence, "seenMs" | "isOffline" | "hasSignedOff">;
 
 export interface MoveNotice {
   readonly stage: MoveStage;
@@ -34,7 +34,10 @@ export interface MovingReport {
   readonly from: BoltId;
   readonly fromName: string;
   readonly sinceMs: number | null;
-  /** Set if it was offline before, or has not arrived within the time after which a served envoy is offline. */
+  /**
+   * Set if it was offline before, or has not arrived within the time after which a served envoy is offline.
+   * Nobody misses one that has signed off.
+   */
   readonly isOverdue?: true;
 }
 

@@ -15,6 +15,7 @@ import type { OrderDefinition } from "./orders/use-order.ts";
 import { countOf, Head, Mix, State, Waiting } from "./parts.tsx";
 import { status } from "./shell.tsx";
 import { Table } from "./table.tsx";
+import { awaitedIn } from "../../core/protocol/moves.ts";
 
 const license = live(() => ask("licence", {}));
 
@@ -82,7 +83,8 @@ const nextSteps = {
 } as const;
 
 function Progress({ of }: { of: Moves }): JSX.Element {
-  const { left, underway, began } = of;
+  const { left, began } = of;
+  const underway = awaitedIn(of);
   const moved = began === undefined ? null : Math.max(0, began - left - underway);
   return (
     <>

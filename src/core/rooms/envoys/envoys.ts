@@ -76,7 +76,6 @@ import type { EphemeralReport } from "../../protocol/ephemeral.ts";
 import { listOverdue, noteAbsent, startAbsent } from "./records/absent.ts";
 import { imageOf, roomOf } from "./image.ts";
 import type { ClaimedFleetOf } from "../../protocol/machines.ts";
-import { hasSignedOff } from "./ephemeral/silence.ts";
 
 /** The status names at most this many of the agents that wait for an operator to admit them. */
 const unconfirmedNamed = 3;
@@ -102,7 +101,6 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       all: () => [...ledger.heldEnvoys()],
       isRemoved: (envoy) => (ledger.get(envoy)?.record.state.type ?? "removed") === "removed",
       hasEnrolledHere: (envoy) => (ledger.get(envoy)?.record.token ?? null) !== null,
-      hasSignedOff: (envoy) => hasSignedOff(this.#room, envoy),
       failedResources: (envoy) => failedResources(this.#room, envoy),
     };
     this.duplicates = new Duplicates(this.#room);

@@ -28,16 +28,17 @@ export function fleetsFor(
     // A version that is not held here outranks nothing. Its bolt is asked, and the merge drops the lower rows.
     if (at !== null) earlier.set(bolt, fleet?.claimed ?? FleetTree.empty);
   }
+  // At a vector, the copy of a bolt that can be asked has to give what that bolt itself would (QU-2).
+  const isCorrected = (bolt: BoltId): boolean =>
+    !earlier.has(bolt) || (bolt !== world.self && isLost(world.roster.view(), bolt));
+  const corrected = [...fleets].filter(([bolt]) => isCorrected(bolt));
+  if (corrected.length === 0) return fleets;
   // A peer ranks the answers itself. It may lack the fleet with the higher row, and would then miss the machine.
   const listing = caller.type === "peer" ? null : listingOf(room, world, earlier.size > 0 ? { earlier } : {});
-  for (const [bolt, fleet] of fleets) {
+  for (const [bolt, fleet] of corrected) {
     const { claimed } = fleet;
-    const listed = listing?.bolts.get(bolt)?.tree;
-    if (!earlier.has(bolt))
-      fleets.set(bolt, { ...fleet, tree: listed ?? claimed.with(room.moving.changesOf(bolt, claimed)) });
-    // At a vector, the copy of a bolt that can be asked has to give what that bolt itself would (QU-2).
-    else if (bolt !== world.self && isLost(world.roster.view(), bolt))
-      fleets.set(bolt, { ...fleet, tree: listed ?? claimed });
+    const tree = listing?.bolts.get(bolt)?.tree ?? claimed.with(room.moving.changesOf(bolt, claimed));
+    fleets.set(bolt, { ...fleet, tree });
   }
   return fleets;
 }

@@ -6,7 +6,7 @@
 import type { EnvoyId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
 import type { World } from "../context.ts";
-import { dropWatch } from "./disk.ts";
+import { dropWatch, remember } from "./disk.ts";
 import { sceneOf } from "./rollout.ts";
 import { roundSoon } from "./round.ts";
 import type { RolloutsRoom } from "./state.ts";
@@ -33,7 +33,10 @@ export function onSignedOff(room: RolloutsRoom, envoy: EnvoyId, world: World): v
   if (watch.isHealthy || (isWell && hasBaked)) {
     if (watch.wave !== null) countLeaver(state, watch.hostname, "baked");
     dropWatch(state, watch);
-  } else if (isWell) cover("a machine signed off during its bake");
+  } else if (isWell) {
+    cover("a machine signed off during its bake");
+    remember(state, watch, { hasLeftWell: true });
+  }
   roundSoon(state, world);
 }
 

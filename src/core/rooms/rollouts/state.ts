@@ -29,7 +29,7 @@ export interface Past {
   readonly hasReached?: boolean;
   readonly hasRunWell?: boolean;
   readonly hasBaked?: boolean;
-  /** Only 0.3.0 sets this, for a sign-off during the bake. That is now stored with the machine. */
+  /** The verdict that it was running well when it signed off. It has to outlast the record, which has the sign-off. */
   readonly hasLeftWell?: boolean;
   /** How often it has begun to fail, whether it still does, and whether that is too recent to be forgotten. */
   readonly spells?: number;

@@ -106,15 +106,10 @@ export function onRefusing(scene: Scene, watch: Watch, detail = ""): void {
   if (watch.past.retry === "spent") setTrouble(scene, watch, "taken-back", detail);
 }
 
-/** Whether it has signed off during its bake, while it was running well. Silence is what follows from that. */
-export function hasLeftWell({ envoy, past, trouble }: Watch, { room }: Scene): boolean {
-  const wasWell = past.hasRunWell === true && past.isInDoubt !== true && (trouble ?? "silent") === "silent";
-  return past.hasLeftWell === true || (wasWell && room.machines.hasSignedOff(envoy));
-}
-
 export function hasSilenceBudget(watch: Watch, scene: Scene): boolean {
   // A sign-off proves that the version has not cut the machine off. Once a wave has passed, one is no reason to halt.
-  if (hasLeftWell(watch, scene) && !isFirstWave(scene, turnOfWatch(watch, scene))) return scene.rollout.hasBudgets;
+  if (watch.past.hasLeftWell === true && !isFirstWave(scene, turnOfWatch(watch, scene)))
+    return scene.rollout.hasBudgets;
   return scene.rollout.hasBudgets && (watch.past.hasBaked === true || !isEarly(watch, scene));
 }
 

@@ -7,7 +7,7 @@ import { append } from "../../kernel/collections.ts";
 import { tokenPatternOf } from "../../pattern/ephemeral.ts";
 import { silencedIn } from "./acts.ts";
 import { dropWatch } from "./disk.ts";
-import { hasSilenceBudget, hasLeftWell } from "./suspects.ts";
+import { hasSilenceBudget } from "./suspects.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsState, Turnover, Watch } from "./state.ts";
 
@@ -35,7 +35,7 @@ export function excuseLeavers(scene: Scene): ReadonlySet<Watch> {
   for (const [pattern, watches] of byToken) {
     const { untouched, baked, excused } = turnoverOf(state, pattern);
     const healthy = watches.filter(({ isHealthy }) => isHealthy).length;
-    const leavers = watches.filter((watch) => hasLeftWell(watch, scene) && hasSilenceBudget(watch, scene));
+    const leavers = watches.filter((watch) => watch.past.hasLeftWell === true && hasSilenceBudget(watch, scene));
     for (const watch of leavers.slice(0, Math.max(0, baked + Math.min(healthy, untouched) - excused))) {
       if (state.isActing || silencedIn(scene).has(watch.envoy)) halted.add(watch);
       else {

@@ -54,6 +54,7 @@ export const moveReport: Codec<MoveReport, wire.MoveReply> = codec(wire.MoveRepl
   state: oneOf(wire.MoveState),
   left: uint32,
   underway: uint32,
+  unawaited: optional(uint32),
   began: optional(uint32),
   plan: list(share, sharesMax),
   stragglers: list(straggler, drainLimits.stragglers),

@@ -45,7 +45,11 @@ const servedRow: Codec<ServedRow, Uint8Array> = {
   },
 };
 
-const lastHeard: Codec<LastHeard, wire.LastHeard> = codec(wire.LastHeardSchema, { seenMs: moment, isOffline: flag });
+const lastHeard: Codec<LastHeard, wire.LastHeard> = codec(wire.LastHeardSchema, {
+  seenMs: moment,
+  isOffline: flag,
+  hasSignedOff: optional(flag),
+});
 
 const notice: Codec<MoveNotice, wire.MoveNotice> = codec(wire.MoveNoticeSchema, {
   stage: oneOf(wire.MoveStage),

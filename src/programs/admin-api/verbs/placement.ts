@@ -71,9 +71,11 @@ const movesSchema = z
     bolt: z.string(),
     state: z.enum(["active", "draining", "paused", "drained", "rebalancing"]),
     left: z.number().describe("Envoys that have yet to go: all in a drain, the misplaced ones in a rebalance."),
-    underway: z
+    underway: z.number().describe("Envoys that were handed over, and not yet seen at their target."),
+    unawaited: z
       .number()
-      .describe("Envoys that were handed over, and not yet seen at their target, without offline ephemeral ones."),
+      .exactOptional()
+      .describe("Those under way that are ephemeral and offline. No move waits for them."),
     began: z.number().exactOptional().describe("The number of envoys that a drain began with, where that is known."),
     plan: z
       .array(z.object({ to: z.string(), reason: z.enum(["ordered", "pattern", "spread", "pin"]), envoys: z.number() }))

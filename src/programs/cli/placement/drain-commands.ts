@@ -6,7 +6,7 @@ import type { Command } from "commander";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column, HeadingLine, Listing } from "../../../adapters/terminal/listing.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
-import { drainLimits, notArrived } from "../../../core/protocol/moves.ts";
+import { drainLimits, notArrived, awaitedIn } from "../../../core/protocol/moves.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import {
@@ -235,7 +235,7 @@ async function follow(session: Session, drained: { readonly bolt: string; readon
  */
 function unfinished(ended: "over" | "timed out" | "interrupted", name: string, report: Report | undefined): Refused {
   const named = (report?.stragglers ?? []).slice(0, 5).map(({ hostname, why }) => `${hostname} (${why})`);
-  const count = report === undefined ? "some envoys" : countText(report.left + report.underway, "envoy");
+  const count = report === undefined ? "some envoys" : countText(report.left + awaitedIn(report), "envoy");
   const value = named.length === 0 ? {} : { value: named.join(", ") };
   const next = `vigocli spanner bolt drain-status ${name}`;
   if (ended === "over") {
@@ -283,13 +283,16 @@ const absentShown = 5;
  * The progress of a drain. `left` counts the envoys whose hand-over has not begun. Stragglers are envoys that hold the
  * drain up: either their hand-over failed, or they were handed over and have not checked in at their new bolt.
  */
-function headingOf({ bolt, state, left, underway, stragglers }: Report, name: string): readonly HeadingLine[] {
+function headingOf(report: Report, name: string): readonly HeadingLine[] {
+  const { bolt, state, left, unawaited, stragglers } = report;
+  const underway = awaitedIn(report);
   const lines: HeadingLine[] = [
     ["bolt", `${name} (${shortId(bolt)})`],
     ["state", state],
     ["to go", countText(left, "envoy")],
     ["under way", countText(underway, "envoy")],
   ];
+  if (unawaited !== undefined) lines.push(["not awaited", countText(unawaited, "offline ephemeral envoy")]);
   const refused = stragglers.filter(({ why }) => why !== notArrived);
   for (const { hostname, why } of refused.slice(0, stragglersShown)) lines.push(["straggler", `${hostname}: ${why}`]);
   if (refused.length > stragglersShown)

@@ -4,7 +4,7 @@ import { countText } from "../../../adapters/wording/amount-text.ts";
 import { isNoRebalance, noRebalanceText } from "../../../adapters/wording/rebalance-text.ts";
 import type { Column, HeadingLine, Listing } from "../../../adapters/terminal/listing.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
-import { drainLimits } from "../../../core/protocol/moves.ts";
+import { drainLimits, awaitedIn } from "../../../core/protocol/moves.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import {
@@ -139,7 +139,7 @@ function endText(last: Rebalance): string {
 }
 
 function isOver({ bolts }: Rebalance): boolean {
-  return bolts.every(({ report }) => report === null || (report.state !== "rebalancing" && report.underway === 0));
+  return bolts.every(({ report }) => report === null || (report.state !== "rebalancing" && awaitedIn(report) === 0));
 }
 
 function totalOf({ bolts }: Rebalance): { readonly left: number; readonly underway: number } {
@@ -147,7 +147,7 @@ function totalOf({ bolts }: Rebalance): { readonly left: number; readonly underw
   let underway = 0;
   for (const { report } of bolts) {
     left += report?.left ?? 0;
-    underway += report?.underway ?? 0;
+    underway += report === null ? 0 : awaitedIn(report);
   }
   return { left, underway };
 }

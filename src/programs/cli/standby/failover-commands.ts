@@ -9,7 +9,7 @@ import { countText } from "../../../adapters/wording/amount-text.ts";
 import { boltIn, primaryLines } from "../../../adapters/status/pair-text.ts";
 import type { BoltJson } from "../../../adapters/status/status-json.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
-import { drainLimits } from "../../../core/protocol/moves.ts";
+import { drainLimits, awaitedIn } from "../../../core/protocol/moves.ts";
 import type { MovesJson } from "../../admin-api/verbs/placement.ts";
 import {
   asMutation,
@@ -258,7 +258,7 @@ async function awaitMoves(session: Session, ask: () => Promise<readonly MovesJso
   let untilMs = 0;
   for (;;) {
     const reports = await ask();
-    const open = reports.reduce((sum, { left, underway }) => sum + left + underway, 0);
+    const open = reports.reduce((sum, one) => sum + one.left + awaitedIn(one), 0);
     if (open === 0) return;
     if (open < least) untilMs = host.nowMs() + timeoutMs;
     least = Math.min(least, open);

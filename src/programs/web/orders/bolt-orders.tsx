@@ -100,11 +100,12 @@ function remove(bolt: BoltJson): OrderDefinition<"remove"> {
     verb: "remove",
     label: "Remove",
     off: marks.includes("this bolt") ? "Only on another bolt" : null,
-    preview: ({ notAsked }) => (
+    preview: ({ notAsked, waiting }) => (
       <>
         <p>
           <b>{name} will be removed for good;</b> its key can never come back.
-          {counters.envoys > 0 && ` Other bolts will take over its ${countText(counters.envoys, "envoy")}.`}
+          {(waiting ?? counters.envoys) > 0 &&
+            ` Other bolts will take over its ${countText(waiting ?? counters.envoys, "envoy")}.`}
         </p>
         <p>
           Of its audit log, what other bolts have witnessed stays. Its enrollment tokens are cancelled, unless its

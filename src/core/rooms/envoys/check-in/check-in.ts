@@ -26,6 +26,7 @@ import { policyReply, signedReply } from "./signed-reply.ts";
 import { takeFacts } from "./told-facts.ts";
 import { believeFormerBolt, heldBackReply, keepUnconfirmed } from "./unconfirmed.ts";
 import { isSignOff, signOff } from "../ephemeral/forgetting.ts";
+import { noteAsked } from "../ephemeral/silence.ts";
 
 /** `hasAskedCopies` is true when a standby takes the check-in up again after reading its copies. */
 export function checkIn(
@@ -37,7 +38,9 @@ export function checkIn(
   hasAskedCopies: boolean,
 ): void {
   if (request.isLeaving === true && isSignOff(room, envoy, request, ctx.world)) return signOff(room, call, envoy, ctx);
-  carryOut(room, call, envoy, request, decideCheckIn(room, envoy, request, ctx.world, hasAskedCopies), ctx);
+  const decision = decideCheckIn(room, envoy, request, ctx.world, hasAskedCopies);
+  if (decision.type !== "serve" && request.isLeaving !== true) noteAsked(room, envoy, ctx.world);
+  carryOut(room, call, envoy, request, decision, ctx);
 }
 
 function carryOut(

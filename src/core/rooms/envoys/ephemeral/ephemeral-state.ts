@@ -9,6 +9,8 @@ export interface EphemeralMachine {
   readonly changedAt: Micros;
   /** For one that was moved while it was offline, when it was last heard before. */
   silentSince: number | null;
+  /** Whether it has checked in here since it was handed over. Then it lives, and may be unable to reach its target. */
+  hasAsked: boolean;
   /** Whether it has gone offline without signing off, and was counted among the `losses`. */
   hasVanished: boolean;
   /** Whether the presence on disk says that it has signed off. */
@@ -26,6 +28,10 @@ export interface EphemeralState {
   readonly machines: Map<EnvoyId, EphemeralMachine>;
   /** Those that a ban names. None of them is served. */
   readonly banned: Set<EnvoyId>;
+  /** Those that were offline at the last sweep, the longest silent first. */
+  offline: Set<EnvoyId>;
+  /** Until when a seat that was freed for a peer is not given to a newcomer here. */
+  lendsUntil: number;
   /** Those whose deletion is on its way to the disk. */
   readonly deleting: Set<EnvoyId>;
   /** By the pattern of a token. */
@@ -43,6 +49,8 @@ export function noEphemerals(): EphemeralState {
   return {
     machines: new Map(),
     banned: new Set(),
+    offline: new Set(),
+    lendsUntil: 0,
     deleting: new Set(),
     losses: new Map(),
     signedOff: 0,

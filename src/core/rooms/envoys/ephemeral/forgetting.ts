@@ -28,7 +28,7 @@ import { oldStandby } from "./old-bolts.ts";
 import { rememberFailed } from "../runs/failed-and-gone.ts";
 import { lastNameWrites, pruneNames } from "../runs/last-names.ts";
 import { followLosses, onReturn } from "./vanished.ts";
-import { lastSignOf, hasSignedOff, followMove, isOfflineEphemeral } from "./silence.ts";
+import { lastSignOf, hasSignedOff, isOfflineEphemeral, longestSilent } from "./silence.ts";
 import type { Write } from "../../../protocol/durable.ts";
 
 type Forgotten = Extract<EnvoysContinuation, { type: "forgotten" }>;
@@ -52,6 +52,7 @@ export function followEphemeral(room: EnvoysRoom, record: EnvoyRecord, world: Wo
     pattern,
     changedAt: world.now,
     silentSince: state.type === "moved" || ledger.isPromised(envoy) ? (before?.silentSince ?? null) : null,
+    hasAsked: state.type === "moved" && before?.hasAsked === true,
     hasVanished: !isHeard && before?.hasVanished === true,
     isSignOffStored: before?.isSignOffStored === true || hasSignedOff(room, envoy),
   });
@@ -111,6 +112,7 @@ export function sweep(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { world } = ctx;
   if (ephemeral.sweepAt === null || ephemeral.sweepAt > world.now) return;
   followLosses(room, world);
+  ephemeral.offline = longestSilent(room, world);
   ephemeral.sweepAt = ephemeral.machines.size + ephemeral.losses.size === 0 ? null : nextSweep(world);
   const due = canForget(world) ? dueEnvoys(room, world) : [];
   if (due.length === pageMax) ephemeral.sweepAt = after(world.now, micros(restOf(room)));
@@ -166,7 +168,6 @@ function dueEnvoys(room: EnvoysRoom, world: World): EnvoyId[] {
   for (const [envoy, machine] of machines) {
     if (!banned.has(envoy)) {
       if (room.served.get(envoy)?.isOffline === false) continue;
-      followMove(room, envoy, machine, world);
       const record = recordOf(room, envoy);
       const isOver = hasSignedOff(room, envoy) || world.now - lastSignOf(room, envoy, machine) >= forgetAfterUs;
       if (!(isOver || hasEnrolledElsewhere(room, record, world)) || isNeeded(room, record, world)) continue;
@@ -222,6 +223,7 @@ export function onForgotten(room: EnvoysRoom, { envoys, forNewcomer }: Forgotten
   const byEnvoy = [
     ephemeral.machines,
     ephemeral.banned,
+    ephemeral.offline,
     runs.failures,
     runs.askedAgain,
     runs.asked,

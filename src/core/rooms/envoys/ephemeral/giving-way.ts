@@ -21,8 +21,8 @@ import * as refusals from "../refusals.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import { whyNoRoom } from "./admission.ts";
 import { canForget, forget, isKept } from "./forgetting.ts";
-import { isOfflineEphemeral, lastSignOf, mayBeWatchedElsewhere } from "./silence.ts";
-import { followLosses } from "./vanished.ts";
+import { isOfflineEphemeral, mayBeWatchedElsewhere } from "./silence.ts";
+import { ofMs } from "../../../kernel/time.ts";
 
 export interface NoPlace {
   readonly refusal: Refusal;
@@ -32,6 +32,8 @@ export interface NoPlace {
 
 /** An enrollment that is passed on has little time, so only so many bolts are asked, one after the other. */
 const askedMax = 3;
+/** By then the peer has told of the newcomer that it has put on a freed seat. */
+const lendsFor = ofMs(3_000);
 
 /**
  * Null if the newcomer has a place, for which a machine may just have given way. Commits are made in order, so the
@@ -44,17 +46,24 @@ export function makePlace(
   ctx: EnvoysContext,
 ): NoPlace | null {
   const { world } = ctx;
+  if (!hasSeat && world.now < room.ephemeral.lendsUntil) return { refusal: refusals.busy, others: [] };
   const isOfToken = (envoy: EnvoyId): boolean =>
     isHere(room, envoy) && room.ephemeral.machines.get(envoy)?.pattern === token.pattern;
   const isSeated = (envoy: EnvoyId): boolean => holdsSeat(room, envoy, world);
   const going = [...room.ephemeral.deleting];
+  const freeing = going.filter(isSeated).length;
   const byToken = (freed: number): Refusal | null => whyNoRoom(room, token, going.filter(isOfToken).length + freed);
-  const byLicense = (freed: number): Refusal | null =>
-    hasSeat ? null : world.license.refusal(going.filter(isSeated).length + freed);
+  const byLicense = (freed: number): Refusal | null => (hasSeat ? null : world.license.refusal(freeing + freed));
   const noRoom = byToken(0);
   const noSeat = byLicense(0);
   const refusal = noRoom ?? noSeat;
-  if (refusal === null) return null;
+  if (refusal === null) {
+    // The grace period of a license is not spent on dead machines.
+    const license = hasSeat || room.ephemeral.offline.size === 0 ? null : world.license.report();
+    if (license !== null && license.counted + license.expected - freeing === license.nodes)
+      giveWay(room, isSeated, null, ctx);
+    return null;
+  }
   if ((byToken(1) ?? byLicense(1)) !== null) return { refusal, others: [] };
   const helps = (envoy: EnvoyId): boolean =>
     (noRoom === null || isOfToken(envoy)) && (noSeat === null || isSeated(envoy));
@@ -65,6 +74,7 @@ export function makePlace(
 /** Frees a seat for a newcomer at a peer whose license counts this bolt's machines too. The reply waits for the disk. */
 export function freeSeat(room: EnvoysRoom, call: CallId, ctx: EnvoysContext): void {
   if (!giveWay(room, (envoy) => holdsSeat(room, envoy, ctx.world), call, ctx)) ctx.refuse(call, refusals.busy);
+  else room.ephemeral.lendsUntil = ctx.world.now + lendsFor;
 }
 
 /** Forgets the longest silent machine of those that help; false if none may go. */
@@ -76,21 +86,15 @@ function giveWay(
 ): boolean {
   const { world } = ctx;
   if (!canForget(world) || !isSettled(room, world)) return false;
-  const offline = [...room.ephemeral.machines].flatMap(([envoy, machine]) => {
-    if (!isOfflineEphemeral(room, envoy, world) || !helps(envoy)) return [];
-    // All that have been silent since before this bolt's start have the same last sign.
-    const seenMs = room.served.presenceOf(envoy, world.now, world.wallMs)?.seenMs ?? 0;
-    return [{ envoy, since: lastSignOf(room, envoy, machine), seenMs }];
-  });
-  const first = sorted(offline, (a, b) => a.since - b.since || a.seenMs - b.seenMs).find(
-    ({ envoy }) => !mayBeWatchedElsewhere(room, envoy, world) && !isKept(room, envoy, world),
-  );
-  if (first === undefined) return false;
-  cover("an offline ephemeral machine gave way to a newcomer");
-  // The warning that many have vanished has to count it first.
-  followLosses(room, world);
-  forget(room, [first.envoy], ctx, { call });
-  return true;
+  // The sweep that has found these has also counted them for the warning that many have vanished.
+  for (const envoy of room.ephemeral.offline) {
+    if (!isOfflineEphemeral(room, envoy, world) || !helps(envoy)) continue;
+    if (mayBeWatchedElsewhere(room, envoy, world) || isKept(room, envoy, world)) continue;
+    cover("an offline ephemeral machine gave way to a newcomer");
+    forget(room, [envoy], ctx, { call });
+    return true;
+  }
+  return false;
 }
 
 /** Just after a start or a takeover, living machines look offline, because they have yet to find their bolt. */

@@ -15,11 +15,31 @@ export function hasSignedOff({ served, absent }: EnvoysRoom, envoy: EnvoyId): bo
 export function isOfflineEphemeral(room: EnvoysRoom, envoy: EnvoyId, { now, config }: World): boolean {
   const { ephemeral, served, absent, moving } = room;
   const machine = ephemeral.machines.get(envoy);
-  if (machine === undefined) return false;
+  if (machine === undefined || machine.hasAsked) return false;
   const isOffline = served.get(envoy)?.isOffline;
   if (isOffline !== undefined) return isOffline;
   if ((absent.heard.get(envoy) ?? moving.known.get(envoy)?.heard)?.isOffline === true) return true;
   return now - Math.max(machine.changedAt, served.listensSince()) >= silentCadences * config.checkinUs;
+}
+
+/** Called for a check-in that is not served. */
+export function noteAsked({ ephemeral, ledger }: EnvoysRoom, envoy: EnvoyId, { now }: World): void {
+  const machine = ephemeral.machines.get(envoy);
+  if (machine !== undefined && ledger.get(envoy)?.record.state.type === "moved")
+    ephemeral.machines.set(envoy, { ...machine, changedAt: now, silentSince: null, hasAsked: true });
+}
+
+/** The offline machines, the longest silent first. */
+export function longestSilent(room: EnvoysRoom, world: World): Set<EnvoyId> {
+  const offline: { readonly envoy: EnvoyId; readonly since: number; readonly seenMs: number }[] = [];
+  for (const [envoy, machine] of room.ephemeral.machines) {
+    if (!isOfflineEphemeral(room, envoy, world)) continue;
+    followMove(room, envoy, machine, world);
+    // All that have been silent since before this bolt's start have the same last sign.
+    const seenMs = room.served.presenceOf(envoy, world.now, world.wallMs)?.seenMs ?? 0;
+    offline.push({ envoy, since: lastSignOf(room, envoy, machine), seenMs });
+  }
+  return new Set(offline.sort((a, b) => a.since - b.since || a.seenMs - b.seenMs).map(({ envoy }) => envoy));
 }
 
 /** When the machine was last heard, or was put on record. A time in which this bolt could hear nobody does not count. */
@@ -31,11 +51,10 @@ export function lastSignOf({ served }: EnvoysRoom, envoy: EnvoyId, machine: Ephe
  * Carries the silence of a moving machine over from before its move. Both times of a notice are by the clock of the
  * source, so clocks that differ do no harm.
  */
-export function followMove(room: EnvoysRoom, envoy: EnvoyId, machine: EphemeralMachine, world: World): void {
+function followMove(room: EnvoysRoom, envoy: EnvoyId, machine: EphemeralMachine, world: World): void {
   const move = room.moving.known.get(envoy);
   if (move?.heard === undefined || move.sinceMs === 0 || machine.silentSince !== null) return;
-  if (room.served.get(envoy) !== undefined || !isOfflineEphemeral(room, envoy, world)) return;
-  if (!mayBeWatchedElsewhere(room, envoy, world))
+  if (room.served.get(envoy) === undefined && !mayBeWatchedElsewhere(room, envoy, world))
     machine.silentSince = move.heardAt - ofMs(Math.max(0, move.sinceMs - move.heard.seenMs));
 }
 

@@ -4,7 +4,7 @@
  * it to the other bolts. An envoy that cannot be handed over is tried again, and named in reports.
  *
  * An operator can pause and resume a drain, and end it at any time with `activate`. The bolt is "drained" once no envoy
- * is left and all have arrived at their targets.
+ * is left and all have arrived at their targets, except for ephemeral ones that are offline.
  */
 import { misplaced, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { required } from "../../../kernel/assert.ts";
@@ -21,6 +21,7 @@ import {
   type MoveReason,
   type MoveReport,
   type RebalanceRequest,
+  awaitedIn,
 } from "../../../protocol/moves.ts";
 import { nameOf, ownName } from "../../../roster/names.ts";
 import type { World } from "../../context.ts";
@@ -145,14 +146,14 @@ function handOverDrained(room: EnvoysRoom, envoy: EnvoyId, drain: Drain, others:
 
 export function drainReport(room: EnvoysRoom, drain: Drain | null, plan: MoveReport["plan"], world: World): MoveReport {
   const left = leftToDrain(room, world);
-  const underway = underwayFrom(room, world);
+  const underway = underwayReport(room, world);
   const bolt = world.self ?? ("" as BoltId);
   const began = drain?.began === undefined ? {} : { began: drain.began };
   return {
     bolt,
-    state: stateOf(drain, left, underway),
+    state: stateOf(drain, left, awaitedIn(underway)),
     left,
-    underway,
+    ...underway,
     ...began,
     plan,
     stragglers: stragglers(room, world),
@@ -168,23 +169,26 @@ function leftToDrain(room: EnvoysRoom, world: World): number {
   return room.ledger.held() + [...room.ledger.expectedEnvoys()].filter(isLeft).length;
 }
 
-/**
- * How many envoys were handed over and have not arrived anywhere. An ephemeral one that is offline will most likely never
- * arrive, so nobody waits for it.
- */
+/** How many envoys were handed over and have not arrived anywhere. */
 export function underwayFrom(room: EnvoysRoom, world: World): number {
-  const awaited = room.ephemeral.machines.size === 0 ? room.ledger.underway() : [...handedOver(room, world)].length;
-  return awaited + offeredBack(room, world).length;
+  return room.ledger.underway() + offeredBack(room, world).length;
 }
 
-function* handedOver(room: EnvoysRoom, world: World): Generator<EnvoyId, void, undefined> {
-  for (const envoy of room.ledger.underwayEnvoys()) if (!isOfflineEphemeral(room, envoy, world)) yield envoy;
+export function underwayReport(room: EnvoysRoom, world: World): Pick<MoveReport, "underway" | "unawaited"> {
+  const all = room.ephemeral.machines.size === 0 ? [] : [...envoysUnderway(room, world)];
+  const unawaited = all.filter((envoy) => isOfflineEphemeral(room, envoy, world)).length;
+  return { underway: underwayFrom(room, world), ...(unawaited > 0 && { unawaited }) };
+}
+
+function* envoysUnderway(room: EnvoysRoom, world: World): Generator<EnvoyId, void, undefined> {
+  yield* room.ledger.underwayEnvoys();
+  for (const { envoy } of offeredBack(room, world)) yield envoy;
 }
 
 function offeredBack(room: EnvoysRoom, world: World): readonly EnvoyRecord[] {
   return [...room.ledger.expectedEnvoys()]
     .flatMap((envoy) => room.ledger.get(envoy)?.record ?? [])
-    .filter((record) => isOfferedBack(room, record, world) && !isOfflineEphemeral(room, record.envoy, world));
+    .filter((record) => isOfferedBack(room, record, world));
 }
 
 export function isTargetTooOld({ moves }: EnvoysRoom, envoy: EnvoyId): boolean {
@@ -265,14 +269,13 @@ export function stragglers(room: EnvoysRoom, world: World): MoveReport["straggle
     if (record?.state.type === "held" || record?.state.type === "granted")
       named.push({ envoy, hostname: record.hostname, why });
   }
-  for (const envoy of handedOver(room, world)) {
+  for (const envoy of envoysUnderway(room, world)) {
     if (named.length === drainLimits.stragglers) return named;
     const record = required(room.ledger.get(envoy)?.record, "an envoy under way has no record");
-    named.push({ envoy, hostname: record.hostname, why: notArrived });
+    const isNamed = record.state.type === "granted" && room.moves.refused.has(envoy);
+    if (!isNamed && !isOfflineEphemeral(room, envoy, world))
+      named.push({ envoy, hostname: record.hostname, why: notArrived });
   }
-  for (const { envoy, hostname } of offeredBack(room, world))
-    if (named.length < drainLimits.stragglers && !room.moves.refused.has(envoy))
-      named.push({ envoy, hostname, why: notArrived });
   return named;
 }
 

@@ -317,7 +317,8 @@ function skipsGeneration({ state }: EnvoyRecord): boolean {
 export function movingView(room: Room, world: World): MovingView {
   const moves = (): KnownMove[] => [...room.moving.known.values()];
   const isOverdue = ({ heard, heardAt }: KnownMove): boolean =>
-    heard?.isOffline === true || heardAt < world.now - silentCadences * world.config.checkinUs;
+    heard?.hasSignedOff !== true &&
+    (heard?.isOffline === true || heardAt < world.now - silentCadences * world.config.checkinUs);
   return {
     changesOf: (bolt, fleet) => {
       const changes: RowChange[] = [];

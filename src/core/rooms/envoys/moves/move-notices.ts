@@ -106,7 +106,7 @@ function plainNotice({ stage, row, from, to, sinceMs, heard }: MoveNotice): Move
 
 function withLastHeard({ absent }: EnvoysRoom, notice: MoveNotice): MoveNotice {
   const heard = absent.heard.get(notice.row.envoy);
-  return heard === undefined ? notice : { ...notice, heard: { seenMs: heard.seenMs, isOffline: heard.isOffline } };
+  return heard === undefined ? notice : { ...notice, heard };
 }
 
 /** Takes the notices of a member. The reply names those of the envoys that are served here and will stay. */

@@ -38,12 +38,12 @@ import {
   isTargetTooOld,
   movePageMax,
   stragglers,
-  underwayFrom,
   targets,
   moveInterval,
   whyNotDrain,
   type MoveTarget,
   type DrainRequest,
+  underwayReport,
 } from "./drain.ts";
 import { offer } from "./hand-over.ts";
 import { isMovable } from "./known-moves.ts";
@@ -152,7 +152,7 @@ export function rebalanceReport(
     bolt: world.self ?? ("" as BoltId),
     state: rebalance === null ? "active" : "rebalancing",
     left: plan.reduce((sum, { envoys }) => sum + envoys, 0),
-    underway: underwayFrom(room, world),
+    ...underwayReport(room, world),
     plan,
     // Those under way are named even after the rebalance has ended.
     stragglers: stragglers(room, world),

@@ -12,12 +12,9 @@ import type { World } from "../../context.ts";
 import { isRemembered, type Ledger, type LedgerEntry } from "./ledger.ts";
 import type { OwnFleet } from "./own-fleet.ts";
 import { silentCadences, type ServedEnvoys } from "./presence.ts";
-import type { Presence } from "../../../fleet-model/run.ts";
-
-type Heard = LastHeard & Pick<Presence, "hasSignedOff">;
 
 export interface AbsentState {
-  readonly heard: Map<EnvoyId, Heard>;
+  readonly heard: Map<EnvoyId, LastHeard>;
   /** The enrolled envoys without a row, and when each gets one. */
   readonly awaited: Map<EnvoyId, Micros>;
   dueAt: Micros | null;
@@ -63,7 +60,7 @@ function wasLastHeardHere({ state }: EnvoyRecord): boolean {
 }
 
 /** When the envoy was last heard, if this record enrolls it or hands it over; otherwise null. */
-function heardBefore(room: Room, record: EnvoyRecord, { now, wallMs }: World): Heard | null {
+function heardBefore(room: Room, record: EnvoyRecord, { now, wallMs }: World): LastHeard | null {
   const { envoy, state } = record;
   if (isEnrolling(state)) return { seenMs: Math.round(wallMs), isOffline: false };
   const wasMoved = room.ledger.get(envoy)?.record.state.type === "moved";
@@ -73,7 +70,7 @@ function heardBefore(room: Room, record: EnvoyRecord, { now, wallMs }: World): H
   return room.served.absent().has(envoy) ? { ...heard, isOffline: true } : heard;
 }
 
-function heardIn({ seenMs, isOffline, hasSignedOff = false }: Heard): Heard {
+function heardIn({ seenMs, isOffline, hasSignedOff = false }: LastHeard): LastHeard {
   return { seenMs: Math.round(seenMs), isOffline, ...(hasSignedOff && { hasSignedOff }) };
 }
 

@@ -10,9 +10,11 @@ import type { EnvoyId } from "../../../kernel/id.ts";
 import { isEphemeral } from "../../../pattern/ephemeral.ts";
 import type { World } from "../../context.ts";
 import { whyGone } from "../../gone-bolts.ts";
-import { heldFacts } from "../facts.ts";
+import { heldFacts, RowFacts } from "../facts.ts";
 import type { QueryRoom } from "../state.ts";
 import { unservedAt } from "../unserved/unserved.ts";
+import { factIndexOf } from "../../../fleet-model/fact-index.ts";
+import { FleetTree } from "../../../fleet-model/fleet-tree.ts";
 
 /** The rows of a gone bolt stand still, so a machine that no other bolt has heard since counts as offline. */
 export function displacedAmong(room: QueryRoom, rows: readonly SourcedRow[], world: World): ReadonlySet<EnvoyId> {
@@ -27,15 +29,27 @@ export function displacedAmong(room: QueryRoom, rows: readonly SourcedRow[], wor
   for (const { bolt, tree, agents } of dead.size === 0 ? [] : world.machines.fleets()) {
     if (tree === null || unservedAt(room, bolt, world) !== undefined) continue;
     const byAddress = keysByAddress(agents);
-    const sharers = new Map<string, string>();
-    for (const address of dead.keys())
-      for (const key of byAddress.get(address) ?? []) if (!own.has(key)) sharers.set(key, address);
-    for (const { envoy, reachability } of sharers.size === 0 ? [] : tree.rows()) {
-      const address = reachability === "online" ? sharers.get(entryKeyOf(envoy)) : undefined;
-      if (address !== undefined) taken.add(address);
-    }
+    const keys = [...dead.keys()].flatMap((address) => byAddress.get(address) ?? []).filter((key) => !own.has(key));
+    for (const address of keys.length === 0 ? [] : addressesOnline(tree, agents, keys)) taken.add(address);
   }
   return new Set([...taken].flatMap((address) => dead.get(address) ?? []));
+}
+
+/** An entry of a table counts only with its row, which is found by the index of facts. */
+function addressesOnline({ chunks }: FleetTree, table: AgentTable, keys: readonly string[]): string[] {
+  const facts = new RowFacts(factIndexOf(table));
+  // The index reads no more of a key than an entry has.
+  const places = new Set(keys.map((key) => facts.index.placeOf(key as EnvoyId)));
+  const isWanted = (place: number): boolean => places.has(place);
+  return chunks.flatMap((chunk) => {
+    const online = facts.enter(chunk, isWanted)
+      ? chunk.rows.filter(({ reachability }) => reachability === "online")
+      : [];
+    return online
+      .map((row) => facts.placeOf(row))
+      .filter(isWanted)
+      .flatMap((place) => mainAddressOf(facts.index.factsAt(place)) ?? []);
+  });
 }
 
 /** A cache that lasts until a fact of the table changes, since an inventory is read page by page. */

@@ -6,7 +6,11 @@ import { tableOf } from "../facts.ts";
 import { findRows } from "../replicas.ts";
 import type { QueryRoom } from "../state.ts";
 import { expectedUnserved, isFetching, unservedFleets } from "../unserved/unserved.ts";
-import { isOutdated, listingOf, servedIn, type Listing, type Supposing } from "./listing.ts";
+import { listingOf, servedIn, type Listing, type Supposing } from "./listing.ts";
+import type { BoltId } from "../../../kernel/id.ts";
+import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
+import { compareHeights } from "../../../fleet-model/placement.ts";
+import { Ranking } from "./ranking.ts";
 
 /** Between two steps nothing may change, so the own fleet is brought up to date only while `isInStep`. */
 export function machinesView(room: QueryRoom, world: World, isInStep: () => boolean): MachinesView {
@@ -16,11 +20,10 @@ export function machinesView(room: QueryRoom, world: World, isInStep: () => bool
   };
   return {
     fleets: (told) => {
-      const { bolts } = current();
+      const { bolts, ranking } = current();
+      const answered = told && ranked(told, ranking);
       return world.roster.view().admitted.flatMap(({ id: bolt, standing }): ListedFleet[] => {
-        const listed = bolts.get(bolt);
-        const rows = told?.get(bolt)?.filter((row) => !isOutdated(row, listed));
-        const whole = rows === undefined ? listed?.tree : FleetTree.of(rows);
+        const whole = answered?.get(bolt) ?? bolts.get(bolt)?.tree;
         const tree = whole === undefined ? null : servedIn(whole);
         const isListed = standing.status === "member" || (tree?.size ?? 0) > 0;
         return isListed ? [{ bolt, tree, agents: tableOf(room, bolt, world) }] : [];
@@ -44,4 +47,18 @@ export function machinesView(room: QueryRoom, world: World, isInStep: () => bool
     },
     isFetching: () => isFetching(room, world),
   };
+}
+
+/** The answers of some bolts, without the rows that another answer or the copy of a further bolt outranks. */
+function ranked(told: ReadonlyMap<BoltId, readonly FleetRow[]>, copies: Listing["ranking"]): Map<BoltId, FleetTree> {
+  const counts = (row: FleetRow): boolean => {
+    const best = copies.rowOf(row.envoy);
+    return best === undefined || told.has(best.bolt) || compareHeights(row, best.row) >= 0;
+  };
+  const claims = [...told].map(([bolt, rows]) => {
+    return [bolt, { tree: FleetTree.of(rows.filter(counts)), standing: "active" }] as const;
+  });
+  const ranking = new Ranking();
+  ranking.rank(new Map(claims));
+  return new Map(claims.map(([bolt]) => [bolt, ranking.fleetOf(bolt)]));
 }

@@ -1,6 +1,7 @@
 /**
  * A gone bolt forgets nothing, so the others take the ephemeral machines out of its last fleet (EP-103). They do that
- * `envoys.forget_after` after the row by which it went, so that a restart does not bring them back.
+ * `envoys.forget_after` after the row by which it went, and after it was last heard. Both times are stored, so a restart
+ * does not bring them back.
  */
 import type { FleetTree } from "../../../fleet-model/fleet-tree.ts";
 import { memoized } from "../../../kernel/collections.ts";
@@ -22,7 +23,7 @@ export function hasExpired(room: QueryRoom, gone: BoltId, { roster, rollout, con
       if (message.body.kind === "leave" && roster.view().counts(message.id)) rows.push(message.id);
   const orderedMs = Math.min(...rows.map((row) => roster.get(row)?.message.wallMs ?? Infinity));
   // The clock of the bolt that took the order may be behind, and a bolt that is declared dead may go on serving for long.
-  const heardAt = room.lastFleets.unconfirmed.has(gone) ? undefined : room.replicas.get(gone)?.confirmedAt;
+  const heardAt = room.replicas.get(gone)?.confirmedAt;
   const goneMs = heardAt === undefined ? orderedMs : Math.max(orderedMs, wallMs - toMs(now) + toMs(heardAt));
   return goneMs + toMs(config.forgetAfterUs ?? usualForgetAfter) <= (rollout?.staged.candidate.wallMs ?? wallMs);
 }

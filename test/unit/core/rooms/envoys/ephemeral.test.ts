@@ -21,7 +21,8 @@ import { fleetFindings } from "../../../../../src/adapters/checks/fleet-checks.t
 import type { Run } from "../../../../../src/core/fleet-model/run.ts";
 import { runOf } from "../../../../support/sim-runs.ts";
 import { untold } from "../../../../../src/core/fleet-model/packed-facts.ts";
-import { listOrder, local } from "../../../../support/sim-fleet.ts";
+import { listOrder, local, type EnvoysAnswer } from "../../../../support/sim-fleet.ts";
+import type { DrainRequest } from "../../../../../src/core/rooms/envoys/moves/drain.ts";
 
 function said(reply: { readonly type: string; readonly refusal?: { readonly code: string } }): string {
   return reply.refusal?.code ?? reply.type;
@@ -367,6 +368,7 @@ test("EP-105 a seat of the license is freed here or at another bolt, and the war
   expect(recordsAt(first)).toBe(nodes);
   harness.run(2_000);
   served(second, "far", elsewhere);
+  expect(said(machineOf("on the same seat", token).enroll(first))).toBe("BUSY");
   expect(recordsAt(first)).toBe(nodes - 1);
   expect(first.machine.checkInputs().ephemeral).toMatchObject({ vanished: [{ vanished: nodes }] });
 });
@@ -374,14 +376,16 @@ test("EP-105 a seat of the license is freed here or at another bolt, and the war
 test("a drain does not wait for dead ephemeral machines, their time runs on, and they give way at their target", () => {
   const { harness, first, second } = site({ forgetAfterUs: ofMs(20_000) });
   const token = tokenFor(first, "b0-{id}.db", 2);
-  const move = (request) => first.execute({ type: "drain", bolt: first.id, to: second.id, request });
+  const move = (request: DrainRequest) => first.execute({ type: "drain", bolt: first.id, to: second.id, request });
   served(first, "a", token);
   served(first, "b", token);
   harness.run(12_000);
   move({ type: "start", to: second.id, perS: 10, dryRun: false });
-  harness.run(2_000);
+  harness.run(3_000);
   expect(recordsAt(second)).toBe(2);
-  expect(move({ type: "status" })).toMatchObject({ report: { state: "drained", stragglers: [] } });
+  expect(move({ type: "status" })).toMatchObject({
+    report: { state: "drained", underway: 2, unawaited: 2, stragglers: [] },
+  });
   const c = served(second, "c", token);
   first.crash();
   harness.run(4_000);
@@ -396,7 +400,8 @@ test("a dead machine leaves the inventory, and no list, once an online one at an
     software: { version: "0.4.0", level: 6 },
     facts: { ...untold, addresses: address },
   });
-  const listed = (over = {}): number => second.execute(listOrder({ readPreference: local, ...over })).envoys.length;
+  const listed = (over = {}): number =>
+    (second.execute(listOrder({ readPreference: local, ...over })) as EnvoysAnswer).envoys.length;
   served(first, "dead", token).checkIn(first, at("192.0.2.7"));
   served(first, "dead too", token).checkIn(first, at("192.0.2.7"));
   served(first, "apart", token).checkIn(first, at("192.0.2.8"));
@@ -407,4 +412,17 @@ test("a dead machine leaves the inventory, and no list, once an online one at an
   served(second, "new", tokenFor(second, "b1-{id}.db")).checkIn(second, at("192.0.2.7"));
   expect(listed({ omitsDisplaced: true })).toBe(3);
   expect(listed()).toBe(5);
+});
+
+test("a drain waits for an ephemeral machine that has fetched its new placement, and does not reach its target", () => {
+  const { harness, first, second, token } = site(patient);
+  const move = (request: DrainRequest) => first.execute({ type: "drain", bolt: first.id, to: second.id, request });
+  const machine = served(first, "a", token);
+  move({ type: "start", to: second.id, perS: 10, dryRun: false });
+  harness.run(1_500);
+  expect(machine.checkIn(first)).toBe("placed");
+  harness.run(10_000);
+  expect(move({ type: "status" })).toMatchObject({
+    report: { state: "draining", stragglers: [{ hostname: machine.name }] },
+  });
 });

@@ -1,15 +1,18 @@
 /** A peer whose answers never come to an end is asked only so often. */
 import { expect, test } from "vitest";
 import { gossipLimits } from "../../../../../src/core/rooms/gossip/state.ts";
+import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import type { Harness } from "../../../../support/harness.ts";
 import { settled } from "../../../../support/harness-gossip.ts";
+import type { PeerReply } from "../../../../../src/core/protocol/peer.ts";
 
 /** Has a bolt answer calls by their type. It falls silent in the end, so that a test without the bound fails too. */
-function answering(harness, bolt, replies) {
+function answering(harness: Harness, bolt: HarnessBolt, replies: Record<string, object>) {
   const asked: string[] = [];
   harness.responders.set(bolt.id, ({ request, end }) => {
     const reply = replies[request.type];
     if (reply !== undefined && asked.push(request.type) < 3_000)
-      end({ ok: true, reply: { type: request.type, ...reply } });
+      end({ ok: true, reply: { type: request.type, ...reply } as PeerReply });
   });
   return asked;
 }
@@ -23,6 +26,7 @@ test("an exchange breaks off if the peer always has a further range of authors",
   first.linked(second.id, true);
   first.receiveBeacon(differing);
   for (let turn = 0; turn < 1_000 && asked.length === 0; turn++) harness.run(10);
+  harness.settle();
   expect(asked).toHaveLength(gossipLimits.exchangeSteps);
 });
 
