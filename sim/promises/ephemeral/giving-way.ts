@@ -25,7 +25,8 @@ export class GivingWay implements Judge {
   /** Whether the machines that a server forgets in this step may be giving way. */
   isAsked(input: Input, effects: readonly Effect[]): boolean {
     return (
-      (input.type === "request" && "type" in input.request && input.request.type === "free-seat") || enrolls(effects)
+      (input.type === "request" && "peer" in input.request && input.request.peer.type === "free-seat") ||
+      enrolls(effects)
     );
   }
 

@@ -84,7 +84,7 @@ function validityOf(from: Viewpoint, order: SentRequest, token: SignedEnrollment
     const { request } = sent;
     return bans(sent, pattern) || (request.type === "token-revoke" && id.startsWith(request.token.toLowerCase()));
   });
-  if (genesis !== status.genesis) return "ended";
+  if (genesis !== from.server.genesis()) return "ended";
   if (withdrawals.some((sent) => outcomeOf(sent) === "confirmed" && hasHeardOf(from, sent))) return "ended";
   if (!status.bolts.some((bolt) => bolt.id === issuer && !bolt.marks.includes("orphaned")))
     return mayBeInherited(scene, { order }) ? "unsure" : "ended";

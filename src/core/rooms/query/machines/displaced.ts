@@ -14,7 +14,7 @@ import { heldFacts, RowFacts } from "../facts.ts";
 import type { QueryRoom } from "../state.ts";
 import { unservedAt } from "../unserved/unserved.ts";
 import { factIndexOf } from "../../../fleet-model/fact-index.ts";
-import { FleetTree } from "../../../fleet-model/fleet-tree.ts";
+import type { FleetTree } from "../../../fleet-model/fleet-tree.ts";
 
 /** The rows of a gone bolt stand still, so a machine that no other bolt has heard since counts as offline. */
 export function displacedAmong(room: QueryRoom, rows: readonly SourcedRow[], world: World): ReadonlySet<EnvoyId> {

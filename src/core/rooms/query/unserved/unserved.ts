@@ -6,7 +6,7 @@
  * bolt holds. So all bolts come to the same envoys, and one comes back if that row is lost with its disk.
  */
 import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
-import { FleetTree } from "../../../fleet-model/fleet-tree.ts";
+import type { FleetTree } from "../../../fleet-model/fleet-tree.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import type { ExpectedEnvoy } from "../../../protocol/enrollment-tokens.ts";
 import type { Gone, Unserved } from "../../../protocol/unserved.ts";
