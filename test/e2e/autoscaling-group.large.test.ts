@@ -19,8 +19,6 @@ import { TrialFleet } from "../support/trial-fleet.ts";
 
 type Answer<Kind> = Extract<AnswerJson, { readonly answer: Kind }>;
 
-/** The third and the fourth newcomer each need the seat of a dead machine. */
-const seats = 22;
 const timeout = `--timeout ${waitTimeoutMs / 1_000}s`;
 
 test(
@@ -29,10 +27,13 @@ test(
   async () => {
     const { fleet, east, west, north, successor } = await startSpanner();
     const group = new Group();
-    await group.takeToken(east, `envoys token create {id}.web.east.example.com --count ${seats} --ttl 365d`);
+    await group.takeToken(east, `envoys token create {id}.web.east.example.com --count 20 --ttl 365d`);
     for (let batch = 0; batch < 4; batch++) await group.grow(5);
     await group.kill(7);
     await expectAgreement("after the kills", group, [east, west, north]);
+    // The token's count is full, so one dead machine gives way. Later newcomers find room at other bolts.
+    await group.grow(1);
+    group.forgotten++;
     const growAfter = async (step: string, bolts: readonly TrialServer[]): Promise<void> => {
       await expectAgreement(`after ${step}`, group, bolts);
       await group.grow(1);
@@ -85,7 +86,7 @@ test(
 /** Three bolts with a policy, of which north stands by for west. The successor is prepared to be the next east. */
 async function startSpanner() {
   const names = ["east", "west", "north", "successor"];
-  const fleet = await TrialFleet.prepare({ names, interval: "1s", multicast: "off", checkin: "4s", nodes: seats });
+  const fleet = await TrialFleet.prepare({ names, interval: "1s", multicast: "off", checkin: "4s" });
   onTestFinished(() => fleet.end());
   const bolts = { east: fleet.server("east"), west: fleet.server("west"), north: fleet.server("north") };
   const successor = fleet.server("successor");
@@ -115,6 +116,8 @@ function commandIn(output: string, words: string): string {
 class Group {
   readonly living: TrialAgent[] = [];
   readonly dead: TrialAgent[] = [];
+  /** How many of the dead have given way. */
+  forgotten = 0;
   #token = "";
 
   async takeToken(bolt: TrialServer, command: string): Promise<void> {
@@ -146,7 +149,7 @@ class Group {
 async function expectAgreement(when: string, group: Group, bolts: readonly TrialServer[]): Promise<void> {
   const online = namesOf(group.living.map((agent) => agent.status()));
   const dead = namesOf(group.dead.map((agent) => agent.status()));
-  const total = Math.min(seats, online.length + dead.length);
+  const total = online.length + dead.length - group.forgotten;
   const compare = async (): Promise<void> => {
     const first = await listAt(required(bolts[0], "no bolt is asked"));
     const offline = namesOf(first).filter((name) => dead.includes(name));
