@@ -5,8 +5,6 @@
  *   in the catalog --not any more--> waiting --an hour--> removed, and forgotten
  *         ^------------- back -----------'
  */
-import { readFileSync } from "node:fs";
-import { systemCode } from "../../adapters/os/refused.ts";
 import type { ResourceOutcome } from "../../core/fleet-model/run.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { pathOf } from "../../core/policy/subject.ts";
