@@ -84,7 +84,8 @@ function validityOf(from: Viewpoint, order: SentRequest, token: SignedEnrollment
     const { request } = sent;
     return bans(sent, pattern) || (request.type === "token-revoke" && id.startsWith(request.token.toLowerCase()));
   });
-  if (genesis !== from.server.genesis()) return "ended";
+  // The status of a standalone server names no spanner.
+  if (!from.server.disk.saved().rows.some(({ message }) => message.id === genesis)) return "ended";
   if (withdrawals.some((sent) => outcomeOf(sent) === "confirmed" && hasHeardOf(from, sent))) return "ended";
   if (!status.bolts.some((bolt) => bolt.id === issuer && !bolt.marks.includes("orphaned")))
     return mayBeInherited(scene, { order }) ? "unsure" : "ended";
