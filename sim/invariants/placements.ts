@@ -19,6 +19,7 @@ import { hasDeparted } from "../../src/core/roster/view.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Finding } from "./roster-checks.ts";
+import { usualForgetAfter } from "../../src/core/protocol/ephemeral.ts";
 
 /** A hand-over that was acknowledged to an operator. */
 export interface HandOver {
@@ -270,7 +271,7 @@ export function waitsByRule(envoy: SimEnvoy, envoys: readonly SimEnvoy[], health
  * has its hostname (KE-4, EN-4).
  */
 function answersTo(
-  { saved }: SimEnvoy,
+  { saved, isEphemeral, unservedBeforeUs }: SimEnvoy,
   envoys: readonly SimEnvoy[],
   healthy: readonly SimProcess[],
 ): { readonly willing: readonly SimProcess[]; readonly unwilling: readonly SimProcess[] } {
@@ -286,7 +287,9 @@ function answersTo(
     const view = bolt.roster.view();
     const record = bolt.ledger.get(envoy)?.record;
     const rows = view.admitted.flatMap(({ id }) => bolt.replicaOf(id)?.tree.get({ envoy, hostname }) ?? []);
-    const isInFleet = rows.length > 0 && rows.every(({ placedBy }) => placedBy !== "nobody");
+    // The last fleet of a removed bolt loses its ephemeral machines in time.
+    const isForgotten = isEphemeral && unservedBeforeUs >= (process.config.forgetAfterUs ?? usualForgetAfter);
+    const isInFleet = !isForgotten && rows.length > 0 && rows.every(({ placedBy }) => placedBy !== "nobody");
     const isKnown = record === undefined ? isInFleet : record.hostname === hostname && record.state.type !== "removed";
     return view.byId.get(issuer)?.standing.status === "removed" && (isNameShared || !isKnown);
   };

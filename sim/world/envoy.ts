@@ -96,6 +96,8 @@ export class SimEnvoy implements AgentPorts {
   site: number;
   /** Whether it was told to wait for an operator, and has got only refusals since. */
   isUnconfirmed = false;
+  /** For how long no bolt had served it when that began. */
+  unservedBeforeUs = 0;
   /** Whether it was told that another key has its hostname, and has got only refusals since. */
   isNameRefused = false;
   /** Whether a request waits for its outcome. */
@@ -777,6 +779,8 @@ export class SimEnvoy implements AgentPorts {
       this.spreadMs = reply.spreadMs;
     }
     this.refusal = "refusal" in reply ? reply.refusal.code : null;
+    if (!this.isUnconfirmed && this.refusal === envoyUnconfirmed)
+      this.unservedBeforeUs = this.#context.loop.nowUs - 1_000 * (this.servedMs ?? 0);
     this.isUnconfirmed = this.refusal !== null && (this.isUnconfirmed || this.refusal === envoyUnconfirmed);
     this.isNameRefused = this.refusal !== null && (this.isNameRefused || this.refusal === "IDENTITY_CONFLICT");
     const isIgnored = this.ignoresRedirects && reply.type === "placed" && this.saved !== null;

@@ -97,8 +97,17 @@ function enrollmentFindings(
     first === undefined
       ? "to replace the token, run `vigocli envoys token create` here with the same pattern. " +
         "If it is no longer needed, run vigocli envoys token revoke ID"
-      : `run \`${renewalCommand(first.group, first.token?.count)}\`, and put the new token into the group's launch template`;
+      : `run \`${renewalOf(first)}\`, and put the new token into the group's launch template`;
   return [{ check: "enrollment tokens", result: "warning", title, says: listText(texts), next, count: texts.length }];
+}
+
+/** The new token is like the last one, but lasts long enough to end the warning. */
+function renewalOf({ group, token }: GroupReport): string {
+  return renewalCommand(
+    group,
+    token?.count,
+    token === null ? 30 * dayMs : Math.max(dayMs, token.expiresMs - token.madeMs),
+  );
 }
 
 function growsForMs({ token }: GroupReport): number {

@@ -39,8 +39,8 @@ export function usedNotes(tokens: readonly Token[]): string[] {
 
 const lifeMaxMinutes = 365 * 1_440;
 
-/** The command that makes another token for the same hostnames. Without `lifeMs` it lasts as long as a token can. */
-export function renewalCommand(pattern: string, count: number | undefined, lifeMs = Infinity): string {
+/** The command that makes another token for the same hostnames. */
+export function renewalCommand(pattern: string, count: number | undefined, lifeMs: number): string {
   const minutes = Math.min(lifeMaxMinutes, Math.max(1, Math.ceil(lifeMs / 60_000)));
   const ttl = minutes >= 1_440 ? `${Math.ceil(minutes / 1_440)}d` : `${minutes}m`;
   const counted = count === undefined ? "" : ` --count ${count}`;

@@ -8,6 +8,7 @@ import { refusalIn, type Session } from "../session.ts";
 import { isFactText, unknownFact } from "../../../core/policy/facts.ts";
 import { hasEphemeralForm } from "../../../core/pattern/ephemeral.ts";
 import { runPageMax } from "../../../core/protocol/durable.ts";
+import { namesText } from "../../../adapters/wording/amount-text.ts";
 
 /** For help texts. */
 export const envoyNames = "its hostname, its short name such as web1, or its key (ten digits are enough)";
@@ -42,25 +43,41 @@ export async function askByName<Result>(
   }
 }
 
-/** Like `askByName`, and then tries the forgotten machines, whose runs are kept under their names. */
+/**
+ * Like `askByName`, and then tries the forgotten machines, whose runs are kept under their names. A cloud hands out an
+ * address and its nodename again and again, so the latest holder is meant, and a note names the earlier ones.
+ */
 export async function askByAnyName<Result>(
   session: Session,
   text: string,
   ask: (envoy: string) => Promise<Result>,
 ): Promise<Result> {
+  const askLatest = async (latest: string): Promise<Result> => {
+    const earlier = latest.startsWith(text.toLowerCase()) || latest === text ? [] : await forgottenWith(session, text);
+    const others = earlier.filter((hostname) => hostname !== latest);
+    if (others.length > 0)
+      session.note(`This is ${latest}. Before it, ${text} was ${namesText(others.slice(0, namedMax), others.length)}.`);
+    return ask(latest);
+  };
   try {
-    return await askByName(session, text, ask);
+    return await askByName(session, text, askLatest);
   } catch (caught) {
     if (!(caught instanceof Refused && unknownCodes.has(caught.refusal.code))) throw caught;
-    // A server that is too old to keep names refuses the question.
-    const found = await session
-      .ask("runs", { envoy: plainAddress(text), forgotten: "true", limit: runPageMax })
-      .catch(refusalIn);
-    const hostnames = "code" in found ? [] : [...new Set(found.runs.flatMap(({ hostname }) => hostname ?? []))];
-    if (hostnames.length > 0 && (await recordOf(session, text)) === null)
-      return ask(theOnly(hostnames, text, isIP(text) === 0 ? "name" : "address"));
+    const hostnames = await forgottenWith(session, text);
+    const [latest] = hostnames;
+    if (latest !== undefined && (await recordOf(session, text)) === null)
+      return askLatest(latest.startsWith(text.toLowerCase()) ? theOnly(hostnames, text, "name") : latest);
     throw mayBeForgotten(text, caught) ? new Refused({ ...caught.refusal, next: "vigocli runs list" }) : caught;
   }
+}
+
+/** The hostnames of the forgotten machines that had this name or address, the one with the latest run first. */
+async function forgottenWith(session: Session, text: string): Promise<string[]> {
+  // A server that is too old to keep names refuses the question.
+  const found = await session
+    .ask("runs", { envoy: plainAddress(text), forgotten: "true", limit: runPageMax })
+    .catch(refusalIn);
+  return "code" in found ? [] : [...new Set(found.runs.flatMap(({ hostname }) => hostname ?? []))];
 }
 
 function mayBeForgotten(text: string, { refusal }: Refused): boolean {
@@ -124,13 +141,17 @@ async function withFact(session: Session, text: string): Promise<string | null> 
   const family = isIP(text);
   const value = plainAddress(text);
   const names = family === 0 ? (["nodename"] as const) : (["address", "addresses"] as const);
-  for (const name of names.filter((one) => value !== unknownFact && isFactText(one, value))) {
+  const filters = names
+    .filter((one) => value !== unknownFact && isFactText(one, value))
+    .map((one) => `${one}=${value}`);
+  // Some clouds put their domain into the nodename.
+  for (const fact of family === 0 ? filters.flatMap((one) => [one, `${one}.*`]) : filters) {
     // A server that is too old for the fact refuses the filter.
-    const found = await session.ask("envoys", { fact: `${name}=${value}`, limit: namedMax + 1 }).catch(refusalIn);
+    const found = await session.ask("envoys", { fact, limit: namedMax + 1 }).catch(refusalIn);
     if ("code" in found || found.envoys.length === 0) continue;
     const hostnames = found.envoys.map(({ hostname }) => hostname);
     if (family !== 0) return theOnly(hostnames, text, "address");
-    return (await recordOf(session, text)) === "present" ? null : theOnly(hostnames, text, name);
+    return (await recordOf(session, text)) === "present" ? null : theOnly(hostnames, text, "nodename");
   }
   return null;
 }

@@ -91,3 +91,13 @@ test("help goes to any depth and names allowed values; status and version stand 
   expect((await run("version")).out).toBe((await run("--version")).out);
   expect((await runAt("status -o name", () => statusAnswer())).out).toBe("east-1\nwest-1\n");
 });
+
+test("the runs of a reused nodename are those of its present machine, and a note names the earlier one", async () => {
+  const answers: Answers = (verb, input, ...rest) => {
+    const { fact, forgotten } = input as { fact?: string; forgotten?: string };
+    const usual = fleet()(verb, fact === "nodename=ip-7.*" ? { hostname: "web10*" } : input, ...rest);
+    return forgotten === "true" ? ({ ...usual, runs: [{ hostname: "gone.east.test" }] } as typeof usual) : usual;
+  };
+  const { err } = await runAt("runs list --envoy ip-7", answers);
+  expect(err).toContain("This is web10.east.test. Before it, ip-7 was gone.east.test.");
+});

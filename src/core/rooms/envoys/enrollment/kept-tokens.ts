@@ -126,8 +126,10 @@ export function noteUsedToken(room: EnvoysRoom, token: SignedEnrollmentToken, ct
   const id = enrollmentTokenId(token);
   if (room.tokenNotes.byId.has(id) || room.tokens.some((one) => one.id === id)) return;
   const note = noteOf({ ...token.message, id, madeMs: Math.floor(world.wallMs) }, issuer, world.wallMs);
+  // A primary that is away may be stolen, and its standby would inherit what is noted of it.
+  const mayBeForged = world.roster.view().standbys.has(issuer) && !world.links.has(issuer);
   if (issuer === world.self) recall(room, [note], ctx);
-  else if (!wouldInherit(world.self, issuer, world)) tell(keep(room, [note], ctx), world.links, ctx);
+  else if (!mayBeForged && !wouldInherit(world.self, issuer, world)) tell(keep(room, [note], ctx), world.links, ctx);
 }
 
 /** Tells the keepers of a token that is on disk. */

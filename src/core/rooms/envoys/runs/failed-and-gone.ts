@@ -4,7 +4,7 @@
  * counts among the failing envoys, whether it has signed off or was killed.
  *
  *   failing --forgotten--> remembered --it is back, here or at another bolt, or it is banned------> (none)
- *                                     --an hour has passed, and a machine of its token runs well--> (none)
+ *                                     --an hour has passed, and a machine of its group runs well--> (none)
  *                                     --a day has passed------------------------------------------> (none)
  *
  * The newcomers room tells the other bolts of them.
@@ -27,6 +27,7 @@ import type { World } from "../../context.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { failedAndGoneSetting } from "./runs-state.ts";
 import type { ListedFleet } from "../../../protocol/machines.ts";
+import { withoutTag } from "../../../pattern/ephemeral.ts";
 
 const lastsMs = { replaced: hourMs, atMost: 24 * hourMs } as const;
 
@@ -76,7 +77,7 @@ export function dropSettled(room: EnvoysRoom, world: World): Write[] {
   const ageMs = ({ forgottenMs }: FailedMachine): number => Math.abs(world.wallMs - forgottenMs);
   const well = failedAndGone.some((one) => ageMs(one) >= lastsMs.replaced) ? patternsThatRunWell(room) : null;
   const isSettled = (one: FailedMachine): boolean =>
-    ageMs(one) >= (well?.has(patternOf(one)) === true ? lastsMs.replaced : lastsMs.atMost) ||
+    ageMs(one) >= (well?.has(withoutTag(patternOf(one))) === true ? lastsMs.replaced : lastsMs.atMost) ||
     room.ledger.log.isBanned(one) ||
     isBack(room, one, elsewhere);
   return keepOnly(
@@ -91,7 +92,8 @@ function patternsThatRunWell({ ephemeral, served }: EnvoysRoom): Set<string> {
     const machine = patterns.has(pattern) ? undefined : served.get(envoy);
     if (machine?.isOffline === false && machine.health.status === "converged") patterns.add(pattern);
   }
-  return patterns;
+  // A mended image often comes with a new token.
+  return new Set([...patterns].map(withoutTag));
 }
 
 /** A record here also means that its deletion has failed. */
