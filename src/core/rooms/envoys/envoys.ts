@@ -76,6 +76,7 @@ import type { EphemeralReport } from "../../protocol/ephemeral.ts";
 import { listOverdue, noteAbsent, startAbsent } from "./records/absent.ts";
 import { imageOf, roomOf } from "./image.ts";
 import type { ClaimedFleetOf } from "../../protocol/machines.ts";
+import { takeMovesAsUnconfirmed } from "./moves/known-moves.ts";
 
 /** The status names at most this many of the agents that wait for an operator to admit them. */
 const unconfirmedNamed = 3;
@@ -265,11 +266,12 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         "rolled-back": ({ before }) => this.#rollbackPush.begin(room, before, ctx.world.now),
         linked: ({ bolt }) => {
           room.pair.asking.delete(bolt);
-          notices.onLinked(room, bolt, ctx.world.now);
+          takeMovesAsUnconfirmed(room, bolt, ctx.world.now);
           fetchLeft(room, ctx);
           onLinked(room, bolt, ctx);
         },
         untold: ({ bolt }) => {
+          notices.retellMoves(room);
           tellHeldVersions(room, [bolt], ctx);
           tellTokens(room, [bolt], ctx);
         },

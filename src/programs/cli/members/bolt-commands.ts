@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import type { Command } from "commander";
-import { ageText, shortId, skewText } from "../../../adapters/wording/amount-text.ts";
+import { ageText, shortId, skewText, countText } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { BoltJson } from "../../../adapters/status/status-json.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -49,6 +49,7 @@ import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { noteSince, noteUndone, undoRemovals, warnOfFuture, type UndoneRemovals } from "./undo-removals.ts";
 import { waitingText } from "../../../adapters/wording/unserved-text.ts";
 import { commaSeparated, repeated } from "../../../adapters/input/command-line.ts";
+import { listedByBolt } from "../../../adapters/status/unserved-json.ts";
 
 export interface Outputs {
   readonly "spanner bolt list": readonly BoltJson[];
@@ -85,13 +86,19 @@ function addList(group: Command, host: CliHost): void {
     "vigocli spanner bolt list -o name",
   );
   attachList(command, host, async (session) => {
-    const bolts = boltRows(await askStatus(session));
+    const status = await askStatus(session);
+    const bolts = boltRows(status);
     session.show({
       rows: bolts,
       columns: boltColumns,
       nameOf: ({ name }) => name,
       json: (rows) => rows.map(boltJsonOf),
     });
+    for (const [bolt, { name, counters }] of listedByBolt(status))
+      if (counters.envoys > 0 && !bolts.some(({ id }) => id === bolt))
+        session.note(
+          `The former bolt ${name} has left ${countText(counters.envoys, "envoy")} behind; see vigocli envoys list --unserved`,
+        );
   });
 }
 

@@ -93,9 +93,9 @@ test("help goes to any depth and names allowed values; status and version stand 
 });
 
 test("the runs of a reused nodename are those of its present machine, and a note names the earlier one", async () => {
-  const answers: Answers = (verb, input, ...rest) => {
+  const answers: Answers = async (verb, input) => {
     const { fact, forgotten } = input as { fact?: string; forgotten?: string };
-    const usual = fleet()(verb, fact === "nodename=ip-7.*" ? { hostname: "web10*" } : input, ...rest);
+    const usual = await fleet()(verb, fact === "nodename=ip-7.*" ? { hostname: "web10*" } : input);
     return forgotten === "true" ? ({ ...usual, runs: [{ hostname: "gone.east.test" }] } as typeof usual) : usual;
   };
   const { err } = await runAt("runs list --envoy ip-7", answers);

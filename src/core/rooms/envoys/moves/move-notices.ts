@@ -8,7 +8,7 @@
  */
 import { canRise, compareHeights, type Placement } from "../../../fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
-import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import type { EnvoyId } from "../../../kernel/id.ts";
 import { after, ofMs, type Micros } from "../../../kernel/time.ts";
 import { movingLimits, type MoveNotice } from "../../../protocol/moving.ts";
 import type { PeerReply } from "../../../protocol/peer.ts";
@@ -45,12 +45,6 @@ export function noteForgotten(room: EnvoysRoom, record: EnvoyRecord, world: Worl
   if (move === undefined || (state.type === "moved" && state.agent === "arrived")) return;
   const isOwn = compareHeights(move.row, placementOf(record)) === 0;
   if (isOwn && known.keepMove(room, { ...move, stage: "removed" }, world)) room.moving.untold.add(envoy);
-}
-
-/** A stream to this peer has opened. Either side may have lost notices. */
-export function onLinked(room: EnvoysRoom, bolt: BoltId, now: Micros): void {
-  known.takeMovesAsUnconfirmed(room, bolt, now);
-  retellMoves(room);
 }
 
 /** Queues all open moves of this bolt to be sent again. */

@@ -3,7 +3,7 @@
  * minutes, and an inventory that kept both would send the jobs for one role to a machine of another.
  */
 import { entryKeyOf, factsEpochOf, type AgentTable } from "../../../fleet-model/agent-table.ts";
-import type { SourcedRow } from "../../../fleet-model/fleet-row.ts";
+import { type SourcedRow, isMoved } from "../../../fleet-model/fleet-row.ts";
 import { mainAddressOf } from "../../../fleet-model/packed-facts.ts";
 import { append } from "../../../kernel/collections.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
@@ -19,10 +19,15 @@ import type { FleetTree } from "../../../fleet-model/fleet-tree.ts";
 /** The rows of a gone bolt stand still, so a machine that no other bolt has heard since counts as offline. */
 export function displacedAmong(room: QueryRoom, rows: readonly SourcedRow[], world: World): ReadonlySet<EnvoyId> {
   const dead = new Map<string, EnvoyId[]>();
+  const unknown: EnvoyId[] = [];
   for (const { row, bolt } of rows) {
     if ((row.reachability === "online" && whyGone(bolt, world) === null) || !isEphemeral(row)) continue;
-    const address = mainAddressOf(heldFacts(room, bolt, row.envoy, world));
+    const facts = heldFacts(room, bolt, row.envoy, world);
+    const address = mainAddressOf(facts);
     if (address !== null) append(dead, address, row.envoy);
+    // Facts do not move with a dead machine. It must not come back for that, under a name that is in no DNS.
+    const isStranded = whyGone(bolt, world) !== null || room.moving.reportOf(row, bolt)?.isOverdue === true;
+    if (facts === undefined && isMoved(row) && isStranded) unknown.push(row.envoy);
   }
   const taken = new Set<string>();
   const own = new Set([...dead.values()].flat().map(entryKeyOf));
@@ -32,7 +37,7 @@ export function displacedAmong(room: QueryRoom, rows: readonly SourcedRow[], wor
     const keys = [...dead.keys()].flatMap((address) => byAddress.get(address) ?? []).filter((key) => !own.has(key));
     for (const address of keys.length === 0 ? [] : addressesOnline(tree, agents, keys)) taken.add(address);
   }
-  return new Set([...taken].flatMap((address) => dead.get(address) ?? []));
+  return new Set([...unknown, ...[...taken].flatMap((address) => dead.get(address) ?? [])]);
 }
 
 /** An entry of a table counts only with its row, which is found by the index of facts. */
