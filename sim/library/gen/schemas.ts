@@ -1895,7 +1895,7 @@ export type Status = {
     } | null;
   };
   /** Envoys between two bolts, which are in no bolt's counters. */ readonly moving?: number;
-  /** The moving envoys that were offline or have not arrived for 2.5 check-in intervals, by last state. */ readonly overdue?: {
+  /** The moving envoys that were offline or have not arrived for 2.5 check-in intervals, by last state, unless they have signed off. */ readonly overdue?: {
     readonly envoys: number;
     readonly converged: number;
     readonly degraded: number;

@@ -82,9 +82,8 @@ function judgeAnswers({ scene, calm }: Evidence, audit: Audit, server: SimProces
     ["the preview of a publish", preview?.machines?.of, hostnames],
     ["the waves of a publish", preview?.rollout?.waves.reduce((sum, { machines }) => sum + machines, 0), rows.length],
   ] as const;
-  for (const [what, count, due] of answers)
-    if (count !== undefined && count !== due)
-      scene.fail("P5", server, `has ${count} machines in ${what}, and lists ${due}`);
+  const wrong = answers.flatMap(([what, count, due]) => ((count ?? due) === due ? [] : `${count} in ${what}`));
+  if (wrong.length > 0) scene.fail("P5", server, `lists ${rows.length} machines, and has ${wrong.join(", ")}`);
 }
 
 function judgeEnrolled(evidence: Evidence, server: SimProcess, rows: readonly EnvoyReport[], restUs: number): void {

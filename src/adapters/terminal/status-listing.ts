@@ -135,7 +135,7 @@ function releasedStatus({ marks, linkUp, ageMs }: SightingJson): string {
 
 /** One count of a bolt's envoys; "?" if there is neither a heartbeat of that bolt nor a copy of its fleet. */
 export function counterText({ ageMs, listed }: BoltRow, name: keyof Counters): string {
-  return ageMs === null && listed.envoys === 0 ? "?" : String(listed[name]);
+  return ageMs === null ? "?" : String(listed[name]);
 }
 
 function seenText({ ageMs }: BoltJson): string {

@@ -29,6 +29,6 @@ function queryOfRuns(): string {
   const after = { startedMs: 1, envoy, number: 1 };
   const bounds = { sinceMs: 0, beforeMs: 2, after, limit: 10, outcomes: true };
   loadRuns(connection, { type: "runs", envoy, number: 1, status: "converged", ...bounds });
-  expect(asked).toHaveLength(1);
+  expect(asked).toHaveLength(2);
   return asked.join();
 }

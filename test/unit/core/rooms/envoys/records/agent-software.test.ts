@@ -49,5 +49,5 @@ test("check-ins that name no software leave none in the recorded state", () => {
     envoys: readonly object[];
   };
   const fields = ["envoy", "health", "isOffline", "isPushed", "seenMs", "seenAt", "cadence", "dueAt", "lastPush"];
-  expect(envoys.map((one) => Object.keys(one))).toEqual([[...fields, "isAskedForFacts", "facts"]]);
+  expect(envoys.map((one) => Object.keys(one))).toEqual([[...fields, "isAskedForFacts", "facts", "hasSignedOff"]]);
 });
