@@ -1,5 +1,6 @@
 /** The options of `vigosim mutants` that draw a sample of bugs by rule, and save it. */
-import { writeFileSync } from "node:fs";
+import { writeFileSync, mkdirSync } from "node:fs";
+import { dirname } from "node:path";
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { commaSeparated } from "../../src/adapters/input/command-line.ts";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
@@ -77,6 +78,7 @@ export function drawnSample(root: string, names: readonly string[], options: Dra
 /** Refuses and returns false if the file exists, since the sources may no longer give the sample that it holds. */
 export function saveSample(file: string, { catalog }: Sample): boolean {
   try {
+    mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, catalog, { flag: "wx" });
   } catch (error) {
     process.stderr.write(notWrittenText(file, error, "name a new file in a folder that you may write to"));

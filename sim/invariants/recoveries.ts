@@ -9,6 +9,7 @@ import type { SimEnvoy } from "../world/envoy.ts";
 import { shareKey, type SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
 import type { Finding } from "./roster-checks.ts";
+import { isEphemeral } from "../../src/core/pattern/ephemeral.ts";
 
 /** A restored bolt that has not been judged yet. */
 interface Recovery {
@@ -102,7 +103,10 @@ function knownToPeers(process: SimProcess, bolt: Bolt, former: Bolt, { processes
   // The copies may lag, and still have a machine that had left the bolt before the restore.
   const isEverywhere = (row: FleetRow): boolean =>
     [...trees, former.fleetRows?.tree].every((tree) => (tree?.get(row)?.placedBy ?? "nobody") !== "nobody");
-  return [...(trees[0]?.rows() ?? [])].filter(isEverywhere);
+  // A dead ephemeral machine is not taken back.
+  const isDead = (row: FleetRow): boolean =>
+    isEphemeral(row) && trees.some((tree) => tree?.get(row)?.reachability === "offline");
+  return [...(trees[0]?.rows() ?? [])].filter((row) => isEverywhere(row) && !isDead(row));
 }
 
 /** Whether a server or link was disturbed after that moment, or a server still waits for its disk. */

@@ -273,3 +273,8 @@ standby:
     in: src/core/rooms/query/machines/machines-view.ts
     replace: "bolts.get(bolt)?.tree;"
     with: "bolts.get(bolt)?.claimed;"
+  dead-machines-are-taken-back:
+    bug: A bolt takes dead ephemeral machines back from the copies of its peers.
+    in: src/core/rooms/envoys/records/forgotten-fleet.ts
+    replace: "!isLetGo(room, row, ctx.world)"
+    with: "true"

@@ -31,7 +31,9 @@ export function vanishedJudge(scene: Scene, visits: Visits): Judge {
     if (warns) {
       // A sign-off is lost with the disk, or if the bolt is hindered before it is stored.
       const isLost = ({ reply, atUs }: Visit): boolean =>
-        reply === "left" && scene.world.calm.had("server", { fromUs: atUs, toUs: atUs + 2_000_000 });
+        reply === "left" &&
+        (scene.world.calm.had("server", { fromUs: atUs, toUs: atUs + 2_000_000 }) ||
+          scene.struck.excuses("disk", [server], { fromUs: 0, toUs: atUs }));
       const hasLost = server.disk.restores > 0 || scene.world.installer !== null || all.some(isLost);
       const mayNotKnow = server.epoch() > 1 && hasLost && all.length - steady.length >= fewest;
       if (intervalsSince(reasonUs.get(key)) > 2 && !mayNotKnow)

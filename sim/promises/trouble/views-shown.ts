@@ -93,7 +93,11 @@ function judgeVerdict(look: Look, { equal, digests, firstDifference }: Answer<"v
   const isSplit = heldBy.length > 0 && missingAt.length > 0;
   look.expect(isSplit, () => `names a row that [${heldBy.join()}] hold and [${missingAt.join()}] lack`);
   const author = /by (\S+) \(seq/u.exec(firstDifference.says)?.[1] ?? "";
-  const isOnce = digests.filter(({ name }) => name === author).length === 1;
-  if (isOnce && !look.around.mayHaveTwoHistories() && !firstDifference.says.startsWith("remove"))
+  const authors = digests.flatMap(({ name, bolt }) => (name === author ? bolt : []));
+  if (
+    authors.length === 1 &&
+    !look.around.mayHaveTwoHistories(...authors) &&
+    !firstDifference.says.startsWith("remove")
+  )
     look.expect(!missingAt.includes(author), () => `says that ${author} lacks its own row: ${firstDifference.says}`);
 }

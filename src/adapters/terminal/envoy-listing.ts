@@ -8,6 +8,7 @@ import { ageColumn } from "./moments.ts";
 import { fateText, formerText, unservedText } from "../wording/unserved-text.ts";
 import { pauseWords } from "../wording/pause-text.ts";
 import type { OwnNames } from "../../core/fleet-model/packed-facts.ts";
+import { unknownFact } from "../../core/policy/facts.ts";
 
 /** For an unknown agent version: its bolt has not told it. */
 const notKnown = "?";
@@ -68,12 +69,16 @@ export function envoyColumns(
 /** The columns NODENAME and ADDRESS, if any of the rows has them. */
 export function ownNameColumns<Row>(
   rows: readonly Row[],
-  ownOf: (row: Row) => Partial<OwnNames> | undefined,
+  ownOf: (row: Row) => (Partial<OwnNames> & { readonly addresses?: readonly string[] }) | undefined,
 ): readonly Column<Row>[] {
   if (rows.every((row) => ownOf(row)?.nodename === undefined)) return [];
   return (["nodename", "address"] as const).map((name) => ({
     name: name.toUpperCase(),
-    of: (row) => ownOf(row)?.[name] ?? "-",
+    of: (row) => {
+      const { addresses = [], [name]: text = "-" } = ownOf(row) ?? {};
+      // Without a default route a machine names no address as its main one.
+      return name === "address" && text === unknownFact && addresses.length > 0 ? addresses.join() : text;
+    },
   }));
 }
 

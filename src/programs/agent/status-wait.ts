@@ -90,8 +90,8 @@ function waitsForAgent(state: StateDir, what: string): Refusal {
   if (hold !== undefined)
     return pending(`${what}, and it is held ${termsText(hold)}.`, "end the hold, or wait for its end");
   const trouble = state.loadContact()?.trouble ?? null;
-  if (trouble !== null)
-    return pending(`${what}: ${trouble.replace(/\.$/u, "")}.`, "read the agent's log with journalctl -u vigo");
+  const [cause, next = "read the agent's log with journalctl -u vigo"] = trouble?.split(" Next: ") ?? [];
+  if (cause !== undefined) return pending(`${what}: ${cause.replace(/\.$/u, "")}.`, next);
   return pending(`${what}.`, "repeat the command with a longer --timeout");
 }
 

@@ -108,6 +108,8 @@ export async function searchFilters(
   const address = addressCondition(search);
   if (address !== null) return withFact(address);
   const nodename = nodenameCondition(search);
+  if (nodename === null && !parsePattern(hostname).ok)
+    throw badUsage("This is neither an address nor a part of a name.", search, "leave out any port, path or blank");
   if (nodename === null) return { hostname };
   const isInHostname = parsePattern(hostname).ok && (await session.ask("envoy-counts", { hostname })).total > 0;
   return isInHostname ? { hostname } : withFact(nodename);

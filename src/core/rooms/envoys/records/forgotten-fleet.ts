@@ -3,13 +3,14 @@
  * its later fleet, and this file takes the envoys back from that copy.
  * Agents wait meanwhile (catch-up.ts). The envoys then count as offline until they check in (BK-104).
  */
-import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
+import { type FleetRow, isServedRow } from "../../../fleet-model/fleet-row.ts";
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { World } from "../../context.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import { removedRecord } from "./placement-transitions.ts";
 import { reconcileOnce, restartReconciliation } from "./reconciliation.ts";
 import { beginFleetWait, endFleetWait } from "../removals/catch-up.ts";
+import { isEphemeral } from "../../../pattern/ephemeral.ts";
 
 export function beginRemembering(room: EnvoysRoom, ctx: EnvoysContext): void {
   // Members are asked which envoys they took over even if the old rows never come, because no peer that is reached
@@ -25,13 +26,23 @@ export function beginRemembering(room: EnvoysRoom, ctx: EnvoysContext): void {
 export function rememberFleet(room: EnvoysRoom, rows: readonly FleetRow[], ctx: EnvoysContext): void {
   const { self, now, storeFailed } = ctx.world;
   restartReconciliation(room.reconciliation, now, now);
-  const records = self === null ? [] : rows.flatMap((row) => recoveredRecord(room, row, self));
+  const wanted = rows.filter((row) => !isLetGo(room, row, ctx.world));
+  const records = self === null ? [] : wanted.flatMap((row) => recoveredRecord(room, row, self));
   if (records.length === 0 || storeFailed !== null) return endFleetWait(room);
   for (const record of records) room.writing.add(record);
   const writes = records.map((record) => ({ type: "envoy", record, assignment: null }) as const);
   ctx.store(writes, [], { type: "arrived", records, isRemembered: true });
   // Writes complete in order, so these are done before any that an agent could cause now.
   endFleetWait(room);
+}
+
+/**
+ * A copy may also be from just before a crash, and have ephemeral machines that were forgotten since. One that has given
+ * way would exceed the license beside its replacement. So no dead one is taken back, unless a rollout may need it.
+ */
+function isLetGo({ runs }: EnvoysRoom, row: FleetRow, { rollout }: World): boolean {
+  if (runs.failedAndGone.some(({ envoy }) => envoy === row.envoy)) return true;
+  return row.reachability === "offline" && isServedRow(row) && rollout === null && isEphemeral(row);
 }
 
 /** Members are asked only about records on disk, so a round that began during the write has left these out. */
