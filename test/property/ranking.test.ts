@@ -1,7 +1,7 @@
 /** The ranking of fleets follows their changes, and always gives what a plain reading of its rule does. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { fleetRow, type SourcedRow } from "../../src/core/fleet-model/fleet-row.ts";
+import { fleetRow, type SourcedRow, type FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
 import { FleetTree } from "../../src/core/fleet-model/fleet-tree.ts";
 import { noHealth } from "../../src/core/fleet-model/run.ts";
 import { Ranking, type Claim } from "../../src/core/rooms/query/machines/ranking.ts";
@@ -67,4 +67,21 @@ test("QU-120 each machine is in the one fleet with its highest placement, whatev
       }
     }),
   );
+});
+
+test("a large fleet is ranked as soon as one of its machines has moved", () => {
+  const [a, b] = bolts as [BoltId, BoltId];
+  const first = {
+    ...fc.sample(row, { numRuns: 1, seed: 1 })[0],
+    fence: 0,
+    generation: 1,
+    placedBy: "route",
+  } as FleetRow;
+  const rows = Array.from({ length: 20_001 }, (_, n) => ({ ...first, envoy: String(n).padStart(64, "0") as EnvoyId }));
+  const claims = new Map<BoltId, Claim>([[a, { tree: FleetTree.of(rows), standing: "active" }]]);
+  const ranking = new Ranking();
+  ranking.rank(claims);
+  expect([ranking.fleetOf(a).size, ranking.rowOf(first.envoy)?.bolt]).toEqual([20_001, a]);
+  ranking.rank(new Map(claims).set(b, { tree: FleetTree.of([{ ...first, generation: 2 }]), standing: "active" }));
+  expect([ranking.fleetOf(a).size, ranking.rowOf(first.envoy)?.bolt]).toEqual([20_000, b]);
 });

@@ -278,3 +278,8 @@ standby:
     in: src/core/rooms/envoys/records/forgotten-fleet.ts
     replace: "!isLetGo(room, row, ctx.world)"
     with: "true"
+  adopted-machines-stay-pending:
+    bug: The result of a rollout names machines as pending that have run the version at the bolt which adopted them.
+    in: src/core/rooms/rollouts/left-out.ts
+    replace: "withoutAdopted(list, bolt, world);"
+    with: "list;"

@@ -36,7 +36,8 @@ export function vanishedJudge(scene: Scene, visits: Visits): Judge {
           scene.struck.excuses("disk", [server], { fromUs: 0, toUs: atUs }));
       const hasLost = server.disk.restores > 0 || scene.world.installer !== null || all.some(isLost);
       const mayNotKnow = server.epoch() > 1 && hasLost && all.length - steady.length >= fewest;
-      if (intervalsSince(reasonUs.get(key)) > 2 && !mayNotKnow)
+      if (mayNotKnow) reasonUs.set(key, loop.nowUs);
+      if (intervalsSince(reasonUs.get(key)) > 2)
         scene.fail("P10", server, `warns that the machines of ${pattern} have vanished; only ${silent} are silent`);
       return;
     }

@@ -111,6 +111,11 @@ const haveLostTheirBolt: Cause = ({ spanner, finding, status: { unserved = [] } 
     ({ bolt, hostnames }) => !spanner.members.some(({ id }) => id === bolt) && areAbsent(spanner, hostnames),
   );
 
+/** A machine that is away cannot tell that its own hold is over. */
+const areHeldAndAway: Cause = ({ spanner, finding: { says } }) =>
+  spanner.absentMachines().some((one) => says.includes(`${enrolledAs(one)}, by root on the machine`)) &&
+  !spanner.machines().some((one) => says.includes(`${enrolledAs(one)},`));
+
 const areUnconfirmed: Cause = ({ spanner, status }) => areAbsent(spanner, status.unconfirmed ?? []);
 
 /** A bolt shows an invalid hostname in another spelling, so for such a one any machine serves that never got in. */
@@ -166,6 +171,7 @@ const causes: Readonly<Record<string, readonly [check: RegExp, ...Cause[]]>> = {
   roster: [/^roster$/u, explainsRoster],
   time: [/^time$/u, wasClockAhead],
   standby: [/^(?:standby|primary|copy|role of)\b/u, lacksPartner],
+  hold: [/^hold$/u, areHeldAndAway],
   fleet: [/^fleet$/u, areManyOffline],
   convergence: [/^convergence$/u, haveFailed],
   unserved: [/^unserved$/u, haveLostTheirBolt],

@@ -234,18 +234,18 @@ export class FleetTree {
 
   /** The changes that lead from an earlier tree to this one. Rows are compared as objects, and shared chunks not at all. */
   changesSince(earlier: FleetTree): RowChange[] {
-    const old = rowsOf(without(earlier.chunks, this.chunks));
     const changes: RowChange[] = [];
-    let at = 0;
-    for (const after of rowsOf(without(this.chunks, earlier.chunks))) {
-      let before = old[at];
-      for (; before !== after && before !== undefined && compareKeys(before, after) < 0; before = old[++at])
-        changes.push({ before, after: null });
-      const isSameKey = before === after || (before !== undefined && compareKeys(before, after) === 0);
-      if (before !== after) changes.push({ before: isSameKey ? (before ?? null) : null, after });
-      if (isSameKey) at++;
+    const old = new Cursor(earlier.chunks);
+    const now = new Cursor(this.chunks);
+    while (old.rows !== undefined || now.rows !== undefined) {
+      const before = old.rows?.[old.at] ?? null;
+      const after = now.rows?.[now.at] ?? null;
+      const order = before === after ? 0 : before === null ? 1 : after === null ? -1 : compareKeys(before, after);
+      if (before !== after) changes.push({ before: order <= 0 ? before : null, after: order >= 0 ? after : null });
+      const rows = before === after && old.rows === now.rows ? chunkRowsMax : 1;
+      if (order <= 0) old.skip(rows);
+      if (order >= 0) now.skip(rows);
     }
-    for (const before of old.slice(at)) changes.push({ before, after: null });
     return changes;
   }
 
@@ -282,9 +282,25 @@ export class FleetTree {
   }
 }
 
-function without(chunks: readonly Chunk[], others: readonly Chunk[]): readonly Chunk[] {
-  const known = new Set(others);
-  return chunks.filter((chunk) => !known.has(chunk));
+/** A position among the rows of some chunks. `rows` are those of its chunk, and undefined at the end. */
+class Cursor {
+  rows: readonly FleetRow[] | undefined;
+  at = 0;
+  readonly #chunks: readonly Chunk[];
+  #chunk = 0;
+
+  constructor(chunks: readonly Chunk[]) {
+    this.#chunks = chunks;
+    this.rows = chunks[0]?.rows;
+  }
+
+  /** Goes no further than to the beginning of the next chunk. */
+  skip(rows: number): void {
+    this.at += rows;
+    if (this.at < (this.rows?.length ?? 0)) return;
+    this.rows = this.#chunks[++this.#chunk]?.rows;
+    this.at = 0;
+  }
 }
 
 function rowsOf(chunks: readonly Chunk[]): FleetRow[] {

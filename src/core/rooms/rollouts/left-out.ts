@@ -93,13 +93,26 @@ export function missingInFleet(
   const listOf = (bolt: BoltId): MissingMachines | null =>
     bolt === world.self ? missingHere(room, of, world) : (room.state.missingLists.get(bolt)?.missing ?? null);
   const bolts = allBolts({ world });
-  const lists = bolts.flatMap((bolt) => listOf(bolt) ?? []);
+  const lists = bolts.flatMap((bolt) => {
+    const list = listOf(bolt);
+    return list === null ? [] : withoutAdopted(list, bolt, world);
+  });
   const machines = lists.reduce((sum, list) => sum + list.machines, 0);
   const unlisted = bolts.filter((bolt) => listOf(bolt) === null && mayHaveMachines(bolt, world));
   return {
     ...(machines > 0 && { missing: { machines, first: firstOf(lists.flatMap(({ first }) => first)) } }),
     ...(unlisted.length > 0 && { unlistedOn: unlisted.map((bolt) => nameOf(world, bolt)).toSorted() }),
   };
+}
+
+/** A bolt that was dead at the finish still has the machines as pending that have run the version at another since. */
+function withoutAdopted(list: MissingMachines, bolt: BoltId, { machines, policy }: World): MissingMachines {
+  if (policy === null || list.first.every(({ why }) => why !== "pending")) return list;
+  const others = machines.fleets().flatMap((one) => (one.bolt === bolt ? [] : (one.tree ?? [])));
+  const hasRun = (hostname: Hostname): boolean =>
+    others.some((tree) => [...tree.named(hostname)].some((row) => row.fingerprint === policy.fingerprintFor(hostname)));
+  const first = list.first.filter(({ hostname, why }) => why !== "pending" || !hasRun(hostname));
+  return { machines: list.machines - list.first.length + first.length, first };
 }
 
 function mayHaveMachines(bolt: BoltId, world: World): boolean {

@@ -96,7 +96,9 @@ test("the runs of a reused nodename are those of its present machine, and a note
   const answers: Answers = async (verb, input) => {
     const { fact, forgotten } = input as { fact?: string; forgotten?: string };
     const usual = await fleet()(verb, fact === "nodename=ip-7.*" ? { hostname: "web10*" } : input);
-    return forgotten === "true" ? ({ ...usual, runs: [{ hostname: "gone.east.test" }] } as typeof usual) : usual;
+    return forgotten === "true"
+      ? ({ ...usual, runs: [{ hostname: "gone.east.test" }] } as unknown as typeof usual)
+      : usual;
   };
   const { err } = await runAt("runs list --envoy ip-7", answers);
   expect(err).toContain("This is web10.east.test. Before it, ip-7 was gone.east.test.");

@@ -6,7 +6,7 @@
 import { compareKeys, isServedRow, type FleetRow, type SourcedRow } from "../../../fleet-model/fleet-row.ts";
 import { FleetTree, type RowChange } from "../../../fleet-model/fleet-tree.ts";
 import { compareHeights } from "../../../fleet-model/placement.ts";
-import { compareText } from "../../../kernel/collections.ts";
+import { compareText, memoized } from "../../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 
 export interface Claim {
@@ -28,7 +28,24 @@ interface Ranked {
 
 const noClaim: Claim = { tree: FleetTree.empty, standing: "active" };
 
+/** Up to so many rows are always ranked. The index takes about 70 bytes for each. */
+const rowsAlwaysRanked = 20_000;
+
+const hasMoved = memoized(({ chunks }: FleetTree) => ({ any: chunks.some((chunk) => chunk.moved().length > 0) }));
+
+/** Whether these are large fleets in which every machine still has its first placement, so that no row is higher. */
+function areUnmoved(claims: ReadonlyMap<BoltId, Claim>): boolean {
+  let rows = 0;
+  for (const { tree } of claims.values()) rows += tree.size;
+  return (
+    rows > rowsAlwaysRanked &&
+    [...claims.values()].every(({ tree, standing }) => standing === "active" && !hasMoved(tree).any)
+  );
+}
+
 export class Ranking {
+  /** The last claims, if they count as they are. They are indexed only when a row is looked up by its key. */
+  #unmoved: ReadonlyMap<BoltId, Claim> | null = null;
   readonly #bolts = new Map<BoltId, Ranked>();
   /** The row that counts, for every machine. */
   readonly #best = new Map<EnvoyId, SourcedRow>();
@@ -37,16 +54,24 @@ export class Ranking {
 
   /** Ranks these fleets. The other methods answer for the last call. */
   rank(claims: ReadonlyMap<BoltId, Claim>): void {
+    this.#unmoved = areUnmoved(claims) ? claims : null;
+    // An index that exists is kept up, or it would hold on to old rows.
+    if (this.#unmoved === null || this.#best.size > rowsAlwaysRanked) this.#index(claims);
+  }
+
+  #index(claims: ReadonlyMap<BoltId, Claim>): void {
     for (const bolt of this.#bolts.keys()) if (!claims.has(bolt)) this.#follow(bolt, noClaim);
     for (const [bolt, claim] of claims) this.#follow(bolt, claim);
   }
 
   rowOf(envoy: EnvoyId): SourcedRow | undefined {
+    if (this.#unmoved !== null) this.#index(this.#unmoved);
     return this.#best.get(envoy);
   }
 
   /** The fleet of a bolt without the rows that do not count. It is the very tree of its claim if all do. */
   fleetOf(bolt: BoltId): FleetTree {
+    if (this.#unmoved !== null) return (this.#unmoved.get(bolt) ?? noClaim).tree;
     const ranked = this.#at(bolt);
     const { claim, outranked, flipped } = ranked;
     const changeOf = (row: FleetRow): RowChange => ({ before: row, after: outranked.has(row) ? null : row });
@@ -60,6 +85,7 @@ export class Ranking {
 
   /** How many machines of this bolt's claim each other bolt has, or has removed. */
   takenFrom(bolt: BoltId): ReadonlyMap<BoltId, number> {
+    if (this.#unmoved !== null) return new Map();
     return new Map([...this.#at(bolt).takenBy].filter(([by, count]) => by !== bolt && count > 0));
   }
 
@@ -87,7 +113,7 @@ export class Ranking {
     const envoy = (before ?? after)?.envoy;
     if (envoy === undefined) return;
     const best = this.#best.get(envoy);
-    const rivals = this.#rivals.get(envoy);
+    const rivals = best && this.#rivals.get(envoy);
     if (best === undefined || (before !== null && rivals === undefined)) {
       if (after === null) this.#best.delete(envoy);
       else this.#best.set(envoy, { row: after, bolt });
