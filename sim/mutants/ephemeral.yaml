@@ -77,12 +77,6 @@ ephemeral:
     in: src/core/rooms/envoys/runs/failed-and-gone.ts
     replace: if (!hasFailed || ledger.log.isBanned(record)) return null;
     with: if (ledger.log.isBanned(record)) return null;
-  dead-machines-keep-their-places:
-    bug: "P6: no offline machine gives way to a newcomer."
-    about: days
-    in: src/core/rooms/envoys/ephemeral/giving-way.ts
-    replace: "if (!canForget(world) || !isSettled(room, world)) return false;"
-    with: return false;
   living-machines-give-way:
     bug: "P6: a machine that is online gives way to a newcomer."
     about: days

@@ -283,3 +283,8 @@ standby:
     in: src/core/rooms/rollouts/left-out.ts
     replace: "withoutAdopted(list, bolt, world);"
     with: "list;"
+  dead-machines-keep-their-places:
+    bug: "P6: no offline machine gives way to a newcomer."
+    in: src/core/rooms/envoys/ephemeral/giving-way.ts
+    replace: "if (!canForget(world) || !isSettled(room, world)) return false;"
+    with: return false;

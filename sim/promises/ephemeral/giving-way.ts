@@ -38,7 +38,9 @@ export class GivingWay implements Judge {
     if (this.#intervalsSince(startedUs) < offline.from) return "for a newcomer just after its start";
     if (last === undefined) return null;
     const hasRunSince = envoy.isUp() && (this.#visits.lives.get(envoy)?.sinceUs ?? Infinity) < last.atUs;
-    if (hasRunSince && this.#intervalsSince(last.atUs) < 1 && this.#isCalm(server)) return "which is online";
+    const isHeard = this.#intervalsSince(last.atUs) < 1 && last.reply !== "enrolled";
+    if (hasRunSince && isHeard && envoy.isHealthy() && this.#visits.isSteadyFor(2 * this.#scene.scenario.bolts.checkin))
+      return "which is online";
     const longer = this.#deadAt(server, envoy).find(({ atUs }) => atUs < last.atUs - 2_000_000 && atUs > startedUs);
     if (longer !== undefined) return `although ${longer.envoy.hostname} has been silent for longer`;
     if (!enrolls(effects) || ["grace", "blocked"].includes(server.license()?.stage ?? "")) return null;
@@ -88,7 +90,7 @@ export class GivingWay implements Judge {
   #isCalm(server: SimProcess): boolean {
     const { world, scenario } = this.#scene;
     const isFenced = server.status()?.bolts.some(({ id, marks }) => id === server.id && marks.includes("fenced"));
-    const mayKeep = world.installer !== null || server.servedPolicy()?.plan !== undefined || isFenced !== false;
+    const mayKeep = world.installer !== null || server.status()?.rollout !== undefined || isFenced !== false;
     return !mayKeep && this.#visits.isSteadyFor(offline.by * scenario.bolts.checkin);
   }
 
