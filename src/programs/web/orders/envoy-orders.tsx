@@ -12,7 +12,7 @@ import { Silent } from "../table.tsx";
 import { Action } from "./action.tsx";
 import { boltName, otherBolts } from "./moves.tsx";
 import type { OrderDefinition } from "./use-order.ts";
-import { isEphemeral } from "../../../core/pattern/ephemeral.ts";
+import { hasEphemeralForm } from "../../../core/pattern/ephemeral.ts";
 
 const namedMax = 10;
 
@@ -102,7 +102,7 @@ export function EnvoyActions({ of }: { of: EnvoyJson }): JSX.Element {
       <Action order={{ ...pushing, verb: "envoys-push", input: () => ({ names: [of.envoy] }), command }} />
       <Action order={hold(of)} />
       <Action order={reassign(of)} />
-      {!isEphemeral(of) && <Action order={takeOut(of, "replace")} />}
+      {!hasEphemeralForm(of.hostname) && <Action order={takeOut(of, "replace")} />}
       <Action order={takeOut(of, "remove")} />
     </>
   );
