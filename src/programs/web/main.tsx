@@ -1,11 +1,10 @@
 /**
  * The pages of a bolt, by their addresses. Each is a document of its own; scripts and styles come from the cache. The
- * first script has the overview and the list of envoys. The code of the other pages is fetched when they are opened.
+ * first script has the overview. The code of the other pages is fetched when they are opened.
  */
 import { render, type JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { keepSession } from "./ask.ts";
-import { Envoys } from "./envoys.tsx";
 import { FailingPage } from "./failures.tsx";
 import { watchKeys } from "./keys.tsx";
 import { Overview } from "./overview.tsx";
@@ -25,11 +24,9 @@ async function loadPage(): Promise<JSX.Element> {
         ? import("./bolt.tsx").then(({ Bolt }) => <Bolt id={third} isDrain={fourth === "drain"} />)
         : import("./bolts.tsx").then(({ Bolts }) => <Bolts />);
     case "envoys":
-      return second === undefined ? (
-        <Envoys />
-      ) : (
-        import("./envoy.tsx").then(({ EnvoyPage }) => <EnvoyPage id={second} />)
-      );
+      return second === undefined
+        ? import("./envoys.tsx").then(({ Envoys }) => <Envoys />)
+        : import("./envoy.tsx").then(({ EnvoyPage }) => <EnvoyPage id={second} />);
     case "runs":
       if (second === "failing") return <FailingPage />;
       return import("./runs.tsx").then(({ Runs, RunLink }) =>
