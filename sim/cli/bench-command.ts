@@ -37,7 +37,7 @@ Examples:
 }
 
 function addSize(text: string, earlier: BenchOptions["size"]): BenchOptions["size"] {
-  const [, name, digits] = /^([a-z]+)=(\d+)$/u.exec(text) ?? [];
+  const [, name, digits] = /^([a-z][a-z_]*)=(\d+)$/u.exec(text) ?? [];
   const value = Number(digits);
   if (name !== undefined && value >= 1 && value <= sizeMax) return { ...earlier, [name]: value };
   throw new InvalidArgumentError(`A size is a name and a whole number from 1 to ${sizeMax}, such as bolts=32.`);

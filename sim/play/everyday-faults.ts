@@ -15,19 +15,12 @@ import type { SimEnvoy } from "../world/envoy.ts";
 import type { Flake } from "../world/harms.ts";
 import { entityOf, randomStreams } from "../world/sim-random.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
-import type { Strike } from "./strikes.ts";
+import { resizeGroup, startGroup, type Stage } from "./cloud.ts";
 import { idPlaceholder, isEphemeralPattern } from "../../src/core/pattern/ephemeral.ts";
 import { keptToken } from "../scenario/steps/token-steps.ts";
 import { simOperator } from "./sim-operator.ts";
 
 type FaultOf<Kind> = Extract<EverydayFault, { fault: Kind }>;
-
-interface Stage {
-  readonly run: ScenarioRun;
-  readonly strike: Strike;
-  /** Plays an event now, as if the scenario had it. */
-  readonly cause: (event: ScenarioEvent) => void;
-}
 
 const words = 2 ** 32;
 
@@ -35,6 +28,8 @@ export function applyEverydayFault(stage: Stage, fault: EverydayFault): void {
   if (fault.fault === "resource-flakes") return flake(stage, fault);
   if (fault.fault === "machines-arrive") return arrive(stage, fault);
   if (fault.fault === "machines-scale") return scale(stage, fault);
+  if (fault.fault === "cloud-group") return startGroup(stage, fault);
+  if (fault.fault === "cloud-resize") return resizeGroup(stage, fault);
   const { run, strike, cause } = stage;
   atRate(run, fault, runningOf(run, fault.envoys).length, (word) => {
     const envoy = chosenBy(word, runningOf(run, fault.envoys));
@@ -56,7 +51,7 @@ export function applyEverydayFault(stage: Stage, fault: EverydayFault): void {
 /** Acts at independent moments, each time with a random word. */
 function atRate(
   { world }: ScenarioRun,
-  fault: Exclude<EverydayFault, FaultOf<"resource-flakes">>,
+  fault: Extract<EverydayFault, { rate: unknown }>,
   machines: number,
   act: (word: number) => void,
 ): void {

@@ -56,6 +56,8 @@ export interface PlayOptions {
   readonly failsFast?: boolean;
   /** Leaves the world as it is at the end of the scenario. The audit of the promises would let time pass. */
   readonly skipsAudit?: boolean;
+  /** For `playUntil`: the oracles do not follow bolts and agents, which saves time where no verdict is wanted. */
+  readonly isUnwatched?: boolean;
   /** Counts check-ins for the state `busiest_second`, also if no expectation has it. */
   readonly countsCheckIns?: boolean;
   /** Trace records to keep; 0 for none. */
@@ -255,8 +257,11 @@ function verdictOf(run: ScenarioRun, options: PlayOptions, refusals: readonly Ru
 /** Runs a scenario to a moment, µs, without any checks. */
 export function playUntil(scenario: Scenario, options: PlayOptions, untilUs: number): ScenarioRun {
   const run = createRun(scenario, options);
-  for (const event of scenario.steps) run.world.at(event.at, () => applyEvent(run, event, options));
-  run.world.run(untilUs);
+  const { world } = run;
+  if (options.isUnwatched === true)
+    world.onStep = world.onServed = world.onPlaceSaved = world.onBoltReply = world.onAgent = world.onRun = null;
+  for (const event of scenario.steps) world.at(event.at, () => applyEvent(run, event, options));
+  world.run(untilUs);
   return run;
 }
 
@@ -273,6 +278,7 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
     habits: scenario.agents,
     ...(options.recorderOf === undefined ? {} : { recorderOf: options.recorderOf }),
     watch: (process, input, now, effects) => {
+      if (options.isUnwatched === true) return;
       world.loop.probe?.onInput(process.index, input, effects);
       checker.watch(process, input, now, effects);
       run?.model.onInput(process, input, effects);

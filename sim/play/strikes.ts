@@ -83,6 +83,8 @@ const deeds: Readonly<Record<Fault["fault"], `${string} # ${string}` | null>> = 
   "machines-go-off": "switched off # machine(s)",
   "machines-retire": "retired # machine(s)",
   "machines-scale": "replaced # machine(s)",
+  "cloud-group": "booted # machine(s)",
+  "cloud-resize": "resized # group(s)",
   "machines-arrive": "brought # machine(s)",
   "resource-flakes": "failed # run(s)",
   "keep-image": null,

@@ -70,6 +70,12 @@ function warnOfEmptyReplays({ steps }: Scenario, warn: Complain): void {
 export function agentsStartedBy(step: ScenarioEvent): number {
   if ("do" in step && step.do === "enrol-hosts") return step.hostnames.length;
   if ("fault" in step && (step.fault === "machines-arrive" || step.fault === "machines-scale")) return mostEvents(step);
+  if ("fault" in step && step.fault === "cloud-resize") return step.size;
+  if ("fault" in step && step.fault === "cloud-group") {
+    const { at, until, size, lifetime = Infinity, killed } = step;
+    const kills = killed === undefined ? 0 : expectedEvents({ at, until, rate: killed }, size);
+    return size + kills + Math.ceil((size * Math.max(0, until - at)) / lifetime);
+  }
   return "apart" in step ? step.envoys * step.on.length : 0;
 }
 

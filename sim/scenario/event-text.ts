@@ -13,6 +13,7 @@ export function eventText(event: ScenarioEvent): string {
   const texts: Readonly<Record<string, string>> = {
     ...("plan" in event && event.plan && { plan: planText(event.plan) }),
     ...("fault" in event && "rate" in event && { rate: rateText(event.rate) }),
+    ...("killed" in event && typeof event.killed === "object" && { killed: rateText(event.killed) }),
   };
   const fields = Object.entries(event as Readonly<Record<string, unknown>>)
     .filter(([field, value]) => !omittedFields.has(field) && value !== undefined && value !== false)
@@ -34,6 +35,9 @@ const durationFields: ReadonlySet<string> = new Set([
   "takes",
   "after",
   "last",
+  "lifetime",
+  "unhealthy",
+  "boot",
 ]);
 
 function valueText(field: string, value: unknown): string {

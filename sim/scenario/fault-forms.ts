@@ -128,6 +128,10 @@ const damageForms = [
 
 const ends = moment.describe("When it ends.");
 const among = envoys.default("*");
+const ofGroup = {
+  enrollment_token: name("The token of the group, from make-token, with {id} in its hostnames."),
+  size: z.int().min(0).max(5_000).describe("How many machines the group is to have."),
+};
 const ofFleet = {
   until: moment.describe("When it ends. What is under way is cut short then."),
   envoys: among,
@@ -158,6 +162,24 @@ const everydayForms = [
       .max(300)
       .regex(/\{n\}/u, "Each new machine needs a hostname of its own; put {n} into this one.")
       .describe("The hostname of each; {n} counts from 1 and skips names in use, {name} is the bolt's name."),
+  }),
+  form(
+    "cloud-group",
+    indirect,
+    "A cloud keeps a group of ephemeral machines at its size, and replaces those that go.",
+    {
+      until: moment.describe("When the cloud stops tending the group. Its machines run on."),
+      ...ofGroup,
+      lifetime: span("1s").optional().describe("The mean time until a machine is replaced, with a sign-off."),
+      killed: rate.optional().describe("How often a machine goes without a sign-off, such as 5%/d or 1/h."),
+      unhealthy: span().optional().describe("A machine is replaced once it has failed or been cut off for this long."),
+      boot: span().prefault("2m").describe("How long a new machine takes to start. The first ones start at once."),
+      every: span("1s").prefault("1m").describe("How often the cloud checks the group."),
+    },
+  ),
+  form("cloud-resize", indirect, "A cloud-group gets another size. Machines that are too many sign off.", {
+    until: moment.optional().describe("The size changes evenly until then; at once unless given."),
+    ...ofGroup,
   }),
   form("machines-scale", indirect, "Now and then an autoscaler replaces a machine of its group, a harmed one first.", {
     until: ends,

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { durationText } from "../../src/adapters/yaml/units.ts";
 import { memoized } from "../../src/core/kernel/collections.ts";
+import { tokenPatternOf } from "../../src/core/pattern/ephemeral.ts";
 import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname, type Hostname } from "../../src/core/pattern/hostname.ts";
 import type { Facts } from "../../src/core/policy/facts.ts";
@@ -20,16 +21,24 @@ import { micros } from "../../src/core/kernel/time.ts";
 
 const resource = z.string().max(512);
 
+/** To a machine and to the oracles, `gets-replaced` is a way of being powered off. */
+const deeds = [...harmKinds, "gets-replaced"] as const;
+
 const oneHarm = z.strictObject({
   does: z
-    .enum(harmKinds)
-    .describe("The resource fails, cuts the machine off, has its service started in each run, or powers it off."),
+    .enum(deeds)
+    .describe(
+      "The resource fails, cuts the machine off, has its service started in each run, or powers it off. " +
+        "With gets-replaced, the cloud ends the machine if that is ephemeral.",
+    ),
   resource: resource.optional().describe("The id of the harmful resource."),
   contains: z.string().min(1).max(2_000).optional().describe("Any state with this text is harmful, in any version."),
   after: span("0s", "30d").prefault("0s").describe("How long the state is on a machine before it does harm."),
   envoys: z.string().max(300).default("*").describe("The machines that it harms, as a pattern."),
   machines: perMillion.optional().describe("The share of those that it harms; the seed says which."),
   runs: perMillion.optional().describe("The share of the runs that it fails; only with does: fails."),
+  first_boot: z.boolean().optional().describe("It harms only machines that have never run a version without it."),
+  signs_off: z.boolean().optional().describe("Whether a machine that gets replaced signs off; true unless given."),
   shows_in: resource.optional().describe("The id of the resource that fails or is started, if that is another one."),
 });
 export type HarmForm = z.output<typeof oneHarm>;
@@ -39,8 +48,8 @@ export const harm = z
   .transform((given) => [given].flat())
   .optional()
   .describe(
-    `What this version does to machines; one or a list. Each has does (${harmKinds.join(", ")}), and perhaps ` +
-      "resource, contains, after, envoys, machines, runs and shows_in.",
+    `What this version does to machines; one or a list. Each has does (${deeds.join(", ")}), and perhaps ` +
+      "resource, contains, after, envoys, machines, runs, first_boot, signs_off and shows_in.",
   );
 
 export function needsService(harms: readonly HarmForm[] = []): boolean {
@@ -48,11 +57,13 @@ export function needsService(harms: readonly HarmForm[] = []): boolean {
 }
 
 /** It leaves out `contains`, which may quote a secret. */
-export function harmText({ does, resource: id, after, envoys, machines, runs }: HarmForm): string {
+export function harmText(form: HarmForm): string {
+  const { does, resource: id, after, envoys, machines, runs } = form;
+  const how = `${form.signs_off === false ? " without a sign-off" : ""}${form.first_boot === true ? " at first boot" : ""}`;
   const delay = after > 0 ? ` after ${durationText(after)}` : "";
   const some = machines === undefined ? "" : ` on ${machines / 10_000}% of the machines`;
   const often = runs === undefined ? "" : ` in ${runs / 10_000}% of the runs`;
-  return `${id === undefined ? "" : `${id} `}${does}${delay}${envoys === "*" ? "" : ` on ${envoys}`}${some}${often}`;
+  return `${id === undefined ? "" : `${id} `}${does}${how}${delay}${envoys === "*" ? "" : ` on ${envoys}`}${some}${often}`;
 }
 
 /** The states that a policy gives a machine. */
@@ -78,12 +89,15 @@ export function declareHarms(
     const isIn = (given: Given): boolean => given(hostname).has(stateOf(one)) || given(hostname).has(openStateOf(one));
     return isIn(own) && !earlier.some(isIn);
   };
-  for (const { does, resource: id, contains, after, envoys, machines, runs, shows_in: showsIn } of harms ?? []) {
+  for (const form of harms ?? []) {
+    const { does, resource: id, contains, after, envoys, machines, runs, shows_in: showsIn } = form;
+    const kind = does === "gets-replaced" ? "powers-off" : does;
     const isProne = machines === undefined ? undefined : someMachines(simulator, machines);
     const pattern = parsePattern(envoys);
     const meant = id ?? (contains === undefined ? usualId : undefined);
     const strikes = (one: Resource, name: string, facts?: Facts): boolean => {
       if (meant !== undefined && resourceId(one) !== meant) return false;
+      if (does === "gets-replaced" && tokenPatternOf(name) === null) return false;
       if (isProne?.(name) === false) return false;
       const hostname = parseHostname(name);
       if (!pattern.ok || !hostname.ok || !matches(pattern.value, hostname.value)) return false;
@@ -91,14 +105,16 @@ export function declareHarms(
       return textsOn(one, name, simulator.folders, facts).some((text) => text.includes(contains));
     };
     simulator.world.harms.all.push({
-      kind: does,
+      kind,
+      isOfFirstBoot: form.first_boot === true,
+      signsOff: does === "gets-replaced" && form.signs_off !== false,
       afterUs: after,
       showsIn,
       strikes,
       ...(runs !== undefined && {
         drawRun: (name: string) => drawFailure(simulator, name, runs),
       }),
-      ...(does === "powers-off" && {
+      ...(kind === "powers-off" && {
         onPlaced: (name: string) => simulator.after(after, () => powerOff(simulator, name)),
       }),
     });
@@ -119,8 +135,10 @@ function drawFailure({ world }: Simulator, hostname: string, share: number): boo
 }
 
 function powerOff(simulator: Simulator, hostname: string): void {
-  if (simulator.machines(hostname).some(({ machine }) => machine.suffers("powers-off")))
-    simulator.cause({ at: micros(simulator.world.loop.nowUs), fault: "agent-crash", envoys: hostname });
+  const suffered = simulator.machines(hostname).flatMap(({ machine }) => machine.harms());
+  const ending = suffered.filter(({ kind }) => kind === "powers-off");
+  const fault = ending.every(({ harm: { signsOff } }) => signsOff) ? "agent-leave" : "agent-crash";
+  if (ending.length > 0) simulator.cause({ at: micros(simulator.world.loop.nowUs), fault, envoys: hostname });
 }
 
 /** While a machine has yet to decide conditions, the relations that a resource will have there are not known. */

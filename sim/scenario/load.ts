@@ -8,6 +8,7 @@ import { readYaml, type YamlFile } from "../../src/adapters/yaml/read-yaml.ts";
 import { complaintLimit } from "../../src/adapters/yaml/yaml-source.ts";
 import { boltsMax } from "../world/link-conditions.ts";
 import { checkServers, checkSums, checkTimes } from "./bounds.ts";
+import { checkCloud } from "./cloud-checks.ts";
 import { periodOf, stateOf } from "./expectations.ts";
 import type { Expectation, State } from "./expectation-forms.ts";
 import { scenarioSchema, type Scenario, type ScenarioEvent } from "./grammar.ts";
@@ -156,6 +157,7 @@ function checkNames(scenario: Scenario, complain: Complain, warn: Complain): voi
   const sites = [...sitesOf(scenario).keys()].map((name) => [name, beginning] as const);
   const withSites = { ...known, bolts: new Map([...known.bolts, ...sites]) };
   checkPolicies(scenario, hostnames, complain, warn);
+  checkCloud(scenario, complain);
   checkReleases(scenario, hostnames, complain);
   const expectedToFail = stepsExpectedToFail(scenario);
   scenario.steps.forEach((event, step) => {

@@ -55,6 +55,8 @@ export function checkPolicies(scenario: Scenario, hostnames: Hostnames, complain
       }
       if (harm.runs !== undefined && harm.does !== "fails")
         complain([...path, "runs"], { message: "Only a harm that fails can spare some runs; take runs out." });
+      if (harm.signs_off !== undefined && harm.does !== "gets-replaced")
+        complain([...path, "signs_off"], { message: "Only a machine that gets-replaced signs off; take this out." });
       const pattern = parsePattern(harm.envoys);
       if (!pattern.ok) complain([...path, "envoys"], { message: pattern.refusal.message, value: harm.envoys });
       else if (harm.envoys !== "*" && !hostnames.hasMatch(harm.envoys))

@@ -299,7 +299,7 @@ export class SimEnvoy implements AgentPorts {
   }
 
   #boot(rename?: SimEnvoy["enrollment"]): void {
-    if (this.#driver !== null || this.#machine?.suffers("powers-off") === true) return;
+    if (this.#driver !== null || (!this.#isLeaving && this.#machine?.suffers("powers-off") === true)) return;
     if (this.unreadable === "key" || (this.unreadable === "place" && rename === undefined)) return;
     const isNew = this.#life++ === 0;
     if (this.build.release !== this.installed.release) Object.assign(this, this.installed.readAgentFiles(this));

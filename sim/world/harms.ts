@@ -16,6 +16,10 @@ export type HarmKind = (typeof harmKinds)[number];
 export interface Harm {
   readonly kind: HarmKind;
   readonly afterUs: number;
+  /** Whether it spares every machine that has run a catalog without it. */
+  readonly isOfFirstBoot: boolean;
+  /** Whether a machine that it powers off signs off first. */
+  readonly signsOff: boolean;
   /** The id of the resource whose result shows it, if that is not the usual one. */
   readonly showsIn: string | undefined;
   /** Whether this state of a resource harms the machine of this name. */
@@ -79,10 +83,14 @@ export class HarmLog {
   readonly entries: Suffered[] = [];
   /** Those that are on the machine. */
   #placed: readonly Suffered[] = [];
+  /** The harms of a first boot that every catalog of the machine has had so far. */
+  #ofFirstBoot: readonly Harm[];
   readonly #harms: Harms;
 
-  constructor(harms: Harms) {
+  /** `isNew` says that the machine has yet to begin its first run. */
+  constructor(harms: Harms, isNew: boolean) {
     this.#harms = harms;
+    this.#ofFirstBoot = isNew ? harms.all.filter(({ isOfFirstBoot }) => isOfFirstBoot) : [];
   }
 
   hasPlaced(): boolean {
@@ -92,6 +100,19 @@ export class HarmLog {
   /** What the machine suffers at this moment. */
   current(): readonly Suffered[] {
     return this.#placed.filter(({ sinceUs }) => sinceUs <= this.#harms.loop.nowUs);
+  }
+
+  /** A run begins. A catalog without a harm of the first boot sets up what that version lacks, for good. */
+  onRun(catalog: Catalog, hostname: string, facts: Facts): void {
+    if (this.#ofFirstBoot.length === 0) return;
+    this.#ofFirstBoot = this.#ofFirstBoot.filter((harm) =>
+      catalog.some(({ resource }) => harm.strikes(resource, hostname, facts)),
+    );
+    this.#end(this.#placed.filter(({ harm }) => !this.#isProneTo(harm)));
+  }
+
+  #isProneTo(harm: Harm): boolean {
+    return !harm.isOfFirstBoot || this.#ofFirstBoot.includes(harm);
   }
 
   /** A run has come to this resource. */
@@ -107,7 +128,8 @@ export class HarmLog {
   /** A resource has got another state; null is one that no policy has. `catalog` is what the machine applies. */
   onPut(id: string, state: Resource | null, hostname: string, facts: Facts, catalog: Catalog): void {
     const { all, loop } = this.#harms;
-    const striking = state === null ? [] : all.filter((harm) => harm.strikes(state, hostname, facts));
+    const striking =
+      state === null ? [] : all.filter((harm) => this.#isProneTo(harm) && harm.strikes(state, hostname, facts));
     const before = this.#placed.filter(({ resource }) => resource === id);
     const ended = before.filter(({ harm }) => !striking.includes(harm));
     const begun = striking
@@ -129,12 +151,17 @@ export class HarmLog {
       this.#harms.count(one, 1);
       one.harm.onPlaced?.(hostname);
     }
+    this.entries.push(...begun);
+    this.#placed = [...this.#placed, ...begun];
+    this.#end(ended);
+  }
+
+  #end(ended: readonly Suffered[]): void {
     for (const one of ended) {
-      one.endedUs = loop.nowUs;
+      one.endedUs = this.#harms.loop.nowUs;
       this.#harms.count(one, -1);
     }
-    this.entries.push(...begun);
-    this.#placed = [...this.#placed, ...begun].filter(({ endedUs }) => endedUs === null);
+    this.#placed = this.#placed.filter(({ endedUs }) => endedUs === null);
   }
 }
 

@@ -120,6 +120,8 @@ export class SimMachine {
   facts: Facts = sampleFacts;
   /** Whether a run has taken a version back. */
   hasUndone = false;
+  /** Whether a resource has failed in its last run. */
+  isFailing = false;
   /** The resources that a fault breaks, each with what to call at its first failure. */
   readonly #broken = new Map<string, (() => void) | undefined>();
   /** The flakes that its last run has drawn. */
@@ -130,7 +132,7 @@ export class SimMachine {
   #settled: { readonly fingerprint: string; readonly result: ApplyResult } | null = null;
   readonly #host: Host;
   readonly #harms: Harms;
-  /** Made when a state is put on the machine in a world with harms. */
+  /** Made at its first use in a world with harms. */
   #harmLog: HarmLog | undefined;
 
   /** What the runs of a guard have replaced, and the states that its earlier catalog has too; undefined without one. */
@@ -245,6 +247,7 @@ export class SimMachine {
     const counts = { ...nothing };
     const failed = new Set<string>();
     this.#unrendered = undefined;
+    this.#logOfHarms()?.onRun(resources, this.#host.hostname, this.facts);
     this.fingerprint = catalog.fingerprint;
     for (const resource of resources) {
       const outcome = this.#applyResource(resource, resources, failed);
@@ -254,6 +257,7 @@ export class SimMachine {
       outcomes.push({ id: resource.id, result: outcome.result, detail: outcome.detail });
     }
     const result = { counts, outcomes: fitting(outcomes), error: null };
+    this.isFailing = counts.failed > 0;
     const isSettled =
       counts.changed === 0 &&
       this.#flakes.length === 0 &&
@@ -310,9 +314,12 @@ export class SimMachine {
     if (state === undefined) this.#applied.delete(id);
     else this.#applied.set(id, state);
     this.#settled = null;
-    if (this.#harms.all.length === 0) return;
-    this.#harmLog ??= new HarmLog(this.#harms);
-    this.#harmLog.onPut(id, state?.resource ?? null, this.#host.hostname, this.facts, catalog);
+    this.#logOfHarms()?.onPut(id, state?.resource ?? null, this.#host.hostname, this.facts, catalog);
+  }
+
+  #logOfHarms(): HarmLog | undefined {
+    if (this.#harms.all.length > 0) this.#harmLog ??= new HarmLog(this.#harms, this.fingerprint === null);
+    return this.#harmLog;
   }
 }
 

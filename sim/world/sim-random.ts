@@ -67,4 +67,5 @@ export const randomStreams = {
   busy: 20,
   everyday: 21,
   harms: 22,
+  cloud: 23,
 } as const;

@@ -452,23 +452,27 @@ export type Step = {
       /** The bolt that gets the request. */ readonly on: string;
       /** A folder like stacks/, as seen from the scenario's file. */ readonly stacks?: string;
       /** A text that distinguishes it from other sample policies; with stacks, its message. */ readonly says?: string;
-      /** What this version does to machines; one or a list. Each has does (fails, cuts-off, restarts, powers-off), and perhaps resource, contains, after, envoys, machines, runs and shows_in. */ readonly harm?: {
-        /** The resource fails, cuts the machine off, has its service started in each run, or powers it off. */ readonly does: "fails" | "cuts-off" | "restarts" | "powers-off";
+      /** What this version does to machines; one or a list. Each has does (fails, cuts-off, restarts, powers-off, gets-replaced), and perhaps resource, contains, after, envoys, machines, runs, first_boot, signs_off and shows_in. */ readonly harm?: {
+        /** The resource fails, cuts the machine off, has its service started in each run, or powers it off. With gets-replaced, the cloud ends the machine if that is ephemeral. */ readonly does: "fails" | "cuts-off" | "restarts" | "powers-off" | "gets-replaced";
         /** The id of the harmful resource. */ readonly resource?: string;
         /** Any state with this text is harmful, in any version. */ readonly contains?: string;
         /** How long the state is on a machine before it does harm. */ readonly after?: string;
         /** The machines that it harms, as a pattern. */ readonly envoys?: string;
         /** The share of those that it harms; the seed says which. */ readonly machines?: string;
         /** The share of the runs that it fails; only with does: fails. */ readonly runs?: string;
+        /** It harms only machines that have never run a version without it. */ readonly first_boot?: boolean;
+        /** Whether a machine that gets replaced signs off; true unless given. */ readonly signs_off?: boolean;
         /** The id of the resource that fails or is started, if that is another one. */ readonly shows_in?: string;
       } | ReadonlyArray<{
-        /** The resource fails, cuts the machine off, has its service started in each run, or powers it off. */ readonly does: "fails" | "cuts-off" | "restarts" | "powers-off";
+        /** The resource fails, cuts the machine off, has its service started in each run, or powers it off. With gets-replaced, the cloud ends the machine if that is ephemeral. */ readonly does: "fails" | "cuts-off" | "restarts" | "powers-off" | "gets-replaced";
         /** The id of the harmful resource. */ readonly resource?: string;
         /** Any state with this text is harmful, in any version. */ readonly contains?: string;
         /** How long the state is on a machine before it does harm. */ readonly after?: string;
         /** The machines that it harms, as a pattern. */ readonly envoys?: string;
         /** The share of those that it harms; the seed says which. */ readonly machines?: string;
         /** The share of the runs that it fails; only with does: fails. */ readonly runs?: string;
+        /** It harms only machines that have never run a version without it. */ readonly first_boot?: boolean;
+        /** Whether a machine that gets replaced signs off; true unless given. */ readonly signs_off?: boolean;
         /** The id of the resource that fails or is started, if that is another one. */ readonly shows_in?: string;
       }>;
       /** The content of rollout.vgo: waves, and perhaps bake, tolerate, budgets and guard. */ readonly plan?: {
@@ -510,23 +514,27 @@ export type Step = {
       /** With checked, it must undo no other version. */ readonly stacks?: "checked" | "forced";
       /** It is previewed first, and confirmed this much later. */ readonly confirm?: string;
       /** What is wrong with it. */ readonly flaw?: "unknown-crate" | "no-pattern" | "path-outside" | "crate-twice" | "files-missing";
-      /** What this version does to machines; one or a list. Each has does (fails, cuts-off, restarts, powers-off), and perhaps resource, contains, after, envoys, machines, runs and shows_in. */ readonly harm?: {
-        /** The resource fails, cuts the machine off, has its service started in each run, or powers it off. */ readonly does: "fails" | "cuts-off" | "restarts" | "powers-off";
+      /** What this version does to machines; one or a list. Each has does (fails, cuts-off, restarts, powers-off, gets-replaced), and perhaps resource, contains, after, envoys, machines, runs, first_boot, signs_off and shows_in. */ readonly harm?: {
+        /** The resource fails, cuts the machine off, has its service started in each run, or powers it off. With gets-replaced, the cloud ends the machine if that is ephemeral. */ readonly does: "fails" | "cuts-off" | "restarts" | "powers-off" | "gets-replaced";
         /** The id of the harmful resource. */ readonly resource?: string;
         /** Any state with this text is harmful, in any version. */ readonly contains?: string;
         /** How long the state is on a machine before it does harm. */ readonly after?: string;
         /** The machines that it harms, as a pattern. */ readonly envoys?: string;
         /** The share of those that it harms; the seed says which. */ readonly machines?: string;
         /** The share of the runs that it fails; only with does: fails. */ readonly runs?: string;
+        /** It harms only machines that have never run a version without it. */ readonly first_boot?: boolean;
+        /** Whether a machine that gets replaced signs off; true unless given. */ readonly signs_off?: boolean;
         /** The id of the resource that fails or is started, if that is another one. */ readonly shows_in?: string;
       } | ReadonlyArray<{
-        /** The resource fails, cuts the machine off, has its service started in each run, or powers it off. */ readonly does: "fails" | "cuts-off" | "restarts" | "powers-off";
+        /** The resource fails, cuts the machine off, has its service started in each run, or powers it off. With gets-replaced, the cloud ends the machine if that is ephemeral. */ readonly does: "fails" | "cuts-off" | "restarts" | "powers-off" | "gets-replaced";
         /** The id of the harmful resource. */ readonly resource?: string;
         /** Any state with this text is harmful, in any version. */ readonly contains?: string;
         /** How long the state is on a machine before it does harm. */ readonly after?: string;
         /** The machines that it harms, as a pattern. */ readonly envoys?: string;
         /** The share of those that it harms; the seed says which. */ readonly machines?: string;
         /** The share of the runs that it fails; only with does: fails. */ readonly runs?: string;
+        /** It harms only machines that have never run a version without it. */ readonly first_boot?: boolean;
+        /** Whether a machine that gets replaced signs off; true unless given. */ readonly signs_off?: boolean;
         /** The id of the resource that fails or is started, if that is another one. */ readonly shows_in?: string;
       }>;
       /** The content of rollout.vgo: waves, and perhaps bake, tolerate, budgets and guard. */ readonly plan?: {
@@ -1335,6 +1343,23 @@ export type Fault = {
       /** How often on average, such as 6/h. */ readonly rate: string;
       /** The bolts; each machine asks one of those that run. */ readonly on: string | ReadonlyArray<string>;
       /** The hostname of each; {n} counts from 1 and skips names in use, {name} is the bolt's name. */ readonly hostname: string;
+    }
+  | {
+      /** A cloud keeps a group of ephemeral machines at its size, and replaces those that go. */ readonly fault: "cloud-group";
+      /** When the cloud stops tending the group. Its machines run on. */ readonly until: string;
+      /** The token of the group, from make-token, with {id} in its hostnames. */ readonly enrollment_token: string;
+      /** How many machines the group is to have. */ readonly size: number;
+      /** The mean time until a machine is replaced, with a sign-off. */ readonly lifetime?: string;
+      /** How often a machine goes without a sign-off, such as 5%/d or 1/h. */ readonly killed?: string;
+      /** A machine is replaced once it has failed or been cut off for this long. */ readonly unhealthy?: string;
+      /** How long a new machine takes to start. The first ones start at once. */ readonly boot?: string;
+      /** How often the cloud checks the group. */ readonly every?: string;
+    }
+  | {
+      /** A cloud-group gets another size. Machines that are too many sign off. */ readonly fault: "cloud-resize";
+      /** The size changes evenly until then; at once unless given. */ readonly until?: string;
+      /** The token of the group, from make-token, with {id} in its hostnames. */ readonly enrollment_token: string;
+      /** How many machines the group is to have. */ readonly size: number;
     }
   | {
       /** Now and then an autoscaler replaces a machine of its group, a harmed one first. */ readonly fault: "machines-scale";

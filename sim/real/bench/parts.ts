@@ -1,6 +1,7 @@
 /** All parts of `vigosim bench`, in the order in which they run. The code of a part is loaded only when it runs. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { badKinds } from "../../bench/cloud-kinds.ts";
 import type { Report } from "../../bench/figure.ts";
 import { shippedScenario, topFolder } from "../../host/files.ts";
 
@@ -191,6 +192,28 @@ export const parts: readonly Part[] = [
     kind: "playing",
     onlyNamed: "it takes minutes",
     load: async () => (await import("../../bench/rollouts.ts")).benchRollouts,
+  }),
+  part({
+    name: "cloud-days",
+    measures: "how many good versions finish unaided in an autoscaled fleet; spot=1 for more churn, day=N for one day",
+    sizes: { good: 30, seed: 1, bolts: 1, spot: 0, day: 0 },
+    kind: "playing",
+    onlyNamed: "it belongs with rollouts",
+    load: async () => (await import("../../bench/cloud-days.ts")).benchCloudDays,
+  }),
+  part({
+    name: "cloud-harms",
+    measures: "how many machines bad versions harm in that fleet; KIND=N tries only that kind, N times",
+    sizes: {
+      tries: 3,
+      seed: 1,
+      bolts: 1,
+      spot: 0,
+      ...Object.fromEntries(Object.keys(badKinds).map((kind) => [kind, 0])),
+    },
+    kind: "playing",
+    onlyNamed: "it belongs with rollouts",
+    load: async () => (await import("../../bench/cloud-harms.ts")).benchCloudHarms,
   }),
   part({
     name: "churn",
