@@ -24,6 +24,7 @@ function crate(name: "choices" | "team"): Test {
 const features: Readonly<Record<string, Test>> = {
   authors: kinds("set-authors"),
   clocks: kinds("clock-jump", "clock-drift", "clock-freeze"),
+  cloud: kinds("cloud-group"),
   conditions: crate("choices"),
   damage: kinds(
     "disk-rot",

@@ -50,6 +50,7 @@ const topicTexts: Readonly<Record<Topic, string>> = {
   policy: "policies are published and rolled back, machines are edited, answers of all bolts compared",
   invites: "servers race for invites that are revoked, expire, or outlive the process that made them",
   all: "a mix of many features",
+  cloud: "rollouts while a cloud replaces, kills and adds machines, and versions that break first boots",
   basic: "the first twelve topics in turn, without newer features, so that its seeds stay the same",
   authors: "policies are signed, the list of authors changes, and bolts forge offers",
   enrollment: "tokens are used rightly and wrongly; machines are reinstalled and renamed; licenses run out",

@@ -8,6 +8,7 @@ import { scenarioSchema, type Scenario } from "../scenario/grammar.ts";
 import { loadScenario } from "../scenario/load.ts";
 import { Actors } from "./actors.ts";
 import { carelessOrders } from "./careless-operator.ts";
+import { cloudDay } from "./cloud-day.ts";
 import { convergenceScenario } from "./convergence/scenario.ts";
 import { withDryRuns } from "./dry-run-events.ts";
 import { ScenarioRandom } from "./scenario-random.ts";
@@ -50,6 +51,7 @@ const beginMs = 60_000;
 export function generateScenario(about: Topic, seed: number): GeneratedScenario {
   if (about === "convergence") return convergenceScenario(seed, beginMs);
   if (about === "days") return ordinaryDay(seed, beginMs);
+  if (about === "cloud") return cloudDay(seed, beginMs);
   const random = new ScenarioRandom(seed);
   const { own, others, shape, spares } = drawMix(about, seed, random);
   const { plan: world, shaping, settings, runSettings } = drawWorld(shape, spares, random);

@@ -11,8 +11,9 @@ import type { Period } from "./theme.ts";
 import { churnOf } from "./themes/ephemeral.ts";
 import { arrivals, noise, rolloutMs } from "./themes/noise.ts";
 import { flapping, sharedFailure, sharedOutage } from "./themes/rollout-noise.ts";
+import type { BoltSettings } from "./world-plan.ts";
 
-const checkinMs = 10_000;
+export const checkinMs = 10_000;
 
 interface Day extends Period {
   /** The machines of each role at each bolt. */
@@ -20,7 +21,7 @@ interface Day extends Period {
   readonly roles: readonly string[];
 }
 
-/** A `GeneratedScenario` whose first rollout begins at `beginMs`. The file of that type imports this one. */
+/** Its first rollout begins at `beginMs`. */
 export function ordinaryDay(seed: number, beginMs: number) {
   const random = new ScenarioRandom(seed);
   const servers = random.pick([1, 1, 2, 2, 3]);
@@ -43,8 +44,23 @@ export function ordinaryDay(seed: number, beginMs: number) {
   const rough = bursts(day);
   // A burst may halt the day's rollout for good, so R6 gets one more after it.
   if (rough.length > 0) rough.push([at(endMs + 3 * checkinMs, { ...version(day, 9, roles), plan: plan(day) })]);
+  const groups = [...events.map((event): EventGroup => [event]), ...churn.groups, ...rough];
+  return quietScenario("days", seed, day, churn.bolts, groups, endMs);
+}
+
+/** A `GeneratedScenario` of these events and an operator who only reads. The file of that type imports this one. */
+export function quietScenario(
+  about: "days" | "cloud",
+  seed: number,
+  day: Period,
+  settings: BoltSettings,
+  groups: readonly EventGroup[],
+  endMs = day.endMs,
+) {
+  const { random, beginMs } = day;
+  const servers = day.bolts.length;
   return {
-    about: "days",
+    about,
     seed,
     servers,
     members: servers,
@@ -52,9 +68,9 @@ export function ordinaryDay(seed: number, beginMs: number) {
       checkin: momentText(checkinMs),
       ...(servers === 1 && { each: { b1: { standalone: true } } }),
     },
-    settings: [churn.bolts, ...(random.percent(20) ? [{ multicast: false }] : [])],
+    settings: [settings, ...(random.percent(20) ? [{ multicast: false }] : [])],
     runSettings: random.percent(10) ? [{ bytes: true }] : [],
-    eventGroups: [...events.map((event): EventGroup => [event]), ...churn.groups, ...rough, reads(day)],
+    eventGroups: [...groups, reads(day)],
     faultsMs: [beginMs, endMs],
     activates: true,
   } as const;
@@ -125,7 +141,7 @@ function harm({ random }: Day, number: number): NonNullable<Publish["harm"]> {
 }
 
 /** An operator follows the day, and so reads the result of a rollout before the next one replaces it. */
-function reads({ random, bolts, beginMs, endMs }: Day): EventGroup {
+function reads({ random, bolts, beginMs, endMs }: Period): EventGroup {
   const gapMs = 3 * checkinMs;
   return Array.from({ length: (endMs - beginMs) / gapMs }, (_, turn) =>
     at(beginMs + (turn + 1) * gapMs, { do: "rollout-status", on: random.pick(bolts) }),
@@ -144,7 +160,7 @@ function bursts(day: Day): EventGroup[] {
 }
 
 /** A server is stopped for a while, or something that all health checks need. */
-function maintenance({ random, bolts, beginMs, endMs }: Day): TimedEvent[] {
+export function maintenance({ random, bolts, beginMs, endMs }: Period): TimedEvent[] {
   const atMs = random.between(beginMs + 1_000, endMs - 6 * checkinMs);
   const until = (mostMs: number): string => momentText(atMs + random.between(2_000, mostMs));
   if (random.percent(35)) return [at(atMs, { fault: "stop", bolt: random.pick(bolts), until: until(6 * checkinMs) })];

@@ -8,11 +8,12 @@ import { invitesTheme } from "./invite-events.ts";
 import { pileUpTheme } from "./lasting-faults.ts";
 import { membershipTheme } from "./membership-events.ts";
 import { policyTheme } from "./policy-events.ts";
-import type { ScenarioRandom } from "./scenario-random.ts";
+import { ScenarioRandom } from "./scenario-random.ts";
 import { standbyTheme } from "./standby-events.ts";
 import type { Theme } from "./theme.ts";
 import { authorsTheme } from "./themes/authors.ts";
 import { claimsTheme } from "./themes/claims.ts";
+import { cloudTheme } from "./themes/cloud.ts";
 import { conditionsTheme } from "./themes/conditions.ts";
 import { damageTheme } from "./themes/damage.ts";
 import { enrollmentTheme } from "./themes/enrollment.ts";
@@ -34,7 +35,7 @@ import type { Shape } from "./world-plan.ts";
 
 /**
  * The percentage of the seeds that draw each theme: in most topics, and in the topic `all`. Only a pair draws the theme
- * `standby`. Add a new theme at the end, since `basic` draws the first rows and has to keep its seeds.
+ * `standby`. `basic` draws the first rows, and has to keep its seeds.
  */
 const weights: readonly (readonly [theme: Theme, usually: number, inAll: number])[] = [
   [membershipTheme, 12, 45],
@@ -61,6 +62,9 @@ const weights: readonly (readonly [theme: Theme, usually: number, inAll: number]
   [conditionsTheme, 6, 20],
   [expansionTheme, 6, 20],
 ];
+
+/** Add a new theme here. These have random numbers of their own, so the seeds that lack them stay as they are. */
+const laterWeights: typeof weights = [[cloudTheme, 8, 25]];
 
 /** The themes that each topic always has. */
 const themesByTopic = {
@@ -89,13 +93,13 @@ const themesByTopic = {
 } as const satisfies Readonly<Record<string, readonly Theme[]>>;
 
 type ThemedTopic = keyof typeof themesByTopic;
-export type Topic = ThemedTopic | "days" | "convergence" | "basic";
+export type Topic = ThemedTopic | "days" | "cloud" | "convergence" | "basic";
 const themedTopics = Object.keys(themesByTopic) as ThemedTopic[];
-export const allTopics: Topic[] = [...themedTopics, "days", "convergence", "basic"];
+export const allTopics: Topic[] = [...themedTopics, "days", "cloud", "convergence", "basic"];
 /** The topics to which a pile-up adds its disasters. */
 const piledTopics = themedTopics.filter((topic) => topic !== "releases" && topic !== "pile-ups");
 /** The topics that take turns unless some are named. They need no git history, and hold one disaster at most. */
-export const topics: Topic[] = [...piledTopics, "days"];
+export const topics: Topic[] = [...piledTopics, "days", "cloud"];
 
 /** The topic `basic` plays the first topics in turn, with the first themes only. Every release has their features. */
 const basic = { topics: themedTopics.slice(0, 12), weights: weights.slice(0, 11) };
@@ -119,9 +123,14 @@ export function drawMix(about: ThemedTopic | "basic", seed: number, random: Scen
     ...themesByTopic[topic],
   ];
   const shape = drawShape(own, random);
-  const others = (about === "basic" || about === "releases" ? basic.weights : weights)
-    .filter(([theme]) => !own.includes(theme) && (theme !== standbyTheme || shape === "pair"))
-    .flatMap(([theme, usually, inAll]) => (random.percent(topic === "all" ? inAll : usually) ? [theme] : []));
+  const draw = (rows: typeof weights, lots: ScenarioRandom): Theme[] =>
+    rows
+      .filter(([theme]) => !own.includes(theme) && (theme !== standbyTheme || shape === "pair"))
+      .flatMap(([theme, usually, inAll]) => (lots.percent(topic === "all" ? inAll : usually) ? [theme] : []));
+  const others =
+    about === "basic" || about === "releases"
+      ? draw(basic.weights, random)
+      : [...draw(weights, random), ...draw(laterWeights, new ScenarioRandom(~seed))];
   const themes = [...own, ...others];
   const spares = themes.includes(invitesTheme) ? 3 : themes.includes(membershipTheme) ? random.between(0, 2) : 0;
   return { own, others, shape, spares };

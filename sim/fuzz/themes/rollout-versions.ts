@@ -7,7 +7,7 @@ import { momentText, type EventInput, type GeneratorContext } from "../event-gro
 export type Publish = Extract<EventInput, { do: "publish-crates" }>;
 type AnyPlan = NonNullable<Publish["plan"]>;
 export type PlanInput = AnyPlan & { waves: NonNullable<AnyPlan["waves"]> };
-type HarmInput = Extract<Publish["harm"], { does: string }>;
+export type HarmInput = Extract<Publish["harm"], { does: string }>;
 
 /** The machines that have a line of their own. */
 const namedMax = 3;

@@ -12,7 +12,8 @@ import { playLines } from "../../support/play-lines.ts";
 
 test("every two features meet within a few hundred default seeds", () => {
   const reached = {};
-  for (let seed = 0; seed < 20 * topics.length; seed++) {
+  const isAnyLeft = (): boolean => (Object.values(featurePairs(reached))[0] ?? 0) === 0;
+  for (let seed = 0; seed < 35 * topics.length && isAnyLeft(); seed++) {
     const pairs = pairsIn(loadGenerated(generateScenario(topics[seed % topics.length] ?? "all", seed)));
     addCoverage(
       reached,

@@ -1,0 +1,80 @@
+/** The theme `cloud` of random scenarios: a group that a cloud tends, and versions that end its machines or break new ones. */
+import { someBolt } from "../config-events.ts";
+import { at, momentText, type EventGroup, type GeneratorContext } from "../event-group.ts";
+import type { ScenarioRandom } from "../scenario-random.ts";
+import { periodOf, type Period, type Theme } from "../theme.ts";
+import type { HarmInput } from "./rollout-versions.ts";
+
+interface CloudGroup {
+  /** The name of its token, with which the hostnames begin too. */
+  readonly role: string;
+  readonly size: number;
+  /** The mean lifetime of its machines; Infinity if they never go by themselves. */
+  readonly lifetimeS: number;
+}
+
+/** The group, and up to two changes of its size. A group grows more often, so that rollouts meet first boots. */
+export function tended({ random, bolts, beginMs, endMs }: Period, { role, size, lifetimeS }: CloudGroup): EventGroup[] {
+  const hostnames = `${role}-{id}.cloud.${random.pick(bolts)}.example.com`;
+  const launch = [
+    at(12_000, { do: "make-token", on: random.pick(bolts), as: role, hostnames, uses: 500 }),
+    at(14_000, {
+      fault: "cloud-group",
+      until: momentText(endMs),
+      enrollment_token: role,
+      size,
+      every: "2s",
+      boot: random.pick(["2s", "5s", "20s"]),
+      ...(lifetimeS < Infinity && { lifetime: `${lifetimeS}s` }),
+      ...(lifetimeS < Infinity && random.percent(50) && { killed: `${random.pick([20, 100])}%/${lifetimeS}s` }),
+      ...(random.percent(40) && { unhealthy: random.pick(["4s", "15s", "1m"]) }),
+    }),
+  ];
+  const resize = (to: number, overMs: number): EventGroup => {
+    const atMs = random.between(beginMs, (beginMs + endMs) >> 1);
+    const until = momentText(Math.min(atMs + overMs, endMs));
+    return [at(atMs, { fault: "cloud-resize", enrollment_token: role, size: to, until })];
+  };
+  return [
+    launch,
+    ...(random.percent(55) ? [resize(size + random.between(1, 4), random.pick([1_000, 60_000]))] : []),
+    ...(random.percent(30) ? [resize(random.between(0, size >> 1), random.pick([1_000, 20_000]))] : []),
+  ];
+}
+
+/** Machines are ended before their first report, within their bake, or after it. */
+export function cloudHarm(random: ScenarioRandom, checkinMs: number): HarmInput {
+  if (random.percent(45)) {
+    const does = random.percent(80) ? "fails" : random.pick(["cuts-off", "gets-replaced"] as const);
+    return { does, first_boot: true, ...(does === "fails" && random.percent(20) && { runs: "50%" }) };
+  }
+  const some = random.percent(50) && { machines: random.pick(["25%", "50%"]) };
+  if (random.percent(20)) return { does: "fails", ...some };
+  const after = momentText(random.pick([0, 0.5, 1, 1, 1.5, 5]) * checkinMs);
+  return { does: "gets-replaced", after, signs_off: random.percent(55), ...some };
+}
+
+/** A harmful version is reverted in the end, as it would go on ending machines after the faults are over. */
+function published(context: GeneratorContext): EventGroup {
+  const { random, actors, world, nowMs, faultsEndMs } = context;
+  const waves = [random.percent(60) ? { match: ["app-*"] } : { canaries: 1 }, "rest" as const];
+  const says = `in the cloud at ${momentText(nowMs)}`;
+  const publish = {
+    do: "publish",
+    on: someBolt(context),
+    says,
+    ...(random.percent(80) && { plan: { waves } }),
+  } as const;
+  if (random.percent(35)) return [at(nowMs, publish)];
+  return [
+    at(nowMs, { ...publish, harm: cloudHarm(random, world.checkinMs) }),
+    at(faultsEndMs, { do: "publish", on: actors.anchor.name, says: "before the cloud" }),
+  ];
+}
+
+export const cloudTheme: Theme = (context) => {
+  const { actors, random } = context;
+  const group = { role: "app", size: random.between(1, 4), lifetimeS: random.pick([Infinity, 120, 400]) };
+  const base = at(24_000, { do: "publish", on: actors.anchor.name, says: "before the cloud" });
+  return { groups: [...tended(periodOf(context), group), [base], published(context)], events: [] };
+};
