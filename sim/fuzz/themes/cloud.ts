@@ -3,7 +3,7 @@ import { someBolt } from "../config-events.ts";
 import { at, momentText, type EventGroup, type GeneratorContext } from "../event-group.ts";
 import type { ScenarioRandom } from "../scenario-random.ts";
 import { periodOf, type Period, type Theme } from "../theme.ts";
-import type { HarmInput } from "./rollout-versions.ts";
+import type { HarmInput, Publish } from "./rollout-versions.ts";
 
 interface CloudGroup {
   /** The name of its token, with which the hostnames begin too. */
@@ -54,13 +54,19 @@ export function cloudHarm(random: ScenarioRandom, checkinMs: number): HarmInput 
   return { does: "gets-replaced", after, signs_off: random.percent(55), ...some };
 }
 
+/** It has the resources that other themes make harmful. Dropped from the policy, those would harm on, and no run show it. */
+const version: Pick<Publish, "do" | "lines"> = {
+  do: "publish-crates",
+  lines: [{ match: "*", crates: ["web", "checks"] }],
+};
+
 /** A harmful version is reverted in the end, as it would go on ending machines after the faults are over. */
 function published(context: GeneratorContext): EventGroup {
   const { random, actors, world, nowMs, faultsEndMs } = context;
   const waves = [random.percent(60) ? { match: ["app-*"] } : { canaries: 1 }, "rest" as const];
   const says = `in the cloud at ${momentText(nowMs)}`;
   const publish = {
-    do: "publish",
+    ...version,
     on: someBolt(context),
     says,
     ...(random.percent(80) && { plan: { waves } }),
@@ -68,13 +74,13 @@ function published(context: GeneratorContext): EventGroup {
   if (random.percent(35)) return [at(nowMs, publish)];
   return [
     at(nowMs, { ...publish, harm: cloudHarm(random, world.checkinMs) }),
-    at(faultsEndMs, { do: "publish", on: actors.anchor.name, says: "before the cloud" }),
+    at(faultsEndMs, { ...version, on: actors.anchor.name, says: "before the cloud" }),
   ];
 }
 
 export const cloudTheme: Theme = (context) => {
   const { actors, random } = context;
   const group = { role: "app", size: random.between(1, 4), lifetimeS: random.pick([Infinity, 120, 400]) };
-  const base = at(24_000, { do: "publish", on: actors.anchor.name, says: "before the cloud" });
+  const base = at(24_000, { ...version, on: actors.anchor.name, says: "before the cloud" });
   return { groups: [...tended(periodOf(context), group), [base], published(context)], events: [] };
 };

@@ -1628,7 +1628,7 @@ export type State = (
 );
 
 /** What happens in random scenarios. */
-export type Topic = "membership" | "fleet" | "policy" | "invites" | "all" | "authors" | "enrollment" | "claims" | "reads" | "upgrades" | "standby" | "trouble" | "rollouts" | "guard" | "harm" | "load" | "releases" | "damage" | "freezes" | "conditions" | "expansion" | "pile-ups" | "days" | "convergence" | "basic";
+export type Topic = "membership" | "fleet" | "policy" | "invites" | "all" | "authors" | "enrollment" | "claims" | "reads" | "upgrades" | "standby" | "trouble" | "rollouts" | "guard" | "harm" | "load" | "releases" | "damage" | "freezes" | "conditions" | "expansion" | "pile-ups" | "days" | "cloud" | "convergence" | "basic";
 
 /** What `vigocli spanner status -o json` prints. */
 export type Status = {
