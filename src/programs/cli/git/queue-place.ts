@@ -7,7 +7,7 @@ import { isDone, type CommitHistory, type Committed, type Version } from "./comm
 import { revertedCommit } from "./reverts.ts";
 
 export interface Job {
-  readonly checkout: Checkout;
+  readonly checkout: Pick<Checkout, "commit" | "contains" | "whyUnsure">;
   readonly isForced: boolean;
   /** The last version that the job has published, or has found to contain its commit. */
   readonly followed: Pick<Version, "version" | "row"> | null;

@@ -1,23 +1,17 @@
 /**
  * `config publish --queue`. Jobs cannot see each other, so each looks at the history once a second, and the server takes a
  * publish only if the newest version is still the one that its job has seen.
- *
- *   waiting --its turn--> publishing --> following --a version with its commit has finished--> done
- *   waiting --another job has published a commit that contains its own--> following
+ * This file asks, publishes and prints; queue-moves.ts decides.
  */
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
-import { isUnderWay } from "../../../adapters/status/rollout-text.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
-import { errorOf } from "../../../core/kernel/errors/catalog.ts";
-import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { planChanged } from "../../../core/protocol/policy.ts";
 import { hasRoomForCommit } from "../../../core/protocol/version-comment.ts";
 import { rowLimits } from "../../../core/roster/row.ts";
 import { isServerAway, showOutcome } from "../actions.ts";
 import { readOwnStacks } from "../authors/live.ts";
 import { tooOldToQueue, type Published, type PublishOptions } from "../policy/publish-output.ts";
-import { rebootMs } from "../rollout/stall-timer.ts";
 import { Wait, type Look } from "../rollout/wait.ts";
 import {
   isOf,
@@ -32,13 +26,17 @@ import { refusalIn, type Session } from "../session.ts";
 import { Checkout, checkoutOf } from "./checkout.ts";
 import { askVersions, commitHistory, isDone, type CommitHistory, type Version } from "./commit-history.ts";
 import { noteRiders, publishedCheckout } from "./own-commit.ts";
+import {
+  afterRefusal,
+  haltShownMs,
+  isRerun,
+  liveNumber,
+  liveRollout,
+  nextMove,
+  type JobState,
+  type Seen,
+} from "./queue-moves.ts";
 import { carrierOf, reinstatedBy, type Job } from "./queue-place.ts";
-
-/** For so long after the base was left, a later commit may replace the rollout. So the newest of several waiters wins. */
-const boardingMs = 60_000;
-/** A waiter leaves a halt in place for so long, so that the jobs which follow that rollout can print the cause. */
-const haltShownMs = 3_000;
-const retryMs = 5_000;
 
 export interface Publisher {
   /** Publishes the folder, and prints the outcome. Null after a dry run or a proposal. */
@@ -65,12 +63,6 @@ function shortened(message: string, commit: string): string {
   return `${characters.join("")}...`;
 }
 
-/** What one look at the server has found. */
-interface Seen {
-  readonly history: CommitHistory;
-  readonly rollout: RolloutJson | null;
-}
-
 /** `carrier` is a finished version with the job's commit, or null if the job is to publish now. */
 type Step = Seen & { readonly carrier: Version | null };
 
@@ -82,11 +74,7 @@ class QueuedJob implements Job {
   readonly #options: PublishOptions;
   readonly #publisher: Publisher;
   readonly #wait: Wait;
-  readonly #hasWaves: boolean;
-  #hasPublished = false;
-  /** The last refusal that may pass: the live version of that time, and when it came first and last. */
-  #refused: { readonly after: number; readonly firstMs: number; readonly lastMs: number; readonly why: string } | null =
-    null;
+  #state: JobState;
 
   constructor(session: Session, options: PublishOptions, checkout: Checkout, publisher: Publisher) {
     this.checkout = checkout;
@@ -97,7 +85,9 @@ class QueuedJob implements Job {
     this.#wait = new Wait(session);
     // This also refuses a folder with mistakes before the job has waited.
     const { plan } = readOwnStacks(checkout.folder).policy;
-    this.#hasWaves = options.now !== true && (options.staged === true || plan !== undefined);
+    const isNow = options.now === true;
+    const hasWaves = !isNow && (options.staged === true || plan !== undefined);
+    this.#state = { commit: checkout.commit, isNow, hasWaves, hasPublished: false, refused: null };
   }
 
   async run(): Promise<void> {
@@ -120,7 +110,7 @@ class QueuedJob implements Job {
   async #dryRun(): Promise<void> {
     const { history } = await this.#see();
     const carrier = await carrierOf(this, history);
-    if (carrier !== null && !this.#isRerun(carrier)) return this.#showCarrier(carrier);
+    if (carrier !== null && !isRerun(this.#state, carrier)) return this.#showCarrier(carrier);
     await this.#publisher.publish(await this.#optionsAfter(history));
     if (history.live !== undefined && !isDone(history.live) && this.#options.now !== true)
       this.#session.note(
@@ -137,47 +127,38 @@ class QueuedJob implements Job {
 
   async #look(): Promise<Look<Step>> {
     const seen = await this.#see();
-    const { history, rollout } = seen;
-    const { live } = history;
-    const carrier = await carrierOf(this, history);
+    const carrier = await carrierOf(this, seen.history);
     this.followed = carrier;
-    const mayPublish = carrier === null || this.#isRerun(carrier);
-    if (!mayPublish && isDone(carrier)) return { result: { ...seen, carrier } };
-    if (live === undefined || isDone(live) || (mayPublish && this.#options.now === true)) return this.#takeTurn(seen);
-    const isUnpublished = carrier === null;
-    if (rollout === null || !isOf(rollout, live) || !isUnderWay(rollout))
-      return { progress: `Waiting for the status of version ${live.version}.`, isUnpublished };
     const { stallTimer } = this.#wait;
-    stallTimer.see(rollout);
+    const underWay = liveRollout(seen);
+    if (underWay !== null) stallTimer.see(underWay);
     const isStopped = stallTimer.hasStopped(haltShownMs) || stallTimer.hasLostCanary();
-    if (mayPublish && (isStopped || (isUnpublished && this.#mayBoard(history, rollout)))) return this.#takeTurn(seen);
-    if (mayPublish)
-      return { progress: `Waiting for version ${live.version}. ${progressOf(rollout, stallTimer)}`, isUnpublished };
+    const move = nextMove(this.#state, { ...seen, carrier, isStopped, nowMs: this.#session.host.nowMs() });
+    const waiting = (progress: string): Look<Step> => ({ progress, isUnpublished: carrier === null });
+    switch (move.type) {
+      case "publish":
+        return { result: { ...seen, carrier: null } };
+      case "done":
+        return { result: { ...seen, carrier: move.carrier } };
+      case "back off":
+        return waiting(`The publish will be tried again. ${move.why}`);
+      case "await status":
+        return waiting(`Waiting for the status of version ${move.live.version}.`);
+      case "await turn":
+        return waiting(`Waiting for version ${move.live.version}. ${progressOf(move.rollout, stallTimer)}`);
+      case "follow":
+        return this.#follow(move.live, move.rollout);
+    }
+  }
+
+  async #follow(live: Version, rollout: RolloutJson): Promise<Look<Step>> {
     if (live.commit === this.checkout.commit)
       await this.#wait.restageIfDue(rollout, () => this.#publisher.restage(this.#options, live));
-    const look = sitOut(rollout, stallTimer);
+    const look = sitOut(rollout, this.#wait.stallTimer);
     return { ...look, progress: `Version ${live.version} contains this commit. ${look.progress}` };
   }
 
-  /** The live commit is published once more, since the secrets beside it may have changed. If not, that changes nothing. */
-  #isRerun({ isLive, commit, rollback }: Version): boolean {
-    return !this.#hasPublished && isLive && commit === this.checkout.commit && rollback === undefined;
-  }
-
-  /** A clock that differs from the server's shifts this time, and does not make it unbounded. */
-  #mayBoard({ unfinished: [first] }: CommitHistory, { state, wave, pause }: RolloutJson): boolean {
-    const isEarly = first !== undefined && Math.abs(this.#session.host.nowMs() - first.wallMs) < boardingMs;
-    return isEarly && this.#hasWaves && state === "running" && wave === 1 && pause === undefined;
-  }
-
-  #takeTurn(seen: Seen): Look<Step> {
-    const refused = this.#refused;
-    if (refused?.after === liveNumber(seen.history) && this.#session.host.nowMs() - refused.lastMs < retryMs)
-      return { progress: `The publish will be tried again. ${refused.why}`, isUnpublished: this.followed === null };
-    return { result: { ...seen, carrier: null } };
-  }
-
-  async #publish({ history, rollout }: Seen): Promise<void> {
+  async #publish(seen: Seen): Promise<void> {
     const { host } = this.#session;
     const present = checkoutOf(host, this.checkout.folder);
     if (!(present instanceof Checkout) || present.commit !== this.checkout.commit)
@@ -186,19 +167,16 @@ class QueuedJob implements Job {
         next: "give each job its own clone",
       });
     try {
-      this.followed = await this.#publisher.publish(await this.#optionsAfter(history));
+      this.followed = await this.#publisher.publish(await this.#optionsAfter(seen.history));
     } catch (caught) {
-      const refusal = refusalIn(caught);
-      const after = liveNumber(history);
-      const firstMs = this.#refused?.after === after ? this.#refused.firstMs : host.nowMs();
-      const isPassing = isServerAway(caught) || mayPass(refusal, this.#hasWaves ? rollout : null);
-      if (!isPassing || host.nowMs() - firstMs > rebootMs(rollout)) throw caught;
-      // If only the answer was lost, the next look finds the version.
-      this.#refused = { after, firstMs, lastMs: host.nowMs(), why: refusal.message };
+      const failure = { refusal: refusalIn(caught), isAway: isServerAway(caught), nowMs: host.nowMs() };
+      const state = afterRefusal(this.#state, seen, failure);
+      if (state === null) throw caught;
+      this.#state = state;
       return;
     }
     if (this.followed === null) throw new Refused(onlyProposed);
-    this.#hasPublished = true;
+    this.#state = { ...this.#state, hasPublished: true };
   }
 
   async #optionsAfter(history: CommitHistory): Promise<PublishOptions> {
@@ -206,7 +184,7 @@ class QueuedJob implements Job {
     const { commit } = checkout;
     await noteRiders(this.#session, this.#options, checkout);
     // The wrong commit may have been reverted, so the others come back only in waves.
-    const reinstates = this.#hasWaves ? await this.#reinstated(history) : [];
+    const reinstates = this.#state.hasWaves ? await this.#reinstated(history) : [];
     // A commit gets a version even if it changes nothing. Otherwise the late job of a commit that it reverts would publish.
     const again = history.live?.commit !== commit;
     return { ...this.#options, git: { commit, afterVersion: liveNumber(history), again, reinstates } };
@@ -239,7 +217,7 @@ class QueuedJob implements Job {
   /** Stdout has one outcome: that of the job's own publish, or else this one. */
   #showCarrier({ version, row, tree, commit }: Version): void {
     const contains = `${version} contains commit ${shortId(this.checkout.commit)}`;
-    if (this.#hasPublished) return this.#session.note(`Version ${contains}.`);
+    if (this.#state.hasPublished) return this.#session.note(`Version ${contains}.`);
     showOutcome(this.#session, {
       would: `publish nothing: version ${contains}`,
       done: `Version ${contains}, so nothing was published.`,
@@ -251,18 +229,4 @@ class QueuedJob implements Job {
       name: String(version),
     });
   }
-}
-
-function liveNumber({ live }: CommitHistory): number {
-  return live?.version ?? 0;
-}
-
-/**
- * Another job was quicker, the server is busy, or a machine is rebooting: the only possible canary, or one that has failed
- * in the rollout which the job's own is to replace.
- */
-function mayPass({ code }: Refusal, replaced: RolloutJson | null): boolean {
-  if (code === "ROLLOUT_UNDECIDED")
-    return replaced?.halts.every(({ why }) => why !== "order" && why !== "silent") === true;
-  return code === "VERSION_OVERTAKEN" || code === "ROLLOUT_NO_CANARY" || errorOf(code).retry !== "no";
 }
