@@ -961,6 +961,18 @@ rollouts:
     in: src/core/rooms/policy/halted.ts
     replace: if (stacks !== undefined) return stacks === "checked";
     with: if (stacks !== undefined) return false;
+  revert-refused:
+    bug: Once the machines of a halt are gone, a revert is refused for the changes of other roles.
+    about: cloud
+    in: src/core/rooms/policy/halted.ts
+    replace: "hasWaves ? victimsOf(halts) : []"
+    with: "[]"
+  change-reverted-for-one-role:
+    bug: A change that is taken back only for the role of a lost machine goes on to other roles.
+    about: cloud
+    in: src/core/policy/returning.ts
+    replace: editsOf(key, before, after).some((edit) => got.edits.has(edit))
+    with: got.edits.has(key)
   base-given-over-candidate:
     bug: A bolt gives the base to a machine whose stamp shows a later version.
     about: rollouts

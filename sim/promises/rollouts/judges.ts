@@ -7,6 +7,7 @@ import { Courses } from "./courses.ts";
 import { Delivery } from "./delivery.ts";
 import { Guards } from "./guard.ts";
 import { Halts } from "./halts.ts";
+import { PastHalts } from "./past-halts.ts";
 import { Progress } from "./progress.ts";
 import { reachOf } from "./reach.ts";
 import { Rollouts } from "./rollouts.ts";
@@ -53,7 +54,8 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
     ? [trials, new OrdinaryDay(scene, courses, trials), leaversJudge(scene, courses, trials)]
     : [];
   rollouts.judges.push(...ofDays);
-  return [observer, courses, dossiers, ...ofDays, rollouts, halts, guards, told];
+  const pastHalts = new PastHalts(scene, publications, courses, rollouts);
+  return [observer, courses, dossiers, ...ofDays, rollouts, halts, guards, pastHalts, told];
 }
 
 function hasPlans({ steps, folders }: Scenario): boolean {

@@ -2,7 +2,6 @@
  * What operators are told of a rollout is true (P2): the preview of its waves, its status, and the answers to orders. R3:
  * each change that a healthy machine gets has a canary. R1: a plan is followed. R5: a publish without one is immediate.
  */
-import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { Published } from "../../../src/core/protocol/policy.ts";
 import type { RolloutPreview, RolloutStatus } from "../../../src/core/protocol/rollouts.ts";
@@ -79,7 +78,6 @@ export class Told implements RolloutJudge {
     const content = publications.contentOf(answer.tree);
     const preview = answer.rollout;
     if (content === null) return;
-    this.#judgeHalted(sent, answer, content);
     const isPlanned = content.plan !== undefined && request.type !== "rollout-abort";
     if (!isPlanned || ("staging" in request && request.staging === "now")) {
       if (preview !== undefined) this.#scene.fail("R5", to, "has waves for a publish that wants none");
@@ -96,44 +94,6 @@ export class Told implements RolloutJudge {
     };
     if (!publications.all.some((one) => one.sent !== sent && textOf(one.tree) === textOf(answer.tree)))
       this.#scene.fail("R1", to, `publishes version ${answer.version} at once, although it has a plan`);
-  }
-
-  /** R1: a publish that is not forced takes no change past a halt that its bolt had, unless that halt can come again. */
-  #judgeHalted(sent: SentRequest, { dryRun, version, rollout: waves }: Published, content: Policy): void {
-    const { request, to } = sent;
-    const served = this.#publications.servedBefore.get(sent);
-    const halted = served && this.#rollouts.of(served);
-    if (!halted || dryRun || request.type !== "config-publish" || request.stacks !== "checked") return;
-    const isOvertaken = this.#publications.all.some(
-      (one) => one.sent !== sent && (one.sent.answeredUs ?? Infinity) > halted.startedUs && one.tree !== served.tree,
-    );
-    if (isOvertaken || request.sent === "proposal" || to.build.isOldest) return;
-    const stands = [...halted.halts.values()].some((halt) => {
-      const { why, hostnames } = halt.report;
-      const isStillSilent = (hostname: string): boolean => {
-        const course = this.#courses.named(hostname);
-        const harm = course?.envoy.machine.harms().find(({ kind }) => kind === "cuts-off");
-        return (
-          harm !== undefined && harm.sinceUs < (halt.seenUs.get(to) ?? 0) && course?.stints.at(-1)?.failedUs === null
-        );
-      };
-      const counts =
-        why === "silent"
-          ? halted.halts.size === 1 && hostnames.some(isStillSilent)
-          : why === "order" || waves === undefined;
-      return counts && (halt.seenUs.get(to) ?? Infinity) < sent.sentUs && !halted.mayBeResumed(halt);
-    });
-    const reached = this.#courses
-      .all()
-      .find(
-        (one) => halted.changes(one) === true && halted.fingerprintFor(one) === fingerprintFor(content, one.hostname),
-      );
-    if (stands && reached !== undefined && !this.#scene.history.hasRewoundSince(halted.startedUs))
-      this.#scene.fail(
-        "R1",
-        to,
-        `publishes what the halted ${halted.name} has for ${reached.hostname} as version ${version}`,
-      );
   }
 
   #judgePreview(sent: SentRequest, rollout: Rollout, preview: RolloutPreview): void {

@@ -13,6 +13,9 @@ import { append, memoized, sameTexts } from "../kernel/collections.ts";
 import { decodeUtf8 } from "../kernel/utf8.ts";
 import { eachInSlices, type Sliced } from "../kernel/slices.ts";
 import { namesIn } from "./fill.ts";
+import type { Hostname } from "../pattern/hostname.ts";
+import { tableOf } from "./line-table.ts";
+import { viewFrom } from "./machine-view.ts";
 import type { Policy, Variables } from "./policy.ts";
 import { resourceId, type FileSource, type Resource } from "./resource.ts";
 import { isNotationName, notationName } from "./variable-value.ts";
@@ -44,7 +47,11 @@ export interface Compared {
   /** The policy that is about to be published. */
   readonly next: Policy;
   readonly live: Policy | null;
+  /** The machines that the withdrawn version has harmed. If they are given, only the changes that they got count. */
+  readonly victims?: readonly Hostname[] | undefined;
 }
+
+const lineOrder = "the order of the lines";
 
 /** The most bytes of source files that are read for one comparison. */
 const comparedBytesMax = 2_097_152;
@@ -69,7 +76,57 @@ export function* returningChanges(
   };
   const inNext = [...(yield* changesIn(next, yield* changesBetween(before, after)))];
   const inLive = live === null || inNext.length === 0 ? null : yield* changesIn(live, inNext);
-  return inNext.filter((change) => inLive?.has(change) !== true).map(({ name }) => name);
+  const returning = inNext.filter((change) => inLive?.has(change) !== true);
+  const got = returning.length === 0 ? null : yield* editsOfVictims(compared, texts);
+  const suspected: Change[] = [];
+  const wasGot = (key: string): boolean =>
+    got === null || editsOf(key, before, after).some((edit) => got.edits.has(edit));
+  yield* eachInSlices(returning, (change) => change.keys.some(wasGot) && suspected.push(change));
+  return (suspected.length === 0 && got?.isRepeated === true ? returning : suspected).map(({ name }) => name);
+}
+
+/**
+ * The edits that the victims got, and whether the next policy gives one of them all the same again. Null if no change can
+ * be cleared, because there are no victims or one of them got no edit.
+ */
+function* editsOfVictims(
+  { kept, withdrawn, next, victims = [] }: Compared,
+  texts: ReadonlyMap<string, string>,
+): Sliced<{ readonly edits: ReadonlySet<string>; readonly isRepeated: boolean } | null> {
+  const edits = new Set<string>();
+  const compared = new Set<string>();
+  let isRepeated = false;
+  for (const hostname of victims) {
+    const [was, is, willBe] = [kept, withdrawn, next].map(({ lines }) => tableOf(lines).find(hostname));
+    const matches = JSON.stringify([was?.match, is?.match, willBe?.match]);
+    if (compared.has(matches)) continue;
+    compared.add(matches);
+    const before = yield* partsOf(viewFrom(kept, was), texts);
+    const after = yield* partsOf(viewFrom(withdrawn, is), texts);
+    const changed = yield* changedParts(before, after);
+    if (changed.length === 0) return null;
+    if (was?.match !== is?.match) edits.add(lineOrder);
+    yield* eachInSlices(changed, ([key]) => editsOf(key, before, after).forEach((edit) => edits.add(edit)));
+    isRepeated ||= (yield* changedParts(after, yield* partsOf(viewFrom(next, willBe), texts))).length === 0;
+  }
+  return victims.length === 0 ? null : { edits, isRepeated };
+}
+
+/**
+ * The key of a changed part, and texts that the same edit has in any other crate or line. So a value that was set for two
+ * roles is one edit, and taking it back for the role that has failed does not clear it for the other.
+ */
+function editsOf(key: string, before: Parts, after: Parts): string[] {
+  const part = after.get(key) ?? before.get(key);
+  if (part === undefined || part.kind === "order" || part.kind === "notation") return [key];
+  const was = factsOf(before.get(key));
+  const is = factsOf(after.get(key));
+  const added = without(is, was).map((fact) => `${part.name} gains ${fact}`);
+  const removed = without(was, is).map((fact) => `${part.name} loses ${fact}`);
+  if (part.kind === "crates") return [key, ...added, ...removed];
+  const facts = added.length > 0 ? added : removed;
+  // Any two new resources share some fields, so those are compared as a whole.
+  return part.kind === "resource" && was.length === 0 ? [key, facts.join("\n")] : [key, ...facts];
 }
 
 /** The source files whose content is needed, because only their lines show whether an edit is a correction. */
@@ -148,7 +205,7 @@ function* partsOf({ lines, crates }: Policy, texts: ReadonlyMap<string, string>)
       add(owner, isNotationName(name) ? "notation" : "variable", variableName(name), value.split("\n"));
   };
   const patterns = lines.map(({ match }) => match);
-  add("", "order", "the order of the lines", patterns);
+  add("", "order", lineOrder, patterns);
   yield* eachInSlices(lines, (line) => {
     add(`line ${line.match}`, "crates", "its crates", [...line.crates]);
     addVariables(`line ${line.match}`, line.variables);
@@ -167,12 +224,7 @@ function variableName(name: string): string {
   return isNotationName(name) ? `how variable ${name.slice(notationName("").length)} is written` : `variable ${name}`;
 }
 
-/**
- * Groups the parts that differ into changes. All parts of a new crate or line form one change, and a line that names a
- * new crate joins the change of that crate. Any other part is a change alone, a resource together with the changed
- * variables that it uses.
- */
-function* changesBetween(before: Parts, after: Parts): Sliced<Change[]> {
+function* changedParts(before: Parts, after: Parts): Sliced<[string, Part][]> {
   const changed: [string, Part][] = [];
   yield* eachInSlices(
     before,
@@ -182,6 +234,16 @@ function* changesBetween(before: Parts, after: Parts): Sliced<Change[]> {
     after,
     ([key, part]) => !before.has(key) && differs(undefined, part) && changed.push([key, part]),
   );
+  return changed;
+}
+
+/**
+ * Groups the parts that differ into changes. All parts of a new crate or line form one change, and a line that names a
+ * new crate joins the change of that crate. Any other part is a change alone, a resource together with the changed
+ * variables that it uses.
+ */
+function* changesBetween(before: Parts, after: Parts): Sliced<Change[]> {
+  const changed = yield* changedParts(before, after);
   const owners = ownersOf(before);
   const ofNewOwners = new Map<string, string[]>();
   const variables = new Map<string, string[]>();

@@ -441,7 +441,8 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
       details: changeLines("still in stacks/", halted.changes, halted.more),
       next:
         "correct or undo the listed changes in stacks/. If they are harmless, run `vigocli rollout resume`. " +
-        "If machines have failed, a publish in waves is accepted while they are online and neither held nor frozen. " +
+        "If machines have failed, a publish in waves is accepted while they are online and neither held nor frozen, " +
+        "and otherwise once it has none of the changes that they got. " +
         `${force}. For the cause of the halt and any way back, run vigocli rollout status`,
     };
   if (withdrew !== undefined) {

@@ -4,9 +4,11 @@
  *
  * A machine's halt lets a publish in waves pass: that may be the fix, and else the machine halts it again before any
  * other gets it (WV-125). No machine would repeat an operator's halt, and nobody waits for one that cannot try the version.
+ * Once the machines of a halt are gone, a publish in waves must lack the changes that they got, and may have the others.
  */
 import type { FleetRow } from "../../fleet-model/fleet-row.ts";
 import { Malformed } from "../../kernel/bytes.ts";
+import type { Hostname } from "../../pattern/hostname.ts";
 import type { HaltedMachine } from "../../roster/rollout-rows.ts";
 import type { World } from "../context.ts";
 import { ordersOf, type RecordedHalt } from "../rollout-acts.ts";
@@ -24,7 +26,13 @@ export function haltedFor(room: PolicyRoom, tree: string, request: PublishReques
   const policy = room.cache.read(tree, request.bytes);
   const hasWaves = !(policy instanceof Malformed) && policy.plan !== undefined && request.staging !== "now";
   if (hasWaves && wouldRecur(halts, request, world)) return null;
-  return { version: staged.candidate, base: staged.base?.tree ?? null };
+  return { version: staged.candidate, base: staged.base?.tree ?? null, victims: hasWaves ? victimsOf(halts) : [] };
+}
+
+/** None if an operator has halted, who may have meant any change. */
+function victimsOf(halts: readonly RecordedHalt[]): readonly Hostname[] {
+  if (halts.some(({ act }) => act.why === "order" || act.machines.length === 0)) return [];
+  return halts.flatMap(({ act }) => act.machines.map(({ hostname }) => hostname));
 }
 
 /** Whether the machines of these halts can halt the next version. A silent one that has failed since is back. */
@@ -62,7 +70,7 @@ function heedsHalts({ stacks, sent, rollback, pastHalt }: PublishRequest): boole
 /** Differs whenever the halts do in a way that `haltedFor` looks at. */
 export function haltsMoment(request: PublishRequest, world: World): string {
   const halts = haltsIn(world);
-  return `${halts.length > 0} ${wouldRecur(halts, request, world)}`;
+  return `${halts.length > 0} ${wouldRecur(halts, request, world)} ${victimsOf(halts).join()}`;
 }
 
 function haltsIn(world: World): readonly RecordedHalt[] {

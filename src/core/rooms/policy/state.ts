@@ -114,6 +114,8 @@ export interface Withdrawal {
 export interface HaltedVersion {
   readonly version: Version;
   readonly base: string | null;
+  /** The machines whose changes the publish must not have. Without any, it must have none of the version's. */
+  readonly victims: readonly Hostname[];
 }
 
 /** A publish that is being compared with the withdrawn versions, and with a halted one. */

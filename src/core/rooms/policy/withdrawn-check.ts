@@ -255,7 +255,8 @@ function* returningIn(
   read.push(yield* cache.readInSlices(check.tree, check.request.bytes));
   const [kept, withdrawn, next] = read.filter((one): one is Policy => !(one instanceof Malformed));
   if (kept === undefined || withdrawn === undefined || next === undefined) return { unread: [], changes: [] };
-  const compared = { kept, withdrawn, next, live };
+  const victims = "rollback" in (check.left.at(-1) ?? {}) ? undefined : check.halted?.victims;
+  const compared = { kept, withdrawn, next, live, victims };
   const unread = hasFiles ? [] : filesToCompare(compared);
   if (unread.length > 0) return { unread, changes: [] };
   const files = new Map(check.read.map(({ digest, bytes }) => [digest, bytes]));

@@ -1,5 +1,7 @@
 /** Which policies bring a withdrawn change back, and which count as corrected. */
 import { expect, test } from "vitest";
+import { under } from "../../../../sim/scenario/sample-conditions.ts";
+import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import type { Crate, Policy, PolicyLine, Variables } from "../../../../src/core/policy/policy.ts";
 import type { Resource } from "../../../../src/core/policy/resource.ts";
 import { atOnce } from "../../../../src/core/kernel/slices.ts";
@@ -224,4 +226,77 @@ test.each(Object.entries(stories))("PO-30 %s is back until it is corrected, or l
   for (const next of stale) expect(returning(next)).toEqual([named]);
   for (const next of [good, ...corrected]) expect(returning(next)).toEqual([]);
   for (const next of stale) expect(returning(next, bad)).toEqual([]);
+});
+
+const bad = file("/a", "bad");
+const better = file("/b", "better");
+const roles = [line("web*", "web"), line("db*", "db")];
+const byRole = (ofWeb: Resource, ofDb: Resource, lines = roles): Policy =>
+  policy([crate("web", [ofWeb]), crate("db", [ofDb])], lines);
+const byPort = (ofWeb: string, ofDb: string, usual = "80", more: readonly Resource[] = []): Policy =>
+  policy(
+    [crate("all", [usingPort, ...more], [["port", usual]])],
+    [line("web*", "all", [["port", ofWeb]]), line("db*", "all", [["port", ofDb]]), line("*", "all")],
+  );
+const byCrates = (ofWeb: string, ofDb: string): Policy =>
+  policy([...two, crate("motd", [motd])], [line("web*", ofWeb), line("db*", ofDb)]);
+const onlyDb = [file("/b", "b", under("port == 5"))];
+const ported = file("/c", "{{port}}");
+const never = file("/b", "b", under("1 == 2"));
+const catchAll = line("*", "db");
+
+test.each<[string, Policy, Policy, Policy, string[]]>([
+  ["another role's crate", byRole(a, b), byRole(bad, better), byRole(a, better), []],
+  ["another role's value", byPort("1", "1"), byPort("2", "3"), byPort("1", "3"), []],
+  ["a default that it replaces", byPort("1", "1"), byPort("2", "1", "81"), byPort("1", "1", "81"), []],
+  [
+    "a resource that it leaves out",
+    byPort("1", "5"),
+    byPort("1", "5", "80", [motd, ...onlyDb]),
+    byPort("1", "5", "80", onlyDb),
+    [],
+  ],
+  ["its own change", byRole(a, b), byRole(bad, better), byRole(bad, better), ["crate web: file /a"]],
+  [
+    "its change, though it is moved away",
+    byRole(a, b),
+    byRole(bad, b),
+    byRole(bad, b, [line("web1", "db"), ...roles]),
+    ["crate web: file /a"],
+  ],
+  ["its edit in another crate", byRole(a, a), byRole(bad, bad), byRole(a, bad), ["crate db: file /a"]],
+  ["its value in another line", byPort("1", "5"), byPort("2", "2"), byPort("1", "2"), ["line db*: variable port"]],
+  [
+    "its new crate in another line",
+    byCrates("web", "db"),
+    byCrates("web motd", "db motd"),
+    byCrates("web", "db motd"),
+    ["line db*: its crates"],
+  ],
+  [
+    "its lost crate in another line",
+    byCrates("web motd", "db motd"),
+    byCrates("web", "db"),
+    byCrates("web motd", "db"),
+    ["line db*: its crates"],
+  ],
+  [
+    "the order that moved it",
+    withLines(...roles, catchAll),
+    withLines(catchAll, ...roles),
+    withLines(line("web1", "web"), catchAll, ...roles),
+    ["the order of the lines"],
+  ],
+  [
+    "any change, if it would get the same again",
+    byPort("1", "1"),
+    byPort("1", "2", "80", [ported, never]),
+    byPort("1", "1", "80", [ported, never]),
+    ["crate all: file /b"],
+  ],
+  ["any change, if it got none", byRole(a, b), byRole(a, better), byRole(motd, better), ["crate db: file /b"]],
+])("WV-118 after web1 has failed, a publish keeps %s", (_, kept, withdrawn, next, barred) => {
+  const victims = ["web1" as Hostname];
+  expect(atOnce(returningChanges({ kept, withdrawn, next, live: null }))).not.toEqual([]);
+  expect(atOnce(returningChanges({ kept, withdrawn, next, live: null, victims }))).toEqual(barred);
 });

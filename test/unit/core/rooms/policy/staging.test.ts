@@ -97,3 +97,28 @@ test.each<[string, (fleet: RolloutHarness) => unknown]>([
   expect(merge(fleet, "bad")).toMatchObject({ refusal: { code: "ROLLOUT_UNDECIDED" } });
   expect(previewIn(merge(fleet, "fixed")).afterHalt).toEqual({ version: 2, machines: 0, hostnames: [] });
 });
+
+test.each(["fails", "dies"] as const)(
+  "WV-118 a revert may keep another role's change in waves, after the machine that %s has gone",
+  (how) => {
+    const fleet = new RolloutHarness({ west: ["a"], east: ["b"] });
+    const publish = (ofB: string, more: object = {}): AdminAnswer => {
+      const own = policySaying(ofB);
+      const others = policySaying("good").crates.map((crate) => ({ ...crate, name: "other" }));
+      const lines = [{ match: "a*", crates: ["other"], variables: [] }, ...own.lines];
+      const policy = encodePolicy({ ...own, lines, crates: [...own.crates, ...others], plan: planOf("b", "a") });
+      const request = { policy, comment: "", dryRun: false, stacks: "checked", ...more } as const;
+      return fleet.bolt("west").execute({ type: "config-publish", ...request });
+    };
+    const refused = { refusal: { code: "ROLLOUT_UNDECIDED" } };
+    fleet.machine("b").does = (says) => (says === "bad" ? how : "well");
+    publish("bad");
+    fleet.pass(2);
+    fleet.machine("b").isOn = false;
+    fleet.pass(8);
+    expect(publish("fixed", { staging: "now" })).toMatchObject(refused);
+    expect(publish("fixed", { dryRun: true })).toMatchObject({ preview: { elsewhere: null } });
+    fleet.bolt("west").execute({ type: "rollout-halt", reason: "wait", dryRun: false });
+    expect(publish("fixed")).toMatchObject(refused);
+  },
+);
