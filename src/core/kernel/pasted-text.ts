@@ -8,9 +8,14 @@ const wrapping = /[\s"'`<>\p{Pi}\p{Pf}„‚]/u;
 /** The lines of the text, without reply marks, outer blanks, invisible characters and quoted-printable encoding. */
 export function pastedLines(text: string): string[] {
   const lines = text.replace(/\r\n?/gu, "\n");
-  return (/=\n|=(?:20|0A|0D)$/mu.test(lines) ? fromQuotedPrintable(lines) : lines)
+  return plainLines(/=\n|=(?:20|0A|0D)$/mu.test(lines) ? fromQuotedPrintable(lines) : lines);
+}
+
+/** The same for a text in which every `=` stands for itself. */
+export function plainLines(text: string): string[] {
+  return text
     .replace(invisible, "")
-    .split("\n")
+    .split(/\r\n?|\n/u)
     .map((line) => line.replace(/^[\s>|]+/u, "").trimEnd());
 }
 

@@ -3,7 +3,7 @@
  * lines of `name: value` or `NAME=value`. No refusal quotes a line, which may be a part of the token.
  */
 import { Refused } from "../../adapters/os/refused.ts";
-import { pastedLines, unquoted } from "../../core/kernel/pasted-text.ts";
+import { pastedLines, plainLines, unquoted } from "../../core/kernel/pasted-text.ts";
 import { pinOf } from "./authors/pin.ts";
 import type { AskOptions } from "./enroll.ts";
 
@@ -17,7 +17,7 @@ const names = ["token", "server", "hostname", "authors", "new_key"];
 export function parseTokenFile(text: string): TokenFile {
   const settings = new Map<string, string>();
   const pieces: string[] = [];
-  for (const [at, whole] of pastedLines(text).entries()) {
+  for (const [at, whole] of linesOf(text).entries()) {
     const line = whole.replace(/(?:^|\s)#.*/u, "");
     const [, written, rest = line] = /^(?:export\s+)?([\w-]+)\s*[:=](.*)$/u.exec(line) ?? [];
     const name = written?.toLowerCase().replaceAll("-", "_");
@@ -38,6 +38,15 @@ export function parseTokenFile(text: string): TokenFile {
     authors: authors === undefined ? undefined : pinOf(authors),
     wantsNewKey: /^(?:true|yes)$/iu.test(settings.get("new_key") ?? ""),
   };
+}
+
+/** A token as quoted-printable mail wraps it, with the `3D` of an encoded `=` before it. */
+const mailedToken = /(?:=3D["']?)?vigot\d+-(?:[\w-]|=\r?\n(?:>+ )*|=(?:20|0A|0D))*/gu;
+
+/** Only a token is decoded as mail, unless it shows that the whole file is: `AUTHORS=` must not join the next line. */
+function linesOf(text: string): string[] {
+  if (text.match(mailedToken)?.[0].startsWith("=") === true) return pastedLines(text);
+  return plainLines(text.replace(mailedToken, (token) => pastedLines(token).join("\n")));
 }
 
 function invalid(at: number, fault: string): Refused {

@@ -26,8 +26,18 @@ test.each([
   ["author: 1234", "is neither a token nor a known setting"],
   ["--authors 1234", "is neither a token nor a known setting"],
   ["authors:", "gives authors no value"],
+  ["AUTHORS=\n", "gives authors no value"],
+  ["export AUTHORS=\r\nHOSTNAME=a", "gives authors no value"],
+  ["AUTHOR=\n", "is neither a token nor a known setting"],
   ["server: west", "sets server again"],
   ["new_key: please", "needs true or false"],
 ])("the line %j is not passed over", (line, fault) => {
   expect(() => parseTokenFile(`vigot1-a\nserver: east\n${line}`)).toThrow(`Line 3 of the token file ${fault}.`);
 });
+
+test.each(["TOKEN=vigot1-a=\r\nb\n# ====\nHOSTNAME=20a\n", "TOKEN=3Dvigot1-a=\nb\nHOSTNAME=3D20a\n"])(
+  "mail has wrapped the token of %j",
+  (text) => {
+    expect(parseTokenFile(text)).toMatchObject({ token: "vigot1-ab", hostname: "20a" });
+  },
+);
