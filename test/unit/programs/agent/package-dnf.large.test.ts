@@ -42,6 +42,20 @@ describe.skipIf(!hasDnf)("with dnf", () => {
     });
   });
 
+  test.each(["False", "True"])(
+    "signed lists are read with their own key only, with skip_if_unavailable=%s",
+    async (skips) => {
+      const machine = new DnfMachine({ "shop 1": "", "lib 1": "" });
+      machine.sh(`cd /root; trap 'gpgconf --kill gpg-agent' EXIT
+      for who in good other; do gpg --batch --passphrase '' --quick-gen-key $who rsa2048 sign never; gpg -a --export $who > $who; done
+      gpg -u good -a --detach-sign rpmbuild/RPMS/repodata/repomd.xml; cp other key
+      printf '%s\\n' repo_gpgcheck=1 gpgkey=file:///root/key skip_if_unavailable=${skips} exclude=lib >> /etc/yum.repos.d/own.repo`);
+      expect(await machine.apply([want("shop")])).toEqual([like(/PACKAGE_SOURCES/u)]);
+      machine.sh("cp /root/good /root/key");
+      expect(await machine.apply([want("shop"), want("lib")])).toEqual([done, like(/out of `exclude`/u)]);
+    },
+  );
+
   test("versions go up and down, with and without epoch, release and hold", async () => {
     const machine = new DnfMachine({ "db 1.0": "Epoch: 2", "db 2.0": "Epoch: 2" });
     const db = (version: string, more = {}): Promise<string[]> => machine.apply([want("db", { version, ...more })]);

@@ -106,6 +106,14 @@ function refusalFor(result: ProgramResult, resource: PackageResource, next: stri
     const message = `Not all lists of packages could be fetched: dnf ${resultText(result)}.`;
     return withOutput({ code: "PACKAGE_SOURCES", message, value, next: "dnf makecache --refresh" }, result);
   }
+  if (output.includes("filtered out by exclude filtering")) {
+    const message =
+      "The settings of dnf exclude the package; take it out of `exclude`, and keep its version with `hold`.";
+    return withOutput(
+      { code: "PACKAGE_FAILED", message, value, next: "grep -r exclude /etc/dnf/dnf.conf /etc/yum.repos.d" },
+      result,
+    );
+  }
   if (isUnknown) return unknownPackage(value, `dnf list --showduplicates ${quoted(resource.name)}`);
   return withOutput(
     { code: "PACKAGE_FAILED", message: `dnf cannot do it: it ${resultText(result)}.`, value, next },

@@ -25,6 +25,9 @@ const dnf = [
 /** For a command about installed packages, which should not depend on the network. */
 export const offline = "--disablerepo=*";
 
+/** With `repo_gpgcheck`, dnf asks before it trusts the `gpgkey` for a list, and `--assumeno` declines that too. */
+const declinedKey = /^Importing GPG key /mu;
+
 export class Dnf {
   /** A dry run fetches no lists. */
   readonly isDry: boolean;
@@ -51,10 +54,13 @@ export class Dnf {
   }
 
   /** Has dnf print what it would do. It ends with 1 then, as it does for a failure. */
-  simulate(args: readonly string[]): Promise<ProgramResult> {
-    return this.#unlocked(() =>
-      this.#run([...dnf, "--assumeno", ...(this.isDry ? ["--cacheonly"] : []), ...args], asking),
-    );
+  async simulate(args: readonly string[]): Promise<ProgramResult> {
+    const ask = (...words: string[]): Promise<ProgramResult> =>
+      this.#unlocked(() => this.#run([...dnf, ...words], asking));
+    const result = await ask("--assumeno", ...(this.isDry ? ["--cacheonly"] : []), ...args);
+    if (this.isDry || result.type !== "exit" || !declinedKey.test(result.output)) return result;
+    await ask("--assumeyes", "--refresh", "makecache");
+    return ask("--assumeno", ...args);
   }
 
   /** The same for several commands as one transaction, with the lists that are there. */
