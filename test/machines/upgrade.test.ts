@@ -46,7 +46,7 @@ test("UP-4 UP-6 an agent outlives broken and unsigned programs, and takes a soun
   const upgrade = (more = ""): ReturnType<typeof run> => type(`envoys upgrade --pattern * --yes ${more}`);
   expect(await metricOf(west, `vigo_build_info{version="${version}"}`)).toBe(1);
   for (const text of [west.log(), (await type("status")).out]) expect(text).toContain(version);
-  writeTrialStacks(east.dataDir);
+  writeTrialStacks(east.dataDir, 1);
   await east.ask("config-publish", {});
 
   const agent = new TrialAgent("db1.west.example.com");

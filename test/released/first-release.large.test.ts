@@ -32,7 +32,7 @@ test.each(["the release", "today"] as const)(
     expectAnswer(await founder.ask("init", {}), "founded");
     const { code } = expectAnswer(await founder.ask("invite", {}), "invited");
     expectAnswer(await joiner.ask("join", { code: code ?? "" }), "joined");
-    writeTrialStacks(founder.dataDir);
+    writeTrialStacks(founder.dataDir, 1);
     expectAnswer(await founder.ask("config-publish", {}), "published");
 
     const agents = ["db1.east", "db2.east", "db1.west", "db2.west"].map((name, at) => {

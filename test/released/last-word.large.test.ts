@@ -14,7 +14,7 @@ import { TrialFleet } from "../support/trial-fleet.ts";
 import { programsOf } from "./releases.ts";
 
 async function publish(server: TrialServer, says: string): Promise<void> {
-  const crate = join(writeTrialStacks(server.dataDir), "configcrates", "welcome.vgo");
+  const crate = join(writeTrialStacks(server.dataDir, 1), "configcrates", "welcome.vgo");
   writeFileSync(
     crate,
     `variables: {port: "80"}\nresources:\n  - directory: /etc\n  - {file: /says, content: ${says}}\n`,

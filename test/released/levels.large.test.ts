@@ -81,7 +81,7 @@ test("an upgraded agent is renamed to a bolt of a release, and by that once it i
   using workshop = new Workshop();
   const then = workshop.releasedPrograms();
   const [east, west] = await mixedSpanner(then.vigosrv);
-  writeTrialStacks(east.dataDir);
+  writeTrialStacks(east.dataDir, 1);
   expectAnswer(await east.ask("config-publish", {}), "published");
   const machine = await enrolled(east, "web.east.example.com", then.vigo);
   await greet([machine], "This");
@@ -127,7 +127,7 @@ test("SK-4 SK-6 SK-7 old bolts and agents keep their policy, are named, and foll
   expectAnswer(await east.ask("init", {}), "founded");
   const { code } = expectAnswer(await east.ask("invite", {}), "invited");
   expectAnswer(await west.ask("join", { code: code ?? "" }), "joined");
-  const stacks = writeTrialStacks(east.dataDir);
+  const stacks = writeTrialStacks(east.dataDir, 1);
   const crate = join(stacks, "configcrates", "welcome.vgo");
   const first = readFileSync(crate, "utf8");
   expectAnswer(await east.ask("config-publish", {}), "published");
@@ -180,7 +180,7 @@ test("old agents apply merged and split stacks, and an old bolt follows after a 
   using workshop = new Workshop();
   const then = workshop.releasedPrograms();
   const [east, west] = await mixedSpanner(then.vigosrv);
-  const stacks = writeTrialStacks(east.dataDir);
+  const stacks = writeTrialStacks(east.dataDir, 1);
   const write = (path: string, text: string): void => writeFileSync(join(stacks, path), text);
   const publish = async (): Promise<unknown> =>
     expectAnswer(await east.ask("config-publish", { leaveBehind: true }), "published").behind;
@@ -204,7 +204,7 @@ test("old agents apply merged and split stacks, and an old bolt follows after a 
   expect(await publish()).toMatchObject({ bolts: ["west"], machines: [] });
   await expect.poll(oldHistory, { timeout: waitMs }).toContain('"version":3');
   rmSync(stacks, { recursive: true });
-  writeTrialStacks(east.dataDir);
+  writeTrialStacks(east.dataDir, 1);
   write("envoys.vgo", '- {match: "*", crates: [welcome], variables: {greeting: Again}}');
   expect(await publish()).toBeUndefined();
   await greet([machine, await enrolled(west, "old.west.example.com", then.vigo)], "Again Again");

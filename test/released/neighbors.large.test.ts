@@ -29,7 +29,7 @@ test("SK-4 SK-6 PO-30 a release of level 4 follows a rollback, and is named and 
   const west = fleet.server("west");
   await Promise.all([restart(east, programs), restart(west, before)]);
   await foundTrial(fleet.servers);
-  const crate = join(writeTrialStacks(east.dataDir), "configcrates", "welcome.vgo");
+  const crate = join(writeTrialStacks(east.dataDir, 1), "configcrates", "welcome.vgo");
   const publish = (says: string, more = "", input = {}): Promise<unknown> => {
     const start = 'variables: {port: "80"}\nresources:\n  - directory: /etc\n';
     writeFileSync(crate, `${start}  - {file: /says, content: ${says}}\n${more}`);

@@ -57,7 +57,7 @@ async function startAgent(server: TrialServer, { vigo }: Programs): Promise<Tria
 
 /** Its `health` resource needs level 5. */
 function stacksSaying(word: string, more = ""): string {
-  const stacks = writeTrialStacks(tempFolder());
+  const stacks = writeTrialStacks(tempFolder(), 1);
   const resources = `[{directory: /etc}, {file: /says, content: ${word}}, {health: well, run: "true"}, ${more}]`;
   writeFileSync(join(stacks, "configcrates", "welcome.vgo"), `resources: ${resources}\n`);
   return stacks;

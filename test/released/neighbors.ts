@@ -38,7 +38,7 @@ export async function goUpAndBack(before: Programs, { hasAgentTable = true } = {
     node(before.vigo, "enroll", "--token", await tokenOf(east, hostname), "--hostname", hostname, "--root", root);
     onTestFinished(() => machine.signal("SIGKILL"));
   }
-  const crate = join(writeTrialStacks(east.dataDir), "configcrates", "welcome.vgo");
+  const crate = join(writeTrialStacks(east.dataDir, 1), "configcrates", "welcome.vgo");
   // Those of east and the agent of west; those of west, the agent of east, and the vigocli that is used at east.
   const stages = [
     [before, before],

@@ -58,7 +58,9 @@ test.each(releases)("SK-2 so does each resource in the reference of $commit", ({
   writeFileSync(join(folder, "envoys.vgo"), '- {match: "*", crates: [a]}\n');
   for (const block of blocks) {
     // The examples refer to resources and files that they do not show.
-    const alone = block.replaceAll(/^ *(?:resources|notify|depends_on):.*\n/gmu, "").replaceAll("source:", "content:");
+    const alone = block
+      .replaceAll(/^ *(?:edition|resources|notify|depends_on):.*\n/gmu, "")
+      .replaceAll("source:", "content:");
     writeFileSync(join(folder, "configcrates/a.vgo"), `resources:\n${alone}`);
     const then = readBy(released, folder);
     expect(then, block).toHaveProperty("digest");

@@ -136,7 +136,7 @@ async function storeWith(commit: string): Promise<void> {
   await Promise.all(names.map((name) => restart(server(name), before)));
   await foundTrial(names.map(server));
   await untilLinked();
-  const stacks = writeTrialStacks(east.dataDir);
+  const stacks = writeTrialStacks(east.dataDir, 1);
   await once(downloads.listen(0, "127.0.0.1"), "listening");
   for (const name of ["a.tar", "a.zip"]) git("archive", "--output", pathOf(name), `${commit}:docs/examples`);
   publish(before, "base");

@@ -112,7 +112,8 @@ export class Pair {
     const { primary, standby } = this;
     if (primary.pid === undefined) await this.fleet.start("one", "two");
     if (this.#options.mode === "spanner") await order(primary, `spanner init --recovery-out ${this.recoveryFile}`);
-    writeTrialStacks(primary.dataDir);
+    // The primary may be of an earlier release.
+    writeTrialStacks(primary.dataDir, 1);
     await order(primary, "config publish --yes");
     await this.enroll(this.#options.agents ?? 0);
     await this.join(standby, primary);

@@ -1,6 +1,7 @@
 /** The policy of `npm start`: a few resources that need no root, in a folder that stands for a machine. */
 import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Edition } from "../../core/policy/edition.ts";
 
 const envoys = `# The first line that matches a hostname says what its machine gets.
 - match: "web*.example.com"
@@ -39,14 +40,15 @@ const badChange = `  - directory: /etc/profile.d
 /** A file that all of its machines get. */
 export const managedFile = "etc/motd";
 
-/** Writes `stacks/` of a server's data directory, ready to be published, and returns its path. */
-export function writeTrialStacks(dataDir: string): string {
+/** Writes `stacks/` of a server's data directory, ready to be published, and returns its path. Releases before 0.3.0 need edition 1. */
+export function writeTrialStacks(dataDir: string, edition: Edition = 2): string {
+  const head = edition === 2 ? "edition: 2\n" : "";
   const stacks = join(dataDir, "stacks");
   const crates = join(stacks, "configcrates");
   mkdirSync(crates, { recursive: true });
   writeFileSync(join(stacks, "envoys.vgo"), envoys);
-  writeFileSync(join(crates, "welcome.vgo"), welcome);
-  writeFileSync(join(crates, "site.vgo"), site);
+  writeFileSync(join(crates, "welcome.vgo"), head + welcome);
+  writeFileSync(join(crates, "site.vgo"), head + site);
   return stacks;
 }
 
