@@ -32,6 +32,7 @@ import { meantVariable, unknownFact } from "./habits.ts";
 import { namesOfCondition } from "./entries.ts";
 import { laterFactVariables } from "../../core/policy/facts.ts";
 import { assertionOf, editionEntry, editionName, type Edition } from "../../core/policy/edition.ts";
+import { packValue } from "../../core/policy/variable-value.ts";
 
 /** The files of stacks/ as they were read. */
 interface ReadStacks {
@@ -155,11 +156,29 @@ function completed(
   if (when.includes("envoy.hostname") && namesIn(JSON.stringify(resource)).some((one) => secrets.has(one)))
     tell([{ message: sentText, at: Math.max(0, own?.indexOf("envoy.hostname") ?? 0), isWarning: true }]);
   if (when === own) return resource;
-  if (parseCondition(when) instanceof ConditionFault)
+  const isTooLong = parseCondition(when) instanceof ConditionFault;
+  const shorter = isTooLong && factCase !== undefined ? withNamesListed(factCase) : undefined;
+  if (shorter !== undefined)
+    return completed({ ...resource, whenValues: [...whenValues, shorter.entry] }, shorter.factCase, secrets, tell);
+  if (isTooLong)
     tell([
       { message: "These tests make too long a condition; use fewer keys, a template, or lines of envoys.vgo.", at: 0 },
     ]);
   return factCase === undefined ? { ...resource, when } : { ...resource, when, whenValues };
+}
+
+/** The case of the machines that a map of hostnames lacks, with those names as a list beside the condition. */
+function withNamesListed(factCase: string): Record<"factCase" | "entry", string> | undefined {
+  const fact = /not (envoy\.(?:hostname|nodename|address)) == "/u.exec(factCase)?.[1];
+  if (fact === undefined) return undefined;
+  const start = `not ${fact} == "`;
+  const tests = factCase.split(" and ");
+  const names = tests.flatMap((test) => (test.startsWith(start) ? test.slice(start.length, -1) : []));
+  const others = tests.filter((test) => !test.startsWith(start));
+  return {
+    factCase: [...others, `not ${fact} in ${fact}_keys`].join(" and "),
+    entry: `${fact}_keys=${packValue(names)}`,
+  };
 }
 
 const assertedText = "An assertion is decided before the run, so it cannot ask for a path; use a `health` resource.";

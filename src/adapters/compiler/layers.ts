@@ -46,7 +46,10 @@ type Choice = readonly string[];
 const combinationsMax = 20_000;
 const layersMax = 2_000;
 
-export function linesOfEntries(entries: readonly Entry[]): { lines: PlacedLine[]; problems: Problem[] } {
+export function linesOfEntries(
+  entries: readonly Entry[],
+  warnings: Problem[],
+): { lines: PlacedLine[]; problems: Problem[] } {
   const layers = entries.filter(({ layer }) => layer !== undefined);
   const values = valuesByName(layers);
   const problems = [...layerProblems(layers, entries), ...matchProblems(entries, values)];
@@ -55,6 +58,7 @@ export function linesOfEntries(entries: readonly Entry[]): { lines: PlacedLine[]
   const matches = new Set<string>();
   let characters = 0;
   for (const entry of entries.filter(({ layer }) => layer === undefined)) {
+    const start = lines.length;
     for (const choice of combinations(namesIn(entry), values)) {
       const placed = choice.length === 0 ? plainLine(entry) : combinedLine(entry, choice, layers, problems);
       const { match, variables } = placed.line;
@@ -66,8 +70,26 @@ export function linesOfEntries(entries: readonly Entry[]): { lines: PlacedLine[]
       if (characters > policyLimits.bytes) return { lines, problems: [problemOf(entry, ["match"], tooLarge)] };
       if (problems.length >= problemsMax) return { lines, problems };
     }
+    warnings.push(...lostValues(entry, lines.slice(start), entries));
   }
   return { lines, problems };
+}
+
+/** Warns of a value that a layer overrides, unless it looks like a default: it is for many machines, and some get it. */
+function lostValues(entry: Entry, lines: readonly PlacedLine[], entries: readonly Entry[]): Problem[] {
+  if (entry.override_layers !== undefined || namesIn(entry).length === 0) return [];
+  const [host = ""] = (entry.match ?? "").replace(placeholder, "").split(".");
+  // `db1`, `{role}1` and `db[12]` name machines, and `db*`, `{role}` and `{role}[0-9]` do not.
+  const namesMachine = /\w/u.test(host) && !/[*?]|\[[^\]]*-/u.test(host);
+  return Object.entries(valuesOf(entry)).flatMap(([name, value]) => {
+    const givers = new Set(lines.map(({ entryOf }) => entries[entryOf(name)] ?? entry));
+    const winner = [...givers].find((one) => valuesOf(one)[name] !== value);
+    if (winner === undefined || (!namesMachine && givers.has(entry))) return [];
+    const message =
+      `The layer ${titleOf(winner)}, at ${placeOf(winner)}, overrides this value. Write \`override_layers: true\` ` +
+      "beside `match` to let it win, or `override_layers: false` if it is only a default.";
+    return problemOf(entry, [Object.hasOwn(entry.secrets, name) ? "secrets" : "variables", name], { message });
+  });
 }
 
 const tooLarge: Complaint = {
@@ -175,6 +197,7 @@ function combinedLine(entry: Entry, choice: Choice, all: readonly Entry[], probl
   const crates = new Map<string, Entry>();
   for (const giver of [entry, ...layers]) for (const name of giver.crates) crates.set(name, crates.get(name) ?? giver);
   const givers = giversOfVariables([entry, ...layers], problems);
+  if (entry.override_layers === true) for (const name of Object.keys(valuesOf(entry))) givers.set(name, entry);
   const values = [...givers].map(
     ([name, one]) => [name, (Object.hasOwn(one.secrets, name) ? one.secrets : one.variables)[name] ?? ""] as const,
   );
@@ -213,7 +236,7 @@ function filledMatch(entry: Entry, choice: Choice, problems: Problem[]): string 
 }
 
 /** For each variable, the entry that is narrower than all others that set it. The order of layers decides nothing. */
-function giversOfVariables(entries: readonly Entry[], problems: Problem[]): ReadonlyMap<string, Entry> {
+function giversOfVariables(entries: readonly Entry[], problems: Problem[]): Map<string, Entry> {
   const givers = new Map<string, Entry>();
   for (const entry of entries.toSorted((a, b) => (b.layer?.length ?? 0) - (a.layer?.length ?? 0))) {
     for (const name of Object.keys(valuesOf(entry))) {

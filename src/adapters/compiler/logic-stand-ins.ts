@@ -42,7 +42,8 @@ const moving =
 const movingItems = "first last reverse size slice";
 /** The filters whose first argument is a key of the items. */
 const keyed = ["map", "where", "reject"];
-const useTemplate = "compare it, look it up in a map, or do this in a file with `template: true`";
+const useTemplate =
+  "compare it, look it up in a map, or use the result only in the content of a file with `template: true`";
 
 export interface Secrets {
   readonly valueOf: (name: string) => string;

@@ -14,7 +14,7 @@ const tagStart = String.raw`-?\s*(?:#|[a-z]{2,}[\s%-])`;
 const anyLogic = new RegExp(String.raw`\{\{|\{%${tagStart}`, "u");
 /** With the templates of Go, as in `{{.Name}}` and `{{ $labels.job }}`, these braces are text. */
 const otherBraces = new RegExp(String.raw`\{\{\{\{|\{\{(?=-?\s*[.$])|\{%(?!${tagStart})`, "gu");
-const hiddenPercent = "{\ufdd6";
+export const hiddenPercent = "{\ufdd6";
 
 export function hasLogic(text: string): boolean {
   if (!text.includes("{")) return false;
@@ -30,6 +30,8 @@ export const omitted = "\ufdd7";
 export const ownValues: Readonly<Record<string, unknown>> = { omit: omitted, _list: [], _map: {} };
 
 export interface Logic {
+  /** The text as Liquid gets it. */
+  readonly liquid: string;
   readonly template: Template;
   /** The names that it uses, with their keys. */
   readonly names: readonly string[];
@@ -48,7 +50,7 @@ export const logicOf: (text: string) => Logic | TemplateFault = memoizedByText(1
       (use) => !use.isOwn && !/^(?!envoy\.)[^\s|]+\s*\|\s*default\b/u.test(restOfTag(liquid, use)),
     );
     const namesOf = (some: typeof uses): Set<string> => new Set(some.map(({ path }) => path.join(".")));
-    return { template, names: [...namesOf(uses)], needed: namesOf(needed) };
+    return { liquid, template, names: [...namesOf(uses)], needed: namesOf(needed) };
   } catch (caught) {
     if (caught instanceof TemplateFault) return caught;
     throw caught;

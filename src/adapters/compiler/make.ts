@@ -4,8 +4,8 @@
  * is held to the same checks as one that is written in place.
  */
 import { valueAt, isWanted } from "../../core/policy/conditions/selection.ts";
-import { namesIn } from "../../core/policy/fill.ts";
-import { atMostBytes, type Form } from "../../core/policy/kinds/value.ts";
+import { escapeBraces, namesIn, unescapeBraces } from "../../core/policy/fill.ts";
+import type { Form } from "../../core/policy/kinds/value.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { packValue, type Notation, type VariableValue } from "../../core/policy/variable-value.ts";
 import { validateValue } from "../yaml/complaints.ts";
@@ -26,7 +26,6 @@ import {
   isItemName,
   isOfMachine,
   notText,
-  packed,
   referencesIn,
   textValue,
   ValueFault,
@@ -37,7 +36,7 @@ import {
   type Scope,
   type Value,
 } from "./values.ts";
-import { resourceLimits } from "../../core/policy/resource-limits.ts";
+import { TemplateValues } from "./machine-values.ts";
 import { hasLogic } from "./logic.ts";
 import { editionEntry } from "../../core/policy/edition.ts";
 import { casesMax, NoKey } from "./fact-cases.ts";
@@ -57,6 +56,8 @@ export interface Made {
   readonly resource: Resource;
   /** For a template, the values that no bolt could give it: its item, and variables that use others. */
   readonly bound: ReadonlyMap<string, Packed>;
+  /** What was put before the text of a template, to work out variables on the machine. */
+  readonly prelude?: string;
   readonly itemPlace?: Place;
   /** The condition on facts for which its logic was worked out (fact-cases.ts). */
   readonly factCase?: string;
@@ -79,10 +80,6 @@ export interface Fault extends Complaint {
   readonly path: Path;
 }
 
-const fitting = atMostBytes(
-  resourceLimits.valueBytes,
-  `A template takes at most ${resourceLimits.valueBytes} bytes in one variable; split this into several.`,
-);
 const nothingBound: ReadonlyMap<string, Packed> = new Map();
 
 /** The items of an entry. One without `each` has a single one, undefined. */
@@ -139,16 +136,16 @@ export function make(entry: Entry, item: Value | undefined, making: Making): Mad
   // A stand-in may lack a guard or its content, so it carries the very values by which it is left out.
   const whenValues = attempt(["when"], () => testedValues(written, item, making.scope, !isSound));
   if ("path" in whenValues) return [whenValues];
-  const bound = attempt([written["source"] === undefined ? "content" : "source"], () =>
-    boundOf(resource, item, making),
+  const given = attempt([written["source"] === undefined ? "content" : "source"], () =>
+    withValues(resource, item, making),
   );
-  if ("path" in bound) return [bound];
+  if ("path" in given) return [given];
   const marked: Resource =
-    isAssertion(written) && resource.kind === "command" ? { ...resource, stopsRun: true } : resource;
+    isAssertion(written) && resource.kind === "command" ? { ...resource, stopsRun: true } : given.resource;
   const factCase = making.scope.cases.condition;
   const made = {
+    ...given,
     resource: whenValues.length === 0 ? marked : { ...marked, whenValues },
-    bound,
     ...(factCase === undefined ? {} : { factCase }),
   };
   return item === undefined ? made : { ...made, itemPlace: item.place };
@@ -354,21 +351,18 @@ export function itemText(place: Place): string {
   return ` It is made for the item at ${place()}.`;
 }
 
-function boundOf(
+/** A template with the values that no bolt could give it. */
+function withValues(
   resource: Resource,
   item: Value | undefined,
   { scope, namesOfTemplate }: Making,
-): ReadonlyMap<string, Packed> {
+): Pick<Made, "resource" | "bound" | "prelude"> {
   const names = namesOfTemplate(resource);
-  if (names.length === 0) return nothingBound;
-  const bound = new Map<string, Packed>();
-  for (const name of names) {
-    const isItem = item !== undefined && isItemName(name);
-    const variable = isItem ? "item" : scope.variableOf(name);
-    if (variable === undefined || bound.has(variable) || !(isItem || scope.isComposed(variable))) continue;
-    const given = packed(scope.find(variable, item) ?? textValue("", () => ""));
-    if (!fitting.accepts(given.value)) throw new ValueFault({ message: fitting.message, value: variable });
-    bound.set(variable, given);
-  }
-  return bound;
+  if (names.length === 0 || resource.kind !== "file") return { resource, bound: nothingBound };
+  const values = new TemplateValues(scope);
+  for (const name of names) values.provide(name, item);
+  const { bound, prelude } = values;
+  if (prelude === "") return { resource, bound };
+  const content = escapeBraces(prelude + values.redirected(unescapeBraces(resource.content)));
+  return { resource: { ...resource, content }, bound, prelude };
 }

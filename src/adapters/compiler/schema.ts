@@ -153,8 +153,19 @@ export const envoysFile = z
         crates: crates.describe("Crates, in the order they are applied."),
         variables: variables.default({}).describe("Values that come before those of the crates."),
         secrets,
+        override_layers: z
+          .boolean()
+          .optional()
+          .describe(
+            "Beside a match with placeholders: true lets its values win over those of layers, false says that they are defaults.",
+          ),
       })
       .refine(areFew, tooMany)
+      .refine((entry) => entry.override_layers === undefined || entry.match?.includes("{") === true, {
+        error:
+          "Only a `match` with placeholders gets layers, as `db1.{role}.example.com` does; take this out, or write one.",
+        path: ["override_layers"],
+      })
       .refine((entry) => (entry.match === undefined) !== (entry.layer === undefined), {
         error: "An entry needs either `match` or `layer`. Each entry begins with its own hyphen.",
         path: ["match"],

@@ -16,8 +16,15 @@ import { expansionLevel } from "../../core/policy/expansion.ts";
 import { atMostBytes } from "../../core/policy/kinds/value.ts";
 import { resourceLimits } from "../../core/policy/resource-limits.ts";
 import { planPath, type Plan } from "../../core/policy/plan.ts";
-import { firstLimits, policyLimits, type Policy, type PolicyLine, type SourceFile } from "../../core/policy/policy.ts";
-import { resourceId } from "../../core/policy/resource.ts";
+import {
+  firstLimits,
+  policyLimits,
+  type Crate,
+  type Policy,
+  type PolicyLine,
+  type SourceFile,
+} from "../../core/policy/policy.ts";
+import { resourceId, type Resource } from "../../core/policy/resource.ts";
 import {
   crateName,
   cratesFolder,
@@ -64,6 +71,8 @@ import type { Place } from "./values.ts";
 import { withAssertionsDecided } from "./assertions.ts";
 import { logicWarnings } from "./review/logic.ts";
 import { unreadNames } from "./review/names.ts";
+import { fillText } from "../../core/policy/fill.ts";
+import { printedTestWarnings } from "./review/printed-tests.ts";
 
 /** A policy as it is published. */
 export interface StacksRead {
@@ -72,6 +81,8 @@ export interface StacksRead {
   readonly bytes: Uint8Array;
   /** Possible mistakes, which do not stop a publish. */
   readonly warnings: readonly Problem[];
+  /** The resources that were made for one case of facts, each as its `caseKey`. */
+  readonly factCases: ReadonlySet<string>;
   /** For the warnings that need a server's answer (`fitWarnings`); absent without a plan. */
   readonly planFile?: PlanFile;
 }
@@ -158,13 +169,14 @@ export function readStacks(
   else if (read.hasAllLines && read.shared.areAllRead) checkTogether(read, sources, stacksFiles, found);
   if (problems.size > 0) return refusal();
   const lines = read.lines.map(withLayersNote);
-  const review = reviewStacks(read.crates, lines, stacksFiles);
+  const review = reviewStacks(read, lines, stacksFiles);
   const broken: Problem[] = [];
   const written = [...read.crates.values()].map((loaded) => withAssertionsDecided(loaded, read.lines, broken));
   found.add([...review.refusals, ...broken]);
   if (problems.size > 0) return refusal();
   const remarks = [
     ...logicWarnings(read, stacksFiles),
+    ...printedTestWarnings(read),
     ...unreadNames(read, stacksFiles),
     ...read.shared.unread(read.crates),
   ];
@@ -181,10 +193,21 @@ export function readStacks(
     isSplit || found.hasMerged,
   );
   if (whole.bytes.length <= policyLimits.bytes)
-    return { ok: true, ...whole, ...planFile, warnings: shown(warnings.values()) };
+    return { ok: true, ...whole, ...planFile, factCases: factCasesOf(read), warnings: shown(warnings.values()) };
   const size = `${whole.bytes.length} bytes; at most ${policyLimits.bytes} are published`;
   addProblem(linesPath, `All files together make a policy of ${size}. ${smallerPolicy}`);
   return refusal();
+}
+
+export function caseKey(crate: string, resource: Resource): string {
+  return JSON.stringify([crate, resourceId(resource), resource.when]);
+}
+
+function factCasesOf({ crates, made }: ReadFiles): ReadonlySet<string> {
+  const keys = [...crates].flatMap(([name, { crate }]) =>
+    crate.resources.flatMap((one, at) => (made.get(name)?.[at]?.factCase === undefined ? [] : caseKey(name, one))),
+  );
+  return new Set(keys);
 }
 
 /**
@@ -270,7 +293,7 @@ function readFiles(
     }
   }
   if (!files.hasAllLines) return files;
-  const { lines, problems } = linesOfEntries(entries);
+  const { lines, problems } = linesOfEntries(entries, files.warnings);
   found.add(problems);
   return { ...files, lines, hasAllLines: problems.length === 0 };
 }
@@ -339,8 +362,14 @@ function checkTogether(
   if (excess.length > 0) return found.add(excess);
   for (const group of alike.values()) if (!found.isFull()) checkLines(group, readsOf(group[0]?.crates ?? []), found);
   const used = new Set(lines.flatMap((line) => line.crates));
-  const ids = new Set([...crates.values()].flatMap(({ crate }) => crate.resources.map(resourceId)));
+  const ids = new Set([...crates.values()].flatMap(({ crate }) => idsIn(crate)));
   for (const [name, read] of crates) if (!used.has(name)) found.add(unusedCrateProblems(read, ids));
+}
+
+/** The ids of a crate's resources, as they are written and with its defaults. */
+function idsIn({ resources, variables }: Crate): string[] {
+  const defaults = new Map(variables);
+  return resources.map(resourceId).flatMap((id) => [id, fillText(id, (name) => defaults.get(name))]);
 }
 
 /** Missing and duplicate crates. */

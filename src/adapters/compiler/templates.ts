@@ -35,6 +35,7 @@ import { isOfMachine, sharedAdvice, type Packed } from "./values.ts";
 import { linesWanting } from "./conditions.ts";
 import { editionName, type Edition } from "../../core/policy/edition.ts";
 import { lintTemplate } from "./template-lint.ts";
+import { printedTests } from "./review/printed-tests.ts";
 
 /** How many unknown variables are reported for one template. */
 const unknownMax = 20;
@@ -44,6 +45,8 @@ const ownWord = /^(?:blank|empty|false|nil|null|true)$/u;
 /** The text of a template, and where a place in it was written. */
 interface Written {
   readonly text: string;
+  /** The beginning of the text, which the publish has added (machine-values.ts). */
+  readonly prelude: string;
   readonly problemAt: (place: Place, complaint: Complaint) => Problem;
 }
 
@@ -132,7 +135,8 @@ class StacksTemplates {
     for (const instances of [...byEntry.values()].flatMap((byText) => [...byText.values()])) {
       const [first] = instances;
       if (first === undefined || this.problems.length >= problemsMax) continue;
-      const complete = this.#check(writtenOf(first.file, first.at, loaded, yaml), crate, instances, edition);
+      const written = writtenOf(first, made[first.at]?.prelude ?? "", loaded, yaml);
+      const complete = this.#check(written, crate, instances, edition);
       for (const instance of instances) resources[instance.at] = complete(instance);
     }
     return this.problems.length > before ? null : { ...this.withNotations(crate), resources };
@@ -143,7 +147,7 @@ class StacksTemplates {
    * notations. What is wrong with the template is added to `problems`.
    */
   #check(
-    { text, problemAt }: Written,
+    { text, prelude, problemAt }: Written,
     crate: Crate,
     instances: readonly Instance[],
     edition: Edition,
@@ -176,6 +180,11 @@ class StacksTemplates {
         ...instances.flatMap((one) => [...one.bound].map(([name, { value }]) => [name, value] as const)),
       ];
       for (const { message, ...place } of edition === 1 ? lintTemplate(text, given) : [])
+        this.warnings.push(problemAt(place, { message }));
+      for (const { message, ...place } of printedTests(
+        text.replace(prelude, (all) => all.replace(/./gu, " ")),
+        given,
+      ))
         this.warnings.push(problemAt(place, { message }));
       const content = escapeBraces(text);
       const resolved = (one: Instance): FileResource => ({
@@ -267,10 +276,22 @@ function unknownComplaint(name: string, known: ReadonlySet<string>): Complaint {
  * The text of a template. In a YAML block scalar, problems point into the crate; otherwise their message gives the
  * position.
  */
-function writtenOf({ content, source }: FileResource, at: number, loaded: LoadedCrate, yaml: string): Written {
-  const text = unescapeBraces(content);
+function writtenOf(
+  { file: { content, source }, at }: Instance,
+  prelude: string,
+  loaded: LoadedCrate,
+  yaml: string,
+): Written {
+  const text = unescapeBraces(content).slice(prelude.length);
+  const added = prelude.split("\n");
   const path = ["resources", at, "content"];
-  const problemAt = ({ line, column }: Place, complaint: Complaint): Problem => {
+  const problemAt = (place: Place, complaint: Complaint): Problem => {
+    const line = place.line - added.length + 1;
+    const column = place.column - (line === 1 ? (added.at(-1)?.length ?? 0) : 0);
+    if (line < 1 || column < 1) {
+      const message = `${complaint.message} It is in a variable that computes with a fact.`;
+      return loaded.problemAt(["resources", at], { ...complaint, message });
+    }
     const whole = loaded.problemAt(path, complaint);
     if (source !== undefined) {
       const folder = whole.file.slice(0, whole.file.lastIndexOf(`${cratesFolder}/`));
@@ -283,5 +304,5 @@ function writtenOf({ content, source }: FileResource, at: number, loaded: Loaded
     const indent = (lines[whole.line + line - 1]?.length ?? 0) - (text.split("\n")[line - 1]?.length ?? 0);
     return { ...whole, line: whole.line + line, column: indent + column };
   };
-  return { text, problemAt };
+  return { text: prelude + text, prelude, problemAt };
 }

@@ -29,6 +29,7 @@ import { FactCases } from "./fact-cases.ts";
 import { standIn } from "./logic-stand-ins.ts";
 import { isScalar } from "../template/template-values.ts";
 import { originOfSecret } from "../../core/policy/crate-notes.ts";
+import { required } from "../../core/kernel/assert.ts";
 
 /** `FILE:LINE:COLUMN`. It is found only for a problem, since that parses the file again. */
 export type Place = () => string;
@@ -215,6 +216,16 @@ export class Scope {
   /** Whether the value of this variable uses others, so that a bolt could not pass it on as it is. */
   isComposed(variable: string): boolean {
     return this.#ofCrate.read(variable, this.#written(variable)).isComposed;
+  }
+
+  /** The value of a variable as it was written, and where. */
+  definitionOf(variable: string): { readonly written: VariableValue; readonly origin: Origin } {
+    const owner = required(this.#ownerOf(variable), "a variable has no value");
+    const placeOf = (path: Path): string => owner.placeOf(["variables", variable, ...path]);
+    return {
+      written: plainValue(this.#written(variable)),
+      origin: { placeOf, notation: () => owner.notationOf(variable) },
+    };
   }
 
   /** The value of a name; undefined without one. */
@@ -666,6 +677,6 @@ function partsOf(notation: Notation): readonly Notation[] {
   return typeof notation === "number" ? [] : notation;
 }
 
-function isList(value: VariableValue): value is readonly VariableValue[] {
+export function isList(value: VariableValue): value is readonly VariableValue[] {
   return Array.isArray(value);
 }

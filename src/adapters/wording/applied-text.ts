@@ -19,17 +19,30 @@ export function policyRemark(state: PolicyState, status: EnvoyStatus): string | 
   return state === "waiting" && isFailing(status) ? "reverted the new version or waits for it" : policyRemarks[state];
 }
 
-/** "applied on 2 of 6 machines; 3 pending, 1 with no policy". */
-export function appliedText(counts: PolicyStateCounts): string {
+/** The machines that have run the live policy, and could apply nothing. To people, that is not "applied". */
+export const failedOnLive = { policyState: "applied", status: "failed" } as const;
+
+/** The state of one machine as people are told it. */
+export function shownPolicyState(envoy: {
+  readonly policyState?: PolicyState;
+  readonly status: EnvoyStatus;
+}): PolicyState | "failed" {
+  const { policyState = "unknown", status } = envoy;
+  return policyState === failedOnLive.policyState && status === failedOnLive.status ? "failed" : policyState;
+}
+
+/** "applied on 2 of 6 machines; 3 pending, 1 with no policy". `failed` counts the machines of `failedOnLive`. */
+export function appliedText(counts: PolicyStateCounts, failed: number): string {
   const { applied, pending, "no-policy": noPolicy, unknown, waiting = 0 } = counts;
   const all = countText(applied + pending + noPolicy + unknown + waiting, "machine");
   if (unknown > 0 && applied + pending === 0) return `not known yet for ${all}`;
   const others = [
+    ...(failed > 0 ? [`${failed} could apply none of it`] : []),
     ...(pending > 0 ? [`${pending} pending`] : []),
     ...(waiting > 0 ? [`${waiting} without the new version`] : []),
     ...(noPolicy > 0 ? [`${noPolicy} with no policy`] : []),
   ];
-  return `applied on ${applied} of ${all}${others.length === 0 ? "" : `; ${others.join(", ")}`}`;
+  return `applied on ${Math.max(0, applied - failed)} of ${all}${others.length === 0 ? "" : `; ${others.join(", ")}`}`;
 }
 
 /** The warning of a publish or a rollback that leaves machines without a line. */

@@ -24,6 +24,9 @@ export function usesEdition(resource: Resource): boolean {
 /** An assertion travels as a command whose name is this and the message, under the condition in which it fails. */
 export const assertionPrefix = "assert: ";
 
+/** What precedes the message of an assertion in the error of a run. */
+export const stoppedText = "Nothing was applied: ";
+
 export const assertionsLevel = 6;
 
 /** What a machine lacks, in the warning of a publish, if it fails an assertion. */

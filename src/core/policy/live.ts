@@ -26,7 +26,8 @@ import {
 import type { Resource } from "./resource.ts";
 import { sourcesIn } from "./file-source.ts";
 import { excessOf } from "./weight.ts";
-import { conditionsLevel, isWantedWith, leftOutOf, type Known, type LeftOut } from "./conditions/selection.ts";
+import { conditionsLevel, isWanted, isWantedWith, type Known } from "./conditions/selection.ts";
+import { leftOutOf, type LeftOut } from "./conditions/left-out.ts";
 
 /** The resources for one machine. */
 export interface Catalog {
@@ -140,10 +141,14 @@ export class LivePolicy {
     return cratesOf(this.policy, line).some(gives);
   }
 
-  /** The declarations that the variables of a hostname's line keep out of its catalog. */
-  leftOutFor(hostname: Hostname): readonly LeftOut[] {
+  /** The declarations that the variables of a hostname's line keep out of its catalog. `known` has its facts. */
+  leftOutFor(hostname: Hostname, known?: Known): readonly LeftOut[] {
     const line = this.#table.find(hostname);
-    return line === undefined || this.level < conditionsLevel ? [] : leftOutOf(declaredBy(this.policy, line));
+    if (line === undefined || this.level < conditionsLevel) return [];
+    return leftOutOf(
+      declaredBy(this.policy, line).filter((one) => isWanted(one) === false),
+      known,
+    );
   }
 
   /** The first line that matches a hostname. */
@@ -216,7 +221,7 @@ export const cratesByName: (crates: Policy["crates"]) => ReadonlyMap<string, Pol
   (crates: Policy["crates"]) => new Map(crates.map((crate) => [crate.name, crate])),
 );
 
-function cratesOf({ crates }: Policy, line: PolicyLine): Crate[] {
+export function cratesOf({ crates }: Policy, line: PolicyLine): Crate[] {
   return line.crates.map((name) => required(cratesByName(crates).get(name), "a policy line names an unknown crate"));
 }
 

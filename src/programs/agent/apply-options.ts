@@ -8,6 +8,7 @@ export interface ApplyFlags extends FolderFlags, PlaceFlags {
   readonly dryRun?: true;
   readonly twice?: true;
   readonly commands: boolean;
+  readonly yes?: true;
   readonly forceStandIns?: true;
 }
 
@@ -23,6 +24,7 @@ export function addApply(program: Command): Command {
   return addFolderOptions(command)
     .option("--force-stand-ins", "let stand-ins replace existing files, and reach commands and downloads")
     .option("--no-commands", "leave out commands, tests of health and the checks of files")
+    .option("-y, --yes", "with --root, run commands on this machine without asking")
     .option("--state <dir>", "the agent's state directory, which is left alone; this command's notes go to DIR-apply")
     .addHelpText("after", "\nExample:\n  vigo apply stacks --crate web --root /tmp/try --twice");
 }

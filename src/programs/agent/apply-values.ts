@@ -6,7 +6,7 @@ import { Refused } from "../../adapters/os/refused.ts";
 import { foldersFirst } from "./resources/files/folder-order.ts";
 import { conditionOf, isWanted, selectResources } from "../../core/policy/conditions/selection.ts";
 import { openDeclarations, turnsOf } from "./path-conditions.ts";
-import { assertionOf } from "../../core/policy/edition.ts";
+import { assertionOf, stoppedText } from "../../core/policy/edition.ts";
 import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
 
 /** The last result for each catalog, which stays right until a fact changes. */
@@ -70,7 +70,7 @@ function fillAnew(
     const next = "correct the crate, or take it from this machine in envoys.vgo";
     throw new Refused({
       code: "ASSERTION_FAILED",
-      message: `Nothing was applied: ${hidePrivateKeys(fill(broken))}`,
+      message: stoppedText + hidePrivateKeys(fill(broken)),
       next,
     });
   }

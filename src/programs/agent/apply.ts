@@ -13,6 +13,7 @@
  *           -> differs                    -> save its notifications as pending -> change it -> changed
  *           -> an error                   -> failed, and the run goes on
  *   -> load changed unit files, and store the order of the kernel's settings (follow-ups.ts)
+ *   -> fail the repositories that apt cannot read (resources/packages/apt-sources.ts)
  */
 import { existsSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
@@ -47,7 +48,7 @@ import { SourceCache, type Download } from "./resources/files/source-cache.ts";
 import { UncheckedFiles } from "./resources/files/unchecked-files.ts";
 import { sourcesIn } from "../../core/policy/file-source.ts";
 import { RunSecrets } from "./run-secrets.ts";
-import { leftOutOf } from "../../core/policy/conditions/selection.ts";
+import { leftOutOf } from "../../core/policy/conditions/left-out.ts";
 import { Dnf } from "./resources/packages/dnf.ts";
 import { labelOwn, restoreLabels, unlabeled } from "./resources/files/labels.ts";
 import { PathConditions } from "./path-conditions.ts";
@@ -91,7 +92,7 @@ export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   readonly hasSystemd?: boolean;
   /** Whether SELinux is on, enforcing or not; by default the kernel tells, and a `root` has none. */
   readonly hasSelinux?: boolean;
-  /** Called after each resource, with details that are not cut to the size of a run. */
+  /** Called after each resource, with details that are not cut to the size of a run. A repository may fail later. */
   readonly onResult?: (id: string, result: DryRunResult, detail: string) => void;
   readonly local?: LocalRun;
 }
@@ -101,6 +102,7 @@ export interface LocalRun {
   /** The agent's state, which is protected like that of this run. */
   readonly agentState: string;
   readonly sources: NonNullable<ResourceContext["sources"]["cache"]>;
+  readonly onShell: ResourceContext["onShell"];
   /** Decides whether and how a resource is tried. What it throws ends the run. */
   readonly around: (resource: Resource, step: LocalStep) => Promise<Verdict>;
 }
@@ -145,7 +147,8 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
     for (const outcome of [...run.putBack(), ...(isWhole ? sweepJobs(ordered, options) : [])])
       tell(outcome.id, outcome);
     const values = new Map<string, string>(options.dryRun ? Object.entries(options.values) : []);
-    for (const { id, why } of options.dryRun ? leftOutOf(resources, (name) => values.get(name)) : [])
+    // `vigo apply` lists them itself, from the whole policy.
+    for (const { id, why } of options.dryRun && isWhole ? leftOutOf(resources, (name) => values.get(name)) : [])
       tell(id, { result: "skipped", detail: why });
     await run.guard(tell);
     let sliceEnd = 0;
@@ -159,6 +162,10 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
       sliceEnd = performance.now() + sliceMs;
     }
     for (const outcome of await run.followUp()) tell(outcome.id, outcome);
+    for (const { id, detail } of await run.brokenRepositories()) {
+      report.fail(id, detail);
+      options.onResult?.(id, "failed", detail);
+    }
     // A failed assertion must not keep the changes of another version from being taken back.
     if (stop !== null) throw stop;
     run.finish(report);
@@ -225,7 +232,7 @@ class ApplyRun {
     );
     const { hasSelinux = tree.root === null && existsSync("/sys/fs/selinux/enforce") } = options;
     const system = { hasSystemd, hasSelinux, family: options.values["envoy.family"], dnf: new Dnf(run, options) };
-    const machine = { tree, run, ...system, catalog: this.conditions.catalog };
+    const machine = { tree, run, ...system, catalog: this.conditions.catalog, onShell: options.local?.onShell };
     const units = new UnitFiles(machine, refreshes);
     this.#ctx = { ...machine, units, accounts, apt, sources, downloads, secrets, unchecked, withdrawn };
     this.#batches = new PackageBatches(this.#ctx, {
@@ -277,6 +284,18 @@ class ApplyRun {
     if (this.#options.dryRun || this.#options.cancel?.aborted === true) return;
     this.#ctx.secrets.save();
     this.#refreshes.add(this.#undoing?.finish(report) ?? []);
+  }
+
+  /** The repositories that have had their turn without a failure, and that apt cannot read now. */
+  async brokenRepositories(): Promise<readonly ResourceOutcome[]> {
+    const { dryRun, cancel, withdrawn } = this.#options;
+    const { catalog } = this.#ctx;
+    const isCut = cancel?.aborted === true || withdrawn?.aborted === true;
+    if (isCut || this.#tree.root !== null || !catalog.some(({ kind }) => kind === "apt_repository")) return [];
+    const having = (...results: (DryRunResult | undefined)[]): readonly Resource[] =>
+      catalog.filter((one) => results.includes(this.#results.get(resourceId(one))));
+    const { unreadableAmong } = await import("./resources/packages/apt-sources.ts");
+    return unreadableAmong(having("ok", "changed"), dryRun ? having("changed", "unknown") : [], this.#ctx);
   }
 
   /** Decides the condition of a resource, and applies it if that holds. Only a dry run reports one that is left out. */

@@ -7,13 +7,13 @@ import { append } from "../../core/kernel/collections.ts";
 import {
   hasConditions,
   isWanted,
-  leftOutOf,
   withoutCondition,
   type Exists,
   type Known,
 } from "../../core/policy/conditions/selection.ts";
 import { isAbsent, mergeResources } from "../../core/policy/merge.ts";
 import { resourceId, type Resource } from "../../core/policy/resource.ts";
+import { leftOutOf } from "../../core/policy/conditions/left-out.ts";
 
 /** All declarations of the resources that have one with a condition, by their ids. */
 export function openDeclarations(declared: readonly Resource[]): ReadonlyMap<string, readonly Resource[]> {

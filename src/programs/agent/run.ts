@@ -19,7 +19,7 @@ import { copyNotice, isCopy } from "./instance.ts";
 import { sweepJobs } from "./left-jobs.ts";
 import { DryRunJobs } from "./dry-run/jobs.ts";
 import { FileTree } from "./resources/files/file-tree.ts";
-import { rivalText } from "./resources/kernel/sysctl-lines.ts";
+import { rivalText } from "./resources/files/settings-text.ts";
 import { notFoundText } from "./resources/commands/guard.ts";
 import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
 import { UncheckedFiles } from "./resources/files/unchecked-files.ts";

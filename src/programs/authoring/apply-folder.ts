@@ -8,14 +8,14 @@ import { join } from "node:path";
 import { readWithDigest } from "../../adapters/compiler/pull.ts";
 import { unsafeStacks } from "../../adapters/compiler/writers.ts";
 import { makeFolder } from "../../adapters/os/files.ts";
-import { Refused } from "../../adapters/os/refused.ts";
+import { Refused, unlessRefused } from "../../adapters/os/refused.ts";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import { countsText, outcomeText } from "../../adapters/wording/dry-run-text.ts";
 import type { DryRunReport, DryRunResult } from "../../core/fleet-model/dry-run.ts";
 import { exitCodes, type ExitCode } from "../../core/kernel/errors/exit-codes.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { Facts } from "../../core/policy/facts.ts";
-import { lineCatalog, type Catalog } from "../../core/policy/live.ts";
+import { lineCatalog, lineResources, type Catalog } from "../../core/policy/live.ts";
 import { sourceChanged } from "../../core/rooms/policy/refusals.ts";
 import type { ApplyFlags } from "../agent/apply-options.ts";
 import type { DeferredStep, LocalRun } from "../agent/apply.ts";
@@ -24,16 +24,28 @@ import { gatherFacts } from "../agent/machine-facts.ts";
 import { badUsage, foldersOf, hostnameOf } from "../agent/options.ts";
 import { FileTree } from "../agent/resources/files/file-tree.ts";
 import { StateDir } from "../agent/state-dir.ts";
-import { applyInRoot, leftOut, withoutCheck } from "./bare-root.ts";
+import { applyInRoot, leftOut, whyNotTried, withoutCheck } from "./bare-root.ts";
 import { chosenFacts } from "./chosen-facts.ts";
 import { readFolderPolicy, requireHostname, requireLine, type FolderPolicy } from "./folder-policy.ts";
 import { StandInFiles } from "./stand-in-files.ts";
 import { takeTurn, type Turn } from "./turn.ts";
+import { questionAbout, ranText, reachingMachine } from "./machine-commands.ts";
+import { leftOutOn, valuesOn } from "./render.ts";
+import { fillCatalog } from "../agent/apply-values.ts";
+import type { LeftOut } from "../../core/policy/conditions/left-out.ts";
+import { assertionsOn, withCrateNamed } from "../../core/fleet-model/failed-assertion.ts";
+import type { EnvoyValues } from "../../core/policy/fill.ts";
+import type { PolicyLine } from "../../core/policy/policy.ts";
+import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
+import { resourceId } from "../../core/policy/resource.ts";
+import type { Hostname } from "../../core/pattern/hostname.ts";
 
 export interface ApplyHost {
   readonly write: (text: string) => void;
   readonly warn: (sentence: string) => void;
   readonly cancel: AbortSignal;
+  /** Asks a question whose default is no. Only a terminal has it. */
+  readonly confirm?: (question: string) => Promise<boolean>;
 }
 
 interface Job extends ApplyHost {
@@ -41,8 +53,13 @@ interface Job extends ApplyHost {
   readonly policy: FolderPolicy;
   readonly catalog: Catalog;
   readonly facts: Facts;
-  readonly machine: RunTarget;
+  readonly machine: RunTarget & { readonly hostname: Hostname };
   readonly agentState: string;
+  readonly line: PolicyLine;
+  /** The ids of the resources whose commands may run; undefined if nobody was asked. */
+  readonly agreed?: ReadonlySet<string> | undefined;
+  /** Gets the ids of the resources whose commands have run. */
+  readonly ran: Set<string>;
 }
 
 const otherName = "choose a name with --hostname";
@@ -63,16 +80,17 @@ export async function applyFolder(folder: string, flags: ApplyFlags, host: Apply
   const line = requireLine(policy, hostname, otherName);
   for (const warning of policy.warnings) host.warn(warning);
   const machine = { root, hostname, stateFolder: own.folder, refreshesFile: own.refreshesFile };
-  const job = { ...host, flags, policy, catalog: lineCatalog(policy.live.policy, line), facts, machine, agentState };
+  const catalog = lineCatalog(policy.live.policy, line);
+  const job = { ...host, flags, policy, line, catalog, facts, machine, agentState, ran: new Set<string>() };
+  const values = valuesOn({ hostname, facts });
   const subject = sanitizeForTerminal(
     `${line.crates.join(", ") || "no crate"} as ${hostname}, ${root === null ? "on this machine" : `in ${root}`}`,
   );
   if (flags.dryRun === true) {
     host.write(`Dry run of ${subject}.\n`);
-    for (const { id, why } of policy.live.leftOutFor(hostname))
-      host.write(outcomeText({ id, result: "skipped", detail: why }));
-    return dryRun(job);
+    return dryRun(job, leftOutOn(policy, line, values));
   }
+  const agreed = await askAboutCommands(job, values);
   if (root !== null && !existsSync(root)) makeFolder(root, 0o755);
   // This refuses a bad root before any state is made in it.
   FileTree.open(root, null);
@@ -81,19 +99,39 @@ export async function applyFolder(folder: string, flags: ApplyFlags, host: Apply
     if (enrolledAs !== undefined)
       host.warn("This machine is enrolled, so its agent's next run applies the published policy again.");
     host.write(`Applying ${subject}.\n`);
-    return await realRuns(job, turn);
+    return await realRuns({ ...job, agreed }, turn);
   } finally {
     turn.release();
+    if (agreed === undefined) warnOfCommands(job);
   }
 }
 
+async function askAboutCommands(job: Job, values: EnvoyValues): Promise<Job["agreed"]> {
+  const { flags, confirm } = job;
+  if (job.machine.root === null || !flags.commands || flags.yes === true || confirm === undefined) return undefined;
+  const sent = lineResources(job.policy.live.policy, job.line);
+  // The run reports a catalog that cannot be filled in.
+  const reaching = reachingMachine(unlessRefused(() => fillCatalog(sent.ok ? sent.resources : [], values)) ?? []);
+  const isAgreed = reaching.length > 0 && (await confirm(questionAbout(reaching)));
+  if (job.cancel.aborted)
+    throw new Refused({ code: "CONFIRMATION_NEEDED", message: "You did not answer; nothing was changed." });
+  return new Set(isAgreed ? reaching.map(resourceId) : []);
+}
+
+function warnOfCommands({ machine, ran, warn }: Job): void {
+  if (machine.root !== null && ran.size > 0) warn(ranText(ran));
+}
+
 /** A root that does not exist yet is not made: an empty folder stands for it. */
-async function dryRun(job: Job): Promise<ExitCode> {
+async function dryRun(job: Job, absent: readonly LeftOut[]): Promise<ExitCode> {
+  for (const { id, why } of absent) job.write(outcomeText({ id: hidePrivateKeys(id), result: "skipped", detail: why }));
   const { root } = job.machine;
   const empty = root === null || existsSync(root) ? null : mkdtempSync(join(tmpdir(), "vigo-root-"));
   try {
     const report = await runOnce({ ...job, machine: { ...job.machine, root: empty ?? root } }, null, new Set());
-    job.write(countsText("Dry run", report));
+    const counts = { ...report.counts, skipped: report.counts.skipped + absent.length };
+    job.write(countsText("Dry run", { ...report, counts }));
+    warnOfCommands(job);
     return exitOf(report);
   } finally {
     if (empty !== null) rmSync(empty, { recursive: true, force: true });
@@ -105,7 +143,10 @@ async function realRuns(job: Job, turn: Turn): Promise<ExitCode> {
   const run = async (title: string): Promise<DryRunReport> => {
     const report = await runOnce(job, turn, said);
     const { changed, ok, failed, skipped } = report.counts;
-    job.write(`${title}: ${changed} changed, ${ok} ok, ${failed} failed, ${skipped} skipped.\n`);
+    const isStopped = report.error !== null && changed + ok === 0;
+    job.write(
+      `${isStopped ? "Stopped" : title}: ${changed} changed, ${ok} ok, ${failed} failed, ${skipped} skipped.\n`,
+    );
     if (report.error !== null) job.write(`${sanitizeForTerminal(report.error)}\n`);
     return report;
   };
@@ -161,21 +202,28 @@ async function runOnce(job: Job, turn: Turn | null, said: Set<string>): Promise<
   for (const step of deferred) await step();
   const unknown = outcomes.filter(({ result }) => result === "unknown").length;
   const counts = { ...applied.counts, changed: applied.counts.changed - unknown, unknown };
-  return { counts, outcomes, error: cancel.aborted ? "The run was interrupted." : applied.error };
+  const error = applied.error && withCrateNamed(applied.error, assertionsOn(job.policy.live, machine.hostname));
+  return { counts, outcomes, error: cancel.aborted ? "The run was interrupted." : error };
 }
 
-function localRun({ flags, policy, machine, agentState }: Job, turn: Turn | null, standIns: StandInFiles): LocalRun {
+function localRun(job: Job, turn: Turn | null, standIns: StandInFiles): LocalRun {
+  const { flags, policy, machine, agentState, agreed } = job;
+  let id = "";
   return {
     agentState,
+    onShell: () => void job.ran.add(id),
     sources: { load: ({ path, digest }) => readWithDigest(policy.folder, path, digest), keep: () => undefined },
     around: async (declared, step) => {
       turn?.require();
       const objection = standIns.objection(declared, step.ctx);
       if (objection !== null && flags.forceStandIns !== true) return objection;
-      if (!flags.commands && (declared.kind === "command" || declared.kind === "health"))
-        return leftOut("--no-commands leaves it out");
-      const resource =
-        !flags.commands && ("check" in declared || "wholeCheck" in declared) ? withoutCheck(declared) : declared;
+      id = resourceId(declared);
+      const mayRun = flags.commands && agreed?.has(id) !== false;
+      if (!mayRun && (declared.kind === "command" || declared.kind === "health")) {
+        const why = whyNotTried(declared, step.ctx.catalog) ?? "you did not agree to run it on this machine";
+        return leftOut(flags.commands ? `under --root, ${why}` : "--no-commands leaves it out");
+      }
+      const resource = !mayRun && ("check" in declared || "wholeCheck" in declared) ? withoutCheck(declared) : declared;
       const verdict = await (machine.root === null ? step.attempt(resource) : applyInRoot(resource, step));
       if (turn !== null && verdict.result === "changed") standIns.onChanged(resource, step.ctx.tree);
       return verdict;

@@ -3,10 +3,13 @@
  * resource is first tried as it is. If it fails for such a lack, the gap is bridged or the resource is left out, and its
  * line says so.
  */
+import { lstatSync } from "node:fs";
+import { unlessRefused } from "../../adapters/os/refused.ts";
 import type { Refusal, RefusalCode } from "../../core/kernel/refusal.ts";
-import { kindOf, resourceId, type Resource } from "../../core/policy/resource.ts";
+import { kindOf, resourceId, type CommandResource, type Resource } from "../../core/policy/resource.ts";
 import type { Verdict } from "../agent/apply-report.ts";
 import type { LocalStep } from "../agent/apply.ts";
+import { hasEntry } from "../agent/resources/context.ts";
 
 const ofWholeMachine: ReadonlySet<Resource["kind"]> = new Set(["package", "service", "user", "users", "group"]);
 const ofAccounts: ReadonlySet<RefusalCode> = new Set([
@@ -33,7 +36,9 @@ export function withoutCheck(resource: Resource): Resource {
 export async function applyInRoot(resource: Resource, step: LocalStep): Promise<Verdict> {
   const { catalog } = step.ctx;
   const why = whyNotTried(resource, catalog);
-  if (why !== null) return leftOut(`under --root, ${why}`);
+  const creates = resource.kind === "command" ? resource.creates : null;
+  const isDone = creates !== null && unlessRefused(() => hasEntry(creates, step.ctx)) === true;
+  if (why !== null && !isDone) return leftOut(`under --root, ${why}`);
   const remarks = new Map<"folder" | "owner" | "check", string>();
   const made = new Set<string>();
   for (let tried = resource; ;) {
@@ -58,7 +63,10 @@ export async function applyInRoot(resource: Resource, step: LocalStep): Promise<
   }
 }
 
-function whyNotTried({ kind, dependsOn }: Resource, catalog: readonly Resource[]): string | null {
+export function whyNotTried(resource: Resource, catalog: readonly Resource[]): string | null {
+  const { kind, dependsOn } = resource;
+  if (kind === "command" && isDoneOnMachine(resource))
+    return `it would run on this machine, which already has ${resource.creates ?? ""}`;
   if (ofWholeMachine.has(kind)) return wholeMachineText;
   if (kind !== "command" && kind !== "health") return null;
   const needed = catalog.find(
@@ -67,6 +75,12 @@ function whyNotTried({ kind, dependsOn }: Resource, catalog: readonly Resource[]
       (dependsOn.includes(resourceId(one)) || (kind === "health" && one.kind === "service")),
   );
   return needed === undefined ? null : `it needs ${resourceId(needed)}`;
+}
+
+/** A command that does not use the root acts on the machine, so `creates` has to protect what is there. */
+function isDoneOnMachine({ creates, run }: CommandResource): boolean {
+  if (creates === null || /\$\{?VIGO_ROOT\b/u.test(run.replace(/^\s*#.*/gmu, ""))) return false;
+  return unlessRefused(() => lstatSync(creates)) !== null;
 }
 
 /** Null for a failure that a real machine would have too, as far as a root can tell. */

@@ -14,11 +14,13 @@ import { secretsOf } from "../../core/policy/secrets.ts";
 import { linesFolder, linesPath } from "../../core/policy/validity.ts";
 import { originOfSecret } from "../../core/policy/crate-notes.ts";
 import { unescapeBraces } from "../../core/policy/fill.ts";
+import type { StacksRead } from "../../adapters/compiler/stacks.ts";
 
 export interface FolderPolicy {
   /** Absolute. */
   readonly folder: string;
   readonly live: LivePolicy;
+  readonly factCases: StacksRead["factCases"];
   /** The names of the secrets that have stand-ins. */
   readonly standIns: readonly string[];
   readonly warnings: readonly string[];
@@ -42,6 +44,7 @@ export function readFolderPolicy(shown: string, workingFolder: string, flags: Fo
   return {
     folder,
     live: new LivePolicy(read.policy, 0, ""),
+    factCases: read.factCases,
     standIns: read.standIns.map(({ name }) => name),
     warnings: [...read.warnings, ...read.standIns.map(({ warning }) => warning)].map(warningText).map(placed),
   };

@@ -4,10 +4,10 @@ import { Refused } from "../../adapters/os/refused.ts";
 import { decodeUtf8 } from "../../core/kernel/utf8.ts";
 import type { Hostname } from "../../core/pattern/hostname.ts";
 import { field, isUnwritten } from "../../core/policy/changed-texts.ts";
-import { leftOutOf, type LeftOut } from "../../core/policy/conditions/selection.ts";
+import { leftOutOf, type LeftOut } from "../../core/policy/conditions/left-out.ts";
 import type { Facts } from "../../core/policy/facts.ts";
-import { envoyValues, fillAll } from "../../core/policy/fill.ts";
-import { lineResources } from "../../core/policy/live.ts";
+import { envoyValues, fillAll, type EnvoyValues } from "../../core/policy/fill.ts";
+import { cratesOf, declaredBy, lineResources } from "../../core/policy/live.ts";
 import type { PolicyLine } from "../../core/policy/policy.ts";
 import { hidePrivateKeys, holdsPrivateKey } from "../../core/policy/private-keys.ts";
 import { resourceLimits } from "../../core/policy/resource-limits.ts";
@@ -15,11 +15,15 @@ import { fieldOf, kindOf, resourceId, type FileResource, type Resource } from ".
 import { hiddenText, secretsOf } from "../../core/policy/secrets.ts";
 import { withinJson } from "../../core/policy/variable-value.ts";
 import { sourceChanged } from "../../core/rooms/policy/refusals.ts";
-import { fillCatalog } from "../agent/apply-values.ts";
+import { fillOrStop } from "../agent/apply-values.ts";
 import { nodeArchOf } from "../agent/machine-facts.ts";
 import { withHealthLast } from "../agent/resources/commands/health.ts";
 import { rendered } from "../agent/resources/files/file-template.ts";
 import type { FolderPolicy } from "./folder-policy.ts";
+import { caseKey } from "../../adapters/compiler/stacks.ts";
+import { isWanted } from "../../core/policy/conditions/selection.ts";
+import { resourcesFor } from "../../core/policy/expansion.ts";
+import { assertionsOn, withCrateNamed } from "../../core/fleet-model/failed-assertion.ts";
 
 export interface ImaginedMachine {
   readonly hostname: Hostname;
@@ -46,18 +50,47 @@ const shortestCopy = 6;
 
 /** The resources in the order of a run, and those of which conditions leave out every declaration. */
 export function resourcesOn(
-  { live }: FolderPolicy,
+  folder: FolderPolicy,
   line: PolicyLine | undefined,
-  { hostname, facts }: ImaginedMachine,
+  machine: ImaginedMachine,
 ): { readonly resources: readonly Resource[]; readonly leftOut: readonly LeftOut[] } {
-  const sent = line && lineResources(live.policy, line);
-  if (sent?.ok !== true) return { resources: [], leftOut: [] };
-  const values = envoyValues(hostname, facts, "linux", nodeArchOf(facts.architecture));
+  const { policy } = folder.live;
+  const sent = line && lineResources(policy, line);
+  if (line === undefined || sent?.ok !== true) return { resources: [], leftOut: [] };
+  const values = valuesOn(machine);
+  const { filled, stop } = fillOrStop(sent.resources, values);
+  if (stop !== null)
+    throw new Refused({
+      ...stop.refusal,
+      message: withCrateNamed(stop.refusal.message, assertionsOn(folder.live, machine.hostname)),
+    });
+  const ids = new Set(filled.map(resourceId));
+  return {
+    resources: withHealthLast(filled),
+    leftOut: leftOutOn(folder, line, values).filter(({ id }) => !ids.has(id)),
+  };
+}
+
+export function valuesOn({ hostname, facts }: ImaginedMachine): EnvoyValues {
+  return envoyValues(hostname, facts, "linux", nodeArchOf(facts.architecture));
+}
+
+/** The declarations that variables leave out on a machine, and then those that its facts do. */
+export function leftOutOn(
+  { live, factCases }: FolderPolicy,
+  line: PolicyLine,
+  values: EnvoyValues,
+): readonly LeftOut[] {
   const known = new Map<string, string>(Object.entries(values));
-  const resources = withHealthLast(fillCatalog(sent.resources, values));
-  const ids = new Set(resources.map(resourceId));
-  const leftOut = [...live.leftOutFor(hostname), ...leftOutOf(sent.resources, (name) => known.get(name))];
-  return { resources, leftOut: leftOut.filter(({ id }) => !ids.has(id)) };
+  const declared = declaredBy(live.policy, line);
+  const keys = cratesOf(live.policy, line).flatMap((crate) =>
+    resourcesFor(crate, line).map((one) => caseKey(crate.name, one)),
+  );
+  const cases = new Set(declared.filter((_, at) => factCases.has(keys[at] ?? "")));
+  const unsent = declared.filter((one) => isWanted(one) === false);
+  const undecided = declared.filter((one) => isWanted(one) === undefined);
+  const all = leftOutOf([...unsent, ...undecided], (name) => known.get(name), undefined, cases);
+  return [...new Map(all.map((one) => [one.id + one.why, one])).values()];
 }
 
 /**

@@ -22,6 +22,7 @@ import { MachineName } from "./machine-name.tsx";
 import { knownNames } from "../../adapters/wording/machine-text.ts";
 import type { OwnNames } from "../../core/fleet-model/packed-facts.ts";
 import { hasEphemeralForm } from "../../core/pattern/ephemeral.ts";
+import { shownPolicyState } from "../../adapters/wording/applied-text.ts";
 
 const historyRows = 20;
 
@@ -314,6 +315,7 @@ function History(props: { runs: Live<VerbAnswer<"runs">>; at: number; keeper: st
 
 const policyTexts = {
   applied: "applied",
+  failed: "not applied: its last run could apply none of it",
   waiting: "waiting: a rollout is under way, and it has not got the new version or has taken it back",
   pending: "pending: it has not run what the live policy gives it",
   "no-policy": "none: no line matches its hostname",
@@ -321,7 +323,7 @@ const policyTexts = {
 } as const;
 
 function Details({ of }: { of: Envoy }): JSX.Element {
-  const { envoy, drift, placedBy, fence, generation, agent, misplaced, policyState = "unknown" } = of.envoy;
+  const { envoy, drift, placedBy, fence, generation, agent, misplaced } = of.envoy;
   const isLive = of.bolts.some(({ bolt, source }) => bolt === of.envoy.bolt && source === "live");
   const why = { route: "by its hostname", operator: "by an operator", drain: "by a drain" }[placedBy];
   return (
@@ -331,7 +333,7 @@ function Details({ of }: { of: Envoy }): JSX.Element {
         of={[
           ["Placed", `${why}${misplaced ? ", not where its hostname belongs" : ""}`],
           ["Drift", <EnvoyState of={drift} />],
-          ["Policy", policyTexts[policyState]],
+          ["Policy", policyTexts[shownPolicyState(of.envoy)]],
           ["Public key", <code title={envoy}>{envoy.slice(0, 10)}</code>],
           ["Placement", `${fence}.${generation}`],
           [

@@ -6,7 +6,7 @@ import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { countText, shortId } from "../../adapters/wording/amount-text.ts";
 import { publisherText, unknownPublisherText } from "../../adapters/wording/explanation-text.ts";
-import { appliedText, unableText, unmatchedText } from "../../adapters/wording/applied-text.ts";
+import { appliedText, failedOnLive, unableText, unmatchedText } from "../../adapters/wording/applied-text.ts";
 import { changeName, setbackWarning } from "../../adapters/wording/publish-text.ts";
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import { isUnderWay, reachText, previewLines } from "../../adapters/status/rollout-text.ts";
@@ -153,11 +153,13 @@ function Basis(props: { serving: Serving; versions: readonly Version[]; rollout:
 /** On how many machines the current version is applied, with links to those that lack it. */
 function Applied(): JSX.Element | null {
   const counts = useLive(() => ask("envoy-counts", {}), "").value.value;
+  const failed = useLive(() => ask("envoy-counts", failedOnLive), "").value.value?.status.failed;
   if (counts?.policyState === undefined) return null;
   const { policyState, complete } = counts;
   return (
     <>
-      It is {appliedText(policyState)}. {!complete && <b>The machines of some bolts are missing or out of date. </b>}
+      It is {appliedText(policyState, failed ?? counts.status.failed)}.{" "}
+      {!complete && <b>The machines of some bolts are missing or out of date. </b>}
       {policyState.pending > 0 && <a href="/envoys?policyState=pending">Which machines lag?</a>}{" "}
       {policyState["no-policy"] > 0 && <a href="/envoys?policyState=no-policy">Which have no policy?</a>}
     </>

@@ -1,5 +1,5 @@
-/** Reviews the regular expressions of a `line`, and warns of one in a field that takes plain words. */
-import { keyOf, type Resource } from "../../../core/policy/resource.ts";
+/** Reviews the regular expressions and escapes of a `line`, and warns of an expression in a field that takes plain words. */
+import { keyOf, type LineResource, type Resource } from "../../../core/policy/resource.ts";
 import type { Remark, Reviewer } from "./reviewer.ts";
 import { patternFields } from "../../../core/policy/kinds/files.ts";
 import { fillText, unescapeBraces } from "../../../core/policy/fill.ts";
@@ -44,4 +44,37 @@ export const lineReviewer: Reviewer = {
     written.kind === "line" &&
     (keys.some((key) => written[key]?.includes("{{") === true) || expressionRemarks(written).length > 0),
   review: expressionRemarks,
+};
+
+const strayGroup =
+  "Without `backrefs`, a group such as \\1 is written to the file as it is. Write `backrefs: true` beside a `regexp` " +
+  "to have it filled in, or `backrefs: false` if it is to stay.";
+const strayBreak =
+  "\\n and \\r are no line breaks here, and stay two characters. Write one `line` for each line, placed with `insert_after`";
+const strayWhole = "\\0 stays two characters. Write \\g<0> for the whole match, or \\\\0 if it is to stay.";
+
+/** The messages quote nothing, since the line may have a secret. */
+function escapeMessages({ line, regexp, backrefs }: LineResource): string[] {
+  const text = line.replaceAll("\\\\", "");
+  if (backrefs === true)
+    return [
+      ...(/\\[nr]/u.test(text) ? [`${strayBreak}, or \\\\n if it is to stay.`] : []),
+      ...(/\\0(?!\d)/u.test(text) ? [strayWhole] : []),
+    ];
+  // A line for sed has groups of its own, and one for printf or a prompt has its escapes in quotes.
+  const mayMeanGroup = regexp?.includes("(") === true || !text.includes("(");
+  return [
+    ...(mayMeanGroup && /\\(?:[1-9]|g<\w+>)/u.test(text) ? [strayGroup] : []),
+    ...(text.replace(/"[^"]*"|'[^']*'/gu, "").includes("\\n")
+      ? [`${strayBreak}, or \`backrefs: false\` if it is to stay.`]
+      : []),
+  ];
+}
+
+export const escapeReviewer: Reviewer = {
+  concerns: (written) => written.kind === "line" && written.ensure === "present" && /\\|\{\{/u.test(written.line),
+  review: (resource, { entry }) =>
+    resource.kind !== "line" || entry["backrefs"] === false
+      ? []
+      : escapeMessages(resource).map((text) => ({ message: text, field: ["line"] })),
 };

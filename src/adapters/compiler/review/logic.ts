@@ -11,7 +11,7 @@ import type { PlacedLine } from "../layers.ts";
 import { jinjaComment } from "./templates.ts";
 import { beginningsOf, hasFilter } from "../values.ts";
 
-interface ReadStacks {
+export interface ReadStacks {
   readonly lines: readonly PlacedLine[];
   readonly crates: ReadonlyMap<string, LoadedCrate>;
   readonly unexpanded: ReadonlyMap<string, UnexpandedCrate>;
@@ -105,7 +105,7 @@ function looksLikeLogic(text: string, known: ReadonlySet<string>): boolean {
   });
 }
 
-function pathsTo(value: unknown, path: Path, isSought: (text: string) => boolean): Path[] {
+export function pathsTo(value: unknown, path: Path, isSought: (text: string) => boolean): Path[] {
   if (typeof value === "string") return isSought(value) ? [path] : [];
   return Object.entries(value ?? {}).flatMap(([key, inner]) =>
     pathsTo(inner, [...path, Array.isArray(value) ? Number(key) : key], isSought),

@@ -13,12 +13,13 @@ import type { Complaint, Path, Problem } from "../../yaml/problem.ts";
 import type { LoadedCrate } from "../check.ts";
 import type { StacksFiles } from "../files.ts";
 import { accessReviewers } from "./access.ts";
-import { lineReviewer, patternReviewer } from "./lines.ts";
-import { packageVersionReviewer } from "./packages.ts";
+import { escapeReviewer, lineReviewer, patternReviewer } from "./lines.ts";
+import { architectureReviewer, packageVersionReviewer } from "./packages.ts";
 import { runReviewers } from "./runs.ts";
 import { templateReviewers } from "./templates.ts";
 import type { Reviewer } from "./reviewer.ts";
 import { isWanted } from "../../../core/policy/conditions/selection.ts";
+import type { ReadStacks } from "./logic.ts";
 
 const reviewers: readonly Reviewer[] = [
   ...accessReviewers,
@@ -26,7 +27,9 @@ const reviewers: readonly Reviewer[] = [
   ...templateReviewers,
   lineReviewer,
   patternReviewer,
+  escapeReviewer,
   packageVersionReviewer,
+  architectureReviewer,
 ];
 
 export interface Review {
@@ -36,7 +39,7 @@ export interface Review {
 
 /** Each resource is reviewed once for each set of values that lines give it, and each place is remarked on once. */
 export function reviewStacks(
-  crates: ReadonlyMap<string, LoadedCrate>,
+  { crates, unexpanded, made }: ReadStacks,
   lines: readonly PolicyLine[],
   files: StacksFiles,
 ): Review {
@@ -50,10 +53,11 @@ export function reviewStacks(
     for (const [at, written] of loaded.crate.resources.entries()) {
       const concerned = reviewers.filter((reviewer) => reviewer.concerns(written));
       if (concerned.length === 0) continue;
+      const entry = unexpanded.get(name)?.entries[made.get(name)?.[at]?.entry ?? at] ?? {};
       const variants = variantsOf(written, loaded.names[at] ?? [], ofCrate, linesOf(at));
       for (const resource of variants) {
         if (isWanted(resource) === false) continue;
-        const remarks = concerned.flatMap((reviewer) => reviewer.review(resource, { written, files }));
+        const remarks = concerned.flatMap((reviewer) => reviewer.review(resource, { written, entry, files }));
         for (const { refuses, field = [], ...complaint } of remarks)
           addOnce(refuses === true ? refusals : warnings, loaded, ["resources", at, ...field], complaint);
       }

@@ -2,6 +2,7 @@
 import type { Resource } from "../../../core/policy/resource.ts";
 import type { Complaint, Path } from "../../yaml/problem.ts";
 import type { StacksFiles } from "../files.ts";
+import type { Written } from "../entries.ts";
 
 export interface Remark extends Complaint {
   /** The place within the resource, with keys as its file spells them: `["authorized_keys", 2]`. */
@@ -19,6 +20,6 @@ export interface Reviewer {
   /** `resource` has the values of its crate and a line. `{{ envoy.* }}` is still open, and braces are still escaped. */
   readonly review: (
     resource: Resource,
-    origin: { readonly written: Resource; readonly files: StacksFiles },
+    origin: { readonly written: Resource; readonly entry: Written; readonly files: StacksFiles },
   ) => readonly Remark[];
 }

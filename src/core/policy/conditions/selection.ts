@@ -12,7 +12,7 @@ import { typedValue, plainValue, type VariableValue } from "../variable-value.ts
 import { ConditionFault, parseCondition, usesIn } from "./grammar.ts";
 import { testedPath, truthOf, truthOfTest, typeOfFact, type Lookup, type Truth } from "./truth.ts";
 import { hidePrivateKeys } from "../private-keys.ts";
-import { assertionOf, editionEntry, editionQuestion } from "../edition.ts";
+import { editionEntry, editionQuestion } from "../edition.ts";
 
 /** The fields of a resource that make its condition. */
 export type Conditional = Pick<Resource, "when" | "whenValues">;
@@ -27,13 +27,6 @@ export type Exists = (path: string) => Truth;
 export const conditionsLevel = 5;
 
 const nothingKnown: Known = () => undefined;
-
-/** A declaration that a condition has left out. */
-export interface LeftOut {
-  readonly id: string;
-  /** The condition and the values that it met, for people. */
-  readonly why: string;
-}
 
 /** Whether the resource is wanted; undefined while that depends on a name that `known` lacks. */
 export function isWanted(resource: Conditional, known: Known = nothingKnown, exists?: Exists): Truth {
@@ -95,20 +88,6 @@ export function withoutCondition(resource: Resource): Resource {
 /** The id of a resource and its condition, which tells declarations apart that only a machine can choose between. */
 export function declarationId(resource: Resource): string {
   return resource.when === undefined ? resourceId(resource) : `${resourceId(resource)} when ${conditionText(resource)}`;
-}
-
-/** The declarations that `selectResources` leaves out, but for the assertions that hold. */
-export function leftOutOf(
-  resources: readonly Resource[],
-  known: Known = nothingKnown,
-  exists?: Exists,
-): readonly LeftOut[] {
-  return resources
-    .filter((one) => isWanted(one, known, exists) === false && assertionOf(one) === undefined)
-    .map((one) => ({
-      id: unescapeBraces(fillText(resourceId(one), known)),
-      why: `left out, since this does not hold: ${conditionText(one, known)}`,
-    }));
 }
 
 const shownCharacters = 60;

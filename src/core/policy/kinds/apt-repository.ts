@@ -13,6 +13,10 @@ export const repositoryForms = {
   words: /^[!-~]+(?: [!-~]+)*$/u,
 } as const;
 
+/** What Debian, its ports and Ubuntu call architectures. */
+export const debianArchitecture =
+  /^(?:all|alpha|amd64(?:v3)?|arm(?:64|el|hf)|hppa|i386|ia64|loong64|m68k|mips\w*|powerpc|ppc64(?:el)?|riscv64|s390x|sh4|sparc64|x32)$/u;
+
 export const sourcesFolder = "/etc/apt/sources.list.d";
 
 export function repositoryPath({ name }: { readonly name: string }): string {

@@ -14,7 +14,7 @@ import type { PolicyContext, PolicyContinuation, PolicyRoom } from "./state.ts";
 import { servedRelease } from "../../authors/served-release.ts";
 import { authorNeeded } from "../../protocol/policy.ts";
 import { signatureReport } from "./authors.ts";
-import { leftOutReport } from "./dry-run-left-out.ts";
+import { factsOf, leftOutReport } from "./dry-run-left-out.ts";
 
 /** The most loads at once. Each has a whole policy in memory, and decoding it keeps check-ins waiting. */
 const loadsMax = 2;
@@ -71,7 +71,7 @@ function give(call: CallId, hostname: Hostname, policy: LivePolicy | null, ctx: 
   const release = servedRelease(policy);
   const signed = release === null ? {} : { signing: release.offer(hostname) };
   const isLive = policy === ctx.world.versionFor(hostname).policy;
-  const leftOut = leftOutReport(policy, hostname);
+  const leftOut = leftOutReport(policy, hostname, factsOf(hostname, ctx.world));
   const version = policy?.version ?? 0;
   ctx.respond(call, { type: "dry-run", hostname, version, isLive, catalog, ...signed, ...(leftOut && { leftOut }) });
 }

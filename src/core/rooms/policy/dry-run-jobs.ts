@@ -29,7 +29,8 @@ import type { DryRunJob, DryRunOrder, DryRuns, PolicyContext } from "./state.ts"
 import { servedRelease } from "../../authors/served-release.ts";
 import { parsePin } from "../../authors/release.ts";
 import { signedLevel } from "../../policy/signing.ts";
-import { leftOutReport } from "./dry-run-left-out.ts";
+import { factsOf, leftOutReport } from "./dry-run-left-out.ts";
+import { assertionsOn, withCrateNamed } from "../../fleet-model/failed-assertion.ts";
 
 /** The time to acknowledge a page or a push. Each bolt on the report's way back waits this much longer for it. */
 const stepMs = 5_000;
@@ -50,9 +51,21 @@ export function orderDryRun(
   // The number is random, so that a late report for a job of another bolt, or of an earlier process, does not match.
   const job = 1 + ctx.random.below(numbersMax);
   const tries = { begunAt: ctx.world.now, retryAt: null, retries: 0 };
-  const leftOut = leftOutReport(unpublished, on.hostname);
+  const leftOut = leftOutReport(unpublished, on.hostname, factsOf(on.hostname, ctx.world));
+  const assertions = assertionsOn(unpublished, on.hostname);
   const level = unpublished.levelFor(on.hostname);
-  const order = { job, on, answer, signing, catalog, level, sent: 0, ...tries, ...(leftOut && { leftOut }) };
+  const order = {
+    job,
+    on,
+    answer,
+    signing,
+    catalog,
+    assertions,
+    level,
+    sent: 0,
+    ...tries,
+    ...(leftOut && { leftOut }),
+  };
   runs.orders.set(call, order);
   if (on.bolt === ctx.world.self) takePage(runs, call, on.bolt, nextPage(order, catalog.length), ctx);
   else sendPage(call, order, ctx);
@@ -200,7 +213,8 @@ function answer({ orders }: DryRuns, call: CallId, result: Outcome<DryRunReport>
   const report = withLeftOut(result.value, order.leftOut);
   const { counts, outcomes } = report;
   const more = Math.max(0, counts.changed + counts.unknown + counts.failed + counts.skipped - outcomes.length);
-  const on = { ...order.on, isMatched: order.catalog.length > 0, ...report, more };
+  const error = report.error && withCrateNamed(report.error, order.assertions);
+  const on = { ...order.on, isMatched: order.catalog.length > 0, ...report, error, more };
   ctx.respond(call, { ...order.answer, on });
 }
 

@@ -8,10 +8,14 @@ import { encodeUtf8 } from "../../kernel/utf8.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { LivePolicy } from "../../policy/live.ts";
 import { hidePrivateKeys } from "../../policy/private-keys.ts";
+import { entryOf } from "../../fleet-model/agent-table.ts";
+import type { Known } from "../../policy/conditions/selection.ts";
+import type { World } from "../context.ts";
+import { knownOf } from "./unable.ts";
 
 /** A report that only skips; undefined when nothing is left out. All are counted, and as many listed as fit. */
-export function leftOutReport(policy: LivePolicy | null, hostname: Hostname): DryRunReport | undefined {
-  const all = policy?.leftOutFor(hostname) ?? [];
+export function leftOutReport(policy: LivePolicy | null, hostname: Hostname, facts?: Known): DryRunReport | undefined {
+  const all = policy?.leftOutFor(hostname, facts) ?? [];
   if (all.length === 0) return undefined;
   const outcomes: DryRunOutcome[] = [];
   let left: number = dryRunLimits.reportBytes;
@@ -21,6 +25,16 @@ export function leftOutReport(policy: LivePolicy | null, hostname: Hostname): Dr
     if (left >= 0) outcomes.push({ id, result: "skipped", detail: one.why });
   }
   return { counts: { ok: 0, changed: 0, unknown: 0, failed: 0, skipped: all.length }, outcomes, error: null };
+}
+
+/** The facts tell which case of a look-up is the machine's. */
+export function factsOf(hostname: Hostname, world: World): Known | undefined {
+  const [facts] = world.machines
+    .fleets()
+    .flatMap(({ tree, agents }) =>
+      [...(tree?.named(hostname) ?? [])].flatMap(({ envoy }) => entryOf(agents, envoy)?.facts ?? []),
+    );
+  return facts && knownOf(hostname, facts);
 }
 
 function withinBytes(text: string, most: number): string {

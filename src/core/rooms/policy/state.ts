@@ -35,6 +35,7 @@ import type { FileSource } from "../../policy/resource.ts";
 import type { AuthorsStanding, VersionStanding } from "../../authors/standing.ts";
 import type { Signing } from "../../policy/signing.ts";
 import type { DryRunReport } from "../../fleet-model/dry-run.ts";
+import type { CrateAssertions } from "../../fleet-model/failed-assertion.ts";
 
 /** The fetch of a policy, page by page from one bolt at a time. */
 export interface PolicyFetch {
@@ -270,6 +271,7 @@ export interface DryRunOrder {
   readonly catalog: Uint8Array;
   /** What conditions keep out of that catalog. */
   readonly leftOut?: DryRunReport;
+  readonly assertions: CrateAssertions;
   readonly level: number;
   readonly signing: Signing | undefined;
   /** The bytes of the catalog that were sent to the machine's bolt so far. */

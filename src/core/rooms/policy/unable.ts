@@ -150,7 +150,7 @@ function lackFinder({ crates }: Policy): (entry: AgentEntry) => Lacking | null {
   };
 }
 
-function knownOf(hostname: Hostname, facts: PackedFacts): Known {
+export function knownOf(hostname: Hostname, facts: PackedFacts): Known {
   const values = factValues(facts);
   return (name) => {
     if (name === "envoy.hostname") return hostname;

@@ -26,6 +26,7 @@ export async function lookAt(
   const counts = { ok: 0, changed: 0, unknown: 0, failed: 0, skipped: 0 };
   const outcomes: DryRunOutcome[] = [];
   const bytes = catalog ?? encodeCatalog([]);
+  const right = new Set<string>();
   let cutAt: string | undefined;
   const { error } = await runCatalog(machine, {
     catalog: { bytes, fingerprint: catalogFingerprint(bytes) },
@@ -39,6 +40,8 @@ export async function lookAt(
     onResult: (id, result, detail) => {
       if (cancel.aborted) cutAt ??= cutBytes(id, runLimits.idBytes);
       counts[cancel.aborted ? "unknown" : result]++;
+      if (result === "ok") right.add(id);
+      else if (result === "failed" && right.delete(id)) counts.ok--;
       const listed = listedAs(result, detail);
       if (cancel.aborted || listed === null) return;
       const outcome = { id, result: listed, detail };

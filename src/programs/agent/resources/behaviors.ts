@@ -22,6 +22,7 @@ import { withDaemon } from "./services/cron-daemon.ts";
 import { checkCron } from "./services/cron.ts";
 import { checkService } from "./services/service.ts";
 import { statusOf } from "./files/entry.ts";
+import { withSshdRivals } from "./files/sshd-rivals.ts";
 
 interface Behavior<R> {
   /** Compares the machine with the resource and changes nothing. `isRefreshed`: a notifier has changed (RS-3). */
@@ -84,7 +85,7 @@ export async function checkResource(
   ctx: ResourceContext,
   isRefreshed: boolean,
 ): Promise<CheckResult> {
-  return behaviorOf(resource).check(resource, ctx, isRefreshed);
+  return withSshdRivals(await behaviorOf(resource).check(resource, ctx, isRefreshed), resource, ctx);
 }
 
 /** Makes the change that a check has returned. A command or service may set modes in an archive, which must not undo that. */

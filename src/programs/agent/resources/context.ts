@@ -28,6 +28,8 @@ export interface ResourceContext {
   readonly tree: Tree;
   readonly accounts: Accounts;
   readonly run: RunProgram;
+  /** Called before a shell text of the policy runs. */
+  readonly onShell?: (() => void) | undefined;
   /** Whether systemd is the init process. */
   readonly hasSystemd: boolean;
   /** All resources of this machine. */

@@ -45,6 +45,7 @@ import { pauseWord, termsText } from "../../../adapters/wording/pause-text.ts";
 import { addHoldCommands } from "../pauses/pause-commands.ts";
 import { addInventory } from "./envoy-inventory.ts";
 import { hasEphemeralForm } from "../../../core/pattern/ephemeral.ts";
+import { shownPolicyState } from "../../../adapters/wording/applied-text.ts";
 
 export interface Outputs {
   readonly "envoys list": Answer<"envoys">;
@@ -278,7 +279,7 @@ function factsOf(
     ["last seen", seenMs === null ? unknown : `${when(seenMs)}${isRoughlySeen === true ? " or later" : ""}`],
     ["last run", envoy.lastRun === 0 ? "-" : `${envoy.lastRun}, ${when(envoy.lastRunMs)}`],
     ["policy", envoy.policyVersion === 0 ? "-" : `${envoy.policyVersion}`],
-    ["applied", appliedTexts[envoy.policyState ?? "unknown"]],
+    ["applied", appliedTexts[shownPolicyState(envoy)]],
     ["fingerprint", envoy.fingerprint],
     ...wideOnly(session, ["placement", `${envoy.fence}.${envoy.generation}, by ${envoy.placedBy}`]),
     ["token", voucher ?? (source?.source === "cache" ? unknown : "-")],
@@ -295,6 +296,7 @@ function factsOf(
 
 const appliedTexts = {
   applied: "yes",
+  failed: "no: the machine has the live policy, and its last run could apply none of it",
   waiting: "waiting: a rollout is under way, and the machine has not received the new version or has reverted it",
   pending: "pending: the machine has not applied the live policy yet",
   "no-policy": "no policy: no line matches its hostname, so it is left as it is",

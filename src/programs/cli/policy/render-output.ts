@@ -7,7 +7,7 @@ import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { closestWord, escapeUnsafe } from "../../../core/kernel/text.ts";
 import type { Hostname } from "../../../core/pattern/hostname.ts";
-import type { LeftOut } from "../../../core/policy/conditions/selection.ts";
+import type { LeftOut } from "../../../core/policy/conditions/left-out.ts";
 import { sampleFacts, type Facts } from "../../../core/policy/facts.ts";
 import { hidePrivateKeys } from "../../../core/policy/private-keys.ts";
 import { secretsOf } from "../../../core/policy/secrets.ts";

@@ -13,6 +13,8 @@ import { rendered } from "../../../../src/programs/agent/resources/files/file-te
 import { remarksOn, sentTo, served, type Texts } from "../../../support/stacks-texts.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { explain } from "../../../../src/core/policy/explanation.ts";
+import { leftOutOf } from "../../../../src/core/policy/conditions/left-out.ts";
+import { assertionsOn, withCrateNamed } from "../../../../src/core/fleet-model/failed-assertion.ts";
 
 const rocky = { system: "rocky", family: "redhat", release: "8.10", major: "8" };
 const first = (crate: object): Texts => ({ "configcrates/app.vgo": JSON.stringify(crate, null, 1) });
@@ -350,4 +352,111 @@ test("problems and explanations name a filtered secret as its author does", () =
     /Runs would show.*\{\{ token \}\}/u,
   );
   expect(explain(served(second(crate)), "web1" as Hostname).crates).toMatchObject([{ variables: [{ name: "token" }] }]);
+});
+
+const half = "{{ envoy.processors | divided_by: 2 }}";
+const templated = (own: object, content: string): Texts =>
+  second({ variables: own, resources: [{ file: "/a", template: true, content }] });
+
+test.each<[object, string, string]>([
+  [{ x: half }, "{{ x | json }} {{ x | plus: 1 }}", "1 2"],
+  [{ x: "{{ y | times: n }}M", y: half, n: 3 }, "{{ x }} {{ y }}", "3M 1"],
+  [{ x: "{{ envoy.hostname | split: 'e' | first }}" }, "{{ x }}", "w"],
+  [{ x: "{{ own | default: y }}", y: half }, "{{ x }}", "1"],
+  [{ x: "{% if y > 4 %}4{% else %}{{ y }}{% endif %}", y: half }, "{{ x | json }}", "1"],
+  [{ x: "{{ envoy.hostname contains 'db' }}\n" }, "{{ x | json }}", "false"],
+  [{ x: "{% for n in (1..envoy.processors) %}0{{ n }}{% endfor %}" }, "{{ x }}", "0102"],
+  [{ x: `${half} {{.Name}} %{%d} {` }, "{{ x }}", "1 {{.Name}} %{%d} {"],
+  [{ x: [half, "a", 2, "{{ more }}"], more: ["b"] }, "{{ x | json }}", '[1,"a",2,"b"]'],
+  [{ db: { n: half, port: "1" }, "a.b": half }, "db.n\n{{ db.n }} {{ db.port | json }} {{ a.b }}", 'db.n\n1 "1" 1'],
+  [{ x: "{{ by[envoy.family] | times: envoy.processors }}", by: { redhat: 1, debian: 2 } }, "{{ x }}", "4"],
+])("the machine works out %j for a template", async (own, content, wanted) => {
+  const texts = templated(own, content);
+  expect([said(texts), ...(await contents(texts))]).toEqual(["", wanted]);
+});
+
+test("a line may replace a formula or its parts, and its secret stays one", async () => {
+  const texts = {
+    ...templated({ x: "{{ envoy.processors | times: n }}{{ pw }}", n: 1 }, "{{ x }}"),
+    "secrets/all.vgo": "pw: hunter2",
+    "envoys.vgo": "[{match: a, crates: [app], variables: {x: 7}}, {match: b, crates: [app], variables: {n: 3}}]",
+  };
+  expect([await contents(texts, {}, "a"), await contents(texts, {}, "b")]).toEqual([["7"], ["6hunter2"]]);
+  expect(applied(texts, {}, "b")).toMatchObject([{ secrets: ["hunter2"] }]);
+});
+
+test.each<[object, string, string]>([
+  [{ db: { n: half } }, "{{ db | json }}", "write db.n"],
+  [{ x: `${half}{{ x }}` }, "{{ x }}", "a ring"],
+  [{ x: `{% assign n = 2 %}${half}`, n: 1 }, "{{ x }}{{ n }}", "would change the variable n"],
+  [{ x: `${half}\n` }, "{{ x }}{{ typo }}", "line 1, column 11"],
+  [{ x: "{{ envoy.hostname | times: 2 }}" }, "{{ x }}", "in a variable that computes"],
+])("%j does not pass in %s", (own, content, remedy) => {
+  expect(said(templated(own, content))).toContain(remedy);
+});
+
+test("a map may have more hostnames than fit into a condition", async () => {
+  const host = (at: number): string => `${"web".repeat(20)}${at}.example.com`;
+  const ids = Object.fromEntries(Array.from({ length: 12 }, (_, at) => [host(at), at]));
+  const texts = second({ variables: { ids }, resources: [{ file: "/a", content: "{{ ids[envoy.hostname] }}" }] });
+  expect(await contents(texts, {}, host(11))).toEqual(["11"]);
+  expect(() => applied(texts)).toThrow("ids has no key web1");
+});
+
+test.each([
+  ["{{ none or stage }}", 3],
+  ["{{ tls and 'on' | upcase }}", 3],
+  ["{% assign a = map.Port or 80 %}{{ a }}", 3],
+  ["{% assign a = none or stage %}{% if a %}a{% endif %}", 0],
+  ["{{ tls or stage == 'prod' }} {{ none or stage | bool }} {{ 'a or b' }} {% raw %}{{ a or b }}{% endraw %}", 0],
+])("%s gets %i warnings in a field, a value and a template", (content, count) => {
+  const resources = [
+    { file: "/a", content },
+    { file: "/b", content: "{{ x }}", when: "tested" },
+    { file: "/c", content, template: true },
+  ];
+  const remarks = said(second({ variables: { ...variables, x: content, tested: content }, resources }));
+  expect(remarks.match(/^warning .*app.vgo:\d+.*never one of their values/gmu) ?? []).toHaveLength(count);
+});
+
+test.each([
+  [{ line: "\\1: files" }, /^warning .*`backrefs: true`/u],
+  [{ line: "a\\nb", backrefs: true }, /^warning .*one `line` for each/u],
+  [{ line: "a\\nb" }, /^warning .*one `line` for each/u],
+  [{ line: "\\1\\n", backrefs: false }, /^$/u],
+  [{ line: "\\1\\\\n", backrefs: true }, /^$/u],
+  [{ line: "PS1='\\n'" }, /^$/u],
+])("the escapes of %j give %s", (fields, remark) => {
+  expect(said(second({ resources: [{ ...fields, in: "/a", regexp: "^(a):" }] }))).toMatch(remark);
+});
+
+test.each([
+  ["db1.{s}", "", "8", true],
+  ["db1.{s}", "override_layers: true", '"99"', false],
+  ["db1.{s}", "override_layers: false", "8", false],
+  ["*.{s}", "", "8", false],
+])("beside a layer, %s with '%s' gets %s", async (match, more, wanted, isWarned) => {
+  const texts = {
+    ...templated({}, "{{ n | json }}"),
+    "envoys.vgo": `- {match: "${match}", crates: [app], variables: {n: "99"}, ${more}}\n- {layer: s=p, variables: {n: 8}}\n- {layer: s=t}`,
+  };
+  expect(await contents(texts, {}, "db1.p")).toEqual([wanted]);
+  expect(/envoys.vgo:1:.*s=p, at \S+envoys.vgo:2.*override_layers/u.test(said(texts))).toBe(isWarned);
+});
+
+test("a catalog alone tells the cases of other machines, and its policy tells the crate of a missing key", () => {
+  const crate = (names: object, more: object[]): string =>
+    JSON.stringify({
+      edition: 2,
+      variables: { names },
+      resources: [{ package: "{{ names[envoy.family] }}" }, ...more],
+    });
+  const live = served({
+    "configcrates/a.vgo": crate({ debian: "a", redhat: "b" }, [{ directory: "/a", when: 'envoy.family == "redhat"' }]),
+    "configcrates/b.vgo": crate({ debian: "c" }, []),
+    "envoys.vgo": "[{match: web1, crates: [a, b]}]",
+  });
+  expect(leftOutOf(sentTo(live, "web1"), () => "debian")).toMatchObject([{ id: "directory /a" }]);
+  const error = "Nothing was applied: names has no key redhat, this machine's envoy.family. Add the key, or a default.";
+  expect(withCrateNamed(error, assertionsOn(live, "web1" as Hostname))).toContain("applied: crate b: names");
 });

@@ -23,7 +23,7 @@ const signing = `trap 'gpgconf --kill gpg-agent' EXIT
       gpg -u good --clearsign > InRelease
   }
   sign Packages ""; mkdir -p dists/$0/$1; cp Packages dists/$0/$1; cd dists/$0
-  sign $1/Packages "Codename: $0\\nComponents: main\\n"`;
+  sign $1/Packages "Codename: $0\\nComponents: main\\nArchitectures: $(dpkg --print-architecture)\\n"`;
 
 async function site() {
   const source = new AptMachine({ "shop 1.0": "" });
@@ -68,6 +68,7 @@ test.skipIf(!hasApt)("a repository brings its package in one run, and a broken o
   const before = state();
   for (const [broken, why] of [
     [repository(`${suite}, ${pinned("other.asc")}`), "not signed"],
+    [repository(`${suite}, architectures: [m68k], ${pinned("good.gpg")}`), "no such architecture"],
     [repository(suite), "not signed"],
     [repository(`${suite}, ${pinned("Packages")}`), "no public key"],
     [repository(`${suite}, key_url: "${url}/good.asc", key_sha256: ${"a".repeat(64)}`), "DOWNLOAD_CHECKSUM"],
@@ -78,6 +79,13 @@ test.skipIf(!hasApt)("a repository brings its package in one run, and a broken o
     expect((await machine.details(...catalogOf(broken)))[0]?.detail).toContain(why);
     expect(state()).toBe(before);
   }
+
+  const second = "/etc/apt/sources.list.d/vendor.list";
+  machine.sh(`echo 'deb [signed-by=/vendor.asc] ${url} ${sampleFacts.codename} main' > ${second}`);
+  expect((await machine.details(...catalog)).at(-1)?.detail).toContain(`remove the second entry in ${second}`);
+  const mending = catalogOf(`{package: shop}, {file: ${second}, ensure: absent, depends_on: [package shop]}`);
+  for (const isDry of [true, false])
+    expect(await machine.apply([...catalog, ...mending], isDry)).toEqual(["ok", "ok", "changed"]);
 
   const saved = `\ufeff${read("other.asc").toString()}${read("good.asc").toString()}`.replaceAll("\n", " \r\n");
   const flat = catalogOf(repository(`suite: ./, key: ${JSON.stringify(saved)}`));
@@ -110,6 +118,7 @@ test("in a root only the files are kept, here with a key of files/", async () =>
 });
 
 test.for([
+  ["url: 'https://example.com', suite: /, architectures: [x64]", "Write amd64"],
   ["url: deb https://example.com a main, suite: /", "the address alone"],
   ["url: 'https://u:p@example.com', suite: /", "auth.conf.d"],
   ["url: 'https://example.com', suite: a", "needs `components`"],

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { Refused } from "../../../../src/adapters/os/refused.ts";
 import type { ApplyFlags } from "../../../../src/programs/agent/apply-options.ts";
 import { StateDir } from "../../../../src/programs/agent/state-dir.ts";
-import { applyFolder } from "../../../../src/programs/authoring/apply-folder.ts";
+import { applyFolder, type ApplyHost } from "../../../../src/programs/authoring/apply-folder.ts";
 import { policyFolder } from "../../../support/policy-folder.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { pauseLimits } from "../../../../src/core/roster/pause-rows.ts";
@@ -20,10 +20,11 @@ async function apply(
   root: string,
   flags: Partial<ApplyFlags> = {},
   onText = (_text: string): void => undefined,
+  more: Partial<ApplyHost> = {},
 ) {
   let out = "";
   const write = (text: string): void => onText((out += text));
-  const host = { write, warn: write, cancel: new AbortController().signal };
+  const host = { write, warn: write, cancel: new AbortController().signal, ...more };
   const end = await applyFolder(folder, { root, hostname: "web1", commands: true, ...flags }, host).catch(
     (caught: unknown) => {
       if (caught instanceof Refused) return caught.refusal.code;
@@ -167,4 +168,65 @@ test("a file that is written once gets a stand-in in a root, and keeps a real se
   writeFileSync(join(root, "a"), "real");
   expect((await apply(folder, root)).end).toBe(0);
   expect(readFileSync(join(root, "a"), "utf8")).toBe("real");
+});
+
+test.each([false, true])("a terminal is shown all that would run on the machine, and answers %s", async (answer) => {
+  const machine = tempFolder();
+  const touch = (name: string): string => `touch ${machine}/${name}`;
+  const folder = policyFolder([
+    { command: "c", run: touch("run"), only_if: touch("guard") },
+    { health: "h", run: touch("health") },
+    { file: "/a", content: "", check: `${touch("check")} %s` },
+    { command: "other", run: touch("other"), when: "envoy.hostname == 'db1'" },
+  ]);
+  const root = tempFolder();
+  let question = "";
+  const confirm = (text: string): Promise<boolean> => Promise.resolve((question += text)).then(() => answer);
+  expect(await apply(folder, root, {}, undefined, { confirm })).toMatchObject({ end: 0 });
+  expect(question.match(/touch \S+/gu)).toEqual(["guard", "run", "health", "check"].map(touch));
+  expect(readdirSync(machine)).toHaveLength(answer ? 4 : 0);
+  expect(existsSync(join(root, "a"))).toBe(true);
+});
+
+test("creates protects the machine unless the command uses the root, and a script is told what ran", async () => {
+  const machine = tempFolder();
+  const creates = join(machine, "key");
+  const folder = policyFolder([
+    { command: "outside", run: `echo made >> ${creates}`, creates },
+    { command: "inside", run: `mkdir -p $VIGO_ROOT${machine}`, creates: machine },
+  ]);
+  for (const ran of ["command outside, command inside", "command inside"]) {
+    const { end, out } = await apply(folder, tempFolder(), { twice: true });
+    expect(out).toContain(`ran on this machine: ${ran}.`);
+    expect([end, readFileSync(creates, "utf8")]).toEqual([0, "made\n"]);
+  }
+});
+
+test("a dry run skips only what was written, and a missing key is named with its crate", async () => {
+  const resources = [
+    { directory: "/{{ names[envoy.family] }}" },
+    { directory: "/off-{{ names[envoy.family] }}", when: "wanted" },
+    { directory: "/own", when: 'envoy.family == "redhat"' },
+  ];
+  const crate = { edition: 2, variables: { names: { debian: "a", redhat: "b" }, wanted: false }, resources };
+  const folder = policyFolder([], { "configcrates/app.vgo": JSON.stringify(crate) });
+  const { out } = await apply(folder, tempFolder(), { dryRun: true, fact: ["system=debian"] });
+  expect(out.match(/(?<=^skipped +directory )[\w/-]+|\d skipped/gmu)).toEqual(["/off-a", "/own", "2 skipped"]);
+  expect((await apply(folder, tempFolder(), { fact: ["family=suse"] })).out).toMatch(
+    /Stopped: .*\n.*crate app: names has no key suse/u,
+  );
+});
+
+test.each([
+  [{ line: "PasswordAuthentication no", in: "/etc/ssh/sshd_config", before: "Match" }, 2],
+  [{ file: "/etc/ssh/sshd_config.d/60.conf", content: "PasswordAuthentication no\n" }, 2],
+  [{ file: "/etc/ssh/sshd_config.d/00.conf", content: "PasswordAuthentication no\n" }, 0],
+  [{ file: "/etc/ssh/sshd_config.d/60.conf", content: "Port 2\nMatch User a\nPasswordAuthentication no\n" }, 0],
+])("beside a drop-in of sshd, %j is warned of in %i runs", async (resource, count) => {
+  const root = policyFolder([], {
+    "etc/ssh/sshd_config": "Include sshd_config.d/*.conf\nMatch User b\n",
+    "etc/ssh/sshd_config.d/50.conf": "Port 1\npasswordauthentication=yes\n",
+  });
+  const { out } = await apply(policyFolder([resource]), root, { twice: true });
+  expect(out.match(/line \d of \S+50.conf sets another/gu) ?? []).toHaveLength(count);
 });

@@ -112,7 +112,7 @@ test("status names the version at each bolt, and who did not answer", async () =
   const whole = await runAt("config status", answers({ bolts, complete: true }));
   expect(whole.code).toBe(0);
   expect(whole.out).toMatch(
-    /fleet: +applied on 2 of 3 machines; 1 pending \(vigocli envoys list --pending\)\nfailing: +1 /u,
+    /fleet: +applied on 1 of 3 machines; 1 could apply none of it, 1 pending \(vigocli envoys list --pending\)\nfailing: +1 /u,
   );
   expect(whole.out).toMatch(/east-1 +4 +abababab.* live\n.*west-1 +3 +cdcdcdcd.* another\n/su);
   const gone = [...bolts, { bolt: west, name: "north", serves: null, missing: "unreachable" }];

@@ -25,6 +25,7 @@ import { envoysLimits, type EnvoysContext, type EnvoysContinuations, type Envoys
 import { isServed } from "./decision.ts";
 import { waitReply } from "./replies.ts";
 import { pruneNames } from "../runs/last-names.ts";
+import { assertionsOn, withCrateNamed } from "../../../fleet-model/failed-assertion.ts";
 
 type Report = Extract<AgentRequest, { type: "report" }>;
 
@@ -40,7 +41,7 @@ export function takeReport(room: EnvoysRoom, call: CallId, envoy: EnvoyId, repor
   if (!isServed(served, report, ctx.world)) {
     return ctx.respond(call, { type: "refused", refusal: refusals.notServedHere(report.hostname) });
   }
-  const { run } = report;
+  const run = runOf(report, ctx);
   const isKnown = run.number < served.health.lastNumber || isNewestRun(served.health, run);
   if (isKnown) return ctx.respond(call, { type: "noted", last: served.health.lastNumber });
   // An agent that was restored has given the number to another run. It takes higher ones when it hears of a higher.
@@ -75,6 +76,13 @@ export function takeReport(room: EnvoysRoom, call: CallId, envoy: EnvoyId, repor
     ...(run.number === 1 ? forgetLeft(runs, envoy, ctx.world) : []),
   ];
   ctx.store([write, ...beside], [], { type: "run", call, envoy, health, ...(ctx.world.rollout && { run }) });
+}
+
+/** The run as it is stored. Only a bolt knows which crate has stopped it. */
+function runOf({ run, hostname }: Report, { world }: EnvoysContext): Report["run"] {
+  if (run.error?.startsWith("ASSERTION_FAILED") !== true) return run;
+  const live = [world.policy, world.rollout?.base].find((one) => one?.fingerprintFor(hostname) === run.fingerprint);
+  return live ? { ...run, error: withCrateNamed(run.error, assertionsOn(live, hostname)) } : run;
 }
 
 /** Ends the storing of a run, and returns its failures. */

@@ -81,6 +81,7 @@ export async function runInFolder(
   const home = root === null ? { HOME: user?.home ?? homedir() } : { HOME: root, VIGO_ROOT: root };
   const pairs = own.map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)] as const);
   const given = user === null ? { ...Object.fromEntries(pairs), VIGO_COMMAND: run } : environmentFor(user, run, own);
+  ctx.onShell?.();
   const before = user && wordsFor(user);
   const ended = await ctx.tree.inFolder(cwd ?? "/", (folder) =>
     ctx.run(before === null ? shell : [...before, ...shell], {

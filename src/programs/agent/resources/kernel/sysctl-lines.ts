@@ -1,10 +1,9 @@
 /** Reads the lines that others have stored for settings of the kernel, in the files that sysctl.d(5) and sysctl(8) name. */
-import { basename, dirname, resolve } from "node:path/posix";
+import { basename } from "node:path/posix";
 import { compareText } from "../../../../core/kernel/collections.ts";
 import { dottedKey, sysctlFolder, sysctlPath, sysctlPrefix } from "../../../../core/policy/kinds/system.ts";
 import type { Tree } from "../context.ts";
-import { linkTarget, readEntry, statusOf } from "../files/entry.ts";
-import { linksMax } from "../files/file-tree.ts";
+import { rivalText, settingsText } from "../files/settings-text.ts";
 import { plainValue, type KernelSetting } from "./kernel-setting.ts";
 import { unlessRefused } from "../../../../adapters/os/refused.ts";
 
@@ -12,10 +11,6 @@ import { unlessRefused } from "../../../../adapters/os/refused.ts";
 const folders = [sysctlFolder, "/run/sysctl.d", "/usr/local/lib/sysctl.d", "/usr/lib/sysctl.d", "/lib/sysctl.d"];
 /** `sysctl --system` reads it last. Systemd reads it only through a link in one of the folders. */
 const lastFile = "/etc/sysctl.conf";
-const fileBytesMax = 1_048_576;
-
-/** Every warning of a rival line has these words. */
-export const rivalText = "which overrides the policy";
 
 interface StoredSetting extends KernelSetting {
   readonly path: string;
@@ -41,10 +36,12 @@ export function earlierValues(tree: Tree): ReadonlyMap<string, string> {
 }
 
 export function settingsIn(path: string, tree: Tree): readonly StoredSetting[] {
-  return (unlessRefused(() => textAt(path, tree, linksMax)) ?? "").split("\n").flatMap((text, at) => {
-    const [, key, value = ""] = /^\s*-?\/?([^\s#;=]+)\s*=(.*)/u.exec(text) ?? [];
-    return key === undefined ? [] : [{ key: dottedKey(key), value: plainValue(value), path, line: at + 1 }];
-  });
+  return settingsText(path, tree)
+    .split("\n")
+    .flatMap((text, at) => {
+      const [, key, value = ""] = /^\s*-?\/?([^\s#;=]+)\s*=(.*)/u.exec(text) ?? [];
+      return key === undefined ? [] : [{ key: dottedKey(key), value: plainValue(value), path, line: at + 1 }];
+    });
 }
 
 /** The files of others, in the order in which they are loaded. */
@@ -55,14 +52,4 @@ function filesNamed(wants: (name: string) => boolean, tree: Tree): readonly stri
   for (const folder of folders.toReversed())
     for (const [name] of unlessRefused(() => tree.list(folder, isWanted)) ?? []) paths.set(name, `${folder}/${name}`);
   return [...paths].sort(([one], [other]) => compareText(one, other)).map(([, path]) => path);
-}
-
-function textAt(path: string, tree: Tree, linksLeft: number): string {
-  const found = tree.within(path, (at) => {
-    const status = statusOf(at);
-    if (status?.isSymbolicLink() === true && linksLeft > 0) return { target: linkTarget(at) };
-    // A dry run does not have the content of a file that a run would fetch.
-    return status?.isFile() === true && at.planned?.bytes !== null ? readEntry(at, fileBytesMax).bytes.toString() : "";
-  });
-  return typeof found === "string" ? found : textAt(resolve(dirname(path), found.target), tree, linksLeft - 1);
 }

@@ -297,7 +297,12 @@ async function requireOffered(resource: PackageResource, ctx: ResourceContext): 
 function requireFetched(value: string, { apt }: ResourceContext): void {
   if (apt.fetchFailure === null) return;
   const message = `It is in no list of packages, and not all lists could be fetched: apt-get ${resultText(apt.fetchFailure)}.`;
-  throw withOutput({ code: "PACKAGE_SOURCES", message, value, next: "apt-get update" }, apt.fetchFailure);
+  const isRenamed =
+    apt.fetchFailure.type === "exit" && /^E: .* changed its '\w+' value/mu.test(apt.fetchFailure.output);
+  const next = isRenamed
+    ? "if the vendor has announced this change, apt-get update --allow-releaseinfo-change"
+    : "apt-get update";
+  throw withOutput({ code: "PACKAGE_SOURCES", message, value, next }, apt.fetchFailure);
 }
 
 async function virtualRefusal(name: string, { apt }: ResourceContext): Promise<Refused | null> {

@@ -28,7 +28,7 @@ const rights = { mode: newFileMode, uid: null, gid: null } as const;
 export function checkRepository(repository: Repository, ctx: ResourceContext): CheckResult {
   requireSound(repository);
   if (repository.ensure === "absent") return checkAbsent(repository, ctx);
-  const { name, key } = repository;
+  const { name, key, architectures = [] } = repository;
   const isReal = ctx.tree.root === null;
   if (isReal && !hasEntry("/etc/apt", ctx)) {
     const message = "This machine has no apt; give the repository a `when` that leaves such machines out.";
@@ -53,7 +53,7 @@ export function checkRepository(repository: Repository, ctx: ResourceContext): C
   ];
   const apply = async (): Promise<void> => {
     const keyring = digest === undefined ? null : (atHand ?? keyringOf(await fetchKey(repository, ctx), name));
-    if (isReal) await requireUsable({ name, keyring, entry }, ctx.run);
+    if (isReal) await requireUsable({ name, keyring, entry, architectures }, ctx.run);
     makeParents(folders, ctx);
     for (const one of files)
       ctx.tree.within(one, (at) => writeEntry(at, one === path ? content : Buffer.from(keyring ?? ""), rights));

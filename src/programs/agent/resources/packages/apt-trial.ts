@@ -8,6 +8,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -15,20 +16,24 @@ import {
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { Refused } from "../../../../adapters/os/refused.ts";
-import { repositoryPath, sourcesFolder } from "../../../../core/policy/kinds/apt-repository.ts";
+import { debianArchitecture, repositoryPath, sourcesFolder } from "../../../../core/policy/kinds/apt-repository.ts";
 import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
 import { requireSuccess, resultText, StillRunning } from "../commands/program-result.ts";
 import type { RunProgram } from "../commands/program.ts";
 
 interface Candidate {
   readonly name: string;
+  readonly architectures: readonly string[];
   readonly keyring: string | null;
   /** Its entry, by default with the keyring in its final place. */
   readonly entry: (keyringPath?: string) => string;
 }
 
 /** Throws `Refused` (REPOSITORY_FAILED). */
-export async function requireUsable({ name, keyring, entry }: Candidate, run: RunProgram): Promise<void> {
+export async function requireUsable(
+  { name, keyring, entry, architectures }: Candidate,
+  run: RunProgram,
+): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), "vigo-apt-"));
   const at = (...names: string[]): string => join(folder, ...names);
   const update = async (parts: string, what: string, ...options: string[]): Promise<string> => {
@@ -50,6 +55,10 @@ export async function requireUsable({ name, keyring, entry }: Candidate, run: Ru
     writeFileSync(at("alone", own), entry(at("key.asc")));
     await update("all", "read this repository together with the machine's other sources", "--print-uris");
     const said = await update("alone", "fetch and verify this repository", "-o", "Dir::Etc::SourceList=/dev/null");
+    requireOffered(
+      architectures.flatMap((words) => words.split(" ")),
+      at("lists"),
+    );
     const lacking = /doesn't have the component '([^']*)'/u.exec(said)?.[1];
     if (lacking === undefined) return;
     const message = "Nothing was changed, since the repository has no such component; correct `components`.";
@@ -57,6 +66,22 @@ export async function requireUsable({ name, keyring, entry }: Candidate, run: Ru
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** Apt passes over an architecture that a repository lacks. That is harmless for a real one beside one that it has. */
+function requireOffered(wanted: readonly string[], lists: string): void {
+  const offered = readdirSync(lists)
+    .filter((name) => name.endsWith("Release"))
+    .flatMap(
+      (name) => /^Architectures:(.*)/mu.exec(readFileSync(join(lists, name), "utf8"))?.[1]?.match(/\S+/gu) ?? [],
+    );
+  const lacking = wanted.filter((one) => !offered.includes(one));
+  const getsNothing = offered.length > 0 && !offered.includes("all") && lacking.length === wanted.length;
+  const value = lacking.find((one) => getsNothing || !debianArchitecture.test(one));
+  if (value === undefined) return;
+  const only = offered.length === 0 ? "" : `, only ${[...new Set(offered)].join(", ")}`;
+  const message = `Nothing was changed, since the repository has no such architecture${only}; correct \`architectures\`.`;
+  throw new Refused({ code: "REPOSITORY_FAILED", message, value });
 }
 
 /** The machine's proxies and passwords apply. Its lists, caches and hooks are left out. */
