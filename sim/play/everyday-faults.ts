@@ -7,7 +7,6 @@ import { mix32 } from "../../src/core/kernel/random.ts";
 import { micros } from "../../src/core/kernel/time.ts";
 import { matchesText } from "../../src/core/pattern/glob.ts";
 import type { EverydayFault } from "../scenario/fault-forms.ts";
-import type { ScenarioEvent } from "../scenario/grammar.ts";
 import { agentsOf } from "../scenario/hostnames.ts";
 import { meanGapUs, mostEvents } from "../scenario/rates.ts";
 import { numbered } from "../scenario/steps/step.ts";

@@ -240,9 +240,8 @@ const byPort = (ofWeb: string, ofDb: string, usual = "80", more: readonly Resour
   );
 const byCrates = (ofWeb: string, ofDb: string): Policy =>
   policy([...two, crate("motd", [motd])], [line("web*", ofWeb), line("db*", ofDb)]);
-const onlyDb = [file("/b", "b", under("port == 5"))];
+const onlyDb = [file("/b", "b", under("port != 81"))];
 const ported = file("/c", "{{port}}");
-const never = file("/b", "b", under("1 == 2"));
 const catchAll = line("*", "db");
 
 test.each<[string, Policy, Policy, Policy, string[]]>([
@@ -251,9 +250,9 @@ test.each<[string, Policy, Policy, Policy, string[]]>([
   ["a default that it replaces", byPort("1", "1"), byPort("2", "1", "81"), byPort("1", "1", "81"), []],
   [
     "a resource that it leaves out",
-    byPort("1", "5"),
-    byPort("1", "5", "80", [motd, ...onlyDb]),
-    byPort("1", "5", "80", onlyDb),
+    byPort("81", "5"),
+    byPort("81", "5", "80", [motd, ...onlyDb]),
+    byPort("81", "5", "80", onlyDb),
     [],
   ],
   ["its own change", byRole(a, b), byRole(bad, better), byRole(bad, better), ["crate web: file /a"]],
@@ -290,9 +289,9 @@ test.each<[string, Policy, Policy, Policy, string[]]>([
   [
     "any change, if it would get the same again",
     byPort("1", "1"),
-    byPort("1", "2", "80", [ported, never]),
-    byPort("1", "1", "80", [ported, never]),
-    ["crate all: file /b"],
+    byPort("1", "2", "81", [ported]),
+    byPort("1", "1", "81", [ported]),
+    ["crate all: variable port"],
   ],
   ["any change, if it got none", byRole(a, b), byRole(a, better), byRole(motd, better), ["crate db: file /b"]],
 ])("WV-118 after web1 has failed, a publish keeps %s", (_, kept, withdrawn, next, barred) => {
