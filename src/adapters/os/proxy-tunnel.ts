@@ -62,12 +62,20 @@ function meaningOf(status: number, { username }: URL, path: string): string {
   return status >= 500 ? `it cannot reach ${path}` : `it opens no tunnel to ${path}`;
 }
 
-/** Where the Debian and the Red Hat family keep the authorities of the machine. */
+/** Where the Debian and the Red Hat family, SUSE and macOS keep the authorities of the machine. */
 const authorityFiles = [
   "/etc/ssl/certs/ca-certificates.crt",
   "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
   "/etc/pki/tls/certs/ca-bundle.crt",
+  "/etc/ssl/ca-bundle.pem",
+  "/etc/ssl/cert.pem",
 ];
+
+/** The machine's certificate authorities in PEM; empty if it has none. */
+export function machineAuthorities(): string {
+  const named = process.env["SSL_CERT_FILE"];
+  return (named === undefined ? authorityFiles : [named]).reduce((text, path) => text || optionalText(path), "");
+}
 
 /**
  * Begins TLS if the URL is https. The authorities are those of the machine, and Node's own where it has none. As for apt
@@ -76,9 +84,7 @@ const authorityFiles = [
 export async function secured(url: URL, socket: Socket, signal: AbortSignal, caPem?: string): Promise<Socket> {
   if (url.protocol !== "https:") return socket;
   const host = hostOf(url);
-  const named = process.env["SSL_CERT_FILE"];
-  const ca =
-    caPem ?? (named === undefined ? authorityFiles : [named]).reduce((text, path) => text || optionalText(path), "");
+  const ca = caPem ?? machineAuthorities();
   const servername = isIP(host) === 0 ? host : "";
   const secure = connect({ socket, host, servername, ...(ca !== "" && { ca, allowPartialTrustChain: true }) });
   try {

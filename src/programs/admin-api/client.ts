@@ -18,10 +18,10 @@ import type { RefusedJson } from "./verbs/refusal.ts";
 import { signInPaths, type SignInAnswers, tokenEndHeader } from "./words.ts";
 import { byEitherRoute, proxyForBolt, type Attempt } from "../../adapters/os/proxy-fallback.ts";
 import { environmentSettings, hostOf, portOf } from "../../adapters/os/proxy-settings.ts";
-import { openTunnel, ProxyFailed, proxyName, proxyUrl } from "../../adapters/os/proxy-tunnel.ts";
+import { machineAuthorities, openTunnel, ProxyFailed, proxyName, proxyUrl } from "../../adapters/os/proxy-tunnel.ts";
 
-/** The trusted server: a pin (SHA-256 of the public key, hex), or a CA in PEM. */
-export type Trust = { readonly pin: string } | { readonly caPem: string };
+/** The trusted server: a pin (SHA-256 of the public key, hex), a CA in PEM, or the authorities of this machine. */
+export type Trust = { readonly pin: string } | { readonly caPem: string } | { readonly authorities: "machine" };
 
 /** A server, and how to authenticate it. */
 export interface TlsTarget {
@@ -67,6 +67,12 @@ export class ClientRefused extends Error {
     this.isPerhapsDone = isPerhapsDone;
   }
 }
+
+/** The server answers, but no trusted authority vouches for it under this name. */
+export class CertificateRefused extends ClientRefused {}
+
+/** The cause of a `CertificateRefused` on one route. */
+class Unverified extends Error {}
 
 /** Beside a proxy, a firewall often drops the direct route. This outlasts one DNS server that does not answer. */
 const directDialMs = 8_000;
@@ -218,15 +224,16 @@ type Dial = (signal: AbortSignal) => Promise<Socket>;
 /** Dials, and checks the server's certificate. The connection ends when `signal` aborts. */
 async function trustedConnection({ trust, server }: TlsTarget, dial: Dial, signal: AbortSignal): Promise<TLSSocket> {
   const host = hostOf(new URL(server));
+  const pem = "pin" in trust ? "" : "caPem" in trust ? trust.caPem : machineAuthorities();
   // A copy of tls/ca may hold an intermediate without its root.
-  const ca = "caPem" in trust ? { ca: trust.caPem, allowPartialTrustChain: true } : {};
+  const ca = pem === "" ? {} : { ca: pem, allowPartialTrustChain: true };
   const line = await dial(signal);
   return new Promise((resolve, reject) => {
     const isName = !/^[\d.]+$|:/u.test(host);
     const socket = connectTls({
       host,
       socket: line,
-      rejectUnauthorized: "caPem" in trust,
+      rejectUnauthorized: !("pin" in trust),
       ...(isName ? { servername: host } : {}),
       ...ca,
     });
@@ -235,7 +242,11 @@ async function trustedConnection({ trust, server }: TlsTarget, dial: Dial, signa
       reject(error);
     };
     signal.addEventListener("abort", () => fail(new Error("timed out")), { once: true });
-    socket.once("error", fail);
+    socket.once("error", (error: Error) => {
+      // Node's types leave out that this is null until a certificate has been rejected.
+      const rejection: unknown = socket.authorizationError;
+      fail(rejection === null ? error : new Unverified(error.message));
+    });
     socket.once("secureConnect", () => {
       if ("pin" in trust && pinOf(socket) !== trust.pin) return fail(wrongPin(server, trust.pin, pinOf(socket)));
       resolve(socket);
@@ -256,6 +267,8 @@ function withProxyCause(direct: ClientRefused, written: string, cause: Error): C
       : `TLS fails through ${proxyName(proxyUrl(written))} (${connectionErrorText(cause)})`;
   const message = `${direct.refusal.message.slice(0, -1)} without a proxy, and ${why}.`;
   const next = "check https_proxy and the proxy's rules, and that vigosrv is running at that address";
+  if (direct instanceof CertificateRefused || cause instanceof Unverified)
+    return new CertificateRefused({ ...direct.refusal, message, next });
   return new ClientRefused({ ...direct.refusal, message, next }, direct.isTimeout);
 }
 
@@ -266,9 +279,10 @@ function pinOf(socket: TLSSocket): string {
   return createHash("sha256").update(key).digest("hex");
 }
 
-/** Whether a reverse proxy says that the server gave it no answer. The server's own errors are JSON. */
+/** Whether a reverse proxy says that the server gave it no answer. The server's own 503 is JSON. */
 function isFromGateway({ statusCode = 0, headers }: IncomingMessage): boolean {
-  return [502, 503, 504].includes(statusCode) && headers["content-type"]?.startsWith("text/") === true;
+  if (statusCode === 503) return headers["content-type"]?.startsWith("application/json") !== true;
+  return statusCode === 502 || statusCode === 504;
 }
 
 /** Other JSON may come from a proxy, or from the HTTP library of a server that is stopping. */
@@ -327,6 +341,10 @@ function unreachable(server: string, error: Error, isTimeout: boolean): ClientRe
     return new ClientRefused({ code: "TIMEOUT", message, value: server, next }, true);
   }
   const message = `Cannot reach the server (${connectionErrorText(error)}).`;
+  if (error instanceof Unverified) {
+    const next = "check the server's name and certificate, or log in again with --pin or --ca-file";
+    return new CertificateRefused({ code: "UNREACHABLE", message, value: server, next });
+  }
   return new ClientRefused({
     code: "UNREACHABLE",
     message,

@@ -3,7 +3,8 @@ import type { Command } from "commander";
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { ClientRefused, type Trust } from "../../admin-api/client.ts";
+import { CertificateRefused, ClientRefused, type Trust } from "../../admin-api/client.ts";
+import { required } from "../../../core/kernel/assert.ts";
 import { unquoted } from "../../../core/kernel/pasted-text.ts";
 import { attachMutation, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
@@ -21,7 +22,7 @@ import {
 import { badUsage, fieldsOf, type Session } from "../session.ts";
 import { chosenServer } from "../target.ts";
 import { fileInput } from "../bounded-input.ts";
-import { signInJob, signInPerson } from "./sign-in.ts";
+import { isPassing, signInJob, signInPerson, withRetries } from "./sign-in.ts";
 
 export interface Outputs {
   readonly login: { readonly server: string; readonly name: string; readonly key: string | null } & DryRunFields;
@@ -38,6 +39,7 @@ interface LoginOptions extends MutationOptions {
   readonly audience?: string;
 }
 
+const fileBytesMax = 2 * 1_024 * 1_024;
 const example = "vigocli login east-1.example.com --pin SHA256 --token-file alice.token";
 
 export function addLogin(root: Command, host: CliHost): void {
@@ -46,7 +48,7 @@ export function addLogin(root: Command, host: CliHost): void {
     .description("Save pin or CA and token of a remote server, and make it the default where no local one is set up.")
     .argument("[url]", "HOST or HOST:PORT of its API; alone, it makes a saved login the default")
     .option("--pin <sha256>", "its pin, from vigocli spanner identity there")
-    .option("--ca-file <file>", "or the certificate of its CA")
+    .option("--ca-file <file>", "or the certificate of its CA; with neither, the authorities of this machine")
     .option("--token-file <file>", "a file with a token from vigocli auth token create there")
     .option("--sso", "or sign in at its identity provider, with a browser")
     .option("--job", "or sign in as this job of GitHub Actions, or by the identity token in VIGO_ID_TOKEN")
@@ -56,7 +58,9 @@ export function addLogin(root: Command, host: CliHost): void {
   withExample(command, example, "vigocli login east-1.example.com --pin SHA256 --sso", "vigocli spanner status");
   attachMutation<LoginOptions>(command, host, async (session, options, [url]) => {
     const targets = targetsOf(serverArgument(session, url), options, host);
-    const { target, name, key } = await firstAnswering(targets, session, options);
+    const attempt = (): ReturnType<typeof firstAnswering> => firstAnswering(targets, session, options);
+    const isNewJob = jobSourceOf(options, host) !== undefined;
+    const { target, name, key } = await (isNewJob ? withRetries(attempt, isPassing, host) : attempt());
     const { server } = target;
     const path = loginPath(host, server);
     const replacing = hasProof(options) && existsSync(path) ? ", replacing the earlier login" : "";
@@ -137,7 +141,7 @@ async function firstAnswering(
   session: Session,
   options: LoginOptions,
 ): Promise<{ readonly target: Login; readonly name: string; readonly key: string | null }> {
-  let failure: unknown;
+  const failures: ClientRefused[] = [];
   for (const given of targets) {
     try {
       const target = given.token === "" ? await signedIn(given, session, options) : given;
@@ -149,24 +153,28 @@ async function firstAnswering(
       return { target, name, key };
     } catch (caught) {
       if (!(caught instanceof ClientRefused)) throw caught;
-      failure ??= caught;
+      failures.push(caught);
     }
   }
-  throw failure;
+  const untrusted = failures.find((one) => one instanceof CertificateRefused)?.refusal;
+  if (untrusted === undefined || !targets.some(({ trust }) => "authorities" in trust))
+    throw required(failures[0], "a login has no address");
+  const message = `This machine's authorities do not vouch for the server, so the login needs --pin or --ca-file. ${untrusted.message}`;
+  const next = `behind a reverse proxy, give its CA with --ca-file. Otherwise get the pin with \`vigocli spanner identity\` on that server, and log in as in ${example}`;
+  throw badUsage(message, untrusted.value ?? "login", next);
 }
 
 function trustOf({ pin, caFile }: LoginOptions, host: CliHost): Trust {
-  if ((pin === undefined) === (caFile === undefined)) {
-    const next = `to get the pin, run \`vigocli spanner identity\` on that server. Then log in, as in ${example}`;
-    throw badUsage("A login needs --pin or --ca-file, and not both.", pin ?? "login", next);
-  }
+  if (pin !== undefined && caFile !== undefined)
+    throw badUsage("A login takes --pin or --ca-file, and not both.", pin, example);
   if (caFile !== undefined) return { caPem: fileText(caFile, host) };
+  if (pin === undefined) return { authorities: "machine" };
   // This is the form of curl's --pinnedpubkey, which the command line for installing an agent shows.
-  const base64 = /^sha256\/\/([A-Za-z0-9+/]{43}=?)$/u.exec(pin ?? "")?.[1];
+  const base64 = /^sha256\/\/([A-Za-z0-9+/]{43}=?)$/u.exec(pin)?.[1];
   if (base64 !== undefined) return { pin: Buffer.from(base64, "base64").toString("hex") };
-  const digits = (pin ?? "").replaceAll(":", "").toLowerCase();
+  const digits = pin.replaceAll(":", "").toLowerCase();
   if (/^[0-9a-f]{64}$/u.test(digits)) return { pin: digits };
-  throw badUsage("A pin has 64 hex digits.", pin ?? "", "on that server, run vigocli spanner identity");
+  throw badUsage("A pin has 64 hex digits.", pin, "on that server, run vigocli spanner identity");
 }
 
 /**
@@ -179,5 +187,5 @@ function bareToken(text: string): string {
 }
 
 function fileText(file: string, host: CliHost): string {
-  return fileInput(resolve(host.workingFolder, file), 256 * 1_024, "vigocli login --help");
+  return fileInput(resolve(host.workingFolder, file), fileBytesMax, "vigocli login --help");
 }

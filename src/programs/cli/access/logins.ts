@@ -28,7 +28,11 @@ type Home = Pick<CliHost, "environment" | "homeFolder">;
 /** The login of a CI job also says where the job gets a new identity token. */
 export type Login = TlsTarget & { readonly job?: JobSource | undefined };
 
-const trust = z.union([z.strictObject({ pin: z.string() }), z.strictObject({ caPem: z.string() })]);
+const trust = z.union([
+  z.strictObject({ pin: z.string() }),
+  z.strictObject({ caPem: z.string() }),
+  z.strictObject({ authorities: z.literal("machine") }),
+]);
 const loginFile = z.strictObject({ trust, token: z.string(), job: jobSource.optional() });
 const loginLimitBytes = 4 * 1_024 * 1_024;
 

@@ -1,10 +1,11 @@
 /** Gets a short-lived token of one server for a person or a CI job, and a new one when a job's has ended (AC-25). */
 import { randomBytes } from "node:crypto";
 import { Refused } from "../../../adapters/os/refused.ts";
+import { errorOf } from "../../../core/kernel/errors/catalog.ts";
 import { unquoted } from "../../../core/kernel/pasted-text.ts";
 import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
 import { hashOf } from "../../admin-api/access/caller.ts";
-import { AdminClient, type TlsTarget } from "../../admin-api/client.ts";
+import { AdminClient, CertificateRefused, ClientRefused, type TlsTarget } from "../../admin-api/client.ts";
 import { refusedJson } from "../../admin-api/refusal-json.ts";
 import type { AnswerJson } from "../../admin-api/verbs.ts";
 import type { SignInAnswers } from "../../admin-api/words.ts";
@@ -18,9 +19,10 @@ interface Context {
   readonly timeoutMs: number;
 }
 
+type Failure = Refused | ClientRefused;
 type SignedIn = SignInAnswers["exchange"];
 
-/** The pauses between a job's tries while its provider is unavailable. */
+/** The pauses between a job's tries to sign in. */
 const retriesMs = [1_000, 2_000, 4_000, 8_000, 15_000, 30_000];
 
 /** Null in a dry run. The code is of use only with a secret that stays in this process. */
@@ -103,17 +105,40 @@ function isUnauthorized(answer: AnswerJson): boolean {
 /** If the server is away, that error is passed on, and a command that waits comes back here later. */
 async function renewed(login: Login, job: JobSource, context: Context): Promise<Login> {
   const { host } = context;
-  for (let tries = 0; ; tries++) {
+  const isRefusedForNow = (failure: Failure): boolean => failure instanceof Refused && isPassing(failure);
+  try {
+    const { token } = await withRetries(() => signInJob(login, job, context, false), isRefusedForNow, host);
+    const fresh = { ...login, token: token ?? "" };
+    keep(fresh, host);
+    return fresh;
+  } catch (caught) {
+    throw caught instanceof Refused ? jobSignedOut(caught.refusal.message) : caught;
+  }
+}
+
+/** Whether a provider or server is away, starting or busy. A wrong key or token does not get better by waiting. */
+export function isPassing(failure: Failure): boolean {
+  const { code } = failure.refusal;
+  // A server that is stopping may answer in the words of its HTTP library.
+  const isAway = ["UNREACHABLE", "TIMEOUT", "ANSWER_INVALID"].includes(code);
+  return !(failure instanceof CertificateRefused) && (isAway || errorOf(code).retry === "later");
+}
+
+/** Repeats a job's attempt for about a minute, and then rejects with its last error. */
+export async function withRetries<Result>(
+  attempt: () => Promise<Result>,
+  isWorthIt: (failure: Failure) => boolean,
+  host: CliHost,
+): Promise<Result> {
+  for (const pauseMs of retriesMs) {
     try {
-      const fresh = { ...login, token: (await signInJob(login, job, context, false)).token ?? "" };
-      keep(fresh, host);
-      return fresh;
+      return await attempt();
     } catch (caught) {
-      if (!(caught instanceof Refused)) throw caught;
-      const pauseMs = caught.refusal.code === "PROVIDER_UNAVAILABLE" ? retriesMs[tries] : undefined;
-      if (pauseMs === undefined || !(await host.pause(pauseMs))) throw jobSignedOut(caught.refusal.message);
+      const isRepeated = (caught instanceof Refused || caught instanceof ClientRefused) && isWorthIt(caught);
+      if (!isRepeated || !(await host.pause(pauseMs))) throw caught;
     }
   }
+  return attempt();
 }
 
 /** Saves the token for the job's later commands. If that fails, they sign in for themselves. */

@@ -19,6 +19,7 @@ export function addRender(group: Command, host: CliHost): void {
     .option("--content <target>", "only the text of this file of the machine, such as /etc/motd, for a pipe")
     .option("--show-secrets", "print secrets and private files as they are")
     .option("--against <dir>", "show what changes from this older folder")
+    .option("--allow-invalid-base", "with --against: take that folder for empty if it is missing or invalid")
     .option("--exit-code", "with --against: exit with 8 if something differs");
   withExample(
     command,

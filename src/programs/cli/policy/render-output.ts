@@ -9,6 +9,7 @@ import { closestWord, escapeUnsafe } from "../../../core/kernel/text.ts";
 import type { Hostname } from "../../../core/pattern/hostname.ts";
 import type { LeftOut } from "../../../core/policy/conditions/left-out.ts";
 import { sampleFacts, type Facts } from "../../../core/policy/facts.ts";
+import { LivePolicy } from "../../../core/policy/live.ts";
 import { hidePrivateKeys } from "../../../core/policy/private-keys.ts";
 import { secretsOf } from "../../../core/policy/secrets.ts";
 import { chosenFacts } from "../../authoring/chosen-facts.ts";
@@ -34,6 +35,7 @@ export interface RenderFlags extends FolderFlags {
   readonly content?: string;
   readonly showSecrets?: true;
   readonly against?: string;
+  readonly allowInvalidBase?: true;
   readonly exitCode?: true;
 }
 
@@ -69,6 +71,8 @@ export async function showRender(session: Session, flags: RenderFlags, typedName
   const { against, content } = flags;
   if (against === undefined && flags.exitCode === true)
     throw badUsage("--exit-code needs --against.", "--exit-code", help);
+  if (against === undefined && flags.allowInvalidBase === true)
+    throw badUsage("--allow-invalid-base needs --against.", "--allow-invalid-base", help);
   if (content !== undefined && (against !== undefined || !session.isTable))
     throw badUsage("--content prints a bare text, so it goes with neither --against nor -o.", "--content", help);
   if ((typedName ?? against ?? flags.crate) === undefined)
@@ -78,10 +82,10 @@ export async function showRender(session: Session, flags: RenderFlags, typedName
   const { workingFolder } = session.host;
   const folder = flags.stacks ?? (existsSync(resolve(workingFolder, "stacks")) ? "stacks" : ".");
   const after = readFolderPolicy(folder, workingFolder, flags);
-  if (session.isTable || session.format === "name")
-    for (const warning of after.warnings) session.complain(`warning: ${warning}`);
+  warn(session, after);
   if (against === undefined) return showMachine(session, flags, after, machine);
-  const before = readFolderPolicy(against, workingFolder, flags);
+  const before = readBase(against, workingFolder, flags);
+  warn(session, before);
   if (typedName !== undefined && before.live.lineFor(hostname) === undefined) requireLine(after, hostname, otherName);
   const names = typedName === undefined ? sampleHostnames({ before, after }) : [hostname];
   return showComparison(
@@ -90,6 +94,27 @@ export async function showRender(session: Session, flags: RenderFlags, typedName
     { before, after },
     names.map((name) => machineOf(name, flags)),
   );
+}
+
+/** The older folder. Its own warnings are dropped, since the author can no longer act on them. */
+function readBase(shown: string, workingFolder: string, flags: RenderFlags): FolderPolicy {
+  try {
+    return { ...readFolderPolicy(shown, workingFolder, flags), warnings: [] };
+  } catch (caught) {
+    if (!(caught instanceof Refused) || flags.allowInvalidBase !== true) throw caught;
+    const { details, message } = caught.refusal;
+    return {
+      folder: resolve(workingFolder, shown),
+      live: new LivePolicy({ lines: [], crates: [], sources: [] }, 0, ""),
+      standIns: [],
+      warnings: [`The base cannot be used, so everything is shown as added. ${details?.[0] ?? message}`],
+    };
+  }
+}
+
+function warn(session: Session, { warnings }: FolderPolicy): void {
+  if (session.isTable || session.format === "name")
+    for (const warning of warnings) session.complain(`warning: ${warning}`);
 }
 
 function machineOf(hostname: Hostname, { fact = [] }: RenderFlags): ImaginedMachine {
@@ -161,7 +186,8 @@ async function showComparison(
   const names = differences.flatMap((one) => one.machines).map(({ hostname }) => hostname);
   const standIns = [...new Set([...after.standIns, ...before.standIns])];
   const facts = machines[0]?.facts ?? sampleFacts;
-  const json: Compared = { differs: names.length > 0, facts, standIns, warnings: after.warnings, ...comparison };
+  const warnings = [...after.warnings, ...before.warnings];
+  const json: Compared = { differs: names.length > 0, facts, standIns, warnings, ...comparison };
   const result = `${names.length} of ${countText(machines.length, "sample machine")} would get something else`;
   const lineText = (line: string): string => (line === "@" ? "  ...\n" : `${line.charAt(0)}   ${line.slice(1)}\n`);
   const blocks = differences.flatMap((one) => [

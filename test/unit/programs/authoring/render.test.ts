@@ -1,4 +1,5 @@
 /** `config render`: one machine, two folders, and checkouts without secrets/. */
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { policyFolder } from "../../../support/policy-folder.ts";
 import { cliHere, type Ended } from "../../../support/run-program.ts";
@@ -139,4 +140,29 @@ test("a comparison has each declaration that a path chooses between", async () =
   const folderOf = (text: string): string =>
     policyFolder([file(text, { when: 'exists("/m")' }), file("c", { when: 'not exists("/m")' })]);
   expect((await render(folderOf("newer"), `--against ${folderOf("older")}`)).out).toMatch(/older[^]*newer/u);
+});
+
+test("a base that is missing or invalid fails, unless it is allowed and so taken for empty", async () => {
+  const good = policyFolder([file("x")]);
+  for (const bad of [`${good}/none`, policyFolder([file("x", { mode: "none" })])]) {
+    expect((await render(good, `--against ${bad}`)).code).toBe(2);
+    const { code, out, err } = await render(good, `--against ${bad} --allow-invalid-base`);
+    expect(`${code} ${err} ${out}`).toMatch(/^0 .*The base cannot be used.*added file \/etc\/a/su);
+    expect((await render(bad, `--against ${good} --allow-invalid-base`)).code).toBe(2);
+  }
+});
+
+test("the guide's job for pull requests passes the first one, and fails an undefined variable", async () => {
+  const [, job = ""] = /difference:(.*?)publish:/su.exec(readFileSync("docs/policy/ci.md", "utf8")) ?? [];
+  const passes = async (folder: string): Promise<boolean> => {
+    const commands = [...job.matchAll(/vigocli (config .*)/gu)].map(([, line = ""]) =>
+      line.replace(/"\$\S+/u, `${folder}/none`).split(" "),
+    );
+    const ended = await Promise.all(
+      commands.map((words) => cliHere(words.map((one) => (one === "stacks" ? folder : one)))),
+    );
+    return ended.every(({ code }) => code === 0);
+  };
+  expect(await passes(policyFolder([file("x")]))).toBe(true);
+  expect(await passes(policyFolder([file("{{ db_hostname }}")]))).toBe(false);
 });

@@ -130,8 +130,6 @@ test("CL-6 T50 a login that fails, or is a dry run, keeps nothing, and a file ot
   expect(dry.code).toBe(0);
   expect(dry.targets.length).toBe(1);
   expect(existsSync(join(tried, ".config"))).toBe(false);
-  const pinless = await run("login https://new.test --token-file token", identity, host);
-  expect({ code: pinless.code, targets: pinless.targets }).toEqual({ code: 2, targets: [] });
 });
 
 test("the fingerprint is this machine's, and makes the TLS CA when there is none", async () => {
