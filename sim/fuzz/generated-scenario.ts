@@ -101,8 +101,17 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
     runSettings: [...runSettings, ...plans.flatMap((plan) => plan.run ?? [])],
     faultsMs: [beginMs, faultsEndMs],
     activates,
-    eventGroups: groups,
+    eventGroups: about === "basic" ? groups : [...groups, ...signOutsIn(groups)],
   };
+}
+
+/** Whoever signs in is signed out at all bolts. This draws nothing, so it shifts no other draw. */
+function signOutsIn(groups: readonly EventGroup[]): EventGroup[] {
+  return groups
+    .flat()
+    .flatMap(({ atMs, event }): EventGroup[] =>
+      "do" in event && event.do === "sign-in" ? [[{ atMs, event: { do: "end-sign-ins", on: event.on } }]] : [],
+    );
 }
 
 /** Where many versions are published, most bolts keep more than usual. This is drawn last, so it shifts no other draw. */

@@ -65,6 +65,8 @@ function verbOf(request: AdminRequest): string | null {
       return request.sent === undefined ? "config-publish" : "config-release";
     case "restore-accept":
       return "database-accept-loss";
+    case "end-sign-ins":
+      return "web-sessions-end";
     case "upgrades":
       return "envoy-upgrade";
     case "reconfigure":

@@ -184,6 +184,7 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   fc.record({ type: as("enrollment-token-uses"), ids: few(hexOf(32)), silent: few(boltId) }),
   fc.record({ type: as("expected") }),
   fc.record({ type: as("free-seat") }),
+  fc.record({ type: as("end-sign-ins"), person: as("sso:jörg:1f3a9c0e"), dryRun: fc.boolean() }),
   fleetKey.map((key) => ({ type: "duplicate" as const, ...key, addresses: ["192.0.2.1:1", "[::1]:2"], lastsMs: 900 })),
   fc.record({
     type: as("newcomers"),

@@ -43,6 +43,8 @@ export class IdentityProvider {
   passwordsTyped = 0;
   /** Makes the ID token that is sent in place of the real one. */
   forge: ((claims: Claims) => Promise<string>) | null = null;
+  /** May answer a request in place of the provider, and then returns true. */
+  intercept: ((request: IncomingMessage, response: ServerResponse) => boolean) | null = null;
   readonly #folder = tempFolder();
   readonly #servers: readonly string[];
   #key = newKey();
@@ -135,6 +137,7 @@ export class IdentityProvider {
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
     const provider = this.#provider;
     if (provider === null || this.isDown) return request.socket.destroy();
+    if (this.intercept?.(request, response) === true) return;
     if (request.url?.startsWith("/interaction/") !== true) return provider.callback()(request, response);
     if (request.method === "GET")
       return response.setHeader("content-type", "text/html").end('<form method="post"><input name="user"></form>');

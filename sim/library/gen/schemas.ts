@@ -881,6 +881,10 @@ export type Step = {
       /** How often. */ readonly times?: number;
     }
   | {
+      /** An owner has the other bolts end the sign-ins of a person. */ readonly do: "end-sign-ins";
+      /** The bolt that gets the request. */ readonly on: string;
+    }
+  | {
       /** A bolt relays the order of somebody with this role; the bolt that is to carry it out checks the role. */ readonly do: "order-as";
       /** The bolt that gets the request. */ readonly on: string;
       /** The other bolt, which the order is about. */ readonly bolt: string;
@@ -1580,7 +1584,7 @@ export type State = (
       /** How often an agent has given up before its turn. */ readonly timeouts?: number | string;
     }
   | {
-      /** A note that some bolt has logged. */ readonly noted: "founded" | "invited" | "revoked" | "admitted" | "joined" | "join-refused" | "join-failed" | "join-answer-disbelieved" | "claimed" | "pinned" | "standby-named" | "promoted" | "fenced" | "returned" | "claim-refused" | "patterns-inherited" | "left" | "removed" | "removal-relayed" | "recovery-used" | "recovery-replaced" | "enrollment-refused" | "envoy-unconfirmed" | "envoy-of-former-bolt" | "envoy-renamed" | "ephemeral-enrolled" | "envoy-forgotten" | "move-refused" | "jump" | "policy-live" | "policy-refused" | "policy-replaced" | "policy-restated" | "policy-not-archived" | "rollout-wave" | "rollout-halted" | "rollout-resumed" | "rollout-finished" | "authors-changed" | "file-fetched" | "file-unavailable" | "file-damaged" | "duplicate" | "dry-run" | "fleet-rollback" | "foreign-spanner" | "journal-broken" | "not-journaled" | "row-refused" | "far-behind" | "message-damaged" | "store-failed" | "copy-changed" | "copy-stopped" | "clock-trusted";
+      /** A note that some bolt has logged. */ readonly noted: "founded" | "invited" | "revoked" | "admitted" | "joined" | "join-refused" | "join-failed" | "join-answer-disbelieved" | "claimed" | "pinned" | "standby-named" | "promoted" | "fenced" | "returned" | "claim-refused" | "patterns-inherited" | "left" | "removed" | "removal-relayed" | "recovery-used" | "recovery-replaced" | "enrollment-refused" | "envoy-unconfirmed" | "envoy-of-former-bolt" | "envoy-renamed" | "ephemeral-enrolled" | "envoy-forgotten" | "move-refused" | "jump" | "policy-live" | "policy-refused" | "policy-replaced" | "policy-restated" | "policy-not-archived" | "rollout-wave" | "rollout-halted" | "rollout-resumed" | "rollout-finished" | "authors-changed" | "file-fetched" | "file-unavailable" | "file-damaged" | "duplicate" | "dry-run" | "fleet-rollback" | "foreign-spanner" | "journal-broken" | "not-journaled" | "row-refused" | "far-behind" | "message-damaged" | "store-failed" | "copy-changed" | "copy-stopped" | "clock-trusted" | "sign-ins-ended";
     }
   | {
       /** The id of a resource, such as `file /etc/motd` or `service nginx`. */ readonly has: string;

@@ -21,6 +21,7 @@ import { judgeUnserved } from "./unserved-machines.ts";
 import { judgeEnrolled, judgeUnmatched } from "./unmatched.ts";
 import { judgeUnable } from "./unable.ts";
 import { judgeSameMachines } from "./same-machines.ts";
+import { signOutJudge } from "./sign-outs.ts";
 
 const questions =
   /^(?:envoys|envoy-counts|envoy-show|runs|run-show|run-failures|run-failing|run-trend|journal-list|journal-verify)$/u;
@@ -109,6 +110,7 @@ export function readJudges(scene: Scene): Judge[] {
       },
       audit,
     },
+    signOutJudge(scene),
   ];
 }
 

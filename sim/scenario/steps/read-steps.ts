@@ -300,6 +300,14 @@ export const readSteps = [
       for (let count = 0; count < times; count++) simulator.ask(server, id, { type: "journal-record", draft });
     },
   }),
+  simulatedStep("end-sign-ins", {
+    about: "An owner has the other bolts end the sign-ins of a person.",
+    fields: { on },
+    answers: ["sign-ins-ended"],
+    notReal: "Real servers are operated without an identity provider.",
+    play: (step, simulator) =>
+      simulator.ask(step.on, step.id, { type: "end-sign-ins", person: "sso:alice:1f3a9c0e", dryRun: false }),
+  }),
   simulatedStep("order-as", {
     about: "A bolt relays the order of somebody with this role; the bolt that is to carry it out checks the role.",
     fields: {

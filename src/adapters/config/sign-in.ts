@@ -31,7 +31,10 @@ const people = z.strictObject({
   ...issuer,
   client_id: word.describe("The client that is registered at the provider."),
   client_secret_file: filePath().optional().describe("The client's secret, mode 0600; a public client has none."),
-  client_auth: z.enum(["basic", "post"]).default("basic").describe("Whether the secret goes in a header or the body."),
+  client_auth: z
+    .enum(["basic", "post"])
+    .optional()
+    .describe("Whether the secret goes in a header or the body; both are tried unless given."),
   scopes: z.array(word).default(["profile", "email"]).describe("Asked for beside openid."),
   name_claim: word.default("preferred_username").describe("The name in the audit log; else email, else sub."),
   lifetime: lifetime.prefault("8h").describe("How long a sign-in lasts, up to `12h`."),
@@ -90,6 +93,8 @@ const kindsOfHosts = new Map([
 /** Also after a provider's prefix, as in `cognito:username` or `https://example.com/email`. */
 const changeableClaim =
   /^name$|(?:^|[:/.])(?:e?mails?|email_?address|upn|phone_number|(?:preferred_user|user|nick|unique|given|family|display)_?name)$/iu;
+/** Git allows no colon in a ref, so the colon after it keeps `main` from matching `main-2` or `main/next`. */
+const wholeRef = /:refs\/(?:heads|tags)\/[^:]*[^:/]:/u;
 const everybodysClaims = ["iss", "aud", "azp", "email_verified", "acr", "amr"];
 
 /** The values that a rule accepts for a claim, as text. */
@@ -128,12 +133,14 @@ function audienceFault(job: JobSettings, settings: SignInSettings): string | nul
 
 function personRuleFault({ claims }: ClaimRule): string | null {
   const names = Object.keys(claims);
-  const changeable = names.find((name) => changeableClaim.test(name));
+  const changeable = names.find((name) => name !== "email" && changeableClaim.test(name));
   if (changeable !== undefined)
-    return `The claim ${changeable} can be changed or pass to somebody else; name a group, or the person's sub.`;
+    return `The claim ${changeable} can be changed or pass to somebody else; name a group, or the person's email or sub.`;
+  if (names.includes("email") && acceptedValues(claims, "email_verified").some((value) => value !== "true"))
+    return "A rule on email matches only verified addresses; leave email_verified out.";
   if (names.every((name) => everybodysClaims.includes(name)))
     return "This rule would match any account at the provider; name a group, or a person's sub.";
-  return wildcardFault(claims);
+  return wildcardFault(claims, ["ref"]);
 }
 
 function jobRuleFault({ role, claims }: ClaimRule, { kind }: JobSettings): string | null {
@@ -148,12 +155,19 @@ function jobRuleFault({ role, claims }: ClaimRule, { kind }: JobSettings): strin
     return "GitHub gives ref in full, so write it as in refs/heads/main.";
   if (kind === "gitlab" && refs.some((ref) => ref.startsWith("refs/heads/")))
     return "GitLab gives ref without refs/heads/, so write it as in main.";
-  return wildcardFault(claims);
+  const prefixes = acceptedValues(claims, "sub").filter((subject) => subject.endsWith("*"));
+  if (prefixes.includes("*"))
+    return "This rule would match other people's jobs too; write the start of sub before the *.";
+  if (!allows("viewer", role) && !prefixes.every((prefix) => prefix.endsWith(":*") && wholeRef.test(prefix)))
+    return `For the role ${role}, a prefix of sub must contain a whole ref and end at a colon, as in ...:refs/heads/main:*.`;
+  return wildcardFault(claims, ["ref", "sub"]);
 }
 
-function wildcardFault(claims: ClaimRule["claims"]): string | null {
+function wildcardFault(claims: ClaimRule["claims"], prefixed: readonly string[]): string | null {
   const isMisplaced = (name: string): boolean =>
-    acceptedValues(claims, name).some((value) => (name === "ref" ? value.slice(0, -1) : value).includes("*"));
+    acceptedValues(claims, name).some((value) => (prefixed.includes(name) ? value.slice(0, -1) : value).includes("*"));
   const name = Object.keys(claims).find(isMisplaced);
-  return name === undefined ? null : `A * may stand only at the end of ref; list the values of ${name} instead.`;
+  return name === undefined
+    ? null
+    : `A * may stand only at the end of ref or of a job's sub; list the values of ${name} instead.`;
 }

@@ -144,7 +144,7 @@ export function unwrap(key: Uint8Array, domain: string, wrapped: Uint8Array): Ui
   }
 }
 
-function inspectSecret(path: string, owner?: number): Refusal | undefined {
+export function inspectSecret(path: string, owner?: number): Refusal | undefined {
   const status = statusOf(path);
   if (status === undefined) return undefined;
   const code = "SECRET_MODE";

@@ -3,7 +3,7 @@
  * authorities. It follows no redirect.
  */
 import { once } from "node:events";
-import { request, type IncomingMessage } from "node:http";
+import { request, type IncomingHttpHeaders, type IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { connectionErrorText } from "./connection-error.ts";
 import { connectByName } from "./first-connection.ts";
@@ -21,9 +21,9 @@ interface SmallRequest {
 }
 
 type SmallAnswer =
-  | { readonly status: number; readonly type: string; readonly text: string }
-  /** There is no answer for now. The cause is a few words without a full stop. */
-  | { readonly failure: string };
+  | { readonly status: number; readonly headers: IncomingHttpHeaders; readonly text: string }
+  /** There is no answer for now. The cause is a few words without a full stop, and `text` an error's body. */
+  | { readonly failure: string; readonly text?: string };
 
 const timeoutMs = 8_000;
 const bytesMax = 512 * 1_024;
@@ -56,7 +56,6 @@ export async function smallRequest(url: URL, { proxies, caPem, headers, body }: 
 
 async function answerOf(response: IncomingMessage): Promise<SmallAnswer> {
   const { statusCode: status = 500, headers } = response;
-  if (status >= 500 || status === 429) return { failure: `it answers with status ${status}` };
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
@@ -64,7 +63,9 @@ async function answerOf(response: IncomingMessage): Promise<SmallAnswer> {
     if (bytes > bytesMax) return { failure: "its answer is too large" };
     chunks.push(chunk);
   }
-  return { status, type: headers["content-type"] ?? "", text: Buffer.concat(chunks).toString("utf8") };
+  const text = Buffer.concat(chunks).toString("utf8");
+  if (status >= 500 || status === 429) return { failure: `it answers with status ${status}`, text };
+  return { status, headers, text };
 }
 
 /** The fields of a JSON object; none if the text is anything else. */

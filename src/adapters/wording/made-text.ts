@@ -26,3 +26,10 @@ export function madeText({ kind, id, name, createdBy, boltName, why }: Made): st
 export function admittedText(names: readonly string[]): string {
   return `These servers joined by its invites and stay members: ${names.join(", ")}.`;
 }
+
+export const groupsHeading =
+  "These groups cannot start machines without their token, so put a new one into each launch template:";
+
+export function groupText({ pattern, token, next }: Readonly<Record<"pattern" | "token" | "next", string>>): string {
+  return `${pattern}, token ${shortId(token)}. Next: ${next}`;
+}

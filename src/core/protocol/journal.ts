@@ -6,6 +6,7 @@ import type { BoltId } from "../kernel/id.ts";
 import type { Actor } from "./access.ts";
 import type { EnvoySource } from "./envoys.ts";
 import type { EnvoyMatch, SoughtEnvoy } from "./journal-search.ts";
+import type { EndSignIns, SignInsEnded } from "./sign-ins.ts";
 
 export const journalLimits = {
   /** Entries that a bolt keeps; each further one deletes the oldest. */
@@ -175,6 +176,7 @@ export interface KeepJournal {
 export type JournalPeerRequest =
   | JournalQuery
   | KeepJournal
+  | EndSignIns
   /** Reads a replica of the called bolt. */
   | { readonly type: "kept-entries"; readonly shelf: number; readonly query: JournalQuery }
   /** Tells a witness the head of the caller's journal; the reply is `accepted`. */
@@ -204,6 +206,7 @@ export interface JournalListRequest extends Pick<JournalQuery, "isForward" | "si
 
 export type JournalRequest =
   | JournalListRequest
+  | EndSignIns
   | { readonly type: "journal-verify"; readonly bolt: string | null; readonly sinceMs: number | null }
   /** An entry about something that the host did or saw by itself; answered when it is on disk. */
   | { readonly type: "journal-record"; readonly draft: EntryDraft };
@@ -239,6 +242,7 @@ export interface JournalVerdict {
 }
 
 export type JournalAnswer =
+  | SignInsEnded
   | {
       readonly type: "journal-entries";
       readonly entries: readonly EntryReport[];

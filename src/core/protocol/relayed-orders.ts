@@ -20,6 +20,7 @@ export const relayedRoles = {
   return: "owner",
   "envoy-remove": "owner",
   "envoy-replace": "owner",
+  "web-sessions-end": "owner",
   "config-publish": "publisher",
   "envoy-upgrade": "publisher",
   "token-revoke": "enroller",
@@ -64,6 +65,8 @@ export function relayedOrderOf(request: PeerRequest): RelayedOrder | null {
       return orderOf("reassign", { envoy: request.envoy, to: request.to, dryRun: request.dryRun });
     case "revoke-enrollment-token":
       return orderOf("token-revoke", { token: request.id, dryRun: request.dryRun });
+    case "end-sign-ins":
+      return orderOf("web-sessions-end", { person: request.person, dryRun: request.dryRun });
     case "admit-envoy":
       return orderOf("envoy-admit", { envoy: request.hostname, key: request.envoy, dryRun: request.dryRun });
     case "take-out": {

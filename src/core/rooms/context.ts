@@ -424,6 +424,7 @@ export const noteTexts = {
   "copy-changed": "copy-changed",
   "copy-stopped": "copy-stopped",
   "clock-trusted": "clock-trusted",
+  "sign-ins-ended": "sign-ins-ended",
 } as const;
 
 /** An event worth a log line and a counter; never holds a secret. */
@@ -442,6 +443,7 @@ export const unwrittenNotes: ReadonlySet<Note["what"]> = new Set([
   "revoked",
   "pinned",
   "removal-relayed",
+  "sign-ins-ended",
   "file-fetched",
   "ephemeral-enrolled",
   "envoy-forgotten",

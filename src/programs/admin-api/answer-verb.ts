@@ -17,6 +17,7 @@ import type { Caller } from "./access/caller.ts";
 import { unauthorized } from "./access/guard.ts";
 import { withWhatItMade } from "./access/made-with.ts";
 import type { Makers } from "./access/makers.ts";
+import { peopleNamed } from "./access/people.ts";
 import type { BootstrapOptions } from "./bootstrap/bootstrap-routes.ts";
 import { installCommand } from "./bootstrap/bootstrap-script.ts";
 import { eventsOnly, isJournaled, orderOf, pastedSecretRefusal, recordOrder } from "./journaling.ts";
@@ -65,13 +66,16 @@ async function answerWithOrigins(
   if (answer.answer !== "auth-token-revoked") return answerer.makers.addTo(answer);
   // A caller may have just revoked their own token. The revocations of what it made must still be carried out.
   const lasting = { ...caller, isValid: () => true };
-  return withWhatItMade(answer, {
+  const revoked = await withWhatItMade(answer, {
     ask: answerer.ask,
     tokens: answerer.tokens,
     cascade: "cascade" in input && input.cascade === true,
     by: caller.actor.name,
     order: (verb, given) => answerAlone(verb, given, answerer, lasting),
   });
+  if (answer.signIns !== undefined || answerer.signIns?.settings.people === undefined) return revoked;
+  const { people } = await peopleNamed(answer.info.name, answerer);
+  return people.length === 0 ? revoked : { ...revoked, namesakes: people.map((one) => one.name) };
 }
 
 /** Checks the caller's role and carries the verb out. A request above that role is journaled even if it only reads. */
@@ -168,6 +172,7 @@ function patternsIn(request: AdminRequest): readonly string[] {
 function outcomeOf(answer: AnswerJson): Pick<Refusal, "code" | "message"> | string {
   if (answer.answer === "refused") return answer.refusal;
   if (answer.answer === "uploaded") return `file ${answer.digest}`;
+  if (answer.answer === "auth-token-revoked" && answer.signIns !== undefined) return answer.info.name;
   return answer.answer === "auth-token" || answer.answer === "auth-token-revoked" ? `token:${answer.info.id}` : "";
 }
 

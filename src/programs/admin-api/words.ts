@@ -44,6 +44,12 @@ export const tokenName = {
   rule: "The name of a token has up to 63 letters, digits and . _ @ -, and begins with a letter or digit.",
 } as const;
 
+/** The name of a token, or of a person: `sso:alice:1f3a9c0e`, `sso:alice` or `alice`. */
+export const revokedName = {
+  form: /^(?:[A-Za-z0-9\u00c0-\uffff][\w.@+\u00c0-\uffff-]{0,62}|sso:[^\s:/]{1,48}|sso:[^\s:/]{0,48}:[\da-f]{8})$/u,
+  rule: `${tokenName.rule} A person is named as in sso:alice:1f3a9c0e.`,
+} as const;
+
 /** Decodes a policy or a file, up to the first character that is not hex. */
 export function bytesOfHex(hex: string): Uint8Array {
   return new Uint8Array(Buffer.from(hex, "hex"));

@@ -442,6 +442,7 @@ export class RunningServer {
 
   #note(note: Note): void {
     if (note.what === "policy-live" || note.what === "file-fetched") this.#live.follow(this.#bolt.policy);
+    if (note.what === "sign-ins-ended") this.signIns.endPerson(note.detail ?? "");
     this.#notes.note(note);
   }
 }

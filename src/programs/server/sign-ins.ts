@@ -13,7 +13,8 @@ export function signInsOf(config: ServerConfig, log: Log, server: Pick<SignInOpt
     proxies: () => machineSettings(),
     onRefused: ({ message, ...refusal }, facts) => {
       const { isWritten, suppressed } = limit.take(refusal.code, performance.now());
-      const fields = { why: message, ...refusal, caller: Object.fromEntries(facts) };
+      const { providerSays, ...caller } = Object.fromEntries(facts);
+      const fields = { why: message, ...refusal, ...(providerSays !== undefined && { providerSays }), caller };
       if (isWritten) log.warn("a sign-in failed", { ...fields, ...(suppressed > 0 && { suppressed }) });
     },
   });

@@ -1,6 +1,6 @@
 /** The page `/access`: the access tokens of this server, and the browsers that are signed in. */
 import type { JSX } from "preact";
-import { admittedText, madeText } from "../../adapters/wording/made-text.ts";
+import { admittedText, groupsHeading, groupText, madeText } from "../../adapters/wording/made-text.ts";
 import { roles, type Role } from "../../core/protocol/access.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
@@ -173,11 +173,18 @@ function revoke({ name, state, createdMs }: Token): OrderDefinition<"auth-token-
   };
 }
 
-function Made({ made = [], admitted = [], gaps = [], dryRun }: VerbAnswer<"auth-token-revoke">): JSX.Element {
+function Made({
+  made = [],
+  admitted = [],
+  gaps = [],
+  groups = [],
+  dryRun,
+}: VerbAnswer<"auth-token-revoke">): JSX.Element {
   const textsOf = (wanted: string): string[] => made.filter(({ state }) => state === wanted).map(madeText);
   const lists = [
     [dryRun ? "These will be revoked too:" : "These are revoked too:", textsOf("revoked")],
     ["These stay valid:", textsOf("valid")],
+    [groupsHeading, groups.map(groupText)],
     ["This may not be all that was made with it:", gaps],
   ] as const;
   return (

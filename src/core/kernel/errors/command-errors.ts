@@ -81,6 +81,7 @@ export const commandErrors = {
   PAGES_MISSING: ["failed", "The installed files of the pages are missing.", "install again, and restart vigosrv"],
   PAGES_OFF: ["denied", "The pages are switched off.", "remove web_listen: off from server.yaml, and restart"],
   PATTERN_INVALID: ["invalid", "The text is not a pattern of hostnames.", "write it like *.east.example.com"],
+  PERSON_AMBIGUOUS: ["misused", "Several people have signed in under this name.", "give the whole name"],
   PIN_MISMATCH: [
     "denied",
     "The server's key is not the pinned one, so nothing was sent to it.",

@@ -13,6 +13,7 @@ import { dueOffers, handOn, handOnNext, offerReplicas, onOffered, takeOffer } fr
 import * as keeping from "./keeping.ts";
 import { listEntries, onPagesRead, readPages, takePage } from "./listing.ts";
 import { savedReplicas, replicaById } from "./replicas.ts";
+import { answerSignInsEnded, endSignInsElsewhere, endSignInsHere } from "./sign-outs.ts";
 import { readReplica } from "./sources.ts";
 import type { JournalContext, JournalContinuations, JournalState } from "./state.ts";
 import { answerVerdicts, checkPage, readChains, verifyJournals } from "./verifying.ts";
@@ -68,10 +69,12 @@ export class Journal implements Room<JournalContinuations, JournalState> {
       },
       stop: tell,
       admin: {
+        "end-sign-ins": (request, call) => endSignInsElsewhere(call, request, ctx),
         "journal-list": (request, call) => listEntries(call, request, testimoniesReply(state), ctx),
         "journal-verify": (request, call) => verifyJournals(call, request, testimoniesReply(state), ctx),
       },
       member: {
+        "end-sign-ins": (request, call) => endSignInsHere(call, request, ctx),
         journal: (query, call) => ctx.load(withinKept(query, this.#head()), { type: "peer", call, replica: null }),
         "journal-head": ({ head }, call, from) => {
           onHead(state, from, head, ctx);
@@ -152,6 +155,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
         "handing-on": (handing, call, reply, round) => handOnNext(call, handing, reply, round, ctx),
       },
       gathered: {
+        "end-sign-ins": (request, call, replies) => answerSignInsEnded(call, request, replies, ctx),
         survey: (question, call, replies) => readPages(state, call, question, replies, ctx),
         list: (listing, call) => onPagesRead(state, call, listing, ctx),
         testimonies: (asked, call, replies) => readChains(state, call, asked, replies, ctx),

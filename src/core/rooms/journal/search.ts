@@ -16,6 +16,7 @@ import {
   type SoughtEnvoy,
 } from "../../protocol/journal-search.ts";
 import { journalLimits, type EntryReport, type JournalListRequest, type JournalQuery } from "../../protocol/journal.ts";
+import { lacksPersonId } from "../../protocol/sign-ins.ts";
 import type { World } from "../context.ts";
 import { boltName, chosenBolts, type Search } from "./state.ts";
 
@@ -46,7 +47,7 @@ export function piecesFor(bolt: BoltId, request: Search): Pick<JournalQuery, "co
     ...(kind === null ? [] : [fieldText("kind", kind)]),
     ...(verbs.length === 1 ? verbs : []),
     ...(result === null ? [] : [fieldText("result", result)]),
-    ...(actor === null ? [] : [fieldText("name", actor)]),
+    ...(actor === null ? [] : [actorPiece(actor)]),
   ];
   if (verbs.length <= 1 && envoy === undefined && about === undefined) return { containing, limit: request.limit };
   const search = { containing, limit: journalLimits.page };
@@ -55,6 +56,11 @@ export function piecesFor(bolt: BoltId, request: Search): Pick<JournalQuery, "co
   if (about === undefined || about.includes(bolt) || about.length + boltInputs.length > searchLimits.pieces)
     return search;
   return { ...search, anyOf: [...about, ...boltInputs.map((name) => `["${name}",`)] };
+}
+
+/** Without its closing quote, the piece finds a person's name with any id. */
+function actorPiece(actor: string): string {
+  return lacksPersonId(actor) ? fieldText("name", `${actor}:`).slice(0, -1) : fieldText("name", actor);
 }
 
 function envoyPieces({ hostname, key, earlier }: SoughtEnvoy): string[] {

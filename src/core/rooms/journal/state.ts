@@ -15,6 +15,7 @@ import type {
   JournalReplica,
 } from "../../protocol/journal.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
+import type { EndSignIns } from "../../protocol/sign-ins.ts";
 import { findBolt, nameOf, ownName } from "../../roster/names.ts";
 import type { Leave } from "../../roster/row.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
@@ -156,6 +157,7 @@ export interface JournalContinuations {
     | Listing
     | ({ readonly type: "testimonies" } & Pick<Verification, "bolts" | "sinceMs" | "isNamed">)
     | Verification
+    | EndSignIns
     | HandingOn;
 }
 

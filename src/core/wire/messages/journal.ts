@@ -119,3 +119,8 @@ export const testimonies: Codec<Reply<"testimonies">, wire.Testimonies> = codec(
   testimonies: list(testimony, journalLimits.witnessed),
   shelves: list(replica, replicasMax),
 });
+
+export const endSignIns: Codec<Request<"end-sign-ins">, wire.EndSignIns> = codec(wire.EndSignInsSchema, {
+  person: text(64),
+  dryRun: flag,
+});

@@ -97,6 +97,7 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   testimonies: part.empty,
   "kept-entries": named("keptEntries", journal.keptEntries),
   "keep-journal": named("keepJournal", journal.keepJournal),
+  "end-sign-ins": named("endSignIns", journal.endSignIns),
 });
 
 export const request: Codec<PeerRequest, wire.Request> = {

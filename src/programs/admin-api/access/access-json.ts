@@ -39,6 +39,12 @@ export const madeSchema = z
   .meta({ id: "Made", description: "An invite or token that goes back to a revoked token, and was valid until then." });
 export type MadeJson = Json<typeof madeSchema>;
 
+export const signOutSchema = z.object({
+  endedAt: z.array(z.string()).describe("The other bolts that have ended the person's sign-ins, or would."),
+  missing: z.array(z.object({ name: z.string(), isTooOld: z.boolean() })).describe("Those that have not."),
+});
+export type SignOutJson = Json<typeof signOutSchema>;
+
 export const webSessionSchema = z
   .object({
     id: z.string().describe("It is no secret."),

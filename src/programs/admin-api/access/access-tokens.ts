@@ -162,6 +162,11 @@ export class AccessTokens {
     throw new Refused({ ...failure, message, next: "fix the disk, then repeat this command" });
   }
 
+  /** Whether a token, in any state, has this name or id. */
+  has(value: string): boolean {
+    return this.#isAdmin(value) || this.#file.tokens.some(({ name, hash }) => name === value || idOf(hash) === value);
+  }
+
   /** Writes what is only in memory; returns why that failed. */
   flush(): Refusal | null {
     this.#flushedMs = this.#now();

@@ -7,6 +7,7 @@
  * somebody outside the line rotates, or creates anew under the same name, leaves the line from then on. What it made
  * before stays in the line.
  */
+import { isSameActor } from "../../../core/protocol/sign-ins.ts";
 import type { AccessTokenJson } from "./access-json.ts";
 import type { EntryJson } from "../verbs/journal.ts";
 
@@ -19,7 +20,7 @@ export class Lineage {
   readonly orders: OrderEntry[] = [];
   /** By the name of each token, the last order that created or rotated it. */
   readonly newest = new Map<string, OrderEntry>();
-  /** The name of the revoked token. */
+  /** The name of the revoked token, or of a person. */
   readonly #root: string;
   /** For each secret text that the journal saw issued, as `token:ID`: whether an order in the line issued it. */
   readonly #texts = new Map<string, boolean>();
@@ -58,7 +59,7 @@ export class Lineage {
     const { actor, wallMs, input, detail } = entry;
     if (actor === null) return;
     const isByName = wallMs < (this.#untilMs.get(actor.name) ?? -Infinity);
-    const isInLine = actor.name === this.#root || (this.#texts.get(actor.credential) ?? isByName);
+    const isInLine = isSameActor(actor.name, this.#root) || (this.#texts.get(actor.credential) ?? isByName);
     if (isInLine) this.orders.push(entry);
     if (issued === undefined) return;
     this.newest.set(issued, entry);

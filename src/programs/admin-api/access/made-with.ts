@@ -6,16 +6,18 @@
  *
  * An access token is valid at one server, so only what was made at this server is revoked. What a token of the same
  * name made at another bolt is only listed: there the name may be somebody else's, and only that bolt can revoke its
- * access tokens and invites.
+ * access tokens and invites. A person is the same at all bolts, so what they made is revoked wherever they made it.
  */
 import { shortId } from "../../../adapters/wording/amount-text.ts";
-import { unheardRevocationText } from "../../../adapters/wording/token-text.ts";
+import { renewalCommand, unheardRevocationText } from "../../../adapters/wording/token-text.ts";
 import type { BoltJson, StatusJson } from "../../../adapters/status/status-json.ts";
+import { isEphemeralPattern, withoutTag } from "../../../core/pattern/ephemeral.ts";
 import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
 import type { AccessTokenJson, MadeJson } from "./access-json.ts";
 import { answerJson, type AnswerJson } from "../verbs.ts";
 import type { AskBolt } from "../server-parts.ts";
 import type { AccessTokens } from "./access-tokens.ts";
+import { entriesEverywhere } from "./all-journals.ts";
 import { Lineage, issuingVerbs, spanMsOf, type OrderEntry } from "./lineage.ts";
 import { doneOrders, hasFirstEntry, inTurns, madeIdOf, statusOf } from "./makers.ts";
 
@@ -60,6 +62,7 @@ const readVerbs = [...issuingVerbs, "auth-token-revoke", "invite", "token-create
 const roundsMax = 8;
 /** A sentence of the answer names at most this many ids, and counts the rest. */
 const idsNamed = 10;
+const unreadLists = "The lists of invites and enrollment tokens could not be read.";
 
 /**
  * Completes the answer to a revocation. `made` lists all that was found, `created` the access tokens of this server
@@ -71,6 +74,7 @@ export async function withWhatItMade(revoked: Revoked, revocation: Revocation): 
   const here = status?.name ?? "this server";
   const self = status?.self ?? here;
   const search: Search = { ...revocation, root: revoked.info.name, dryRun: revoked.dryRun, here, self };
+  if (revoked.signIns !== undefined) return { ...revoked, ...(await madeByPerson(search, status)) };
   const { made: accessTokens, entries } = await accessTokensHere(search);
   const bolt = { id: status?.self ?? "", name: here };
   const own = { bolt, entries: entries ?? [], line: new Lineage(search.root, entries ?? [], tokens.list()) };
@@ -87,6 +91,7 @@ export async function withWhatItMade(revoked: Revoked, revocation: Revocation): 
     ...revoked,
     created: accessTokens.filter(({ state }) => state === "valid").map(({ name }) => name),
     made: [...accessTokens, ...madeHere, ...elsewhere.flat()],
+    ...groupsOf([...madeHere, ...elsewhere.flat()], lists),
     admitted: admittedBy([own, ...others], lists, status),
     gaps: [
       ...(entries === null ? [`The journal of ${here} could not be read.`] : []),
@@ -96,6 +101,42 @@ export async function withWhatItMade(revoked: Revoked, revocation: Revocation): 
       ),
     ],
   };
+}
+
+/** A person can make only enrollment tokens (AC-24), and any bolt can revoke those, also for a bolt that is away. */
+async function madeByPerson(search: Search, status: StatusJson | null): Promise<Partial<Revoked>> {
+  const { ask, root } = search;
+  const [lists, ...read] = await Promise.all([
+    listsOf(ask, status),
+    ...["token-create", "token-revoke"].map((verb) => entriesEverywhere(ask, { verb, result: "done" })),
+  ]);
+  const all = read.flatMap(({ entries }) => entries.map((one) => ({ ...one, input: Object.fromEntries(one.input) })));
+  const names = new Map(lists.envoyTokens?.vouchers.map(({ issuer, issuerName }) => [issuer, issuerName]));
+  for (const { bolt, boltName } of all) names.set(bolt, boltName);
+  const made: MadeJson[] = [];
+  const gaps = new Set(lists.envoyTokens === null ? [unreadLists] : []);
+  for (const [id, name] of names) {
+    const entries = all.filter(({ bolt }) => bolt === id);
+    const journal = { bolt: { id, name }, entries, line: new Lineage(root, entries, []) };
+    made.push(...(await inTurns(await enrollmentOf(journal, lists, search), (one) => end(one, search))));
+    const isWhole = lists.envoyTokens?.more === false || (await hasFirstEntry(ask, id));
+    for (const gap of gapsOf(journal, { ...lists, invites: [] }, [], isWhole)) gaps.add(gap);
+  }
+  for (const name of [...read.flatMap(({ silent }) => silent), ...(lists.envoyTokens?.missing ?? [])])
+    gaps.add(`${name} did not answer, so what ${root} made there may be missing.`);
+  return { made, admitted: [], gaps: [...gaps], ...groupsOf(made, lists) };
+}
+
+/** No bolt can see a launch template, so a group is named even if it has another token, or no machine just now. */
+function groupsOf(made: readonly MadeJson[], { envoyTokens }: Lists): Pick<Revoked, "groups"> {
+  const groups = made.flatMap(({ kind, id, name }) => {
+    const listed = envoyTokens?.vouchers.find((one) => one.id === id);
+    const pattern = listed?.pattern ?? name;
+    if (kind !== "envoy-token" || !isEphemeralPattern(pattern)) return [];
+    const lifeMs = listed === undefined ? Infinity : listed.expiresMs - listed.madeMs;
+    return { pattern: withoutTag(pattern), token: id, next: renewalCommand(pattern, listed?.count, lifeMs) };
+  });
+  return groups.length === 0 ? {} : { groups };
 }
 
 /**
@@ -240,8 +281,7 @@ function gapsOf(
   isWhole: boolean,
 ): string[] {
   const { invites, envoyTokens } = lists;
-  if (invites === null || envoyTokens === null)
-    return ["The lists of invites and enrollment tokens could not be read."];
+  if (invites === null || envoyTokens === null) return [unreadLists];
   const known = new Set(entries.map((entry) => madeIdOf(entry) ?? entry.detail));
   const ownTokens = envoyTokens.vouchers.filter(({ issuer }) => issuer === bolt.id);
   const unknown = {

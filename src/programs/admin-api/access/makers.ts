@@ -2,31 +2,17 @@
  * Finds who made an invite or an enrollment token, for the field `createdBy` in their lists. Neither stores its maker.
  * The journal of the bolt that made it does, in the entry of the order, even if that bolt runs an earlier release.
  */
-import { journalLimits, type JournalListRequest } from "../../../core/protocol/journal.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { answerJson, type AnswerJson } from "../verbs.ts";
 import type { AskBolt } from "../server-parts.ts";
 import type { OrderEntry } from "./lineage.ts";
+import { everyEntry } from "./all-journals.ts";
 
 /** Well below the number of questions that a bolt accepts at once. */
 const questionsMax = 16;
 /** An entry that was not found is looked for again after this time: it may have been on its way to the disk. */
 const askAgainMs = 60_000;
 const rememberedMax = 100_000;
-
-const everyEntry: JournalListRequest = {
-  type: "journal-list",
-  bolt: null,
-  kind: null,
-  verb: null,
-  result: null,
-  actor: null,
-  sinceMs: null,
-  beforeMs: null,
-  cursor: null,
-  isForward: true,
-  limit: journalLimits.page,
-};
 
 /** The id of the invite or enrollment token that an order made. */
 export function madeIdOf({ verb, row, detail }: OrderEntry): string | null {

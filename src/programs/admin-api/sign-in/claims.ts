@@ -1,5 +1,11 @@
 /** What the verified claims of a person or a job mean here: a role by the rules of server.yaml, and a name. */
-import { acceptedValues, jobKinds, type ClaimRule, type SignInSettings } from "../../../adapters/config/sign-in.ts";
+import {
+  acceptedValues,
+  jobKinds,
+  type ClaimRule,
+  type PeopleSettings,
+  type SignInSettings,
+} from "../../../adapters/config/sign-in.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { toMs } from "../../../core/kernel/time.ts";
 import type { Role } from "../../../core/protocol/access.ts";
@@ -32,7 +38,7 @@ export function entitlementOf(identity: Identity, { people, jobs }: SignInSettin
   const { kind, issuer, audience, claims } = identity;
   if (kind === "person") {
     if (people?.issuer !== issuer || people.client_id !== audience) return null;
-    const role = people.rules.find((rule) => matches(rule.claims, claims))?.role;
+    const role = people.rules.find((rule) => matches(wantedOfPerson(rule), claims))?.role;
     if (role === undefined) return null;
     return { name: personName(identity, people.name_claim), role, lifetimeMs: toMs(people.lifetime) };
   }
@@ -40,6 +46,28 @@ export function entitlementOf(identity: Identity, { people, jobs }: SignInSettin
   const rule = job?.rules.find((one) => matches({ ...jobKinds[job.kind].implied, ...one.claims }, claims));
   if (job === undefined || rule === undefined) return null;
   return { name: `job:${rule.name}`, role: rule.role, lifetimeMs: toMs(job.lifetime) };
+}
+
+/** People can enter any address at many providers, so only a verified one counts. */
+function wantedOfPerson({ claims }: ClaimRule): ClaimRule["claims"] {
+  return Object.hasOwn(claims, "email") ? { ...claims, email_verified: true } : claims;
+}
+
+/** Whether a person gets the same role, or none, whatever UserInfo may add to the claims of the ID token. */
+export function decidesRole(signed: Claims, { rules }: PeopleSettings): boolean {
+  const isKnown = (name: string): boolean => Object.hasOwn(signed, name) || textsOf(signed, name).length > 0;
+  const mayMatch = (rule: ClaimRule): boolean =>
+    matches(Object.fromEntries(Object.entries(wantedOfPerson(rule)).filter(([name]) => isKnown(name))), signed);
+  const matching = rules.find((rule) => matches(wantedOfPerson(rule), signed));
+  const earlier = matching === undefined ? rules : rules.slice(0, rules.indexOf(matching));
+  return earlier.filter(mayMatch).every(({ role }) => role === matching?.role);
+}
+
+/** The claims of the ID token win. `email_verified` counts only for the address that it came with. */
+export function withUserInfo(signed: Claims, more: Claims): Claims {
+  const claims = { ...more, ...signed };
+  const source = [signed, more].find((one) => one["email"] === claims["email"] && "email_verified" in one);
+  return { ...claims, email_verified: source?.["email_verified"] };
 }
 
 function matches(wanted: ClaimRule["claims"], claims: Claims): boolean {
@@ -69,9 +97,14 @@ export function textsOf(claims: Claims, name: string): string[] {
 /** People can often choose their names, so the name ends in a hash of who they are. No token's name has a colon. */
 function personName({ issuer, subject, claims }: Identity, nameClaim: string): string {
   const [given = subject] = [...textsOf(claims, nameClaim), ...textsOf(claims, "email")];
+  return `sso:${labelOf(given)}:${hashOf(`${issuer} ${subject}`).slice(0, 8)}`;
+}
+
+/** A user name or mail address as it stands in a person's name. */
+export function labelOf(given: string): string {
   const label = Array.from(given.slice(0, labelBytesMax).replace(/[^\p{L}\p{N}.@-]/gu, "_"));
   while (Buffer.byteLength(label.join("")) > labelBytesMax) label.pop();
-  return `sso:${label.join("")}:${hashOf(`${issuer} ${subject}`).slice(0, 8)}`;
+  return label.join("");
 }
 
 /** For the logs: who it is, and the claims that rules look at. */
@@ -80,7 +113,8 @@ export function factsOf({ kind, issuer, subject, claims }: Identity, { people, j
   const { implied, noted } = jobKinds[job?.kind ?? "other"];
   const ruled = [implied, ...((job ?? people)?.rules ?? []).map((rule) => rule.claims)].flatMap(Object.keys);
   const named = kind === "person" && people !== undefined ? [people.name_claim] : [];
-  const shown = [...new Set([...named, ...ruled, ...noted])].filter((name) => name !== "sub");
+  const mail = kind === "person" && "email" in claims ? ["email", "email_verified"] : [];
+  const shown = [...new Set([...named, ...ruled, ...noted, ...mail])].filter((name) => name !== "sub");
   return [["iss", issuer], ["sub", subject], ...shown.map((name) => [name, textsOf(claims, name).join(", ")] as const)];
 }
 

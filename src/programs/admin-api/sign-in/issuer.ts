@@ -1,15 +1,16 @@
 /** One issuer of identity tokens: the way to it, its discovery document, and the check of a token by its keys. */
-import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { createRemoteJWKSet, customFetch, jwtVerify, type JWTVerifyGetKey } from "jose";
 import type { ServerMetadata } from "openid-client";
 import type { PeopleSettings } from "../../../adapters/config/sign-in.ts";
-import { loadText } from "../../../adapters/os/files.ts";
+import { loadProviderCa } from "../../../adapters/config/sign-in-files.ts";
 import type { Settings } from "../../../adapters/os/proxy-settings.ts";
-import { Refused } from "../../../adapters/os/refused.ts";
+import type { Refused } from "../../../adapters/os/refused.ts";
 import { jsonFields, smallRequest } from "../../../adapters/os/small-request.ts";
+import type { OrderInput } from "../../../core/protocol/journal.ts";
 import type { Claims } from "./claims.ts";
-import { signInRefused } from "./refusals.ts";
+import { saidFacts, wordsIn } from "./provider-words.ts";
+import { RefusedWithFacts, signInRefused } from "./refusals.ts";
 
 export type IssuerSettings = Pick<PeopleSettings, "issuer" | "ca_file">;
 
@@ -18,6 +19,13 @@ export interface Surroundings {
   /** https://HOST:PORT of the API, which is the usual audience of jobs. */
   readonly apiUrl: () => string;
   readonly proxies: () => Settings;
+}
+
+export interface ProviderRequest {
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+  /** The parts of it that must not reach the log. */
+  readonly secrets?: readonly string[];
 }
 
 /** Only signatures that nobody but the issuer can make. */
@@ -34,7 +42,7 @@ const algorithms = [
   "EdDSA",
   "Ed25519",
 ];
-const clockToleranceS = 30;
+export const clockToleranceS = 30;
 /** Strangers can make the server ask the issuer, so its questions are shared and at least this far apart. */
 const discoveryGapMs = 100;
 
@@ -51,7 +59,7 @@ export class Issuer {
     // jose keeps the keys for ten minutes. Without a cooldown it asks for an unknown one at once, as after a rotation.
     this.#keys = createRemoteJWKSet(new URL(settings.issuer), {
       cooldownDuration: 0,
-      [customFetch]: async () => this.fetch((await this.discover()).jwks_uri ?? ""),
+      [customFetch]: () => this.#readKeys(),
     });
   }
 
@@ -73,42 +81,55 @@ export class Issuer {
     return { ...payload, sub };
   }
 
-  async fetch(url: string, headers: Record<string, string> = {}, body?: string): Promise<Response> {
-    if (!url.startsWith("https://")) throw this.#unusable("its discovery document lacks an https address");
+  async fetch(url: string, { secrets, ...request }: ProviderRequest = {}): Promise<Response> {
+    if (!url.startsWith("https://") || !URL.canParse(url))
+      throw this.#unusable("its discovery document lacks an https address");
     const { ca_file: caFile } = this.#settings;
-    const caPem = caFile === undefined ? undefined : settingFile(resolve(this.#around.dataDir, caFile));
-    const answer = await smallRequest(new URL(url), { proxies: this.#around.proxies(), caPem, headers, body });
-    if ("failure" in answer) throw this.#unusable(answer.failure);
-    return new Response(answer.text || null, { status: answer.status, headers: { "content-type": answer.type } });
+    const caPem = caFile === undefined ? undefined : loadProviderCa(this.#around.dataDir, caFile);
+    const answer = await smallRequest(new URL(url), { proxies: this.#around.proxies(), caPem, ...request });
+    if ("failure" in answer)
+      throw this.#unusable(answer.failure, url, saidFacts([wordsIn(answer.text ?? "")], secrets));
+    const headers = new Headers({ "content-type": answer.headers["content-type"] ?? "" });
+    if (answer.status >= 400) headers.set("www-authenticate", answer.headers["www-authenticate"] ?? "");
+    return new Response(answer.text || null, { status: answer.status, headers });
+  }
+
+  async #readKeys(): Promise<Response> {
+    const url = (await this.discover()).jwks_uri ?? "";
+    const response = await this.fetch(url);
+    if (response.ok) return response;
+    const said = saidFacts([wordsIn(await response.text())]);
+    throw this.#unusable(`it sends no keys, with status ${response.status}`, url, said);
   }
 
   async #readDocument(): Promise<ServerMetadata> {
     await wait(Math.max(0, this.#discoveredMs + discoveryGapMs - performance.now()));
     const { issuer } = this.#settings;
-    const response = await this.fetch(`${issuer.replace(/\/$/u, "")}/.well-known/openid-configuration`);
-    const fields = jsonFields(await response.text());
+    const url = `${issuer.replace(/\/$/u, "")}/.well-known/openid-configuration`;
+    const response = await this.fetch(url);
+    const text = await response.text();
+    const fields = jsonFields(text);
     const named = fields["issuer"];
     if (typeof named !== "string")
-      throw this.#unusable(`it sends no discovery document, with status ${response.status}`);
+      throw this.#unusable(
+        `it sends no discovery document, with status ${response.status}`,
+        url,
+        saidFacts([wordsIn(text)]),
+      );
     if (named !== issuer) throw this.#unusable(`it calls itself ${named.slice(0, 200)}`);
     // openid-client checks each field as it uses it.
     return fields as ServerMetadata;
   }
 
-  #unusable(cause: string): Refused {
-    return new Refused({
-      code: "PROVIDER_UNAVAILABLE",
-      message: `The server cannot use the identity provider (${cause}).`,
-      value: this.#settings.issuer,
-      next: "try again, or use an access token; if it lasts, check issuer and ca_file in server.yaml, and the proxy",
-    });
+  #unusable(cause: string, url = this.#settings.issuer, said: OrderInput = []): Refused {
+    return new RefusedWithFacts(
+      {
+        code: "PROVIDER_UNAVAILABLE",
+        message: `The server cannot use the identity provider (${cause}).`,
+        value: url,
+        next: "try again, or use an access token; if it lasts, check issuer and ca_file in server.yaml, and the proxy",
+      },
+      said,
+    );
   }
-}
-
-/** The text of a file that `sign_in` names. It is read at each use, so a new secret or CA needs no reload. */
-export function settingFile(path: string): string {
-  const text = loadText(path, 4 * 1_024 * 1_024)?.trim() ?? "";
-  if (text !== "") return text;
-  const message = "A file that sign_in in server.yaml names is missing or empty.";
-  throw new Refused({ code: "FILE_MISSING", message, value: path, next: "create it on the server" });
 }

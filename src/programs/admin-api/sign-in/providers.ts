@@ -2,24 +2,34 @@
  * Asks providers who a caller is: a person by OpenID Connect's code flow with PKCE, and a job by its identity token
  * (AC-20). This file and issuer.ts have the libraries, so other files import only their types. Methods reject with `Refused`.
  */
-import { resolve } from "node:path";
 import { decodeJwt } from "jose";
 import * as client from "openid-client";
 import type { JobSettings, PeopleSettings } from "../../../adapters/config/sign-in.ts";
-import { requireSecretMode } from "../../../adapters/os/secrets.ts";
-import { textsOf, type Identity } from "./claims.ts";
-import { Issuer, settingFile, type IssuerSettings, type Surroundings } from "./issuer.ts";
-import { refusedByLibrary, signInRefused } from "./refusals.ts";
+import { loadClientSecret } from "../../../adapters/config/sign-in-files.ts";
+import { authTimeIn, type AuthTimes } from "./auth-times.ts";
+import { decidesRole, withUserInfo, type Identity } from "./claims.ts";
+import { Endpoints } from "./endpoints.ts";
+import { clockToleranceS, Issuer, type IssuerSettings, type Surroundings } from "./issuer.ts";
+import { saidFacts } from "./provider-words.ts";
+import { refusedByLibrary, RefusedWithFacts, signInRefused } from "./refusals.ts";
 import type { Trip } from "./trips.ts";
 
 /** Many providers say when a person last authenticated only if they are given a limit. */
 const anyAgeS = 365 * 86_400;
+/**
+ * The limit for signing in again is the age that counts as new anyway. Glewlwyd refuses 0, and checks the limit again
+ * when the person clicks on after the password.
+ */
+const againAgeS = clockToleranceS;
 
 export class Providers {
   readonly #around: Surroundings;
   readonly #issuers = new Map<IssuerSettings, Issuer>();
+  readonly #endpoints = new Map<PeopleSettings, Endpoints>();
+  readonly #authTimes: AuthTimes;
 
-  constructor(around: Surroundings) {
+  constructor(around: Surroundings, authTimes: AuthTimes) {
+    this.#authTimes = authTimes;
     this.#around = around;
   }
 
@@ -33,7 +43,7 @@ export class Providers {
         nonce: trip.nonce,
         code_challenge: await client.calculatePKCECodeChallenge(trip.verifier),
         code_challenge_method: "S256",
-        ...(trip.aim.is === "again" ? { prompt: "login", max_age: "0" } : { max_age: String(anyAgeS) }),
+        ...(trip.aim.is === "again" ? { prompt: "login", max_age: String(againAgeS) } : { max_age: String(anyAgeS) }),
       }).href;
     } catch (caught) {
       throw refusedByLibrary(caught);
@@ -42,27 +52,29 @@ export class Providers {
 
   /** `query` is what the provider has sent the browser back with, `tookMs` after the trip began. */
   async person(people: PeopleSettings, trip: Trip, query: string, tookMs: number): Promise<Identity> {
+    const beganS = Math.floor((Date.now() - tookMs) / 1_000);
     try {
       const config = await this.#clientOf(people);
       const tokens = await client.authorizationCodeGrant(config, new URL(trip.callback + query), {
         expectedState: trip.state,
         expectedNonce: trip.nonce,
         pkceCodeVerifier: trip.verifier,
-        ...(trip.aim.is === "again" && { maxAge: Math.ceil(tookMs / 1_000) }),
       });
       // openid-client relies on TLS in place of the signature.
       const signed = await this.#issuerOf(people).verify(tokens.id_token ?? "", [people.client_id]);
-      // Some providers give groups and names only at UserInfo.
-      const wanted = [people.name_claim, ...people.rules.flatMap(({ claims }) => Object.keys(claims))];
-      const isWhole = wanted.every((name) => textsOf(signed, name).length > 0);
-      const more =
-        isWhole || config.serverMetadata().userinfo_endpoint === undefined
-          ? {}
-          : await client.fetchUserInfo(config, tokens.access_token, signed.sub);
-      const claims = { ...more, ...signed };
+      const provedS = authTimeIn(signed);
+      if (provedS !== null) this.#authTimes.onSent(people.issuer);
+      if (trip.aim.is === "again") this.#requireProofSince(beganS, people.issuer, provedS);
+      // Some providers give groups only at UserInfo, and others let nobody ask there.
+      const claims =
+        decidesRole(signed, people) || config.serverMetadata().userinfo_endpoint === undefined
+          ? signed
+          : withUserInfo(signed, await client.fetchUserInfo(config, tokens.access_token, signed.sub));
       return { kind: "person", issuer: people.issuer, subject: signed.sub, audience: people.client_id, claims };
     } catch (caught) {
-      throw refusedByLibrary(caught);
+      if (!(caught instanceof client.AuthorizationResponseError)) throw refusedByLibrary(caught);
+      const said = saidFacts([caught.error, caught.error_description ?? ""]);
+      throw new RefusedWithFacts(refusedByLibrary(caught).refusal, said);
     }
   }
 
@@ -83,6 +95,14 @@ export class Providers {
     }
   }
 
+  /** Where a provider never sends `auth_time`, the completed trip with `prompt=login` is all the proof there is. */
+  #requireProofSince(beganS: number, issuer: string, provedS: number | null): void {
+    if (provedS === null) return this.#authTimes.requireNeverSent(issuer);
+    if (provedS >= beganS - clockToleranceS) return;
+    const next = "sign out at the provider, and sign in again; if that fails too, check the server's clock";
+    throw signInRefused("its auth_time shows that the provider has not authenticated you anew", next);
+  }
+
   #issuerOf(settings: IssuerSettings): Issuer {
     const issuer = this.#issuers.get(settings) ?? new Issuer(settings, this.#around);
     this.#issuers.set(settings, issuer);
@@ -92,17 +112,15 @@ export class Providers {
   /** The provider is asked each time, so that a person learns of an outage here, where a token still works. */
   async #clientOf(people: PeopleSettings): Promise<client.Configuration> {
     const issuer = this.#issuerOf(people);
-    const config = new client.Configuration(await issuer.discover(), people.client_id, {}, this.#proofOf(people));
+    const endpoints = this.#endpoints.get(people) ?? new Endpoints(issuer, people);
+    this.#endpoints.set(people, endpoints);
+    // The library adds no credentials of the client, since `endpoints` does.
+    const config = new client.Configuration(await issuer.discover(), people.client_id, {}, () => undefined);
+    const file = people.client_secret_file;
+    const secret = file === undefined ? null : loadClientSecret(this.#around.dataDir, file);
     config[client.customFetch] = (url, { headers, body }) =>
-      issuer.fetch(url, headers, body instanceof URLSearchParams ? body.toString() : undefined);
+      body instanceof URLSearchParams ? endpoints.token(url, headers, body, secret) : endpoints.userInfo(url, headers);
     return config;
-  }
-
-  #proofOf({ client_secret_file: file, client_auth: way }: PeopleSettings): client.ClientAuth {
-    if (file === undefined) return client.None();
-    const path = resolve(this.#around.dataDir, file);
-    requireSecretMode(path);
-    return (way === "basic" ? client.ClientSecretBasic : client.ClientSecretPost)(settingFile(path));
   }
 }
 

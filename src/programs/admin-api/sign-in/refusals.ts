@@ -1,9 +1,20 @@
 /** Why a sign-in through a provider fails, and what its caller may not do. No sentence here quotes a token or a code. */
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
+import type { OrderInput } from "../../../core/protocol/journal.ts";
 import type { Caller } from "../access/caller.ts";
 
 const usualNext = "sign in again; if that fails too, compare sign_in in server.yaml with the provider's settings";
+
+/** A refusal with facts for the server's log, which the caller does not get. */
+export class RefusedWithFacts extends Refused {
+  readonly facts: OrderInput;
+
+  constructor(refusal: Refusal, facts: OrderInput) {
+    super(refusal);
+    this.facts = facts;
+  }
+}
 
 export function signInRefused(cause: string, next = usualNext): Refused {
   return new Refused({ code: "SIGN_IN_REFUSED", message: `The sign-in is refused: ${cause}.`, next });
@@ -16,8 +27,15 @@ export function refusedByLibrary(caught: unknown, next?: string): Refused {
   // The innermost error is the most exact, but a SyntaxError quotes the text that could not be parsed.
   if (caught.cause instanceof Error && !(caught.cause instanceof SyntaxError))
     return refusedByLibrary(caught.cause, next);
-  const said = "error" in caught && typeof caught.error === "string" ? caught.error : "";
-  return signInRefused(/^[a-z_]{1,40}$/u.test(said) ? `the provider answers ${said}` : caught.message, next);
+  const said = "error" in caught ? errorCodeIn(caught.error) : null;
+  if (said !== null) return signInRefused(`the provider answers ${said}`, next);
+  const forKey = "give the client a signing key at the provider, such as RS256 or ES256; HS256 is not accepted";
+  return signInRefused(caught.message, caught.message.includes('"alg"') ? forKey : next);
+}
+
+/** An error code of OAuth. Any other text of a provider goes only to the log. */
+export function errorCodeIn(value: unknown): string | null {
+  return typeof value === "string" && /^[a-z_]{1,40}$/u.test(value) ? value : null;
 }
 
 export function signInOff(section: "people" | "jobs"): Refused {

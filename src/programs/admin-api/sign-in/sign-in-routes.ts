@@ -20,7 +20,7 @@ import { hostRefusal, type WebHosts } from "../web/web-routes.ts";
 import { surplusOf, type Grant } from "../web/web-sessions.ts";
 import { signInPaths, type SignInAnswers } from "../words.ts";
 import { entitlementOf, factsOf, noRole, type Identity } from "./claims.ts";
-import { signInOff, signInRefused } from "./refusals.ts";
+import { RefusedWithFacts, signInOff, signInRefused } from "./refusals.ts";
 import type { Admitted, SignIns } from "./sign-ins.ts";
 import { Trips, type Aim } from "./trips.ts";
 
@@ -48,12 +48,9 @@ const proof = z.union([
 const ending = z.strictObject({ token: z.string().min(1).max(256).describe("The token that the exchange gave.") });
 
 /** A caller whom the provider knows, and no rule. */
-class WithoutRole extends Refused {
-  readonly facts: OrderInput;
-
+class WithoutRole extends RefusedWithFacts {
   constructor(identity: Identity, { settings }: SignIns) {
-    super(noRole(identity));
-    this.facts = factsOf(identity, settings);
+    super(noRole(identity), factsOf(identity, settings));
   }
 }
 
@@ -107,7 +104,10 @@ export class SignInRoutes {
         if (!(caught instanceof Refused)) throw caught;
         const { refusal } = caught;
         const { signIns, ask } = this.#parts;
-        const input: OrderInput = [["address", request.ip], ...(caught instanceof WithoutRole ? caught.facts : [])];
+        const input: OrderInput = [
+          ["address", request.ip],
+          ...(caught instanceof RefusedWithFacts ? caught.facts : []),
+        ];
         signIns.options.onRefused(refusal, input);
         if (caught instanceof WithoutRole) await recordOrder(ask, { verb: "sign-in", actor: null, input }, refusal);
         return sendRefusal(reply, errorOf(refusal.code).http, refusal);

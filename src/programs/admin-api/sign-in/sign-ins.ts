@@ -7,13 +7,15 @@
 import { randomBytes } from "node:crypto";
 import type { SignInSettings } from "../../../adapters/config/sign-in.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
-import { allows } from "../../../core/protocol/access.ts";
+import { allows, type Actor } from "../../../core/protocol/access.ts";
 import type { OrderInput } from "../../../core/protocol/journal.ts";
+import { isSameActor } from "../../../core/protocol/sign-ins.ts";
 import type { WebSessionJson } from "../access/access-json.ts";
 import { drawSecret } from "../access/access-tokens.ts";
 import { hashOf, type Caller } from "../access/caller.ts";
 import { surplusOf, type Grant } from "../web/web-sessions.ts";
 import { signInTokenPrefix } from "../words.ts";
+import { AuthTimes } from "./auth-times.ts";
 import { entitlementOf, factsOf, type Identity } from "./claims.ts";
 import type { Providers } from "./providers.ts";
 import type { Surroundings } from "./issuer.ts";
@@ -43,6 +45,7 @@ const signInsMax = 2_000;
 
 export class SignIns {
   readonly options: SignInOptions;
+  readonly #authTimes: AuthTimes;
   #settings: SignInSettings;
   #providers: Promise<Providers> | null = null;
   /** By the hash of the token. */
@@ -51,6 +54,7 @@ export class SignIns {
   constructor(settings: SignInSettings, options: SignInOptions) {
     this.#settings = settings;
     this.options = options;
+    this.#authTimes = new AuthTimes(options.dataDir);
   }
 
   get settings(): SignInSettings {
@@ -66,7 +70,9 @@ export class SignIns {
 
   /** The libraries are loaded here, when the first caller needs them. */
   providers(): Promise<Providers> {
-    return (this.#providers ??= import("./providers.ts").then(({ Providers }) => new Providers(this.options)));
+    return (this.#providers ??= import("./providers.ts").then(
+      ({ Providers }) => new Providers(this.options, this.#authTimes),
+    ));
   }
 
   /** Null if no rule gives a role. A person's new claims also hold for their earlier sign-ins. */
@@ -125,6 +131,16 @@ export class SignIns {
   /** Ends one by its id, or all. */
   end(id: string | null): void {
     for (const [hash, one] of this.#open) if (id === null || one.id === id) this.#open.delete(hash);
+  }
+
+  /** Ends all of one person, under whichever label, with their browsers and the codes that they have not used. */
+  endPerson(name: string): void {
+    for (const [hash, one] of this.#open) if (isSameActor(one.by.actor.name, name)) this.#open.delete(hash);
+  }
+
+  /** Who has signed in, also by a code that is not used yet. */
+  actors(): Actor[] {
+    return [...this.#open.values()].map(({ by }) => by.actor);
   }
 
   /** A sign-in never gains time or rights. */

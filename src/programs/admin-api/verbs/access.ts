@@ -1,4 +1,4 @@
-/** The verbs about who may use this server: the caller, access tokens, and browsers. The bolt has no part in them. */
+/** The verbs about who may use this server: the caller, access tokens, and browsers. */
 import { z } from "zod";
 import { strings } from "../../../adapters/status/json.ts";
 import { duration } from "../../../adapters/yaml/amounts.ts";
@@ -9,12 +9,14 @@ import {
   accessTokenSchema,
   actorSchema,
   madeSchema,
+  signOutSchema,
   webSessionSchema,
 } from "../access/access-json.ts";
+import { otherBolts, signOutEverywhere } from "../access/people.ts";
 import { refusedJson } from "../refusal-json.ts";
 import { answer, serverVerb } from "../verb.ts";
 import { webSessionLimits } from "../web/web-sessions.ts";
-import { tokenLifetime, tokenName } from "../words.ts";
+import { revokedName, tokenLifetime, tokenName } from "../words.ts";
 import { dryRun, maybe, noInput } from "./fields.ts";
 import type { ServerParts } from "../server-parts.ts";
 
@@ -75,10 +77,17 @@ export const accessVerbs = {
   "auth-token-revoke": serverVerb({
     route: "POST /auth/tokens/{name}/revoke",
     role: "owner",
-    about: "Ends a token, signs its browsers out, and names or revokes what was made with it.",
+    about:
+      "Ends a token with its browsers, or a person's sign-ins at all bolts, and names or revokes what was made with it.",
     input: z.strictObject({
-      name: known,
-      cascade: z.boolean().default(false).describe("Also revokes the invites and tokens that were made with it here."),
+      name: z
+        .string()
+        .regex(revokedName.form, revokedName.rule)
+        .describe("A token's name or id, or else a person's name."),
+      cascade: z
+        .boolean()
+        .default(false)
+        .describe("Also revokes the invites and tokens that were made with it here, or by the person anywhere."),
       dryRun,
     }),
     journal: "first",
@@ -92,11 +101,19 @@ export const accessVerbs = {
         .describe("All access tokens, invites and enrollment tokens made with it."),
       admitted: strings.exactOptional().describe("The names of the members that joined by its invites."),
       gaps: strings.exactOptional().describe("Why `made` may lack something, in sentences."),
+      groups: z
+        .array(z.object({ pattern: z.string(), token: z.string(), next: z.string().describe("Makes a new token.") }))
+        .exactOptional()
+        .describe("The groups of ephemeral machines whose enrollment tokens are in `made`, if there are any."),
+      signIns: signOutSchema.exactOptional().describe("Set for a person, whose name and last role are then in `info`."),
+      namesakes: strings.exactOptional().describe("People who have the token's name, if any. They are not affected."),
       dryRun: z.boolean(),
     }),
-    answer: (input, { tokens }) => ({
-      answer: "auth-token-revoked",
-      info: tokens.revoke(input),
+    answer: async (input, parts, { actor }) => ({
+      answer: "auth-token-revoked" as const,
+      ...(parts.tokens.has(input.name)
+        ? { info: parts.tokens.revoke(input) }
+        : await signOutEverywhere(input, parts, actor)),
       created: [],
       dryRun: input.dryRun,
     }),
@@ -159,18 +176,31 @@ export const accessVerbs = {
     about: "Signs browsers out.",
     input: z.strictObject({ session: maybe(z.string().min(1).max(64)).describe("Its id; null: all of them."), dryRun }),
     journal: "first",
-    output: answer("web-sessions-ended", { sessions: z.array(webSessionSchema), dryRun: z.boolean() }),
-    answer: ({ session, dryRun }, parts) => {
+    output: answer("web-sessions-ended", {
+      sessions: z.array(webSessionSchema),
+      otherBolts: strings
+        .exactOptional()
+        .describe("When all are ended: the other members, if any, whose sessions stay."),
+      dryRun: z.boolean(),
+    }),
+    answer: async ({ session, dryRun }, parts) => {
       const sessions = sessionsOf(parts).filter(({ id }) => session === null || id === session);
       if (session !== null && sessions.length === 0) {
         const message = "There is no such session.";
-        return refusedJson({ code: "SESSION_UNKNOWN", message, value: session, next: "vigocli web sessions" });
+        const next = "vigocli web sessions; to sign a person out by name, run vigocli auth token revoke NAME";
+        return refusedJson({ code: "SESSION_UNKNOWN", message, value: session, next });
       }
       if (!dryRun) {
         parts.web.sessions.end(session);
         parts.signIns?.end(session);
       }
-      return { answer: "web-sessions-ended", sessions, dryRun };
+      const others = session === null ? await otherBolts(parts) : [];
+      return {
+        answer: "web-sessions-ended" as const,
+        sessions,
+        ...(others.length > 0 && { otherBolts: others }),
+        dryRun,
+      };
     },
   }),
 };

@@ -2,12 +2,12 @@
 import { Option, type Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
-import { admittedText, madeText } from "../../../adapters/wording/made-text.ts";
+import { admittedText, groupsHeading, groupText, madeText } from "../../../adapters/wording/made-text.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { roles, type Role } from "../../../core/protocol/access.ts";
 import type { AccessTokenJson, MadeJson } from "../../admin-api/access/access-json.ts";
-import { tokenLifetime, tokenName } from "../../admin-api/words.ts";
+import { revokedName, tokenLifetime, tokenName } from "../../admin-api/words.ts";
 import { ageColumn, endColumn } from "../../../adapters/terminal/moments.ts";
 import {
   attachList,
@@ -28,7 +28,10 @@ export interface Outputs {
   readonly "auth whoami": Omit<Answer<"whoami">, "signInAgeMs">;
   readonly "auth token create": Mutation<"auth-token-create", "info" | "token">;
   readonly "auth token list": Answer<"auth-token-list">["tokens"];
-  readonly "auth token revoke": Mutation<"auth-token-revoke", "info" | "created" | "made" | "admitted" | "gaps">;
+  readonly "auth token revoke": Mutation<
+    "auth-token-revoke",
+    "info" | "created" | "made" | "admitted" | "gaps" | "groups" | "signIns" | "namesakes"
+  >;
   readonly "auth token rotate": Mutation<"auth-token-create", "info" | "token">;
 }
 
@@ -111,29 +114,71 @@ function addCreate(group: Command, host: CliHost): void {
 function addRevoke(group: Command, host: CliHost): void {
   const revoke = group
     .command("revoke")
-    .description("End a token at once, sign its browsers out, and name the invites and tokens that were made with it.")
-    .argument(...nameArgument)
+    .description("End a token and its browsers, or a person's sign-ins at all bolts, and name what they made.")
+    .argument("<name>", "a token's name or id, or else a person: alice, sso:alice or sso:alice:1f3a9c0e")
     .option("--cascade", "revoke those too, also after the token itself; exit 3 when something may be left", false);
   withExample(revoke, "vigocli auth token revoke alice", "vigocli auth token revoke alice --cascade --dry-run");
   attachMutation<{ readonly cascade: boolean }>(revoke, host, async (session, { cascade, dryRun }, args) => {
-    const name = nameIn(args);
+    const name = nameIn(args, revokedName);
     const also = cascade ? " and what was made with it" : "";
-    await session.confirm(`Revoke the token ${name}${also} for good?`, dryRun);
+    await session.confirm(`Revoke the access of ${name}${also}?`, dryRun);
     // Servers of earlier releases refuse a field that they do not know.
     const input = cascade ? { name, cascade, dryRun } : { name, dryRun };
     const revoked = await session.ask("auth-token-revoke", input);
-    const { info, created, made, admitted, gaps } = revoked;
+    const { info, created, made, admitted, gaps, groups, signIns, namesakes } = revoked;
     showOutcome(session, {
-      would: `revoke the token ${info.name}${also}`,
-      done: `The token ${info.name} is revoked. Tokens with the same name on other servers are not affected.`,
-      facts: factsOf(info),
-      json: made === undefined ? { info, created } : { info, created, made, admitted, gaps },
+      ...revokedWords(revoked, cascade),
+      json: {
+        info,
+        created,
+        ...(made && { made, admitted, gaps }),
+        ...(groups && { groups }),
+        ...(signIns && { signIns }),
+        ...(namesakes && { namesakes }),
+      },
       name: info.name,
     });
-    for (const line of madeLines(revoked)) session.note(line);
+    for (const line of [...madeLines(revoked), ...signInLines(revoked)]) session.note(line);
+    if ((signIns?.missing ?? []).length > 0 && !dryRun)
+      throw new Refused(incomplete(info.name, "The person may still be signed in at some bolts."));
     const isLeft = made?.some(({ state }) => state === "valid") === true || (gaps ?? []).length > 0;
-    if (cascade && isLeft && !dryRun) throw new Refused(incomplete(info.name));
+    const left = `${signIns ? "The person is signed out, but something that they made" : "The token is revoked, but something that was made with it"} may still be valid.`;
+    if (cascade && isLeft && !dryRun) throw new Refused(incomplete(info.name, left));
   });
+}
+
+function revokedWords(
+  { info, signIns }: Answer<"auth-token-revoke">,
+  cascade: boolean,
+): { readonly would: string; readonly done: string; readonly facts: readonly HeadingLine[] } {
+  const { name, role } = info;
+  if (signIns === undefined) {
+    return {
+      would: `revoke the token ${name}${cascade ? " and what was made with it" : ""}`,
+      done: `The token ${name} is revoked. Tokens with the same name on other servers are not affected.`,
+      facts: factsOf(info),
+    };
+  }
+  const where = signIns.endedAt.length === 0 ? "here" : `here and at ${signIns.endedAt.join(", ")}`;
+  return {
+    would: `sign ${name} out ${where}${cascade ? ", and revoke what they made" : ""}`,
+    done: `${name} is signed out ${where}. They can sign in again until you disable their account at the provider.`,
+    facts: Object.entries({ name, role }),
+  };
+}
+
+/** The notes on sign-ins that stay. */
+function signInLines({ signIns, namesakes = [] }: Answer<"auth-token-revoke">): string[] {
+  return [
+    ...(signIns?.missing ?? []).map(({ name, isTooOld }) =>
+      isTooOld
+        ? `${name} runs a release that cannot end one person's sign-ins. Next: vigocli web end --all, at ${name}`
+        : `${name} did not answer, so sign-ins there may stay. Next: if ${name} is running, repeat this command there`,
+    ),
+    ...namesakes.map(
+      (name) => `The person ${name} is not affected. To remove them too: vigocli auth token revoke ${name} --cascade`,
+    ),
+  ];
 }
 
 /**
@@ -141,7 +186,7 @@ function addRevoke(group: Command, host: CliHost): void {
  * A server of an earlier release sends no `made`, but only the names of access tokens in `created`.
  */
 function madeLines(revoked: Answer<"auth-token-revoke">): string[] {
-  const { info, created, made, admitted = [], gaps = [], dryRun } = revoked;
+  const { info, created, made, admitted = [], gaps = [], groups = [], signIns, dryRun } = revoked;
   if (made === undefined) {
     const named = created.length === 0 ? [] : [`These were made with it and stay valid: ${created.join(", ")}.`];
     return [...named, "This server's release does not name the invites and enrollment tokens that were made with it."];
@@ -153,18 +198,21 @@ function madeLines(revoked: Answer<"auth-token-revoke">): string[] {
   const validText = (one: MadeJson): string =>
     one.why === null ? madeText(one) : `${madeText(one)} Next: ${one.next ?? ""}`;
   return [
-    ...under(`These were made with it and ${dryRun ? "would be" : "are"} revoked too:`, ended.map(madeText)),
+    ...under(
+      `These were made ${signIns ? "by them" : "with it"} and ${dryRun ? "would be" : "are"} revoked too:`,
+      ended.map(madeText),
+    ),
     ...under("These stay valid:", valid.map(validText)),
     ...(valid.some(({ why }) => why === null)
       ? [`To revoke them: vigocli auth token revoke ${info.name} --cascade`]
       : []),
     ...(admitted.length === 0 ? [] : [admittedText(admitted)]),
-    ...under("More may have been created with this token:", gaps),
+    ...under(groupsHeading, groups.map(groupText)),
+    ...under(`More may have been created ${signIns ? "by them" : "with this token"}:`, gaps),
   ];
 }
 
-function incomplete(value: string): Refusal {
-  const message = "The token is revoked, but something that was made with it may still be valid.";
+function incomplete(value: string, message: string): Refusal {
   return {
     code: "REVOKE_INCOMPLETE",
     message,
@@ -229,9 +277,12 @@ async function issue(
 /**
  * The name in the arguments. An invalid one is neither sent nor printed, because it may be the secret text of a token.
  */
-function nameIn([name = ""]: readonly string[]): string {
-  if (tokenName.form.test(name)) return name;
-  throw new Refused({ code: "BAD_USAGE", message: tokenName.rule, next: "vigocli auth token list" });
+function nameIn(
+  [name = ""]: readonly string[],
+  { form, rule }: typeof tokenName | typeof revokedName = tokenName,
+): string {
+  if (form.test(name)) return name;
+  throw new Refused({ code: "BAD_USAGE", message: rule, next: "vigocli auth token list" });
 }
 
 function ttlOf({ ttl }: IssueOptions): { readonly ttl?: string | null } {

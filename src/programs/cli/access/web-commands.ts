@@ -10,7 +10,7 @@ import { badUsage, type Answer } from "../session.ts";
 export interface Outputs {
   readonly "web link": Pick<Answer<"web-link">, "url" | "goodForS">;
   readonly "web sessions": Answer<"web-sessions">["sessions"];
-  readonly "web end": Mutation<"web-sessions-end", "sessions">;
+  readonly "web end": Mutation<"web-sessions-end", "sessions" | "otherBolts">;
 }
 
 const columns: readonly Column<WebSessionJson>[] = [
@@ -60,19 +60,24 @@ function addEnd(web: Command, host: CliHost): void {
     .command("end")
     .description("Sign out a browser, or a login through an identity provider.")
     .argument("[id]", "the session, from vigocli web sessions")
-    .option("--all", "all of them", false);
+    .option("--all", "all of them at this server; other bolts keep theirs", false);
   withExample(command, "vigocli web end 4f2a91c0de", "vigocli web end --all");
   attachMutation<{ readonly all: boolean }>(command, host, async (session, { dryRun, all }, [id]) => {
     if ((id === undefined) !== all)
       throw badUsage("Give the id of a session, or --all.", id ?? "", "vigocli web sessions");
-    const { sessions } = await session.ask("web-sessions-end", { session: id ?? null, dryRun });
+    const { sessions, otherBolts } = await session.ask("web-sessions-end", { session: id ?? null, dryRun });
     const count = countText(sessions.length, "browser");
     showOutcome(session, {
       would: `sign ${count} out`,
       done: `${count} signed out.`,
       facts: [["browsers", String(sessions.length)]],
-      json: { sessions },
+      json: { sessions, ...(otherBolts && { otherBolts }) },
       name: id ?? "",
     });
+    if (otherBolts === undefined) return;
+    session.note(
+      `Sessions at the other bolts stay: ${otherBolts.join(", ")}. Repeat this command at each, ` +
+        "or remove one person everywhere with vigocli auth token revoke NAME --cascade",
+    );
   });
 }

@@ -12,6 +12,7 @@ import { peerAdvice } from "../../../adapters/checks/spanner-checks.ts";
 import type { BoltJson, StatusJson } from "../../../adapters/status/status-json.ts";
 import { loadLastSeen, overlapsOf } from "../../../adapters/config/last-seen.ts";
 import type { ServerConfig } from "../../../adapters/config/server-config.ts";
+import { signInFileRefusals } from "../../../adapters/config/sign-in-files.ts";
 import { tlsFindings } from "../../../adapters/crypto/tls-findings.ts";
 import { loadAdminToken } from "../../../adapters/os/admin-token.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -117,7 +118,7 @@ async function allFindings(session: Session): Promise<Finding[]> {
   const at = rest.findIndex(({ check }) => check === "roster") + 1;
   const all = [...merged, ok("server", `${status.name} answers`), ...rest.toSpliced(at, 0, ...clocks, ...ports)];
   // Checks keep the positions in JSON that they were released with, so newer ones go last, in this order (RL-2).
-  const later = ["stacks", "convergence", "policy coverage", "backup", "access tokens", "enrollment tokens"];
+  const later = ["stacks", "convergence", "policy coverage", "backup", "access tokens", "enrollment tokens", "sign-in"];
   return all.sort((a, b) => later.indexOf(a.check) - later.indexOf(b.check));
 }
 
@@ -200,9 +201,9 @@ function localFindings(session: Session): LocalFindings {
   const lintWarnings = found.file === null ? [] : lintConfig(session);
   // The warnings replace the finding that the config is fine.
   if (lintWarnings.length > 0) findings.splice(0, 1, ...lintWarnings);
+  // Run by root, the checks expect the user of the server, who owns the folder.
+  const owner = statSync(found.dataDir, { throwIfNoEntry: false })?.uid;
   look("file modes", () => {
-    // Run by root, the check expects the user of the server, who owns the folder.
-    const owner = statSync(found.dataDir, { throwIfNoEntry: false })?.uid;
     const [first, ...others] = inspectSecrets(found.dataDir, owner);
     if (first === undefined) return `secrets under ${found.dataDir} are accessible only to the server`;
     const next = [first, ...others].flatMap((refusal) => refusal.next ?? []).join(" && ");
@@ -223,6 +224,10 @@ function localFindings(session: Session): LocalFindings {
     const message = "The license in force has expired; new enrollments are blocked.";
     throw new Refused({ code: "LICENSE_EXPIRED", message, next: "vigocli license install FILE" });
   });
+  const unusable = signInFileRefusals(found.signIn, found.dataDir, owner);
+  if (unusable?.length === 0) findings.push(ok("sign-in", "the files that sign_in names can be used"));
+  // The server runs without them, and tokens still open it.
+  for (const refusal of unusable ?? []) findings.push({ ...failedBy("sign-in", refusal), result: "warning" });
   return { findings, config: found, nodes: allowed };
 }
 

@@ -211,3 +211,10 @@ test("SM-9: P5 and P10 find a machine of a removed bolt that is not shown as suc
   });
   expect(findings("envoys", unmarked, lost)).toContain("at a bolt that is gone as served");
 });
+
+test("SM-9: P9 finds a bolt that is wrongly said to have ended sign-ins, and one that is not named", () => {
+  const played = [...lines.slice(0, 5), "  - {at: 10s, do: end-sign-ins, on: b1}", "settle: 10s"];
+  expect(findings("sign-ins-ended", (one) => one, played)).toBe("");
+  expect(findings("sign-ins-ended", (one) => ({ ...one, endedAt: ["b2", "b3"] }), played)).toContain("has not ended");
+  expect(findings("sign-ins-ended", (one) => ({ ...one, endedAt: [] }), played)).toContain("does not name a bolt");
+});

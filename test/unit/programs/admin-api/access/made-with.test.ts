@@ -7,6 +7,7 @@ import type { AskBolt } from "../../../../../src/programs/admin-api/server-parts
 import { answerVerb, type Answerer } from "../../../../../src/programs/admin-api/answer-verb.ts";
 import { Makers } from "../../../../../src/programs/admin-api/access/makers.ts";
 import { Questions } from "../../../../../src/programs/admin-api/questions/questions.ts";
+import { WebSessions } from "../../../../../src/programs/admin-api/web/web-sessions.ts";
 import { fieldsOf } from "../../../../../src/programs/cli/session.ts";
 import { Harness } from "../../../../support/harness.ts";
 import { runAt } from "../../../../support/cli-world.ts";
@@ -22,9 +23,23 @@ function serverOf(harness: Harness, name: string, bolt = harness.bolt(name)) {
       harness.settle();
     });
   const bootstrap = { url: () => "https://east:8443", tlsPin: () => "" };
-  const answerer = { ask, tokens, makers: new Makers(ask), questions: new Questions(ask), bootstrap } as Answerer;
+  const signIns = { settings: { people: {} }, actors: () => [], list: () => [], endPerson: () => undefined };
+  const web = { sessions: new WebSessions(name) };
+  const answerer = {
+    ask,
+    tokens,
+    makers: new Makers(ask),
+    questions: new Questions(ask),
+    bootstrap,
+    signIns,
+    web,
+  } as unknown as Answerer;
   const order = async (by: string, verb: VerbName, input: unknown = {}): Promise<AnswerJson> => {
-    const caller = required(tokens.use(texts.get(by) ?? "", "10.0.0.7"), `${by} opens nothing`);
+    const actor = { name: by, role: "owner", address: "10.0.0.7", credential: "session:1" } as const;
+    const person = { actor, expiresMs: null, signInAgeMs: null, isValid: () => true };
+    const caller = by.startsWith("sso:")
+      ? person
+      : required(tokens.use(texts.get(by) ?? "", "10.0.0.7"), `${by} opens nothing`);
     const answer = await answerVerb(verb, verbs[verb].input.parse(input), answerer, caller);
     if (answer.answer === "auth-token") texts.set(answer.info.name, answer.token ?? "");
     return answer;
@@ -182,4 +197,57 @@ test("a cascade names the bolt that did not confirm the revocation of an enrollm
   harness.setLink(east.bolt, west.bolt, false);
   const { err } = await east.cli("auth token revoke bob --cascade --yes");
   expect(err).toMatch(/revoked too:\n +enrollment token .* may still work on west, which did not confirm/u);
+});
+
+const jorg = "sso:jörg:1f3a9c0e";
+
+test("a person is removed at all bolts, also under an earlier label, and the dry run names their groups", async () => {
+  const { harness, east, west } = await spanner();
+  await east.envoyToken("sso:joerg:1f3a9c0e", "earlier.*");
+  await west.envoyToken(jorg, "{id}.west.example.com");
+  await west.envoyToken("sso:jörg2:00000000", "kept.*");
+  for (const name of ["jörg", "sso:jörg", jorg]) {
+    const { err } = await east.cli(`auth token revoke ${name} --cascade --dry-run`);
+    expect(err).toMatch(/launch template:\n {2}\{id\}.west.example.com, token \w+. Next: vigocli envoys token create/u);
+  }
+  const ended = async () =>
+    fieldsOf("audit-log", await east.order("admin", "audit-log", { bolt: "west", verb: "web-sessions-end" })).entries;
+  expect(await ended()).toEqual([]);
+  expect(await east.cli("auth token revoke jörg --cascade --yes -o json")).toMatchObject({ code: 0 });
+  expect(await ended()).toMatchObject([{ actor: { name: "admin" }, input: { person: jorg } }]);
+  harness.run(1_000);
+  expect((await east.cli("envoys token list --filter state=open --no-headers")).out).toMatch(/^.*kept.*\n$/u);
+  expect((await east.cli("web end --all --dry-run")).err).toContain("other bolts stay: west");
+});
+
+test("a bolt that does not end a person's sign-ins is named, and what they made there is revoked for it", async () => {
+  const { harness, east, west } = await spanner();
+  await west.envoyToken(jorg, "*");
+  harness.run(15_000);
+  harness.setLink(east.bolt, west.bolt, false);
+  const { code, err } = await east.cli("auth token revoke jörg --cascade --yes");
+  expect({ code, err }).toEqual({
+    code: 3,
+    err: expect.stringMatching(/revoked too:.*west did not answer, so sign-ins/su) as unknown,
+  });
+});
+
+test("a name that means nobody or two people is refused, and a token goes before a person", async () => {
+  const { east } = await spanner();
+  for (const name of ["sso:alice:00000001", "sso:alice:00000002"]) await east.envoyToken(name, "*");
+  for (const [name, said] of [
+    ["ali", "AUTH_TOKEN_UNKNOWN"],
+    ["sso:alice:00000003", "AUTH_TOKEN_UNKNOWN"],
+    ["sso:alice", "PERSON_AMBIGUOUS"],
+    ["alice", "sso:alice:00000001 is not affected"],
+  ])
+    expect((await east.cli(`auth token revoke ${name} --cascade --yes`)).err).toContain(said);
+  expect(await east.made({ name: "sso:alice:00000002" })).toEqual(["valid * at east"]);
+});
+
+test.each(["standalone", "spanner"] as const)("a person is removed at a new server in %s mode", async (mode) => {
+  const harness = new Harness("east");
+  const alone = serverOf(harness, "alone", harness.bolt("alone", { mode }, []));
+  await alone.envoyToken(jorg, "*");
+  expect(await alone.cli("auth token revoke jörg --cascade --yes")).toMatchObject({ code: 0 });
 });

@@ -8,6 +8,7 @@ import { UnsecuredJWT } from "jose";
 import { expect, test } from "vitest";
 import { signInSection } from "../../../../../src/adapters/config/sign-in.ts";
 import { hashOf } from "../../../../../src/programs/admin-api/access/caller.ts";
+import { AuthTimes } from "../../../../../src/programs/admin-api/sign-in/auth-times.ts";
 import { SignIns } from "../../../../../src/programs/admin-api/sign-in/sign-ins.ts";
 import { verbs } from "../../../../../src/programs/admin-api/verbs.ts";
 import { loginPath } from "../../../../../src/programs/cli/access/logins.ts";
@@ -34,7 +35,7 @@ async function site() {
   const signIns: SignIns = new SignIns(
     { jobs: [] },
     {
-      dataDir: "/",
+      dataDir: tempFolder(),
       apiUrl: () => url,
       proxies: () => (name) => proxies.get(name),
       nowMs: Date.now,
@@ -107,7 +108,7 @@ test("AC-20 each wrong proof is refused, with its cause in the log and no secret
   provider.forge = changed({ nonce: "other" });
   await refuses(/"nonce"/u, (await travel())());
   provider.forge = changed({ auth_time: 1_000 });
-  await refuses(/last End-User authentication/u, (await travel("?again"))());
+  await refuses(/not authenticated you anew/u, (await travel("?again"))());
   provider.forge = null;
   const back = await travel();
   await refuses(
@@ -273,4 +274,95 @@ test("ending all sessions also ends a code that has not been pasted yet", async 
   const proof = { code: await code(`?terminal=${hashOf("mine")}`), verifier: "mine" };
   await ask("POST", "/api/v1/web/sessions/end", bearer(token), {});
   expect((await exchange(proof)).status).toBe(401);
+});
+
+test("OR-4 without auth_time only signing in again is recent, and only until the provider has sent it", async () => {
+  const { ask, provider, code, travel, signIns } = await site();
+  const endAll = async (query: string): Promise<string> => {
+    const cookie = cookieIn(await ask("POST", "/api/v1/web/session", own, { code: await code(query) }));
+    const host = "east.example.com";
+    const headers = { ...own, cookie, host, origin: `https://${host}`, "vigo-plan": crypto.randomUUID() };
+    await ask("POST", "/api/v1/web/sessions/end", headers, { dryRun: true });
+    return (await ask("POST", "/api/v1/web/sessions/end", headers, {})).body;
+  };
+  const without = (claims: Claims) => provider.sign({ ...claims, auth_time: undefined });
+  provider.forge = without;
+  expect((await ask("GET", "/sign-in/start?again")).headers.location).toContain("prompt=login&max_age=30");
+  expect(await endAll("")).toContain("SIGN_IN_AGAIN");
+  expect(await endAll("?again")).toContain("web-sessions-ended");
+  provider.forge = (claims) => provider.sign({ ...claims, auth_time: 0 });
+  expect(await endAll("?again")).toContain("web-sessions-ended");
+  provider.forge = null;
+  await code();
+  provider.forge = without;
+  expect((await (await travel("?again"))()).body).toContain("has sent before");
+  const restarted = new AuthTimes(signIns.options.dataDir);
+  expect(() => restarted.requireNeverSent(provider.issuer)).toThrow("has sent before");
+  restarted.requireNeverSent("https://other.example.com");
+});
+
+test("the way to send the secret is found once, unless the settings name one", async () => {
+  const { provider, code, reload } = await site();
+  let refused = 0;
+  provider.intercept = ({ headers }, response) => {
+    if (headers.authorization?.startsWith("Basic") !== true) return false;
+    refused++;
+    return response.writeHead(403).end('{"error":"unauthorized_client"}').writableEnded;
+  };
+  expect([(await code()).length, (await code()).length, refused]).toEqual([32, 32, 1]);
+  reload({ client_auth: "basic" });
+  expect(await code()).toBe("");
+});
+
+test("the log has the provider's words and the failing address, and UserInfo is asked only if needed", async () => {
+  const { provider, travel, log, code } = await site();
+  const body = JSON.stringify({ error: "invalid_client", error_description: `It has\r\nexpired: ${clientSecret}` });
+  await (
+    await travel()
+  )((search) => `${search}&error=access_denied&error_description=Not+assigned`);
+  expect(log.pop()).toContain("Not assigned");
+  for (const [path, status] of [
+    ["/token", 401],
+    ["/token", 503],
+    ["/jwks", 404],
+    ["/me", 401],
+  ] as const) {
+    provider.intercept = ({ url }, response) => url === path && response.writeHead(status).end(body).writableEnded;
+    expect((await (await travel())()).body).not.toContain("expired");
+    expect(log.at(-1)).toContain(provider.issuer + path);
+    expect(log.pop()).toContain(`It has expired: ${path === "/token" ? "(hidden)" : ""}`);
+  }
+  provider.forge = (claims) => provider.sign({ ...claims, groups: ["viewer"] });
+  expect(await code()).toHaveLength(32);
+});
+
+test("a job's first login sits out a provider or server that is away, and nothing that lasts", async () => {
+  const { url, pin, provider, reload, close } = await site();
+  const host = { homeFolder: tempFolder(), environment: await provider.actions() };
+  const login = async (...trust: string[]) => {
+    let pauses = 0;
+    const pause = async (): Promise<boolean> => {
+      provider.isDown = false;
+      return ++pauses > 0;
+    };
+    const { code } = await cliHere(["login", url, ...trust, "--job"], "", { ...host, pause });
+    return { code, pauses };
+  };
+  expect(await login()).toEqual({ code: 2, pauses: 0 });
+  expect(await login("--pin", "ab".repeat(32))).toEqual({ code: 4, pauses: 0 });
+  provider.isDown = true;
+  expect(await login("--pin", pin)).toEqual({ code: 0, pauses: 1 });
+  reload({}, { audience: "another" });
+  expect(await login()).toEqual({ code: 4, pauses: 0 });
+  await close();
+  expect(await login()).toEqual({ code: 1, pauses: 6 });
+});
+
+test("a person's removal ends a code that has not been pasted, and nobody else's sign-in", async () => {
+  const { code, exchange, job, signIns } = await site();
+  const proof = { code: await code(`?terminal=${hashOf("mine")}`), verifier: "mine" };
+  await job();
+  signIns.endPerson(signIns.actors()[0]?.name.replace("ann", "renamed") ?? "");
+  expect((await exchange(proof)).status).toBe(401);
+  expect(signIns.list()).toHaveLength(1);
 });

@@ -4,8 +4,10 @@ import { expect, test } from "vitest";
 import { readServerConfig } from "../../../../../src/adapters/config/server-config.ts";
 import { signInSection } from "../../../../../src/adapters/config/sign-in.ts";
 import {
+  decidesRole,
   entitlementOf,
   noRole,
+  withUserInfo,
   type Claims,
   type Identity,
 } from "../../../../../src/programs/admin-api/sign-in/claims.ts";
@@ -28,12 +30,23 @@ const person = (claims: Claims, subject = "1"): Identity => ({
 const job = (claims: Claims): Identity => ({ kind: "job", issuer, subject: "1", audience: undefined, claims });
 const hub = { repository_id: "42", ref: "refs/heads/main" };
 const lab = { project_id: "42", ref: "main" };
+const ann = { email: "ann@example.com" };
+const main = "organization:acme:pipeline:policy:ref:refs/heads/main";
+const ofMain = jobs("other", { sub: `${main}:*` });
 const ops = { groups: "ops" };
 
 test.each([
   ["any account", people({})],
   ["any account", people({ email_verified: true })],
-  ["claim email can be changed", people({ email: "ann@example.com" })],
+  ["only verified", people({ ...ann, email_verified: false })],
+  ["only at the end", people({ email: "*@example.com" })],
+  ["only at the end", people({ sub: "1*" })],
+  ["only at the end", jobs("other", { sub: "organization:*:ref:refs/heads/main:*" })],
+  ["start of sub", jobs("other", { sub: "*" })],
+  ["whole ref", jobs("other", { sub: `${main}*` })],
+  ["whole ref", jobs("other", { sub: `${main}:commit*` })],
+  ["whole ref", jobs("other", { sub: [`${main}:*`, "organization:acme:pipeline:policy:*"] })],
+  ["whole ref", jobs("other", { sub: "pipeline:policy:ref:refs/heads/:*" })],
   ["claim mail can be changed", people({ mail: "ann@example.com" })],
   ["username can be changed", people({ "cognito:username": "ann" })],
   ["/email can be changed", people({ "https://example.com/email": "ann@example.com" })],
@@ -64,6 +77,18 @@ test.each([
   [false, people(ops), person({ groups: ["devops", "Ops", "*", ["ops"], { ops: 1 }, null] })],
   [false, people({ ...ops, hd: "example.com" }), person(ops)],
   [false, people(ops), job(ops)],
+  [true, people(ann), person({ ...ann, email_verified: true })],
+  [true, people(ann), person({ ...ann, email_verified: "true" })],
+  [false, people(ann), person(ann)],
+  [false, people(ann), person({ ...ann, email_verified: "false" })],
+  [true, people(ann), person(withUserInfo(ann, { ...ann, email_verified: true }))],
+  [false, people(ann), person(withUserInfo(ann, { email: "bob@example.com", email_verified: true }))],
+  [false, people(ann), person(withUserInfo({ email_verified: true }, ann))],
+  [false, people(ann), person(withUserInfo({ ...ann, email_verified: false }, { ...ann, email_verified: true }))],
+  [true, ofMain, job({ sub: `${main}:commit:9f` })],
+  [false, ofMain, job({ sub: `${main}-2:commit:9f` })],
+  [false, ofMain, job({ sub: `${main}/next:commit:9f` })],
+  [false, ofMain, job({ sub: `${main.replace("policy", "policy-2")}:commit:9f` })],
   [true, jobs("github", hub), job({ ...hub, event_name: "push" })],
   [false, jobs("github", hub), job({ ...hub, event_name: "push", repository_id: "43" })],
   [false, jobs("github", hub), job({ ...hub, event_name: "push", ref: "refs/heads/main2" })],
@@ -124,4 +149,28 @@ test.each([
   signIns.follow(first);
   nowMs = hours * 3_600_000;
   expect(signIns.use(token, "::1")?.actor.role).toBe(isKept ? "operator" : undefined);
+});
+
+test("a rule may name an address, a branch by a prefix, and for viewers any prefix", () => {
+  const viewers = jobs("other", {}, { rules: [{ name: "ci", role: "viewer", claims: { sub: "organization:acme*" } }] });
+  for (const section of [people(ann), ofMain, viewers])
+    expect(readServerConfig(`sign_in: ${JSON.stringify(section)}`, null, { hostname: "east", folder: "/" }).ok).toBe(
+      true,
+    );
+});
+
+test.each([
+  [true, ops],
+  [true, { groups: [], team: "web" }],
+  [true, { groups: [], email: "bob@example.com", team: "db" }],
+  [false, { team: "web" }],
+  [false, { groups: [], ...ann, team: "db" }],
+])("case %#: that the ID token alone decides the role is %s", (isDecided, claims) => {
+  const rules = [
+    { role: "owner", claims: ops },
+    { role: "viewer", claims: ann },
+    { role: "viewer", claims: { team: "web" } },
+  ];
+  const settings = signInSection.parse(people({}, "owner", { rules })).people ?? expect.fail("there are no people");
+  expect(decidesRole(claims, settings)).toBe(isDecided);
 });
