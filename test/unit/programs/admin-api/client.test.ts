@@ -47,7 +47,7 @@ test("AM-13 a server that dies before or in its answer may have done what was or
 
 test("JSON that is no answer is refused, such as that of a server that is stopping", async () => {
   for (const body of ['{"error":"Service Unavailable","statusCode":503}', "null"]) {
-    const head = `HTTP/1.1 503 Service Unavailable\r\ncontent-length: ${body.length}\r\n\r\n`;
+    const head = `HTTP/1.1 503 Service Unavailable\r\ncontent-type: application/json\r\ncontent-length: ${body.length}\r\n\r\n`;
     const client = await clientOf((socket) => void socket.end(head + body));
     await expect(client.ask("envoys", {})).rejects.toMatchObject({ refusal: { code: "ANSWER_INVALID" } });
   }
