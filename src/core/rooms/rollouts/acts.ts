@@ -10,13 +10,14 @@ import { rolloutRowLimits, type Act, type HaltedMachine } from "../../roster/rol
 import type { CallId, World } from "../context.ts";
 import { madeUpId, ordersIn, unrepeatedLapse } from "../rollout-acts.ts";
 import { whyNoWrites } from "../storage.ts";
-import { actsWrite } from "./disk.ts";
-import { isReporting, awaitedBolts, heededBolts, openWaves, progressOf, wavesOverTolerance } from "./gate.ts";
-import type { Scene } from "./rollout.ts";
-import type { RolloutsContext, Watch } from "./state.ts";
-import { isJustBegun, presentWave } from "./status.ts";
 import { isRestoreHalt, restoreHaltReason } from "../../protocol/restore.ts";
 import { keepOf } from "../../protocol/kept-versions.ts";
+import { actsWrite } from "./disk.ts";
+import { awaitedBolts, heededBolts, isReporting, openWaves, progressOf, wavesOverTolerance } from "./gate.ts";
+import type { Scene } from "./rollout.ts";
+import type { RolloutsContext } from "./state.ts";
+import { isJustBegun, presentWave } from "./status.ts";
+import { troubleOf, type Watch } from "./watch-state.ts";
 
 /** A standalone server keeps the outcomes of as many versions as its history has, and so many machines of each halted one. */
 const keptMachines = 32;
@@ -104,15 +105,15 @@ function haltFor(scene: Scene, troubled: readonly Watch[]): Act | null {
   const { halts } = scene.orders;
   const named = new Set(halts.flatMap(({ act }) => act.machines.map(({ envoy }) => `${act.why} ${envoy}`)));
   const unnamed = troubled.filter(
-    ({ wave, trouble, envoy }) => over.includes(wave ?? -1) && !named.has(`${trouble} ${envoy}`),
+    (watch) => over.includes(watch.wave ?? -1) && !named.has(`${troubleOf(watch)} ${watch.envoy}`),
   );
   const [first] = unnamed;
-  if (first === undefined || first.trouble === null) return null;
-  const alike = unnamed.filter(({ wave, trouble }) => wave === first.wave && trouble === first.trouble);
+  const why = first === undefined ? null : troubleOf(first);
+  if (first === undefined || why === null) return null;
+  const alike = unnamed.filter((watch) => watch.wave === first.wave && troubleOf(watch) === why);
   const machines = firstThatFit(alike);
   if (halts.length > 0 && machines.length === alike.length && !hasRested(scene)) return null;
-  const detail = first.trouble === "silent" ? "" : first.detail;
-  return { type: "halt", why: first.trouble, wave: first.wave ?? 0, machines, detail };
+  return { type: "halt", why, wave: first.wave ?? 0, machines, detail: why === "silent" ? "" : first.detail };
 }
 
 function firstThatFit(watches: readonly Watch[]): readonly HaltedMachine[] {

@@ -8,15 +8,10 @@ import type { EnvoyId } from "../../kernel/id.ts";
 import type { Draft, Write } from "../../protocol/durable.ts";
 import { encodeReport } from "../../protocol/rollout-reports.ts";
 import type { WaitingCheckIn } from "../context.ts";
-import {
-  noSuspects,
-  type Past,
-  type RolloutsContext,
-  type RolloutsState,
-  type SavedProgress,
-  type SavedWatch,
-  type Watch,
-} from "./state.ts";
+import { noSuspects, type RolloutsContext, type RolloutsState, type SavedProgress } from "./state.ts";
+import { readPage, storedPart, watchOf, type StoredWatch } from "./stored-watch.ts";
+import { becomeSilent, markSaved, touch } from "./transitions.ts";
+import type { Watch } from "./watch-state.ts";
 
 const progressSetting = "rollout";
 const actsSetting = "rollout-acts";
@@ -62,67 +57,11 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
   };
   // Settings cannot be deleted, so the pages end at the first one that is blank.
   for (let page = 0; (settings.get(pageSetting(page)) ?? "") !== ""; page++) {
-    const saved = JSON.parse(settings.get(pageSetting(page)) ?? "") as readonly StoredWatch[];
-    state.pages.push(saved.map(({ envoy }) => envoy));
-    for (const one of saved) state.watches.set(one.envoy, watchOf(one, page, true));
+    const watches = readPage(settings.get(pageSetting(page)) ?? "", page).filter((one) => one !== null);
+    state.pages.push(watches.map(({ envoy }) => envoy));
+    for (const watch of watches) state.watches.set(watch.envoy, watch);
   }
   return state;
-}
-
-/** Times are not stored, because no clock can be trusted across a restart: a bake that had not ended begins anew. */
-function watchOf(stored: StoredWatch, page: number, isSaved: boolean): Watch {
-  // 0.2.0 stores no past.
-  const past = stored.isHealthy ? { hasReached: true, hasRunWell: true, hasBaked: true } : {};
-  return { past, ...usual, ...unstored, ...stored, page, isSaved, wave: null, missedSince: null };
-}
-
-/** The fields that are stored only if they differ from these. */
-const usual = {
-  trouble: null,
-  baseline: null,
-  harmedBy: null,
-  hurtBy: null,
-  resumesUsed: 0,
-  isNewcomer: false,
-  isPassedOver: false,
-} as const;
-const usualNames = Object.keys(usual) as readonly (keyof typeof usual)[];
-
-type StoredWatch = Omit<SavedWatch, keyof typeof usual | "past"> & Partial<SavedWatch>;
-
-const unstored = {
-  givenAt: null,
-  heardAt: null,
-  unheardOn: null,
-  failingSince: null,
-  silentSince: null,
-  isRetryPushed: false,
-  appliedAt: null,
-  bakedAt: null,
-  awaitedSince: null,
-  restarts: 0,
-  detail: "",
-  pushedAt: null,
-} as const;
-
-function storedPart(watch: Watch): StoredWatch {
-  const { envoy, hostname, given, shown, before, isHealthy, past } = watch;
-  const unusual = usualNames.filter((name) => watch[name] !== usual[name] && watch[name] !== "silent");
-  const more: Partial<SavedWatch> = Object.fromEntries(unusual.map((name) => [name, watch[name]]));
-  return { envoy, hostname, given, shown, before, isHealthy, past, ...more };
-}
-
-/** The machine is given another catalog, of which nothing is known yet. */
-export function beginAnew(watch: Watch, given: string): void {
-  Object.assign(watch, unstored, { given, isSaved: false, isHealthy: false, trouble: null, past: {} });
-}
-
-/** Adds to the past of a machine. Its page is written only if that is news. */
-export function remember(state: RolloutsState, watch: Watch, news: Past): void {
-  const names = Object.keys(news) as (keyof Past)[];
-  if (names.every((name) => (watch.past[name] ?? false) === news[name])) return;
-  watch.past = { ...watch.past, ...news };
-  touch(state, watch);
 }
 
 export function addWatch(state: RolloutsState, saved: StoredWatch): Watch {
@@ -132,10 +71,6 @@ export function addWatch(state: RolloutsState, saved: StoredWatch): Watch {
   state.watches.set(saved.envoy, watch);
   touch(state, watch);
   return watch;
-}
-
-export function touch({ dirtyPages }: RolloutsState, { page }: Watch): void {
-  dirtyPages.add(page);
 }
 
 export function dropWatch(state: RolloutsState, watch: Watch): void {
@@ -149,7 +84,10 @@ export function dropAllWatches(state: RolloutsState, kept: readonly Watch[] = []
   for (const page of state.pages.keys()) state.dirtyPages.add(page);
   state.pages.length = 0;
   state.watches.clear();
-  for (const watch of kept) addWatch(state, { ...storedPart(watch), trouble: watch.trouble });
+  for (const watch of kept) {
+    const added = addWatch(state, storedPart(watch));
+    if (watch.standing.is === "silent") becomeSilent(added);
+  }
 }
 
 /** Begins the next write, if there is something to write and none is under way. */
@@ -178,7 +116,7 @@ export function onSaved(
   state.isSaving = false;
   for (const [at, { envoy }] of checkIns.entries()) {
     const watch = state.watches.get(envoy);
-    if (watch !== undefined && watch.given === given[at]) watch.isSaved = true;
+    if (watch !== undefined && watch.given === given[at]) markSaved(watch);
   }
   release(checkIns, ctx);
   save(state, ctx);

@@ -5,9 +5,9 @@
 import { micros, toMs, type Micros } from "../../kernel/time.ts";
 import type { Progress } from "../../protocol/rollout-reports.ts";
 import type { RolloutBrief, RolloutStatus, WaveStatus } from "../../protocol/rollouts.ts";
-import type { Scene } from "./rollout.ts";
-import type { Watch } from "./state.ts";
 import { proofCheckins } from "./judging.ts";
+import type { Scene } from "./rollout.ts";
+import type { Watch } from "./watch-state.ts";
 
 /** Null while the rollout stands still, since nobody knows for how long. */
 export function expectedEndOf(

@@ -5,14 +5,14 @@
  */
 import type { RolloutMachine } from "../../fleet-model/rollout.ts";
 import { shortKey } from "../../roster/rollout-rows.ts";
-import { beginAnew, touch } from "./disk.ts";
-import { allBolts, awaitedBolts, heededBolts, progressOf, progressOfAll, wavesOverTolerance } from "./gate.ts";
-import type { Scene } from "./rollout.ts";
-import type { Watch } from "./state.ts";
-import { isExempt, failsAnew, isBaking, wasHurtEarlier } from "./watch.ts";
 import type { RowId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
+import { allBolts, awaitedBolts, heededBolts, progressOf, progressOfAll, wavesOverTolerance } from "./gate.ts";
+import type { Scene } from "./rollout.ts";
 import { hasSilenceBudget } from "./suspects.ts";
+import { beginAttempt, markHurt, markUnheard, putInWave } from "./transitions.ts";
+import type { Watch } from "./watch-state.ts";
+import { failsAnew, isBaking, isExempt, wasHurtEarlier } from "./watch.ts";
 
 /** Notes the machines that halt this candidate, and those of the first wave that are suspect for a failure. */
 export function noteHurt(scene: Scene, troubled: readonly Watch[], suspects: readonly Watch[]): void {
@@ -21,16 +21,13 @@ export function noteHurt(scene: Scene, troubled: readonly Watch[], suspects: rea
     ...troubled.filter(({ wave }) => over.includes(wave ?? -1)),
     ...suspects.filter(({ wave }) => wave === 0),
   ];
-  for (const watch of hurt.filter(({ hurtBy }) => hurtBy === null)) {
-    watch.hurtBy = scene.rollout.key;
-    touch(scene.room.state, watch);
-  }
+  for (const watch of hurt) markHurt(scene.room.state, watch, scene.rollout.key);
 }
 
 /** Notes a machine that had yet to prove healthy on `replaced`. Its silence was not known at the next publish. */
 export function noteUnheard({ room }: Scene, watch: Watch, replaced: RowId): void {
-  const isUnproved = watch.wave !== null && (watch.past.hasBaked !== true || watch.hurtBy !== null);
-  if (isUnproved && room.machines.get(watch.envoy)?.isOffline === false) watch.unheardOn = replaced;
+  const isUnproved = watch.wave !== null && (!watch.past.hasBaked || watch.hurtBy !== null);
+  if (isUnproved && room.machines.get(watch.envoy)?.isOffline === false) markUnheard(watch, replaced);
 }
 
 /**
@@ -43,11 +40,10 @@ export function inheritSilence(scene: Scene, watch: Watch): void {
   if (unheardOn === null || room.machines.get(envoy)?.isOffline !== true || isExempt(watch)) return;
   if (!rollout.isSuccessor || !rollout.changes(hostname) || world.pauses().isPaused(watch)) return;
   cover("a machine fell silent on a version that was replaced");
-  beginAnew(watch, rollout.wanted(hostname));
-  watch.wave = rollout.waveOf(hostname);
+  beginAttempt(room.state, watch, rollout.wanted(hostname), watch.shown);
+  putInWave(watch, rollout.waveOf(hostname));
   room.state.waiters.delete(envoy);
-  if (!hasSilenceBudget(watch, scene)) watch.hurtBy ??= unheardOn;
-  touch(room.state, watch);
+  if (!hasSilenceBudget(watch, scene)) markHurt(room.state, watch, unheardOn);
 }
 
 /** Whether a hurt machine gets the candidate ahead of all others. One of a later wave that has recovered has nothing to gain. */

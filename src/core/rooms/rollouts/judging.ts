@@ -1,11 +1,4 @@
-/**
- * Judges the machines that have the candidate, by their check-ins and runs. Silence never counts as health.
- *
- *   given --its run is reported--> baking --heard healthy twice after the bake--> healthy
- *   baking, healthy --a run had to start a service--> baking from the start --another had to--> restarting
- *   any --it fails, refuses the version or goes offline--> suspect, or troubled (suspects.ts)
- *   silent --heard--> baking, for two more check-ins
- */
+/** Judges the machines that have the candidate, by their check-ins and runs. Silence never counts as health. */
 import { servedRelease } from "../../authors/served-release.ts";
 import type { CheckInDetails, RolloutMachine, Offer } from "../../fleet-model/rollout.ts";
 import { refusalId, healthAfter, isFailing, statusOfRun, type Health, type Run } from "../../fleet-model/run.ts";
@@ -15,14 +8,35 @@ import { signedPause } from "../../policy/signing.ts";
 import { secondUs, toMs } from "../../kernel/time.ts";
 import { failedIn } from "../../fleet-model/run-series.ts";
 import { whyNoWrites } from "../storage.ts";
-import { addWatch, beginAnew, dropWatch, remember, touch } from "./disk.ts";
-import { endSilence, onFailing, onRefusing, onRunningWell, onSilent, setTrouble } from "./suspects.ts";
+import { addWatch, dropWatch } from "./disk.ts";
 import { wavesOverTolerance } from "./gate.ts";
 import { conditionBy, hasLastRun, hasRunBase } from "./offer.ts";
 import { judgeRefusing } from "./retries.ts";
 import type { Scene } from "./rollout.ts";
-import type { Watch } from "./state.ts";
-import { isExempt, areOldFailures, baselineFrom, failsAnew, isBaking, waveOfWatch } from "./watch.ts";
+import { onFailing, onRefusing, onRunningWell, onSilent, quotable } from "./suspects.ts";
+import {
+  becomeFailed,
+  becomeHealthy,
+  becomeProving,
+  beginBake,
+  checkIn,
+  comeBack,
+  countRestart,
+  endDoubt,
+  endRefusal,
+  followSuccessor,
+  learnBase,
+  leaveCatalog,
+  liftTrouble,
+  markHarmed,
+  markReached,
+  putInWave,
+  spendRetry,
+  touch,
+  voidProof,
+} from "./transitions.ts";
+import { isHealthy, troubleOf, type Watch } from "./watch-state.ts";
+import { areOldFailures, baselineFrom, failsAnew, isBaking, isExempt, waveOfWatch } from "./watch.ts";
 
 /** So many later runs that have to start a service are a trouble. One alone may follow a reboot. */
 const restartsMax = 2;
@@ -41,7 +55,7 @@ const overdueAfter = { checkins: 4, leastUs: 300 * secondUs } as const;
 
 /** Whether a watched machine is judged, and has no trouble or one that the plan tolerates. */
 export function letsWavePass(watch: Watch, scene: Scene): boolean {
-  return watch.trouble === null ? !isBaking(watch, scene) : !wavesOverTolerance(scene).includes(watch.wave ?? 0);
+  return troubleOf(watch) === null ? !isBaking(watch, scene) : !wavesOverTolerance(scene).includes(watch.wave ?? 0);
 }
 
 /** Whether a machine is late to prove healthy: its run of the candidate does not end, or its reports do not arrive. */
@@ -64,26 +78,16 @@ export function onCheckIn(scene: Scene, machine: RolloutMachine, details: CheckI
   // candidate also ends its hold, and waits until its watch is on disk.
   if (known === undefined && offer.step !== "record" && (!isJudged || details.holds !== undefined)) return null;
   const watch = known ?? addWatch(room.state, { envoy, hostname, given, shown, before, isHealthy: false });
-  const isSame =
-    watch.given === given && watch.shown === shown && watch.before === before && watch.hostname === hostname;
-  if (!isSame) touch(room.state, watch);
   const isNew = known?.given !== given || known.before !== before;
-  if (before !== "failing") watch.baseline = null;
-  else if (isNew && details.isTakenBack === undefined && hasRunBase(scene, machine, details))
-    watch.baseline = baselineFrom(room.machines.failedResources(envoy), machine.health);
-  if (watch.given !== given) beginAnew(watch, given);
-  if (given !== shown) watch.givenAt = scene.world.now;
-  watch.hostname = hostname;
-  watch.shown = shown;
-  watch.before = before;
-  watch.wave = waveOfWatch(rollout, watch);
-  watch.missedSince = null;
-  watch.heardAt = scene.world.now;
-  watch.unheardOn = null;
-  remember(room.state, watch, { hasLeftWell: false });
+  const showsBase =
+    isNew && before === "failing" && details.isTakenBack === undefined && hasRunBase(scene, machine, details);
+  const baseline = showsBase ? baselineFrom(room.machines.failedResources(envoy), machine.health) : watch.baseline;
+  learnBase(room.state, watch, before, baseline);
+  checkIn(room.state, watch, { hostname, given, shown }, scene.world.now);
+  putInWave(watch, waveOfWatch(rollout, watch));
   // It may be heard only because somebody has undone the version under the hold.
-  if (watch.trouble === "silent" && isHeld(scene, envoy, details)) blame(scene, watch, shown);
-  else endSilence(watch);
+  if (watch.standing.is === "silent" && isHeld(scene, envoy, details)) markHarmed(room.state, watch, shown);
+  else comeBack(watch);
   if (watch.wave === null) return null;
   judgeByRecord(scene, watch, machine);
   if (shown === rollout.wanted(hostname)) judgeByCheckIn(scene, watch, machine, details);
@@ -99,17 +103,9 @@ function judgeByCheckIn(scene: Scene, watch: Watch, machine: RolloutMachine, det
     return;
   }
   if (!hasLastRun(machine, details) || mayOweReport(scene, watch, machine, details)) return;
-  endRefusal(scene, watch);
-  remember(scene.room.state, watch, { hasReached: true });
-  if (watch.trouble === null && !failsAnew(machine, watch, scene)) onHeardWell(scene, watch, watch.wave ?? 0);
-}
-
-/** The machine runs the candidate again, which has used up its retry. */
-function endRefusal({ room, world }: Scene, watch: Watch): void {
-  if (watch.past.isRefusing !== true) return;
-  remember(room.state, watch, { isRefusing: false, isFailing: false, retry: "spent" });
-  watch.appliedAt = world.now;
-  watch.failingSince = null;
+  endRefusal(scene.room.state, watch, scene.world.now);
+  markReached(scene.room.state, watch);
+  if (troubleOf(watch) === null && !failsAnew(machine, watch, scene)) onHeardWell(scene, watch, watch.wave ?? 0);
 }
 
 /**
@@ -118,13 +114,15 @@ function endRefusal({ room, world }: Scene, watch: Watch): void {
  */
 function mayOweReport(
   { world }: Scene,
-  { bakedAt }: Watch,
+  { standing }: Watch,
   { health }: RolloutMachine,
   details: CheckInDetails,
 ): boolean {
   if (details.owesReport === true) return true;
   const isBehind = details.mark === undefined && details.reported < health.lastNumber;
-  return isBehind && bakedAt !== null && world.now - bakedAt < unconfirmedCheckins * world.config.checkinUs;
+  return (
+    isBehind && standing.is === "proving" && world.now - standing.bakedAt < unconfirmedCheckins * world.config.checkinUs
+  );
 }
 
 /** Whether a machine that checks in has a hold, or is about to be told of one. */
@@ -136,39 +134,32 @@ export function isHeld({ world }: Scene, envoy: EnvoyId, { holds }: CheckInDetai
 export function carryOver(scene: Scene, watch: Watch): void {
   const { room, world } = scene;
   if (room.machines.isRemoved(watch.envoy)) return dropWatch(room.state, watch);
-  if (watch.trouble !== null || watch.resumesUsed > 0 || watch.isNewcomer) touch(room.state, watch);
-  Object.assign(watch, { resumesUsed: 0, isNewcomer: false });
-  if (watch.trouble === null || watch.trouble === "restarting") return;
+  followSuccessor(room.state, watch);
+  const trouble = troubleOf(watch);
+  if (trouble === null || trouble === "restarting") return;
   // The silence of a machine that has another catalog halts nothing, and counts if it is next heard under a hold.
-  if (watch.trouble === "silent" && watch.wave === null) return;
+  if (trouble === "silent" && watch.wave === null) return;
   // A held machine makes no run that would show its trouble again.
   if (world.pauses().isHeld(watch.envoy) && !hasRecovered(watch, scene)) return;
-  watch.trouble = null;
+  liftTrouble(room.state, watch);
 }
 
 /** Whether a machine that has failed has since run the same catalog well. A run says nothing about silence. */
 function hasRecovered(watch: Watch, scene: Scene): boolean {
   const machine = scene.room.machines.get(watch.envoy);
-  return watch.trouble !== "silent" && machine?.health.fingerprint === watch.given && !failsAnew(machine, watch, scene);
-}
-
-function blame({ room }: Scene, watch: Watch, fingerprint: string): void {
-  if (watch.harmedBy !== fingerprint) touch(room.state, watch);
-  watch.harmedBy = fingerprint;
+  return (
+    watch.standing.is !== "silent" && machine?.health.fingerprint === watch.given && !failsAnew(machine, watch, scene)
+  );
 }
 
 function onHeardWell(scene: Scene, watch: Watch, wave: number): void {
   const { room, rollout, world } = scene;
-  if (watch.isHealthy || watch.appliedAt === null) return;
-  // If suspicion lasted as long as a bake of hours, everyday noise would always be over its budget.
-  if (world.now - watch.appliedAt >= recoveryCheckins * world.config.checkinUs)
-    remember(room.state, watch, { isInDoubt: false });
+  if (isHealthy(watch) || watch.appliedAt === null) return;
+  if (world.now - watch.appliedAt >= recoveryCheckins * world.config.checkinUs) endDoubt(room.state, watch);
   if (world.now < watch.appliedAt + rollout.bakeUs(wave, world)) return;
-  watch.bakedAt ??= world.now;
+  becomeProving(watch, world.now);
   if (world.now < healthyFrom(scene, watch, wave)) return;
-  Object.assign(watch, { isHealthy: true, harmedBy: null, hurtBy: null, isPassedOver: false });
-  remember(room.state, watch, { hasBaked: true });
-  touch(room.state, watch);
+  becomeHealthy(room.state, watch);
 }
 
 /**
@@ -177,13 +168,13 @@ function onHeardWell(scene: Scene, watch: Watch, wave: number): void {
  * that is out of step with its check-ins runs 1.25 intervals after its last run at the latest, and with authors a pause
  * may put that run off.
  */
-export function healthyFrom({ rollout, world }: Scene, { appliedAt, bakedAt }: Watch, wave: number): number {
-  if (appliedAt === null || bakedAt === null) return Infinity;
+export function healthyFrom({ rollout, world }: Scene, { appliedAt, standing }: Watch, wave: number): number {
+  if (appliedAt === null || standing.is !== "proving") return Infinity;
   const { checkinUs } = world.config;
   // A version that turns authors off may take over a bake that began under them.
   const pauseUs = [rollout.candidate, rollout.base].some((one) => servedRelease(one)?.isOn) ? signedPause : 0;
   return Math.max(
-    bakedAt + pauseUs + checkinUs / 2,
+    standing.bakedAt + pauseUs + checkinUs / 2,
     appliedAt + rollout.bakeUs(wave, world) + proofCheckins * checkinUs,
   );
 }
@@ -191,12 +182,11 @@ export function healthyFrom({ rollout, world }: Scene, { appliedAt, bakedAt }: W
 /** Judges by what the bolt has on record, which also holds after its restart and for a catalog of an earlier candidate. */
 export function judgeByRecord(scene: Scene, watch: Watch, machine: RolloutMachine): void {
   const hasRun = machine.health.fingerprint === scene.rollout.wanted(watch.hostname);
-  if (hasRun) watch.appliedAt ??= scene.world.now;
-  // A bolt that cannot write refuses runs, so it proves nothing that none was reported.
-  if (whyNoWrites(scene.world) !== null) watch.bakedAt = null;
-  if (watch.past.isRefusing === true) judgeRefusing(scene, watch, machine);
+  if (hasRun) beginBake(watch, scene.world.now);
+  if (whyNoWrites(scene.world) !== null) voidProof(watch);
+  if (watch.refusal !== null) judgeRefusing(scene, watch, machine);
   else if (hasRun && failsAnew(machine, watch, scene)) onFailingRecord(scene, watch);
-  else if (hasRun && !watch.isHealthy) onRunningWell(scene, watch);
+  else if (hasRun && !isHealthy(watch)) onRunningWell(scene, watch);
   if (machine.isOffline) onSilent(scene, watch);
 }
 
@@ -204,7 +194,7 @@ export function judgeByRecord(scene: Scene, watch: Watch, machine: RolloutMachin
 function onFailingRecord(scene: Scene, watch: Watch): void {
   onFailing(scene, watch);
   const isRefusing = scene.room.machines.failedResources(watch.envoy)?.includes(refusalId) === true;
-  if (isRefusing && !isExempt(watch)) setTrouble(scene, watch, "failed");
+  if (isRefusing && !isExempt(watch)) becomeFailed(scene.room.state, watch, "failed", "");
 }
 
 /** Judges a run. `before` is the machine's health without it. */
@@ -212,44 +202,34 @@ export function onRun(scene: Scene, envoy: EnvoyId, run: Run, before: Health): v
   const { room, rollout } = scene;
   const watch = room.state.watches.get(envoy);
   if (watch === undefined || watch.wave === null) return;
-  const isRefusedAgain = watch.isRetryPushed && run.trigger === "push" && run.refusedPolicy !== undefined;
-  if (isRefusedAgain) remember(room.state, watch, { retry: "spent" });
+  const isRefusedAgain = watch.refusal?.isPushed === true && run.trigger === "push" && run.refusedPolicy !== undefined;
+  if (isRefusedAgain) spendRetry(room.state, watch);
   if (run.refusedPolicy === rollout.version.version) return onRefusing(scene, watch, failureIn(run));
   if (run.fingerprint === rollout.wanted(watch.hostname)) return onRunOfCandidate(scene, watch, run, before);
-  if (run.fingerprint === watch.given) {
-    // It had the candidate's catalog from an earlier version, and has now left it.
-    watch.shown = run.fingerprint;
-    watch.wave = null;
-    return touch(room.state, watch);
-  }
-  const hasRun = watch.appliedAt !== null || watch.past.hasReached === true;
+  if (run.fingerprint === watch.given) return leaveCatalog(room.state, watch);
+  const hasRun = watch.appliedAt !== null || watch.past.hasReached;
   if (hasRun || run.refusedPolicy !== undefined || !rollout.isOfBase(watch.hostname, run)) return;
   cover("a run of the base was reported after the candidate was given");
   const health = healthAfter(before, run);
-  watch.before = conditionBy(health);
-  watch.baseline = baselineFrom([...failedIn(run).keys()], health);
+  learnBase(room.state, watch, conditionBy(health), baselineFrom([...failedIn(run).keys()], health));
   touch(room.state, watch);
 }
 
 function onRunOfCandidate(scene: Scene, watch: Watch, run: Run, before: Health): void {
   const { room, rollout, world } = scene;
-  if (run.refusedPolicy === undefined) endRefusal(scene, watch);
-  watch.appliedAt ??= world.now;
+  if (run.refusedPolicy === undefined) endRefusal(room.state, watch, world.now);
+  beginBake(watch, world.now);
   // A machine that the run has cut off reports it too, but only after its guard has waited and reverted.
-  if (watch.givenAt !== null && toMs(world.now) - toMs(watch.givenAt) < rollout.guardMs)
-    remember(room.state, watch, { hasReached: true });
+  if (watch.givenAt !== null && toMs(world.now) - toMs(watch.givenAt) < rollout.guardMs) markReached(room.state, watch);
   const isOld = watch.baseline !== null && areOldFailures([...failedIn(run).keys()], watch);
   if (isFailing(statusOfRun(run)) && !isOld) return onFailing(scene, watch, failureIn(run, watch.baseline?.failed));
   onRunningWell(scene, watch);
   const started = run.outcomes.find(({ id, result }) => result === "changed" && id.startsWith("service "));
   const wasSteady = watch.before === "well" || watch.baseline?.isDrifting === false;
   if (started === undefined || before.fingerprint !== run.fingerprint || !wasSteady) return;
-  if (++watch.restarts >= restartsMax) {
-    blame(scene, watch, run.fingerprint);
-    return setTrouble(scene, watch, "restarting", `${started.id}: ${started.detail}`);
-  }
-  Object.assign(watch, { isHealthy: false, appliedAt: world.now, bakedAt: null });
-  touch(room.state, watch);
+  if (watch.restarts + 1 < restartsMax) return countRestart(room.state, watch, world.now);
+  markHarmed(room.state, watch, run.fingerprint);
+  becomeFailed(room.state, watch, "restarting", quotable(`${started.id}: ${started.detail}`));
 }
 
 function failureIn({ error, outcomes }: Run, old: readonly string[] = []): string {

@@ -6,12 +6,14 @@
 import type { EnvoyId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
 import type { World } from "../context.ts";
-import { dropWatch, remember } from "./disk.ts";
+import { dropWatch } from "./disk.ts";
 import { sceneOf } from "./rollout.ts";
 import { roundSoon } from "./round.ts";
 import type { RolloutsRoom } from "./state.ts";
-import { isExcused, isExempt } from "./watch.ts";
+import { leaveWell } from "./transitions.ts";
 import { countLeaver } from "./turnover.ts";
+import { isHealthy, troubleOf } from "./watch-state.ts";
+import { isExcused, isExempt } from "./watch.ts";
 
 export function isSuspect(room: RolloutsRoom, envoy: EnvoyId, world: World): boolean {
   const watch = room.state.watches.get(envoy);
@@ -28,14 +30,14 @@ export function onSignedOff(room: RolloutsRoom, envoy: EnvoyId, world: World): v
   const waiter = state.waiters.get(envoy);
   if (watch === undefined && waiter !== undefined) countLeaver(state, waiter.hostname, "untouched");
   if (watch === undefined) return;
-  const { hasRunWell = false, hasBaked = false, isInDoubt: isSuspect = false } = watch.past;
-  const isWell = watch.trouble === null && hasRunWell && !isSuspect;
-  if (watch.isHealthy || (isWell && hasBaked)) {
+  const { hasRunWell, hasBaked, isInDoubt } = watch.past;
+  const isWell = troubleOf(watch) === null && hasRunWell && !isInDoubt;
+  if (isHealthy(watch) || (isWell && hasBaked)) {
     if (watch.wave !== null) countLeaver(state, watch.hostname, "baked");
     dropWatch(state, watch);
   } else if (isWell) {
     cover("a machine signed off during its bake");
-    remember(state, watch, { hasLeftWell: true });
+    leaveWell(state, watch);
   }
   roundSoon(state, world);
 }

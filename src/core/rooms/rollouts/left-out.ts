@@ -18,7 +18,8 @@ import type { World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
 import { whyGone } from "../gone-bolts.ts";
 import { allBolts } from "./gate.ts";
-import type { RolloutsRoom, RolloutsState, Watch } from "./state.ts";
+import type { RolloutsRoom, RolloutsState } from "./state.ts";
+import { isAway, troubleOf, type Watch } from "./watch-state.ts";
 
 type Named = MissingMachines["first"][number];
 
@@ -50,13 +51,13 @@ export function listMissing(room: RolloutsRoom, world: World): MissingMachines {
 }
 
 function whyUnwell(watch: Watch, { machines }: RolloutsRoom): MissingReason | null {
-  const { envoy, past, trouble, silentSince, appliedAt } = watch;
+  const { envoy, past, failure, refusal, appliedAt } = watch;
   const machine = machines.get(envoy);
   // One that has left was retired, or is on the list of its new bolt, unless it has vanished during its bake.
-  if (machine === undefined) return silentSince !== null && past.hasBaked !== true ? "silent" : null;
-  if (past.isRefusing === true) return "refuses";
-  if (machine.isOffline || silentSince !== null) return "silent";
-  if (past.isFailing === true || trouble === "restarting") return "failing";
+  if (machine === undefined) return isAway(watch) && !past.hasBaked ? "silent" : null;
+  if (refusal !== null) return "refuses";
+  if (machine.isOffline || isAway(watch)) return "silent";
+  if (failure !== null || troubleOf(watch) === "restarting") return "failing";
   return appliedAt === null ? "pending" : null;
 }
 

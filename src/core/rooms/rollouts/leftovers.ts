@@ -5,8 +5,9 @@
  */
 import { after, ofMs } from "../../kernel/time.ts";
 import type { RoomEvent, World } from "../context.ts";
-import { beginAnew, dropAllWatches, dropWatch, touch } from "./disk.ts";
+import { dropAllWatches, dropWatch } from "./disk.ts";
 import type { RolloutsRoom, RolloutsState } from "./state.ts";
+import { beginAttempt } from "./transitions.ts";
 
 /** Thousands of machines may return at once after an abort, so their pages are written together. */
 const saveDelay = ofMs(5_000);
@@ -14,8 +15,8 @@ const saveDelay = ofMs(5_000);
 /** Drops all other watches at the end of a rollout. */
 export function keepLeftovers({ state, machines }: RolloutsRoom, { policy }: World): void {
   const kept = [...state.watches.values()].filter(
-    ({ envoy, hostname, given, isHealthy }) =>
-      !isHealthy && machines.get(envoy) !== undefined && given !== policy?.fingerprintFor(hostname),
+    ({ envoy, hostname, given, standing }) =>
+      standing.is !== "healthy" && machines.get(envoy) !== undefined && given !== policy?.fingerprintFor(hostname),
   );
   dropAllWatches(state, state.progress === null ? [] : kept);
   if (kept.length === 0 || state.progress === null) return;
@@ -32,10 +33,8 @@ export function onLeftoverHeard(
   if (watch === undefined) return;
   const isBack = shown === policy?.fingerprintFor(watch.hostname);
   if (!isBack && shown === watch.shown && given === watch.given) return;
-  beginAnew(watch, given);
-  watch.shown = shown;
   if (isBack) dropWatch(state, watch);
-  else touch(state, watch);
+  else beginAttempt(state, watch, given, shown);
   if (state.watches.size === 0) dropAllWatches(state);
   state.roundAt ??= after(now, saveDelay);
 }

@@ -13,12 +13,12 @@ import { accepts } from "../accepted-bolts.ts";
 import type { World } from "../context.ts";
 import { conditionIn, stampOf, readStamp, withCondition } from "../stamps.ts";
 import { whyNoWrites } from "../storage.ts";
-import { openWaves, turnOf } from "./gate.ts";
-import type { Scene } from "./rollout.ts";
 import { unlessPaused, type Paused } from "../../fleet-model/pauses.ts";
 import { invariant } from "../../kernel/assert.ts";
+import { openWaves, turnOf } from "./gate.ts";
 import { goesFirst, waitsForHurt } from "./hurt.ts";
-import type { Watch } from "./state.ts";
+import type { Scene } from "./rollout.ts";
+import type { Watch } from "./watch-state.ts";
 import { driftingAfter, failsAnew, isExempt } from "./watch.ts";
 
 /** A turn is put off for at most so many check-in intervals. */
@@ -37,7 +37,7 @@ export function offerFor(
   const held = offer.policy?.fingerprintFor(machine.hostname) ?? details.fingerprint;
   if (held === base) return offer;
   const watch = scene.room.state.watches.get(machine.envoy);
-  const hasBaked = watch?.given === held && (watch.past.hasBaked === true || watch.bakedAt !== null);
+  const hasBaked = watch?.given === held && (watch.past.hasBaked || watch.standing.is === "proving");
   const silenceMs = hasBaked ? guardLimits.bakedFactor * guardMs : guardMs;
   return { ...offer, guard: { silenceMs, base } };
 }

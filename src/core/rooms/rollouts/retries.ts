@@ -6,11 +6,12 @@
 import type { RolloutMachine } from "../../fleet-model/rollout.ts";
 import { refusalId } from "../../fleet-model/run.ts";
 import { cover } from "../../kernel/coverage.ts";
-import { remember, touch } from "./disk.ts";
-import { hasFailureLasted, onRefusing } from "./suspects.ts";
 import { canGive } from "./offer.ts";
 import type { Scene } from "./rollout.ts";
-import type { RolloutsContext, Watch } from "./state.ts";
+import type { RolloutsContext } from "./state.ts";
+import { hasFailureLasted, onRefusing } from "./suspects.ts";
+import { awaitRetry, orderRetry, pushRetry, spendRetry } from "./transitions.ts";
+import type { Watch } from "./watch-state.ts";
 import { areOldFailures, isExcused, isExempt } from "./watch.ts";
 
 /** The share of the refusing machines that try again at once, in case the version is to blame. */
@@ -21,16 +22,16 @@ export function judgeRefusing(scene: Scene, watch: Watch, machine: RolloutMachin
   const { room, orders, world } = scene;
   if (isExcused(watch, scene) && !machine.isOffline && !world.pauses().isHeld(watch.envoy)) {
     cover("a resume had a machine try a version again");
-    const resumesUsed = orders.excused.get(watch.envoy);
-    Object.assign(watch, { resumesUsed, trouble: null, detail: "", isRetryPushed: false, restarts: 0 });
-    watch.past = { isRefusing: true, retry: "ordered" };
-    touch(room.state, watch);
+    orderRetry(room.state, watch, orders.excused.get(watch.envoy) ?? 0);
   }
-  const isFailingOn = watch.past.retry === "granted" && !watch.isRetryPushed && !isReady(scene, watch);
-  watch.failingSince = isFailingOn ? (watch.failingSince ?? world.now) : null;
-  remember(room.state, watch, { isFailing: isFailingOn });
-  if (hasFailureLasted(watch, scene)) remember(room.state, watch, { retry: "spent" });
+  const isFailingOn = watch.refusal?.retry === "granted" && !isPushed(watch) && !isReady(scene, watch);
+  awaitRetry(room.state, watch, isFailingOn, world.now);
+  if (hasFailureLasted(watch, scene)) spendRetry(room.state, watch);
   onRefusing(scene, watch);
+}
+
+function isPushed({ refusal }: Watch): boolean {
+  return refusal?.isPushed === true;
 }
 
 /** An agent heeds a push only once it has reported its refusal. Without an order, it also has to be well on the base. */
@@ -38,7 +39,7 @@ function isReady({ room }: Scene, watch: Watch): boolean {
   const failed = room.machines.failedResources(watch.envoy) ?? [];
   const others = failed.filter((id) => id !== refusalId);
   if (others.length === failed.length) return false;
-  return watch.past.retry === "ordered" || isExempt(watch) || areOldFailures(others, watch);
+  return watch.refusal?.retry === "ordered" || isExempt(watch) || areOldFailures(others, watch);
 }
 
 /** A pause, or a halt for silence, does not stop retries: only they can end it. */
@@ -46,15 +47,15 @@ export function pushRetries(scene: Scene, awaited: readonly Watch[], ctx: Rollou
   const { room, orders, world } = scene;
   const isHalted = room.state.isActing || orders.halts.some(({ act }) => act.why !== "silent");
   const isOnline = ({ envoy }: Watch): boolean => room.machines.get(envoy)?.isOffline === false;
-  const refusing = awaited.filter((watch) => watch.past.isRefusing === true && isOnline(watch));
+  const refusing = awaited.filter((watch) => watch.refusal !== null && isOnline(watch));
   if (refusing.length === 0 || isHalted || !canGive(world) || world.restore.isBehind()) return;
   const pauses = world.pauses();
-  const free = Math.ceil(retriedAtOnce * refusing.length) - refusing.filter((one) => one.isRetryPushed).length;
+  const free = Math.ceil(retriedAtOnce * refusing.length) - refusing.filter(isPushed).length;
   const due = refusing
-    .filter((watch) => !watch.isRetryPushed && !pauses.isPaused(watch) && isReady(scene, watch))
+    .filter((watch) => !isPushed(watch) && !pauses.isPaused(watch) && isReady(scene, watch))
     .slice(0, Math.max(0, free));
   if (due.length === 0) return;
   cover("a bolt had a machine try a version again");
-  for (const watch of due) watch.isRetryPushed = true;
+  for (const watch of due) pushRetry(watch);
   ctx.emit({ type: "retry", envoys: due.map(({ envoy }) => envoy) });
 }

@@ -29,10 +29,15 @@ import type { CallId, RoomEvent, World } from "../context.ts";
 import { keyOf, ordersOf } from "../rollout-acts.ts";
 import type { Handlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
+import type { Paused } from "../../fleet-model/pauses.ts";
+import type { ListedFleet, ClaimedFleetOf } from "../../protocol/machines.ts";
 import { silencedIn } from "./acts.ts";
 import { onSaved, save, savedState } from "./disk.ts";
 import { heededBolts } from "./gate.ts";
+import { noteUnheard } from "./hurt.ts";
 import { carryOver, isHeld, letsWavePass, onCheckIn, onRun } from "./judging.ts";
+import { isSuspect, onForgotten, onSignedOff } from "./leavers.ts";
+import { boltsToAsk, listMissing, missingHere, missingInFleet, takeLists } from "./left-out.ts";
 import { inheritLeftovers, keepLeftovers, onLeftoverHeard } from "./leftovers.ts";
 import { cannotRead, isNewcomer, offerFor } from "./offer.ts";
 import { takeOrder } from "./orders.ts";
@@ -47,12 +52,9 @@ import {
   type RolloutsState,
 } from "./state.ts";
 import { briefOf, endedStatus, isBlocked, statusOf, summed, versionFor } from "./status.ts";
-import type { Paused } from "../../fleet-model/pauses.ts";
+import { markNewcomer, putInWave } from "./transitions.ts";
+import { troubleOf } from "./watch-state.ts";
 import { waveOfWatch } from "./watch.ts";
-import { boltsToAsk, listMissing, missingHere, missingInFleet, takeLists } from "./left-out.ts";
-import { noteUnheard } from "./hurt.ts";
-import { isSuspect, onForgotten, onSignedOff } from "./leavers.ts";
-import type { ListedFleet, ClaimedFleetOf } from "../../protocol/machines.ts";
 
 /** What this room reads of the policy room. */
 export interface History {
@@ -276,7 +278,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     if (isNew) state.progress = { of: rollout.key, passed: 0, witnessed: [], passedMs: [], isHalted: false };
     for (const watch of state.watches.values()) {
       if (isNew && last !== undefined) noteUnheard(scene, watch, last);
-      watch.wave = waveOfWatch(rollout, watch);
+      putInWave(watch, waveOfWatch(rollout, watch));
       if (isNew) carryOver(scene, watch);
     }
     state.waiters.clear();
@@ -340,7 +342,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     const waiter = state.waiters.get(envoy);
     if (waiter !== undefined) waiter.pushedAt = null;
     // Nobody is given the candidate before the round has counted this failure.
-    const isUnwell = watch !== undefined && (watch.trouble !== null || watch.past.isFailing === true);
+    const isUnwell = watch !== undefined && (troubleOf(watch) !== null || watch.failure !== null);
     if (state.ramp !== null && isUnwell) state.ramp.allowance = 0;
     roundSoon(state, world);
   }
@@ -365,14 +367,14 @@ function noteCheckIn(scene: Scene, machine: RolloutMachine, details: CheckInDeta
   const { room, world } = scene;
   const { state } = room;
   const { envoy, hostname } = machine;
-  const wasHealthy = state.watches.get(envoy)?.isHealthy === true;
+  const wasHealthy = state.watches.get(envoy)?.standing.is === "healthy";
   const isNew = isNewcomer(scene, machine, details);
   const watch = onCheckIn(scene, machine, details, offer);
   const isWaiting = offer.step === "wait" || offer.step === "defer";
   if (watch === null && isWaiting) addWaiter(scene, envoy, hostname);
   const waiter = state.waiters.get(envoy);
-  const entry = watch ?? waiter;
-  if (isNew && entry !== undefined) entry.isNewcomer = true;
+  if (isNew && watch !== null) markNewcomer(watch);
+  else if (isNew && waiter !== undefined) waiter.isNewcomer = true;
   if (waiter !== undefined && offer.step === "record" && state.ramp !== null) {
     state.ramp.given++;
     state.ramp.allowance--;
@@ -386,5 +388,5 @@ function noteCheckIn(scene: Scene, machine: RolloutMachine, details: CheckInDeta
   const isRecovered =
     silencedIn(scene).has(envoy) && !isHeld(scene, envoy, details) && (watch === null || letsWavePass(watch, scene));
   if (isRecovered) state.recovered.add(envoy);
-  if (isRecovered || (watch?.isHealthy === true && !wasHealthy)) roundSoon(state, world);
+  if (isRecovered || (watch?.standing.is === "healthy" && !wasHealthy)) roundSoon(state, world);
 }

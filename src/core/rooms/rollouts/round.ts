@@ -13,21 +13,22 @@ import { limitOf } from "../../protocol/tiny-limits.ts";
 import { shortKey } from "../../roster/rollout-rows.ts";
 import type { World } from "../context.ts";
 import { whyGone } from "../gone-bolts.ts";
+import { isRestoreHalt } from "../../protocol/restore.ts";
 import { actIfDue } from "./acts.ts";
-import { touch } from "./disk.ts";
-import { allBolts, progressOfAll, awaitedBolts, openWaves, passedByBolt, passedWaves } from "./gate.ts";
+import { lastBakeOf } from "./expected-end.ts";
+import { allBolts, awaitedBolts, openWaves, passedByBolt, passedWaves, progressOfAll } from "./gate.ts";
+import { noteHurt, waitsForHurt } from "./hurt.ts";
 import { healthyFrom } from "./judging.ts";
 import { lowestMissing } from "./missing.ts";
 import { canGive } from "./offer.ts";
 import { askForReports, tellIfNew } from "./reports.ts";
-import type { Scene } from "./rollout.ts";
-import type { RolloutsContext, RolloutsState, SavedProgress, Watch } from "./state.ts";
-import { answersFor, namesOfTroubled, tallyOf, type Tally } from "./tally.ts";
-import { isRestoreHalt } from "../../protocol/restore.ts";
-import { noteHurt, waitsForHurt } from "./hurt.ts";
 import { pushRetries } from "./retries.ts";
+import type { Scene } from "./rollout.ts";
 import { applySilenceBudget, silentWithinBudget } from "./silence.ts";
-import { lastBakeOf } from "./expected-end.ts";
+import type { RolloutsContext, RolloutsState, SavedProgress } from "./state.ts";
+import { answersFor, namesOfTroubled, tallyOf, type Tally } from "./tally.ts";
+import { markPushed, passOver } from "./transitions.ts";
+import type { Watch } from "./watch-state.ts";
 
 /** The machines that are sorted into waves in one step, for each of which two catalogs may have to be made. */
 const sortedMax = 200;
@@ -67,7 +68,7 @@ export function makeRound(scene: Scene, ctx: RolloutsContext): void {
   if (applySilenceBudget(scene, tally)) tally = countMachines(scene, progress);
   noteHurt(scene, tally.troubled, tally.suspects.failed);
   while (mayClose(scene, progress.passed, tally)) {
-    notePassedOver(state, progress.passed, tally);
+    for (const watch of tally.troubled) if (watch.wave === progress.passed) passOver(state, watch);
     progress.passed++;
     state.isProgressDirty = true;
     setOwn(scene, progress, tally);
@@ -158,14 +159,6 @@ function mayClose(scene: Scene, wave: number, tally: Tally): boolean {
   );
 }
 
-function notePassedOver(state: RolloutsState, wave: number, { troubled }: Tally): void {
-  for (const watch of troubled) {
-    if (watch.wave !== wave) continue;
-    watch.isPassedOver = true;
-    touch(state, watch);
-  }
-}
-
 /**
  * The closed waves that this bolt stands by. A tolerated machine that bakes again no longer counts against the tolerance,
  * so other bolts could use that up a second time. It holds its wave instead, unless that has passed at all bolts (WV-120).
@@ -173,7 +166,7 @@ function notePassedOver(state: RolloutsState, wave: number, { troubled }: Tally)
  */
 function standingWaves({ rollout }: Scene, { passed, passedMs }: SavedProgress, { baking }: Tally): number {
   const back = baking.filter(({ isPassedOver, wave }) => isPassedOver && (wave ?? 0) >= passedMs.length);
-  const isRetrying = baking.some(({ past }) => past.retry !== undefined);
+  const isRetrying = baking.some(({ past }) => past.hasRefused);
   return Math.min(passed, lowestWave(back), isRetrying ? rollout.lastWave : Infinity);
 }
 
@@ -260,7 +253,7 @@ function pushMachines(scene: Scene, due: readonly EnvoyId[], { baking }: Tally, 
     ...baked.map((one) => ({ envoy: one.envoy, one })),
   ];
   for (const { envoy, one } of all.filter((each) => mayPush(each.one, world)).slice(0, pushesMax)) {
-    if (one !== undefined) one.pushedAt = world.now;
+    if (one !== undefined) markPushed(one, world.now);
     ctx.push(envoy, pushTimeout, null);
   }
 }

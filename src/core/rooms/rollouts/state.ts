@@ -1,99 +1,18 @@
-/**
- * The state of the rollouts room. A bolt "watches" each machine that it has given a catalog of an unfinished version, or
- * has heard with one. Waves are counted from 0 throughout the room.
- */
-import type { Condition, OwnMachines, RecordedAct } from "../../fleet-model/rollout.ts";
+/** The state of the rollouts room, beside its watches (watch-state.ts). Waves are counted from 0 throughout the room. */
+import type { OwnMachines, RecordedAct } from "../../fleet-model/rollout.ts";
 import type { BoltId, EnvoyId, RowId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { Progress, Report, SignedReport } from "../../protocol/rollout-reports.ts";
 import type { MissingMachines, RolloutStatus, WaveCounts } from "../../protocol/rollouts.ts";
-import type { Trouble } from "../../roster/rollout-rows.ts";
 import type { CallId, RoomContext, WaitingCheckIn } from "../context.ts";
 import type { Orders } from "../rollout-acts.ts";
 import type { ClaimedFleetOf } from "../../protocol/machines.ts";
+import type { Watch } from "./watch-state.ts";
 
 /** The two budgets, named as the counts of a report in which their machines stand. */
 export const suspicions = ["failed", "silent"] as const;
 export type Suspicion = (typeof suspicions)[number];
-
-/** The resources that failed on the base, and whether each run changed something there. */
-export interface Baseline {
-  readonly failed: readonly string[];
-  readonly isDrifting: boolean;
-}
-
-/** What a machine has been through since it was given its catalog. It is on disk, under these names. */
-export interface Past {
-  /** It has reached a bolt after a run of that catalog; has had a run without a new failure; has been healthy. */
-  readonly hasReached?: boolean;
-  readonly hasRunWell?: boolean;
-  readonly hasBaked?: boolean;
-  /** The verdict that it was running well when it signed off. It has to outlast the record, which has the sign-off. */
-  readonly hasLeftWell?: boolean;
-  /** How often it has begun to fail, whether it still does, and whether that is too recent to be forgotten. */
-  readonly spells?: number;
-  readonly isFailing?: boolean;
-  readonly isInDoubt?: boolean;
-  readonly isRefusing?: boolean;
-  /** Set from its first refusal on. `granted`, `ordered`: it is to try again, by the plan or by a resume. */
-  readonly retry?: "granted" | "ordered" | "spent";
-}
-
-/** The part of a watch that is on disk, under these names. */
-export interface SavedWatch {
-  readonly envoy: EnvoyId;
-  hostname: Hostname;
-  /** The fingerprints of the catalog that it was last given and last showed. Both count: an answer may be lost. */
-  given: string;
-  shown: string;
-  before: Condition;
-  /** Set if `before` is `failing`, and this bolt has seen in what. */
-  baseline: Baseline | null;
-  past: Past;
-  /** The first candidate that has hurt it since it was last healthy (hurt.ts). */
-  hurtBy: RowId | null;
-  /** So many resumes of this candidate have had it try again. */
-  resumesUsed: number;
-  /** It has enrolled during this rollout. */
-  isNewcomer: boolean;
-  /** It was heard healthy after the bake. */
-  isHealthy: boolean;
-  /** Silence is not stored, since it shows anew. A held machine makes no run that would show a failure again. */
-  trouble: Trouble | null;
-  /** The fingerprint of a catalog that has harmed it without a failed run. It outlasts the giving of another one. */
-  harmedBy: string | null;
-  /** This bolt has closed its wave over its trouble, and has not heard it healthy since. */
-  isPassedOver: boolean;
-}
-
-export interface Watch extends SavedWatch {
-  readonly page: number;
-  /** Whether `given` is on disk. */
-  isSaved: boolean;
-  /** Null while it has no catalog by which the candidate changes it. */
-  wave: number | null;
-  /** When it was last sent that catalog, and when it last checked in. */
-  givenAt: Micros | null;
-  heardAt: Micros | null;
-  /** The replaced candidate that it had not proved, while it seems online and has not been heard since (hurt.ts). */
-  unheardOn: RowId | null;
-  /** Since when it has been failing, and offline, as far as this process knows. */
-  failingSince: Micros | null;
-  silentSince: Micros | null;
-  isRetryPushed: boolean;
-  /** When its bake began, and when it was first heard healthy after the end of that. */
-  appliedAt: Micros | null;
-  bakedAt: Micros | null;
-  /** Since when it has kept its wave from passing without a break. */
-  awaitedSince: Micros | null;
-  /** The later runs that had to start a service. */
-  restarts: number;
-  detail: string;
-  pushedAt: Micros | null;
-  /** For a machine that has left this bolt: since when others are asked for it, and none has it. */
-  missedSince: Micros | null;
-}
 
 /** A machine that the candidate changes, and that has not been given it. */
 export interface Waiter {

@@ -15,10 +15,10 @@ import { invariant } from "../../kernel/assert.ts";
 import { cover } from "../../kernel/coverage.ts";
 import type { Micros } from "../../kernel/time.ts";
 import { budgets } from "../../policy/plan.ts";
-import type { Trouble } from "../../roster/rollout-rows.ts";
-import { remember, touch } from "./disk.ts";
 import type { Scene } from "./rollout.ts";
-import type { Suspicion, Watch } from "./state.ts";
+import type { Suspicion } from "./state.ts";
+import { becomeAway, becomeFailed, becomeSilent, beginRefusal, failRun, loseHealth, passRun } from "./transitions.ts";
+import { isAway, troubleOf, type Watch } from "./watch-state.ts";
 import { isExcused, isExempt, wasHurtEarlier } from "./watch.ts";
 
 /** The characters of a failure that a halt quotes. */
@@ -26,11 +26,10 @@ const detailMax = 600;
 
 /** The budget that a machine counts against; null if it is not suspect. */
 export function suspicionAbout(watch: Watch, scene: Scene): Suspicion | null {
-  if (!scene.rollout.hasBudgets || watch.trouble !== null || isExcused(watch, scene)) return null;
-  if (watch.silentSince !== null) return "silent";
+  if (!scene.rollout.hasBudgets || troubleOf(watch) !== null || isExcused(watch, scene)) return null;
+  if (isAway(watch)) return "silent";
   // Nothing would tell that an exempt machine has recovered.
-  const { isInDoubt: isSuspect = false, isRefusing = false } = watch.past;
-  return isSuspect && (isRefusing || !isExempt(watch)) ? "failed" : null;
+  return watch.past.isInDoubt && (watch.refusal !== null || !isExempt(watch)) ? "failed" : null;
 }
 
 export function hasLasted(since: Micros | null, { world }: Scene): boolean {
@@ -38,7 +37,8 @@ export function hasLasted(since: Micros | null, { world }: Scene): boolean {
 }
 
 /** Checks tend to fail while a machine shuts down. So a failure lasts only if the machine has gone on checking in. */
-export function hasFailureLasted({ failingSince, heardAt }: Watch, scene: Scene): boolean {
+export function hasFailureLasted({ failure, heardAt }: Watch, scene: Scene): boolean {
+  const failingSince = failure?.since ?? null;
   const heardUs = (heardAt ?? 0) - (failingSince ?? Infinity);
   return hasLasted(failingSince, scene) && heardUs > (budgets.lastingCheckins - 1) * scene.world.config.checkinUs;
 }
@@ -66,86 +66,44 @@ function isFirstWave({ room }: Scene, wave: number): boolean {
 
 /** The machine's last run of the candidate has a new failure. Agents do not report it again, so each round calls this too. */
 export function onFailing(scene: Scene, watch: Watch, detail = ""): void {
-  setUnwell(scene, watch);
-  if (isExempt(watch)) return;
-  beginSpell(scene, watch, detail);
-  const { hasRunWell = false, spells = 0 } = watch.past;
+  const { state } = scene.room;
+  if (isExempt(watch)) return loseHealth(state, watch);
+  failRun(state, watch, scene.world.now, quotable(detail));
+  const { hasRunWell, spells } = watch.past;
   const isAtOnce = !scene.rollout.hasBudgets || (!hasRunWell && isEarly(watch, scene));
-  if (isAtOnce || spells >= budgets.spells || hasFailureLasted(watch, scene)) setTrouble(scene, watch, "failed");
+  if (isAtOnce || spells >= budgets.spells || hasFailureLasted(watch, scene)) becomeFailed(state, watch, "failed", "");
 }
 
-function beginSpell({ room, world }: Scene, watch: Watch, detail: string): void {
-  watch.failingSince ??= world.now;
-  if (watch.past.isFailing === true) return;
-  remember(room.state, watch, { isFailing: true, isInDoubt: true, spells: (watch.past.spells ?? 0) + 1 });
-  if (!hasFailed(watch)) watch.detail = quotable(detail);
-}
-
-/** The machine's last run of the candidate has no new failure. After one that had, its bake begins anew. */
+/** The machine's last run of the candidate has no new failure. */
 export function onRunningWell({ room, world }: Scene, watch: Watch): void {
-  if (watch.past.isFailing === true) {
-    cover("a failure of a machine passed during a rollout");
-    watch.appliedAt = world.now;
-  }
-  watch.failingSince = null;
-  remember(room.state, watch, { hasRunWell: true, isFailing: false });
+  if (watch.failure !== null) cover("a failure of a machine passed during a rollout");
+  passRun(room.state, watch, world.now);
 }
 
 /** The machine says that it does not run the candidate. That counts also if it was failing before. */
 export function onRefusing(scene: Scene, watch: Watch, detail = ""): void {
-  const { room, rollout } = scene;
-  const { isRefusing = false, hasReached = false, hasBaked = false, retry } = watch.past;
-  if (!isRefusing) {
+  const { room, rollout, world } = scene;
+  const { hasReached, hasBaked, hasRefused } = watch.past;
+  if (watch.refusal === null) {
     const isBakingCanary = rollout.isCanary(watch.hostname) && !hasBaked;
-    const mayRetry = rollout.hasBudgets && hasReached && retry === undefined && !isBakingCanary && !hasFailed(watch);
-    setUnwell(scene, watch);
-    beginSpell(scene, watch, detail);
-    watch.isRetryPushed = false;
-    remember(room.state, watch, { isRefusing: true, hasBaked: false, retry: mayRetry ? "granted" : "spent" });
+    const mayRetry =
+      rollout.hasBudgets && hasReached && !hasRefused && !isBakingCanary && watch.standing.is !== "failed";
+    beginRefusal(room.state, watch, mayRetry ? "granted" : "spent", world.now, quotable(detail));
   }
-  if (watch.past.retry === "spent") setTrouble(scene, watch, "taken-back", detail);
+  if (watch.refusal?.retry === "spent") becomeFailed(room.state, watch, "taken-back", quotable(detail));
 }
 
 export function hasSilenceBudget(watch: Watch, scene: Scene): boolean {
   // A sign-off proves that the version has not cut the machine off. Once a wave has passed, one is no reason to halt.
-  if (watch.past.hasLeftWell === true && !isFirstWave(scene, turnOfWatch(watch, scene)))
-    return scene.rollout.hasBudgets;
-  return scene.rollout.hasBudgets && (watch.past.hasBaked === true || !isEarly(watch, scene));
+  if (watch.past.hasLeftWell && !isFirstWave(scene, turnOfWatch(watch, scene))) return scene.rollout.hasBudgets;
+  return scene.rollout.hasBudgets && (watch.past.hasBaked || !isEarly(watch, scene));
 }
 
 export function onSilent(scene: Scene, watch: Watch): void {
-  setUnwell(scene, watch);
-  if (isExempt(watch) && watch.past.isRefusing !== true) return;
-  watch.silentSince ??= scene.world.now;
-  watch.failingSince = null;
-  if (!hasSilenceBudget(watch, scene)) setTrouble(scene, watch, "silent");
-}
-
-export function endSilence(watch: Watch): void {
-  watch.silentSince = null;
-  if (watch.trouble === "silent") watch.trouble = null;
-}
-
-function setUnwell({ room }: Scene, watch: Watch): void {
-  if (watch.isHealthy) touch(room.state, watch);
-  watch.isHealthy = false;
-  watch.bakedAt = null;
-}
-
-/**
- * The first trouble stays, unless it is silence. Without a detail, that of the failure which raised the suspicion
- * stays.
- */
-export function setTrouble(scene: Scene, watch: Watch, trouble: Trouble, detail = ""): void {
-  setUnwell(scene, watch);
-  if (hasFailed(watch)) return;
-  watch.trouble = trouble;
-  if (detail !== "") watch.detail = quotable(detail);
-  if (trouble !== "silent") touch(scene.room.state, watch);
-}
-
-function hasFailed({ trouble }: Watch): boolean {
-  return trouble !== null && trouble !== "silent";
+  const { room, world } = scene;
+  if (isExempt(watch) && watch.refusal === null) return loseHealth(room.state, watch);
+  becomeAway(room.state, watch, world.now);
+  if (!hasSilenceBudget(watch, scene)) becomeSilent(watch);
 }
 
 /** A text as a halt has room for it. A long one loses its middle, since the cause of a failure tends to come last. */

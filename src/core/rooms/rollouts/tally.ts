@@ -7,17 +7,19 @@ import type { Hostname } from "../../pattern/hostname.ts";
 import { reportLimits, type Progress, type ReportedWave } from "../../protocol/rollout-reports.ts";
 import type { CanaryState } from "../../protocol/rollouts.ts";
 import { shortKey } from "../../roster/rollout-rows.ts";
+import type { PausesView } from "../../protocol/pauses.ts";
+import { invariant, required } from "../../kernel/assert.ts";
 import { dropWatch } from "./disk.ts";
 import { allBolts, heededBolts, isReporting, progressOf, toleranceOf, turnOf } from "./gate.ts";
-import { suspicionAbout, endSilence, onSilent } from "./suspects.ts";
 import { hurtHere, inheritSilence } from "./hurt.ts";
 import { isOverdue, judgeByRecord } from "./judging.ts";
-import { isAwaited, isBaking, isExcused, isExempt } from "./watch.ts";
 import type { Scene } from "./rollout.ts";
-import type { Suspicion, Waiter, Watch } from "./state.ts";
-import type { PausesView } from "../../protocol/pauses.ts";
-import { required } from "../../kernel/assert.ts";
+import type { Suspicion, Waiter } from "./state.ts";
+import { onSilent, suspicionAbout } from "./suspects.ts";
+import { comeBack, markAwaited, miss } from "./transitions.ts";
 import { excuseLeavers } from "./turnover.ts";
+import { contradictionIn, isAway, isHealthy, troubleOf, type Watch } from "./watch-state.ts";
+import { isAwaited, isBaking, isExcused, isExempt } from "./watch.ts";
 
 /** A machine that has left this bolt is silent once no other has had it for so many check-in intervals. */
 const missedMax = 4;
@@ -79,7 +81,7 @@ export function tallyOf(scene: Scene): Tally {
     const { envoy, hostname, wave } = watch;
     if (wave === null || excused.has(watch)) continue;
     // A hold hides no failure and no silence, since the version may be why somebody works on the machine.
-    const isClean = watch.trouble === null && watch.silentSince === null && watch.past.isFailing !== true;
+    const isClean = troubleOf(watch) === null && !isAway(watch) && watch.failure === null;
     if (isClean && pauses.isHeld(envoy)) {
       cover("a machine was held after it had got the candidate");
       // It is judged anew at its first check-in after the hold.
@@ -99,7 +101,9 @@ export function tallyOf(scene: Scene): Tally {
 
 function countWatch(scene: Scene, watch: Watch, machine: RolloutMachine | undefined, tally: Tally): void {
   const counts = required(tally.waves[watch.wave ?? -1], "a watch has a wave that the plan lacks");
-  const isTroubled = watch.trouble !== null && !isExcused(watch, scene);
+  const contradiction = contradictionIn(watch);
+  invariant(contradiction === null, contradiction ?? "");
+  const isTroubled = troubleOf(watch) !== null && !isExcused(watch, scene);
   const suspicion = suspicionAbout(watch, scene);
   // A machine that has left, and that the report has no room to name, would be taken for an unknown one (missing.ts).
   if (machine !== undefined || isTroubled || suspicion !== null || tally.asked.at(-1) === watch.envoy)
@@ -107,10 +111,10 @@ function countWatch(scene: Scene, watch: Watch, machine: RolloutMachine | undefi
   if (isTroubled) tally.troubled.push(watch);
   if (suspicion !== null) tally.suspects[suspicion].push(watch);
   if (scene.orders.excused.has(watch.envoy)) tally.resumed++;
-  if (watch.appliedAt === null && watch.silentSince === null && isBaking(watch, scene)) tally.unapplied++;
+  if (watch.appliedAt === null && !isAway(watch) && isBaking(watch, scene)) tally.unapplied++;
   const holdsWave = isAwaited(watch, scene);
   if (holdsWave) tally.baking.push(watch);
-  watch.awaitedSince = holdsWave && machine !== undefined ? (watch.awaitedSince ?? scene.world.now) : null;
+  markAwaited(watch, holdsWave && machine !== undefined, scene.world.now);
   if (isOverdue(watch, scene)) tally.overdue.push(watch.hostname);
   if (scene.rollout.isCanary(watch.hostname)) tally.canaries.set(watch.hostname, canaryState(watch, machine));
 }
@@ -147,20 +151,20 @@ function noCounts(): Counts {
 }
 
 function count(counts: Counts, watch: Watch, suspicion: Suspicion | null, isTroubled: boolean): void {
-  const wrong = watch.trouble ?? suspicion;
+  const wrong = troubleOf(watch) ?? suspicion;
   counts.given++;
   if (watch.appliedAt !== null) counts.applied++;
-  if (watch.isHealthy) counts.healthy++;
+  if (isHealthy(watch)) counts.healthy++;
   else if (wrong !== null) counts[wrong === "silent" ? "silent" : "failed"]++;
   else if (isExempt(watch)) counts.failingBefore++;
   if (isTroubled) counts.troubled++;
 }
 
 function canaryState(watch: Watch, machine: RolloutMachine | undefined): CanaryState {
-  if (watch.isHealthy) return "healthy";
-  if (watch.trouble !== null) return "troubled";
+  if (isHealthy(watch)) return "healthy";
+  if (troubleOf(watch) !== null) return "troubled";
   // A canary that has baked this catalog for an earlier candidate has a budget for silence, but cannot test this one.
-  if (watch.silentSince !== null) return "unfit";
+  if (isAway(watch)) return "unfit";
   const isUnwell = machine?.isOffline !== false || (watch.appliedAt !== null && isFailing(machine.health.status));
   return isExempt(watch) && isUnwell ? "unfit" : "baking";
 }
@@ -189,11 +193,11 @@ function followDeparted(scene: Scene, watch: Watch, answers: Answers, { asked, r
   const { room, rollout, world } = scene;
   const { envoy } = watch;
   const isRemoved = room.machines.isRemoved(envoy);
-  if (isRemoved && watch.past.hasBaked === true) {
+  if (isRemoved && watch.past.hasBaked) {
     retired.push(watch);
     return false;
   }
-  const isSettled = watch.isHealthy || isExempt(watch) || isExcused(watch, scene);
+  const isSettled = isHealthy(watch) || isExempt(watch) || isExcused(watch, scene);
   if (isSettled || (isRemoved && !rollout.hasBudgets) || answers.judged.has(shortKey(envoy))) {
     dropWatch(room.state, watch);
     return false;
@@ -206,12 +210,8 @@ function followDeparted(scene: Scene, watch: Watch, answers: Answers, { asked, r
   if (asked.length === reportLimits.asked) return true;
   cover("a machine left its bolt before it was judged");
   asked.push(envoy);
-  if (answers.baking.has(shortKey(envoy))) {
-    watch.missedSince = null;
-    endSilence(watch);
-  } else if (world.now - (watch.missedSince ??= world.now) > missedMax * world.config.checkinUs) {
-    onSilent(scene, watch);
-  }
+  if (answers.baking.has(shortKey(envoy))) comeBack(watch);
+  else if (world.now - miss(watch, world.now) > missedMax * world.config.checkinUs) onSilent(scene, watch);
   return true;
 }
 

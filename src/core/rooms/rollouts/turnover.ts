@@ -7,9 +7,10 @@ import { append } from "../../kernel/collections.ts";
 import { tokenPatternOf } from "../../pattern/ephemeral.ts";
 import { silencedIn } from "./acts.ts";
 import { dropWatch } from "./disk.ts";
-import { hasSilenceBudget } from "./suspects.ts";
 import type { Scene } from "./rollout.ts";
-import type { RolloutsState, Turnover, Watch } from "./state.ts";
+import type { RolloutsState, Turnover } from "./state.ts";
+import { hasSilenceBudget } from "./suspects.ts";
+import { isHealthy, type Watch } from "./watch-state.ts";
 
 function turnoverOf({ progress }: RolloutsState, pattern: string): Turnover {
   return progress?.turnover?.[pattern] ?? { untouched: 0, baked: 0, excused: 0 };
@@ -34,8 +35,8 @@ export function excuseLeavers(scene: Scene): ReadonlySet<Watch> {
     if (watch.wave !== null) append(byToken, tokenPatternOf(watch.hostname) ?? "", watch);
   for (const [pattern, watches] of byToken) {
     const { untouched, baked, excused } = turnoverOf(state, pattern);
-    const healthy = watches.filter(({ isHealthy }) => isHealthy).length;
-    const leavers = watches.filter((watch) => watch.past.hasLeftWell === true && hasSilenceBudget(watch, scene));
+    const healthy = watches.filter((watch) => isHealthy(watch)).length;
+    const leavers = watches.filter((watch) => watch.past.hasLeftWell && hasSilenceBudget(watch, scene));
     for (const watch of leavers.slice(0, Math.max(0, baked + Math.min(healthy, untouched) - excused))) {
       if (state.isActing || silencedIn(scene).has(watch.envoy)) halted.add(watch);
       else {

@@ -3,7 +3,7 @@ import type { RolloutMachine } from "../../fleet-model/rollout.ts";
 import { wholeRun } from "../../fleet-model/run-series.ts";
 import { isFailing, type Health } from "../../fleet-model/run.ts";
 import type { Rollout, Scene } from "./rollout.ts";
-import type { Baseline, Watch } from "./state.ts";
+import { isAway, isHealthy, troubleOf, type Baseline, type Watch } from "./watch-state.ts";
 
 /** So many runs in a row with changes make a machine `drifting`. */
 export const driftingAfter = 2;
@@ -52,7 +52,7 @@ export function isExcused({ envoy, resumesUsed }: Watch, { orders }: Scene): boo
 /** Whether a machine has yet to prove healthy. A troubled one is counted against the tolerance instead. */
 export function isBaking(watch: Watch, scene: Scene): boolean {
   const isJudged = !isExempt(watch) && !isExcused(watch, scene);
-  return !watch.isHealthy && watch.trouble === null && isJudged;
+  return !isHealthy(watch) && troubleOf(watch) === null && isJudged;
 }
 
 /**
@@ -60,10 +60,10 @@ export function isBaking(watch: Watch, scene: Scene): boolean {
  * wave that waited for those would never pass.
  */
 export function isAwaited(watch: Watch, scene: Scene): boolean {
-  if (watch.silentSince !== null) return false;
+  if (isAway(watch)) return false;
   // WV-124: finished means delivered.
-  if (watch.past.isRefusing === true) return watch.trouble === null && !isExcused(watch, scene);
-  const hasPassedOnce = scene.rollout.hasBudgets && watch.past.hasBaked === true;
+  if (watch.refusal !== null) return troubleOf(watch) === null && !isExcused(watch, scene);
+  const hasPassedOnce = scene.rollout.hasBudgets && watch.past.hasBaked;
   return isBaking(watch, scene) && !hasPassedOnce && !watch.isNewcomer;
 }
 

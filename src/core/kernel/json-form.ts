@@ -1,0 +1,41 @@
+/** Checks that stored JSON has the form that its reader expects. Unknown names pass, since a later release may add some. */
+
+export type Form<Value> = (value: unknown) => value is Value;
+
+export const isText: Form<string> = (value) => typeof value === "string";
+export const isFlag: Form<boolean> = (value) => typeof value === "boolean";
+export const isCount: Form<number> = (value): value is number => Number.isSafeInteger(value) && Number(value) >= 0;
+
+/** The id of a bolt, an envoy or a row. */
+export function idForm<Id extends string>(): Form<Id> {
+  return (value): value is Id => isText(value) && /^[0-9a-f]{64}$/u.test(value);
+}
+
+export function wordForm<const Word>(words: readonly Word[]): Form<Word> {
+  return (value): value is Word => words.some((word) => word === value);
+}
+
+export function optionalForm<Value>(form: Form<Value>): Form<Value | undefined> {
+  return (value) => value === undefined || form(value);
+}
+
+export function listForm<Item>(item: Form<Item>): Form<Item[]> {
+  return (value) => Array.isArray(value) && value.every(item);
+}
+
+/** The type checker demands a form for each field. */
+export function recordForm<Value>(fields: { readonly [Name in keyof Value]-?: Form<Value[Name]> }): Form<Value> {
+  const forms = Object.entries<Form<unknown>>(fields);
+  return (value): value is Value =>
+    typeof value === "object" && value !== null && forms.every(([name, form]) => form(Reflect.get(value, name)));
+}
+
+/** Undefined if the text is no JSON, or has another form. */
+export function parseAs<Value>(form: Form<Value>, text: string): Value | undefined {
+  try {
+    const value: unknown = JSON.parse(text);
+    return form(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,154 @@
+/**
+ * A watch as it is on disk, under the names that all releases read. Times are not stored, because no clock can be trusted
+ * across a restart: a bake that had not ended begins anew. Nor is silence, since it shows anew.
+ */
+import { conditions, type Condition } from "../../fleet-model/rollout.ts";
+import type { EnvoyId, RowId } from "../../kernel/id.ts";
+import {
+  idForm,
+  isCount,
+  isFlag,
+  isText,
+  listForm,
+  optionalForm,
+  parseAs,
+  recordForm,
+  wordForm,
+} from "../../kernel/json-form.ts";
+import { isHostname, type Hostname } from "../../pattern/hostname.ts";
+import { troubles } from "../../roster/rollout-rows.ts";
+import {
+  contradictionIn,
+  isHealthy,
+  newAttempt,
+  retries,
+  type Baseline,
+  type Failed,
+  type Past,
+  type Retry,
+  type Standing,
+  type Watch,
+} from "./watch-state.ts";
+
+interface StoredPast extends Partial<Omit<Past, "hasRefused">> {
+  readonly isFailing?: boolean;
+  readonly isRefusing?: boolean;
+  /** Set from its first refusal on. */
+  readonly retry?: Retry;
+}
+
+/** An optional field is left out while it is null, false or zero. */
+export interface StoredWatch {
+  readonly envoy: EnvoyId;
+  readonly hostname: Hostname;
+  readonly given: string;
+  readonly shown: string;
+  readonly before: Condition;
+  readonly isHealthy: boolean;
+  /** 0.2.0 stores none. */
+  readonly past?: StoredPast;
+  /** A held machine makes no run that would show its failure again. */
+  readonly trouble?: Failed;
+  readonly baseline?: Baseline;
+  readonly harmedBy?: string;
+  readonly hurtBy?: RowId;
+  readonly resumesUsed?: number;
+  readonly isNewcomer?: boolean;
+  readonly isPassedOver?: boolean;
+}
+
+const flag = optionalForm(isFlag);
+const isName = (value: unknown): value is Hostname => isText(value) && isHostname(value);
+
+const pastForm = recordForm<StoredPast>({
+  hasReached: flag,
+  hasRunWell: flag,
+  hasBaked: flag,
+  hasLeftWell: flag,
+  spells: optionalForm(isCount),
+  isInDoubt: flag,
+  isFailing: flag,
+  isRefusing: flag,
+  retry: optionalForm(wordForm(retries)),
+});
+
+const watchForm = recordForm<StoredWatch>({
+  envoy: idForm<EnvoyId>(),
+  hostname: isName,
+  given: isText,
+  shown: isText,
+  before: wordForm(conditions),
+  isHealthy: isFlag,
+  past: optionalForm(pastForm),
+  trouble: optionalForm(wordForm(troubles.filter((one) => one !== "silent"))),
+  baseline: optionalForm(recordForm<Baseline>({ failed: listForm(isText), isDrifting: isFlag })),
+  harmedBy: optionalForm(isText),
+  hurtBy: optionalForm(idForm<RowId>()),
+  resumesUsed: optionalForm(isCount),
+  isNewcomer: flag,
+  isPassedOver: flag,
+});
+
+/** The watches on a page, with null for each that cannot be read or contradicts itself. */
+export function readPage(text: string, page: number): readonly (Watch | null)[] {
+  const items = parseAs<unknown[]>(Array.isArray, text) ?? [null];
+  return items.map((item) => {
+    const watch = watchForm(item) ? watchOf(item, page, true) : null;
+    return watch !== null && contradictionIn(watch) === null ? watch : null;
+  });
+}
+
+export function watchOf(stored: StoredWatch, page: number, isSaved: boolean): Watch {
+  const { envoy, hostname, given, shown, before, baseline = null, harmedBy = null, hurtBy = null } = stored;
+  const { resumesUsed = 0, isNewcomer = false, isPassedOver = false } = stored;
+  const { isFailing = false, isRefusing = false, retry, ...past } = stored.past ?? impliedPast(stored);
+  return {
+    ...newAttempt,
+    standing: standingOf(stored),
+    failure: isFailing ? { since: null } : null,
+    refusal: isRefusing ? { retry: retry ?? "spent", isPushed: false } : null,
+    past: { ...newAttempt.past, ...past, hasRefused: retry !== undefined },
+    envoy,
+    hostname,
+    given,
+    shown,
+    before,
+    baseline,
+    harmedBy,
+    hurtBy,
+    resumesUsed,
+    isNewcomer,
+    isPassedOver,
+    page,
+    isSaved,
+    wave: null,
+    missedSince: null,
+  };
+}
+
+function impliedPast({ isHealthy: hasBaked }: StoredWatch): StoredPast {
+  return { hasReached: hasBaked, hasRunWell: hasBaked, hasBaked };
+}
+
+function standingOf(stored: StoredWatch): Standing {
+  if (stored.trouble !== undefined) return { is: "failed", how: stored.trouble, awaySince: null };
+  return { is: stored.isHealthy ? "healthy" : "baking" };
+}
+
+export function storedPart(watch: Watch): StoredWatch {
+  const { envoy, hostname, given, shown, before, standing, failure, refusal } = watch;
+  const { baseline, harmedBy, hurtBy, resumesUsed, isNewcomer, isPassedOver } = watch;
+  const { hasRefused, ...rest } = watch.past;
+  const retry = hasRefused ? (refusal?.retry ?? "spent") : null;
+  const past = unusual({ ...rest, isFailing: failure !== null, isRefusing: refusal !== null, retry });
+  const trouble = standing.is === "failed" ? standing.how : null;
+  const more = unusual({ trouble, baseline, harmedBy, hurtBy, resumesUsed, isNewcomer, isPassedOver });
+  return { envoy, hostname, given, shown, before, isHealthy: isHealthy(watch), past, ...more };
+}
+
+type Unusual<Fields> = { [Name in keyof Fields]?: NonNullable<Fields[Name]> };
+
+function unusual<Fields extends object>(fields: Fields): Unusual<Fields> {
+  const kept = Object.entries(fields).filter(([, value]) => value !== null && value !== false && value !== 0);
+  return Object.fromEntries(kept) as Unusual<Fields>;
+}
