@@ -7,14 +7,14 @@ budgets:
     with: suspicions.find((suspicion) => scene.room.state.ownSuspects[suspicion].length >
   good-run-clears-count-of-failures:
     bug: A good run resets the count of failures, so a third one never halts.
-    in: src/core/rooms/rollouts/suspects.ts
-    replace: "{ hasRunWell: true, isFailing: false }"
-    with: "{ hasRunWell: true, isFailing: false, spells: 0 }"
+    in: src/core/rooms/rollouts/transitions.ts
+    replace: "spells: past.spells + 1"
+    with: "spells: 1"
   finish-omits-silenced-machines:
     bug: A finished rollout does not name the machines that fell silent within the budget.
     in: src/core/rooms/rollouts/left-out.ts
-    replace: if (machine.isOffline || silentSince !== null) return "silent";
-    with: if (trouble === "silent") return "silent";
+    replace: "if (machine.isOffline || isAway(watch)) return"
+    with: "if (troubleOf(watch) === \"silent\") return"
   newcomer-goes-with-its-wave:
     bug: A machine that enrolls during a rollout gets the candidate with the wave of its name.
     in: src/core/rooms/rollouts/tally.ts
@@ -57,8 +57,8 @@ budgets:
   finish-omits-failing-machines:
     bug: A finished rollout does not name the machines that fail.
     in: src/core/rooms/rollouts/left-out.ts
-    replace: past.isFailing === true || trouble
-    with: trouble
+    replace: "failure !== null || troubleOf"
+    with: "troubleOf"
 restore:
   restored-bolt-does-not-hold-publish:
     bug: A restored bolt holds rollbacks and lets publishes through, which fork its log.

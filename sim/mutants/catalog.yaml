@@ -1113,7 +1113,7 @@ rollouts:
     bug: A bolt that restarts has forgotten to whom it gave the version.
     about: rollouts
     in: src/core/rooms/rollouts/disk.ts
-    replace: for (const one of saved) state.watches.set(one.envoy, watchOf(one, page, true));
+    replace: "for (const watch of watches) state.watches.set(watch.envoy, watch);"
     with: ""
   hold-ends-silence:
     bug: A halt for silence lapses when its machine checks in under a hold.
@@ -1416,14 +1416,14 @@ noise:
     bug: One machine that goes off halts a rollout, although its plan has budgets.
     about: days
     in: src/core/rooms/rollouts/suspects.ts
-    replace: return scene.rollout.hasBudgets && (watch.past.hasBaked === true || !isEarly(watch, scene));
+    replace: "return scene.rollout.hasBudgets && (watch.past.hasBaked || !isEarly(watch, scene));"
     with: return false;
   revert-gets-no-retry:
     bug: The first revert of a machine halts a rollout, although its plan has budgets.
     about: days
     in: src/core/rooms/rollouts/suspects.ts
-    replace: 'retry: mayRetry ? "granted" : "spent"'
-    with: 'retry: "spent"'
+    replace: "mayRetry ? \"granted\" : \"spent\""
+    with: "\"spent\""
   retry-is-not-pushed:
     bug: A bolt waits for a machine that has reverted, and never has it try again.
     about: days

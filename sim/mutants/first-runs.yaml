@@ -10,5 +10,5 @@ first-runs:
     bug: "P3: an agent repeats a failed first run every five seconds."
     about: all
     in: src/core/agent/first-run.ts
-    replace: pausesMs[failures]
-    with: pausesMs[0]
+    replace: "repeatPausesMs[failures]"
+    with: "repeatPausesMs[0]"

@@ -34,6 +34,8 @@ export interface Rewind {
   /** True while such a server has peers and cannot have caught up with any, and once it may have. */
   isBehind?: boolean;
   hasCaughtUp?: boolean;
+  /** The first life of the server that could tell without a notice: by its host, its lost database or rows of its own. */
+  signEpoch?: number;
 }
 
 export class History {

@@ -77,13 +77,14 @@ export class CopiesDisk {
 
   /**
    * Prepares the database for a start: syncs what a stop left unsynced, and installs a database that was fetched back
-   * from the standby, if there is one.
+   * from the standby, if there is one. Returns whether there was.
    */
-  openDatabase(self: BoltId): void {
+  openDatabase(self: BoltId): boolean {
     // A crash that all batches survive makes them durable, without a sync that a disk fault could fail.
     this.#disk.crash(this.#disk.unsynced());
     const restored = this.stored.takeRestored(self);
     if (restored !== undefined) this.#disk.restore(restored);
+    return restored !== undefined;
   }
 
   /** The port for one life of the process. Operations end in order, each after a sync of its own. */

@@ -31,6 +31,8 @@ export class SimDiskWatch {
   hasRefusedStart = false;
   /** Whether the last start has moved the head of the journal behind lost entries. */
   hasSkippedEntries = false;
+  /** Whether the last start found commits missing. */
+  isBehind = false;
   /** Called for each start that is refused. */
   onRefused: ((refusal: Refusal) => void) | null = null;
   readonly #disk: SimDisk;
@@ -57,8 +59,9 @@ export class SimDiskWatch {
     this.#dueUs = nowUs + 1_000 * firstReadingMs;
     disk.runs.hasLeftOut = false;
     const opened = { saved: disk.saved(), count: disk.count };
-    const { saved, losses } = judgeLosses(disk.losses, opened, disk.tally, wallMs);
+    const { saved, losses, isBehind = false } = judgeLosses(disk.losses, opened, disk.tally, wallMs);
     this.hasSkippedEntries = saved !== opened.saved;
+    this.isBehind = isBehind;
     disk.losses = losses;
     return saved;
   }

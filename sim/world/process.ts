@@ -273,7 +273,7 @@ export class SimProcess implements Endpoint {
     this.certificate?.open(this.wallMs());
     this.#epoch++;
     loop.traceEffect(effectKinds.start, this.index, nobody, this.#epoch);
-    if (this.config.peers !== undefined) this.copies.openDatabase(this.id);
+    const isOnCopy = this.config.peers !== undefined && this.copies.openDatabase(this.id);
     this.disk.release = this.config.softwareVersion;
     this.build = this.installed;
     this.#links = new PeerLinks();
@@ -287,6 +287,7 @@ export class SimProcess implements Endpoint {
       saved,
       files: [...this.disk.files.held.keys()],
       ...(this.disk.notice !== null && { restored: this.disk.notice }),
+      ...((isOnCopy || this.diskWatch.isBehind) && { mayLackWrites: true }),
       wallMs: this.clock.wallMs(loop.nowUs),
     };
     const bolt = this.build.createBolt(boot, this.#now());

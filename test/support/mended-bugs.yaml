@@ -214,8 +214,8 @@ rollouts:
   machine-without-the-candidate-counts:
     bug: A machine counts for its wave after it has left the catalog of the candidate.
     in: src/core/rooms/rollouts/judging.ts
-    replace: if (run.fingerprint === watch.given) {
-    with: if (false) {
+    replace: "if (run.fingerprint === watch.given)"
+    with: "if (false)"
   looking-updates-the-fleet:
     bug: Reading the status between two inputs changes the fleet of the bolt.
     in: src/core/bolt/rooms.ts

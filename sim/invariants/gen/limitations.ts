@@ -56,7 +56,7 @@ export const limitations = {
   "drain-misses-forgotten": "a bolt that has lost its records is drained of those that it knows",
   "invite-listed-void": "a server remembers an invite's maker from before its restore",
   "version-of-other-spanner": "a machine goes back when a restored server is in another spanner than its version",
-  "wave-forgotten": "a wave passes without a machine whose bolt has lost its database since it gave the version",
+  "wave-forgotten": "a wave passes without a machine whose bolt has gone back to a snapshot since it gave the version",
   "journal-entries-lost": "a restore takes entries that no other bolt has",
   "damaged-run-left-out": "a damaged run is left out",
   "enrollment-forgotten": "a machine was restored to before it enrolled",

@@ -1880,6 +1880,7 @@ export type Status = {
       /** Too many machines have failed lately or are silent, or those that an earlier version hurt go first. */ readonly why: "failed" | "silent" | "hurt";
       /** The number of those machines at all bolts. */ readonly machines: number;
       /** The first ten of the answering bolt. */ readonly hostnames: ReadonlyArray<string>;
+      /** Set beside `silent` if they are ephemeral, at any bolt, and others of their roles have to bake first. */ readonly isForLosses?: boolean;
     };
   };
   /** The freezes and holds in force; left out without any. */ readonly pauses?: {

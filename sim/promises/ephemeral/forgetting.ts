@@ -122,6 +122,7 @@ export class Forgetting implements Judge {
       (hasLostBolt && this.#mayClocksDelay()) ||
       installer?.isMixed() === true ||
       hasRunningClone ||
+      hosts.some((one) => isCanaryAt(one, envoy)) ||
       watchers.some((one) => one.status()?.rollout !== undefined);
     return !this.#scene.judges("P6 nothing keeps an ephemeral machine that is gone", !isKept);
   }
@@ -172,4 +173,11 @@ export class Forgetting implements Judge {
       if (place !== null) this.#scene.fail("P6", server, `has ${envoy.hostname} ${place}, although it is long gone`);
     }
   }
+}
+
+/** A canary that has gone without the version is kept through the first wave, so that it gets a substitute. */
+function isCanaryAt(server: SimProcess, { hostname }: SimEnvoy): boolean {
+  const { canaries = [], substitutes = [] } =
+    (server.status()?.rollout?.wave === 1 ? server.rolloutStatus() : null) ?? {};
+  return canaries.some((one) => one.hostname === hostname) || substitutes.some(({ lost }) => lost === hostname);
 }

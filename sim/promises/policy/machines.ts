@@ -27,6 +27,8 @@ import { lineUpTo, withdrawnIn } from "./withdrawals-twin.ts";
 
 /** A catalog that a bolt has sent. */
 interface Offer {
+  /** The machine had no catalog. */
+  readonly isFirst: boolean;
   readonly by: SimProcess;
   readonly served: ServedPolicy;
   /** Differs between two spanners, and between a server that is alone and the same one with a standby. */
@@ -118,7 +120,13 @@ export class Machines implements Judge {
     if (catalog !== null) {
       // The answer may be lost, or be repeated before the run.
       const wasOrdered = watched.offers.get(catalog.fingerprint)?.isOrdered === true && reply.mark === undefined;
-      const offer = { by, served, spanner: spannerOf(status), isOrdered: isOrdered || wasOrdered };
+      const offer = {
+        by,
+        served,
+        spanner: spannerOf(status),
+        isOrdered: isOrdered || wasOrdered,
+        isFirst: request.fingerprint === "",
+      };
       watched.offers.set(catalog.fingerprint, offer);
     }
     if (served === live) this.#judgeWithdrawn(by, served, reply.withdrawn ?? []);
@@ -144,7 +152,8 @@ export class Machines implements Judge {
     if (applied?.fingerprint === fingerprint || error !== null || isOwnTakeBack(envoy, fingerprint)) return;
     const offer = watched.offers.get(fingerprint);
     watched.applied = offer === undefined ? null : { fingerprint, offer };
-    if (applied !== null && offer !== undefined) this.#judgeChange(envoy, applied.offer, offer);
+    if (applied !== null && offer !== undefined && !this.#mayFallBack(envoy, applied.offer))
+      this.#judgeChange(envoy, applied.offer, offer);
   }
 
   /** Drift is healed by runs, which need no bolt. */
@@ -174,6 +183,12 @@ export class Machines implements Judge {
       if (server !== undefined && served !== null && !envoy.wasPausedLately())
         this.#judgeContent(envoy, server, served, audit);
     }
+  }
+
+  /** An ephemeral machine whose first version had waves, and failed, gets the base. */
+  #mayFallBack({ id, isEphemeral }: SimEnvoy, { isFirst, served }: Offer): boolean {
+    const hasWaves = this.#publications.contentOf(served.tree)?.plan !== undefined;
+    return isEphemeral && isFirst && hasWaves && this.#scene.history.failedMachines.has(id);
   }
 
   /** A run touches nothing that a condition leaves out on its machine. */

@@ -1,6 +1,6 @@
 /**
- * R1: a bolt that was told of its restore has forgotten which machines it gave an unfinished version. So it gives that
- * version to no further machine, and halts the rollout once it has caught up.
+ * R1: a bolt that was told of its restore, or can tell that it has lost writes, has forgotten which machines it gave an
+ * unfinished version. So it gives that version to no further machine, and halts the rollout once it has caught up.
  */
 import { isRestoreHalt } from "../../../src/core/protocol/restore.ts";
 import type { Rewind } from "../history.ts";
@@ -8,6 +8,7 @@ import type { Scene } from "../judge.ts";
 import type { Surroundings } from "../trouble/surroundings.ts";
 import { listedMax, type Rollout } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
+import type { Write } from "../../../src/core/protocol/durable.ts";
 
 export function afterRestoreJudge(scene: Scene, around: Surroundings): RolloutJudge {
   const { history, world } = scene;
@@ -16,21 +17,33 @@ export function afterRestoreJudge(scene: Scene, around: Surroundings): RolloutJu
 
   function restoreOf({ server, brief }: Sight): Rewind | undefined {
     const rewind = history.rewinds.findLast((one) => one.server === server);
-    return brief !== undefined && rewind?.isTold === true && !world.hasTwin(server.id) ? rewind : undefined;
+    const canTell = rewind?.isTold === true || rewind?.signEpoch === server.epoch();
+    return brief !== undefined && canTell && !world.hasTwin(server.id) ? rewind : undefined;
   }
 
   /** It cannot miss a rollout that is in its backup, or that each of its peers had. */
-  function owesHalt({ server, rollout }: Sight, { toUs, atUs, hasCaughtUp }: Rewind): boolean {
+  function owesHalt({ server, rollout }: Sight, { toUs, atUs, hasCaughtUp, isTold }: Rewind): boolean {
     const seenUs = firstSeenUs.get(rollout) ?? [];
     const peers = world.processes.filter((one) => one !== server && one.outline()?.phase !== "unadmitted");
     const isKnown =
       (seenUs[server.index] ?? Infinity) < toUs ||
-      (hasCaughtUp === true && peers.every(({ index }) => (seenUs[index] ?? Infinity) < atUs));
+      ((hasCaughtUp === true || (isTold !== true && peers.length > 0)) &&
+        peers.every(({ index }) => (seenUs[index] ?? Infinity) < atUs));
     const orders = rollout.orders("rollout-resume", "remove", "remove-signed");
     return isKnown && orders.every(({ answeredUs }) => (answeredUs ?? Infinity) < toUs);
   }
 
   return {
+    onInput(server, input, effects) {
+      const rewind = history.rewinds.findLast((one) => one.server === server);
+      if (rewind === undefined || rewind.signEpoch !== undefined || server.build.release !== "current") return;
+      const isOwnRow = (write: Write): boolean => write.type === "row" && write.row.message.origin === server.id;
+      const hasSign =
+        input.type === "start"
+          ? input.boot.mayLackWrites === true || input.boot.config.former !== undefined
+          : effects.some((one) => one.type === "store" && one.writes.some(isOwnRow));
+      if (hasSign) rewind.signEpoch = server.epoch();
+    },
     onSight(sight) {
       const { server, rollout, halts } = sight;
       const seenUs = firstSeenUs.get(rollout) ?? [];

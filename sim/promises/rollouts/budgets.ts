@@ -10,9 +10,11 @@ import { keyOf } from "../policy/publications.ts";
 import type { Course, Courses } from "./courses.ts";
 import type { Dossier } from "./dossier.ts";
 import type { Dossiers } from "./dossiers.ts";
+import type { Losses } from "./losses.ts";
 import { budgetOf, stated, type Suspicion } from "./plan-twin.ts";
 import { bakeShare, listedMax, type Rollout } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
+import { isHarmed } from "./waves.ts";
 
 /** A pause names so many machines. */
 const namedMax = 10;
@@ -24,18 +26,21 @@ interface Duty {
   /** The machines that it has to name. */
   readonly names: readonly string[];
   readonly suspicion?: Suspicion;
+  readonly isForLosses?: true;
 }
 
 export class Budgets implements RolloutJudge {
   readonly #scene: Scene;
   readonly #courses: Courses;
   readonly #dossiers: Dossiers;
+  readonly #losses: Losses;
   /** The duties of each bolt at its last sight, by their texts, and since when it has had each. */
   readonly #owed = new Map<SimProcess, ReadonlyMap<string, number>>();
   /** The sights at which a bolt has had the time to stop, each with the reason. */
-  readonly #stopped = new WeakMap<Sight, string>();
+  readonly #stopped = new WeakMap<Sight, Duty>();
 
-  constructor(scene: Scene, courses: Courses, dossiers: Dossiers) {
+  constructor(scene: Scene, courses: Courses, dossiers: Dossiers, losses: Losses) {
+    this.#losses = losses;
     this.#scene = scene;
     this.#courses = courses;
     this.#dossiers = dossiers;
@@ -47,17 +52,19 @@ export class Budgets implements RolloutJudge {
     this.#owed.delete(server);
     if (brief === undefined) return;
     const counted = this.#countedBy(server, rollout);
-    if (counted.length === 0) return;
+    const why = this.#losses.whyPause(sight);
+    if (counted.length === 0 && why === null) return;
+    const forLosses: Duty[] = why === null ? [] : [{ act: "pause", why, names: [], isForLosses: true }];
     const { nowUs } = this.#scene.world.loop;
     const owed = new Map<string, number>();
     this.#owed.set(server, owed);
-    for (const duty of [...this.#halts(sight, counted), ...this.#pauses(sight, counted)]) {
+    for (const duty of [...this.#halts(sight, counted), ...this.#pauses(sight, counted), ...forLosses]) {
       if (!this.#scene.judges(`R1 a rollout that has to ${duty.act} does`, this.#dossiers.isAble(server))) continue;
       const key = `${keyOf(rollout.served)} ${rollout.orders("rollout-resume").length} ${duty.act} ${duty.why}`;
       const sinceUs = before?.get(key) ?? nowUs;
       owed.set(key, sinceUs);
       if (nowUs - sinceUs < this.#graceUs()) continue;
-      this.#stopped.set(sight, duty.why);
+      if (!this.#stopped.has(sight)) this.#stopped.set(sight, duty);
       const neglect = neglectOf(duty, brief);
       if (neglect !== null) this.#scene.fail("R1", server, `${neglect} ${rollout.name}, although ${duty.why}`);
     }
@@ -65,7 +72,8 @@ export class Budgets implements RolloutJudge {
 
   onGiven(sight: Sight, course: Course): void {
     const { server, rollout } = sight;
-    const why = this.#stopped.get(sight);
+    const { why, isForLosses = false } = this.#stopped.get(sight) ?? {};
+    if (isForLosses && (rollout.substitutes.has(course.hostname) || isHarmed(course))) return;
     if (why !== undefined && rollout.changes(course) === true && !course.isConfused && !rollout.stintOf(course))
       this.#scene.fail("R1", server, `gives ${rollout.name} to ${course.hostname}, although ${why}`);
   }
@@ -146,12 +154,13 @@ function namesOf(dossiers: readonly Dossier[]): string[] {
 }
 
 /** What the bolt fails to do; null if it does its duty. A halt serves for a pause. */
-function neglectOf({ act, names, suspicion }: Duty, { halts, pause }: RolloutBrief): string | null {
+function neglectOf({ act, names, suspicion, isForLosses }: Duty, { halts, pause }: RolloutBrief): string | null {
+  if (isForLosses && pause !== undefined) return null;
   if (halts.length === 0 && (act === "halt" || (pause?.why ?? "hurt") === "hurt")) return `does not ${act}`;
   const named: readonly string[] = pause?.hostnames ?? halts.flatMap(({ hostnames }) => hostnames);
   const isWhole =
     act === "pause"
-      ? pause?.why === suspicion && named.length < namedMax
+      ? pause?.why === suspicion && pause?.isForLosses !== true && named.length < namedMax
       : halts.length < listedMax && halts.every(({ machines, hostnames }) => machines === hostnames.length);
   const unnamed = isWhole ? names.find((hostname) => !named.includes(hostname)) : undefined;
   return unnamed === undefined ? null : `does not name ${unnamed} in the ${act} of`;

@@ -51,6 +51,10 @@ export interface Stint {
 export class Course {
   readonly envoy: SimEnvoy;
   readonly hostname: string;
+  /** Null unless it is ephemeral. */
+  readonly role: string | null;
+  /** The fingerprint of the unfinished version that it was given, without a guard, before it had run anything. */
+  bootedOn: string | null = null;
   /** The last giving of each catalog, by its fingerprint. */
   readonly givings = new Map<string, Giving>();
   readonly stints: Stint[] = [];
@@ -79,6 +83,7 @@ export class Course {
   constructor(envoy: SimEnvoy, bornUs: number) {
     this.envoy = envoy;
     this.hostname = envoy.hostname;
+    this.role = envoy.isEphemeral ? envoy.hostname.replace(/\d{8}-\d{16}/u, "{id}") : null;
     this.bornUs = bornUs;
   }
 

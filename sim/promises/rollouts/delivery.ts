@@ -8,6 +8,7 @@ import type { Course, Courses, Giving } from "./courses.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
 import type { RolloutJudge, Rollouts, Sight } from "./rollouts.ts";
 import { isBefore030 } from "../../world/release-names.ts";
+import { isFirstBootHalt } from "../../../src/core/protocol/rollout-roles.ts";
 
 export class Delivery implements RolloutJudge {
   readonly #scene: Scene;
@@ -33,7 +34,7 @@ export class Delivery implements RolloutJudge {
     const hasOne = course.stints.some(({ giving }) => giving !== undefined && hadOne(giving));
     if (hasOne || [...course.givings.values()].some(hadOne) || rollout.plan.tolerate.amount > 0) return;
     const hurt = [...halted.halts.values()]
-      .flatMap(({ report }) => (report.why === "failed" ? report.hostnames : []))
+      .flatMap(({ report }) => (report.why === "failed" && !isFirstBootHalt(report) ? report.hostnames : []))
       .flatMap((hostname) => this.#courses.named(hostname) ?? [])
       .find((one) => {
         const stint = one.stints.findLast(({ sinceUs }) => sinceUs < rollout.startedUs);

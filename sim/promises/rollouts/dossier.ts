@@ -36,6 +36,7 @@ export class Dossier {
   readonly #scene: Scene;
   readonly #checkinUs: number;
   readonly #oldFailures: ReadonlySet<string>;
+  #hasSignedOff = false;
   #lastRun = 0;
   #spells = 0;
   #reverts = 0;
@@ -64,6 +65,7 @@ export class Dossier {
   /** Takes an exchange with its bolt. Returns false if the dossier proves nothing from now on. */
   onReply(request: AgentRequest, reply: AgentReply): boolean {
     this.#heardUs = this.#nowUs;
+    this.#hasSignedOff ||= reply.type === "left";
     this.#mayHaveReached ||= bakeShare * (this.#nowUs - this.givenUs) < this.rollout.guardUs;
     if (request.type === "report" && reply.type === "noted") return this.#onRun(request.run);
     if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) this.#onCheckIn(request);
@@ -74,6 +76,7 @@ export class Dossier {
   onRestart(): void {
     this.#listeningUs = this.#nowUs;
     this.#servedUs = -Infinity;
+    this.#hasSignedOff = false;
     this.#mayHaveReached = true;
   }
 
@@ -95,6 +98,28 @@ export class Dossier {
 
   /** For how long it has counted as silent; not above zero if it need not yet. */
   silentForUs(): number {
+    const absentUs = this.#absentForUs();
+    return absentUs > 0 && (this.#mayHaveRetired() || this.#mayBeLost()) ? 0 : absentUs;
+  }
+
+  /** How it has gone, if that has to count as a loss of its role. */
+  loss(): "signed off" | "vanished" | null {
+    if (!this.#mayBeLost() || this.hasEverFailed() || this.isRemoved || this.course.stints.at(-1)?.starts !== 0)
+      return null;
+    if (!this.isLeaving) return this.#absentForUs() > 0 ? "vanished" : null;
+    return this.#hasSignedOff && !this.#mayHaveBaked() ? "signed off" : null;
+  }
+
+  hasEverFailed(): boolean {
+    return this.#spells > 0;
+  }
+
+  #mayBeLost(): boolean {
+    const mayBeWell = this.state === "well" || (this.state === "pending" && this.#listeningUs > 0);
+    return mayBeWell && this.rollout.mayLose(this.course);
+  }
+
+  #absentForUs(): number {
     const { interval, spreadMs } = this.course.envoy;
     const spreadUs = 1_000 * (spreadMs ?? 0);
     const missedUs = stated.offlineCheckins * Math.max(this.#checkinUs, interval ?? 0);
@@ -102,8 +127,7 @@ export class Dossier {
       this.#listeningUs > this.#servedUs
         ? missedUs + spreadUs
         : Math.max(missedUs, this.vanishedUs - this.#heardUs + spreadUs);
-    const silentUs = this.#nowUs - Math.max(this.#heardUs, this.#listeningUs) - dueUs / bakeShare - sweepUs;
-    return silentUs > 0 && this.#mayHaveRetired() ? 0 : silentUs;
+    return this.#nowUs - Math.max(this.#heardUs, this.#listeningUs) - dueUs / bakeShare - sweepUs;
   }
 
   /** Whether it went away in the middle of a good bake, so that its wave can only pass once it counts as silent. */
@@ -118,7 +142,7 @@ export class Dossier {
       !rollout.mayBeLeftOut(server) &&
       server.config.policyAccept === null &&
       rollout.orders("takeover", "promote", "remove", "join").length === 0;
-    return isAwaited && this.#spells === 0 && !this.#mayHaveBaked() && !this.#mayHaveRetired();
+    return isAwaited && this.#spells === 0 && !this.#mayHaveBaked() && !this.#mayHaveRetired() && !this.#mayBeLost();
   }
 
   /** Whether its silence counts against the tolerance at once. */
@@ -140,7 +164,9 @@ export class Dossier {
   #wave(): number | null {
     const { rollout, course } = this;
     const wave = rollout.waveOf(course);
-    return rollout.mayBeNewcomer(course) && wave !== rollout.lastWave ? null : wave;
+    return rollout.mayBeNewcomer(course) && !rollout.substitutes.has(course.hostname) && wave !== rollout.lastWave
+      ? null
+      : wave;
   }
 
   #isEarly(): boolean {

@@ -60,7 +60,7 @@ export class Dossiers implements RolloutJudge {
   onGiven({ server, rollout, brief }: Sight, course: Course): void {
     const fingerprint = rollout.fingerprintFor(course);
     this.#open.delete(course.envoy.id);
-    if (brief === undefined || rollout.changes(course) !== true) return;
+    if (brief === undefined || rollout.changes(course) !== true || rollout.isFirstBoot(course)) return;
     const oldFailures = rollout.oldFailuresOf(course, this.#courses.steadyUs(course));
     const isFirst = !course.isConfused && course.stints.every((one) => one.fingerprint !== fingerprint);
     const isKnown = isFirst && oldFailures !== null && !isBefore030(server.build.release);

@@ -186,7 +186,7 @@ export class Guards implements Judge {
     watched.isChanging = counts.changed > 0 && isWatched && !watched.isUnhealthy;
     const key = course.stints.at(-1)?.giving?.staged?.key;
     const rollout = key === undefined ? undefined : this.#rollouts.all().find(({ served }) => keyOf(served) === key);
-    if (rollout === undefined || rollout.changes(course) === false) {
+    if (rollout === undefined || rollout.changes(course) === false || (rollout.isFirstBoot(course) && spell === null)) {
       watched.spell = null;
       watched.settled = counts.failed > 0 ? null : { fingerprint, ids: new Set(envoy.machine.ids()) };
     } else if (spell === null) {

@@ -87,6 +87,7 @@ export class Halts implements RolloutJudge {
       if (shown.sinceUs > nowUs - withinUs || giving?.by !== server || giving.staged === null) continue;
       if (envoy.placement()?.owner !== server.id || rollout.plan.tolerate.amount > 0 || rollout.mayBeHeld(course))
         continue;
+      if (rollout.isFirstBoot(course) || (harm.kind === "powers-off" && rollout.mayLose(course))) continue;
       const isRemembered = !this.#scene.history.hasRewoundSince(giving.atUs, [server]);
       if (harm.kind === "cuts-off" && this.#isWithinBudget(rollout, course, nowUs - withinUs)) continue;
       if (this.#counts(rollout, course, harm) && !rollout.mayBeExcused(course) && isRemembered)
@@ -117,6 +118,7 @@ export class Halts implements RolloutJudge {
 
   /** Whether the budget takes a machine that is cut off, and the others that this version has cut off before `sinceUs`. */
   #isWithinBudget(rollout: Rollout, course: Course, sinceUs: number): boolean {
+    if (rollout.mayLose(course)) return true;
     const cutOf = ({ envoy }: Course): Suffered | undefined =>
       envoy.machine.harms().find(({ kind }) => kind === "cuts-off");
     const isAlone =
@@ -125,6 +127,7 @@ export class Halts implements RolloutJudge {
       const cut = cutOf(one);
       const giver = rollout.stintOf(one)?.giving?.by;
       if (cut === undefined || cut.sinceUs >= sinceUs || giver === undefined || giver !== one.service?.by) return false;
+      if (rollout.mayLose(one)) return false;
       const isKnown = giver === course.service?.by || (!isAlone && this.#shown.get(giver)?.sight.rollout === rollout);
       const isLeftOut = rollout.mayBeExcused(one) || rollout.mayBeHeld(one);
       return (
@@ -152,9 +155,12 @@ export class Halts implements RolloutJudge {
     const fail = (promise: "R2" | "R3", text: string): void =>
       this.#scene.fail(promise, server, `shows a halt of ${rollout.name} by ${bolt} ${text}`);
     const names = this.#scene.world.processes.map(({ name }) => name);
-    const wasRestored = this.#scene.history.rewinds.some(
-      ({ isTold, server: { name, config } }) =>
-        isTold !== undefined && (bolt === name || bolt === config.name || !names.includes(bolt)),
+    const { history, world } = this.#scene;
+    // A bolt cannot tell the earlier rows of its clone from rows that it has forgotten.
+    const wasRestored = world.processes.some(
+      (one) =>
+        (bolt === one.name || bolt === one.config.name || !names.includes(bolt)) &&
+        (history.hasRewoundSince(0, [one]) || world.hasTwin(one.id)),
     );
     if (isRestoreHalt(halt.report)) return wasRestored ? undefined : fail("R3", "for a restore, and there was none");
     if (why === "order")
@@ -174,7 +180,8 @@ export class Halts implements RolloutJudge {
       (["failed", "silent", "restarting", "taken-back"] as const).some(
         (one) => !this.#whyNoCause(rollout, course, one),
       );
-    const tolerated = rollout.preview === null ? 0 : rollout.tolerated(wave);
+    const isOfBoot = this.#courses.all().some((one) => one.hostname === hostnames[0] && rollout.isFirstBoot(one));
+    const tolerated = rollout.preview === null || isOfBoot ? 0 : rollout.tolerated(wave);
     if (tolerated > 0 && this.#courses.areAllPlain() && this.#courses.all().filter(mayBeTroubled).length <= tolerated)
       fail("R3", `for no more machines than the ${tolerated} that the plan tolerates`);
   }

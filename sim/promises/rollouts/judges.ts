@@ -21,6 +21,8 @@ import { Budgets } from "./budgets.ts";
 import { Dossiers } from "./dossiers.ts";
 import { LeftOut } from "./left-out.ts";
 import { newcomersJudge } from "./newcomers.ts";
+import { Losses } from "./losses.ts";
+import { FirstBoots } from "./first-boots.ts";
 
 export function rolloutJudges(scene: Scene, publications: Publications): Judge[] {
   if (!hasPlans(scene.scenario)) return [];
@@ -31,6 +33,9 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
   const dossiers = new Dossiers(scene, courses);
   const leftOut = new LeftOut(scene, rollouts, dossiers);
   const told = new Told(scene, publications, courses, rollouts, leftOut);
+  const losses = new Losses(scene, courses, dossiers);
+  const boots = new FirstBoots(scene, { courses, dossiers, rollouts, publications });
+  const afterRestore = afterRestoreJudge(scene, around);
   rollouts.judges.push(
     new Waves(scene, courses),
     halts,
@@ -38,10 +43,12 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
     told,
     new Delivery(scene, courses, rollouts),
     dossiers,
-    new Budgets(scene, courses, dossiers),
+    new Budgets(scene, courses, dossiers, losses),
+    losses,
+    boots,
     leftOut,
     newcomersJudge(scene),
-    afterRestoreJudge(scene, around),
+    afterRestore,
   );
   const observer: Judge = {
     onEvent: (event) => around.onEvent(event),
@@ -55,7 +62,7 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
     : [];
   rollouts.judges.push(...ofDays);
   const pastHalts = new PastHalts(scene, publications, courses, rollouts);
-  return [observer, courses, dossiers, ...ofDays, rollouts, halts, guards, pastHalts, told];
+  return [observer, courses, dossiers, ...ofDays, rollouts, halts, guards, pastHalts, told, boots, afterRestore];
 }
 
 function hasPlans({ steps, folders }: Scenario): boolean {

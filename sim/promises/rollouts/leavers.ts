@@ -17,11 +17,16 @@ export function leaversJudge(scene: Scene, courses: Courses, trials: Trials): Ro
       const broken = all.filter((course) => {
         const { envoy } = course;
         const trial = envoy.isEphemeral && !envoy.isUp() ? trials.of(rollout, course) : undefined;
-        if (trial?.rollout !== rollout || rollout.changes(course) === false) return false;
+        if (trial?.rollout !== rollout || rollout.changes(course) === false || rollout.isFirstBoot(course))
+          return false;
+        if (rollout.wasFailing(course) !== false) return false;
         const isForgotten = envoy.departures.forgottenUs() > trial.givenUs && envoy.placement()?.owner === server.id;
         const isSuspect =
           trial.hasNeverRunWell() ||
-          (envoy.departures.signedOffUs() < 0 && trial.oldFailures.length === 0 && trial.hasReached);
+          (!rollout.mayLose(course) &&
+            envoy.departures.signedOffUs() < 0 &&
+            trial.oldFailures.length === 0 &&
+            trial.hasReached);
         if (brief !== undefined && isForgotten && isSuspect)
           scene.fail("R1", server, `has forgotten ${envoy.hostname}, which ${rollout.name} may have harmed`);
         return trial.hasNeverRunWell() && scene.world.loop.nowUs - course.askedUs > 4 * scene.scenario.bolts.checkin;

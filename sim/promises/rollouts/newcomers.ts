@@ -1,4 +1,4 @@
-/** R1: a machine that enrolls during a rollout goes with the last wave, whichever wave its name belongs to. */
+/** R1: a machine that enrolls during a rollout goes with the last wave, unless it is a first boot or a substitute. */
 import type { SimProcess } from "../../world/process.ts";
 import { isBefore030 } from "../../world/release-names.ts";
 import type { Scene } from "../judge.ts";
@@ -21,6 +21,7 @@ export function newcomersJudge(scene: Scene): RolloutJudge {
       const { bornUs, firstPlacement, hostname, envoy } = course;
       if (brief === undefined || bornUs < rollout.startedUs) return;
       if (rollout.changes(course) !== true || course.isConfused || rollout.canaries.includes(hostname)) return;
+      if (rollout.isFirstBoot(course) || rollout.substitutes.has(hostname)) return;
       const hasStayed =
         firstPlacement?.owner === server.id && firstPlacement.generation === envoy.placement()?.generation;
       const isSeen = bornUs > (shown.get(server)?.sinceUs ?? Infinity) + sortedUs;

@@ -14,7 +14,8 @@ import type { Course, Courses } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
 import { longestBakeUs, type Trial, type Trials } from "./trials.ts";
-import { budgetOf, stated } from "./plan-twin.ts";
+import { budgetOf, stated, lossesAllowed } from "./plan-twin.ts";
+import { isSpare } from "./losses.ts";
 
 /** The manual's time is taken a little shorter, since a bolt hears of things with some delay. */
 const lastingCheckins = 0.9 * stated.lastingCheckins;
@@ -44,6 +45,7 @@ interface Account {
   overUs: number;
   heldUs: number;
   weighedUs: number;
+  hasLosses: boolean;
   isFinished: boolean;
   readonly judgedHalts: Set<string>;
 }
@@ -87,9 +89,9 @@ export class OrdinaryDay implements RolloutJudge {
     const shown = this.#shown.get(server);
     if (shown?.rollout !== rollout || shown.wave < brief.wave)
       return void this.#shown.set(server, { rollout, wave: brief.wave, sinceUs: loop.nowUs });
-    // Noise may begin a bake anew, or pause the wave.
+    // Noise may begin a bake anew, or pause the wave. After a loss, the wave waits for a whole bake.
     const quietUs = loop.nowUs - Math.max(shown.sinceUs, account.overUs, account.heldUs, this.#trials.lastNoiseUs);
-    const waveUs = 2 * longestBakeUs(rollout) + 6 * this.#checkinUs + tenthsUs;
+    const waveUs = (account.hasLosses ? 2 : 1) * (2 * longestBakeUs(rollout) + 6 * this.#checkinUs) + tenthsUs;
     if (quietUs < waveUs || calm.clearForUs("servers") < waveUs + 4 * calm.heartbeatUs) return;
     shown.sinceUs = Infinity;
     fail(`does not pass wave ${brief.wave}`, `it is ${brief.state} after ${Math.round(quietUs / 1e6)}s without noise`);
@@ -113,6 +115,7 @@ export class OrdinaryDay implements RolloutJudge {
       overUs: -Infinity,
       heldUs: 0,
       weighedUs: 0,
+      hasLosses: false,
       isFinished: false,
       judgedHalts: new Set<string>(),
     };
@@ -136,10 +139,19 @@ export class OrdinaryDay implements RolloutJudge {
       return trial === undefined || rollout.changes(course) === false ? [] : [{ course, trial }];
     });
     const failed = tried.filter((one) => this.#hasFailedTooMuch(rollout, one));
-    const troubled = [...new Set([...failed, ...this.#silentTooMuch(rollout, account, tried)])];
+    const gone = tried.filter(({ course }) => course.role !== null && this.#trials.isAway(course.envoy));
+    const staying = tried.filter((one) => !gone.includes(one));
+    const unexcused = gone.filter((one) => !this.#mustBeExcused(rollout, one, gone, tried));
+    const troubled = [
+      ...new Set([...failed, ...unexcused, ...this.#silentTooMuch(rollout, account, [...staying, ...unexcused])]),
+    ];
+    account.hasLosses ||= gone.length > 0;
     const isOver = ({ course }: Tried): boolean => {
       const own = rollout.waveOf(course) ?? 1;
-      return troubled.filter((other) => rollout.waveOf(other.course) === own).length > rollout.tolerated(own);
+      return (
+        rollout.isFirstBoot(course) ||
+        troubled.filter((other) => rollout.waveOf(other.course) === own).length > rollout.tolerated(own)
+      );
     };
     const isMissed = ({ hostname, envoy }: Course): boolean =>
       this.#trials.isAway(envoy) && rollout.canaries.includes(hostname);
@@ -157,9 +169,30 @@ export class OrdinaryDay implements RolloutJudge {
     const { course, trial } = one;
     const lastedUs = trial.longestFailureUs(this.#scene.world.loop.nowUs);
     if (trial.spells >= stated.spells || lastedUs > lastingCheckins * this.#checkinUs) return true;
-    if (trial.hasFailedFirst && isEarly(rollout, one, this.#courses.all())) return true;
-    const isBakingCanary = trial.hasRevertedUnbaked && rollout.canaries.includes(course.hostname);
+    if (trial.hasFailedFirst && !rollout.isFirstBoot(course) && isEarly(rollout, one, this.#courses.all())) return true;
+    const isBakingCanary = trial.hasRevertedUnbaked && rollout.waveOf(course) === 1 && rollout.canaries.length > 0;
     return isBakingCanary || trial.reverts > (trial.hasReached ? 1 : 0);
+  }
+
+  /** Whether an ephemeral machine went while it was well, and its role has earned that and can spare a substitute. */
+  #mustBeExcused(rollout: Rollout, { course, trial }: Tried, gone: readonly Tried[], tried: readonly Tried[]): boolean {
+    const isWell = trial.rollout === rollout && trial.spells === 0 && trial.wellSinceUs < Infinity && !trial.mayBeHurt;
+    if (!isWell || rollout.substitutes.has(course.hostname)) return false;
+    const hasVanished = (one: Tried): boolean => one.course.envoy.departures.signedOffUs() < 0;
+    const isOwn = (one: Tried): boolean => one.course.role === course.role;
+    const lost = gone.filter((one) => hasVanished(one) || !one.trial.hasBaked);
+    const bakes = tried.filter(
+      (one) =>
+        isOwn(one) &&
+        one.trial.hasBaked &&
+        one.trial.rollout === rollout &&
+        one.course.service?.by === course.service?.by,
+    ).length;
+    if (lost.filter(isOwn).length > lossesAllowed("signedOff", bakes)) return false;
+    if (lost.filter(hasVanished).length > lossesAllowed("vanished", bakes)) return false;
+    const isHeir = (one: Course): boolean =>
+      one.role === course.role && one.service?.by === course.service?.by && isSpare(one, rollout, this.#courses);
+    return (bakes > 0 && !rollout.canaries.includes(course.hostname)) || this.#courses.all().some(isHeir);
   }
 
   /** The machines whose absence counts against the tolerance. */

@@ -16,6 +16,8 @@ export const stated = {
   proofCheckins: 1.5,
   spells: 3,
   smallWave: 10,
+  bakesPerLoss: { signedOff: 2, vanished: 10 },
+  repeatsS: [5, 10, 20, 40],
   usualGuardUs: 600_000_000,
 } as const;
 
@@ -24,6 +26,15 @@ export type Suspicion = keyof typeof stated.shares;
 /** The most machines that may be suspect without a pause, when so many have the version. */
 export function budgetOf(suspicion: Suspicion, given: number): number {
   return 1 + Math.floor(stated.shares[suspicion] * given);
+}
+
+export function lossesAllowed(how: keyof typeof stated.bakesPerLoss, bakes: number): number {
+  return 1 + Math.floor(bakes / stated.bakesPerLoss[how]);
+}
+
+/** The time in which a failed first run is repeated. */
+export function repeatsUs(checkinUs: number): number {
+  return stated.repeatsS.reduce((sum, seconds) => sum + Math.min(1e6 * seconds, checkinUs), 0);
 }
 
 /** The number of the first wave that takes the machine, counted from 1. */

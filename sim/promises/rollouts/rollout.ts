@@ -53,6 +53,11 @@ export class Rollout {
   readonly closers = new Map<SimProcess, number>();
   /** The latest wave in which a bolt has given it to a machine. */
   given = 1;
+  /** The substitutes that bolts have named, each with its lost machine. Losses judges whether they were due. */
+  readonly substitutes = new Map<string, string>();
+  /** Whether some bolt may have judged it by role at some time, and whether all have all the time. */
+  mayHaveRoles = false;
+  hasRoles: boolean;
   readonly #scene: Scene;
 
   constructor(scene: Scene, served: ServedPolicy, content: Policy, plan: Plan, startedUs: number) {
@@ -61,6 +66,7 @@ export class Rollout {
     this.content = content;
     this.plan = plan;
     this.startedUs = startedUs;
+    this.hasRoles = this.hasBudgets;
   }
 
   get name(): string {
@@ -86,7 +92,27 @@ export class Rollout {
   /** Null where the machine may be a canary that nobody was told of. */
   waveOf({ hostname }: Course): number | null {
     const isUnknown = this.preview === null && this.plan.waves[0]?.machines.type === "canaries";
-    return isUnknown ? null : waveOf(this.plan, this.canaries, hostname);
+    return isUnknown ? null : waveOf(this.plan, this.canaries, this.substitutes.get(hostname) ?? hostname);
+  }
+
+  /** Whether the first wave needs good news of this machine. Of a lost canary that is back and its substitute, either will do. */
+  isCanary({ hostname }: Course): boolean {
+    const place = this.substitutes.get(hostname) ?? hostname;
+    if (!this.canaries.includes(place)) return false;
+    const substitute = [...this.substitutes].findLast(([, lost]) => lost === place)?.[0];
+    const isBack = (): boolean => this.#scene.world.envoys.some((one) => one.hostname === place && one.isUp());
+    return substitute === undefined || (substitute === hostname && !isBack());
+  }
+
+  isFirstBoot(course: Course): boolean {
+    return course.bootedOn !== null && course.bootedOn === this.fingerprintFor(course);
+  }
+
+  /** Whether the machine's role may lose it. */
+  mayLose(course: Course): boolean {
+    return (
+      this.mayHaveRoles && course.role !== null && !(this.substitutes.has(course.hostname) && this.isCanary(course))
+    );
   }
 
   bakeUs(wave: number): number {
@@ -115,7 +141,7 @@ export class Rollout {
     if (this.plan.tolerate.hasBudgets === undefined) return false;
     const wave = this.mayBeNewcomer(course) ? this.lastWave : (this.waveOf(course) ?? this.lastWave);
     const isLate = wave > 1 && (this.preview?.waves[wave - 1]?.machines ?? Infinity) >= stated.smallWave;
-    return isLate || this.mayHaveBaked(course, silentUs);
+    return isLate || this.mayLose(course) || this.mayHaveBaked(course, silentUs);
   }
 
   /** An earlier candidate with the same catalog may have had the shortest bake. */

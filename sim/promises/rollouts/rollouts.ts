@@ -5,7 +5,7 @@
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { RolloutBrief } from "../../../src/core/protocol/rollouts.ts";
-import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
+import type { ServedPolicy, StatusReport } from "../../../src/core/protocol/status.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
@@ -69,7 +69,7 @@ export class Rollouts implements Judge {
     if (request.type.startsWith("rollout-")) this.look(to);
   }
 
-  onBoltReply(envoy: SimEnvoy, by: SimProcess, _request: AgentRequest, reply: AgentReply): void {
+  onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
     const course = reply.type === "policy" || reply.type === "same" ? this.#courses.of(envoy) : undefined;
     if (course?.hasArrived === true) this.#noteArrival(course, by);
     if (reply.type !== "policy" || reply.catalog === null || course === undefined) return;
@@ -81,6 +81,9 @@ export class Rollouts implements Judge {
     const atUs = this.#scene.world.loop.nowUs;
     const isLate = rollout?.latecomers.has(course) === true;
     course.givings.set(reply.catalog.fingerprint, { by, atUs, isLate, staged });
+    const isBlank = request.type === "check-in" && request.fingerprint === "" && course.role !== null;
+    if (isBlank)
+      course.bootedOn = staged && !reply.guard && rollout?.changes(course) === true ? reply.catalog.fingerprint : null;
     if (sight !== undefined) for (const judge of this.judges) judge.onGiven?.(sight, course);
   }
 
@@ -88,12 +91,13 @@ export class Rollouts implements Judge {
   look(server: SimProcess): Sight | undefined {
     // A status costs much, and most bolts serve a version without a plan most of the time.
     if (server.servedPolicy()?.plan === undefined) return undefined;
-    const { policy, rollout: brief } = server.status() ?? {};
+    const { policy, rollout: brief, bolts = [] } = server.status() ?? {};
     if (!policy) return undefined;
     const rollout = brief === undefined ? this.of(policy) : this.#begin(policy, brief.base);
     if (brief !== undefined && !this.#publications.mayBeStaged(policy))
       this.#scene.fail("R5", server, `has waves for version ${policy.version}, which was published without them`);
     if (rollout === undefined) return undefined;
+    if (brief !== undefined && rollout.hasBudgets) this.#noteRoles(server, rollout, brief, bolts);
     const halts = (brief?.halts ?? []).map((report) => {
       const key = `${report.bolt} ${report.why} ${report.wallMs} ${report.hostnames.join()}`;
       const halt = rollout.halts.get(key) ?? { report, seenUs: new Map<SimProcess, number>() };
@@ -104,6 +108,18 @@ export class Rollouts implements Judge {
     const sight = { server, rollout, brief, halts };
     for (const judge of this.judges) judge.onSight?.(sight);
     return sight;
+  }
+
+  #noteRoles(server: SimProcess, rollout: Rollout, brief: RolloutBrief, bolts: StatusReport["bolts"]): void {
+    const isOld = server.build.release !== "current";
+    const old = bolts.filter(({ id, version }) => id !== server.id && /^0\.[0-3]\./u.test(version ?? ""));
+    rollout.hasRoles &&= !isOld && old.length === 0;
+    rollout.mayHaveRoles ||=
+      !isOld && (old.every(({ marks }) => marks.includes("fenced")) || rollout.orders("rollout-skip").length > 0);
+    if (brief.state === "running" && brief.pause === undefined && rollout.opened >= brief.wave) return;
+    if (!this.#scene.world.envoys.some(({ isEphemeral }) => isEphemeral)) return;
+    for (const { lost, substitute } of server.rolloutStatus()?.substitutes ?? [])
+      rollout.substitutes.set(substitute, lost);
   }
 
   /** Whether a halt could name the machine: it has run the version, and has failed, is harmed or is not heard. */

@@ -39,11 +39,11 @@ export class Waves implements RolloutJudge {
     const fail = (text: string): void =>
       this.#scene.fail("R1", server, `gives ${rollout.name} to ${course.hostname} ${text}`);
     const wave = rollout.waveOf(course) ?? 1;
-    const isCanary = rollout.canaries.includes(course.hostname);
+    const isCanary = rollout.canaries.includes(course.hostname) || rollout.substitutes.has(course.hostname);
     if (halts.some(({ seenUs }) => (seenUs.get(server) ?? Infinity) < course.askedUs)) fail("while it is halted");
     else if (isHarmed(course)) return;
     else if (wave > brief.wave) fail(`of wave ${wave} while it shows wave ${brief.wave}`);
-    else if (isCanary) return;
+    else if (isCanary || rollout.isFirstBoot(course)) return;
     else this.#judgeTurn(sight, brief.wave, fail);
   }
 
@@ -65,7 +65,7 @@ export class Waves implements RolloutJudge {
     for (const course of this.#courses.all()) {
       if (course.isConfused || rollout.changes(course) !== true) continue;
       const stint = rollout.stintOf(course);
-      const isCanary = rollout.canaries.includes(course.hostname);
+      const isCanary = rollout.isCanary(course);
       if (stint === undefined) {
         if (isCanary && !this.#hasRun(rollout, course) && !rollout.mayBeExcused(course))
           fail("R3", `its canary ${course.hostname} has not run it`);
@@ -92,7 +92,8 @@ export class Waves implements RolloutJudge {
   #isAwaited(rollout: Rollout, course: Course, { sinceUs, giving }: Stint, turn: number): boolean {
     const hasNewHarm = course.envoy.machine.harms().some((harm) => rollout.isNewHarm(course, harm));
     if (rollout.mayBeExcused(course) || (rollout.wasFailing(course) !== false && !hasNewHarm)) return false;
-    if (rollout.canaries.includes(course.hostname)) return true;
+    if (rollout.isCanary(course)) return true;
+    if (rollout.isFirstBoot(course)) return false;
     if (rollout.mayBeHeld(course) || (turn === rollout.lastWave && rollout.mayBeNewcomer(course))) return false;
     const wasSilent = this.#courses.steadyUs(course) < this.#scene.world.loop.nowUs - (giving?.atUs ?? sinceUs);
     return !wasSilent || !rollout.mayHaveBudget(course, sinceUs);
@@ -150,8 +151,8 @@ export class Waves implements RolloutJudge {
     const rewinds = this.#scene.history.rewinds.filter(
       ({ server, atUs }) => server === giving.by && atUs >= giving.atUs,
     );
-    if (rewinds.some(({ isTold }) => isTold !== true)) return "wave-forgotten";
-    // A bolt that knows of its restore halts the rollout, until an operator resumes it or publishes anew.
+    if (rewinds.some(({ isTold, signEpoch }) => isTold !== true && signEpoch === undefined)) return "wave-forgotten";
+    // A bolt that can tell that it has forgotten halts the rollout, until an operator resumes it or publishes anew.
     if (rewinds.some(({ atUs }) => atUs < rollout.startedUs || rollout.orders("rollout-resume").length > 0))
       return "ordered";
     return giving.isLate ? "late-machine-not-baked" : null;
@@ -188,7 +189,7 @@ export class Waves implements RolloutJudge {
 }
 
 /** A machine that an unfinished version has harmed gets the next one first, since that may be the fix. */
-function isHarmed({ stints, envoy }: Course): boolean {
+export function isHarmed({ stints, envoy }: Course): boolean {
   const restarts = envoy.machine.suffers("restarts");
   // One that has taken it back runs the catalog before, and fails by saying so.
   const isBack = envoy.machine.hasUndone && (stints.at(-1)?.failedUs ?? null) !== null;

@@ -15,15 +15,24 @@ export function leaveRestoreNotice(dataDir: string, source: string, nowMs: numbe
   saveFile(fileIn(dataDir), Buffer.from(`at ${wallText(nowMs)}, from ${source}`), openFileMode);
 }
 
-/**
- * The waiting notice, if it is of a backup. A database from the standby is as new as any, so its bolt need not know. A
- * damaged notice counts as none, and `takeRestoreNotice` reports it.
- */
+export const copySource = "the standby's copy";
+
+/** The waiting notice, if it is of a backup. */
 export function backupNotice(dataDir: string): string | undefined {
+  return /^at [\w:-]+, from the backup of [\w:-]+$/u.exec(waitingNotice(dataDir))?.[0];
+}
+
+/** Whether the database has come from the standby, and no start has succeeded since. */
+export function hasCopyNotice(dataDir: string): boolean {
+  return waitingNotice(dataDir).endsWith(copySource);
+}
+
+/** A damaged notice counts as none, and `takeRestoreNotice` reports it. */
+function waitingNotice(dataDir: string): string {
   try {
-    return /^at [\w:-]+, from the backup of [\w:-]+$/u.exec(loadText(fileIn(dataDir), bytesMax) ?? "")?.[0];
+    return loadText(fileIn(dataDir), bytesMax) ?? "";
   } catch (caught) {
-    if (caught instanceof Refused) return undefined;
+    if (caught instanceof Refused) return "";
     throw caught;
   }
 }

@@ -119,6 +119,12 @@ const brief = {
         ),
       machines: z.number().describe("The number of those machines at all bolts."),
       hostnames: strings.describe("The first ten of the answering bolt."),
+      isForLosses: z
+        .boolean()
+        .exactOptional()
+        .describe(
+          "Set beside `silent` if they are ephemeral, at any bolt, and others of their roles have to bake first.",
+        ),
     })
     .exactOptional()
     .describe("Set while a running rollout gives no further machine the version. It goes on or halts by itself."),
@@ -168,6 +174,16 @@ export const rolloutSchema = z
     takenBack: strings
       .exactOptional()
       .describe("Those named in `halts` that have taken the version back by themselves."),
+    substitutes: z
+      .array(z.object({ lost: z.string(), substitute: z.string() }))
+      .exactOptional()
+      .describe(
+        "The first ephemeral machines whose place another has taken. `canaries` has the substitute of a canary.",
+      ),
+    went: z.number().exactOptional().describe("The ephemeral machines that have gone while they had the version."),
+    withoutFirstBoot: strings
+      .exactOptional()
+      .describe("The first ten roles of ephemeral machines in which the version has set up no new machine."),
     checkinMs: z.number().exactOptional().describe("The check-in interval of the answering bolt."),
     expectedEndMs: z
       .number()

@@ -6,6 +6,7 @@ import type { HaltJson, RolloutBriefJson, RolloutJson, RolloutPreviewJson, WaveJ
 import { isRestoreHalt } from "../../core/protocol/restore.ts";
 import { missingReasons, type MissingReason } from "../../core/protocol/rollouts.ts";
 import { versionText } from "../wording/publish-text.ts";
+import { isSignOffHalt } from "../../core/protocol/rollout-roles.ts";
 
 export function isUnderWay({ state }: RolloutBriefJson): boolean {
   return state === "running" || state === "halted";
@@ -111,7 +112,8 @@ const troubleTexts: Readonly<Record<Exclude<HaltJson["why"], "order">, string>> 
 export function haltText({ why, bolt, hostnames, machines, detail }: HaltJson): string {
   if (isRestoreHalt({ why, detail })) return `the restored server ${bolt} halted it`;
   if (why === "order") return `an operator halted it on server ${bolt}`;
-  return `${hostnames[0] ?? "a machine"}${machines > 1 ? ` and ${machines - 1} more` : ""} ${troubleTexts[why]}`;
+  const what = isSignOffHalt({ why, detail }) ? "signed off" : troubleTexts[why];
+  return `${hostnames[0] ?? "a machine"}${machines > 1 ? ` and ${machines - 1} more` : ""} ${what}`;
 }
 
 interface Hold {
@@ -190,7 +192,10 @@ export function pauseLine(rollout: RolloutBriefJson): string | null {
   const who = `${countText(machines, "machine")}${names}`;
   const cause = {
     failed: `${who} recently failed or reverted`,
-    silent: `${who} fell silent`,
+    silent:
+      pause.isForLosses === true
+        ? `${who} went away, and others of the same role must bake first`
+        : `${who} fell silent`,
     hurt: `an earlier version hurt ${who}, which must pass this one first`,
   }[why];
   const outlook = " No action is needed: it continues by itself, or halts if the trouble lasts.";
@@ -208,8 +213,23 @@ const missingTexts: Readonly<Record<MissingReason, string>> = {
   pending: "Had yet to run the version",
 };
 
+/** What became of the ephemeral machines. */
+function roleLines({ state, substitutes = [], went, withoutFirstBoot }: RolloutJson): string[] {
+  const untried = state === "finished" ? withoutFirstBoot : undefined;
+  return [
+    substitutes.map(({ lost, substitute }) => `${lost} went away, and ${substitute} took its place.`),
+    went === undefined ? [] : `${countText(went, "ephemeral machine")} went away after getting the version.`,
+    untried === undefined ? [] : `No first boot on this version was seen for ${untried.join(", ")}.`,
+  ].flat();
+}
+
+/** What a rollout that has ended leaves open. */
+export function resultLines(rollout: RolloutJson): string[] {
+  return [...missingLines(rollout), ...roleLines(rollout)];
+}
+
 /** The machines that a finished rollout has left out: their number, and a line for each reason. */
-export function missingLines({ missing, unlistedOn }: RolloutJson): string[] {
+function missingLines({ missing, unlistedOn }: RolloutJson): string[] {
   const unknown = unlistedOn === undefined ? [] : [unlistedText(unlistedOn)];
   if (missing === undefined) return unknown;
   const { machines, first } = missing;
@@ -255,16 +275,17 @@ export function remarksOf(rollout: RolloutJson): string[] {
   // Servers of 0.2.0 name no machines.
   if (state === "finished" && rollout.missing === undefined && rollout.waves.some(({ paused = 0 }) => paused > 0))
     return [
-      ...missingLines(rollout),
+      ...resultLines(rollout),
       "Machines that are frozen or held get no new version until their freeze or hold ends.",
     ];
-  if (!isUnderWay(rollout)) return missingLines(rollout);
+  if (!isUnderWay(rollout)) return resultLines(rollout);
   const holds = holdTexts(rollout);
   const isWaiting = state === "running" && rollout.pause === undefined && holds.length === 0 && waitingFor.length > 0;
   return [
     ...halts.map((halt) => `${haltText(halt)}${halt.detail === "" ? "" : `: ${halt.detail}`}`),
     ...takenBackTexts(rollout),
     ...(state === "running" ? runningTexts(rollout) : retryTexts(rollout)),
+    ...roleLines(rollout),
     ...holds.map((text) => `The rollout is held: ${text}.`),
     ...(isWaiting
       ? [
@@ -316,9 +337,10 @@ export function nextStepOf(rollout: RolloutBriefJson): string | null {
   if (rollout.state === "running") return holdsOf(rollout)[0]?.next ?? null;
   if (rollout.state !== "halted") return null;
   const steps = [wayBackOf(rollout) ?? [], "publish a fix with --staged"].flat();
-  const wait = isHaltedForSilence(rollout)
-    ? "wait, because this halt ends by itself once the silent machines are back and healthy. If they stay silent, "
-    : "";
+  const wait =
+    isHaltedForSilence(rollout) && !rollout.halts.some(isSignOffHalt)
+      ? "wait, because this halt ends by itself once the silent machines are back and healthy. If they stay silent, "
+      : "";
   return `${wait}${steps.join(" or ")}. To continue anyway, run vigocli rollout resume`;
 }
 

@@ -33,6 +33,8 @@ export interface OpenedDatabase {
 }
 
 export interface JudgedStart {
+  /** Set if this start has found commits missing. */
+  readonly isBehind?: true;
   readonly saved: SavedState;
   readonly losses: Losses;
 }
@@ -59,5 +61,6 @@ export function judgeLosses(
   return {
     saved: seq < journalSeq ? { ...saved, settings: withJournalAt(saved.settings, journalSeq) } : saved,
     losses: { ...before, writes },
+    ...(missing > 0 && { isBehind: true }),
   };
 }

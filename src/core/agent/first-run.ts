@@ -5,16 +5,14 @@
  *   no run yet --a run fails--> a repeat is due --it fails--> the next is due, after a longer pause
  *   any --a run succeeds, is under a guard, or was the last repeat--> over
  *
- * A rollout and its guard expect runs at the pace of check-ins, so a version that they judge is not repeated. Nothing of
+ * A guard expects runs at the pace of check-ins, so a version that it judges is not repeated. Nothing of
  * this is saved: a restart brings a run of its own.
  */
 import { isFailing, statusOfRun, type AppliedRun } from "../fleet-model/run.ts";
 import { cover } from "../kernel/coverage.ts";
 import { after, ofMs, type Micros } from "../kernel/time.ts";
 import type { AgentBoot } from "./machine.ts";
-
-/** The pause before each repeat, from the end of the run before it. */
-const pausesMs = [5_000, 10_000, 20_000, 40_000];
+import { repeatPausesMs } from "../fleet-model/quick-repeats.ts";
 
 export interface FirstRun {
   readonly failures: number;
@@ -37,7 +35,7 @@ export function firstRunAfter(
   isGuarded: boolean,
   now: Micros,
 ): FirstRun | null {
-  const pauseMs = pausesMs[failures];
+  const pauseMs = repeatPausesMs[failures];
   if (pauseMs === undefined || isGuarded || !isFailing(statusOfRun(run))) return null;
   cover("a machine's first run failed");
   return { failures: failures + 1, repeatAt: after(now, ofMs(pauseMs)) };

@@ -46,6 +46,8 @@ export interface Boot {
   readonly files?: readonly string[];
   /** The notice that the restore of a backup has left for this start. */
   readonly restored?: string;
+  /** Set if the database is the standby's copy, or the host has found its last commits missing. */
+  readonly mayLackWrites?: true;
   readonly wallMs: number;
 }
 

@@ -99,7 +99,7 @@ function byRoom<Value>(make: (name: RoomName) => Value): Record<RoomName, Value>
 }
 
 /** The states at a start, from the disk. */
-export function initialStates({ saved, files = [], restored }: Boot): RoomStates {
+export function initialStates({ saved, files = [], restored, mayLackWrites }: Boot): RoomStates {
   return {
     membership: Membership.initial(),
     gossip: Gossip.initial(saved.highWater, saved.settings),
@@ -111,7 +111,7 @@ export function initialStates({ saved, files = [], restored }: Boot): RoomStates
     license: Licensing.initial(saved.settings),
     upgrades: new Map(),
     journal: Journal.initial(saved.settings),
-    restore: initialRestore(saved.settings, restored ?? null),
+    restore: initialRestore(saved.settings, restored ?? null, mayLackWrites === true),
     newcomers: Newcomers.initial(),
   };
 }

@@ -92,6 +92,12 @@ export function isEphemeral({ envoy, hostname }: { readonly envoy: string; reado
   return id !== undefined && id === idOf(envoy);
 }
 
+/** The role in which rollouts judge an ephemeral machine, such as `{id}.web.example.com`; null for any other machine. */
+export function roleOf(key: Parameters<typeof isEphemeral>[0]): string | null {
+  const pattern = tokenPatternOf(key.hostname);
+  return pattern !== null && isEphemeral(key) ? withoutTag(pattern) : null;
+}
+
 /** Whether this is an ephemeral name, or the pattern of a token with its tag. */
 export function isBannable(text: string): boolean {
   return wrongWith(isEphemeralPattern(text) ? text : (tokenPatternOf(text) ?? "")) === null;

@@ -43,6 +43,8 @@ export const budgets = {
   spells: 3,
   /** The machines of the first wave, and of one with fewer machines than this, are "early". */
   smallWave: 10,
+  /** A role may lose one ephemeral machine, and one more for so many that have baked. */
+  bakesPerLoss: { signedOff: 2, vanished: 10 },
 } as const;
 
 export interface Plan {

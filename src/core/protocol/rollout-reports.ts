@@ -8,6 +8,7 @@ import type { Hostname } from "../pattern/hostname.ts";
 import { planLimits } from "../policy/plan.ts";
 import { readHostname, readShortKey } from "../roster/rollout-rows.ts";
 import { type MissingMachines, canaryStates, type CanaryState, type WaveCounts } from "./rollouts.ts";
+import type { RolesReport } from "./rollout-roles.ts";
 
 export const reportDomain = "vigo.rollout-report.1";
 
@@ -45,7 +46,7 @@ export interface Progress {
   readonly isFrozen?: true;
   /** Set while it stands still because the end of a halt, or a skip, came from a bolt that it does not accept. */
   readonly ignoresOrder?: true;
-  /** Those that it knows something of, by their index in the STAGE row. */
+  /** Those that it knows something of, by their index in the STAGE row. A substitute answers for a lost one. */
   readonly canaries: readonly { readonly at: number; readonly state: CanaryState }[];
   /** The first of its machines that check in, and whose run of the candidate is overdue. */
   readonly overdue: readonly Hostname[];
@@ -76,6 +77,7 @@ export interface ReportsRequest {
   readonly type: "rollout-reports";
   readonly reports: readonly SignedReport[];
   readonly wanted: readonly BoltId[];
+  readonly roles?: RolesReport;
 }
 
 export interface ReportsReply {
@@ -87,6 +89,7 @@ export interface ReportsReply {
   readonly isIdle?: true;
   /** The called bolt cannot write, or lacks a file. No report can say so, since signing one takes a write. */
   readonly isBlocked?: true;
+  readonly roles?: RolesReport;
 }
 
 /** Asks for the machines of the called bolt that a finished rollout has left out. Bolts of 0.2.0 refuse it. */

@@ -8,6 +8,7 @@ import type { Refusal } from "../kernel/refusal.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { WaveMachines } from "../policy/plan.ts";
 import type { Trouble } from "../roster/rollout-rows.ts";
+import type { RolesOutcome } from "./rollout-roles.ts";
 
 /** A wave as a plan and a publish foresee it. */
 export interface PlannedWave {
@@ -110,6 +111,8 @@ export interface RolloutPause {
   /** The number of those machines at all bolts, and the first ten of the answering bolt. */
   readonly machines: number;
   readonly hostnames: readonly Hostname[];
+  /** Set beside `silent` if they are ephemeral, and others of their roles have to bake first. They may be at any bolt. */
+  readonly isForLosses?: boolean;
 }
 
 /** A rollout in a bolt's status, for checks and metrics. */
@@ -159,7 +162,7 @@ export interface MissingMachines {
   readonly first: readonly { readonly hostname: Hostname; readonly why: MissingReason }[];
 }
 
-export interface RolloutStatus extends RolloutBrief {
+export interface RolloutStatus extends RolloutBrief, RolesOutcome {
   /** Null on a standalone server. */
   readonly row: RowId | null;
   /** The row of the base while the rollout is under way, if it has one. Concurrent versions share a number. */

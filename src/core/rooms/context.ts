@@ -331,6 +331,8 @@ export type RoomEvent =
   | { readonly type: "orders-released" }
   /** The halt that a restored bolt owed this rollout is on disk. */
   | { readonly type: "restore-halted"; readonly rollout: RowId }
+  /** This bolt may have forgotten which machines it gave an unfinished version. */
+  | { readonly type: "memory-lost" }
   /** A peer holds a beacon of ours above our incarnation: the bolt draws one above it. */
   | { readonly type: "jump"; readonly above: number }
   /** An agent has accepted this placement at this bolt, and is served from now on. */

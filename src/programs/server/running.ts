@@ -166,6 +166,7 @@ export class RunningServer {
       saved: ctx.database.saved,
       files: ctx.files.saved,
       ...(restored !== undefined && { restored }),
+      ...(ctx.mayLackWrites && { mayLackWrites: true }),
       wallMs: wallMs(),
     };
     const behindMs = wallFloorOf(boot.saved.settings) - boot.wallMs;

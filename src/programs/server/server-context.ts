@@ -16,7 +16,7 @@ import { openSqliteStore, type SqliteStore } from "../../adapters/sqlite/store.t
 import { wallMs } from "../../adapters/os/clock.ts";
 
 import { withWaysBack } from "../../adapters/backup/database-health.ts";
-import { leaveRestoreNotice } from "../../adapters/backup/restore-notice.ts";
+import { copySource, hasCopyNotice, leaveRestoreNotice } from "../../adapters/backup/restore-notice.ts";
 import { requireRestored } from "../../adapters/backup/swap.ts";
 import { openAdminToken } from "../../adapters/os/admin-token.ts";
 import { missingDiskRefusal, requireDisk } from "../../adapters/os/data-disk.ts";
@@ -55,6 +55,8 @@ export interface ServerContext {
   readonly database: SqliteStore;
   /** What the disk was known to have lost at this start. */
   readonly losses: Losses;
+  /** The database is its standby's copy, or lacks commits that were counted. */
+  readonly mayLackWrites: boolean;
   readonly files: FileStore;
   readonly copies: SqliteCopies;
   /** The root-only token of local admins. */
@@ -118,7 +120,8 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
   const former = await readFormerState(databaseFile, signatures);
   // The standby's copy may lack the last moments, and is still the best that there is.
   if (existsSync(`${databaseFile}.restored`)) forgetLosses(dataDir);
-  if (adoptRestored(databaseFile)) noteTakenBack(dataDir, log);
+  const isOnCopy = adoptRestored(databaseFile);
+  if (isOnCopy) noteTakenBack(dataDir, log);
   const self = boltIdOf(identity.key.publicKey);
   const found = loadMemberMarker(dataDir);
   const marker = found?.key === self ? found : null;
@@ -136,7 +139,7 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
       throw caught instanceof Refused ? new Refused(withWaysBack(caught.refusal, config)) : caught;
     },
   );
-  const { saved, losses } = await judgeOrClose(opened, config, self);
+  const { saved, losses, isBehind = false } = await judgeOrClose(opened, config, self);
   const database = withFormerState({ ...opened, saved }, former);
   const copies = new SqliteCopies({ folder: join(dataDir, "copies"), self, databaseFile, verifier: signatures });
   const close = async (): Promise<void> => {
@@ -159,6 +162,7 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
     marker,
     database,
     losses,
+    mayLackWrites: isBehind || isOnCopy || hasCopyNotice(dataDir),
     files,
     copies,
     adminToken,
@@ -171,7 +175,7 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
 function noteTakenBack(dataDir: string, log: Log): void {
   log.warn("the database was taken back from the standby; any older one is vigo.db.previous");
   try {
-    leaveRestoreNotice(dataDir, "the standby's copy", wallMs());
+    leaveRestoreNotice(dataDir, copySource, wallMs());
   } catch (caught) {
     if (!(caught instanceof Refused)) throw caught;
     log.warn("the journal will have no entry of that", { code: caught.refusal.code });

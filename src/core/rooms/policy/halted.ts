@@ -16,6 +16,7 @@ import { isRestaged } from "./staging.ts";
 import type { HaltedVersion, PolicyRoom, PublishRequest } from "./state.ts";
 import { listedBy } from "./census.ts";
 import { movedRowsOf } from "../../fleet-model/fleet-tree.ts";
+import { isFirstBootHalt } from "../../protocol/rollout-roles.ts";
 
 /** The halted version whose changes this publish must not have; null without one. */
 export function haltedFor(room: PolicyRoom, tree: string, request: PublishRequest, world: World): HaltedVersion | null {
@@ -35,7 +36,10 @@ function victimsOf(halts: readonly RecordedHalt[]): readonly Hostname[] {
   return halts.flatMap(({ act }) => act.machines.map(({ hostname }) => hostname));
 }
 
-/** Whether the machines of these halts can halt the next version. A silent one that has failed since is back. */
+/**
+ * Whether the machines of these halts can halt the next version. A silent one that has failed since is back, and no machine
+ * has its first boot twice.
+ */
 function wouldRecur(halts: readonly RecordedHalt[], request: PublishRequest, world: World): boolean {
   const heard = new Set(
     halts.flatMap(({ act }) => (act.why === "silent" ? [] : act.machines.map(({ envoy }) => envoy))),
@@ -43,6 +47,7 @@ function wouldRecur(halts: readonly RecordedHalt[], request: PublishRequest, wor
   return halts.every(
     ({ act }) =>
       act.why !== "order" &&
+      !isFirstBootHalt(act) &&
       act.machines.every(({ envoy }) => heard.has(envoy)) &&
       canOneTry(act.machines, request, world),
   );

@@ -6,7 +6,9 @@
  *                behind --it has no peer--> alone --a publish, or the loss is accepted--> over
  *                behind <--peers from after the backup bring its later rows-- alone
  *
- * While it is behind, no wave is open here. After that the bolt owes each unfinished rollout a halt.
+ * While it is behind, no wave is open here. After that the bolt owes each unfinished rollout a halt. The same holds
+ * whenever else it can tell that it has forgotten something (WV-130): on its standby's copy, after it has lost its database
+ * or its last commits, and when peers bring rows of its own.
  */
 import type { Version } from "../../fleet-model/rollout.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
@@ -16,7 +18,7 @@ import { after, ofMs, type Deadline } from "../../kernel/time.ts";
 import type { SignedBeacon } from "../../protocol/fleet.ts";
 import type { RestoreReport } from "../../protocol/restore.ts";
 import { isStandalone } from "../../roster/view.ts";
-import type { CallId, RestoreView, World } from "../context.ts";
+import type { CallId, RestoreView, RoomEvent, World } from "../context.ts";
 import { isDone, keyOf } from "../rollout-acts.ts";
 import type { Handlers, Room } from "../room.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
@@ -43,6 +45,12 @@ export interface RestoreSources {
 
 /** How often the bolt looks whether it has caught up, while orders wait for that. */
 const lookEvery = ofMs(100);
+
+const noRestore: SavedRestore = { notice: "", state: "over", version: 0, mayBeAhead: false, unhalted: [] };
+
+function isBehind({ saved, memory }: RestoreState): boolean {
+  return saved?.state === "behind" || memory === "behind";
+}
 
 export class Restore implements Room<RestoreContinuations, RestoreState> {
   readonly #state: RestoreState;
@@ -79,15 +87,10 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
       },
       events: {
         reconciled: ({ bolt }) => {
-          if (state.saved?.state === "behind" && !state.reconciled.includes(bolt))
-            state.reconciled = [...state.reconciled, bolt];
+          if (isBehind(state) && !state.reconciled.includes(bolt)) state.reconciled = [...state.reconciled, bolt];
         },
-        merged: ({ rows }) => {
-          if (state.saved?.state !== "alone") return;
-          const { self, ownIncarnations } = ctx.world;
-          if (rows.some(({ message }) => message.origin === self && !ownIncarnations.has(message.incarnation)))
-            this.#save({ ...state.saved, state: "behind" }, ctx);
-        },
+        merged: ({ rows }) => (rows.length > 0 ? this.#onRows(rows, ctx) : undefined),
+        "memory-lost": () => this.#onMemoryLost(ctx.world),
         "restore-halted": ({ rollout }) => {
           const { saved } = state;
           if (saved !== null) this.#save({ ...saved, unhalted: saved.unhalted.filter((key) => key !== rollout) }, ctx);
@@ -100,9 +103,9 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
     const state = this.#state;
     return {
       report: () => this.#report(world),
-      isBehind: () => state.saved?.state === "behind",
+      isBehind: () => isBehind(state),
       holdsOrders: () => state.holdsOrders,
-      owesHalt: (rollout) => state.saved?.unhalted.includes(rollout) === true,
+      owesHalt: (rollout) => state.memory === "whole" && state.saved?.unhalted.includes(rollout) === true,
       whyNoOtherSpanner: () => this.#whyNoOtherSpanner(world),
     };
   }
@@ -130,15 +133,44 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
       this.#save(ctx.world.waits.hasPeers() ? begun : this.#moveOn(begun, "alone", ctx.world), ctx);
     }
     state.holdsOrders = state.saved?.state === "behind";
-    if (state.saved !== null && state.saved.state !== "over") state.lookAt = ctx.world.now;
+    state.startedMs = ctx.world.wallMs;
+    if (ctx.world.config.former !== undefined && ctx.world.roster.size() === 0) state.memory = "lost";
+    if (isBehind(state) || state.saved?.state === "alone") state.lookAt = ctx.world.now;
+  }
+
+  #onRows(rows: Extract<RoomEvent, { type: "merged" }>["rows"], ctx: RestoreContext): void {
+    const { saved, memory, startedMs } = this.#state;
+    const { self, ownIncarnations } = ctx.world;
+    const own = rows.filter(({ message }) => message.origin === self && !ownIncarnations.has(message.incarnation));
+    if (saved?.state === "alone" && own.length > 0) return this.#save({ ...saved, state: "behind" }, ctx);
+    // A row from after the start is a clone's. Two clones would answer each other's resumes with halts.
+    if (memory === "lost" || own.some(({ message }) => message.wallMs <= startedMs)) this.#onMemoryLost(ctx.world);
+  }
+
+  #onMemoryLost({ now }: World): void {
+    if (isBehind(this.#state)) return;
+    this.#state.memory = "behind";
+    this.#state.lookAt = now;
+  }
+
+  /** The halts are owed at once, in case of a crash. They are written later, when they cannot fork this bolt's log. */
+  #followMemory(ctx: RestoreContext): void {
+    const state = this.#state;
+    const { world } = ctx;
+    const saved = state.saved ?? noRestore;
+    const unhalted = this.#unfinished(world);
+    if (unhalted.some((key) => !saved.unhalted.includes(key))) this.#save({ ...saved, unhalted }, ctx);
+    const { waits, phase } = world;
+    const isOver = !waits.hasPeers() || waits.isOverdue() || waits.hasCaughtUp((bolt) => this.#hasRowsOf(bolt, world));
+    if (isOver && phase !== "joining" && phase !== "unadmitted") state.memory = "whole";
   }
 
   #look(ctx: RestoreContext): void {
     const state = this.#state;
     const { world } = ctx;
-    if (state.saved === null) return;
-    this.#save(this.#next(state.saved, world), ctx);
-    if (state.holdsOrders && (state.saved.state !== "behind" || world.waits.isOverdue())) {
+    if (state.memory === "behind") this.#followMemory(ctx);
+    if (state.saved !== null) this.#save(this.#next(state.saved, world), ctx);
+    if (state.holdsOrders && (state.saved?.state !== "behind" || world.waits.isOverdue())) {
       const { held } = state;
       state.holdsOrders = false;
       state.held = [];
@@ -146,8 +178,8 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
       for (const { asked } of held) this.#sources.carryOut(asked);
     }
     refuseHeld(state, world.now, ctx);
-    const pause = state.holdsOrders ? lookEvery : world.config.tier1Us;
-    state.lookAt = state.saved.state === "over" ? null : after(world.now, pause);
+    const pause = state.holdsOrders || state.memory === "behind" ? lookEvery : world.config.tier1Us;
+    state.lookAt = isBehind(state) || state.saved?.state === "alone" ? after(world.now, pause) : null;
   }
 
   /** The same object if nothing has changed. */

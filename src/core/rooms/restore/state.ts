@@ -34,6 +34,9 @@ export interface RestoreState {
   /** The notice that came with this start. */
   readonly notice: string | null;
   saved: SavedRestore | null;
+  /** Beside a backup: `lost` while the bolt has no database, and `behind` from a sign of forgetting until it has caught up. */
+  memory: "whole" | "lost" | "behind";
+  startedMs: number;
   /** Whether orders that write rows have to wait. */
   holdsOrders: boolean;
   /** The orders that wait, the oldest first. Each is refused at `until`. */
@@ -59,7 +62,22 @@ export function restoreWrite(saved: SavedRestore): Write {
   return { type: "setting", name: setting, value: JSON.stringify(saved) };
 }
 
-export function initialRestore(settings: ReadonlyMap<string, string>, notice: string | null): RestoreState {
+export function initialRestore(
+  settings: ReadonlyMap<string, string>,
+  notice: string | null,
+  mayLackWrites: boolean,
+): RestoreState {
   const saved = savedRestore(settings);
-  return { notice, saved, holdsOrders: false, held: [], reconciled: [], accepting: 0, lookAt: null };
+  const memory = mayLackWrites ? "behind" : "whole";
+  return {
+    notice,
+    saved,
+    memory,
+    startedMs: 0,
+    holdsOrders: false,
+    held: [],
+    reconciled: [],
+    accepting: 0,
+    lookAt: null,
+  };
 }

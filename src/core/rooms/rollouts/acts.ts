@@ -12,7 +12,9 @@ import { madeUpId, ordersIn, unrepeatedLapse } from "../rollout-acts.ts";
 import { whyNoWrites } from "../storage.ts";
 import { isRestoreHalt, restoreHaltReason } from "../../protocol/restore.ts";
 import { keepOf } from "../../protocol/kept-versions.ts";
+import { firstBootDetail, signedOffDetail } from "../../protocol/rollout-roles.ts";
 import { actsWrite } from "./disk.ts";
+import { isTrialBoot } from "./first-boots.ts";
 import { awaitedBolts, heededBolts, isReporting, openWaves, progressOf, wavesOverTolerance } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsContext } from "./state.ts";
@@ -105,15 +107,31 @@ function haltFor(scene: Scene, troubled: readonly Watch[]): Act | null {
   const { halts } = scene.orders;
   const named = new Set(halts.flatMap(({ act }) => act.machines.map(({ envoy }) => `${act.why} ${envoy}`)));
   const unnamed = troubled.filter(
-    (watch) => over.includes(watch.wave ?? -1) && !named.has(`${troubleOf(watch)} ${watch.envoy}`),
+    (watch) =>
+      (over.includes(watch.wave ?? -1) || isTrialBoot(watch, scene)) &&
+      !named.has(`${troubleOf(watch)} ${watch.envoy}`),
   );
   const [first] = unnamed;
   const why = first === undefined ? null : troubleOf(first);
   if (first === undefined || why === null) return null;
-  const alike = unnamed.filter((watch) => watch.wave === first.wave && troubleOf(watch) === why);
+  const alike = unnamed.filter(
+    (watch) => watch.wave === first.wave && troubleOf(watch) === why && causeOf(watch) === causeOf(first),
+  );
   const machines = firstThatFit(alike);
   if (halts.length > 0 && machines.length === alike.length && !hasRested(scene)) return null;
-  return { type: "halt", why, wave: first.wave ?? 0, machines, detail: why === "silent" ? "" : first.detail };
+  return {
+    type: "halt",
+    why,
+    wave: first.wave ?? 0,
+    machines,
+    detail: causeOf(first) + (why === "silent" ? "" : first.detail),
+  };
+}
+
+/** What the detail of a halt says before it quotes the machine. */
+function causeOf({ standing, past, firstBoot }: Watch): string {
+  if (firstBoot === "failed") return firstBootDetail;
+  return standing.is === "silent" && past.hasLeftWell ? signedOffDetail : "";
 }
 
 function firstThatFit(watches: readonly Watch[]): readonly HaltedMachine[] {

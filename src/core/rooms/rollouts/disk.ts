@@ -8,7 +8,7 @@ import type { EnvoyId } from "../../kernel/id.ts";
 import type { Draft, Write } from "../../protocol/durable.ts";
 import { encodeReport } from "../../protocol/rollout-reports.ts";
 import type { WaitingCheckIn } from "../context.ts";
-import { noSuspects, type RolloutsContext, type RolloutsState, type SavedProgress } from "./state.ts";
+import { noRoles, noSuspects, type RolloutsContext, type RolloutsState, type SavedProgress } from "./state.ts";
 import { readPage, storedPart, watchOf, type StoredWatch } from "./stored-watch.ts";
 import { becomeSilent, markSaved, touch } from "./transitions.ts";
 import type { Watch } from "./watch-state.ts";
@@ -38,11 +38,15 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
     pages: [],
     dirtyPages: new Set(),
     isProgressDirty: false,
+    hasUnreadWatch: false,
     isSaving: false,
     parked: [],
     own: null,
     unsigned: null,
     ownSuspects: noSuspects,
+    roles: noRoles(),
+    rolesReports: new Map(),
+    failedBoots: [],
     tooSilentSince: null,
     reports: new Map(),
     told: null,
@@ -57,7 +61,12 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
   };
   // Settings cannot be deleted, so the pages end at the first one that is blank.
   for (let page = 0; (settings.get(pageSetting(page)) ?? "") !== ""; page++) {
-    const watches = readPage(settings.get(pageSetting(page)) ?? "", page).filter((one) => one !== null);
+    const read = readPage(settings.get(pageSetting(page)) ?? "", page);
+    const watches = read.filter((one) => one !== null);
+    if (watches.length < read.length) {
+      state.hasUnreadWatch = true;
+      state.dirtyPages.add(page);
+    }
     state.pages.push(watches.map(({ envoy }) => envoy));
     for (const watch of watches) state.watches.set(watch.envoy, watch);
   }

@@ -136,7 +136,9 @@ export function unseenCanaries(scene: Scene): readonly Hostname[] {
   // A bolt that has passed the second wave has seen every canary reported healthy.
   if (reports.some(({ passed }) => passed > 1)) return [];
   const healthy = new Set(
-    reports.flatMap(({ canaries }) => canaries.flatMap((one) => (one.state === "healthy" ? one.at : []))),
+    reports.flatMap(({ canaries }) =>
+      canaries.flatMap((one) => (one.state === "healthy" || one.state === "excused" ? one.at : [])),
+    ),
   );
   const { canaries } = scene.rollout.version.stage;
   return canaries.filter((hostname, at) => !healthy.has(at) && !scene.orders.excusedNames.has(hostname));
@@ -215,13 +217,18 @@ function sumAt(scene: Scene, bolts: readonly BoltId[], count: Suspicion | "given
 }
 
 /** The wave with which this bolt gives the candidate to a machine of the wave `wave`. */
-export function turnOf({ room, rollout, orders, world }: Scene, hostname: Hostname, wave: number): number {
+export function turnOf(scene: Scene, hostname: Hostname, wave: number): number {
+  const { room, rollout } = scene;
   if (rollout.isCanary(hostname)) return wave;
   // WV-109: nobody waits for a latecomer to a wave that has passed here. A bolt that is fenced or was left out cannot
   // know that all others wait for it, even once it has come back. So these machines go with the last wave.
   const isLate = (room.state.progress?.passed ?? 0) > wave;
-  const isOut =
-    world.self !== null && (rollout.isWithout(world.self, orders) || isLost(world.roster.view(), world.self));
+  const isOut = isLeftOut(scene);
   if (isLate && wave < rollout.lastWave) cover("a machine came late to a wave that had passed");
   return isLate || isOut ? rollout.lastWave : wave;
+}
+
+/** Whether this bolt is fenced, or was left out at the publish or by an order. */
+export function isLeftOut({ rollout, orders, world: { self, roster } }: Scene): boolean {
+  return self !== null && (rollout.isWithout(self, orders) || isLost(roster.view(), self));
 }

@@ -70,10 +70,10 @@ export function onCheckIn(scene: Scene, machine: RolloutMachine, details: CheckI
   const { room, rollout } = scene;
   const { envoy, hostname } = machine;
   const shown = details.fingerprint;
-  const given = offer.policy?.fingerprintFor(hostname) ?? shown;
+  const known = room.state.watches.get(envoy);
+  const given = known?.firstBoot === "failed" ? known.given : (offer.policy?.fingerprintFor(hostname) ?? shown);
   const isJudged = rollout.changes(hostname) && [given, shown].includes(rollout.wanted(hostname));
   const { before } = offer;
-  const known = room.state.watches.get(envoy);
   // A held machine makes no run, so it can speak neither for the version nor against it. But the answer that gives it the
   // candidate also ends its hold, and waits until its watch is on disk.
   if (known === undefined && offer.step !== "record" && (!isJudged || details.holds !== undefined)) return null;
@@ -133,8 +133,10 @@ export function isHeld({ world }: Scene, envoy: EnvoyId, { holds }: CheckInDetai
 /** Takes a watch over from the candidate before. What still holds of a failure is found again, but it may have passed. */
 export function carryOver(scene: Scene, watch: Watch): void {
   const { room, world } = scene;
-  if (room.machines.isRemoved(watch.envoy)) return dropWatch(room.state, watch);
+  const isOver = watch.standing.is === "lost" || watch.firstBoot === "failed";
+  if (isOver || room.machines.isRemoved(watch.envoy)) return dropWatch(room.state, watch);
   followSuccessor(room.state, watch);
+  putInWave(watch, waveOfWatch(scene.rollout, watch));
   const trouble = troubleOf(watch);
   if (trouble === null || trouble === "restarting") return;
   // The silence of a machine that has another catalog halts nothing, and counts if it is next heard under a hold.
@@ -223,10 +225,11 @@ function onRunOfCandidate(scene: Scene, watch: Watch, run: Run, before: Health):
   if (watch.givenAt !== null && toMs(world.now) - toMs(watch.givenAt) < rollout.guardMs) markReached(room.state, watch);
   const isOld = watch.baseline !== null && areOldFailures([...failedIn(run).keys()], watch);
   if (isFailing(statusOfRun(run)) && !isOld) return onFailing(scene, watch, failureIn(run, watch.baseline?.failed));
+  const isFirst = before.fingerprint !== run.fingerprint || watch.firstBoot === "begun";
   onRunningWell(scene, watch);
   const started = run.outcomes.find(({ id, result }) => result === "changed" && id.startsWith("service "));
   const wasSteady = watch.before === "well" || watch.baseline?.isDrifting === false;
-  if (started === undefined || before.fingerprint !== run.fingerprint || !wasSteady) return;
+  if (started === undefined || isFirst || !wasSteady) return;
   if (watch.restarts + 1 < restartsMax) return countRestart(room.state, watch, world.now);
   markHarmed(room.state, watch, run.fingerprint);
   becomeFailed(room.state, watch, "restarting", quotable(`${started.id}: ${started.detail}`));

@@ -53,6 +53,7 @@ export function listMissing(room: RolloutsRoom, world: World): MissingMachines {
 function whyUnwell(watch: Watch, { machines }: RolloutsRoom): MissingReason | null {
   const { envoy, past, failure, refusal, appliedAt } = watch;
   const machine = machines.get(envoy);
+  if (watch.standing.is === "lost" && past.hasLeftWell) return null;
   // One that has left was retired, or is on the list of its new bolt, unless it has vanished during its bake.
   if (machine === undefined) return isAway(watch) && !past.hasBaked ? "silent" : null;
   if (refusal !== null) return "refuses";

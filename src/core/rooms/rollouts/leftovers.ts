@@ -16,7 +16,10 @@ const saveDelay = ofMs(5_000);
 export function keepLeftovers({ state, machines }: RolloutsRoom, { policy }: World): void {
   const kept = [...state.watches.values()].filter(
     ({ envoy, hostname, given, standing }) =>
-      standing.is !== "healthy" && machines.get(envoy) !== undefined && given !== policy?.fingerprintFor(hostname),
+      standing.is !== "healthy" &&
+      standing.is !== "lost" &&
+      machines.get(envoy) !== undefined &&
+      given !== policy?.fingerprintFor(hostname),
   );
   dropAllWatches(state, state.progress === null ? [] : kept);
   if (kept.length === 0 || state.progress === null) return;

@@ -15,9 +15,12 @@ import { conditionIn, stampOf, readStamp, withCondition } from "../stamps.ts";
 import { whyNoWrites } from "../storage.ts";
 import { unlessPaused, type Paused } from "../../fleet-model/pauses.ts";
 import { invariant } from "../../kernel/assert.ts";
+import { mayBootOnCandidate } from "./first-boots.ts";
 import { openWaves, turnOf } from "./gate.ts";
 import { goesFirst, waitsForHurt } from "./hurt.ts";
+import { pausingReports } from "./roles.ts";
 import type { Scene } from "./rollout.ts";
+import { vacancyFor } from "./substitutes.ts";
 import type { Watch } from "./watch-state.ts";
 import { driftingAfter, failsAnew, isExempt } from "./watch.ts";
 
@@ -37,6 +40,8 @@ export function offerFor(
   const held = offer.policy?.fingerprintFor(machine.hostname) ?? details.fingerprint;
   if (held === base) return offer;
   const watch = scene.room.state.watches.get(machine.envoy);
+  // A guard could only take a first boot back to nothing, and would keep the agent from repeating its first run.
+  if (watch?.given === held && watch.firstBoot !== null) return offer;
   const hasBaked = watch?.given === held && (watch.past.hasBaked || watch.standing.is === "proving");
   const silenceMs = hasBaked ? guardLimits.bakedFactor * guardMs : guardMs;
   return { ...offer, guard: { silenceMs, base } };
@@ -79,11 +84,15 @@ interface Asking {
   readonly isRecorded: boolean;
   /** An earlier candidate has harmed it, so it gets this one ahead of its wave: that may be the fix. */
   readonly isFirst: boolean;
+  /** It would take the place of a lost machine, or have its first boot on the candidate. */
+  readonly isSubstitute: boolean;
+  readonly isBoot: boolean;
 }
 
 /** The first case that holds decides. If none does, the machine waits for the pace of its wave. */
 const cases: readonly (readonly [Offer["step"], (asking: Asking) => boolean])[] = [
   ["apart", cannotRead],
+  ["wait", ({ scene, machine }) => fallsBack(scene, machine)],
   // A halt takes nothing away.
   ["give", hasCandidate],
   ["wait", (asking) => !isItsTurn(asking)],
@@ -95,8 +104,11 @@ const cases: readonly (readonly [Offer["step"], (asking: Asking) => boolean])[] 
   ["record", ({ isRecorded, isFirst }) => isRecorded || isFirst],
   // WV-125: the candidate may still have the change that has hurt others.
   ["wait", ({ scene }) => waitsForHurt(scene)],
+  // WV-127: the version may be why the cloud has ended a machine.
+  ["wait", ({ scene, isSubstitute }) => !isSubstitute && pausingReports(scene).length > 0],
+  ["record", ({ isBoot }) => isBoot],
   ["defer", isUnknown],
-  ["record", ({ scene, machine }) => scene.rollout.isCanary(machine.hostname)],
+  ["record", ({ scene, machine, isSubstitute }) => isSubstitute || scene.rollout.isCanary(machine.hostname)],
   ["record", ({ scene }) => (scene.room.state.ramp?.allowance ?? 0) > 0],
 ];
 
@@ -117,6 +129,8 @@ function stepOf(scene: Scene, machine: RolloutMachine, details: CheckInDetails, 
     holds: details.fingerprint === wanted,
     isRecorded: watch?.given === wanted,
     isFirst: isHarmed || (watch !== undefined && goesFirst(scene, watch, machine)),
+    isSubstitute: vacancyFor(scene, machine) !== undefined,
+    isBoot: startsOnCandidate(scene, machine, details),
   };
   const step = cases.find(([, isMet]) => isMet(asking))?.[0] ?? "wait";
   // The answer to `record` is decided anew after the write, and would wait for ever if that changed nothing.
@@ -133,10 +147,11 @@ function hasCandidate({ scene: { rollout, world }, details, holds, isChanged }: 
   return holds && (details.mark?.startsWith(stampOf(rollout.candidate, world)) ?? isChanged);
 }
 
-function isItsTurn({ scene, machine, details, isFirst }: Asking): boolean {
+function isItsTurn({ scene, machine, details, watch, isRecorded, isFirst, isSubstitute, isBoot }: Asking): boolean {
   const { rollout } = scene;
+  const isChosen = isSubstitute || isBoot || (isRecorded && (watch?.standsFor ?? watch?.firstBoot ?? null) !== null);
   const wave = isNewcomer(scene, machine, details) ? rollout.lastWave : rollout.waveOf(machine.hostname);
-  return openWaves(scene) > (isFirst ? 0 : turnOf(scene, machine.hostname, wave));
+  return openWaves(scene) > (isFirst || isChosen ? 0 : turnOf(scene, machine.hostname, wave));
 }
 
 /** Whether a machine has enrolled here during the rollout. It goes with the last wave, which does not wait for it (WV-126). */
@@ -150,6 +165,16 @@ export function isNewcomer(
   if (known !== undefined) return known.isNewcomer === true;
   const isBlank = details.fingerprint === "" && (details.mark ?? "") === "";
   return isBlank && unsorted.length === 0 && !rollout.isCanary(hostname) && room.machines.hasEnrolledHere(envoy);
+}
+
+export function startsOnCandidate(scene: Scene, machine: RolloutMachine, details: CheckInDetails): boolean {
+  if (details.fingerprint !== "" || scene.room.state.watches.has(machine.envoy)) return false;
+  return isNewcomer(scene, machine, details) && mayBootOnCandidate(scene, machine);
+}
+
+/** Whether a machine gets the base since its first boot has failed. With authors, it would refuse an earlier version. */
+function fallsBack({ room, rollout }: Scene, { envoy }: RolloutMachine): boolean {
+  return room.state.watches.get(envoy)?.firstBoot === "failed" && servedRelease(rollout.candidate)?.isOn !== true;
 }
 
 /** A bolt has to record whom it gives the candidate. And without its files, a harmless version would fail. */
@@ -216,7 +241,7 @@ export function conditionBy({ status, changedInRow }: Health): Condition {
 /** The base, unless the machine holds something later (WV-102) or would refuse it for its signatures. */
 function baseFor(scene: Scene, machine: RolloutMachine, details: CheckInDetails): LivePolicy | null {
   const { base, candidate } = scene.rollout;
-  if (base === null || holdsMoreThan(base, scene, machine, details)) return null;
+  if (base === null || (holdsMoreThan(base, scene, machine, details) && !fallsBack(scene, machine))) return null;
   const signed = servedRelease(candidate);
   const list = servedRelease(base)?.pin.list;
   return signed?.isOn === true && signed.pin.list !== list ? null : base;

@@ -11,6 +11,7 @@ import type { World } from "../context.ts";
 import { allBolts, passedByBolt } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsContext, RolloutsRoom, RolloutsState } from "./state.ts";
+import type { RolesReport } from "../../protocol/rollout-roles.ts";
 
 const timeout = ofMs(5_000);
 /** A report that has only new counts waits this long for each member, so that a bolt gets at most five a second. */
@@ -22,10 +23,11 @@ export function tellIfNew({ room: { state }, orders, world }: Scene): void {
   const members = world.roster.view().members.length;
   if (state.own === null || self === null || members < 2) return;
   const { waves, keeping, troubledKeys, ...rest } = state.own;
-  const counts = sha256Hex(JSON.stringify([waves, keeping, troubledKeys]));
+  const roles = state.roles.report;
+  const counts = sha256Hex(JSON.stringify([waves, keeping, troubledKeys, roles]));
   // During a halt a further trouble closes no wave, and a late failure may bring thousands.
   const urgent = orders.halts.length > 0 ? null : [waves.map(({ troubled }) => troubled), troubledKeys];
-  const gist = sha256Hex(JSON.stringify([rest, urgent, incarnation]));
+  const gist = sha256Hex(JSON.stringify([rest, urgent, incarnation, (roles?.pausing ?? 0) > 0]));
   const { told } = state;
   if (told?.gist === gist && (told.counts === counts || now - told.at < members * countsGapUs)) return;
   const number = (told?.number ?? 0) + 1;
@@ -38,10 +40,10 @@ export function onSigned(state: RolloutsState, report: Report, signed: SignedRep
   for (const bolt of ctx.world.links) tellOwn(state, bolt, ctx);
 }
 
-export function tellOwn({ reports }: RolloutsState, bolt: BoltId, ctx: RolloutsContext): void {
-  const own = ctx.world.self === null ? undefined : reports.get(ctx.world.self);
+export function tellOwn(state: RolloutsState, bolt: BoltId, ctx: RolloutsContext): void {
+  const own = ctx.world.self === null ? undefined : state.reports.get(ctx.world.self);
   if (own !== undefined)
-    ctx.call({ bolt }, { type: "rollout-reports", reports: [own.signed], wanted: [] }, timeout, {
+    ctx.call({ bolt }, { type: "rollout-reports", reports: [own.signed], wanted: [], ...ownRoles(state) }, timeout, {
       type: "reports",
       bolt,
     });
@@ -63,7 +65,20 @@ export function askForReports(scene: Scene, ctx: RolloutsContext): void {
     .map(({ bolt }) => bolt);
   const bolt = [...links].sort()[ctx.random.below(links.size)];
   if (bolt !== undefined)
-    ctx.call({ bolt }, { type: "rollout-reports", reports: [], wanted }, timeout, { type: "reports", bolt });
+    ctx.call({ bolt }, { type: "rollout-reports", reports: [], wanted, ...ownRoles(state) }, timeout, {
+      type: "reports",
+      bolt,
+    });
+}
+
+/** Each request and reply has the roles of its sender. */
+export function ownRoles({ roles: { report } }: RolloutsState): { readonly roles?: RolesReport } {
+  return report === null ? {} : { roles: report };
+}
+
+export function takeRoles({ rolesReports }: RolloutsState, from: BoltId, roles: RolesReport | undefined): void {
+  if (roles === undefined) rolesReports.delete(from);
+  else rolesReports.set(from, roles);
 }
 
 /** The reports of these bolts, as many as fit a message. */

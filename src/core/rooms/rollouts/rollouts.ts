@@ -33,18 +33,21 @@ import type { Paused } from "../../fleet-model/pauses.ts";
 import type { ListedFleet, ClaimedFleetOf } from "../../protocol/machines.ts";
 import { silencedIn } from "./acts.ts";
 import { onSaved, save, savedState } from "./disk.ts";
+import { noteEarlyRun, onFirstBoot } from "./first-boots.ts";
 import { heededBolts } from "./gate.ts";
 import { noteUnheard } from "./hurt.ts";
 import { carryOver, isHeld, letsWavePass, onCheckIn, onRun } from "./judging.ts";
 import { isSuspect, onForgotten, onSignedOff } from "./leavers.ts";
 import { boltsToAsk, listMissing, missingHere, missingInFleet, takeLists } from "./left-out.ts";
 import { inheritLeftovers, keepLeftovers, onLeftoverHeard } from "./leftovers.ts";
-import { cannotRead, isNewcomer, offerFor } from "./offer.ts";
+import { cannotRead, isNewcomer, offerFor, startsOnCandidate } from "./offer.ts";
 import { takeOrder } from "./orders.ts";
-import { onSigned, reportsOf, takeReports, tellOwn } from "./reports.ts";
+import { onSigned, ownRoles, reportsOf, takeReports, takeRoles, tellOwn } from "./reports.ts";
+import { rolesOutcome } from "./roles.ts";
 import { sceneOf, type Scene } from "./rollout.ts";
 import { addWaiter, makeRound, roundSoon } from "./round.ts";
 import {
+  noRoles,
   noSuspects,
   type RolloutsContext,
   type RolloutsContinuations,
@@ -52,6 +55,7 @@ import {
   type RolloutsState,
 } from "./state.ts";
 import { briefOf, endedStatus, isBlocked, statusOf, summed, versionFor } from "./status.ts";
+import { appoint, vacancyFor } from "./substitutes.ts";
 import { markNewcomer, putInWave } from "./transitions.ts";
 import { troubleOf } from "./watch-state.ts";
 import { waveOfWatch } from "./watch.ts";
@@ -87,8 +91,11 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     const order = (request: Parameters<typeof takeOrder>[2], call: CallId): void =>
       takeOrder(sceneOf(room, world), call, request, ctx);
     return {
-      // The served version is known to be a candidate only after the start, so watches that are left over wait for that.
-      start: () => (state.pages.length > 0 ? roundSoon(state, world) : undefined),
+      start: () => {
+        if (state.hasUnreadWatch) ctx.emit({ type: "memory-lost" });
+        // The served version is known to be a candidate only after the start, so watches that are left over wait for that.
+        if (state.pages.length > 0) roundSoon(state, world);
+      },
       due: () => this.#onDue(ctx),
       admin: {
         "rollout-status": (_, call) => this.#onStatus(call, ctx),
@@ -105,12 +112,14 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       member: {
         "rollout-missing": ({ of }, call) =>
           ctx.respond(call, { type: "rollout-missing", list: missingHere(room, of, world) }),
-        "rollout-reports": ({ reports, wanted }, call, from) => {
+        "rollout-reports": ({ reports, wanted, roles }, call, from) => {
+          takeRoles(state, from, roles);
           if (takeReports(room, reports, from, world)) this.#reconsider(world);
           ctx.respond(call, {
             type: "rollout-reports",
             reports: reportsOf(state, wanted),
             acceptsCaller: accepts(world, from),
+            ...ownRoles(state),
             ...(world.rollout === null && { isIdle: true }),
             ...(isBlocked(state, world) && { isBlocked: true }),
           });
@@ -122,6 +131,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
           if (reply?.type === "refused" && reply.refusal.code === "REQUEST_INVALID") state.tooOld.add(bolt);
           if (reply?.type !== "rollout-reports") return;
           state.tooOld.delete(bolt);
+          takeRoles(state, bolt, reply.roles);
           if (takeReports(room, reply.reports, bolt, world)) this.#reconsider(world);
           const held = state.reports.get(bolt);
           if (held !== undefined)
@@ -290,6 +300,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       unsorted: machines.all(),
       own: null,
       ownSuspects: noSuspects,
+      roles: noRoles(),
       tooSilentSince: null,
       ramp: null,
       passedAllAt: null,
@@ -308,6 +319,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       const bolts = orders === undefined ? [...state.reports.keys()] : heededBolts({ orders, world });
       const others = bolts.flatMap((bolt) => (bolt === world.self ? [] : (state.reports.get(bolt)?.report ?? [])));
       progress.final = summed([own, ...others.filter(({ of }) => of === own.of)], own.waves.length);
+      progress.finalRoles = rolesOutcome(state);
       if (orders?.isFinished === true) progress.missing = listMissing(this.#room, world);
       state.isProgressDirty = true;
     }
@@ -332,7 +344,9 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
   }
 
   #onRun({ envoy, run, before }: Extract<RoomEvent, { type: "reported" }>, world: World): void {
-    const { state } = this.#room;
+    const { state, machines } = this.#room;
+    const machine = machines.get(envoy);
+    if (machine !== undefined) noteEarlyRun(state, machine, run, world);
     const scene = sceneOf(this.#room, world);
     if (scene === null) return;
     const watch = state.watches.get(envoy);
@@ -369,12 +383,16 @@ function noteCheckIn(scene: Scene, machine: RolloutMachine, details: CheckInDeta
   const { envoy, hostname } = machine;
   const wasHealthy = state.watches.get(envoy)?.standing.is === "healthy";
   const isNew = isNewcomer(scene, machine, details);
+  const isBoot = offer.step === "record" && startsOnCandidate(scene, machine, details);
+  const lost = offer.step === "record" ? vacancyFor(scene, machine) : undefined;
   const watch = onCheckIn(scene, machine, details, offer);
   const isWaiting = offer.step === "wait" || offer.step === "defer";
   if (watch === null && isWaiting) addWaiter(scene, envoy, hostname);
   const waiter = state.waiters.get(envoy);
   if (isNew && watch !== null) markNewcomer(watch);
   else if (isNew && waiter !== undefined) waiter.isNewcomer = true;
+  if (watch !== null && lost !== undefined) appoint(scene, watch, lost);
+  else if (watch !== null && isBoot) onFirstBoot(scene, watch);
   if (waiter !== undefined && offer.step === "record" && state.ramp !== null) {
     state.ramp.given++;
     state.ramp.allowance--;

@@ -19,10 +19,12 @@ import { lastBakeOf } from "./expected-end.ts";
 import { allBolts, awaitedBolts, openWaves, passedByBolt, passedWaves, progressOfAll } from "./gate.ts";
 import { noteHurt, waitsForHurt } from "./hurt.ts";
 import { healthyFrom } from "./judging.ts";
+import { judgeRoles } from "./losses.ts";
 import { lowestMissing } from "./missing.ts";
 import { canGive } from "./offer.ts";
 import { askForReports, tellIfNew } from "./reports.ts";
 import { pushRetries } from "./retries.ts";
+import { pausingReports } from "./roles.ts";
 import type { Scene } from "./rollout.ts";
 import { applySilenceBudget, silentWithinBudget } from "./silence.ts";
 import type { RolloutsContext, RolloutsState, SavedProgress } from "./state.ts";
@@ -64,6 +66,7 @@ export function makeRound(scene: Scene, ctx: RolloutsContext): void {
   state.roundAt = micros(Math.ceil(world.now + Math.max(usual, restOf(state))));
   const progress = required(state.progress, "a rollout is followed without its progress");
   noteReturns(scene, progress);
+  judgeRoles(scene);
   let tally = countMachines(scene, progress);
   if (applySilenceBudget(scene, tally)) tally = countMachines(scene, progress);
   noteHurt(scene, tally.troubled, tally.suspects.failed);
@@ -149,11 +152,16 @@ function lowestWave(watches: readonly Watch[]): number {
   return watches.reduce((lowest, { wave }) => Math.min(lowest, wave ?? lowest), Infinity);
 }
 
+function isPausing({ room }: Scene): boolean {
+  return (room.state.roles.report?.pausing ?? 0) > 0;
+}
+
 function mayClose(scene: Scene, wave: number, tally: Tally): boolean {
   return (
     tally.due[wave]?.length === 0 &&
     !tally.frozen.has(wave) &&
     tally.hurt.length === 0 &&
+    !isPausing(scene) &&
     lowestWave(tally.baking) > wave &&
     openWaves(scene) > wave
   );
@@ -162,12 +170,14 @@ function mayClose(scene: Scene, wave: number, tally: Tally): boolean {
 /**
  * The closed waves that this bolt stands by. A tolerated machine that bakes again no longer counts against the tolerance,
  * so other bolts could use that up a second time. It holds its wave instead, unless that has passed at all bolts (WV-120).
- * And a machine that has reverted holds the last wave until it has baked again, or is tolerated (WV-124).
+ * And a machine that has reverted holds the last wave until it has baked again, or is tolerated (WV-124). So do a
+ * first boot and a loss that is not excused yet.
  */
-function standingWaves({ rollout }: Scene, { passed, passedMs }: SavedProgress, { baking }: Tally): number {
+function standingWaves(scene: Scene, { passed, passedMs }: SavedProgress, { baking, isBooting }: Tally): number {
   const back = baking.filter(({ isPassedOver, wave }) => isPassedOver && (wave ?? 0) >= passedMs.length);
   const isRetrying = baking.some(({ past }) => past.hasRefused);
-  return Math.min(passed, lowestWave(back), isRetrying ? rollout.lastWave : Infinity);
+  const holdsLast = isRetrying || isBooting || isPausing(scene);
+  return Math.min(passed, lowestWave(back), holdsLast ? scene.rollout.lastWave : Infinity);
 }
 
 function setOwn(scene: Scene, progress: SavedProgress, tally: Tally): void {
@@ -220,6 +230,10 @@ function setPace(scene: Scene, { passed }: SavedProgress, tally: Tally): readonl
   if (open > 0 && waitsForHurt(scene)) {
     state.ramp = null;
     return hurt.map(({ envoy }) => envoy);
+  }
+  if (open > 0 && pausingReports(scene).length > 0) {
+    state.ramp = null;
+    return state.roles.vacancies.map(({ asked }) => asked);
   }
   const hasCanaries = rollout.plan.waves[0]?.machines.type === "canaries";
   const canaries = hasCanaries && open > 0 ? (due[0] ?? []) : [];

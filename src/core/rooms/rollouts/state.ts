@@ -9,6 +9,7 @@ import type { CallId, RoomContext, WaitingCheckIn } from "../context.ts";
 import type { Orders } from "../rollout-acts.ts";
 import type { ClaimedFleetOf } from "../../protocol/machines.ts";
 import type { Watch } from "./watch-state.ts";
+import type { RoleCounts, RolesReport, RolesOutcome } from "../../protocol/rollout-roles.ts";
 
 /** The two budgets, named as the counts of a report in which their machines stand. */
 export const suspicions = ["failed", "silent"] as const;
@@ -25,13 +26,32 @@ export interface Waiter {
   isNewcomer?: boolean;
 }
 
-/** The machines of one token that have signed off here during a rollout (turnover.ts). */
-export interface Turnover {
-  /** Those that did not have the candidate, and those that had baked it. */
-  readonly untouched: number;
-  readonly baked: number;
-  /** Those that went during their bake, and count no more. */
-  readonly excused: number;
+export type Roles = Map<string, { -readonly [Name in keyof RoleCounts]: number }>;
+
+/** What the last round has found of the ephemeral machines (losses.ts). */
+export interface RolesState {
+  /** Those of all bolts. */
+  readonly counts: Roles;
+  /** The gone machines whose loss may yet be excused, and those that have no budget for silence. */
+  readonly pending: Set<EnvoyId>;
+  readonly unexcused: Set<EnvoyId>;
+  /** The lost machines that wait for a substitute, each with the one that is asked to check in for that. */
+  vacancies: { readonly hostname: Hostname; readonly role: string | null; readonly asked: EnvoyId }[];
+  /** It outlasts the rollout, since a peer may hear of the finish later. */
+  report: RolesReport | null;
+}
+
+export function noRoles(): RolesState {
+  return { counts: new Map(), pending: new Set(), unexcused: new Set(), vacancies: [], report: null };
+}
+
+/** The first run of an ephemeral machine, with what still failed after the repeats so far. */
+export interface FailedBoot {
+  readonly envoy: EnvoyId;
+  readonly role: string;
+  readonly fingerprint: string;
+  readonly failed: readonly string[];
+  readonly at: Micros;
 }
 
 /** How far the newest rollout has come here. It is on disk, under these names. */
@@ -48,10 +68,9 @@ export interface SavedProgress {
   /** When each wave was seen to pass at all bolts. */
   readonly passedMs: number[];
   isHalted: boolean;
-  /** By the pattern of an ephemeral token. */
-  turnover?: Readonly<Record<string, Turnover>>;
   /** The counts of all bolts, once it has ended. */
   final?: readonly WaveCounts[];
+  finalRoles?: RolesOutcome;
   /** The machines of this bolt that it has left out, once it has finished. */
   missing?: MissingMachines;
   /** It has ended, and the watches on disk are those that were kept then. */
@@ -113,6 +132,8 @@ export interface RolloutsState {
   readonly pages: EnvoyId[][];
   readonly dirtyPages: Set<number>;
   isProgressDirty: boolean;
+  /** A stored watch could not be read at the start. */
+  hasUnreadWatch: boolean;
   isSaving: boolean;
   /** The check-ins that wait for the next write. */
   parked: WaitingCheckIn[];
@@ -121,6 +142,11 @@ export interface RolloutsState {
   own: Progress | null;
   unsigned: Report | null;
   ownSuspects: OwnSuspects;
+  roles: RolesState;
+  /** What other bolts have last said of their roles. */
+  readonly rolesReports: Map<BoltId, RolesReport>;
+  /** One for each role and served catalog at most. */
+  failedBoots: readonly FailedBoot[];
   /** Since when more machines have been silent than the budget takes. */
   tooSilentSince: Micros | null;
   /** The newest report of each bolt, this one included. */

@@ -20,27 +20,28 @@ import { shortKey } from "../../roster/rollout-rows.ts";
 import type { World } from "../context.ts";
 import { keyOf, ordersOf, type RecordedHalt } from "../rollout-acts.ts";
 import { whyNoWrites } from "../storage.ts";
+import { firstTexts } from "../../kernel/collections.ts";
+import { splitComment } from "../../protocol/version-comment.ts";
+import type { ListedFleet } from "../../protocol/machines.ts";
+import { expectedEndOf } from "./expected-end.ts";
 import {
-  suspectCount,
-  overBudget,
   awaitedBolts,
   heededBolts,
   isBack,
   isReporting,
+  overBudget,
   passedByBolt,
   passedWaves,
   progressOf,
   progressOfAll,
+  suspectCount,
   unseenCanaries,
   wavesOverTolerance,
 } from "./gate.ts";
+import { hurtInFleet } from "./hurt.ts";
+import { pausingReports, rolesOutcome } from "./roles.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsState } from "./state.ts";
-import { hurtInFleet } from "./hurt.ts";
-import { firstTexts } from "../../kernel/collections.ts";
-import { splitComment } from "../../protocol/version-comment.ts";
-import { expectedEndOf } from "./expected-end.ts";
-import type { ListedFleet } from "../../protocol/machines.ts";
 
 const haltsNamed = 20;
 const namedMax = 10;
@@ -89,8 +90,19 @@ export function briefOf(scene: Scene): RolloutBrief {
 function pauseIn(scene: Scene): Pick<RolloutBrief, "pause"> {
   const why = overBudget(scene) ?? "hurt";
   const machines = why === "hurt" ? hurtInFleet(scene) : suspectCount(scene, why);
-  if (scene.orders.halts.length > 0 || machines === 0) return {};
+  if (scene.orders.halts.length > 0) return {};
+  if (machines === 0) return pauseForLosses(scene);
   return { pause: { why, machines, hostnames: firstTexts(scene.room.state.ownSuspects[why], namedMax) } };
+}
+
+function pauseForLosses(scene: Scene): Pick<RolloutBrief, "pause"> {
+  const reports = pausingReports(scene);
+  const machines = reports.reduce((sum, { pausing }) => sum + pausing, 0);
+  const hostnames = firstTexts(
+    reports.flatMap(({ pausedFor }) => pausedFor),
+    namedMax,
+  );
+  return machines === 0 ? {} : { pause: { why: "silent", machines, hostnames, isForLosses: true } };
 }
 
 /**
@@ -167,6 +179,7 @@ export function statusOf(scene: Scene): RolloutStatus {
     ...(returned.length > 0 && { returned: namesOf(returned, world) }),
     keeping: reports.reduce((sum, { keeping }) => sum + keeping, 0),
     ...(takenBack.length > 0 && { takenBack }),
+    ...rolesOutcome(room.state),
   };
   const expectedEndMs = expectedEndOf(status, reports, scene);
   return expectedEndMs === null ? status : { ...status, expectedEndMs };
@@ -234,6 +247,7 @@ export function endedStatus(
     waitingFor: [],
     leftOut: [],
     keeping: 0,
+    ...own?.finalRoles,
   };
 }
 
@@ -298,7 +312,7 @@ function holdingBolts(scene: Scene): readonly BoltId[] {
   return [...new Set([...behind, ...heededBolts(scene).filter((bolt) => isTroubled(bolt) || isAsked(bolt))])];
 }
 
-/** A canary that no bolt has is unfit, once all bolts that could have it have reported. */
+/** A canary that no bolt has is unfit, once all bolts that could have it have reported. A substitute takes its entry. */
 function canariesOf(scene: Scene): readonly { readonly hostname: Hostname; readonly state: CanaryState }[] {
   const { rollout, orders } = scene;
   const heeded = new Set(heededBolts(scene));
@@ -308,9 +322,11 @@ function canariesOf(scene: Scene): readonly { readonly hostname: Hostname; reado
   for (const bolt of heeded)
     for (const { at, state } of progressOf(scene, bolt)?.canaries ?? [])
       if (!said.has(at) || state !== "unfit") said.set(at, state);
-  return rollout.version.stage.canaries.map((hostname, at) => {
+  const { substitutes = [] } = rolesOutcome(scene.room.state);
+  return rollout.version.stage.canaries.map((place, at) => {
+    const hostname = substitutes.find(({ lost }) => lost === place)?.substitute ?? place;
     if (orders.excusedNames.has(hostname)) return { hostname, state: "excused" };
-    if (!unseen.has(hostname) && said.get(at) !== "troubled") return { hostname, state: "healthy" };
+    if (!unseen.has(place) && said.get(at) !== "troubled") return { hostname, state: "healthy" };
     return { hostname, state: said.get(at) ?? (isComplete ? "unfit" : "waiting") };
   });
 }

@@ -17,13 +17,16 @@ import {
 } from "../../kernel/json-form.ts";
 import { isHostname, type Hostname } from "../../pattern/hostname.ts";
 import { troubles } from "../../roster/rollout-rows.ts";
+import { roleOf } from "../../pattern/ephemeral.ts";
 import {
   contradictionIn,
+  firstBoots,
   isHealthy,
   newAttempt,
   retries,
   type Baseline,
   type Failed,
+  type FirstBoot,
   type Past,
   type Retry,
   type Standing,
@@ -55,6 +58,10 @@ export interface StoredWatch {
   readonly resumesUsed?: number;
   readonly isNewcomer?: boolean;
   readonly isPassedOver?: boolean;
+  /** 0.3.0 ignores these, and so takes a lost machine for silent. */
+  readonly isLost?: boolean;
+  readonly firstBoot?: FirstBoot;
+  readonly standsFor?: Hostname;
 }
 
 const flag = optionalForm(isFlag);
@@ -87,6 +94,9 @@ const watchForm = recordForm<StoredWatch>({
   resumesUsed: optionalForm(isCount),
   isNewcomer: flag,
   isPassedOver: flag,
+  isLost: flag,
+  firstBoot: optionalForm(wordForm(firstBoots)),
+  standsFor: optionalForm(isName),
 });
 
 /** The watches on a page, with null for each that cannot be read or contradicts itself. */
@@ -121,6 +131,9 @@ export function watchOf(stored: StoredWatch, page: number, isSaved: boolean): Wa
     isPassedOver,
     page,
     isSaved,
+    role: roleOf(stored),
+    firstBoot: stored.firstBoot ?? null,
+    standsFor: stored.standsFor ?? null,
     wave: null,
     missedSince: null,
   };
@@ -132,18 +145,20 @@ function impliedPast({ isHealthy: hasBaked }: StoredWatch): StoredPast {
 
 function standingOf(stored: StoredWatch): Standing {
   if (stored.trouble !== undefined) return { is: "failed", how: stored.trouble, awaySince: null };
+  if (stored.isLost === true) return { is: "lost" };
   return { is: stored.isHealthy ? "healthy" : "baking" };
 }
 
 export function storedPart(watch: Watch): StoredWatch {
   const { envoy, hostname, given, shown, before, standing, failure, refusal } = watch;
-  const { baseline, harmedBy, hurtBy, resumesUsed, isNewcomer, isPassedOver } = watch;
+  const { baseline, harmedBy, hurtBy, resumesUsed, isNewcomer, isPassedOver, firstBoot, standsFor } = watch;
   const { hasRefused, ...rest } = watch.past;
   const retry = hasRefused ? (refusal?.retry ?? "spent") : null;
   const past = unusual({ ...rest, isFailing: failure !== null, isRefusing: refusal !== null, retry });
   const trouble = standing.is === "failed" ? standing.how : null;
   const more = unusual({ trouble, baseline, harmedBy, hurtBy, resumesUsed, isNewcomer, isPassedOver });
-  return { envoy, hostname, given, shown, before, isHealthy: isHealthy(watch), past, ...more };
+  const ofRole = unusual({ isLost: standing.is === "lost", firstBoot, standsFor });
+  return { envoy, hostname, given, shown, before, isHealthy: isHealthy(watch), past, ...more, ...ofRole };
 }
 
 type Unusual<Fields> = { [Name in keyof Fields]?: NonNullable<Fields[Name]> };

@@ -15,9 +15,19 @@ import { invariant } from "../../kernel/assert.ts";
 import { cover } from "../../kernel/coverage.ts";
 import type { Micros } from "../../kernel/time.ts";
 import { budgets } from "../../policy/plan.ts";
+import { quickRepeatsUs } from "../../fleet-model/quick-repeats.ts";
 import type { Scene } from "./rollout.ts";
 import type { Suspicion } from "./state.ts";
-import { becomeAway, becomeFailed, becomeSilent, beginRefusal, failRun, loseHealth, passRun } from "./transitions.ts";
+import {
+  awaitRepeat,
+  becomeAway,
+  becomeFailed,
+  becomeSilent,
+  beginRefusal,
+  failRun,
+  loseHealth,
+  passRun,
+} from "./transitions.ts";
 import { isAway, troubleOf, type Watch } from "./watch-state.ts";
 import { isExcused, isExempt, wasHurtEarlier } from "./watch.ts";
 
@@ -68,10 +78,17 @@ function isFirstWave({ room }: Scene, wave: number): boolean {
 export function onFailing(scene: Scene, watch: Watch, detail = ""): void {
   const { state } = scene.room;
   if (isExempt(watch)) return loseHealth(state, watch);
-  failRun(state, watch, scene.world.now, quotable(detail));
+  const isBooting = watch.firstBoot === "begun";
+  const cause = isBooting && detail === "" ? watch.detail : quotable(detail);
+  if (isBooting && isRepeating(watch, scene)) return awaitRepeat(watch, cause);
+  failRun(state, watch, scene.world.now, cause);
   const { hasRunWell, spells } = watch.past;
-  const isAtOnce = !scene.rollout.hasBudgets || (!hasRunWell && isEarly(watch, scene));
+  const isAtOnce = !scene.rollout.hasBudgets || (!hasRunWell && !isBooting && isEarly(watch, scene));
   if (isAtOnce || spells >= budgets.spells || hasFailureLasted(watch, scene)) becomeFailed(state, watch, "failed", "");
+}
+
+function isRepeating({ appliedAt, failure }: Watch, { world: { now, config } }: Scene): boolean {
+  return failure === null && now - (appliedAt ?? now) < quickRepeatsUs(config.checkinUs);
 }
 
 /** The machine's last run of the candidate has no new failure. */
@@ -85,7 +102,7 @@ export function onRefusing(scene: Scene, watch: Watch, detail = ""): void {
   const { room, rollout, world } = scene;
   const { hasReached, hasBaked, hasRefused } = watch.past;
   if (watch.refusal === null) {
-    const isBakingCanary = rollout.isCanary(watch.hostname) && !hasBaked;
+    const isBakingCanary = rollout.isCanary(watch.standsFor ?? watch.hostname) && !hasBaked;
     const mayRetry =
       rollout.hasBudgets && hasReached && !hasRefused && !isBakingCanary && watch.standing.is !== "failed";
     beginRefusal(room.state, watch, mayRetry ? "granted" : "spent", world.now, quotable(detail));
@@ -94,6 +111,7 @@ export function onRefusing(scene: Scene, watch: Watch, detail = ""): void {
 }
 
 export function hasSilenceBudget(watch: Watch, scene: Scene): boolean {
+  if (scene.room.state.roles.unexcused.has(watch.envoy)) return false;
   // A sign-off proves that the version has not cut the machine off. Once a wave has passed, one is no reason to halt.
   if (watch.past.hasLeftWell && !isFirstWave(scene, turnOfWatch(watch, scene))) return scene.rollout.hasBudgets;
   return scene.rollout.hasBudgets && (watch.past.hasBaked || !isEarly(watch, scene));

@@ -10,6 +10,7 @@ import { shortKey } from "../../roster/rollout-rows.ts";
 import type { PausesView } from "../../protocol/pauses.ts";
 import { invariant, required } from "../../kernel/assert.ts";
 import { dropWatch } from "./disk.ts";
+import { holdsFinish } from "./first-boots.ts";
 import { allBolts, heededBolts, isReporting, progressOf, toleranceOf, turnOf } from "./gate.ts";
 import { hurtHere, inheritSilence } from "./hurt.ts";
 import { isOverdue, judgeByRecord } from "./judging.ts";
@@ -17,9 +18,8 @@ import type { Scene } from "./rollout.ts";
 import type { Suspicion, Waiter } from "./state.ts";
 import { onSilent, suspicionAbout } from "./suspects.ts";
 import { comeBack, markAwaited, miss } from "./transitions.ts";
-import { excuseLeavers } from "./turnover.ts";
 import { contradictionIn, isAway, isHealthy, troubleOf, type Watch } from "./watch-state.ts";
-import { isAwaited, isBaking, isExcused, isExempt } from "./watch.ts";
+import { isAwaited, isBaking, isExcused, isExempt, isInRole } from "./watch.ts";
 
 /** A machine that has left this bolt is silent once no other has had it for so many check-in intervals. */
 const missedMax = 4;
@@ -35,8 +35,10 @@ export interface Tally {
   readonly suspects: Readonly<Record<Suspicion, Watch[]>>;
   /** The machines that go first, since an earlier candidate has hurt them. */
   hurt: readonly Watch[];
-  /** Those removed after their bake, and excused leavers. They count nowhere, and no halt for silence stands for them. */
+  /** Those removed after their bake, lost or pending. They count nowhere, and no halt for silence stands for them. */
   readonly retired: Watch[];
+  /** Whether a first boot holds the finish. */
+  isBooting: boolean;
   /** The number of machines whose first run of the candidate is expected, and of those that a resume has named. */
   unapplied: number;
   resumed: number;
@@ -56,7 +58,6 @@ export interface Tally {
 
 export function tallyOf(scene: Scene): Tally {
   const { room, rollout } = scene;
-  const excused = excuseLeavers(scene);
   const tally: Tally = {
     waves: rollout.plan.waves.map(noCounts),
     canaries: new Map(),
@@ -64,7 +65,8 @@ export function tallyOf(scene: Scene): Tally {
     troubled: [],
     suspects: { failed: [], silent: [] },
     hurt: [],
-    retired: [...excused],
+    retired: [],
+    isBooting: false,
     unapplied: 0,
     resumed: 0,
     newcomers: [],
@@ -79,7 +81,11 @@ export function tallyOf(scene: Scene): Tally {
   for (const watch of room.state.watches.values()) {
     if (watch.wave === null) inheritSilence(scene, watch);
     const { envoy, hostname, wave } = watch;
-    if (wave === null || excused.has(watch)) continue;
+    if (wave === null) continue;
+    if (watch.standing.is === "lost" || room.state.roles.pending.has(envoy)) {
+      tally.retired.push(watch);
+      continue;
+    }
     // A hold hides no failure and no silence, since the version may be why somebody works on the machine.
     const isClean = troubleOf(watch) === null && !isAway(watch) && watch.failure === null;
     if (isClean && pauses.isHeld(envoy)) {
@@ -96,7 +102,26 @@ export function tallyOf(scene: Scene): Tally {
   }
   for (const [envoy, waiter] of room.state.waiters) countWaiter(scene, envoy, waiter, pauses, tally);
   tally.hurt = hurtHere(scene);
+  if (room.state.roles.report !== null) fillPlaces(scene, tally);
   return tally;
+}
+
+/** A report speaks of a canary by its place in the STAGE row. The place of a lost one has the state of its substitute. */
+function fillPlaces(scene: Scene, { canaries, retired }: Tally): void {
+  const { state, machines } = scene.room;
+  const set = (place: Hostname, to: CanaryState): void => {
+    if (scene.rollout.isCanary(place) && canaries.get(place) !== "healthy") canaries.set(place, to);
+  };
+  for (const { hostname } of state.roles.vacancies) set(hostname, "waiting");
+  for (const watch of state.watches.values()) {
+    if (watch.standsFor === null || watch.wave === null) continue;
+    const isOver = isExcused(watch, scene) && watch.refusal === null;
+    set(watch.standsFor, isOver ? "excused" : canaryState(watch, machines.get(watch.envoy)));
+  }
+  for (const { envoy, hostname, standsFor, past } of retired) {
+    if (state.roles.pending.has(envoy)) set(hostname, "waiting");
+    else if (past.hasBaked && past.hasLeftWell) set(standsFor ?? hostname, "healthy");
+  }
 }
 
 function countWatch(scene: Scene, watch: Watch, machine: RolloutMachine | undefined, tally: Tally): void {
@@ -111,10 +136,13 @@ function countWatch(scene: Scene, watch: Watch, machine: RolloutMachine | undefi
   if (isTroubled) tally.troubled.push(watch);
   if (suspicion !== null) tally.suspects[suspicion].push(watch);
   if (scene.orders.excused.has(watch.envoy)) tally.resumed++;
-  if (watch.appliedAt === null && !isAway(watch) && isBaking(watch, scene)) tally.unapplied++;
+  if (watch.appliedAt === null && watch.firstBoot === null && !isAway(watch) && isBaking(watch, scene))
+    tally.unapplied++;
   const holdsWave = isAwaited(watch, scene);
   if (holdsWave) tally.baking.push(watch);
-  markAwaited(watch, holdsWave && machine !== undefined, scene.world.now);
+  const isBooting = holdsFinish(watch, scene);
+  tally.isBooting ||= isBooting;
+  markAwaited(watch, (holdsWave || (isBooting && !isTroubled)) && machine !== undefined, scene.world.now);
   if (isOverdue(watch, scene)) tally.overdue.push(watch.hostname);
   if (scene.rollout.isCanary(watch.hostname)) tally.canaries.set(watch.hostname, canaryState(watch, machine));
 }
@@ -193,11 +221,11 @@ function followDeparted(scene: Scene, watch: Watch, answers: Answers, { asked, r
   const { room, rollout, world } = scene;
   const { envoy } = watch;
   const isRemoved = room.machines.isRemoved(envoy);
-  if (isRemoved && watch.past.hasBaked) {
+  const isSettled = isHealthy(watch) || isExempt(watch) || isExcused(watch, scene);
+  if (isRemoved && (watch.past.hasBaked || (isSettled && isInRole(watch, rollout)))) {
     retired.push(watch);
     return false;
   }
-  const isSettled = isHealthy(watch) || isExempt(watch) || isExcused(watch, scene);
   if (isSettled || (isRemoved && !rollout.hasBudgets) || answers.judged.has(shortKey(envoy))) {
     dropWatch(room.state, watch);
     return false;

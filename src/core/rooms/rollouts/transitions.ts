@@ -18,6 +18,8 @@ import {
   type Standing,
   type Watch,
 } from "./watch-state.ts";
+import { roleOf } from "../../pattern/ephemeral.ts";
+import type { Hostname } from "../../pattern/hostname.ts";
 
 type Changing = { -readonly [Name in keyof Watch]: Watch[Name] };
 
@@ -42,6 +44,13 @@ function setFailure(pages: Pages, watch: Changing, failure: Watch["failure"]): v
   watch.failure = failure;
 }
 
+/** A lost machine was only rebooting, or its guard has brought it back. Its role gets the excuse back. */
+function revive(pages: Pages, watch: Changing): void {
+  if (watch.standing.is !== "lost") return;
+  watch.standing = baking;
+  touch(pages, watch);
+}
+
 // Catalogs and versions.
 
 /** The machine checks in. It may have been renamed, and may be back although it had signed off. */
@@ -55,6 +64,8 @@ export function checkIn(
   if (watch.given !== given) beginAttempt(pages, watch, given, shown);
   if (watch.shown !== shown || watch.hostname !== hostname) touch(pages, watch);
   if (given !== shown) watch.givenAt = now;
+  if (watch.hostname !== hostname) watch.role = roleOf({ envoy: watch.envoy, hostname });
+  revive(pages, watch);
   watch.hostname = hostname;
   watch.shown = shown;
   watch.heardAt = now;
@@ -98,11 +109,13 @@ export function markNewcomer(watch: Changing): void {
   watch.isNewcomer = true;
 }
 
-/** Another candidate replaces the last one. Its resumes are counted anew, and to it no present machine is new. */
+/** Another candidate replaces the last one. It has its own resumes and canaries, and to it no present machine is new. */
 export function followSuccessor(pages: Pages, watch: Changing): void {
-  if (troubleOf(watch) !== null || watch.resumesUsed > 0 || watch.isNewcomer) touch(pages, watch);
+  if (troubleOf(watch) !== null || watch.resumesUsed > 0 || watch.isNewcomer || watch.standsFor !== null)
+    touch(pages, watch);
   watch.resumesUsed = 0;
   watch.isNewcomer = false;
+  watch.standsFor = null;
 }
 
 // The bake.
@@ -157,6 +170,7 @@ export function countRestart(pages: Pages, watch: Changing, now: Micros): void {
 /** A run has a new failure. Failed runs in a row are one spell, and a halt quotes the first of them. */
 export function failRun(pages: Pages, watch: Changing, now: Micros, detail: string): void {
   const { failure, past, standing } = watch;
+  revive(pages, watch);
   loseHealth(pages, watch);
   setFailure(pages, watch, { since: failure?.since ?? now });
   if (failure !== null) return;
@@ -168,6 +182,7 @@ export function failRun(pages: Pages, watch: Changing, now: Micros, detail: stri
 export function passRun(pages: Pages, watch: Changing, now: Micros): void {
   if (watch.failure !== null) watch.appliedAt = now;
   setFailure(pages, watch, null);
+  if (watch.firstBoot === "begun") watch.firstBoot = "passed";
   remember(pages, watch, "hasRunWell", true);
 }
 
@@ -180,6 +195,7 @@ export function endDoubt(pages: Pages, watch: Changing): void {
 export function becomeFailed(pages: Pages, watch: Changing, how: Failed, detail: string): void {
   if (watch.standing.is === "failed") return;
   watch.standing = { is: "failed", how, awaySince: awaySince(watch) };
+  if (watch.firstBoot === "begun" && how === "failed") watch.firstBoot = "failed";
   if (detail !== "") watch.detail = detail;
   touch(pages, watch);
 }
@@ -271,9 +287,45 @@ export function miss(watch: Changing, now: Micros): Micros {
   return (watch.missedSince ??= now);
 }
 
+// Ephemeral machines.
+
 /** The machine signs off while it runs well, which proves that the version has not cut it off. */
 export function leaveWell(pages: Pages, watch: Changing): void {
   remember(pages, watch, "hasLeftWell", true);
+}
+
+/** The cloud has ended a machine that ran well. To wait for it would block every later merge. */
+export function becomeLost(pages: Pages, watch: Changing): void {
+  invariant(watch.standing.is !== "failed" && watch.failure === null, "a failure is excused as a loss");
+  watch.standing = { is: "lost" };
+  touch(pages, watch);
+}
+
+/** The machine takes the place of a lost canary. It is awaited like that one, even if it is its replacement. */
+export function standIn(pages: Pages, watch: Changing, lost: Hostname, wave: number): void {
+  watch.standsFor = lost;
+  watch.wave = wave;
+  watch.isNewcomer = false;
+  touch(pages, watch);
+}
+
+/** A new machine gets the candidate in place of the base. */
+export function beginFirstBoot(pages: Pages, watch: Changing): void {
+  watch.firstBoot = "begun";
+  touch(pages, watch);
+}
+
+/** A first run has failed, perhaps because it was ahead of the user data. Its repeats will not report the same text again. */
+export function awaitRepeat(watch: Changing, detail: string): void {
+  watch.detail = detail;
+}
+
+/** A first boot fails in resources that fail on the base too, so it has done as well as it could. */
+export function inheritFailures(pages: Pages, watch: Changing, baseline: Baseline): void {
+  learnBase(pages, watch, "failing", baseline);
+  watch.failure = null;
+  watch.past = { ...watch.past, isInDoubt: false, spells: 0, hasRunWell: true };
+  watch.firstBoot = "passed";
 }
 
 // What rounds note.

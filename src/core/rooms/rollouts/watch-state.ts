@@ -5,7 +5,8 @@
  *   baking --heard well after the bake--> proving --heard well once more--> healthy
  *   proving, healthy --a run fails, or has to start a service--> baking
  *   baking, proving, healthy --it goes offline--> away --no budget takes that--> silent
- *   away, silent --it is heard--> baking
+ *   away, silent --its role may lose it (losses.ts)--> lost
+ *   away, silent, lost --it is heard--> baking
  *   any --a failure lasts or repeats--> failed --a resume has it try again, or another version comes--> baking
  */
 import type { Condition } from "../../fleet-model/rollout.ts";
@@ -24,6 +25,8 @@ export type Standing =
   | { readonly is: "away"; readonly since: Micros }
   /** A leftover of an aborted rollout has lost the time. */
   | { readonly is: "silent"; readonly since: Micros | null }
+  /** The machine holds nothing up, and its record may be forgotten. The watch stays, to be counted in its role. */
+  | { readonly is: "lost" }
   /** A failed machine may go offline too. It stays failed when it returns. */
   | { readonly is: "failed"; readonly how: Failed; readonly awaySince: Micros | null };
 
@@ -36,6 +39,9 @@ export interface Baseline {
 /** `granted`, `ordered`: a machine is to try again what it has refused, by the plan or by a resume. */
 export const retries = ["granted", "ordered", "spent"] as const;
 export type Retry = (typeof retries)[number];
+
+export const firstBoots = ["begun", "passed", "failed"] as const;
+export type FirstBoot = (typeof firstBoots)[number];
 
 /** What a machine has been through since it was given its catalog. */
 export interface Past {
@@ -59,6 +65,10 @@ export interface Attempt {
   /** Set while it says that it does not run the catalog. */
   readonly refusal: { readonly retry: Retry; readonly isPushed: boolean } | null;
   readonly past: Past;
+  /** Set if the catalog was its first. After `failed` it runs the base, and still counts against the candidate. */
+  readonly firstBoot: FirstBoot | null;
+  /** The lost machine whose place and wave it has taken. */
+  readonly standsFor: Hostname | null;
   /** The later runs that had to start a service. */
   readonly restarts: number;
   /** The failure that a halt would quote. */
@@ -77,6 +87,8 @@ export interface Attempt {
 export interface Watch extends Attempt {
   readonly envoy: EnvoyId;
   readonly hostname: Hostname;
+  /** Null unless it is ephemeral. */
+  readonly role: string | null;
   /** The fingerprints of the catalog that it was last given and last showed. Both count: an answer may be lost. */
   readonly given: string;
   readonly shown: string;
@@ -115,6 +127,8 @@ export const newAttempt: Attempt = {
     spells: 0,
     isInDoubt: false,
   },
+  firstBoot: null,
+  standsFor: null,
   restarts: 0,
   detail: "",
   givenAt: null,
@@ -145,10 +159,14 @@ export function isAway(watch: Watch): boolean {
 }
 
 /** Names fields of a watch that do not go together; null if all do. */
-export function contradictionIn({ standing, failure, refusal, past, before, baseline }: Watch): string | null {
+export function contradictionIn(watch: Watch): string | null {
+  const { standing, failure, refusal, past, firstBoot, role, before, baseline } = watch;
   const isPastBake = standing.is === "proving" || standing.is === "healthy";
   if (isPastBake && (failure !== null || refusal !== null)) return "a machine is through its bake, and fails";
   if (standing.is === "healthy" && !past.hasBaked) return "a machine is healthy without a bake";
   if (refusal !== null && !past.hasRefused) return "a machine refuses a version, and has never refused it";
+  if (standing.is === "lost" && (role === null || failure !== null))
+    return "a permanent or failing machine is excused as lost";
+  if (firstBoot === "begun" && past.hasRunWell) return "a machine has run well, and its first boot goes on";
   return baseline !== null && before !== "failing" ? "a machine has old failures, and was not failing" : null;
 }

@@ -11,9 +11,16 @@ export const driftingAfter = 2;
 const baselineMax = 2_000;
 
 /** The wave in which a watched machine is judged: by its catalog, whichever unfinished version brought it (WV-107). */
-export function waveOfWatch(rollout: Rollout, { hostname, given, shown }: Watch): number | null {
+export function waveOfWatch(rollout: Rollout, { hostname, given, shown, standsFor }: Watch): number | null {
   const wanted = rollout.wanted(hostname);
-  return rollout.changes(hostname) && (given === wanted || shown === wanted) ? rollout.waveOf(hostname) : null;
+  return rollout.changes(hostname) && (given === wanted || shown === wanted)
+    ? rollout.waveOf(standsFor ?? hostname)
+    : null;
+}
+
+/** Whether a machine counts in a role. Its watch then outlasts its record, up to the end of the rollout. */
+export function isInRole({ role, wave }: Watch, rollout: Rollout | null): boolean {
+  return role !== null && wave !== null && rollout?.hasBudgets === true;
 }
 
 /** The baseline of a machine whose run of the base has failed in these resources; null if they cannot serve as one. */
@@ -52,7 +59,7 @@ export function isExcused({ envoy, resumesUsed }: Watch, { orders }: Scene): boo
 /** Whether a machine has yet to prove healthy. A troubled one is counted against the tolerance instead. */
 export function isBaking(watch: Watch, scene: Scene): boolean {
   const isJudged = !isExempt(watch) && !isExcused(watch, scene);
-  return !isHealthy(watch) && troubleOf(watch) === null && isJudged;
+  return !isHealthy(watch) && watch.standing.is !== "lost" && troubleOf(watch) === null && isJudged;
 }
 
 /**

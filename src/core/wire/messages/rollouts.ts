@@ -4,12 +4,14 @@ import { inDomain } from "../../kernel/digest.ts";
 import { idBytes } from "../../kernel/id.ts";
 import { decodeReport, reportDomain, reportLimits, type SignedReport } from "../../protocol/rollout-reports.ts";
 import { codec, type Codec, type MessageCodec } from "../codec.ts";
-import { flag, list, nullable, oneOf, trueOrAbsent, uint32 } from "../fields.ts";
+import { flag, list, nullable, oneOf, optional, text, trueOrAbsent, uint32 } from "../fields.ts";
 import { SealedSchema, type Sealed } from "../gen/parts_pb.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { boltId, hostname } from "./parts.ts";
+import { boltId, hostname, rowId } from "./parts.ts";
 import type { Reply, Request } from "./peer-parts.ts";
 import { missingNamed, missingReasons, type MissingMachines, type MissingReason } from "../../protocol/rollouts.ts";
+import { type RolesReport, type Substitution, rolesReportLimits } from "../../protocol/rollout-roles.ts";
+import { hostnameLimit } from "../../pattern/hostname.ts";
 
 const report: MessageCodec<SignedReport, Sealed> = {
   pack: ({ payload, signature }) => ({ $typeName: SealedSchema.typeName, payload, signature }),
@@ -25,14 +27,45 @@ const report: MessageCodec<SignedReport, Sealed> = {
   },
 };
 
+const role: Codec<RolesReport["roles"][number], wire.RolloutRoles_Role> = codec(wire.RolloutRoles_RoleSchema, {
+  role: text(hostnameLimit),
+  baked: uint32,
+  baking: uint32,
+  lost: uint32,
+  vanished: uint32,
+  boots: uint32,
+  booted: uint32,
+});
+
+const substitution: Codec<Substitution, wire.RolloutRoles_Substitution> = codec(wire.RolloutRoles_SubstitutionSchema, {
+  lost: hostname,
+  substitute: hostname,
+});
+
+const roles: Codec<RolesReport, wire.RolloutRoles> = codec(wire.RolloutRolesSchema, {
+  of: rowId,
+  roles: list(role, rolesReportLimits.roles),
+  substitutes: list(substitution, rolesReportLimits.substitutes),
+  went: uint32,
+  pausing: uint32,
+  pausedFor: list(hostname, rolesReportLimits.pausedFor),
+});
+
 export const reports: Codec<Request<"rollout-reports">, wire.RolloutReports> = codec(wire.RolloutReportsSchema, {
   reports: list(report, reportLimits.reports),
   wanted: list(boltId, reportLimits.reports),
+  roles: optional(roles),
 });
 
 export const reportsReply: Codec<Reply<"rollout-reports">, wire.RolloutReportsReply> = codec(
   wire.RolloutReportsReplySchema,
-  { reports: list(report, reportLimits.reports), acceptsCaller: flag, isIdle: trueOrAbsent, isBlocked: trueOrAbsent },
+  {
+    reports: list(report, reportLimits.reports),
+    acceptsCaller: flag,
+    isIdle: trueOrAbsent,
+    isBlocked: trueOrAbsent,
+    roles: optional(roles),
+  },
 );
 
 const reasonWord = oneOf(wire.MissingMachines_Reason);

@@ -7,7 +7,7 @@ import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
 import {
   haltText,
   holdTexts,
-  missingLines,
+  resultLines,
   nextStepOf,
   pauseLine,
   progressText,
@@ -61,7 +61,7 @@ const finishedText = (version: number): string => `The rollout of version ${vers
 
 export function noteFinished(session: Session, rollout: RolloutJson): void {
   session.note(finishedText(rollout.version));
-  for (const line of missingLines(rollout)) session.note(line);
+  for (const line of resultLines(rollout)) session.note(line);
   // A server of 0.2.0 only counts them.
   const off = rollout.checkinMs === undefined ? rollout.waves.reduce((sum, wave) => sum + wave.off, 0) : 0;
   if (off > 0) session.note(`Offline machines get this version on reconnecting: ${countText(off, "machine")}.`);

@@ -26,6 +26,7 @@ import { isServed } from "./decision.ts";
 import { waitReply } from "./replies.ts";
 import { pruneNames } from "../runs/last-names.ts";
 import { assertionsOn, withCrateNamed } from "../../../fleet-model/failed-assertion.ts";
+import { repeatPausesMs } from "../../../fleet-model/quick-repeats.ts";
 
 type Report = Extract<AgentRequest, { type: "report" }>;
 
@@ -75,7 +76,9 @@ export function takeReport(room: EnvoysRoom, call: CallId, envoy: EnvoyId, repor
     ...countRun(room, counts, ctx.world),
     ...(run.number === 1 ? forgetLeft(runs, envoy, ctx.world) : []),
   ];
-  ctx.store([write, ...beside], [], { type: "run", call, envoy, health, ...(ctx.world.rollout && { run }) });
+  // Rollouts compare a first boot with those that came before them.
+  const isWanted = ctx.world.rollout !== null || run.number <= 1 + repeatPausesMs.length;
+  ctx.store([write, ...beside], [], { type: "run", call, envoy, health, ...(isWanted && { run }) });
 }
 
 /** The run as it is stored. Only a bolt knows which crate has stopped it. */

@@ -46,7 +46,7 @@ import { listedUses } from "./kept-tokens.ts";
 import { firstListed, openTokens, tokensSetting } from "./token-store.ts";
 import { done, refused, type Outcome } from "../../../kernel/refusal.ts";
 import { isEphemeralPattern, subjectOf, tagDigits, taggedPattern } from "../../../pattern/ephemeral.ts";
-import { namesOfOldMembers, tooOldRefusal } from "../ephemeral/old-bolts.ts";
+import { namesOfOldMembers, tooOldRefusal } from "../../old-bolts.ts";
 import { linesForToken, type TokenLines } from "../../../policy/token-lines.ts";
 
 /** Endpoints in a token: enough that one is reachable, few enough to copy the token by hand. */

@@ -49,7 +49,7 @@ import { isCountingUses } from "../standby/copy-walk.ts";
 import { hasForgottenUse, logUse, spentUses, usesAtPartners } from "../removals/token-uses.ts";
 import { isEphemeral, isEphemeralPattern, tokenPatternOf } from "../../../pattern/ephemeral.ts";
 import { standInFor, whyNotItsName, whyShutOut } from "../ephemeral/admission.ts";
-import { isTooOld, tooOldRefusal } from "../ephemeral/old-bolts.ts";
+import { isTooOld, tooOldRefusal } from "../../old-bolts.ts";
 import { makePlace } from "../ephemeral/giving-way.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);

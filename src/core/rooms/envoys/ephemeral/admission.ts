@@ -10,7 +10,7 @@ import * as refusals from "../refusals.ts";
 import { isUndone } from "../removals/enforcement.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { bannedRefusal } from "./bans.ts";
-import { isTooOld } from "./old-bolts.ts";
+import { isTooOld } from "../../old-bolts.ts";
 
 /** EP-101. Earlier agents do not compute the name, so the refusal gives it. */
 export function whyNotItsName({ envoy, hostname }: FleetKey, { pattern }: EnrollmentToken): Refusal | null {

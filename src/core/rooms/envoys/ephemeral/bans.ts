@@ -11,7 +11,7 @@ import type { CallId } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { announce } from "../removals/log-writer.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
-import { namesOfOldMembers } from "./old-bolts.ts";
+import { namesOfOldMembers } from "../../old-bolts.ts";
 
 export function ban(room: EnvoysRoom, call: CallId, { name: text, dryRun }: BanRequest, ctx: EnvoysContext): void {
   const name = text.toLowerCase();

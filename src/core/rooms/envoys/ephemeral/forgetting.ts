@@ -24,7 +24,7 @@ import { mustWait } from "../records/record-writer.ts";
 import { forgetLeft } from "../runs/fetching.ts";
 import { countEnvoys } from "../runs/hours.ts";
 import type { EnvoysContext, EnvoysRoom, EnvoysContinuation } from "../state.ts";
-import { oldStandby } from "./old-bolts.ts";
+import { oldStandby } from "../../old-bolts.ts";
 import { rememberFailed } from "../runs/failed-and-gone.ts";
 import { lastNameWrites, pruneNames } from "../runs/last-names.ts";
 import { followLosses, onReturn } from "./vanished.ts";

@@ -12,7 +12,7 @@ import type { World } from "../../context.ts";
 import { silentCadences } from "../records/presence.ts";
 import type { EnvoysRoom } from "../state.ts";
 import type { EphemeralState, Losses } from "./ephemeral-state.ts";
-import { oldStandby } from "./old-bolts.ts";
+import { oldStandby } from "../../old-bolts.ts";
 import { append } from "../../../kernel/collections.ts";
 import { lastSignOf, hasSignedOff } from "./silence.ts";
 

@@ -9,7 +9,7 @@ import { after, micros, ofMs } from "../../../kernel/time.ts";
 import type { LoadPage, Write } from "../../../protocol/durable.ts";
 import { lastNamePrefix, lastNameValue } from "../../../protocol/last-names.ts";
 import { whyNoWrites } from "../../storage.ts";
-import { oldStandby } from "../ephemeral/old-bolts.ts";
+import { oldStandby } from "../../old-bolts.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import { hasLastNamesSetting } from "./runs-state.ts";
 

@@ -1,9 +1,9 @@
-/** Finds the members whose release knows no ephemeral machines. They would neither enroll, forget nor ban one. */
-import type { BoltId } from "../../../kernel/id.ts";
-import type { Refusal } from "../../../kernel/refusal.ts";
-import { isOlderVersion } from "../../../kernel/software-version.ts";
-import { nameOf } from "../../../roster/names.ts";
-import type { World } from "../../context.ts";
+/** Finds the members whose release is too old for something, which is ephemeral machines unless a version is named. */
+import type { BoltId } from "../kernel/id.ts";
+import type { Refusal } from "../kernel/refusal.ts";
+import { isOlderVersion } from "../kernel/software-version.ts";
+import { nameOf } from "../roster/names.ts";
+import type { World } from "./context.ts";
 
 const firstVersion = "0.3.0";
 

@@ -1,0 +1,113 @@
+/**
+ * Judges the ephemeral machines that are gone (WV-128). A cloud ends machines all day, but it also ends exactly those that
+ * a version has broken. The two differ in how many others come through their bake, so each role earns its excuses by bakes.
+ */
+import { cover } from "../../kernel/coverage.ts";
+import { budgets } from "../../policy/plan.ts";
+import type { RoleCounts } from "../../protocol/rollout-roles.ts";
+import type { Hostname } from "../../pattern/hostname.ts";
+import { excuseKnownFailures, isTrialBoot } from "./first-boots.ts";
+import {
+  addTo,
+  countRoles,
+  countsOf,
+  ephemeralWatches,
+  isGone,
+  judgesByRole,
+  rolesReportOf,
+  runsWell,
+} from "./roles.ts";
+import type { Scene } from "./rollout.ts";
+import { noRoles, type Roles } from "./state.ts";
+import { findSubstitutes, isUnprovedCanary, lacksSubstitute } from "./substitutes.ts";
+import { hasLasted, hasSilenceBudget } from "./suspects.ts";
+import { becomeAway, becomeFailed, becomeLost, liftTrouble } from "./transitions.ts";
+import { awaySince, type Watch } from "./watch-state.ts";
+import { failsAnew, isExcused, isExempt, wasHurtEarlier } from "./watch.ts";
+
+/**
+ * `lost`: it counts no more. `pending`: it counts nowhere yet, and the rollout pauses. `suspect`: the rollout pauses, and it
+ * counts against the budget for silence. `unexcused`: it is silent without a budget. `usual`: it is judged like any machine.
+ */
+type Verdict = "lost" | "pending" | "suspect" | "unexcused" | "usual";
+
+/** The key under which all roles are counted together. */
+const fleet = "*";
+
+/** Begins each round. The tally leaves out the machines that are lost or pending. */
+export function judgeRoles(scene: Scene): void {
+  const { state } = scene.room;
+  const watches = ephemeralWatches(scene);
+  excuseKnownFailures(scene, watches);
+  state.roles = { ...noRoles(), counts: countRoles(scene, watches) };
+  const pausedFor = judgesByRole(scene) ? [...judgeGone(scene, watches), ...findSubstitutes(scene, watches)] : [];
+  state.roles.report = rolesReportOf(scene, watches, pausedFor);
+}
+
+/** Returns the machines for which the rollout pauses. */
+function judgeGone(scene: Scene, watches: readonly Watch[]): readonly Hostname[] {
+  const {
+    room: { state },
+    world,
+  } = scene;
+  const pauses = world.pauses();
+  const ledger: Roles = new Map();
+  for (const [role, counts] of state.roles.counts) for (const key of [role, fleet]) addTo(ledger, key, counts);
+  return watches.flatMap((watch) => {
+    const { envoy, hostname, role, standing, past } = watch;
+    const isJudged = standing.is !== "lost" && standing.is !== "failed" && !isExempt(watch) && !isExcused(watch, scene);
+    const isRetired = past.hasBaked && scene.room.machines.isRemoved(envoy);
+    if (!isJudged || !isGone(watch, scene) || isRetired || pauses.isHeld(envoy)) return [];
+    becomeAway(state, watch, world.now);
+    const verdict = isTrialBoot(watch, scene) ? judgeTrialBoot(scene, watch) : verdictOn(scene, watch, watches, ledger);
+    if (verdict === "unexcused") state.roles.unexcused.add(envoy);
+    if (verdict !== "lost" && verdict !== "pending") return verdict === "suspect" ? hostname : [];
+    for (const key of [role, fleet]) addTo(ledger, key, { lost: 1, vanished: Number(!past.hasLeftWell) });
+    if (verdict === "lost") {
+      cover("the loss of an ephemeral machine was excused");
+      becomeLost(state, watch);
+      return [];
+    }
+    liftTrouble(state, watch);
+    state.roles.pending.add(envoy);
+    return hostname;
+  });
+}
+
+/** A first boot may include a reboot. If the machine stays away, the cloud's health check has probably ended it. */
+function judgeTrialBoot(scene: Scene, watch: Watch): Verdict {
+  const { state, machines } = scene.room;
+  if (!hasLasted(awaySince(watch), scene)) return "pending";
+  const machine = machines.get(watch.envoy);
+  if (machine !== undefined && failsAnew(machine, watch, scene)) becomeFailed(state, watch, "failed", "");
+  return "unexcused";
+}
+
+function verdictOn(scene: Scene, watch: Watch, watches: readonly Watch[], ledger: Roles): Verdict {
+  // A failure is never excused as a loss. Where it is all that a role has shown, no budget takes it either.
+  if (!runsWell(watch, scene) || wasHurtEarlier(watch, scene.rollout))
+    return countsOf(ledger, watch.role).baked === 0 ? "unexcused" : "usual";
+  if (watch.standsFor !== null && isUnprovedCanary(scene, watch.standsFor)) return "unexcused";
+  const isRecent = !hasLasted(awaySince(watch), scene);
+  if (isEarned(watch, ledger, ({ baked }) => baked)) {
+    if (!lacksSubstitute(scene, watch, watches)) return "lost";
+    // Its replacement may be booting. If none comes, the group has been scaled to zero.
+    if (isRecent) return "pending";
+    return hasSilenceBudget(watch, scene) ? "lost" : "unexcused";
+  }
+  // In a large group, several machines go before the first bakes can have ended.
+  if (isEarned(watch, ledger, ({ baked, baking }) => baked + baking)) return "pending";
+  const mayBeRebooting = isRecent && !watch.past.hasLeftWell && hasSilenceBudget(watch, scene);
+  return mayBeRebooting ? "suspect" : "unexcused";
+}
+
+/**
+ * Whether so many bakes pay for one more loss. Machines that do not sign off are counted across the roles as well, or a
+ * version could power off one machine in each of many small groups.
+ */
+function isEarned({ role, past }: Watch, ledger: Roles, bakesOf: (counts: RoleCounts) => number): boolean {
+  const own = countsOf(ledger, role);
+  const { signedOff, vanished } = budgets.bakesPerLoss;
+  if (own.lost * signedOff > bakesOf(own)) return false;
+  return past.hasLeftWell || [own, countsOf(ledger, fleet)].every((one) => one.vanished * vanished <= bakesOf(one));
+}

@@ -1,0 +1,107 @@
+/**
+ * Finds a substitute for a lost machine that was the only test of a change: a canary, or one of a role in which none has
+ * baked (WV-127). The substitute is of the same role, takes the lost machine's wave, and all others wait for its bake.
+ */
+import type { RolloutMachine } from "../../fleet-model/rollout.ts";
+import { isFailing } from "../../fleet-model/run.ts";
+import { cover } from "../../kernel/coverage.ts";
+import type { EnvoyId } from "../../kernel/id.ts";
+import { roleOf } from "../../pattern/ephemeral.ts";
+import type { Hostname } from "../../pattern/hostname.ts";
+import { countsOf, isAboutToBake } from "./roles.ts";
+import type { Scene } from "./rollout.ts";
+import { standIn } from "./transitions.ts";
+import type { Watch } from "./watch-state.ts";
+import { baselineFrom, isBaking } from "./watch.ts";
+import { rolesReportLimits } from "../../protocol/rollout-roles.ts";
+
+type Lost = Pick<Watch, "hostname" | "role">;
+
+export function isUnprovedCanary({ room, rollout, orders }: Scene, hostname: Hostname): boolean {
+  const { witnessed = [], passedMs = [] } = room.state.progress ?? {};
+  const isOver = passedMs.length > 0 || orders.excusedNames.has(hostname);
+  return rollout.isCanary(hostname) && !isOver && !witnessed.includes(hostname);
+}
+
+function needsSubstitute(scene: Scene, { hostname, role }: Lost): boolean {
+  return isUnprovedCanary(scene, hostname) || countsOf(scene.room.state.roles.counts, role).baked === 0;
+}
+
+/** Whether a machine needs a substitute, and its role has none to offer, as in a group of one. */
+export function lacksSubstitute(scene: Scene, lost: Watch, watches: readonly Watch[]): boolean {
+  if (!needsSubstitute(scene, lost) || watches.some(({ standsFor }) => standsFor === lost.hostname)) return false;
+  return (bakingFor(scene, lost, watches) ?? waitingFor(scene, lost)) === undefined;
+}
+
+/** A machine that has the version already costs no further victim. Another canary has its own place to fill. */
+function bakingFor(scene: Scene, lost: Lost, watches: readonly Watch[]): Watch | undefined {
+  return watches.find((one) => one.standsFor === null && isAlike(scene, one, lost) && isAboutToBake(one, scene));
+}
+
+function waitingFor(scene: Scene, lost: Lost): EnvoyId | undefined {
+  for (const envoy of scene.room.state.waiters.keys()) {
+    const machine = scene.room.machines.get(envoy);
+    if (machine !== undefined && isFit(scene, machine, lost)) return envoy;
+  }
+  return undefined;
+}
+
+function isAlike({ rollout }: Scene, { hostname, role }: Lost, lost: Lost): boolean {
+  return (
+    role === lost.role && !rollout.isCanary(hostname) && rollout.wanted(hostname) === rollout.wanted(lost.hostname)
+  );
+}
+
+/** A replacement is fit once it has run the base. A machine that fails there in unknown resources could not be judged. */
+function isFit(scene: Scene, machine: RolloutMachine, lost: Lost): boolean {
+  const { envoy, hostname, isOffline, health } = machine;
+  if (isOffline || !isAlike(scene, { hostname, role: roleOf(machine) }, lost)) return false;
+  const isUnknown =
+    isFailing(health.status) && baselineFrom(scene.room.machines.failedResources(envoy), health) === null;
+  const owesRun = health.lastNumber === 0 && (scene.rollout.base?.fingerprintFor(hostname) ?? "") !== "";
+  return !isUnknown && !owesRun && !scene.world.pauses().isPaused(machine);
+}
+
+/** Notes the vacancies, and returns the lost machines whose substitutes have yet to bake. */
+export function findSubstitutes(scene: Scene, watches: readonly Watch[]): readonly Hostname[] {
+  const { state } = scene.room;
+  const lost = watches.filter(({ standing, past }) => standing.is === "lost" && !(past.hasBaked && past.hasLeftWell));
+  const needy = [...lost.filter((one) => needsSubstitute(scene, one)), ...untouchedCanaries(scene)];
+  return needy.flatMap(({ hostname, role }) => {
+    const present = watches.find(({ standsFor }) => standsFor === hostname);
+    if (present !== undefined) return isBaking(present, scene) ? hostname : [];
+    const baking = bakingFor(scene, { hostname, role }, watches);
+    const asked = baking === undefined ? waitingFor(scene, { hostname, role }) : undefined;
+    if (baking !== undefined) appoint(scene, baking, hostname);
+    if (asked !== undefined) state.roles.vacancies.push({ hostname, role, asked });
+    return (baking ?? asked) === undefined ? [] : hostname;
+  });
+}
+
+/** The canaries that went before they got the version, as when one was killed just before the publish. They are no loss. */
+function untouchedCanaries(scene: Scene): readonly Lost[] {
+  const { state, machines } = scene.room;
+  const found: Lost[] = [];
+  for (const [envoy, { hostname, wave }] of state.progress?.passedMs.length === 0 ? state.waiters : []) {
+    if (wave > 0 || !isUnprovedCanary(scene, hostname) || state.watches.has(envoy)) continue;
+    const role = machines.get(envoy)?.isOffline === true ? roleOf({ envoy, hostname }) : null;
+    if (role !== null) found.push({ hostname, role });
+  }
+  return found;
+}
+
+/** The lost machine whose place this one would take. Whoever checks in first does, since the one that was asked may be dead. */
+export function vacancyFor(scene: Scene, machine: RolloutMachine): Hostname | undefined {
+  const { roles, waiters } = scene.room.state;
+  return roles.vacancies.find((lost) => waiters.has(machine.envoy) && isFit(scene, machine, lost))?.hostname;
+}
+
+/** The status names the substitute at once, and not only after the next round. */
+export function appoint({ room: { state }, rollout }: Scene, watch: Watch, lost: Hostname): void {
+  cover("a lost machine got a substitute");
+  standIn(state, watch, lost, rollout.waveOf(lost));
+  state.roles.vacancies = state.roles.vacancies.filter(({ hostname }) => hostname !== lost);
+  const { report } = state.roles;
+  if (report !== null && report.substitutes.length < rolesReportLimits.substitutes)
+    state.roles.report = { ...report, substitutes: [...report.substitutes, { lost, substitute: watch.hostname }] };
+}
