@@ -70,7 +70,9 @@ export class FailedShown {
       const due = patterns.size > failedGroupLimits.groups ? 0 : group.filter((one) => this.#isDue(look, one)).length;
       const text = `shows ${count} machines of ${pattern} as failed and gone`;
       look.expect(count <= most, () => `${text}, and at most ${most} are`);
-      look.expect(count >= Math.min(due, failedGroupLimits.machines), () => `${text}, and ${due} are`);
+      // A machine that comes back leaves a gap in a full list.
+      const back = group.filter(({ backUs }) => backUs.size > 0).length;
+      look.expect(count >= Math.min(due, failedGroupLimits.machines - back), () => `${text}, and ${due} are`);
     }
   }
 

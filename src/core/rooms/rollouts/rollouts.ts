@@ -328,6 +328,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     keepLeftovers(this.#room, world);
     state.waiters.clear();
     state.oldAgents.clear();
+    state.roles = { ...noRoles(), report: state.roles.report };
     Object.assign(state, { followed: "", unsorted: [], own: null, ramp: null, roundAt: null });
     save(state, ctx);
   }
