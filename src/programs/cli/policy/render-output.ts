@@ -107,6 +107,7 @@ function readBase(shown: string, workingFolder: string, flags: RenderFlags): Fol
       folder: resolve(workingFolder, shown),
       live: new LivePolicy({ lines: [], crates: [], sources: [] }, 0, ""),
       standIns: [],
+      factCases: new Set(),
       warnings: [`The base cannot be used, so everything is shown as added. ${details?.[0] ?? message}`],
     };
   }
