@@ -10,7 +10,9 @@
  */
 import { append } from "../../core/kernel/collections.ts";
 import { closestWord } from "../../core/kernel/text.ts";
-import { parsePattern } from "../../core/pattern/glob.ts";
+import { matchesText, parsePattern } from "../../core/pattern/glob.ts";
+import { isHostname } from "../../core/pattern/hostname.ts";
+import { LineTable } from "../../core/policy/line-table.ts";
 import { layersNote, type LayerNote } from "../../core/policy/crate-notes.ts";
 import { policyLimits, type PolicyLine } from "../../core/policy/policy.ts";
 import type { Complaint, Path, Problem } from "../yaml/problem.ts";
@@ -72,19 +74,46 @@ export function linesOfEntries(
     }
     warnings.push(...lostValues(entry, lines.slice(start), entries));
   }
+  if (layers.length > 0) warnings.push(...lateExceptions(lines));
   return { lines, problems };
+}
+
+/** Warns of the values for one machine that stand after the `match` whose layers it gets. */
+function lateExceptions(lines: readonly PlacedLine[]): Problem[] {
+  const problems: Problem[] = [];
+  let table: LineTable<{ readonly match: string; readonly placed: PlacedLine }> | undefined;
+  for (const { line, at, problemAt } of lines) {
+    if (problems.length >= problemsMax) break;
+    if (line.variables.length === 0 || !isHostname(line.match)) continue;
+    table ??= new LineTable(lines.map((placed) => ({ match: placed.line.match, placed })));
+    const first = table.find(line.match)?.placed;
+    if (first === undefined || first.line === line || first.layers.length === 0) continue;
+    const place = first.problemAt([first.at, "match"], { message: "" });
+    const message = `The match at ${place.file}:${place.line} takes this machine first, so these values are not used. Move this entry above it.`;
+    problems.push(problemAt([at, "match"], { message }));
+  }
+  return problems;
+}
+
+/** `db1`, `{role}1` and `db[12]` name machines. `db1*` and `db[1-3]` do so only before a wider match with placeholders. */
+function isException(entry: Entry, [first]: readonly PlacedLine[], entries: readonly Entry[]): boolean {
+  const [host = ""] = (entry.match ?? "").replace(placeholder, "").split(".");
+  if (!/\w/u.test(host)) return false;
+  if (!/[*?]|\[[^\]]*-/u.test(host)) return true;
+  if (!/\w/u.test(host.replace(/\[[^\]]*\]/gu, ""))) return false;
+  const sample = first?.line.match.replace(/[*?]|\[[^\]]*\]/gu, "1") ?? "";
+  return entries
+    .slice(entry.number + 1)
+    .some(({ match = "" }) => match.includes("{") && matchesText(match.replace(placeholder, "*"), sample));
 }
 
 /** Warns of a value that a layer overrides, unless it looks like a default: it is for many machines, and some get it. */
 function lostValues(entry: Entry, lines: readonly PlacedLine[], entries: readonly Entry[]): Problem[] {
   if (entry.override_layers !== undefined || namesIn(entry).length === 0) return [];
-  const [host = ""] = (entry.match ?? "").replace(placeholder, "").split(".");
-  // `db1`, `{role}1` and `db[12]` name machines, and `db*`, `{role}` and `{role}[0-9]` do not.
-  const namesMachine = /\w/u.test(host) && !/[*?]|\[[^\]]*-/u.test(host);
   return Object.entries(valuesOf(entry)).flatMap(([name, value]) => {
     const givers = new Set(lines.map(({ entryOf }) => entries[entryOf(name)] ?? entry));
     const winner = [...givers].find((one) => valuesOf(one)[name] !== value);
-    if (winner === undefined || (!namesMachine && givers.has(entry))) return [];
+    if (winner === undefined || (givers.has(entry) && !isException(entry, lines, entries))) return [];
     const message =
       `The layer ${titleOf(winner)}, at ${placeOf(winner)}, overrides this value. Write \`override_layers: true\` ` +
       "beside `match` to let it win, or `override_layers: false` if it is only a default.";

@@ -16,6 +16,9 @@ import type { Hostname } from "../pattern/hostname.ts";
 
 export type CrateAssertions = readonly { readonly crate: string; readonly assertion: Resource }[];
 
+/** Finds the key and the fact in the message of a look-up that has failed. */
+export const missingKey = / has no key (\S*), this machine's (envoy\.\w+)/u;
+
 /** All machines of a line may report the same error at once. */
 const assertionsIn = memoized((policy: Policy) =>
   memoized((line: PolicyLine) =>
@@ -34,7 +37,7 @@ export function assertionsOn(live: LivePolicy, hostname: Hostname): CrateAsserti
 
 /** The message of a failed assertion, after the name of its crate. Several crates may have a map of the same name. */
 function afterCrate(message: string, assertions: CrateAssertions): string {
-  const [, key, fact] = / has no key (\S*), this machine's (envoy\.\w+)/u.exec(message) ?? [];
+  const [, key, fact] = missingKey.exec(message) ?? [];
   const known: Known = (name) => (name === fact ? key : undefined);
   const fitting = assertions.filter(({ assertion }) => {
     const [start = "", ...pieces] = unescapeBraces(fillText(assertionOf(assertion) ?? "", () => "\n")).split("\n");

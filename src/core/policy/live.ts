@@ -248,10 +248,13 @@ export function lineResources(policy: Policy, line: PolicyLine, known?: Known): 
 
 /** The resources of a line before they are selected, merged and sorted. */
 export function declaredBy(policy: Policy, line: PolicyLine): readonly Resource[] {
-  return cratesOf(policy, line).flatMap((crate) => {
-    const values = new Map([...crate.variables, ...line.variables]);
-    return resourcesFor(crate, line).map((resource) => fillResource(resource, values));
-  });
+  return cratesOf(policy, line).flatMap((crate) => declaredIn(crate, line));
+}
+
+/** The same for one of the line's crates. */
+export function declaredIn(crate: Crate, line: PolicyLine): readonly Resource[] {
+  const values = new Map([...crate.variables, ...line.variables]);
+  return resourcesFor(crate, line).map((resource) => fillResource(resource, values));
 }
 
 /** A resource with the values of its crate and line. */

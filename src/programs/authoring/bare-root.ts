@@ -79,8 +79,14 @@ export function whyNotTried(resource: Resource, catalog: readonly Resource[]): s
 
 /** A command that does not use the root acts on the machine, so `creates` has to protect what is there. */
 function isDoneOnMachine({ creates, run }: CommandResource): boolean {
-  if (creates === null || /\$\{?VIGO_ROOT\b/u.test(run.replace(/^\s*#.*/gmu, ""))) return false;
+  if (creates === null || usesRoot(run)) return false;
   return unlessRefused(() => lstatSync(creates)) !== null;
+}
+
+/** A comment does not count. Quoted text does, since another shell may read it. */
+function usesRoot(run: string): boolean {
+  const code = run.replace(/(\\.|'[^']*'|"(?:\\.|[^"\\])*")|(?<![^\s;])#[^\n]*/gsu, "$1");
+  return /\$\{?VIGO_ROOT\b/u.test(code);
 }
 
 /** Null for a failure that a real machine would have too, as far as a root can tell. */

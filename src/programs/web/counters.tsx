@@ -37,6 +37,7 @@ const shapes: Readonly<Record<string, Shape>> = {
   diverged: "warn",
   offline: "gone",
   pending: "moves",
+  "not applied": "fail",
   "no-policy": "warn",
   unknown: "none",
   waiting: "none",

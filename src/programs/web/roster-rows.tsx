@@ -3,6 +3,7 @@ import { computed, signal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
 import { shortVersion } from "../../adapters/wording/amount-text.ts";
+import { shownPolicyState } from "../../adapters/wording/applied-text.ts";
 import { unservedText } from "../../adapters/wording/unserved-text.ts";
 import { isBoltGone } from "./basis.tsx";
 import { EnvoyState, isStatusCurrent, linkOf, stateWord } from "./counters.tsx";
@@ -119,7 +120,7 @@ export function Row(props: { place: number; envoy: EnvoyJson | undefined; withBo
       <td class="mid">{stateWord(drift)}</td>
       <td class="mid">{reachabilityOf(envoy, ageMs)}</td>
       <td class="mid">
-        {stateWord(pauseWords(envoy.pauses)[0] ?? policyState)}
+        {stateWord(pauseWords(envoy.pauses)[0] ?? (shownPolicyState(envoy) === "failed" ? "not applied" : policyState))}
         {policyVersion > 0 && policyState !== "no-policy" && <span class="muted">{`, ran v${policyVersion}`}</span>}
       </td>
       <td class="mid">

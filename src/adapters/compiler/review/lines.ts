@@ -1,4 +1,4 @@
-/** Reviews the regular expressions and escapes of a `line`, and warns of an expression in a field that takes plain words. */
+/** Reviews regular expressions and the escapes in lines and contents, and warns of an expression in a field that takes plain words. */
 import { keyOf, type LineResource, type Resource } from "../../../core/policy/resource.ts";
 import type { Remark, Reviewer } from "./reviewer.ts";
 import { patternFields } from "../../../core/policy/kinds/files.ts";
@@ -53,6 +53,18 @@ const strayBreak =
   "\\n and \\r are no line breaks here, and stay two characters. Write one `line` for each line, placed with `insert_after`";
 const strayWhole = "\\0 stays two characters. Write \\g<0> for the whole match, or \\\\0 if it is to stay.";
 
+const strayContent =
+  "\\n stays two characters here. Put the content in double quotes or in a block after `|` to get line breaks, or write " +
+  "`template: false` if it is to stay.";
+
+/** A text for printf, a prompt or JSON has its escapes in quotes. */
+function hasBareBreak(text: string): boolean {
+  return text
+    .replace(/\\[\\"]/gu, "")
+    .replace(/"[^"]*"|'[^']*'/gu, "")
+    .includes("\\n");
+}
+
 /** The messages quote nothing, since the line may have a secret. */
 function escapeMessages({ line, regexp, backrefs }: LineResource): string[] {
   const text = line.replaceAll("\\\\", "");
@@ -61,15 +73,22 @@ function escapeMessages({ line, regexp, backrefs }: LineResource): string[] {
       ...(/\\[nr]/u.test(text) ? [`${strayBreak}, or \\\\n if it is to stay.`] : []),
       ...(/\\0(?!\d)/u.test(text) ? [strayWhole] : []),
     ];
-  // A line for sed has groups of its own, and one for printf or a prompt has its escapes in quotes.
-  const mayMeanGroup = regexp?.includes("(") === true || !text.includes("(");
+  // A line for sed has groups of its own, which come first.
+  const mayMeanGroup = regexp?.includes("(") === true || /^[^(]*\\[1-9g]/u.test(text);
   return [
     ...(mayMeanGroup && /\\(?:[1-9]|g<\w+>)/u.test(text) ? [strayGroup] : []),
-    ...(text.replace(/"[^"]*"|'[^']*'/gu, "").includes("\\n")
-      ? [`${strayBreak}, or \`backrefs: false\` if it is to stay.`]
-      : []),
+    ...(hasBareBreak(text) ? [`${strayBreak}, or \`backrefs: false\` if it is to stay.`] : []),
   ];
 }
+
+/** A content of several lines shows that its author knows how to break them. In /etc/issue, \n is the hostname. */
+export const contentEscapeReviewer: Reviewer = {
+  concerns: (written) => written.kind === "file" && written.content.includes("\\n") && written.path !== "/etc/issue",
+  review: (_, { entry: { content, template } }) =>
+    typeof content === "string" && template === undefined && !content.includes("\n") && hasBareBreak(content)
+      ? [{ message: strayContent, field: ["content"] }]
+      : [],
+};
 
 export const escapeReviewer: Reviewer = {
   concerns: (written) => written.kind === "line" && written.ensure === "present" && /\\|\{\{/u.test(written.line),

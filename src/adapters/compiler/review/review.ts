@@ -13,7 +13,7 @@ import type { Complaint, Path, Problem } from "../../yaml/problem.ts";
 import type { LoadedCrate } from "../check.ts";
 import type { StacksFiles } from "../files.ts";
 import { accessReviewers } from "./access.ts";
-import { escapeReviewer, lineReviewer, patternReviewer } from "./lines.ts";
+import { contentEscapeReviewer, escapeReviewer, lineReviewer, patternReviewer } from "./lines.ts";
 import { architectureReviewer, packageVersionReviewer } from "./packages.ts";
 import { runReviewers } from "./runs.ts";
 import { templateReviewers } from "./templates.ts";
@@ -28,6 +28,7 @@ const reviewers: readonly Reviewer[] = [
   lineReviewer,
   patternReviewer,
   escapeReviewer,
+  contentEscapeReviewer,
   packageVersionReviewer,
   architectureReviewer,
 ];

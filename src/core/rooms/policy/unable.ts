@@ -5,6 +5,7 @@
  */
 import { entryOf, type AgentEntry } from "../../fleet-model/agent-table.ts";
 import { levelOfAgent } from "../../fleet-model/agent.ts";
+import { missingKey } from "../../fleet-model/failed-assertion.ts";
 import { factValues, ownFact, type PackedFacts } from "../../fleet-model/packed-facts.ts";
 import { compareText, firstTexts } from "../../kernel/collections.ts";
 import { eachInSlices, type Sliced } from "../../kernel/slices.ts";
@@ -14,7 +15,7 @@ import { factOfVariable, unknownFact } from "../../policy/facts.ts";
 import { familyAmong } from "../../policy/families.ts";
 import type { Platform } from "../../policy/kinds/needs.ts";
 import { tableOf } from "../../policy/line-table.ts";
-import { declaredBy } from "../../policy/live.ts";
+import { cratesOf, declaredIn } from "../../policy/live.ts";
 import type { Policy, PolicyLine } from "../../policy/policy.ts";
 import { kindOf, resourceId, type Resource } from "../../policy/resource.ts";
 import type { UnableMachines } from "../../protocol/policy.ts";
@@ -30,11 +31,16 @@ const groupsMax = 20;
 
 type Report = { readonly unable?: readonly UnableMachines[] };
 
+interface Declared {
+  readonly crate: string;
+  readonly resource: Resource;
+}
+
 /** A platform on which some resource of the policy may fail. All its machines share one such object. */
 interface Lacking {
   readonly platform: Platform;
   /** For each line met so far, exactly those of its resources for which `needOf(resource, platform)` is not null. */
-  readonly byLine: Map<PolicyLine, readonly Resource[]>;
+  readonly byLine: Map<PolicyLine, readonly Declared[]>;
 }
 
 /** The `machines` of one `system` with the same unmet need. `ids` has resource ids, or the messages of assertions. */
@@ -77,14 +83,18 @@ function* findUnable(policy: Policy, fleets: readonly ListedFleet[]): Sliced<Rep
         if (!byLine.has(line)) {
           byLine.set(
             line,
-            declaredBy(policy, line).filter((resource) => needOf(resource, platform) !== null),
+            cratesOf(policy, line).flatMap((crate) =>
+              declaredIn(crate, line)
+                .filter((resource) => needOf(resource, platform) !== null)
+                .map((resource) => ({ crate: crate.name, resource })),
+            ),
           );
           yield;
         }
         const known = knownOf(hostname, entry.facts);
         // A condition that the facts leave open is no reason to warn: it may well keep the resource off this machine.
-        for (const resource of byLine.get(line) ?? [])
-          if (isWanted(resource, known) === true) addToGroup(groups, resource, platform, hostname, known);
+        for (const one of byLine.get(line) ?? [])
+          if (isWanted(one.resource, known) === true) addToGroup(groups, one, platform, hostname, known);
       }
       yield;
     }
@@ -112,7 +122,7 @@ function needOf(resource: Resource, platform: Platform): string | null {
 
 function addToGroup(
   groups: Map<string, Group>,
-  resource: Resource,
+  { crate, resource }: Declared,
   platform: Platform,
   hostname: Hostname,
   known: Known,
@@ -123,9 +133,8 @@ function addToGroup(
   const group: Group = groups.get(`${system} ${needs}`) ?? { system, needs, ids: new Set(), machines: new Set() };
   groups.set(`${system} ${needs}`, group);
   const message = assertionOf(resource);
-  group.ids.add(
-    message === undefined ? resourceId(resource) : hidePrivateKeys(unescapeBraces(fillText(message, known))),
-  );
+  const id = message === undefined ? resourceId(resource) : hidePrivateKeys(unescapeBraces(fillText(message, known)));
+  group.ids.add(missingKey.test(id) ? `crate ${crate}: ${id}` : id);
   group.machines.add(hostname);
 }
 

@@ -444,6 +444,28 @@ test.each([
   expect(/envoys.vgo:1:.*s=p, at \S+envoys.vgo:2.*override_layers/u.test(said(texts))).toBe(isWarned);
 });
 
+test.each([
+  [{ line: "\\1 (b)", in: "/a" }, /^warning .*`backrefs: true`/u],
+  [{ line: "s/(a)/\\1/", in: "/a" }, /^$/u],
+  [{ file: "/a", content: "a\\nb" }, /^warning .*double quotes/u],
+  [{ file: "/a", content: "a\\nb", template: false }, /^$/u],
+  [{ file: "/a", content: '["a\\"\\nb"]' }, /^$/u],
+])("without a regexp, %j gives %s", (resource, remark) => {
+  expect(said(second({ resources: [resource] }))).toMatch(remark);
+});
+
+test.each([
+  [["db[1-3].{s}", "*.{s}"], /^warning \S+:1:.*override_layers.*$/u],
+  [["db*.{s}", "web*.{s}"], /^$/u],
+  [["*.{s}", "db1.p"], /^warning \S+:2:.*envoys.vgo:1 takes this machine first.*$/u],
+  [["*.{s}", "db1.{s}"], /takes this machine first/u],
+  [["db1.p", "*.{s}"], /^$/u],
+])("values beside the matches %j give %s", (matches, remark) => {
+  const lines = matches.map((match) => `- {match: "${match}", crates: [app], variables: {n: 99}}\n`).join("");
+  const layers = "- {layer: s=p, variables: {n: 8}}\n- {layer: s=t}";
+  expect(said({ ...templated({}, "{{ n }}"), "envoys.vgo": lines + layers })).toMatch(remark);
+});
+
 test("a catalog alone tells the cases of other machines, and its policy tells the crate of a missing key", () => {
   const crate = (names: object, more: object[]): string =>
     JSON.stringify({

@@ -23,7 +23,7 @@ const signing = `trap 'gpgconf --kill gpg-agent' EXIT
       gpg -u good --clearsign > InRelease
   }
   sign Packages ""; mkdir -p dists/$0/$1; cp Packages dists/$0/$1; cd dists/$0
-  sign $1/Packages "Codename: $0\\nComponents: main\\nArchitectures: $(dpkg --print-architecture)\\n"`;
+  sign $1/Packages "Origin: Shop\\nCodename: $0\\nComponents: main\\nArchitectures: $(dpkg --print-architecture)\\n"`;
 
 async function site() {
   const source = new AptMachine({ "shop 1.0": "" });
@@ -86,6 +86,11 @@ test.skipIf(!hasApt)("a repository brings its package in one run, and a broken o
   const mending = catalogOf(`{package: shop}, {file: ${second}, ensure: absent, depends_on: [package shop]}`);
   for (const isDry of [true, false])
     expect(await machine.apply([...catalog, ...mending], isDry)).toEqual(["ok", "ok", "changed"]);
+
+  // The list that the machine has stored is from before the vendor changed its name.
+  machine.sh("sed -i 's/^Origin: Shop/Origin: Stall/' /var/lib/apt/lists/*InRelease");
+  const [unlisted] = await machine.details(...catalogOf("{package: shop-extras}"));
+  expect(unlisted?.detail).toContain("apt-get update --allow-releaseinfo-change");
 
   const saved = `\ufeff${read("other.asc").toString()}${read("good.asc").toString()}`.replaceAll("\n", " \r\n");
   const flat = catalogOf(repository(`suite: ./, key: ${JSON.stringify(saved)}`));

@@ -192,8 +192,8 @@ test("creates protects the machine unless the command uses the root, and a scrip
   const machine = tempFolder();
   const creates = join(machine, "key");
   const folder = policyFolder([
-    { command: "outside", run: `echo made >> ${creates}`, creates },
-    { command: "inside", run: `mkdir -p $VIGO_ROOT${machine}`, creates: machine },
+    { command: "outside", run: `echo made >> ${creates} # it's not in $VIGO_ROOT`, creates },
+    { command: "inside", run: `echo " #"; mkdir -p $VIGO_ROOT${machine}`, creates: machine },
   ]);
   for (const ran of ["command outside, command inside", "command inside"]) {
     const { end, out } = await apply(folder, tempFolder(), { twice: true });

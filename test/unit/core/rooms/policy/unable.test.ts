@@ -7,8 +7,11 @@ import { needsPackageManager } from "../../../../../src/core/policy/kinds/needs.
 import { playLines } from "../../../../support/play-lines.ts";
 import { askSim, threeBolts } from "../../../../support/sim-fleet.ts";
 
-const crate = `assert: [{that: envoy.system != "rocky", message: "Not for {{ envoy.release }}."}]
+const crate = `edition: 2
+variables: {homes: {debian: a, alpine: b}}
+assert: [{that: envoy.system != "rocky", message: "Not for {{ envoy.release }}."}]
 resources:
+  - directory: "/{{ homes[envoy.family] }}"
   - package: [curl, git]
   - {package: mod_ssl, when: envoy.family == "redhat"}
   - {package: NetworkManager, when: envoy.family != "alpine"}
@@ -40,7 +43,9 @@ test("a publish and its dry run name them by system and cause, on all bolts, unl
       expect.stringMatching(/^1 machine with alpine \(db2.* service crond; that needs systemd/u),
       expect.stringMatching(/^1 machine with debian \(web2.* apply package NetworkManager; .* apt accepts/u),
       expect.stringMatching(/^1 machine with rocky \(web1.* apply apt_repository own; .* Debian family/u),
-      expect.stringMatching(/^1 machine with rocky \(web1.* will apply nothing at all.*Not for 9\.4/u),
+      expect.stringMatching(
+        /^1 machine with rocky \(web1.* will apply nothing at all.*Not for 9\.4.*crate c: homes has no key redhat/u,
+      ),
     ]);
   }
 });
