@@ -1125,8 +1125,8 @@ rollouts:
     bug: A change that has cut a machine off may be published in waves again.
     about: rollouts
     in: src/core/rooms/policy/halted.ts
-    replace: act.machines.every(({ envoy }) => heard.has(envoy))
-    with: "true"
+    replace: act.machines.every(({ envoy }) => heard.has(envoy)) && canOneTry(act.machines, request, world)
+    with: (act.why === "silent" || canOneTry(act.machines, request, world))
   released-canary-unanswered:
     bug: A check-in that names a hold which has ended waits for a watch that is never made.
     about: rollouts
