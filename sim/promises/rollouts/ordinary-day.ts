@@ -177,7 +177,9 @@ export class OrdinaryDay implements RolloutJudge {
   /** Whether an ephemeral machine went while it was well, and its role has earned that and can spare a substitute. */
   #mustBeExcused(rollout: Rollout, { course, trial }: Tried, gone: readonly Tried[], tried: readonly Tried[]): boolean {
     const isWell = trial.rollout === rollout && trial.spells === 0 && trial.wellSinceUs < Infinity && !trial.mayBeHurt;
-    if (!isWell || rollout.substitutes.has(course.hostname)) return false;
+    const isFurtherBoot =
+      rollout.isFirstBoot(course) && gone.filter((one) => rollout.isFirstBoot(one.course)).length > 1;
+    if (!isWell || isFurtherBoot || rollout.substitutes.has(course.hostname)) return false;
     const hasVanished = (one: Tried): boolean => one.course.envoy.departures.signedOffUs() < 0;
     const isOwn = (one: Tried): boolean => one.course.role === course.role;
     const lost = gone.filter((one) => hasVanished(one) || !one.trial.hasBaked);

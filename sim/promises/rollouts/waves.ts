@@ -15,6 +15,7 @@ import { keyOf } from "../policy/publications.ts";
 import type { Course, Courses, Stint } from "./courses.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
+import { type Suffered } from "../../world/harms.ts";
 
 export class Waves implements RolloutJudge {
   readonly #scene: Scene;
@@ -107,7 +108,12 @@ export class Waves implements RolloutJudge {
     return (isInherited ? rollout.waveOf(course) : null) ?? Infinity;
   }
 
-  #whyNoGoodNews(rollout: Rollout, course: Course, { sinceUs, fingerprint }: Stint, turn: number): string | null {
+  #whyNoGoodNews(
+    rollout: Rollout,
+    course: Course,
+    { sinceUs, fingerprint, everFailed }: Stint,
+    turn: number,
+  ): string | null {
     const bakeUs = bakeShare * Math.min(rollout.bakeUs(turn), rollout.bakeUs(rollout.waveOf(course) ?? 1));
     const hadUs = this.#scene.world.loop.nowUs - sinceUs;
     // A revert, a push or a downgraded bolt may have put it back after a whole bake, which need not be repeated. R4 judges that.
@@ -124,7 +130,10 @@ export class Waves implements RolloutJudge {
         );
       });
     if (hadUs < bakeUs && !hasBaked) return `has had it for only ${Math.round(hadUs / 1e6)}s`;
-    const harm = course.envoy.machine.harms().find((one) => one.sinceUs < sinceUs + bakeUs);
+    // An earlier version's failure stays on a resource that this one has dropped, where no run shows it.
+    const shows = ({ kind, shownIn, placedUs }: Suffered): boolean =>
+      kind !== "fails" || placedUs >= sinceUs || everFailed.has(shownIn);
+    const harm = course.envoy.machine.harms().find((one) => one.sinceUs < sinceUs + bakeUs && shows(one));
     return harm === undefined ? null : `suffers the harm ${harm.kind} within its bake`;
   }
 

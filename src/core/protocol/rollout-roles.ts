@@ -18,7 +18,7 @@ export interface RoleCounts {
   /** Those whose loss is excused, and those of them that did not sign off. A sign-off after the bake is no loss. */
   readonly lost: number;
   readonly vanished: number;
-  /** Those that got it at their first boot, and those of them that it has set up. */
+  /** Those that got it at their first boot and are not lost, and those that it has set up and that have baked or still run well. */
   readonly boots: number;
   readonly booted: number;
 }
@@ -51,7 +51,7 @@ export interface RolesOutcome {
 
 /** The kinds of halt are fixed, so these two are told by their detail. The failure follows the first. */
 export const firstBootDetail = "at its first boot, ";
-export const signedOffDetail = "the cloud has ended more machines during their bake than a rollout excuses";
+export const signedOffDetail = "too few other machines of the role have baked to clear the version";
 
 interface Halted {
   readonly why: string;

@@ -90,6 +90,7 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
           if (isBehind(state) && !state.reconciled.includes(bolt)) state.reconciled = [...state.reconciled, bolt];
         },
         merged: ({ rows }) => (rows.length > 0 ? this.#onRows(rows, ctx) : undefined),
+        linked: () => (state.memory === "cut off" ? this.#onMemoryLost(ctx.world) : undefined),
         "memory-lost": () => this.#onMemoryLost(ctx.world),
         "restore-halted": ({ rollout }) => {
           const { saved } = state;
@@ -105,7 +106,7 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
       report: () => this.#report(world),
       isBehind: () => isBehind(state),
       holdsOrders: () => state.holdsOrders,
-      owesHalt: (rollout) => state.memory === "whole" && state.saved?.unhalted.includes(rollout) === true,
+      owesHalt: (rollout) => state.memory !== "behind" && state.saved?.unhalted.includes(rollout) === true,
       whyNoOtherSpanner: () => this.#whyNoOtherSpanner(world),
     };
   }
@@ -160,9 +161,11 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
     const saved = state.saved ?? noRestore;
     const unhalted = this.#unfinished(world);
     if (unhalted.some((key) => !saved.unhalted.includes(key))) this.#save({ ...saved, unhalted }, ctx);
-    const { waits, phase } = world;
-    const isOver = !waits.hasPeers() || waits.isOverdue() || waits.hasCaughtUp((bolt) => this.#hasRowsOf(bolt, world));
-    if (isOver && phase !== "joining" && phase !== "unadmitted") state.memory = "whole";
+    const { waits, phase, links } = world;
+    if (phase === "joining" || phase === "unadmitted") return;
+    const isOut = phase === "removed" || phase === "left" || !waits.hasPeers();
+    if (isOut || waits.hasCaughtUp((bolt) => this.#hasRowsOf(bolt, world))) state.memory = "whole";
+    else if (links.size === 0 && waits.isOverdue()) state.memory = "cut off";
   }
 
   #look(ctx: RestoreContext): void {
@@ -204,7 +207,8 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
   /** The newest version need not be the served one, since its content may be on its way or lost. */
   #unfinished(world: World): readonly RowId[] {
     const { roster, rollout } = world;
-    const versions = [roster.view().policies.at(-1), this.#sources.versions().at(-1), rollout?.staged.candidate];
+    const staged = roster.view().policies.findLast(({ stage }) => stage !== undefined);
+    const versions = [staged, this.#sources.versions().at(-1), rollout?.staged.candidate];
     return [...new Set(versions.flatMap((one) => (one === undefined || isDone(one, world) ? [] : [keyOf(one)])))];
   }
 

@@ -34,8 +34,11 @@ export interface RestoreState {
   /** The notice that came with this start. */
   readonly notice: string | null;
   saved: SavedRestore | null;
-  /** Beside a backup: `lost` while the bolt has no database, and `behind` from a sign of forgetting until it has caught up. */
-  memory: "whole" | "lost" | "behind";
+  /**
+   * Beside a backup: `lost` while the bolt has no database, and `behind` from a sign of forgetting until it has caught up.
+   * One that is `cut off` halts the rollouts that it knows, and is behind again when a peer can tell it of others.
+   */
+  memory: "whole" | "lost" | "behind" | "cut off";
   startedMs: number;
   /** Whether orders that write rows have to wait. */
   holdsOrders: boolean;

@@ -50,7 +50,8 @@ export function isTrialBoot({ firstBoot, role }: Watch, { room }: Scene): boolea
 
 export function holdsFinish(watch: Watch, scene: Scene): boolean {
   if (watch.firstBoot === null || isExcused(watch, scene)) return false;
-  return isTrialBoot(watch, scene) || (watch.firstBoot === "begun" && watch.standing.is === "baking");
+  const isOpen = watch.firstBoot === "begun" || (watch.failure !== null && !watch.past.hasBaked);
+  return isTrialBoot(watch, scene) || (isOpen && watch.standing.is === "baking");
 }
 
 /** Lets first boots pass whose failures the base has too. Otherwise such a base would halt every version, and its own fix. */
@@ -84,7 +85,7 @@ function failingOnBase(
   const waiting = [...state.waiters].flatMap(([envoy, waiter]) => {
     const isOnBase = waiter.isNewcomer !== true && machines.get(envoy)?.health.fingerprint === base;
     const failed = isOnBase ? machines.failedResources(envoy) : null;
-    return failed !== null && roleOf({ envoy, hostname: waiter.hostname }) === role ? { failed } : [];
+    return failed !== null && waiter.role === role ? { failed } : [];
   });
   return new Set([...boots, ...watched, ...waiting].flatMap(({ failed }) => failed));
 }

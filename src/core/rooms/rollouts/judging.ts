@@ -36,7 +36,7 @@ import {
   voidProof,
 } from "./transitions.ts";
 import { isHealthy, troubleOf, type Watch } from "./watch-state.ts";
-import { areOldFailures, baselineFrom, failsAnew, isBaking, isExempt, waveOfWatch } from "./watch.ts";
+import { areOldFailures, baselineFrom, failsAnew, isBaking, isExempt, isInRole, waveOfWatch } from "./watch.ts";
 
 /** So many later runs that have to start a service are a trouble. One alone may follow a reboot. */
 const restartsMax = 2;
@@ -133,8 +133,9 @@ export function isHeld({ world }: Scene, envoy: EnvoyId, { holds }: CheckInDetai
 /** Takes a watch over from the candidate before. What still holds of a failure is found again, but it may have passed. */
 export function carryOver(scene: Scene, watch: Watch): void {
   const { room, world } = scene;
-  const isOver = watch.standing.is === "lost" || watch.firstBoot === "failed";
-  if (isOver || room.machines.isRemoved(watch.envoy)) return dropWatch(room.state, watch);
+  // A loss on the same catalog still counts, or each unrelated merge would let a role lose one more.
+  const isOver = watch.standing.is === "lost" ? !isInRole(watch, scene.rollout) : room.machines.isRemoved(watch.envoy);
+  if (isOver || watch.firstBoot === "failed") return dropWatch(room.state, watch);
   followSuccessor(room.state, watch);
   putInWave(watch, waveOfWatch(scene.rollout, watch));
   const trouble = troubleOf(watch);

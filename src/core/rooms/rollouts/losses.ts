@@ -6,6 +6,7 @@ import { cover } from "../../kernel/coverage.ts";
 import { budgets } from "../../policy/plan.ts";
 import type { RoleCounts } from "../../protocol/rollout-roles.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
+import { silencedIn } from "./acts.ts";
 import { excuseKnownFailures, isTrialBoot } from "./first-boots.ts";
 import {
   addTo,
@@ -19,7 +20,7 @@ import {
 } from "./roles.ts";
 import type { Scene } from "./rollout.ts";
 import { noRoles, type Roles } from "./state.ts";
-import { findSubstitutes, isUnprovedCanary, lacksSubstitute } from "./substitutes.ts";
+import { findSubstitutes, isUnprovedCanary, lacksSubstitute, reviewSubstitutes } from "./substitutes.ts";
 import { hasLasted, hasSilenceBudget } from "./suspects.ts";
 import { becomeAway, becomeFailed, becomeLost, liftTrouble } from "./transitions.ts";
 import { awaySince, type Watch } from "./watch-state.ts";
@@ -31,6 +32,15 @@ import { failsAnew, isExcused, isExempt, wasHurtEarlier } from "./watch.ts";
  */
 type Verdict = "lost" | "pending" | "suspect" | "unexcused" | "usual";
 
+/** What the verdicts of one round share. */
+interface Round {
+  readonly watches: readonly Watch[];
+  /** The counts of the roles, in which pending machines are lost already. */
+  readonly ledger: Roles;
+  /** The roles that were searched for a substitute in vain. A group that is scaled to zero would be searched for each machine. */
+  readonly bare: Set<string | null>;
+}
+
 /** The key under which all roles are counted together. */
 const fleet = "*";
 
@@ -39,6 +49,7 @@ export function judgeRoles(scene: Scene): void {
   const { state } = scene.room;
   const watches = ephemeralWatches(scene);
   excuseKnownFailures(scene, watches);
+  reviewSubstitutes(scene, watches);
   state.roles = { ...noRoles(), counts: countRoles(scene, watches) };
   const pausedFor = judgesByRole(scene) ? [...judgeGone(scene, watches), ...findSubstitutes(scene, watches)] : [];
   state.roles.report = rolesReportOf(scene, watches, pausedFor);
@@ -53,13 +64,14 @@ function judgeGone(scene: Scene, watches: readonly Watch[]): readonly Hostname[]
   const pauses = world.pauses();
   const ledger: Roles = new Map();
   for (const [role, counts] of state.roles.counts) for (const key of [role, fleet]) addTo(ledger, key, counts);
+  const round: Round = { watches, ledger, bare: new Set() };
   return watches.flatMap((watch) => {
     const { envoy, hostname, role, standing, past } = watch;
     const isJudged = standing.is !== "lost" && standing.is !== "failed" && !isExempt(watch) && !isExcused(watch, scene);
     const isRetired = past.hasBaked && scene.room.machines.isRemoved(envoy);
     if (!isJudged || !isGone(watch, scene) || isRetired || pauses.isHeld(envoy)) return [];
     becomeAway(state, watch, world.now);
-    const verdict = isTrialBoot(watch, scene) ? judgeTrialBoot(scene, watch) : verdictOn(scene, watch, watches, ledger);
+    const verdict = isTrialBoot(watch, scene) ? judgeTrialBoot(scene, watch) : verdictOn(scene, watch, round);
     if (verdict === "unexcused") state.roles.unexcused.add(envoy);
     if (verdict !== "lost" && verdict !== "pending") return verdict === "suspect" ? hostname : [];
     for (const key of [role, fleet]) addTo(ledger, key, { lost: 1, vanished: Number(!past.hasLeftWell) });
@@ -74,26 +86,38 @@ function judgeGone(scene: Scene, watches: readonly Watch[]): readonly Hostname[]
   });
 }
 
+/** A bolt that restarts measures the time anew, which must not end a halt. */
+function hasJustGone(watch: Watch, scene: Scene): boolean {
+  return !hasLasted(awaySince(watch), scene) && !silencedIn(scene).has(watch.envoy);
+}
+
+/** A run may succeed on a new machine that does not work. The bakes of older machines say nothing about that. */
+function isSecondLostBoot({ firstBoot, role }: Watch, watches: readonly Watch[], ledger: Roles): boolean {
+  if (firstBoot === null || countsOf(ledger, role).booted > 0) return false;
+  return watches.some((one) => one.role === role && one.firstBoot !== null && one.standing.is === "lost");
+}
+
 /** A first boot may include a reboot. If the machine stays away, the cloud's health check has probably ended it. */
 function judgeTrialBoot(scene: Scene, watch: Watch): Verdict {
   const { state, machines } = scene.room;
-  if (!hasLasted(awaySince(watch), scene)) return "pending";
+  if (hasJustGone(watch, scene)) return "pending";
   const machine = machines.get(watch.envoy);
   if (machine !== undefined && failsAnew(machine, watch, scene)) becomeFailed(state, watch, "failed", "");
   return "unexcused";
 }
 
-function verdictOn(scene: Scene, watch: Watch, watches: readonly Watch[], ledger: Roles): Verdict {
+function verdictOn(scene: Scene, watch: Watch, { watches, ledger, bare }: Round): Verdict {
   // A failure is never excused as a loss. Where it is all that a role has shown, no budget takes it either.
   if (!runsWell(watch, scene) || wasHurtEarlier(watch, scene.rollout))
     return countsOf(ledger, watch.role).baked === 0 ? "unexcused" : "usual";
   if (watch.standsFor !== null && isUnprovedCanary(scene, watch.standsFor)) return "unexcused";
-  const isRecent = !hasLasted(awaySince(watch), scene);
+  if (isSecondLostBoot(watch, watches, ledger)) return "unexcused";
+  const isRecent = hasJustGone(watch, scene);
   if (isEarned(watch, ledger, ({ baked }) => baked)) {
-    if (!lacksSubstitute(scene, watch, watches)) return "lost";
-    // Its replacement may be booting. If none comes, the group has been scaled to zero.
-    if (isRecent) return "pending";
-    return hasSilenceBudget(watch, scene) ? "lost" : "unexcused";
+    if (!bare.has(watch.role) && !lacksSubstitute(scene, watch, watches)) return "lost";
+    if (countsOf(ledger, watch.role).baked === 0) bare.add(watch.role);
+    // Its replacement may be booting. If none comes, nothing says that the version was not the cause.
+    return isRecent ? "pending" : "usual";
   }
   // In a large group, several machines go before the first bakes can have ended.
   if (isEarned(watch, ledger, ({ baked, baking }) => baked + baking)) return "pending";

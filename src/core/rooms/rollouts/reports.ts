@@ -76,9 +76,12 @@ export function ownRoles({ roles: { report } }: RolloutsState): { readonly roles
   return report === null ? {} : { roles: report };
 }
 
-export function takeRoles({ rolesReports }: RolloutsState, from: BoltId, roles: RolesReport | undefined): void {
-  if (roles === undefined) rolesReports.delete(from);
-  else rolesReports.set(from, roles);
+/** A bolt that has just restarted tells no roles. Its losses still count, but nobody can wait for its bakes. */
+export function takeRoles({ rolesReports }: RolloutsState, from: BoltId, told: RolesReport | undefined): void {
+  const last = rolesReports.get(from);
+  if (told !== undefined) rolesReports.set(from, told);
+  else if (last !== undefined)
+    rolesReports.set(from, { ...last, pausing: 0, roles: last.roles.map((one) => ({ ...one, baking: 0 })) });
 }
 
 /** The reports of these bolts, as many as fit a message. */

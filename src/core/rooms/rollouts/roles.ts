@@ -72,8 +72,8 @@ function countOwn(scene: Scene, watches: readonly Watch[]): Roles {
       baking: Number(isAboutToBake(watch, scene)),
       lost: Number(isLoss),
       vanished: Number(isLoss && !past.hasLeftWell),
-      boots: Number(firstBoot !== null),
-      booted: Number(firstBoot === "passed"),
+      boots: Number(firstBoot !== null && standing.is !== "lost"),
+      booted: Number(firstBoot === "passed" && (past.hasBaked || isAboutToBake(watch, scene))),
     });
   }
   return roles;
@@ -92,6 +92,10 @@ function reportsOfOthers(scene: Scene): readonly (readonly [BoltId, RolesReport]
   const all = [...scene.room.state.rolesReports].filter(([, { of }]) => of === scene.rollout.key);
   const heeded = new Set(all.length === 0 ? [] : otherBolts(scene));
   return all.filter(([bolt]) => heeded.has(bolt));
+}
+
+export function substitutesElsewhere(scene: Scene): RolesReport["substitutes"] {
+  return reportsOfOthers(scene).flatMap(([, { substitutes }]) => substitutes);
 }
 
 /** Null for a bolt without ephemeral machines in the rollout. */
@@ -123,7 +127,8 @@ export function pausingReports(scene: Scene): readonly RolesReport[] {
 
 export function rolesOutcome({ progress, roles, rolesReports }: RolloutsState): RolesOutcome {
   const reports = [roles.report ?? [], ...rolesReports.values()].flat().filter(({ of }) => of === progress?.of);
-  const substitutes = reports.flatMap((one) => one.substitutes).slice(0, namedMax);
+  const byName = new Map(reports.flatMap((one) => one.substitutes).map((one) => [one.substitute, one]));
+  const substitutes = [...byName.values()].slice(0, namedMax);
   const went = reports.reduce((sum, one) => sum + one.went, 0);
   const all: Roles = new Map();
   for (const counts of reports.flatMap((one) => one.roles)) addTo(all, counts.role, counts);

@@ -390,6 +390,7 @@ function noteCheckIn(scene: Scene, machine: RolloutMachine, details: CheckInDeta
   const isWaiting = offer.step === "wait" || offer.step === "defer";
   if (watch === null && isWaiting) addWaiter(scene, envoy, hostname);
   const waiter = state.waiters.get(envoy);
+  if (waiter !== undefined) waiter.isHeard = true;
   if (isNew && watch !== null) markNewcomer(watch);
   else if (isNew && waiter !== undefined) waiter.isNewcomer = true;
   if (watch !== null && lost !== undefined) appoint(scene, watch, lost);

@@ -31,6 +31,7 @@ import type { RolloutsContext, RolloutsState, SavedProgress } from "./state.ts";
 import { answersFor, namesOfTroubled, tallyOf, type Tally } from "./tally.ts";
 import { markPushed, passOver } from "./transitions.ts";
 import type { Watch } from "./watch-state.ts";
+import { roleOf } from "../../pattern/ephemeral.ts";
 
 /** The machines that are sorted into waves in one step, for each of which two catalogs may have to be made. */
 const sortedMax = 200;
@@ -122,7 +123,13 @@ export function addWaiter({ room, rollout }: Scene, envoy: EnvoyId, hostname: Ho
   const { waiters } = room.state;
   if (waiters.get(envoy)?.hostname === hostname) return;
   if (rollout.changes(hostname))
-    waiters.set(envoy, { hostname, wave: rollout.waveOf(hostname), pushedAt: null, deferredAt: null });
+    waiters.set(envoy, {
+      hostname,
+      role: roleOf({ envoy, hostname }),
+      wave: rollout.waveOf(hostname),
+      pushedAt: null,
+      deferredAt: null,
+    });
   else waiters.delete(envoy);
 }
 

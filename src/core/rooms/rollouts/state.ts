@@ -18,12 +18,15 @@ export type Suspicion = (typeof suspicions)[number];
 /** A machine that the candidate changes, and that has not been given it. */
 export interface Waiter {
   readonly hostname: Hostname;
+  readonly role: string | null;
   readonly wave: number;
   pushedAt: Micros | null;
   /** When its turn was first put off. */
   deferredAt: Micros | null;
   /** It has enrolled during this rollout, as far as this process knows. */
   isNewcomer?: boolean;
+  /** It has checked in since this process has followed the rollout. */
+  isHeard?: boolean;
 }
 
 export type Roles = Map<string, { -readonly [Name in keyof RoleCounts]: number }>;

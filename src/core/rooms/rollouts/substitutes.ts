@@ -6,14 +6,13 @@ import type { RolloutMachine } from "../../fleet-model/rollout.ts";
 import { isFailing } from "../../fleet-model/run.ts";
 import { cover } from "../../kernel/coverage.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
-import { roleOf } from "../../pattern/ephemeral.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
-import { countsOf, isAboutToBake } from "./roles.ts";
+import { rolesReportLimits } from "../../protocol/rollout-roles.ts";
+import { countsOf, isAboutToBake, isGone, substitutesElsewhere } from "./roles.ts";
 import type { Scene } from "./rollout.ts";
-import { standIn } from "./transitions.ts";
+import { revive, standIn } from "./transitions.ts";
 import type { Watch } from "./watch-state.ts";
 import { baselineFrom, isBaking } from "./watch.ts";
-import { rolesReportLimits } from "../../protocol/rollout-roles.ts";
 
 type Lost = Pick<Watch, "hostname" | "role">;
 
@@ -23,13 +22,33 @@ export function isUnprovedCanary({ room, rollout, orders }: Scene, hostname: Hos
   return rollout.isCanary(hostname) && !isOver && !witnessed.includes(hostname);
 }
 
-function needsSubstitute(scene: Scene, { hostname, role }: Lost): boolean {
-  return isUnprovedCanary(scene, hostname) || countsOf(scene.room.state.roles.counts, role).baked === 0;
+/** While the canaries of a successor bake, one of the same role answers for an earlier loss. */
+function needsSubstitute(scene: Scene, { hostname, role }: Lost, watches: readonly Watch[]): boolean {
+  if (substitutesElsewhere(scene).some(({ lost }) => lost === hostname)) return false;
+  if (isUnprovedCanary(scene, hostname)) return true;
+  // A successor may find a loss in a wave that it has yet to open.
+  if (scene.rollout.waveOf(hostname) > (scene.room.state.progress?.passedMs.length ?? 0)) return false;
+  const isTrying = (one: Watch): boolean =>
+    one.role === role && isUnprovedCanary(scene, one.hostname) && !isGone(one, scene);
+  return countsOf(scene.room.state.roles.counts, role).baked === 0 && !watches.some(isTrying);
+}
+
+/** A substitute keeps its place when it is moved here. And a canary is not excused if the one meant for it was dead too. */
+export function reviewSubstitutes(scene: Scene, watches: readonly Watch[]): void {
+  const moved = new Map(substitutesElsewhere(scene).map(({ lost, substitute }) => [substitute, lost]));
+  for (const watch of watches) {
+    const { hostname, standing, past, standsFor } = watch;
+    const lost = standsFor === null ? moved.get(hostname) : undefined;
+    if (lost !== undefined) appoint(scene, watch, lost);
+    const isLostCanary = standing.is === "lost" && !past.hasBaked && isUnprovedCanary(scene, hostname);
+    if (isLostCanary && lacksSubstitute(scene, watch, watches)) revive(scene.room.state, watch);
+  }
 }
 
 /** Whether a machine needs a substitute, and its role has none to offer, as in a group of one. */
 export function lacksSubstitute(scene: Scene, lost: Watch, watches: readonly Watch[]): boolean {
-  if (!needsSubstitute(scene, lost) || watches.some(({ standsFor }) => standsFor === lost.hostname)) return false;
+  if (!needsSubstitute(scene, lost, watches) || watches.some(({ standsFor }) => standsFor === lost.hostname))
+    return false;
   return (bakingFor(scene, lost, watches) ?? waitingFor(scene, lost)) === undefined;
 }
 
@@ -39,8 +58,8 @@ function bakingFor(scene: Scene, lost: Lost, watches: readonly Watch[]): Watch |
 }
 
 function waitingFor(scene: Scene, lost: Lost): EnvoyId | undefined {
-  for (const envoy of scene.room.state.waiters.keys()) {
-    const machine = scene.room.machines.get(envoy);
+  for (const [envoy, { role }] of scene.room.state.waiters) {
+    const machine = role === lost.role ? scene.room.machines.get(envoy) : undefined;
     if (machine !== undefined && isFit(scene, machine, lost)) return envoy;
   }
   return undefined;
@@ -55,7 +74,10 @@ function isAlike({ rollout }: Scene, { hostname, role }: Lost, lost: Lost): bool
 /** A replacement is fit once it has run the base. A machine that fails there in unknown resources could not be judged. */
 function isFit(scene: Scene, machine: RolloutMachine, lost: Lost): boolean {
   const { envoy, hostname, isOffline, health } = machine;
-  if (isOffline || !isAlike(scene, { hostname, role: roleOf(machine) }, lost)) return false;
+  const waiter = scene.room.state.waiters.get(envoy);
+  if (isOffline || waiter === undefined || !isAlike(scene, waiter, lost)) return false;
+  // After a restart of the bolt a dead machine may seem online, which must not end a halt.
+  if (scene.orders.halts.length > 0 && waiter.isHeard !== true) return false;
   const isUnknown =
     isFailing(health.status) && baselineFrom(scene.room.machines.failedResources(envoy), health) === null;
   const owesRun = health.lastNumber === 0 && (scene.rollout.base?.fingerprintFor(hostname) ?? "") !== "";
@@ -66,7 +88,7 @@ function isFit(scene: Scene, machine: RolloutMachine, lost: Lost): boolean {
 export function findSubstitutes(scene: Scene, watches: readonly Watch[]): readonly Hostname[] {
   const { state } = scene.room;
   const lost = watches.filter(({ standing, past }) => standing.is === "lost" && !(past.hasBaked && past.hasLeftWell));
-  const needy = [...lost.filter((one) => needsSubstitute(scene, one)), ...untouchedCanaries(scene)];
+  const needy = [...lost, ...untouchedCanaries(scene)].filter((one) => needsSubstitute(scene, one, watches));
   return needy.flatMap(({ hostname, role }) => {
     const present = watches.find(({ standsFor }) => standsFor === hostname);
     if (present !== undefined) return isBaking(present, scene) ? hostname : [];
@@ -82,18 +104,16 @@ export function findSubstitutes(scene: Scene, watches: readonly Watch[]): readon
 function untouchedCanaries(scene: Scene): readonly Lost[] {
   const { state, machines } = scene.room;
   const found: Lost[] = [];
-  for (const [envoy, { hostname, wave }] of state.progress?.passedMs.length === 0 ? state.waiters : []) {
-    if (wave > 0 || !isUnprovedCanary(scene, hostname) || state.watches.has(envoy)) continue;
-    const role = machines.get(envoy)?.isOffline === true ? roleOf({ envoy, hostname }) : null;
-    if (role !== null) found.push({ hostname, role });
+  for (const [envoy, { hostname, role }] of state.progress?.passedMs.length === 0 ? state.waiters : []) {
+    if (role === null || !isUnprovedCanary(scene, hostname) || state.watches.has(envoy)) continue;
+    if (machines.get(envoy)?.isOffline === true) found.push({ hostname, role });
   }
   return found;
 }
 
 /** The lost machine whose place this one would take. Whoever checks in first does, since the one that was asked may be dead. */
 export function vacancyFor(scene: Scene, machine: RolloutMachine): Hostname | undefined {
-  const { roles, waiters } = scene.room.state;
-  return roles.vacancies.find((lost) => waiters.has(machine.envoy) && isFit(scene, machine, lost))?.hostname;
+  return scene.room.state.roles.vacancies.find((lost) => isFit(scene, machine, lost))?.hostname;
 }
 
 /** The status names the substitute at once, and not only after the next round. */

@@ -92,7 +92,7 @@ export function tallyOf(scene: Scene): Tally {
       cover("a machine was held after it had got the candidate");
       // It is judged anew at its first check-in after the hold.
       dropWatch(room.state, watch);
-      room.state.waiters.set(envoy, { hostname, wave, pushedAt: null, deferredAt: null });
+      room.state.waiters.set(envoy, { hostname, role: watch.role, wave, pushedAt: null, deferredAt: null });
       continue;
     }
     const machine = room.machines.get(envoy);

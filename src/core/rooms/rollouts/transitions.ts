@@ -44,8 +44,8 @@ function setFailure(pages: Pages, watch: Changing, failure: Watch["failure"]): v
   watch.failure = failure;
 }
 
-/** A lost machine was only rebooting, or its guard has brought it back. Its role gets the excuse back. */
-function revive(pages: Pages, watch: Changing): void {
+/** A lost machine was only rebooting, or has got no substitute after all. It is judged anew, and its role gets the excuse back. */
+export function revive(pages: Pages, watch: Changing): void {
   if (watch.standing.is !== "lost") return;
   watch.standing = baking;
   touch(pages, watch);

@@ -22,7 +22,9 @@ test("WV-129 the result names the roles in which no first boot was seen", () => 
 test.each([{}, { tolerate: 2, budgets: true }])(
   "WV-129 with the plan %j, one machine of a scale-out fails its first boot, halts, and gets the base",
   (plan) => {
-    const fleet = inLastWave(new GroupRollout({ "web.b1": 2 }).publish(plan, breaksBoots));
+    const crates = { do: "publish-crates", lines: [{ match: "*", crates: ["base"] }] };
+    const harm = { ...breaksBoots.harm, contains: "new" };
+    const fleet = inLastWave(new GroupRollout({ "web.b1": 2 }, crates).publish(plan, { ...crates, harm }));
     const booted = fleet.boot("web", 3);
     expect(fleet.pass(10).status).toMatchObject({ state: "running", waves: [{}, { failed: 0 }] });
     expect(areFailing(booted).toSorted()).toEqual([false, false, true]);
@@ -31,7 +33,7 @@ test.each([{}, { tolerate: 2, budgets: true }])(
     ]);
     expect(fleet.pass(15).status.state).toBe("halted");
     expect(areFailing(booted)).toEqual([false, false, false]);
-    const merge = { do: "publish", on: "b1", staged: true, stacks: "checked" };
+    const merge = { ...crates, on: "b1", staged: true, stacks: "checked" };
     expect(["new", "old"].map((says) => fleet.play({ ...merge, says }))).toEqual(["ROLLOUT_UNDECIDED", "published"]);
   },
 );
@@ -49,4 +51,20 @@ test("WV-129 what fails at first boot on the base too halts nothing", () => {
   expect(fleet.outcome().state).toBe("finished");
   expect(areFailing(booted)).toEqual([true]);
   expect(fleet.status.withoutFirstBoot).toBeUndefined();
+});
+
+test("WV-129 the second new machine that goes after a good first run halts, however many old ones have baked", () => {
+  const fleet = new GroupRollout({ "web.b1": 4, "job.b1": 1 });
+  const waves = [{ match: ["*.web.b1.example.com"] }, { rest: true, bake: "2m" }];
+  inLastWave(fleet.publish({ waves }, { harm: { does: "gets-replaced", first_boot: true, after: "5s" } }));
+  const states = [1, 2].map(() => fleet.boot("web").length > 0 && fleet.pass(12).status.state);
+  expect(states).toEqual(["running", "halted"]);
+});
+
+test("WV-129 a new machine that begins to fail during its bake holds the finish", () => {
+  const fleet = inLastWave(
+    new GroupRollout({ "web.b1": 2 }).publish({}, { harm: { ...breaksBoots.harm, after: "5s" } }),
+  );
+  fleet.pass(15).boot("web");
+  expect(fleet.outcome().state).toBe("halted");
 });

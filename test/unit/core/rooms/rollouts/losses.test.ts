@@ -101,3 +101,37 @@ test("WV-128 machines that do not sign off are counted across roles and bolts", 
   kill("api");
   expect(fleet.outcome().state).toBe("halted");
 });
+
+test("WV-128 a version that ends one small group after the other is halted", () => {
+  const fleet = new GroupRollout({ "web.b1": 1, "api.b1": 1, "job.b1": 1, "mail.b1": 1 });
+  const harm = { does: "gets-replaced", after: "3s", envoys: "*.[ajm]*.b1.example.com" };
+  fleet.publish({ waves: [{ match: ["*.web.b1.example.com"] }, "rest"] }, { harm });
+  expect(fleet.outcome()).toMatchObject({ state: "halted", went: 2 });
+});
+
+test("WV-127 a canary whose only substitute was dead halts, and a restart of the bolt does not end that", () => {
+  const fleet = new GroupRollout({ "web.b1": 2 }).publish();
+  fleet.end(fleet.holding(1), "agent-crash");
+  const hostnames = fleet.end(fleet.holding(2));
+  const { halts } = fleet.outcome();
+  expect(halts).toMatchObject([{ hostnames }]);
+  fleet.pass(30).play({ fault: "restart", bolt: "b1" });
+  expect(fleet.pass(10).status.halts).toEqual(halts);
+});
+
+test("WV-127 a substitute keeps its place when its bolt is drained", () => {
+  const fleet = new GroupRollout({ "web.b1": 2, "api.b2": 2 }).publish();
+  const [lost] = fleet.end(fleet.holding(2));
+  const bolt = lost?.split(".")[2];
+  fleet.pass(4).play({ do: "drain", on: bolt, bolt });
+  expect(fleet.outcome()).toMatchObject({ state: "finished", substitutes: [{ lost }] });
+});
+
+test("WV-128 a later version with the same catalog does not let a role lose one more", () => {
+  const fleet = new GroupRollout({ "web.b1": 4 }).publish({}, { harm: { does: "gets-replaced", after: "15s" } });
+  fleet
+    .until(({ substitutes }) => substitutes !== undefined)
+    .pass(3)
+    .publish({ bake: "30s" });
+  expect(fleet.outcome()).toMatchObject({ version: 3, state: "halted", went: 2 });
+});
