@@ -46,9 +46,9 @@ test.skipIf(!hasGlewlwyd())("the default settings fit Glewlwyd, and one command 
   const there = browserAt(west.url, provider);
   const byHeader = await provider.addClient("vigo-east.example", "a-b_c.d+e/f=", "basic", [east.url]);
 
-  // Its ID token does not say that the address is verified. In 2.7.5, UserInfo then answers 401.
+  // Neither its ID token nor UserInfo says that the address is verified.
   await configure(east, byHeader, { email: "ann@example.com" });
-  expect((await here.signIn()).body).toMatch(/NO_ROLE|userinfo/u);
+  expect((await here.signIn()).body).toMatch(/NO_ROLE/u);
   await configure(east, byHeader);
   await configure(west, await provider.addClient("vigo-west.example", "a-b_c.d", "post", [west.url]));
   for (const browser of [here, there]) expect(await browser.signIn()).toMatchObject({ status: 200 });

@@ -119,6 +119,8 @@ export class Glewlwyd {
       "auth-type-id-token-enabled": true,
       "pkce-allowed": true,
       "jwks-show": true,
+      // Without this, UserInfo refuses every access token.
+      "access-token-duration": 3_600,
       "subject-type": "public",
       "email-claim": "mandatory",
       claims: [{ name: "groups", "user-property": "name", type: "string", mandatory: true }],

@@ -5,6 +5,7 @@
 import { done, refused, type Outcome } from "../../core/kernel/refusal.ts";
 import { closestWord } from "../../core/kernel/text.ts";
 import { compareText } from "../../core/kernel/collections.ts";
+import { lacksPersonId } from "../../core/protocol/sign-ins.ts";
 import type { Tone } from "./colors.ts";
 
 export interface Column<Row> {
@@ -75,9 +76,10 @@ export function select<Row>(listing: Listing<Row>, { sortBy, filters }: Selectio
   return done({ ...listing, rows: isFalling ? sorted.reverse() : sorted });
 }
 
-/** Whether the cell is the wanted text, or lists it: `stale, link down` matches `stale`. */
+/** Whether the cell is the wanted text, or lists it: `stale, link down` matches `stale`. A person needs no id. */
 function matches(text: string, wanted: string): boolean {
   const lower = text.toLowerCase();
+  if (lacksPersonId(wanted) && lower.startsWith(`${wanted}:`)) return true;
   return lower === wanted || lower.split(", ").includes(wanted);
 }
 

@@ -67,15 +67,16 @@ async function answerWithOrigins(
   if (answer.answer !== "auth-token-revoked") return answerer.makers.addTo(answer);
   // A caller may have just revoked their own token. The revocations of what it made must still be carried out.
   const lasting = { ...caller, isValid: () => true };
-  const revoked = await withWhatItMade(answer, {
+  const revoking = withWhatItMade(answer, {
     ask: answerer.ask,
     tokens: answerer.tokens,
     cascade: "cascade" in input && input.cascade === true,
     by: caller.actor.name,
     order: (verb, given) => answerAlone(verb, given, answerer, lasting),
   });
-  if (answer.signIns !== undefined || answerer.signIns?.settings.people === undefined) return revoked;
-  const { people } = await peopleNamed(answer.info.name, answerer);
+  if (answer.signIns !== undefined) return revoking;
+  // People may sign in at other bolts, even if this one has no provider.
+  const [revoked, { people }] = await Promise.all([revoking, peopleNamed(answer.info.name, answerer)]);
   return people.length === 0 ? revoked : { ...revoked, namesakes: people.map((one) => one.name) };
 }
 

@@ -1,7 +1,7 @@
 /**
  * Remembers which providers have ever said when a person authenticated. A browser can take `prompt` and `max_age` out of
  * its own request, so a token without `auth_time` from such a provider proves nothing recent (OR-4). The issuers are
- * kept in a file, one a line, since a restart must not open that way again.
+ * kept in a file, one a line, in a folder that backups hold, since no restart or restore may open that way again.
  */
 import { join } from "node:path";
 import { loadText, saveFile, secretFileMode } from "../../../adapters/os/files.ts";
@@ -9,7 +9,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import type { Claims } from "./claims.ts";
 import { signInRefused } from "./refusals.ts";
 
-const fileName = "auth-time-issuers";
+const fileName = "secrets/auth-time-issuers";
 
 /** When the provider authenticated the person, in seconds; null if it does not say. Glewlwyd then sends 0. */
 export function authTimeIn({ auth_time: provedS }: Claims): number | null {

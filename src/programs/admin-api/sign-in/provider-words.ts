@@ -11,9 +11,20 @@ export function wordsIn(body: string): string {
   return fields.length > 0 ? fields.join(": ") : body.replace(/<[^<>]*>/gu, " ");
 }
 
+/** A text as it is, in a URL, in a form, and in JSON with or without escaped slashes. */
+function spellingsOf(text: string): string[] {
+  const inForm = new URLSearchParams({ "": text }).toString().slice(1);
+  const inJson = JSON.stringify(text).slice(1, -1);
+  return [text, encodeURIComponent(text), inForm, inJson, inJson.replaceAll("/", "\\/")];
+}
+
 /** Some providers repeat what they were sent, so `secrets` and all JWTs are hidden. */
 export function saidFacts(words: readonly string[], secrets: readonly string[] = []): OrderInput {
-  const spellings = secrets.filter((one) => one !== "").flatMap((one) => [one, encodeURIComponent(one)]);
+  // The caller chooses the code. Hidden first, a short one would cut a secret into pieces that are no longer found.
+  const spellings = secrets
+    .filter((one) => one !== "")
+    .flatMap(spellingsOf)
+    .sort((a, b) => b.length - a.length);
   const lines = words.map((text) =>
     spellings
       .reduce((rest, secret) => rest.replaceAll(secret, "(hidden)"), text)

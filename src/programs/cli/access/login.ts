@@ -167,7 +167,7 @@ async function firstAnswering(
 function trustOf({ pin, caFile }: LoginOptions, host: CliHost): Trust {
   if (pin !== undefined && caFile !== undefined)
     throw badUsage("A login takes --pin or --ca-file, and not both.", pin, example);
-  if (caFile !== undefined) return { caPem: fileText(caFile, host) };
+  if (caFile !== undefined) return { caPem: authoritiesIn(caFile, host) };
   if (pin === undefined) return { authorities: "machine" };
   // This is the form of curl's --pinnedpubkey, which the command line for installing an agent shows.
   const base64 = /^sha256\/\/([A-Za-z0-9+/]{43}=?)$/u.exec(pin)?.[1];
@@ -175,6 +175,14 @@ function trustOf({ pin, caFile }: LoginOptions, host: CliHost): Trust {
   const digits = pin.replaceAll(":", "").toLowerCase();
   if (/^[0-9a-f]{64}$/u.test(digits)) return { pin: digits };
   throw badUsage("A pin has 64 hex digits.", pin, "on that server, run vigocli spanner identity");
+}
+
+/** Node takes an empty list for its own, so a download that failed would widen the trust to all public authorities. */
+function authoritiesIn(file: string, host: CliHost): string {
+  const text = fileText(file, host);
+  if (text.includes("CERTIFICATE-----")) return text;
+  const next = "give a copy of the server's tls/ca, or behind a reverse proxy the CA of its certificate";
+  throw badUsage("The file of --ca-file holds no certificate in PEM.", file, next);
 }
 
 /**

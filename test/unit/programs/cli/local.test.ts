@@ -100,12 +100,12 @@ test("CL-6 login asks once, keeps trust and token with mode 0600, and --server t
   expect(login.targets).toEqual([wanted]);
   expect(login.out + login.err).not.toContain("t0ken");
   expect(statSync(join(home, ".config/vigo/logins/far.test:8443.json")).mode & 0o777).toBe(0o600);
-  writeFileSync(join(home, "ca.pem"), "PEM");
+  writeFileSync(join(home, "ca.pem"), "-----BEGIN CERTIFICATE-----");
   await run("login https://b.test:1 --ca-file ca.pem --token-file token", identity, host);
   const status = await run("spanner status --server https://far.test:8443/", identity, host);
   expect(status.targets).toEqual([wanted]);
   const other = await run("spanner status --server https://b.test:1", identity, host);
-  expect(other.targets).toMatchObject([{ trust: { caPem: "PEM" } }]);
+  expect(other.targets).toMatchObject([{ trust: { caPem: "-----BEGIN CERTIFICATE-----" } }]);
   // A file for each: of logins made at one moment none writes over another.
   expect(readdirSync(join(home, ".config/vigo/logins"))).toEqual(["b.test:1.json", "far.test:8443.json"]);
 });

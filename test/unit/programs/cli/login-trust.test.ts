@@ -39,6 +39,9 @@ test("AM-5 a login trusts the machine's authorities or a large bundle, and a gat
     });
   const login = "login --token-file token";
   expect((await cli(login)).err).toMatch(/^BAD_USAGE.*needs --pin or --ca-file/u);
+  writeFileSync(path("empty"), "");
+  for (const file of ["empty", "key"])
+    expect((await cli(`${login} --ca-file ${file}`)).err).toMatch(/^BAD_USAGE.*no certificate/u);
   expect(requests).toBe(0);
   vi.stubEnv("SSL_CERT_FILE", paths.caFile);
   for (const line of [login, "login"]) expect(await cli(line)).toMatchObject({ code: 0 });

@@ -23,7 +23,7 @@ function serverOf(harness: Harness, name: string, bolt = harness.bolt(name)) {
       harness.settle();
     });
   const bootstrap = { url: () => "https://east:8443", tlsPin: () => "" };
-  const signIns = { settings: { people: {} }, actors: () => [], list: () => [], endPerson: () => undefined };
+  const signIns = { settings: {}, actors: () => [], list: () => [], endPerson: () => undefined };
   const web = { sessions: new WebSessions(name) };
   const answerer = {
     ask,
@@ -210,6 +210,8 @@ test("a person is removed at all bolts, also under an earlier label, and the dry
     const { err } = await east.cli(`auth token revoke ${name} --cascade --dry-run`);
     expect(err).toMatch(/launch template:\n {2}\{id\}.west.example.com, token \w+. Next: vigocli envoys token create/u);
   }
+  const listed = await west.cli("envoys token list --filter created-by=sso:jörg --no-headers");
+  expect(listed.out).toMatch(/^.*west\.example\.com.*\n$/u);
   const ended = async () =>
     fieldsOf("audit-log", await east.order("admin", "audit-log", { bolt: "west", verb: "web-sessions-end" })).entries;
   expect(await ended()).toEqual([]);

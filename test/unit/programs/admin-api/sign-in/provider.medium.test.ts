@@ -1,5 +1,5 @@
 /** People and jobs sign in at a real REST server through a real provider, without a browser. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { connect } from "node:net";
 import { join } from "node:path";
@@ -285,6 +285,8 @@ test("OR-4 without auth_time only signing in again is recent, and only until the
     await ask("POST", "/api/v1/web/sessions/end", headers, { dryRun: true });
     return (await ask("POST", "/api/v1/web/sessions/end", headers, {})).body;
   };
+  const secrets = join(signIns.options.dataDir, "secrets");
+  mkdirSync(secrets);
   const without = (claims: Claims) => provider.sign({ ...claims, auth_time: undefined });
   provider.forge = without;
   expect((await ask("GET", "/sign-in/start?again")).headers.location).toContain("prompt=login&max_age=30");
@@ -296,9 +298,11 @@ test("OR-4 without auth_time only signing in again is recent, and only until the
   await code();
   provider.forge = without;
   expect((await (await travel("?again"))()).body).toContain("has sent before");
-  const restarted = new AuthTimes(signIns.options.dataDir);
-  expect(() => restarted.requireNeverSent(provider.issuer)).toThrow("has sent before");
-  restarted.requireNeverSent("https://other.example.com");
+  const elsewhere = tempFolder();
+  renameSync(secrets, join(elsewhere, "secrets"));
+  const restored = new AuthTimes(elsewhere);
+  expect(() => restored.requireNeverSent(provider.issuer)).toThrow("has sent before");
+  restored.requireNeverSent("https://other.example.com");
 });
 
 test("the way to send the secret is found once, unless the settings name one", async () => {
