@@ -60,7 +60,14 @@ export class Budgets implements RolloutJudge {
     this.#owed.set(server, owed);
     for (const duty of [...this.#halts(sight, counted), ...this.#pauses(sight, counted), ...forLosses]) {
       if (!this.#scene.judges(`R1 a rollout that has to ${duty.act} does`, this.#dossiers.isAble(server))) continue;
-      const key = `${keyOf(rollout.served)} ${rollout.orders("rollout-resume").length} ${duty.act} ${duty.why}`;
+      // Further halts are written one at a time, with a rest between them, so each gives the next more time.
+      const key = [
+        keyOf(rollout.served),
+        rollout.orders("rollout-resume").length,
+        brief.halts.length,
+        duty.act,
+        duty.why,
+      ].join(" ");
       const sinceUs = before?.get(key) ?? nowUs;
       owed.set(key, sinceUs);
       if (nowUs - sinceUs < this.#graceUs()) continue;
