@@ -1362,7 +1362,7 @@ manual:
     replace: "sickIn(run).find(({ id }) => !sickBefore.includes(id));"
     with: "sickIn(run).at(0);"
   audit-misses-freezes-by-pattern:
-    bug: "audit log --envoy leaves out the freezes whose pattern matches the machine. Against reference/audit.md, Filters, and promises.md P9."
+    bug: "audit log --envoy leaves out the freezes whose pattern matches the machine. Against operating/audit.md, Filters, and promises.md P9."
     in: src/core/rooms/journal/search.ts
     replace: "const pattern = byPattern.has(entry.verb) ?"
     with: 'const pattern = entry.verb === "envoys-push" ?'

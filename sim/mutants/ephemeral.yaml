@@ -1,4 +1,4 @@
-# Planted bugs for docs/concepts/ephemeral.md, for vigosim mutants --catalog.
+# Planted bugs for docs/operating/autoscaling.md, for vigosim mutants --catalog.
 ephemeral:
   forgotten-early:
     bug: "P6: a machine is forgotten as soon as it is offline."

@@ -1,4 +1,4 @@
-# Planted bugs for docs/operating/freeze.md, for vigosim mutants --catalog.
+# Planted bugs for docs/operating/every-day.md, for vigosim mutants --catalog.
 freezes:
   frozen-machine-gets-version:
     bug: Without a rollout, a frozen machine gets the live version.

@@ -32,7 +32,7 @@ const blockingFaults: ReadonlySet<string> = new Set([
  */
 const afterHealUs = 300_000_000;
 
-/** Whether a finding is about what has to hold under any number of disasters (docs/concepts/fault-model.md). */
+/** Whether a finding is about what has to hold under any number of disasters (docs/concepts/promises.md). */
 export function survivesPileUps(oracle: string, concern: Concern | undefined): boolean {
   return (
     !oracleNames.has(oracle) ||

@@ -1,7 +1,7 @@
 /**
  * Compares the agent with CFEngine and Puppet: each keeps the content and mode of 950 files, and finds nothing to
  * change. Whole processes run in turn, with the bare environment of a service; vigo also asks a real server. Then the
- * time and memory of a resident agent are measured. docs/reference/benchmarks.md says how to install the others.
+ * time and memory of a resident agent are measured. docs/reference/limits.md says how to install the others.
  */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -55,7 +55,7 @@ function pathOf(program: string): string {
 
 function installed(program: string): string {
   const path = pathOf(program);
-  if (path === "") throw new Error(`${program} is missing; docs/reference/benchmarks.md says how to install it`);
+  if (path === "") throw new Error(`${program} is missing; docs/reference/limits.md says how to install it`);
   return path;
 }
 

@@ -1,4 +1,4 @@
-/** The daily questions of docs/operating/browser.md, each answered from the overview in at most three steps, on a desk and a phone. */
+/** Questions of docs/operating/every-day.md, each answered from the overview in at most three steps, on a desk and a phone. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";

@@ -16,7 +16,7 @@ import { askerOf } from "../support/web-server.ts";
 import { freePort } from "../../src/programs/trial/trial.ts";
 import { IdentityProvider } from "../support/identity-provider.ts";
 
-const manual = readFileSync("docs/operating/reverse-proxy.md", "utf8");
+const [, manual = ""] = readFileSync("docs/operating/network.md", "utf8").split("\n## Behind a reverse proxy\n");
 const port = await freePort();
 const origin = `https://localhost:${port}`;
 /** Callers come from 127.0.0.1. */

@@ -60,7 +60,7 @@ test(
     await order(north, `spanner rebalance --yes --wait ${timeout}`);
     await expectAgreement("after the rebalance", group, [east, west, north]);
 
-    // These are the steps of docs/operating/replacing-a-server.md, for a running bolt.
+    // These are the steps of docs/operating/moving-envoys.md, for a running bolt.
     await fleet.start("successor");
     const { self, genesis } = await statusOf(east);
     const leave = commandIn(

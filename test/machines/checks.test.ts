@@ -62,7 +62,7 @@ test("rules and dashboard name only metrics, labels and checks that exist, and t
   const literalOf = (check: string): string => (check.endsWith(".+") ? `\`${check.slice(0, -2)}\${` : `"${check}"`);
   expect(checks.filter((check) => !code.includes(literalOf(check)))).toEqual([]);
   expect(Math.min(names.length, series.length, checks.length)).toBeGreaterThan(5);
-  const documented = readFileSync("docs/reference/alerts.md", "utf8").match(/(?<=^\| `)Vigo\w+/gmu);
+  const documented = readFileSync("docs/reference/checks.md", "utf8").match(/(?<=^\| `)Vigo\w+/gmu);
   expect(documented).toEqual([...new Set(alertRules.map(({ alert }) => alert))]);
 });
 

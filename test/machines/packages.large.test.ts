@@ -78,20 +78,20 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
     await site.follow("operating/backup.md", { part: "Switch on nightly backups" });
 
     await site.setUpServer("alpha");
-    await site.follow("operating/restore.md", { part: "Restore the server" });
-    await site.follow("operating/restore.md", { part: "Afterwards, on a standalone server" });
+    await site.follow("operating/backup.md", { part: "Restore the server" });
+    await site.follow("operating/backup.md", { part: "Afterwards, on a standalone server" });
 
     await site.setUpServer("beta");
     await site.follow("operating/standby.md");
     await site.switchOff("alpha");
-    await site.follow("operating/failover.md", { part: "Fail over" });
+    await site.follow("operating/dead-bolt.md", { part: "Fail over" });
     await site.switchOn("alpha");
-    await site.follow("operating/failover.md", { part: "Come back" });
+    await site.follow("operating/dead-bolt.md", { part: "Come back" });
 
     await site.switchOff("alpha");
-    await site.follow("operating/failover.md", { part: "Fail over" });
+    await site.follow("operating/dead-bolt.md", { part: "Fail over" });
     await site.setUpServer("alpha");
-    await site.follow("operating/replacing-a-server.md", { part: "A lost primary" });
+    await site.follow("operating/moving-envoys.md", { part: "A lost primary" });
   });
 
   test("two servers become a spanner, in which a rollout halts and a bolt is drained", longTest, async () => {
@@ -105,7 +105,7 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
     await expect.poll(() => east("vigocli envoys list --source fanout"), { interval: 2_000 }).toContain("online");
     for (const part of ["Before you begin", "A first staged publish", "After a halt"])
       await site.follow("policy/rollouts.md", { part, on: "east" });
-    await site.follow("operating/taking-a-server-away.md", { part: "Empty a bolt for maintenance", on: "east" });
+    await site.follow("operating/moving-envoys.md", { part: "Empty a bolt for maintenance", on: "east" });
   });
 
   test.skipIf(!hasCloudTools())(

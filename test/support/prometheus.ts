@@ -30,7 +30,7 @@ const answerSchema = z.object({
 /** Gives the labels of each series that an expression has now. */
 export type Query = (expression: string) => Promise<Record<string, string>[]>;
 
-/** Scrapes these servers as docs/operating/monitoring.md says, only more often. It ends with the test. */
+/** Scrapes these servers as docs/operating/server.md says, only more often. It ends with the test. */
 export async function startPrometheus(servers: readonly TrialServer[]): Promise<Query> {
   const folder = tempFolder();
   const config = {

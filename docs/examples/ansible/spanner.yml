@@ -89,7 +89,7 @@
           {%- elif (members | map(attribute='status.genesis') + recorded) | unique | length > 1 -%}
           The hosts and {{ key_folder }} do not all belong to one spanner. Correct the inventory, or vigo_keys.
           {%- elif answers | selectattr('status.mode', '==', 'standalone') | selectattr('status.pair', 'defined') -%}
-          A host is part of a standalone pair. Make that pair a spanner by hand first, as concepts/standby.md says.
+          A host is part of a standalone pair. Make that pair a spanner by hand first, as operating/standby.md says.
           {%- elif not members and (recorded or admitted or answers | selectattr('status.lostDatabase', 'defined')) -%}
           The spanner was founded before, but no member answers. Start one, and list it in the inventory.
           {%- elif not members and silent -%}

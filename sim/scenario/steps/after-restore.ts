@@ -1,4 +1,4 @@
-/** What the manual tells an operator to do after a restore (docs/operating/restore.md), for the step `repair`. */
+/** What the manual tells an operator to do after a restore (docs/operating/backup.md), for the step `repair`. */
 import { isRestoreHalt } from "../../../src/core/protocol/restore.ts";
 import type { Simulator } from "./operator.ts";
 import { publishAgain } from "./rollout-steps.ts";

@@ -1,5 +1,5 @@
 /**
- * A "pause" is a freeze or a hold (docs/operating/freeze.md). A PAUSE row begins one, or ends some; older bolts take it as inert.
+ * A "pause" is a freeze or a hold (docs/operating/every-day.md). A PAUSE row begins one, or ends some; older bolts take it as inert.
  * This file has both, and their encoding. A standalone server stores the same bodies as JSON, so these names are on disk.
  */
 import { Malformed, type Reader, type Writer } from "../kernel/bytes.ts";

@@ -1,4 +1,4 @@
-# Alert rules of Vigo Spanner for Prometheus. The manual: /usr/share/doc/vigosrv/docs/operating/monitoring.md
+# Alert rules of Vigo Spanner for Prometheus. The manual: /usr/share/doc/vigosrv/docs/operating/server.md
 #
 # Most rules repeat a check of `vigocli doctor`, so their thresholds are set in server.yaml. They take the servers with
 # one job label for one spanner. What all of its bolts know fires once, without an instance.

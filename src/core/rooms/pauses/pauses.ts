@@ -1,6 +1,6 @@
 /**
  * The pauses room: freezes, under which machines get no new version, and holds, under which a machine makes no run
- * (docs/operating/freeze.md). Without any the room does nothing.
+ * (docs/operating/every-day.md). Without any the room does nothing.
  *
  *   an order --orders.ts--> a PAUSE row --standing.ts--> a check-in is answered with no version, and told why
  *   an agent shows its holds --shown.ts--> all bolts --in-force.ts--> lists, checks and rollouts
