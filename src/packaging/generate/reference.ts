@@ -81,7 +81,7 @@ function scenariosPage(): string {
 }
 
 const codesLegend = [
-  "- **exit** is the [exit code](exit-codes.md) of `vigocli` and `vigo`.",
+  "- **exit** is the [exit code](scripting.md#exit-codes) of `vigocli` and `vigo`.",
   "  `vigo run --once` exits with 5 when a bolt tells it to wait, whatever the code. `vigosrv` exits with 2 when it",
   "  cannot use its command line or server.yaml, with 4 for `LICENSE_REFUSED`, and with 1 for every other code.",
   "- **http** is the status when the REST API answers with the code; many codes never leave their host. A fault of",
