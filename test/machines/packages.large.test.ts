@@ -97,7 +97,8 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
   test("two servers become a spanner, in which a rollout halts and a bolt is drained", longTest, async () => {
     const site = new GuideSite(release, ["east", "west", "db1"]);
     for (const name of ["east", "west"]) await site.setUpServer(name);
-    await site.follow("start/first-spanner.md");
+    for (const part of ["The first bolt", "Each further bolt", "See that it worked"])
+      await site.follow("start/first-spanner.md", { part });
 
     await site.setUp("db1");
     const east = site.shellOf("east");

@@ -1,6 +1,6 @@
 # Makes the hosts of the group "bolts" one spanner: ansible-playbook -i inventory.yml spanner.yml
 # Every step depends on what the servers report, so a run can be repeated wherever it has stopped.
-# The manual explains the variables in start/ansible.md.
+# The manual explains the variables in start/first-spanner.md.
 - name: Set up a spanner
   hosts: bolts
   become: true
