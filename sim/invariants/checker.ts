@@ -1,5 +1,5 @@
 /**
- * Runs the oracles, the invariants I1 to I24 that every simulated run must keep (docs/testbed/scenarios.md lists them). After
+ * Runs the oracles, the invariants I1 to I24 that every simulated run must keep (docs/reference/simulator.md lists them). After
  * every step it runs those whose inputs changed, periodically those that compare bolts, and at the end those that
  * expect a settled spanner.
  */

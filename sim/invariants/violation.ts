@@ -11,7 +11,7 @@ export interface Violation {
   readonly text: string;
 }
 
-/** The oracles in words. docs/testbed/scenarios.md lists the same. */
+/** The oracles in words. docs/reference/simulator.md lists the same. */
 export const oracleNames: ReadonlyMap<string, string> = new Map(
   Object.entries({
     I1: "one-owner",

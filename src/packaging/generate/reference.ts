@@ -65,7 +65,7 @@ function scenariosPage(): string {
   const states = formsOf(always).map((form) => [code(`{${(form.required ?? []).join(", ")}}`), fields(form, [])]);
   const settings = settingsIn(schema).map(({ key, field }) => [code(key), about(field)]);
   return page("Scenario files", [
-    "See [Writing scenarios](../testbed/scenarios.md). Fields in brackets are optional. `vigosim list --all` names the scenarios that ship.",
+    "See [Scenarios](../testbed/scenarios.md). Fields in brackets are optional. `vigosim list --all` names the scenarios that ship.",
     "## Settings",
     table(["key", "means"], settings),
     "## Steps",
