@@ -1327,12 +1327,12 @@ manual:
     replace: "body.takeovers.includes(takeover) && this.counts(id)"
     with: "this.counts(id)"
   not-of-a-fact-is-true:
-    bug: "A resource whose condition negates a fact is applied on every machine. Against conditions.md and promises.md P3."
+    bug: "A resource whose condition negates a fact is applied on every machine. Against facts.md and promises.md P3."
     in: src/core/policy/conditions/truth.ts
     replace: "return inner === undefined ? undefined : !inner;"
     with: "return !inner;"
   rollback-pushes-first-page-only:
-    bug: "A rollback pushes only the first 50 machines of a bolt. Against rolling-back.md: every bolt tells its affected machines to check in immediately."
+    bug: "A rollback pushes only the first 50 machines of a bolt. Against history.md: every bolt tells its affected machines to check in immediately."
     in: src/core/rooms/envoys/push/rollback-push.ts
     replace: "if (this.#left.length === 0) this.#replaced = [];"
     with: "this.#replaced = [];"
@@ -1357,7 +1357,7 @@ manual:
     replace: "room.moves.toRebalance = [...room.moves.refused.keys()].filter("
     with: "room.moves.toRebalance = room.moves.toRebalance.filter("
   guard-blames-old-sickness:
-    bug: "A machine whose health resource was failing already reverts every staged version. Against guard.md: it acts when a health resource starts to fail."
+    bug: "A machine whose health resource was failing already reverts every staged version. Against rollouts.md: it acts when a health resource starts to fail."
     in: src/core/agent/guard.ts
     replace: "sickIn(run).find(({ id }) => !sickBefore.includes(id));"
     with: "sickIn(run).at(0);"

@@ -1,4 +1,4 @@
-# Planted bugs for docs/policy/conditions.md, for vigosim mutants --catalog.
+# Planted bugs for the conditions of docs/policy/facts.md, for vigosim mutants --catalog.
 conditions:
   left-out-is-kept:
     bug: A resource whose condition does not hold is applied.

@@ -1,5 +1,5 @@
 /**
- * The judge of the machine's own guard (docs/policy/guard.md). R1: a machine takes back a version that cuts it off or makes it
+ * The judge of the machine's own guard (docs/reference/rollouts.md). R1: a machine takes back a version that cuts it off or makes it
  * unhealthy, in time, and then refuses it. R4: it goes back for no other cause. R3: it blames a version only truly. P3:
  * once a version is taken back or aborted, nothing is left of what it added, except what has no inverse.
  */

@@ -153,7 +153,7 @@ test("a base that is missing or invalid fails, unless it is allowed and so taken
 });
 
 test("the guide's job for pull requests passes the first one, and fails an undefined variable", async () => {
-  const [, job = ""] = /difference:(.*?)publish:/su.exec(readFileSync("docs/policy/ci.md", "utf8")) ?? [];
+  const [, job = ""] = /difference:(.*?)publish:/su.exec(readFileSync("docs/policy/publishing.md", "utf8")) ?? [];
   const passes = async (folder: string): Promise<boolean> => {
     const commands = [...job.matchAll(/vigocli (config .*)/gu)].map(([, line = ""]) =>
       line.replace(/"\$\S+/u, `${folder}/none`).split(" "),

@@ -106,8 +106,8 @@ test.each([
   expect(entitlementOf(identity, signInSection.parse(section)) !== null).toBe(isGiven);
 });
 
-test.each(["operating/access", "policy/ci"])("the settings in the guide %s are valid", (page) => {
-  const [, text = ""] = /```yaml\n(.*?)```/su.exec(readFileSync(`docs/${page}.md`, "utf8")) ?? [];
+test.each(["operating/access", "policy/publishing"])("the settings in the guide %s are valid", (page) => {
+  const [, text = ""] = /```yaml\n([^`]*sign_in:.*?)```/su.exec(readFileSync(`docs/${page}.md`, "utf8")) ?? [];
   expect(text).toContain("sign_in:");
   expect(readServerConfig(text, null, { hostname: "east", folder: "/" })).toMatchObject({ ok: true });
 });
