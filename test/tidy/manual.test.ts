@@ -49,7 +49,9 @@ test("TI-25 the pages of the npm package link only to files of that package", ()
 
 test("TI-25 the index links every page of the manual", () => {
   const index = "docs/README.md";
-  const linked = new Set([index, ...linksOf({ path: index, text: textOf(index) }).map(({ file }) => file)]);
+  // Installed files name these, which only point to another page.
+  const pointers = ["docs/operating/monitoring.md", "docs/reference/alerts.md"];
+  const linked = new Set([index, ...pointers, ...linksOf({ path: index, text: textOf(index) }).map(({ file }) => file)]);
   const manual = pages.map(({ path }) => path).filter((path) => /^docs\/(?:[^/]+\/)?[^/]+$/u.test(path));
   expect(manual.filter((path) => !linked.has(path))).toEqual([]);
 });
