@@ -46,8 +46,8 @@ export function differingTables(copy: StoredState, commit: Commit): CopiedTable[
   const heldSinceMs = writes.reduce((most, one) => (one.type === "run" ? Math.max(most, one.forgetMs) : most), 0);
   const read = (state: StoredState, table: CopiedTable): LoadPage | Uint8Array => {
     const page = state.load({ type: "scan", table, after: "", heldSinceMs, limit: Infinity });
-    // A standby of an earlier release keeps the bytes of rows that it cannot read.
-    return table === "rows" && page.type === "scan" ? encodeWrites(page.writes) : page;
+    // A standby of an earlier release keeps the bytes of rows that it cannot read. And no copy has room for a sign-off.
+    return (table === "rows" || table === "presence") && page.type === "scan" ? encodeWrites(page.writes) : page;
   };
   return copiedTables.filter((table) => !areEqual(read(copy, table), read(original, table)));
 }

@@ -41,7 +41,8 @@ export class Folders implements Judge {
     const isBehind = answer.type === "refused" ? answer.refusal.code === "STACKS_BEHIND" : isHeldBack && !isHalted;
     if (isBehind && this.#hasAll(sent, tree, served, others))
       this.#scene.fail("P2", to, "calls a folder behind that has all versions");
-    if (tree === served.tree) return;
+    // With `--staged`, the bolt adds a plan to the folder.
+    if (tree === served.tree || (answer.type === "published" && answer.tree === served.tree)) return;
     const [live, other] = publications.behind(served);
     if (live === undefined || other !== undefined) return;
     const withdrawn = this.#withdrawnBy(live, others, to).find((one) => this.#saysOf(one.tree) === this.#saysOf(tree));

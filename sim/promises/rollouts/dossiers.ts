@@ -100,6 +100,8 @@ export class Dossiers implements RolloutJudge {
   /** A machine that is off is moved or removed without any exchange with its agent. */
   #onStore(server: SimProcess, { writes, drafts }: Extract<Effect, { type: "store" }>): void {
     for (const change of [...writes, ...drafts]) {
+      const banned = change.type === "forget" ? this.#open.get(change.envoy) : undefined;
+      if (banned?.server === server && banned.course.mayBeRemoved) banned.isRemoved = true;
       if (change.type !== "envoy" && change.type !== "assignment") continue;
       const { envoy, state } = change.record;
       const dossier = this.#open.get(envoy);
