@@ -441,8 +441,8 @@ export function stacksBehind({ version, bolt, comment, withdrew, halted, isAfter
       details: changeLines("still in stacks/", halted.changes, halted.more),
       next:
         "correct or undo the listed changes in stacks/. If they are harmless, run `vigocli rollout resume`. " +
-        "If machines have failed, a publish in waves is accepted while they are online and neither held nor frozen, " +
-        "and otherwise once it has none of the changes that they got. " +
+        "If machines have failed, a publish in waves is accepted while they are online and neither held nor frozen. " +
+        "If they are not, or have failed at their first boot, revert the changes that they got, and publish the fix after that. " +
         `${force}. For the cause of the halt and any way back, run vigocli rollout status`,
     };
   if (withdrew !== undefined) {
