@@ -1,6 +1,6 @@
 /**
- * npm's `prepare`: what npm packs, or installs from a git URL, has to hold built programs. Nothing to do while a checkout
- * is made ready, which asks npm for the packages and builds afterwards.
+ * npm's `prepare`: what npm packs, or installs from a git URL, has to hold built programs and the manual. Nothing to do
+ * while a checkout is made ready, which asks npm for the packages and builds afterwards.
  */
 import { lstatSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -8,6 +8,7 @@ import { isInstalling, ready, root } from "./ready.mjs";
 
 if (!isInstalling) {
   await ready();
+  await import("../.build/src/packaging/manual/main.js");
   putBackFolder();
 }
 

@@ -40,6 +40,7 @@ const targets = {
   vigosim: ["simulator", "viewer", "switch"],
   playground: ["simulator", "playground"],
   library: ["library", "declarations", "viewer"],
+  manual: ["manual", "modules"],
   scripts: ["modules"],
 };
 const bundlerFolder = "src/packaging/bundle";

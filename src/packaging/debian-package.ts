@@ -8,6 +8,7 @@ import { architectures, programFolders, put, runTool, sourceText, type Build, ty
 import { completionScript } from "./completion-scripts.ts";
 import { helpTree } from "./help-tree.ts";
 import { manPage } from "./man-page.ts";
+import { manualPath } from "./manual/manual.ts";
 import { putServer, serverPrograms } from "./server-tree.ts";
 
 type Package = "vigosrv" | "vigo" | "vigocli";
@@ -35,6 +36,8 @@ export async function preparePackages(build: Build): Promise<void> {
   for (const name of ["README.md", "docs"]) {
     cpSync(join(build.checkout, name), join(server, "usr/share/doc/vigosrv", name), { recursive: true });
   }
+  // The checkout's copy may be stale. Each package gets that of the release.
+  rmSync(join(server, "usr/share/doc/vigosrv", manualPath), { force: true });
   await putHelp(build, "vigo", agent);
   await putHelp(build, "vigocli", sharedFolder(build, "vigocli"));
   for (const program of serverPrograms) await putHelp(build, program, server);
@@ -98,6 +101,7 @@ function makePackage(build: Build, name: Package, processor: Processor, fill: (r
   const root = join(build.work, `${name}_${architecture}`);
   cpSync(sharedFolder(build, name), root, { recursive: true });
   putDocuments(build, name, root);
+  cpSync(join(build.out, "manual.html"), join(root, "usr/share/doc", name, "manual.html"));
   fill(root);
   const sizes = runTool(["find", root, "-type", "f", "-printf", "%s "]).split(" ");
   const fields = [

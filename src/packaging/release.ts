@@ -8,6 +8,7 @@ import { buildFailed, put, runTool, type Build } from "./build.ts";
 import { makeChecksums, makeLicenses, makeSbom } from "./contents.ts";
 import { makeAgentDeb, makeCliDeb, makeServerDeb, preparePackages } from "./debian-package.ts";
 import { basePackages, makeCompose, makeImage } from "./image.ts";
+import { manualHtml, manualPath } from "./manual/manual.ts";
 import { pinned } from "./pinned.ts";
 import { findSigningKey, putKeyring, sign, trySigning, type SigningKey } from "./signing.ts";
 import { makeSingleFile } from "./single-file.ts";
@@ -65,6 +66,7 @@ async function makeFiles(build: Build & ReleaseOptions, key: SigningKey | null):
   const hasImage = build.parts.includes("image");
   makeSbom(build, hasImage ? processors.flatMap((processor) => basePackages(build, processor)) : []);
   makeLicenses(build);
+  put(join(build.out, "manual.html"), manualHtml(build.checkout, build.run));
   if (build.parts.includes("npm")) makeNpmPackage(build);
   if (build.parts.includes("deb")) await preparePackages(build);
   put(join(build.out, agentFileName(build.version, "script")), (await makeAgentPackage(build.run)).bytes);
@@ -96,6 +98,7 @@ function maintainerOf(key: SigningKey | null): string {
 }
 
 function makeNpmPackage({ checkout, work, out, version }: Build): void {
+  cpSync(join(out, "manual.html"), join(checkout, manualPath));
   const name = runTool(["npm", "pack", "--silent", "--ignore-scripts", "--pack-destination", work], checkout).trim();
   renameSync(join(work, name), join(out, `vigo-spanner-${version}.tgz`));
 }

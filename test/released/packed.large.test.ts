@@ -49,6 +49,7 @@ test("an installation outside of a checkout runs all programs, scenarios and the
     execFileSync(join(folder, bin[name] ?? ""), args, { cwd: folder, encoding: "utf8" });
   expect(Object.keys(bin).sort()).toEqual(["vigo", "vigocli", "vigolicense", "vigosim", "vigosrv"]);
   for (const name of Object.keys(bin)) expect(run(name, "--version")).toBe(version);
+  expect(readFileSync(join(folder, "docs/manual.html"), "utf8")).toContain('<article id="start/install"');
   expect(run("vigosim", "run", "scenarios/admission/found-and-join.yaml")).toMatch(/^pass /u);
   expect(run("vigosrv", "trial", "--once")).toMatch(/web1\.east\.example\.com +east +converged/u);
 });

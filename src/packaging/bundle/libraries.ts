@@ -16,14 +16,15 @@ export function packagesIn(files: readonly string[]): string[] {
 /** Writes LIBRARIES and LICENSES into .build/run. */
 export function writeLibraries(packages: readonly string[]): void {
   const folders = [...new Set(packages)].sort();
-  const terms = folders.flatMap(termsOf);
+  const terms = folders.flatMap((folder) => termsOf(folder));
   replaceFile(join(runDir, "LIBRARIES"), folders.join("\n"));
   replaceFile(join(runDir, "LICENSES"), terms.join(`\n${"-".repeat(80)}\n\n`));
 }
 
-function termsOf(folder: string): string[] {
-  const read = (name: string): string => readFileSync(join(folder, name), "utf8");
-  const names = readdirSync(folder).filter((name) => /^(licen[cs]e|notice|copying)/iu.test(name));
+/** The terms of the package in this folder of the checkout, one text for each file. */
+export function termsOf(folder: string, checkout = "."): string[] {
+  const read = (name: string): string => readFileSync(join(checkout, folder, name), "utf8");
+  const names = readdirSync(join(checkout, folder)).filter((name) => /^(licen[cs]e|notice|copying)/iu.test(name));
   if (names.length > 0) return names.map((name) => `${folder}/${name}\n\n${read(name).trim()}\n`);
   const { license = "none", repository = "" } = JSON.parse(read("package.json")) as Manifest;
   const where = typeof repository === "string" ? repository : repository.url;

@@ -36,7 +36,7 @@ export const entryPoints = {
   ],
 } as const;
 
-/** The scripts and styles that vigosim puts into its pages, by their part. `out` is below .build/run. */
+/** The scripts and styles of vigosim's pages and of the manual, by their part. `out` is below .build/run. */
 export const browserEntries = {
   viewer: [
     { in: "sim/report/viewer/main.tsx", out: "sim/report/viewer" },
@@ -46,6 +46,10 @@ export const browserEntries = {
     { in: "sim/playground/page/main.tsx", out: "sim/playground/page" },
     { in: "sim/playground/page/style.css", out: "sim/playground/page" },
     { in: "sim/playground/page/worker.tsx", out: "sim/playground/worker" },
+  ],
+  manual: [
+    { in: "src/packaging/manual/page/main.tsx", out: "manual/page" },
+    { in: "src/packaging/manual/page/style.css", out: "manual/page" },
   ],
 };
 
@@ -72,6 +76,7 @@ export const programParts: Readonly<Record<string, Part>> = {
   cli: bundled((places) => scriptBuilds(scriptFolders.cli, places)),
   library: bundled((places) => [libraryBuild(places)]),
   viewer: bundled((places) => [browserBuild(browserEntries.viewer, places)]),
+  manual: bundled((places) => [browserBuild(browserEntries.manual, places)]),
   playground: bundled((places) => [browserBuild(browserEntries.playground, places)]),
   // The network switch of `vigosim real` is written in Python, so its files are only copied.
   switch: {
