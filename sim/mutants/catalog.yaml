@@ -1,4 +1,4 @@
-# Planted bugs for vigosim mutants, by area. docs/testbed/mutants.md explains the fields.
+# Planted bugs for vigosim mutants, by area. docs/concepts/determinism.md explains the fields.
 merge:
   first-profile-stays:
     bug: A newer profile of a bolt is ignored.

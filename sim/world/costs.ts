@@ -19,7 +19,7 @@ export const benchCosts = {
 
 /** The share of a connection's cost that is left when its agent has hung up: cost_abandoned_connection_us. */
 export const abandonedShare = 0.27;
-/** The share of a check-in's cost for a request that is refused or dropped unread (decision 15). */
+/** The share of a check-in's cost for a request that is refused or dropped unread. */
 export const refusalShare = 0.25;
 
 export type CostName = keyof typeof benchCosts;

@@ -1,5 +1,5 @@
 /**
- * The calling side of gRPC on one connection, by node:http2 alone (decision 15): agents do without grpc-js, which would
+ * The calling side of gRPC on one connection, by node:http2 alone: agents do without grpc-js, which would
  * take much of their start and their memory. It never connects a second time, and repeats no call.
  */
 import { connect as connectHttp2, type ClientHttp2Session } from "node:http2";

@@ -1,7 +1,7 @@
 /**
  * Encodes the changes to a bolt's list of envoys for a peer that holds the previous version of that list. A "patch"
  * names a changed row by its index in that version, and has only the fields that differ. That takes about 7 bytes
- * instead of the 85 of a whole row; nearly all fleet traffic between bolts is of this kind (decision 17).
+ * instead of the 85 of a whole row; nearly all fleet traffic between bolts is of this kind (docs/contributing/decisions/machines.md).
  */
 import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";

@@ -4,7 +4,7 @@
  * absence, so a PREFACE row before a POLICY row can put that version above such a branch.
  *
  * A version "knows" the rows that its publisher is proven to have had. No version is put above one that knows it.
- * docs/contributing/decisions/0030-the-last-word.md has the reasons.
+ * docs/contributing/decisions/policy.md has the reasons.
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { cover } from "../kernel/coverage.ts";

@@ -1,6 +1,6 @@
 /**
  * Connects the removal log to the envoys room: its requests, outcomes and timers, and what follows from a start or a
- * changed roster. docs/contributing/decisions/0029-the-removal-log.md explains the design.
+ * changed roster. docs/contributing/decisions/removals.md explains the design.
  */
 import { earliest, type Micros } from "../../../kernel/time.ts";
 import type { SignedProfile } from "../../../roster/profile.ts";
