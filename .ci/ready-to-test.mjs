@@ -5,5 +5,5 @@ import { ready } from "./ready.mjs";
 const inProcess = ["fast", "tidy"];
 
 export function setup({ name }) {
-  return ready(inProcess.includes(name) ? ["scripts"] : undefined);
+  return ready(inProcess.includes(name) ? ["scripts", "manual"] : undefined);
 }

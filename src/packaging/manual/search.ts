@@ -21,7 +21,8 @@ export interface Passage {
 
 /** All other parts are guides, with the weight 1. */
 const partWeights: Readonly<Record<string, number>> = { Reference: 0.55, Contributors: 0.3, "": 0.15 };
-const fieldWeights = { title: 2, heading: 2.5, questions: 2, name: 0.5, text: 1 };
+/** A high `k` lets the repeated words of headings count, and without `d` a long text gains nothing by stray words. */
+const bm25 = { k: 3, b: 0.6, d: 0 };
 const resultsMax = 30;
 const resultsOfPageMax = 3;
 const excerptLength = 240;
@@ -29,14 +30,21 @@ const excerptLength = 240;
 /** Questions are full of these words, and they say nothing of the subject. */
 const stopWords = new Set(
   `a an and are as at be by can could did do does for from get has have how i if in into is it its me my of on or our s
-  should so t that the their there this to was we what when where which who why will with would you your`.split(/\s+/u),
+  much now put should so t that the their there this to was we what when where which who why will with would you your`.split(
+    /\s+/u,
+  ),
 );
 
 /** Vigo's words and those that a newcomer may use, each with the word under which it is indexed. */
 const synonyms = new Map(
-  Object.entries({ bolt: "server", envoy: "machine", host: "machine", delete: "remove", licence: "license" }).map(
-    ([word, usual]) => [stemmer(word), stemmer(usual)],
-  ),
+  Object.entries({
+    bolt: "server",
+    envoy: "machine",
+    host: "machine",
+    delete: "remove",
+    died: "dead",
+    licence: "license",
+  }).map(([word, usual]) => [stemmer(word), stemmer(usual)]),
 );
 
 export const wordPattern = /[\p{L}\p{N}]+/gu;
@@ -62,11 +70,11 @@ export interface Found {
 
 export class Search {
   readonly #passages: ReadonlyMap<unknown, Passage>;
-  readonly #index = new MiniSearch({ fields: Object.keys(fieldWeights), tokenize: wordsOf, processTerm: termOf });
+  readonly #index = new MiniSearch({ fields: ["text"], tokenize: wordsOf, processTerm: termOf });
 
   constructor(passages: readonly Passage[]) {
     this.#passages = new Map(passages.map((passage) => [passage.id, passage]));
-    this.#index.addAll(passages);
+    this.#index.addAll(passages.map((passage) => ({ id: passage.id, text: weightedText(passage) })));
   }
 
   /** The best come first. A passage need not have all words of the query. */
@@ -74,7 +82,7 @@ export class Search {
     // Only a word that the manual lacks is taken as unfinished or mistyped, so that "port" does not find "sort".
     const isUnknown = (term: string): boolean => this.#index.search(term, { processTerm: String }).length === 0;
     const scored = this.#index
-      .search(query, { boost: fieldWeights, prefix: isUnknown, fuzzy: (term) => isUnknown(term) && 0.25 })
+      .search(query, { bm25, prefix: isUnknown, fuzzy: (term) => isUnknown(term) && 0.25 })
       .flatMap(({ id, score, terms }) => {
         const passage = this.#passages.get(id);
         return passage === undefined ? [] : { passage, terms, score: score * weightOf(passage, query) };
@@ -89,11 +97,19 @@ export class Search {
   }
 }
 
+/**
+ * Titles, headings and questions weigh more by being repeated. As fields of their own they would mislead: "server" is
+ * rare among headings, so a heading with it would outweigh the one telling word of a question.
+ */
+function weightedText({ title, heading, questions, text }: Passage): string {
+  return `${title} `.repeat(3) + `${heading} ${questions} `.repeat(5) + text;
+}
+
 function weightOf({ part, name }: Passage, query: string): number {
   const weight = partWeights[part] ?? 1;
   if (name === "") return weight;
   // Whoever pastes TOKEN_SPENT or policy.keep wants its definition. For plain words, a section says more than a row.
-  const isPasted = /[_.-]/u.test(name) && query.toLowerCase().includes(name.toLowerCase());
+  const isPasted = query.match(/\w+([_.]\w+)+/gu)?.some((word) => `.${name}`.endsWith(`.${word}`)) === true;
   return weight * (isPasted ? 20 : 0.5);
 }
 
