@@ -32,7 +32,8 @@ test("a question leads to its guide, a code to its row, and Back to the results"
     SOURCES_MISSING: "#reference/codes::sources_missing",
   })) {
     await page.locator("input").fill(question);
-    expect(await page.locator("#results a").first().getAttribute("href"), question).toContain(place);
+    // Among the first three, so that rewording a related page does not fail this test.
+    expect(await page.locator(`#results li:nth-child(-n + 3) [href^="${place}"]`).count(), question).not.toBe(0);
   }
   await page.keyboard.press("Enter");
   await expectShown("Error codes");
@@ -42,7 +43,7 @@ test("a question leads to its guide, a code to its row, and Back to the results"
   await page.goBack();
   await expectShown("The manual");
   // axe-core would spend most of its time on the pages that are not shown.
-  await page.evaluate('document.querySelectorAll("article:not(#index)").forEach((page) => page.remove())');
+  await page.evaluate('document.querySelectorAll("article:not(#index)").forEach((page) => page.replaceChildren())');
   expect(await faultsOf(page)).toEqual([]);
   expect(troubles).toEqual([]);
 });
