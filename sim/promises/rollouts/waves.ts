@@ -15,7 +15,7 @@ import { keyOf } from "../policy/publications.ts";
 import type { Course, Courses, Stint } from "./courses.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
-import { type Suffered } from "../../world/harms.ts";
+import type { Suffered } from "../../world/harms.ts";
 
 export class Waves implements RolloutJudge {
   readonly #scene: Scene;

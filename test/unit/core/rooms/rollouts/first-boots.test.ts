@@ -29,7 +29,7 @@ test.each([{}, { tolerate: 2, budgets: true }])(
     expect(fleet.pass(10).status).toMatchObject({ state: "running", waves: [{}, { failed: 0 }] });
     expect(areFailing(booted).toSorted()).toEqual([false, false, true]);
     expect(fleet.outcome().halts).toMatchObject([
-      { why: "failed", detail: expect.stringMatching(/^at its first boot, file /u) },
+      { why: "failed", detail: expect.stringMatching(/^at its first boot, file /u) as unknown },
     ]);
     expect(fleet.pass(15).status.state).toBe("halted");
     expect(areFailing(booted)).toEqual([false, false, false]);
