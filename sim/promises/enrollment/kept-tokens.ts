@@ -42,13 +42,27 @@ export function mustOutliveMaker(
   const { scene, clocks } = truth;
   const { order, contacts, signed } = token;
   const knownUs = (order.answeredUs ?? Infinity) + keptUs;
-  if (scene.world.processes.length > allKeepMax || knownUs > question.sentUs || mayBeCut(scene)) return false;
-  if (signed.message.expiresMs <= clocks.latestOfAllMs() || !isMadeInCalm(scene, order)) return false;
-  if (question.to.status()?.genesis !== signed.message.genesis || mayHaveForgotten(scene, question.to, 0)) return false;
+  // In a larger spanner, the bolts that have answered may not be among the token's keepers.
+  if (scene.world.processes.length > allKeepMax) return false;
+  // The token may still have been on its way to them.
+  if (knownUs > question.sentUs) return false;
+  // A cut may have voided the admission of its maker.
+  if (mayBeCut(scene)) return false;
+  // A bolt drops a token once it has expired by its own clock, which may be the fastest.
+  if (signed.message.expiresMs <= clocks.latestOfAllMs()) return false;
+  // A crash or a partition may have kept it from the keepers' disks.
+  if (!isMadeInCalm(scene, order)) return false;
+  // The bolt that is asked lists only the tokens of the spanner that it is in now.
+  if (question.to.status()?.genesis !== signed.message.genesis) return false;
+  // On an older disk it may know neither the token nor its maker.
+  if (mayHaveForgotten(scene, question.to, 0)) return false;
+  // The maker or a keeper may have been out of the spanner before the token was passed on.
   if (ordersOf(scene, /^(?:remove|leave)/u).some(({ sentUs }) => sentUs < knownUs)) return false;
   const answered = askedBy(scene, question, missing);
-  // A maker that answers for itself gets back what it has forgotten a moment after its start.
-  if (answered.includes(order.to) || mayHaveForgotten(scene, order.to, 0)) return false;
+  // A maker that answers has not been outlived.
+  if (answered.includes(order.to)) return false;
+  // A maker that has forgotten the token gets it back only a moment after its start, and answers without it until then.
+  if (mayHaveForgotten(scene, order.to, 0)) return false;
   return answered.some((one) => contacts.includes(one) && !mayHaveForgotten(scene, one, 0));
 }
 

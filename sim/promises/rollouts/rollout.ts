@@ -144,7 +144,10 @@ export class Rollout {
     return isLate || this.mayLose(course) || this.mayHaveBaked(course, silentUs);
   }
 
-  /** An earlier candidate with the same catalog may have had the shortest bake. */
+  /**
+   * Whether the machine may have baked by then. One that has had this catalog since an earlier candidate baked by that
+   * candidate's plan, which is unknown here, so the shortest bake is assumed: two check-ins.
+   */
   mayHaveBaked(course: Course, atUs: number): boolean {
     const { sinceUs = Infinity } = course.stints.find((one) => one.fingerprint === this.fingerprintFor(course)) ?? {};
     const wave = sinceUs < this.startedUs ? null : this.waveOf(course);
@@ -170,8 +173,9 @@ export class Rollout {
   }
 
   /**
-   * Whether this harm has to count although the machine was failing before: one process of 0.3.0 or later has seen it go
-   * from the base to this version, and the harm is silence or shows in another resource.
+   * Whether this harm has to count although the machine was failing before: one process of 0.3.0 or later has seen it
+   * go from the base to this version, and the harm is silence or shows in another resource. A machine on which a
+   * package has failed for weeks must still count when this version breaks its service.
    */
   isNewHarm(course: Course, { kind, shownIn }: Suffered): boolean {
     const [before, stint] = course.stints.slice(-2);
@@ -236,10 +240,14 @@ export class Rollout {
     const leftUs = Math.min(next?.giving?.atUs ?? Infinity, this.startedUs);
     const recentUs = leftUs - 3 * this.#scene.scenario.bolts.checkin;
     if ((before.failingSinceUs ?? Infinity) < recentUs && this.bases.size === 1) return true;
+    // Harm that no run has shown, such as a cut network, may have made the bolt take the machine for unwell too.
     const wasHarmed = envoy.machine
       .harmLog()
       .some(({ placedUs, endedUs }) => placedUs < (next?.sinceUs ?? Infinity) && (endedUs ?? Infinity) > recentUs);
-    return before.failingSinceUs !== null || (before.failedUs ?? -Infinity) > recentUs || wasHarmed ? null : false;
+    // A run failed just before the publish, say. Whether the bolt had heard of it depends on the moment of a check-in.
+    const hasFailedLately = before.failingSinceUs !== null || (before.failedUs ?? -Infinity) > recentUs;
+    if (hasFailedLately || wasHarmed) return null;
+    return false;
   }
 
   /** The orders of this type since its publish that may have been carried out. */

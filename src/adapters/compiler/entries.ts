@@ -5,12 +5,13 @@
  */
 import { z } from "zod";
 import { textsOf } from "../../core/kernel/text.ts";
+import { memoized } from "../../core/kernel/collections.ts";
 import { ConditionFault, parseCondition, usesIn } from "../../core/policy/conditions/grammar.ts";
 import type { Form } from "../../core/policy/kinds/value.ts";
 import { keyOf, type Resource } from "../../core/policy/resource.ts";
 import { validateValue, type PathComplaint } from "../yaml/complaints.ts";
 import type { Path, Problem } from "../yaml/problem.ts";
-import { readYaml, type YamlFile, type YamlOptions } from "../yaml/read-yaml.ts";
+import { readYamlAndPlain, type YamlFile, type YamlOptions } from "../yaml/read-yaml.ts";
 import type { StacksFiles } from "./files.ts";
 import { withAdvice } from "./habits.ts";
 import { withComputedList, withListAsEach, writtenPath } from "./lists.ts";
@@ -36,30 +37,14 @@ export function readCrate(
   text: string,
   options: Omit<YamlOptions<CrateFile>, "schema">,
 ): WrittenCrate | { readonly ok: false; readonly problems: readonly Problem[] } {
-  let asWritten: readonly unknown[] = [];
-  let entries: readonly unknown[] = [];
-  let edition: Edition = 1;
-  const open = new Set<unknown>();
-  const before = (value: unknown): PathComplaint[] => {
-    asWritten = isMap(value) && Array.isArray(value["resources"]) ? value["resources"] : [];
-    edition = isMap(value) && value["edition"] === 2 ? 2 : 1;
-    if (edition === 2) asWritten = asWritten.map(withComputedList);
-    entries = asWritten.map((entry) => (isMap(entry) ? withListAsEach(entry) : entry));
-    return entries.flatMap((entry, at) => {
-      if (!isMap(entry) || !isOpen(entry, edition)) return [];
-      open.add(entry);
-      return openComplaints(entry, edition).map((one) => ({
-        ...one,
-        path: writtenPath(["resources", at, ...one.path], asWritten),
-      }));
-    });
-  };
-  const withoutOpen = (value: unknown): unknown =>
-    open.size > 0 && isMap(value)
-      ? { ...value, resources: entries.map((one) => (open.has(one) ? undefined : one)) }
-      : value;
-  const read = readYaml(text, { ...options, before, reword: withAdvice, schema: z.preprocess(withoutOpen, crateFile) });
+  const { read, plain } = readYamlAndPlain(text, {
+    ...options,
+    before: complaintsOfOpen,
+    reword: withAdvice,
+    schema: crateWithoutOpen,
+  });
   if (!read.ok) return read;
+  const { asWritten, entries, edition } = entriesIn(plain);
   const problemAt: WrittenCrate["problemAt"] = (path, complaint) =>
     read.problemAt(pathOfAssertion(path, entries.length) ?? writtenPath(path, asWritten), complaint);
   const assertions = read.value.assert.map(({ that, message, each }) =>
@@ -67,6 +52,45 @@ export function readCrate(
   );
   const value = { ...read.value, resources: [...read.value.resources, ...assertions.map(() => undefined)] };
   return { ...read, value, edition, problemAt, entries: [...entries.filter(isMap), ...assertions] };
+}
+
+interface Entries {
+  readonly edition: Edition;
+  /** Complaints point into these, in which a list of names has not yet become `each`. */
+  readonly asWritten: readonly unknown[];
+  readonly entries: readonly unknown[];
+  readonly open: ReadonlySet<unknown>;
+}
+
+/** The entries of a file that no schema has checked yet. */
+function entriesIn(file: unknown): Entries {
+  return entriesInMap(isMap(file) ? file : {});
+}
+
+const entriesInMap = memoized((file: Written): Entries => {
+  const edition = file["edition"] === 2 ? 2 : 1;
+  const resources: readonly unknown[] = Array.isArray(file["resources"]) ? file["resources"] : [];
+  const asWritten = edition === 2 ? resources.map(withComputedList) : resources;
+  const entries = asWritten.map((entry) => (isMap(entry) ? withListAsEach(entry) : entry));
+  return { edition, asWritten, entries, open: new Set(entries.filter((one) => isMap(one) && isOpen(one, edition))) };
+});
+
+/** The schema would refuse `mode: "{{ mode }}"`, so it is not shown open entries. `complaintsOfOpen` checks those. */
+const crateWithoutOpen = z.preprocess((file) => {
+  const { entries, open } = entriesIn(file);
+  if (open.size === 0 || !isMap(file)) return file;
+  return { ...file, resources: entries.map((one) => (open.has(one) ? undefined : one)) };
+}, crateFile);
+
+function complaintsOfOpen(file: unknown): PathComplaint[] {
+  const { asWritten, entries, open, edition } = entriesIn(file);
+  return entries.flatMap((entry, at) => {
+    if (!isMap(entry) || !open.has(entry)) return [];
+    return openComplaints(entry, edition).map((one) => ({
+      ...one,
+      path: writtenPath(["resources", at, ...one.path], asWritten),
+    }));
+  });
 }
 
 const assertionEntries = new WeakSet<Written>();

@@ -56,8 +56,20 @@ export type YamlResult<T> = YamlFile<T> | { readonly ok: false; readonly problem
 
 /** The file's value, or all that is wrong with it, in the order of its lines. Never throws, whatever the text. */
 export function readYaml<T>(text: string, reading: YamlOptions<T>): YamlResult<T> {
-  const { file, schema, code = "CONFIG_INVALID", before, reword, validate = validateValue } = reading;
+  return judge(parse(text, reading), text, reading);
+}
+
+/** The same, together with the value as it was before the schema saw it. */
+export function readYamlAndPlain<T>(
+  text: string,
+  reading: YamlOptions<T>,
+): { readonly read: YamlResult<T>; readonly plain: unknown } {
   const parsed = parse(text, reading);
+  return { read: judge(parsed, text, reading), plain: parsed.ok ? parsed.source.value : undefined };
+}
+
+function judge<T>(parsed: YamlOutcome, text: string, reading: YamlOptions<T>): YamlResult<T> {
+  const { file, schema, code = "CONFIG_INVALID", before, reword, validate = validateValue } = reading;
   if (!parsed.ok) {
     return { ok: false, problems: parsed.complaints.map((one) => createProblem(code, file, one.place, one.path, one)) };
   }

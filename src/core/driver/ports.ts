@@ -18,7 +18,10 @@ export interface ClockPort {
   wallMs(): number;
 }
 
-/** Durable state. Batches complete in order; after one failure every later one fails. */
+/**
+ * Durable state. Batches complete in order; after one failure every later one fails. A later batch may build on the lost
+ * one, and the disk would then hold a state that the bolt was never in.
+ */
 export interface StorePort {
   commit(writes: readonly Write[], done: (failure: StoreFailure | null) => void): void;
   load(query: LoadQuery, done: (page: LoadPage) => void): void;

@@ -3,6 +3,10 @@
  * This file makes stamps, and tells from one whether the machine is ahead of its bolt: then the bolt's version would
  * take it back (PO-103). Agents read only its head. A stamp is no proof: a machine that makes one up keeps its own
  * policy, and has the next publish make a version with a higher number, but holds no other machine back.
+ *
+ * An example: east publishes version 8, gives it to web1, and dies before west has heard of it. web1 turns to west, which
+ * serves 7, and keeps 8. The next publish at west has to reach web1 all the same. So it comes with a "preface", a row
+ * that names the unknown versions that machines have shown, and the bolts that count as dead (roster/preface.ts).
  */
 import type { VersionStamp } from "../fleet-model/agent.ts";
 import { stampLevel, stampPrefixBytes, readStampHead, writeStampHead } from "../fleet-model/stamp-head.ts";
@@ -57,6 +61,12 @@ function prefixOf(id: string | null): string {
   return (id ?? "").slice(0, 2 * stampPrefixBytes).padEnd(2 * stampPrefixBytes, "0");
 }
 
+/**
+ * A rank from which on the author of this version had heard of no TAKEOVER of itself. A bolt that is cut off and
+ * declared dead may go on publishing, and those versions give way to one that was published in its absence. What it
+ * publishes once it knows, as its own preface or an earlier RETURN shows, does not. A bolt that lacks the version's
+ * row tells the two apart by this number, in `standsAbove`.
+ */
 function awareBelow(index: RowIndex, row: Row): number {
   const isFenced = prefaceOf(index, row.id)?.fenced.some(({ bolt }) => bolt === row.origin) === true;
   return isFenced ? row.rank : (returnsBefore(index, row).at(-1)?.rank ?? 0);
@@ -107,7 +117,8 @@ export function isAhead({ version, published }: HeldVersion, world: World): bool
     .slice(0, served + 1)
     .some(
       (one) =>
-        standsAbove(one.row, published, world) || ((isAbsurd || version <= one.version) && isSweeping(one.row, world)),
+        standsAbove(one.row, published, world) ||
+        ((isAbsurd || version <= one.version) && replacesUnnamed(one.row, world)),
     );
 }
 
@@ -121,10 +132,12 @@ export function isLastWordHere(world: World, version = world.policy?.version ?? 
 }
 
 /**
- * Whether machines had shown as many versions as a preface can name. There may have been any number more, as when a
- * stolen bolt made one up for each machine. So it replaces all unknown ones but those that may have come after it.
+ * Whether this version also replaces unknown versions that its preface does not name. A stolen bolt may make up
+ * another version for each of a thousand machines. A preface has no room for them all, and the machines left over
+ * would keep theirs. So a full list stands for all unknown versions, except those whose number says that they may have
+ * come later.
  */
-function isSweeping(version: RowId, { roster }: World): boolean {
+function replacesUnnamed(version: RowId, { roster }: World): boolean {
   return prefaceOf(roster.index, version)?.shown.length === rowLimits.prefaceRows;
 }
 

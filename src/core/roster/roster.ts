@@ -232,7 +232,10 @@ export class Roster {
     };
   }
 
-  /** Whether the next row of its author will follow this row. In a forked log that holds for one branch only. */
+  /**
+   * Whether the next row of its author will follow this row. In a forked log that holds for one branch only. A log
+   * forks when a bolt is restored from a backup and writes a row before its later ones have come back.
+   */
   isContinued(row: RowId, author: BoltId): boolean {
     const head = highestRow(this.#index.heads(author))?.message.id;
     return head !== undefined && (head === row || this.#index.isAncestorByPrev(row, head));

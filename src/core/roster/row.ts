@@ -81,7 +81,10 @@ export interface Leave {
 export interface Remove {
   readonly kind: "remove";
   readonly target: BoltId;
-  /** Heads of the target's log that still count, with their ancestors; the ADMIT's id for an empty log. */
+  /**
+   * Heads of the target's log that still count, with their ancestors; the ADMIT's id for an empty log. A time would not
+   * do, since a thief with the removed key can sign further rows with any date.
+   */
   readonly cut: readonly RowId[];
 }
 /** Declares a bolt dead: its envoys may be adopted until it returns. */

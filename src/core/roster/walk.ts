@@ -103,7 +103,11 @@ export function recoveryRowCounts({ message }: SignedRow, keys: RecoveryKeys, in
   return cut === null || (cut !== undefined && isWithinHeads(message.id, cut, index));
 }
 
-/** Whether the invite (MINT) of this ADMIT allows its author to write it. Does not check whether either row counts. */
+/**
+ * Whether the invite (MINT) of this ADMIT allows its author to write it. Does not check whether either row counts.
+ * Only its minter may redeem a bearer invite, or two bolts on either side of a partition could each admit a key with
+ * it. A bound invite admits the same key wherever it is redeemed, so any member may.
+ */
 export function isAuthorized({ message }: SignedRow, admit: Admit, index: RowIndex): boolean {
   const mint = index.get(admit.mint)?.message;
   if (mint?.body.kind !== "mint" || mint.body.tokenKey !== admit.tokenKey) return false;
@@ -178,7 +182,11 @@ class Walk {
     );
   }
 
-  /** The counting REMOVEs of this key, in row order. Only older keys and the recovery key can remove it. */
+  /**
+   * The counting REMOVEs of this key, in row order. Only older keys and the recovery key can remove it. Otherwise a
+   * thief with the key of the newest bolt could answer its removal by removing all others, and no clock could prove
+   * who was first.
+   */
   #countingRemovesOf(key: BoltId): CountingRemove[] {
     return this.#index.removesOf(key).flatMap((row) => {
       const { origin, id, body } = row.message;
@@ -205,8 +213,9 @@ class Walk {
   }
 
   /**
-   * Adds the ADMITs among these rows to the candidates. If two use one bearer invite for different keys, only the first
-   * in row order is added.
+   * Adds the ADMITs among these rows to the candidates. If two use one bearer invite for different keys, only the
+   * first in row order is added. That happens when the minter is restored from a backup in which the invite was
+   * unspent.
    */
   #addCandidates(counting: readonly SignedRow[]): void {
     const admitByMint = new Map<RowId, SignedRow>();
@@ -272,7 +281,11 @@ function memberOf(admission: Admission, order: number, standing: Member["standin
   return { id: key, order, name, admittedBy, sponsor, age, patterns, addresses, standing };
 }
 
-/** The patterns after these CLAIMs: a pattern kept from before keeps its age, a new one is as old as its CLAIM. */
+/**
+ * The patterns after these CLAIMs: a pattern kept from before keeps its age, a new one is as old as its CLAIM. The
+ * older claim wins a hostname, so a bolt that adds `db*` to its `web*` must not lose `web*` to a later claimant by
+ * that.
+ */
 function patternsAfterClaims(
   before: readonly ClaimedPattern[],
   counting: readonly SignedRow[],

@@ -74,7 +74,10 @@ export function onExchangesDue(room: GossipRoom, ctx: GossipContext): void {
   updateNextAt(exchanges, after(now, micros(gossipSpans.mismatchWait / 3)));
 }
 
-/** Another exchange waits while a young one runs, because that one may already settle the difference. */
+/**
+ * Another exchange waits while a young one runs, because that one may already settle the difference. A bolt that has
+ * missed one row differs from all its peers, and would otherwise fetch that row from each of them.
+ */
 function mayBegin({ state }: GossipRoom, ctx: GossipContext): boolean {
   const { running } = state.exchanges;
   if (running.size >= limitOf(ctx.world.config, "exchanges", gossipLimits.exchanges)) return false;

@@ -4,8 +4,9 @@
  *   silent --a seat--> reserving --incarnation on disk, or the disk failed--> sending --no seat--> silent
  *                          ^------------------- jump: a higher incarnation --------'
  *
- * Beacon numbers must never repeat. The incarnation is stored once, before its first beacon, and every start draws a
- * higher one than those on disk. So the numbers within an incarnation need only be counted in memory.
+ * Beacon numbers must never repeat: peers drop an old number as a replay, so a bolt that counted from 0 again after a
+ * restart would look dead. The incarnation is stored once, before its first beacon, and every start draws a higher one
+ * than those on disk. So the numbers within an incarnation need only be counted in memory.
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";

@@ -164,7 +164,10 @@ export function onRevoke(
   if (!isQueued) ctx.refuse(call, refusals.busy);
 }
 
-/** Why the invite cannot be revoked here, or null. A REVOKE counts only in the log of the minter. */
+/**
+ * Why the invite cannot be revoked here, or null. A REVOKE counts only in the log of the minter. Written elsewhere, it
+ * could tell the operator that the invite is dead while the minter, beyond a partition, admits somebody with it.
+ */
 function revokeRefusal(invite: Invite, world: World): Refusal | null {
   if (!isMember(world)) return refusals.notAMember(world.phase);
   if (invite.minter !== world.self) return notTheMinter(invite, world);

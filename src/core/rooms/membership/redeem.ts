@@ -139,7 +139,10 @@ export function onAdmitSettled(
   for (const redemption of pending.redemptions) redeem(redemption, room, ctx);
 }
 
-/** The disk failed. If the ADMIT may be on it, the invite is reserved for that key until a restart shows the truth. */
+/**
+ * The disk failed. If the ADMIT may be on it, the invite is reserved for that key until a restart shows the truth.
+ * Were a second key admitted meanwhile, the restart could find two ADMITs for one invite.
+ */
 export function onAdmitFailed(
   order: AdmitOrder,
   why: StoreFailure,
@@ -169,7 +172,10 @@ function endAdmission(order: AdmitOrder, room: MembershipRoom): Extract<PendingA
 
 const relayTimeoutMax = ofMs(8_000);
 
-/** Whether a refusal settles what became of an invite. If it does not, an uncertain invite stays uncertain. */
+/**
+ * Whether a refusal settles what became of an invite. If it does not, an uncertain invite stays uncertain. A minter
+ * that is only too busy for the second try, say, may well have admitted the key at the first.
+ */
 export function settlesInvite(refusal: Refusal): boolean {
   return !hasTrait(refusal.code, "try-another-bolt") && !hasTrait(refusal.code, "invite-undecided");
 }

@@ -1,6 +1,16 @@
 /**
  * Decides which waves are open, from the acts about the candidate and the reports of all bolts. Every bolt decides that
  * for itself, and only on evidence of health: a missing report keeps the next wave closed. Nothing here changes state.
+ *
+ * Different questions are put to different bolts:
+ *
+ *   all      Who may have given the candidate? The members, and the last former ones.
+ *   lost     Who is declared dead, or out of the spanner? The rest are living, be they reachable or not.
+ *   awaited  Who has to pass a wave? All but the skipped, and those left out at the publish that have not come back.
+ *   heeded   Whose troubles count? All but the lost and the skipped. The "other" bolts are these without this one.
+ *
+ * So a bolt that is declared dead in the second wave is no longer heeded, since its last report would pause the rollout
+ * for good. But it is awaited until the living have judged its machines, which the candidate may have harmed.
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
@@ -106,9 +116,13 @@ export function passedByBolt(scene: Scene): ReadonlyMap<BoltId, number> {
 }
 
 /**
- * For lost bolts, the first wave that has not passed and has too many troubles if those of their last reports still count.
- * Nobody can tell whether they do until the machines of such a bolt are adopted and judged, so the bolt holds the wave and
- * nothing halts (WV-120). Troubles that were too many by themselves are left out, because a halt has named them.
+ * For lost bolts, the first wave that has not passed and has too many troubles if those of their last reports still
+ * count. Nobody can tell whether they do until the machines of such a bolt are adopted and judged, so the bolt holds
+ * the wave and nothing halts (WV-120). Troubles that were too many by themselves are left out, because a halt has
+ * named them.
+ *
+ * An example: a wave tolerates 2 troubles. East reports 2 and dies, and west has 1. To forget east's would pass a wave
+ * with 3, and to count them would halt for machines that may have recovered.
  */
 function suspectWaves(
   scene: Scene,
@@ -193,14 +207,20 @@ export function suspectCount(scene: Scene, suspicion: Suspicion): number {
 }
 
 /**
- * Those at some other bolts. A report counts them together with troubled and excused ones, and does not say of which kind
- * those are. So all are taken off, and the sum may be too low; each bolt knows its own machines exactly.
+ * How many machines of these other bolts are suspect. The encoding of a report is fixed and has no such count, so it
+ * is worked out: of 5 silent machines, 2 that already count as troubled leave 3 suspects. A report does not say of
+ * which kind its troubled machines are. If those 2 have failed instead, the result is still 3, where 5 would be right.
+ * Each bolt counts its own machines exactly.
  */
 export function suspectCountAt(scene: Scene, others: readonly BoltId[], suspicion: Suspicion): number {
   return Math.max(0, countedAt(scene, others, suspicion) - sumAt(scene, others, "troubled"));
 }
 
-/** The failed or silent machines of some other bolts, less as many as resumes have named outside this bolt. */
+/**
+ * The failed or silent machines of these other bolts that no resume has excused. Reports go on counting excused
+ * machines, which would pause the rollout again right after the resume. So if resumes have named 4 machines and 1 of
+ * them is at this bolt, the other 3 are taken off.
+ */
 export function countedAt(scene: Scene, others: readonly BoltId[], suspicion: Suspicion): number {
   const resumed = scene.orders.excused.size - scene.room.state.ownSuspects.resumed;
   return Math.max(0, sumAt(scene, others, suspicion) - resumed);
