@@ -442,7 +442,7 @@ outside:
     bug: "Breaks: The audit journal is one unbroken chain across restarts."
     about: all
     in: src/core/bolt/journal-writer.ts
-    replace: '{ type: "setting", name: headSetting, value: `${record.seq} ${record.hash}` },'
+    replace: '{ type: "setting", name: settingNames.journalHead, value: `${record.seq} ${record.hash}` },'
     with: ""
   upgrade-dry-run-upgrades:
     bug: "Breaks: A dry run of an upgrade changes no machine."

@@ -23,6 +23,7 @@ import {
   seeEachOther,
   type TrialServer,
 } from "../../src/programs/trial/trial.ts";
+import { openDatabaseAt } from "../support/store-disks.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, expectRefusalLine, expectRefused } from "../support/run-program.ts";
 import { refusedOpening } from "../support/refused-opening.ts";
@@ -291,6 +292,12 @@ test("T51 spoilt files: an identity from its copy, and what has no copy is refus
     expect(readFileSync(path, "utf8")).toBe("garbage");
     writeFileSync(path, good);
   }
+  const { store, close } = await openDatabaseAt(join(east.dataDir, "db", "vigo.db"));
+  await new Promise((done) => store.commit([{ type: "setting", name: "authors", value: "{}" }], done));
+  await close();
+  const { log } = await refusedStart(east);
+  expectRefusalLine(log, "DATABASE_DAMAGED");
+  expect(log).toContain('"authors"');
   rmSync(join(east.dataDir, "secrets", ".master.key"));
   expectRefusalLine((await refusedStart(east)).log, "MASTER_KEY_MISSING");
 });

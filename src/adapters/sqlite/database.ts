@@ -6,6 +6,7 @@
  */
 import { assertNever } from "../../core/kernel/assert.ts";
 import { fromHex } from "../../core/kernel/hex.ts";
+import { settingPrefixes } from "../../core/kernel/stored-settings.ts";
 import {
   runsOfEnvoyMax,
   type LoadPage,
@@ -59,7 +60,7 @@ import { queries, statements } from "./schema.ts";
 import { readSettings } from "./settings.ts";
 import { faultTexts, FileGuard, type FileFault, type FileState } from "./file-guard.ts";
 import { Tally } from "./tally.ts";
-import { lastNamePrefix, type UnusedNamesQuery } from "../../core/protocol/last-names.ts";
+import type { UnusedNamesQuery } from "../../core/protocol/last-names.ts";
 import { loadUnusedNames } from "./last-names.ts";
 
 type Name = keyof typeof statements;
@@ -238,7 +239,7 @@ export class Database {
         return void this.#prepared.forgetJournal.run(write.forgetUpTo);
       }
       case "setting":
-        if (write.value === "" && write.name.startsWith(lastNamePrefix))
+        if (write.value === "" && write.name.startsWith(settingPrefixes.lastName))
           return void this.#prepared.dropSetting.run(write.name);
         return void setting.run(...settingColumns(write));
       case "envoy":

@@ -7,6 +7,7 @@ import { dirname } from "node:path";
 import { quoted } from "../../core/kernel/text.ts";
 import { systemCode } from "../os/refused.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
+import { DamagedSetting } from "../../core/kernel/stored-settings.ts";
 import type { StoreFailure } from "../../core/protocol/durable.ts";
 import { DamagedRecord } from "./columns.ts";
 
@@ -35,7 +36,7 @@ export function storeFailureOf(caught: unknown, path: string, probe = refusedWri
 
 /** The refusal for a database that cannot be opened. */
 export function openRefusal(caught: unknown, path: string): Refusal {
-  if (caught instanceof DamagedRecord) return damagedRefusal(path, caught.message);
+  if (caught instanceof DamagedRecord || caught instanceof DamagedSetting) return damagedRefusal(path, caught.message);
   const why = caught instanceof Error ? caught.message : String(caught);
   switch (primaryCode(caught)) {
     case sqlite.busy:

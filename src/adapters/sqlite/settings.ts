@@ -4,14 +4,13 @@
  * as a whole, and the buffers move to the server's thread without a copy.
  */
 import type { RemovalPage } from "../../core/fleet-model/removal-page.ts";
-import { keptEntryPrefix } from "../../core/protocol/kept-journals.ts";
 import { pageSlotOf, storedPage } from "../../core/protocol/removals.ts";
 import type { Connection } from "./binding.ts";
 import { Columns } from "./columns.ts";
 import type { PlainSetting, StoredRecords } from "./messages.ts";
 import { readSetting } from "./records.ts";
 import { queries } from "./schema.ts";
-import { lastNamePrefix } from "../../core/protocol/last-names.ts";
+import { settingPrefixes } from "../../core/kernel/stored-settings.ts";
 
 /** Settings that are read at once. The pages among them share one buffer. */
 const partRecords = 128;
@@ -48,7 +47,7 @@ export function readSettings(connection: Connection): Pick<StoredRecords, "setti
 }
 
 function unloadedPrefixOf(name: string): string | undefined {
-  return [keptEntryPrefix, lastNamePrefix].find((prefix) => name.startsWith(prefix));
+  return [settingPrefixes.keptEntry, settingPrefixes.lastName].find((prefix) => name.startsWith(prefix));
 }
 
 function nameIn(found: unknown): string {

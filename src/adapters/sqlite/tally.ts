@@ -18,8 +18,8 @@ import type { PlainWrite, TallyOptions } from "./messages.ts";
 import { readSetting } from "./records.ts";
 import { readLogHead } from "./replication-log.ts";
 import { queries } from "./schema.ts";
+import { settingNames, DamagedSetting } from "../../core/kernel/stored-settings.ts";
 
-const countSetting = "unlogged-commits";
 const tallyBytes = 64;
 
 /** Null if the file is missing, or was torn by a power cut. Throws `Refused` of storage. */
@@ -35,14 +35,19 @@ function tallyText({ count, journalSeq }: Tallied): string {
   return `${`${numbers} ${checksum}`.padEnd(tallyBytes - 1)}\n`;
 }
 
-/** Throws `DamagedRecord`, and SQLite's errors. */
+/** Throws `DamagedRecord`, `DamagedSetting` and SQLite's errors. */
 export function countOf(connection: Connection): number {
   return unloggedOf(connection) + (readLogHead(connection).log?.position.number ?? 0);
 }
 
 function unloggedOf(connection: Connection): number {
-  const [next] = connection.prepare(queries.settingsFrom).all(Buffer.from(countSetting), 1).map(readSetting);
-  return next?.name === countSetting ? Number(next.value) : 0;
+  const [next] = connection
+    .prepare(queries.settingsFrom)
+    .all(Buffer.from(settingNames.unloggedCommits), 1)
+    .map(readSetting);
+  if (next?.name !== settingNames.unloggedCommits) return 0;
+  if (!/^\d+$/u.test(next.value)) throw new DamagedSetting(next.name);
+  return Number(next.value);
 }
 
 /** Counts the commits of an open database, in its thread. Without options it only follows the replication log. */
@@ -75,7 +80,7 @@ export class Tally {
     const isUnlogged = (batch: readonly PlainWrite[]): boolean =>
       batch.some(({ type }) => type !== "fleet-copy") && batch.every(({ type }) => type !== "log");
     if (this.#options?.isOwn !== true || !batches.some(isUnlogged)) return [];
-    return [{ type: "setting", name: countSetting, value: String(this.#unlogged + 1) }];
+    return [{ type: "setting", name: settingNames.unloggedCommits, value: String(this.#unlogged + 1) }];
   }
 
   /** Notes a transaction that is on the disk. `own` is what `writesFor` has added to it. */

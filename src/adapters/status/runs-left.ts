@@ -1,6 +1,6 @@
 /** The warning for moves to bolts that do not fetch the runs of the machines that come to them. */
-import { isOlderVersion } from "../../core/kernel/software-version.ts";
 import type { BoltJson } from "./status-json.ts";
+import { isTooOld } from "../../core/kernel/too-old.ts";
 
 const fetchesSince = "0.2.0";
 
@@ -9,7 +9,9 @@ export function runsLeftText(plan: readonly { readonly to: string }[], bolts: re
   const names = bolts
     .filter(
       ({ id, version }) =>
-        version !== null && isOlderVersion(version, fetchesSince) && plan.some(({ to }) => to === id),
+        version !== null &&
+        isTooOld({ version, needed: fetchesSince, ifUnknown: true }) &&
+        plan.some(({ to }) => to === id),
     )
     .map(({ name }) => name);
   if (names.length === 0) return null;

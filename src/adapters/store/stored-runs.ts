@@ -5,6 +5,7 @@
  */
 import { required } from "../../core/kernel/assert.ts";
 import type { EnvoyId } from "../../core/kernel/id.ts";
+import { settingPrefixes } from "../../core/kernel/stored-settings.ts";
 import { compareRunPositions, statusOfRun } from "../../core/fleet-model/run.ts";
 import { encodeRun } from "../../core/fleet-model/run-codec.ts";
 import { numberKey, type KeyedWrites } from "./stored-scan.ts";
@@ -17,7 +18,6 @@ import {
   type StoredRunQuery,
 } from "../../core/protocol/durable.ts";
 import {
-  lastNamePrefix,
   lastNamesIn,
   namesakesMax,
   parseLastName,
@@ -85,7 +85,7 @@ export class StoredRuns {
   }
 
   lastNameSettings(): [name: string, value: string][] {
-    return [...this.#lastNames].map(([key, value]) => [lastNamePrefix + key, value]);
+    return [...this.#lastNames].map(([key, value]) => [settingPrefixes.lastName + key, value]);
   }
 
   unusedNames({ after, limit }: UnusedNamesQuery): LoadPage {

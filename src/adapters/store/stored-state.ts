@@ -4,6 +4,7 @@
  */
 import { assertNever } from "../../core/kernel/assert.ts";
 import type { BoltId, EnvoyId, RowId } from "../../core/kernel/id.ts";
+import { settingPrefixes } from "../../core/kernel/stored-settings.ts";
 import type { Health, Presence } from "../../core/fleet-model/run.ts";
 import {
   envoySettings,
@@ -13,7 +14,7 @@ import {
   type Write,
 } from "../../core/protocol/durable.ts";
 import type { JournalRecord } from "../../core/protocol/journal.ts";
-import { keptEntryPrefix, keptRecordOf } from "../../core/protocol/kept-journals.ts";
+import { keptRecordOf } from "../../core/protocol/kept-journals.ts";
 import { compareProfiles, type SignedProfile } from "../../core/roster/profile.ts";
 import { loggedBytes, logPage, type LogEntry, type ScanQuery } from "../../core/protocol/copy.ts";
 import { numberKey, savedWrites, selectScan, type KeyedWrites } from "./stored-scan.ts";
@@ -23,7 +24,6 @@ import { StoredRuns } from "./stored-runs.ts";
 import { StoredFiles } from "./stored-files.ts";
 import type { FleetRow } from "../../core/fleet-model/fleet-row.ts";
 import type { FleetCopyHead, FleetCopyWrite } from "../../core/protocol/fleet.ts";
-import { lastNamePrefix } from "../../core/protocol/last-names.ts";
 
 /** How many pieces of evidence are kept; the oldest go. */
 export const evidenceLimit = 1_000;
@@ -184,9 +184,12 @@ export class StoredState {
         }
         return;
       case "setting":
-        if (write.name.startsWith(lastNamePrefix))
-          return this.#runs.putLastName(write.name.slice(lastNamePrefix.length), write.value);
-        (write.name.startsWith(keptEntryPrefix) ? this.#keptEntries : this.#settings).set(write.name, write.value);
+        if (write.name.startsWith(settingPrefixes.lastName))
+          return this.#runs.putLastName(write.name.slice(settingPrefixes.lastName.length), write.value);
+        (write.name.startsWith(settingPrefixes.keptEntry) ? this.#keptEntries : this.#settings).set(
+          write.name,
+          write.value,
+        );
         return;
       case "envoy":
         this.#envoys.set(write.record.envoy, { record: write.record, assignment: write.assignment });

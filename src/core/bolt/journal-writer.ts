@@ -13,6 +13,7 @@ import { errorOf } from "../kernel/errors/catalog.ts";
 import { cover } from "../kernel/coverage.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Deadline } from "../kernel/time.ts";
+import { settingNames, textSetting } from "../kernel/stored-settings.ts";
 import { roleRefusal } from "../protocol/access.ts";
 import type { Draft, Write } from "../protocol/durable.ts";
 import { chainEntry } from "../protocol/journal-chain.ts";
@@ -55,12 +56,11 @@ export interface JournalWriterImage {
   readonly pace: JournalPace;
 }
 
-const headSetting = "journal-head";
 const storingMax = 8_192;
 
 /** The settings for a start whose journal goes on behind this number. The entries up to it show as a gap. */
 export function withJournalAt(settings: ReadonlyMap<string, string>, seq: number): ReadonlyMap<string, string> {
-  return new Map(settings).set(headSetting, `${seq} ${JournalWriter.initial(settings).head.hash}`);
+  return new Map(settings).set(settingNames.journalHead, `${seq} ${JournalWriter.initial(settings).head.hash}`);
 }
 
 export class JournalWriter {
@@ -77,7 +77,8 @@ export class JournalWriter {
   }
 
   static initial(settings: ReadonlyMap<string, string>): JournalWriterImage {
-    const [seq = "0", hash = emptyHead.hash] = settings.get(headSetting)?.split(" ") ?? [];
+    const saved = textSetting(settings, settingNames.journalHead, /^\d+ [0-9a-f]{64}\b/u);
+    const [seq = "0", hash = emptyHead.hash] = saved?.split(" ") ?? [];
     const head = { seq: Number(seq), hash };
     return { head, stored: head, orders: new Map(), storing: new Map(), pace: freshPace() };
   }
@@ -242,7 +243,7 @@ function asUncertain(response: Response): Response {
 function writesOf(record: JournalRecord, stored: JournalHead): readonly Write[] {
   return [
     { type: "journal", record, forgetUpTo: stored.seq - journalLimits.kept },
-    { type: "setting", name: headSetting, value: `${record.seq} ${record.hash}` },
+    { type: "setting", name: settingNames.journalHead, value: `${record.seq} ${record.hash}` },
   ];
 }
 

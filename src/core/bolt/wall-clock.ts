@@ -11,6 +11,7 @@
  * restarts make no difference.
  */
 import { micros, toMs, type Micros } from "../kernel/time.ts";
+import { settingNames } from "../kernel/stored-settings.ts";
 import type { Write } from "../protocol/durable.ts";
 
 /** How far the floor may advance before it is written again, ms. */
@@ -25,9 +26,6 @@ const clockSlackMs = 3_600_000;
  * within an hour or two, and a server that was off for a week still catches up on the day it is back.
  */
 export const aheadForMs: number = 6 * 3_600_000;
-
-const floorSetting = "wall-floor";
-const leadSetting = "wall-lead";
 
 /** The smallest lead of the clock over the floor (`leastMs`), and how long the clock has been ahead (`stoodMs`). */
 interface Lead {
@@ -57,7 +55,7 @@ export interface WallImage {
 
 /** The floor on disk; 0 without one. */
 export function wallFloorOf(settings: ReadonlyMap<string, string>): number {
-  const floorMs = Number(settings.get(floorSetting) ?? "0");
+  const floorMs = Number(settings.get(settingNames.wallFloor) ?? "0");
   return Number.isSafeInteger(floorMs) ? floorMs : 0;
 }
 
@@ -65,7 +63,7 @@ export function wallFloorOf(settings: ReadonlyMap<string, string>): number {
 export function wallAtStart(settings: ReadonlyMap<string, string>, readMs: number, now: Micros): WallImage {
   const savedMs = wallFloorOf(settings);
   const floorMs = savedMs === 0 ? readMs : savedMs;
-  const leadWritten = settings.get(leadSetting) ?? "";
+  const leadWritten = settings.get(settingNames.wallLead) ?? "";
   const clock: ClockImage = { readMs, floorMs, lead: parseLead(leadWritten), leadWritten };
   const wall = new WallClock({ wallAtMs: floorMs, wallAtUs: now, floorWrittenMs: savedMs, clock });
   wall.read(readMs, now);
@@ -125,11 +123,11 @@ export class WallClock {
     const floorMs = this.#clock === null ? this.at(now) : this.#clock.floorMs + this.#sinceMs(now);
     if (floorMs - this.#floorWrittenMs < wallFloorStepMs) return [];
     this.#floorWrittenMs = floorMs;
-    const floor = { type: "setting", name: floorSetting, value: String(floorMs) } as const;
+    const floor = { type: "setting", name: settingNames.wallFloor, value: String(floorMs) } as const;
     const lead = this.#clock === null ? "" : leadText(this.#clock.lead);
     if (this.#clock === null || lead === this.#clock.leadWritten) return [floor];
     this.#clock = { ...this.#clock, leadWritten: lead };
-    return [floor, { type: "setting", name: leadSetting, value: lead }];
+    return [floor, { type: "setting", name: settingNames.wallLead, value: lead }];
   }
 
   image(): WallImage {

@@ -10,6 +10,7 @@
 import { concat } from "../kernel/bytes.ts";
 import { sha256Hex } from "../kernel/digest.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
+import { settingNames, textSetting } from "../kernel/stored-settings.ts";
 import type { Position } from "../protocol/copy.ts";
 import type { Write } from "../protocol/durable.ts";
 
@@ -22,12 +23,16 @@ export interface History {
   readonly timelines: readonly { readonly id: string; readonly from: number }[];
 }
 
-export const historySetting = "copy-history";
 /** A copy that is more than this many starts of the primary behind counts as diverged. */
 export const timelinesMax = 1_000;
 
 export function historyText({ sync, isPaired, timelines }: History): string {
   return [sync, isPaired ? "paired" : "alone", ...timelines.map(({ id, from }) => `${id}:${from}`)].join(" ");
+}
+
+/** The history of this bolt's own database. A wrong one must not pass for one whose commits wait for nobody. */
+export function savedCopyHistory(settings: ReadonlyMap<string, string> = new Map()): History {
+  return parseHistory(textSetting(settings, settingNames.copyHistory, /^(?:one|none) (?:paired|alone)(?: \S*:\d+)*$/u));
 }
 
 export function parseHistory(text = ""): History {

@@ -11,14 +11,14 @@ import { concat, Malformed } from "../kernel/bytes.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import { micros, ofMs, type Micros } from "../kernel/time.ts";
+import { settingNames } from "../kernel/stored-settings.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { CopiedEnvoysQuery, KeptStatus } from "../protocol/copy.ts";
 import type { CopyOperation, CopyOutcome, SavedState, Write } from "../protocol/durable.ts";
-import { tokensSettingName } from "../protocol/enrollment-tokens.ts";
 import type { CopyHead, CopyMessage } from "../wire/copy-messages.ts";
 import type { Verifier } from "../wire/signatures.ts";
 import { decodeWrites, encodeWrites } from "../wire/writes.ts";
-import { historySetting, parseHistory, positionAfter, positionWrite } from "./history.ts";
+import { parseHistory, positionAfter, positionWrite } from "./history.ts";
 import { copyNewer, copyPaused, notContinued, outOfStep } from "./refusals.ts";
 
 export interface Keeper {
@@ -166,9 +166,9 @@ function onOpened(keeper: Keeper, saved: SavedState | null, time: Reading): void
   keeper.records.clear();
   keeper.holders.clear();
   if (saved?.log === undefined) return;
-  keeper.head = { position: saved.log.position, history: saved.settings.get(historySetting) ?? "" };
+  keeper.head = { position: saved.log.position, history: saved.settings.get(settingNames.copyHistory) ?? "" };
   setUpTo(keeper, saved.log.position.wallMs, time);
-  keeper.tokens = saved.settings.get(tokensSettingName) ?? "[]";
+  keeper.tokens = saved.settings.get(settingNames.tokens) ?? "[]";
   for (const { record } of saved.envoys) indexRecord(keeper, record);
 }
 
@@ -176,8 +176,8 @@ function onAppended(keeper: Keeper, writes: readonly Write[], time: Reading): vo
   let history = keeper.head?.history ?? "";
   for (const write of writes) {
     if (write.type === "envoy") indexRecord(keeper, write.record);
-    else if (write.type === "setting" && write.name === historySetting) history = write.value;
-    else if (write.type === "setting" && write.name === tokensSettingName) keeper.tokens = write.value;
+    else if (write.type === "setting" && write.name === settingNames.copyHistory) history = write.value;
+    else if (write.type === "setting" && write.name === settingNames.tokens) keeper.tokens = write.value;
     else if (write.type === "log") keeper.head = { position: write.entry.position, history };
   }
   setUpTo(keeper, keeper.head?.position.wallMs ?? 0, time);

@@ -6,9 +6,8 @@
  *   commit --> on this disk --acknowledged, or nothing has to be--> done, in order
  */
 import {
-  historySetting,
   historyText,
-  parseHistory,
+  savedCopyHistory,
   positionAfter,
   positionWrite,
   timelinesMax,
@@ -16,6 +15,7 @@ import {
 } from "../copy/history.ts";
 import { toHex } from "../kernel/hex.ts";
 import type { Micros } from "../kernel/time.ts";
+import { settingNames } from "../kernel/stored-settings.ts";
 import { logPage, loggedBytes, type LogEntry, type LogQuery, type Position } from "../protocol/copy.ts";
 import { isCopied, type SavedState, type StoreFailure, type Write } from "../protocol/durable.ts";
 import type { PeerSettings } from "../protocol/pair.ts";
@@ -68,7 +68,7 @@ export class CopyingStore {
     this.peers = peers;
     this.head = this.#newest = saved?.log?.position ?? null;
     this.#offset = saved?.log?.end ?? 0;
-    this.history = parseHistory(saved?.settings.get(historySetting));
+    this.history = savedCopyHistory(saved?.settings);
     this.#isPaired = this.history.isPaired;
   }
 
@@ -158,7 +158,7 @@ export class CopyingStore {
       timelines = [...timelines, { id: this.#timeline, from: (this.#newest?.number ?? 0) + 1 }].slice(-timelinesMax);
     }
     this.history = { sync: this.peers.sync, isPaired: this.#isPaired, timelines };
-    return [...writes, { type: "setting", name: historySetting, value: historyText(this.history) }];
+    return [...writes, { type: "setting", name: settingNames.copyHistory, value: historyText(this.history) }];
   }
 
   #advance(bytes: Uint8Array): Position {

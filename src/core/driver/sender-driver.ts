@@ -11,6 +11,7 @@ import { Malformed } from "../kernel/bytes.ts";
 import type { BoltId } from "../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../kernel/refusal.ts";
 import { between, earliest, micros, ofMs, type Micros } from "../kernel/time.ts";
+import { isTooOld } from "../kernel/too-old.ts";
 import type { CopyAnswer, CopyRequest, LogQuery, Position, ScanQuery, SendingStatus } from "../protocol/copy.ts";
 import type { LoadPage } from "../protocol/durable.ts";
 import { decodeCopyMessage, encodeCopyMessage, type CopyMessage } from "../wire/copy-messages.ts";
@@ -229,7 +230,7 @@ export class SenderDriver {
   #onOtherFrame(asked: CopyMessage, frame: Frame): void {
     const reply = frame.type === "reply" && frame.reply.type === "refused" ? frame.reply : null;
     if (reply === null || reply.refusal.retryAfterS !== undefined) return this.#onSilence();
-    const isOlder = reply.refusal.code === "REQUEST_INVALID";
+    const isOlder = isTooOld({ refusal: reply.refusal });
     onReply(this.state, asked, isOlder ? new Malformed("the standby knows no copies") : reply, this.#view());
   }
 

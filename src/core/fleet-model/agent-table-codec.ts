@@ -6,6 +6,7 @@
  */
 import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
+import { settingNames } from "../kernel/stored-settings.ts";
 import { parseSoftware, softwareKey, versionBytesMax, type Software } from "./agent.ts";
 import { entryKeyBytes, noAgents, withEntries, type AgentEntry, type AgentTable } from "./agent-table.ts";
 import { factsBytesMax, parseFacts, withHost } from "./packed-facts.ts";
@@ -118,8 +119,6 @@ function readProgram(reader: Reader): Software {
   return parseSoftware(level, reader.text(versionBytesMax), reader.text(authorsBytesMax), reader.text(versionBytesMax));
 }
 
-/** The setting with the tables that outlive a restart. */
-export const agentTablesSetting = "agent-tables";
 /** Some 700 entries. */
 const storedBytesMax = 24_000;
 /** Stands for this bolt in that setting. */
@@ -152,7 +151,7 @@ export function storedTablesText(tables: readonly StoredTable[]): string {
 
 /** The stored tables. One that cannot be read is left out: bolts and agents tell it again. */
 export function storedTables(settings: ReadonlyMap<string, string>): readonly StoredTable[] {
-  return (settings.get(agentTablesSetting) ?? "").split("\n").flatMap((line) => {
+  return (settings.get(settingNames.agentTables) ?? "").split("\n").flatMap((line) => {
     const [, author, incarnation, hex = ""] = /^(\w+) (\d+) ([0-9a-f]+)$/u.exec(line) ?? [];
     const entries = hex.length % 2 === 0 ? decodeEntries(fromHex(hex)) : [];
     if (author === undefined || entries instanceof Malformed) return [];

@@ -10,12 +10,11 @@ import { Malformed } from "../kernel/bytes.ts";
 import { append } from "../kernel/collections.ts";
 import { sha256Hex } from "../kernel/digest.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
+import { settingPrefixes } from "../kernel/stored-settings.ts";
 import { decodeEntries, encodeEntries, encodeHosts, withHosts } from "./agent-table-codec.ts";
 import { factsEpochOf, onlyFacts, type AgentEntry, type AgentTable } from "./agent-table.ts";
 import { isSameFacts } from "./packed-facts.ts";
 
-const prefix = "facts/";
-const hostsPrefix = "hosts/";
 const digestDigits = 16;
 
 export interface FactsPage {
@@ -39,8 +38,12 @@ export function changedPages(author: string, stored: AgentTable, table: AgentTab
     const bytes = encodeEntries(entries.map((entry, at) => onlyFacts(entry, at + 1)));
     const hosts = toHex(encodeHosts(entries));
     return [
-      { name: `${prefix}${author}/${page}`, value: toHex(bytes), entries: entries.length },
-      { name: `${hostsPrefix}${author}/${page}`, value: hosts && sha256Hex(bytes, digestDigits) + hosts, entries: 0 },
+      { name: `${settingPrefixes.facts}${author}/${page}`, value: toHex(bytes), entries: entries.length },
+      {
+        name: `${settingPrefixes.hostFacts}${author}/${page}`,
+        value: hosts && sha256Hex(bytes, digestDigits) + hosts,
+        entries: 0,
+      },
     ];
   });
 }
@@ -58,12 +61,12 @@ export function storedFacts(
 ): ReadonlyMap<string, readonly AgentEntry[]> {
   const tables = new Map<string, AgentEntry[]>();
   for (const [name, value] of settings) {
-    const [, author] = name.startsWith(prefix) ? name.split("/") : [];
+    const [, author] = name.startsWith(settingPrefixes.facts) ? name.split("/") : [];
     if (author === undefined || !isWanted(author)) continue;
     const bytes = bytesOf(value);
     const entries = decodeEntries(bytes);
     if (entries instanceof Malformed) continue;
-    const beside = settings.get(hostsPrefix + name.slice(prefix.length));
+    const beside = settings.get(settingPrefixes.hostFacts + name.slice(settingPrefixes.facts.length));
     const hosts = beside?.startsWith(sha256Hex(bytes, digestDigits)) === true ? beside.slice(digestDigits) : "";
     for (const entry of withHosts(entries, bytesOf(hosts))) append(tables, author, entry);
   }

@@ -6,6 +6,14 @@ export const isText: Form<string> = (value) => typeof value === "string";
 export const isFlag: Form<boolean> = (value) => typeof value === "boolean";
 export const isCount: Form<number> = (value): value is number => Number.isSafeInteger(value) && Number(value) >= 0;
 
+/** Times and rates may have fractions. */
+export const isNumber: Form<number> = (value) => typeof value === "number";
+
+/** A key, a hostname or a word whose spelling is not checked again, since another release may have allowed more. */
+export function textForm<Text extends string = never>(): Form<Text> {
+  return (value): value is Text => isText(value);
+}
+
 /** The id of a bolt, an envoy or a row. */
 export function idForm<Id extends string>(): Form<Id> {
   return (value): value is Id => isText(value) && /^[0-9a-f]{64}$/u.test(value);
@@ -17,6 +25,21 @@ export function wordForm<const Word>(words: readonly Word[]): Form<Word> {
 
 export function optionalForm<Value>(form: Form<Value>): Form<Value | undefined> {
   return (value) => value === undefined || form(value);
+}
+
+export function nullableForm<Value>(form: Form<Value>): Form<Value | null> {
+  return (value) => value === null || form(value);
+}
+
+export function eitherForm<Value>(forms: readonly Form<Value>[]): Form<Value> {
+  return (value): value is Value => forms.some((form) => form(value));
+}
+
+/** Further items pass, as unknown names do. */
+export function tupleForm<Value extends readonly unknown[]>(items: {
+  readonly [At in keyof Value]: Form<Value[At]>;
+}): Form<Value> {
+  return (value): value is Value => Array.isArray(value) && items.every((form, at) => form(value[at]));
 }
 
 export function listForm<Item>(item: Form<Item>): Form<Item[]> {

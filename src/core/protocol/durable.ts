@@ -4,6 +4,7 @@
  */
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Secret } from "../kernel/verified.ts";
+import { settingPrefixes } from "../kernel/stored-settings.ts";
 import type { EnvoyRecord } from "../fleet-model/record.ts";
 import type { EnvoyStatus, Health, Presence, Run, RunPosition } from "../fleet-model/run.ts";
 import type {
@@ -78,7 +79,7 @@ export type Write =
 
 /** The names of the settings that belong to one envoy. */
 export function envoySettings(envoy: EnvoyId): Readonly<Record<"failing" | "runsLeft", string>> {
-  return { failing: `failing/${envoy}`, runsLeft: `runs-left/${envoy}` };
+  return { failing: settingPrefixes.failing + envoy, runsLeft: settingPrefixes.runsLeft + envoy };
 }
 
 /** The writes that reach a standby. */

@@ -53,9 +53,6 @@ export interface GroupReport {
   readonly token: GroupToken | null;
 }
 
-/** The setting in which a bolt stores its own tokens. */
-export const tokensSettingName = "vouchers";
-
 /** `missing` names the bolts that did not answer. `more` says whether there are further tokens. */
 export interface EnrollmentTokenList {
   readonly tokens: readonly EnrollmentTokenReport[];

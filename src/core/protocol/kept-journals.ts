@@ -8,12 +8,10 @@
  */
 import { isMoment } from "./journal-chain.ts";
 import { journalLimits, type JournalQuery, type JournalRecord, type ReplicaRange } from "./journal.ts";
+import { settingPrefixes } from "../kernel/stored-settings.ts";
 
 /** The replicas of one bolt. */
 export const replicasMax = 32;
-
-/** The names of all settings with entries begin so. A start does not load them. */
-export const keptEntryPrefix = "kept-entry:";
 
 const digits = { place: 2, slot: 6, number: 15 } as const;
 /** Where the parts of a value begin. Numbers have a fixed width, so that a database can compare them as text. */
@@ -25,7 +23,7 @@ export function keptNumber(number: number): string {
 
 function nameOf(replica: number, seq: number): string {
   const place = String(replica % replicasMax).padStart(digits.place, "0");
-  return `${keptEntryPrefix}${place}:${String(seq % journalLimits.kept).padStart(digits.slot, "0")}`;
+  return `${settingPrefixes.keptEntry}${place}:${String(seq % journalLimits.kept).padStart(digits.slot, "0")}`;
 }
 
 export function keptEntrySetting(

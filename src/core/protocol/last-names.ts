@@ -13,8 +13,6 @@ import { parseEnvoyId, type EnvoyId } from "../kernel/id.ts";
 import { hasEphemeralForm } from "../pattern/ephemeral.ts";
 import { isHostname } from "../pattern/hostname.ts";
 
-export const lastNamePrefix = "last-name/";
-
 /** The most machines that one text finds at a bolt: those with the lowest keys. */
 export const namesakesMax = 100;
 

@@ -7,6 +7,7 @@ import type { RemovalPage } from "../fleet-model/removal-page.ts";
 import { toBase64 } from "../kernel/base64.ts";
 import { concat } from "../kernel/bytes.ts";
 import type { EnvoyId, RowId } from "../kernel/id.ts";
+import { settingPrefixes } from "../kernel/stored-settings.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 
 export const removalLimits = {
@@ -71,8 +72,6 @@ export interface RemovalsUndone {
   readonly dryRun: boolean;
 }
 
-/** Pages are stored as settings, which earlier releases keep, back up and copy to a standby without reading them. */
-const settingPrefix = "removals:";
 const signatureBytes = 64;
 
 /** The write that stores a page. `slot` is its number at this bolt, which a longer version takes over. */
@@ -80,12 +79,12 @@ export function pageSetting(
   slot: number,
   { payload, signature }: RemovalPage,
 ): { readonly type: "setting"; readonly name: string; readonly value: string } {
-  return { type: "setting", name: `${settingPrefix}${slot}`, value: toBase64(concat(signature, payload)) };
+  return { type: "setting", name: `${settingPrefixes.removals}${slot}`, value: toBase64(concat(signature, payload)) };
 }
 
 /** The slot of the page in a setting of this name; null for any other setting. */
 export function pageSlotOf(name: string): number | null {
-  return name.startsWith(settingPrefix) ? Number(name.slice(settingPrefix.length)) : null;
+  return name.startsWith(settingPrefixes.removals) ? Number(name.slice(settingPrefixes.removals.length)) : null;
 }
 
 /** The page in the bytes that the value of its setting encodes. */

@@ -1,26 +1,26 @@
 /** Finds the members whose release is too old for something, which is ephemeral machines unless a version is named. */
 import type { BoltId } from "../kernel/id.ts";
 import type { Refusal } from "../kernel/refusal.ts";
-import { isOlderVersion } from "../kernel/software-version.ts";
+import { isTooOld } from "../kernel/too-old.ts";
 import { nameOf } from "../roster/names.ts";
 import type { World } from "./context.ts";
 
 const firstVersion = "0.3.0";
 
-/** Every release has numbers in its version. */
-export function isTooOld(bolt: BoltId, { roster, self }: World, needed: string = firstVersion): boolean {
+/** Judges a bolt by the version in its profile. */
+export function isOldBolt(bolt: BoltId, { roster, self }: World, needed: string = firstVersion): boolean {
   const version = bolt === self ? "" : (roster.profile(bolt)?.message.softwareVersion ?? "");
-  return /^\d+\./u.test(version) && isOlderVersion(version, needed);
+  return isTooOld({ version, needed });
 }
 
 export function namesOfOldMembers(world: World): string[] {
-  return world.roster.view().members.flatMap(({ id, name }) => (isTooOld(id, world) ? [name] : []));
+  return world.roster.view().members.flatMap(({ id, name }) => (isOldBolt(id, world) ? [name] : []));
 }
 
 /** The name of this bolt's standby, if its copy would keep the records that are deleted here. */
 export function oldStandby(world: World, needed: string = firstVersion): string | null {
   const standby = world.self === null ? undefined : world.roster.view().standbys.get(world.self);
-  return standby !== undefined && isTooOld(standby, world, needed) ? nameOf(world, standby) : null;
+  return standby !== undefined && isOldBolt(standby, world, needed) ? nameOf(world, standby) : null;
 }
 
 export function tooOldRefusal(names: readonly string[]): Refusal {

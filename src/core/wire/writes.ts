@@ -8,6 +8,7 @@ import { assertNever } from "../kernel/assert.ts";
 import { decodeWhole, readOrThrow, Writer, type Malformed, type Reader } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
 import { parseEnvoyId, boltIdOf, envoyIdOf, idBytes } from "../kernel/id.ts";
+import { settingNames } from "../kernel/stored-settings.ts";
 import type { CopiedWrite, StoredRun } from "../protocol/durable.ts";
 import { decodeEnvoy, encodeEnvoy, readOptional, writeOptional } from "./envoy-record.ts";
 import { checkProfile, checkRow } from "./rows.ts";
@@ -34,7 +35,7 @@ const kinds = [
  * `forget` travels as a setting of this name. A standby may go back to 0.2.0 while such writes wait for it, and must not
  * stop at them.
  */
-const forgetSetting = "forget";
+const forgetSetting = settingNames.forget;
 
 export function encodeWrites(writes: readonly CopiedWrite[]): Uint8Array {
   const writer = new Writer();

@@ -8,8 +8,9 @@ import { Refused } from "../../adapters/os/refused.ts";
 import { openSqliteStore, type SqliteStore } from "../../adapters/sqlite/store.ts";
 import type { SavedState } from "../../core/protocol/durable.ts";
 import { savedHistory } from "../../core/rooms/policy/publish.ts";
-import { withFormerBase } from "../../core/rooms/policy/stacks-base.ts";
+import { savedBase, withFormerBase } from "../../core/rooms/policy/stacks-base.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";
+import { DamagedSetting } from "../../core/kernel/stored-settings.ts";
 
 /** Null unless a copy is about to replace a database that can be read. */
 export async function readFormerState(databaseFile: string, verifier: Verifier): Promise<SavedState | null> {
@@ -17,9 +18,12 @@ export async function readFormerState(databaseFile: string, verifier: Verifier):
   try {
     const former = await openSqliteStore(databaseFile, { verifier });
     await former.close();
+    // A wrong setting in the database that is being replaced must not stop the start.
+    savedHistory(former.saved.settings);
+    savedBase(former.saved);
     return former.saved;
   } catch (caught) {
-    if (caught instanceof Refused) return null;
+    if (caught instanceof Refused || caught instanceof DamagedSetting) return null;
     throw caught;
   }
 }

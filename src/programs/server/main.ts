@@ -15,6 +15,7 @@ import { usageText } from "../../adapters/terminal/usage-text.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
+import { DamagedSetting } from "../../core/kernel/stored-settings.ts";
 import { problemText, summaryOfProblems, warningText } from "../../adapters/yaml/problem.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { createBoundedVerifier } from "../../adapters/crypto/bounded-verifier.ts";
@@ -36,6 +37,8 @@ import { waitForRecovery } from "./recovery.ts";
 import { followLicense, activeLicenseOf, reload, renewTls, type ActiveSettings } from "./reload.ts";
 import type { RunningServer, ServerOptions } from "./running.ts";
 import { Signals } from "./signals.ts";
+import { withWaysBack } from "../../adapters/backup/database-health.ts";
+import { damagedRefusal } from "../../adapters/sqlite/failure.ts";
 
 interface Options {
   readonly config?: string;
@@ -97,12 +100,18 @@ async function main(options: Options): Promise<void> {
   try {
     await serve(config, options, logs);
   } catch (caught) {
-    const refusal = caught instanceof Refused ? caught.refusal : null;
-    if (refusal === null) throw caught;
+    const refusal = refusalOf(caught, config);
     printRefusal(refusal);
     process.exitCode = refusal.code === "LICENSE_REFUSED" ? 4 : 1;
   }
   endProcess();
+}
+
+/** Throws again what is no refusal. */
+function refusalOf(caught: unknown, config: ServerConfig): Refusal {
+  if (caught instanceof Refused) return caught.refusal;
+  if (caught instanceof DamagedSetting) return withWaysBack(damagedRefusal(config.dataDir, caught.message), config);
+  throw caught;
 }
 
 /** Runs the server; after a failed disk has recovered, it starts again with the state on the disk (SV-33). */

@@ -4,6 +4,7 @@
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
+import { settingPrefixes } from "../../kernel/stored-settings.ts";
 import { parseHostname } from "../../pattern/hostname.ts";
 import type { StoreFailure } from "../../protocol/durable.ts";
 import { findBolt } from "../../roster/names.ts";
@@ -11,7 +12,7 @@ import type { AdminRequest } from "../../protocol/admin.ts";
 import type { CallId, World } from "../context.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
 import { isSeated } from "./peer.ts";
-import { repointSetting, type GossipRoom, type GossipContinuation, type GossipContext } from "./state.ts";
+import type { GossipRoom, GossipContinuation, GossipContext } from "./state.ts";
 
 type Repoint = Extract<AdminRequest, { type: "repoint" }>;
 const ipv6LengthMax = 45;
@@ -23,7 +24,7 @@ export function onRepoint(call: CallId, request: Repoint, ctx: GossipContext): v
   const { bolt, address } = checked.value;
   if (request.dryRun) return ctx.respond(call, { type: "repointed", bolt, address, dryRun: true });
   const continuation = { type: "repoint", forCall: call, call, bolt, address } as const;
-  ctx.store([{ type: "setting", name: `${repointSetting}${bolt}`, value: address }], [], continuation);
+  ctx.store([{ type: "setting", name: `${settingPrefixes.repoint}${bolt}`, value: address }], [], continuation);
 }
 
 export function onRepointed(

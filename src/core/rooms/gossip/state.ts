@@ -5,6 +5,7 @@
  */
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { ofMs, type Micros } from "../../kernel/time.ts";
+import { settingPrefixes } from "../../kernel/stored-settings.ts";
 import type { DiskReport, DiskState } from "../../protocol/disk.ts";
 import type { SavedState } from "../../protocol/durable.ts";
 import type { OfferPage, ReconcileRequest, FetchRequest, ReconcileReply } from "../../roster/exchange.ts";
@@ -337,10 +338,9 @@ export function emptyGossip(highWater: SavedState["highWater"], settings: Readon
   };
 }
 
-/** The prefix of settings with the address of a peer; the peer's key follows. */
-export const repointSetting = "repoint/";
-
 function savedAddresses(settings: ReadonlyMap<string, string>): ReadonlyMap<BoltId, string> {
-  const saved = [...settings].filter(([name]) => name.startsWith(repointSetting));
-  return new Map(saved.map(([name, address]) => [name.slice(repointSetting.length) as BoltId, address] as const));
+  const saved = [...settings].filter(([name]) => name.startsWith(settingPrefixes.repoint));
+  return new Map(
+    saved.map(([name, address]) => [name.slice(settingPrefixes.repoint.length) as BoltId, address] as const),
+  );
 }

@@ -3,14 +3,13 @@
  * until `audit verify` finds the journal intact.
  */
 import type { BoltId } from "../../kernel/id.ts";
+import { settingNames, textSetting } from "../../kernel/stored-settings.ts";
 import type { World } from "../context.ts";
 import { boltName, type JournalContext, type JournalState } from "./state.ts";
 
-/** The setting that stores the keys of these bolts, separated by spaces. */
-const setting = "journals-broken";
-
 export function savedAlarms(settings: ReadonlyMap<string, string>): Set<BoltId> {
-  return new Set((settings.get(setting)?.match(/\S+/gu) ?? []) as BoltId[]);
+  const keys = textSetting(settings, settingNames.brokenJournals, /^[0-9a-f ]*$/u);
+  return new Set((keys?.match(/\S+/gu) ?? []) as BoltId[]);
 }
 
 export function setAlarm({ alarms }: JournalState, bolt: BoltId, isBroken: boolean, ctx: JournalContext): void {
@@ -18,7 +17,7 @@ export function setAlarm({ alarms }: JournalState, bolt: BoltId, isBroken: boole
   if (isBroken) alarms.add(bolt);
   else alarms.delete(bolt);
   if (ctx.world.storeFailed === null)
-    ctx.store([{ type: "setting", name: setting, value: [...alarms].join(" ") }], [], null);
+    ctx.store([{ type: "setting", name: settingNames.brokenJournals, value: [...alarms].join(" ") }], [], null);
 }
 
 /** The names of the bolts with an alarm. Former members are left out, because their journals cannot be mended. */

@@ -4,6 +4,7 @@
  */
 import { compareText } from "../../kernel/collections.ts";
 import { parseBoltId, type BoltId } from "../../kernel/id.ts";
+import { isTooOld } from "../../kernel/too-old.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import { entryOf } from "../../protocol/journal-chain.ts";
 import type {
@@ -39,7 +40,6 @@ import {
 import {
   boltName,
   chosenBolts,
-  keepsNoJournal,
   type JournalContext,
   type JournalState,
   type Listing,
@@ -197,7 +197,7 @@ function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Pa
   const keptOf = (bolt: BoltId): Source | null =>
     replicas.find((one) => one.bolt === bolt && !isSuperseded(one)) ?? null;
   const isPresent = (bolt: BoltId): boolean => bolt === world.self || isMemberKey(bolt, world);
-  const hasNone = (bolt: BoltId): boolean => keepsNoJournal(own.get(bolt)?.reply ?? null);
+  const hasNone = (bolt: BoltId): boolean => isTooOld({ reply: own.get(bolt)?.reply ?? null });
   const bolts = chosen
     .filter((bolt) => isPresent(bolt) && !hasNone(bolt))
     .map((bolt) => {

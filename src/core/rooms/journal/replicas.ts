@@ -4,6 +4,8 @@
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
+import { isFlag, isNumber, isText, nullableForm, textForm, tupleForm } from "../../kernel/json-form.ts";
+import { jsonSetting, settingPrefixes } from "../../kernel/stored-settings.ts";
 import type { Write } from "../../protocol/durable.ts";
 import { emptyHead, type JournalReplica, type ReplicaRange } from "../../protocol/journal.ts";
 import { replicasMax } from "../../protocol/kept-journals.ts";
@@ -22,7 +24,6 @@ export type Replicas = Map<number, OwnReplica>;
  * So many superseded replicas are kept of one bolt, which therefore cannot push out others by rewriting its journal.
  */
 const supersededMax = 3;
-const settingPrefix = "kept-journal:";
 
 /** A replica as stored: by position, so that renaming a field changes nothing. */
 type SavedReplica = readonly [
@@ -37,10 +38,23 @@ type SavedReplica = readonly [
   isCompared: boolean,
 ];
 
+const replicaForm = tupleForm<SavedReplica>([
+  isNumber,
+  textForm(),
+  isNumber,
+  isNumber,
+  isText,
+  isNumber,
+  isNumber,
+  nullableForm(isNumber),
+  isFlag,
+]);
+
 export function savedReplicas(settings: ReadonlyMap<string, string>): Replicas {
-  const saved = [...settings].flatMap(([name, value]) =>
-    name.startsWith(settingPrefix) ? [JSON.parse(value) as SavedReplica] : [],
-  );
+  const saved = [...settings.keys()]
+    .filter((name) => name.startsWith(settingPrefixes.keptJournal))
+    .map((name) => jsonSetting(settings, name, replicaForm))
+    .filter((one) => one !== undefined);
   return new Map(
     saved
       .sort(([a], [b]) => a - b)
@@ -52,7 +66,7 @@ export function savedReplicas(settings: ReadonlyMap<string, string>): Replicas {
 
 export function replicaSetting({ id, bolt, from, head, asOfMs, heard, sharedUpTo, isCompared }: OwnReplica): Write {
   const saved: SavedReplica = [id, bolt, from, head.seq, head.hash, asOfMs, heard, sharedUpTo, isCompared];
-  return { type: "setting", name: `${settingPrefix}${id % replicasMax}`, value: JSON.stringify(saved) };
+  return { type: "setting", name: `${settingPrefixes.keptJournal}${id % replicasMax}`, value: JSON.stringify(saved) };
 }
 
 export function putReplica(replicas: Replicas, replica: OwnReplica): void {

@@ -3,6 +3,7 @@
  * order to its host as a note, before it replies.
  */
 import { compareText } from "../../kernel/collections.ts";
+import { isTooOld } from "../../kernel/too-old.ts";
 import type { EndSignIns } from "../../protocol/sign-ins.ts";
 import type { CallId } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
@@ -32,9 +33,7 @@ export function answerSignInsEnded(
   const endedAt = named.flatMap(({ name, reply }) => (reply?.type === "accepted" ? name : []));
   // An older bolt does not know the request.
   const missing = named.flatMap(({ name, reply }) =>
-    reply?.type === "accepted"
-      ? []
-      : { name, isTooOld: reply?.type === "refused" && reply.refusal.code === "REQUEST_INVALID" },
+    reply?.type === "accepted" ? [] : { name, isTooOld: isTooOld({ reply }) },
   );
   ctx.respond(call, { type: "sign-ins-ended", endedAt, missing, dryRun });
 }

@@ -14,7 +14,6 @@ import type {
   Testimony,
   JournalReplica,
 } from "../../protocol/journal.ts";
-import type { PeerReply } from "../../protocol/peer.ts";
 import type { EndSignIns } from "../../protocol/sign-ins.ts";
 import { findBolt, nameOf, ownName } from "../../roster/names.ts";
 import type { Leave } from "../../roster/row.ts";
@@ -186,9 +185,4 @@ export function chosenBolts(text: string | null, world: World): Outcome<readonly
 
 export function boltName(world: World, bolt: BoltId): string {
   return bolt === world.self ? ownName(world) : nameOf(world, bolt);
-}
-
-/** Whether the reply comes from a release without journals, which refuses the request as unknown. */
-export function keepsNoJournal(reply: PeerReply | null): boolean {
-  return reply?.type === "refused" && reply.refusal.code === "REQUEST_INVALID";
 }

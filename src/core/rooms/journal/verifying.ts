@@ -9,6 +9,7 @@
 import { required } from "../../kernel/assert.ts";
 import { compareText } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
+import { isTooOld } from "../../kernel/too-old.ts";
 import { isLost } from "../../roster/view.ts";
 import { entriesAfter, entryOf, faultAfter } from "../../protocol/journal-chain.ts";
 import {
@@ -39,7 +40,6 @@ import {
 import {
   boltName,
   chosenBolts,
-  keepsNoJournal,
   type ChainCheck,
   type JournalContext,
   type JournalState,
@@ -88,7 +88,7 @@ export function readChains(
   });
   const checks = new Map(sources.map((source) => [source.bolt, newCheck(source, survey, asked.sinceMs, world)]));
   const hasAllTestimonies = replies.every(({ bolt, reply }) => {
-    return reply?.type === "testimonies" || keepsNoJournal(reply) || (view.fenced.has(bolt) && checks.has(bolt));
+    return reply?.type === "testimonies" || isTooOld({ reply }) || (view.fenced.has(bolt) && checks.has(bolt));
   });
   const unread = byServer(sources);
   readSources(state, call, { ...asked, type: "chains", survey, unread, hasAllTestimonies, checks }, firstPage, ctx);
@@ -242,7 +242,7 @@ function verdictOn(checking: Checking, survey: Survey, world: World): JournalVer
   const { check } = checking;
   const { ended, source } = check;
   const { bolt } = source;
-  const hasNone = source.replica === null && keepsNoJournal(ended?.reply ?? null);
+  const hasNone = source.replica === null && isTooOld({ reply: ended?.reply ?? null });
   // A bolt cannot hide its journal by posing as an older release: witnesses then show it as shortened.
   if (hasNone) beginCheck(checking, emptyHead);
   dateFault(checking, checking.nowMs);

@@ -10,6 +10,9 @@
 import type { BoltId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
 import { after, ofMs } from "../../kernel/time.ts";
+import { isNumber, isText, nullableForm, parseAs, textForm, tupleForm } from "../../kernel/json-form.ts";
+import { DamagedSetting, settingPrefixes } from "../../kernel/stored-settings.ts";
+import { isTooOld } from "../../kernel/too-old.ts";
 import { entriesAfter, faultAfter } from "../../protocol/journal-chain.ts";
 import {
   journalLimits,
@@ -23,14 +26,13 @@ import type { SignedRow } from "../../roster/row.ts";
 import type { CallOutcome, World } from "../context.ts";
 import { keeperCount } from "../keepers.ts";
 import { ownEntries } from "./replicas.ts";
-import { keepsNoJournal, type JournalContext, type JournalState } from "./state.ts";
+import type { JournalContext, JournalState } from "./state.ts";
 import { setAlarm } from "./alarms.ts";
 
 /** The head is sent after this delay, so that a burst of entries needs only one message. */
 const tellDelay = ofMs(200);
 export const retryDelay = ofMs(30_000);
 const timeout = ofMs(5_000);
-const settingPrefix = "journal-of:";
 
 /** A testimony as stored: by position, so that renaming a field changes nothing. */
 type SavedTestimony = readonly [
@@ -39,12 +41,17 @@ type SavedTestimony = readonly [
   broken: readonly [JournalBreak["fault"], number, number] | null,
 ];
 
+const breakForm = tupleForm<NonNullable<SavedTestimony[2]>>([textForm(), isNumber, isNumber]);
+const testimonyForm = tupleForm<SavedTestimony>([isNumber, isText, nullableForm(breakForm)]);
+
 export function savedTestimonies(settings: ReadonlyMap<string, string>): Map<BoltId, Testimony> {
   const testimonies = new Map<BoltId, Testimony>();
   for (const [name, value] of settings) {
-    if (!name.startsWith(settingPrefix)) continue;
-    const bolt = name.slice(settingPrefix.length) as BoltId;
-    const [seq, hash, saved] = JSON.parse(value) as SavedTestimony;
+    if (!name.startsWith(settingPrefixes.testimony)) continue;
+    const bolt = name.slice(settingPrefixes.testimony.length) as BoltId;
+    const testimony = parseAs(testimonyForm, value);
+    if (testimony === undefined) throw new DamagedSetting(name);
+    const [seq, hash, saved] = testimony;
     const broken = saved === null ? null : { fault: saved[0], seq: saved[1], wallMs: saved[2] };
     testimonies.set(bolt, { bolt, head: { seq, hash }, broken });
   }
@@ -95,7 +102,7 @@ export function tellHead(state: JournalState, head: JournalHead, ctx: JournalCon
 /** Handles a witness's reply. A release without journals is replaced by the next peer; any other failure is retried. */
 export function onTold(state: JournalState, bolt: BoltId, outcome: CallOutcome, world: World): void {
   if (outcome.ok && outcome.reply.type === "accepted") return;
-  if (outcome.ok && keepsNoJournal(outcome.reply)) {
+  if (outcome.ok && isTooOld({ reply: outcome.reply })) {
     state.told.set(bolt, null);
     return tellSoon(state, world);
   }
@@ -198,5 +205,5 @@ function keep({ testimonies }: JournalState, testimony: Testimony, ctx: JournalC
     head.hash,
     broken === null ? null : [broken.fault, broken.seq, broken.wallMs],
   ];
-  ctx.store([{ type: "setting", name: `${settingPrefix}${bolt}`, value: JSON.stringify(saved) }], [], null);
+  ctx.store([{ type: "setting", name: `${settingPrefixes.testimony}${bolt}`, value: JSON.stringify(saved) }], [], null);
 }

@@ -12,6 +12,7 @@ import { fromHex } from "../../kernel/hex.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
+import { settingNames } from "../../kernel/stored-settings.ts";
 import { ownName } from "../../roster/names.ts";
 import type { SignedProfile } from "../../roster/profile.ts";
 import type { CountedBolt, LicenseAnswer, LicenseReport } from "../../protocol/license.ts";
@@ -59,7 +60,6 @@ export interface ExpectedEnvoys {
 
 type LicensingContext = RoomContext<LicenseContinuations>;
 
-const settingName = "licence-full-since";
 const countInterval = ofMs(60_000);
 const parseOnce = memoized(parseLicense);
 
@@ -83,7 +83,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
 
   /** The state at a start. */
   static initial(settings: ReadonlyMap<string, string>): LicenseState {
-    const saved = Number(settings.get(settingName) ?? "0");
+    const saved = Number(settings.get(settingNames.licenseFullSince) ?? "0");
     const fullSinceMs = Number.isSafeInteger(saved) && saved > 0 ? saved : null;
     return { limits: new Map(), fullSinceMs, nextCountAt: null };
   }
@@ -127,7 +127,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     const since = nextFullSince(this.#count(world));
     if (since === this.#fullSinceMs || world.storeFailed !== null) return;
     this.#fullSinceMs = since;
-    ctx.store([{ type: "setting", name: settingName, value: String(since ?? 0) }], [], null);
+    ctx.store([{ type: "setting", name: settingNames.licenseFullSince, value: String(since ?? 0) }], [], null);
   }
 
   deadline(): Deadline | undefined {

@@ -10,6 +10,7 @@ import { required } from "../../kernel/assert.ts";
 import { sha256Hex } from "../../kernel/digest.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { encodeUtf8 } from "../../kernel/utf8.ts";
+import { isTooOld } from "../../kernel/too-old.ts";
 import { parsePattern } from "../../pattern/glob.ts";
 import type { PauseOrder, PauseReport, Unheard } from "../../protocol/pauses.ts";
 import { nameOf } from "../../roster/names.ts";
@@ -137,14 +138,18 @@ export function answerOrder(
   state.orders.delete(call);
   const missing = replies.flatMap(({ bolt, reply }): Unheard[] => {
     if (reply?.type === "accepted") return [];
-    const why = reply?.type === "refused" ? (unheardByCode[reply.refusal.code] ?? "behind") : "unreachable";
-    return [{ bolt, name: nameOf(ctx.world, bolt), why }];
+    return [
+      {
+        bolt,
+        name: nameOf(ctx.world, bolt),
+        why: reply?.type === "refused" ? whyUnheard(reply.refusal) : "unreachable",
+      },
+    ];
   });
   ctx.respond(call, { type: "pause-ordered", pauses, left, missing, dryRun });
 }
 
-/** An older bolt does not know the question. */
-const unheardByCode: Partial<Record<Refusal["code"], Unheard["why"]>> = {
-  REQUEST_INVALID: "too-old",
-  PAUSE_UNKNOWN: "clock",
-};
+function whyUnheard(refusal: Refusal): Unheard["why"] {
+  if (isTooOld({ refusal })) return "too-old";
+  return refusal.code === "PAUSE_UNKNOWN" ? "clock" : "behind";
+}

@@ -4,9 +4,22 @@ import type { FleetKey } from "../../fleet-model/fleet-row.ts";
 import type { OwnMachines } from "../../fleet-model/rollout.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
+import {
+  eitherForm,
+  isFlag,
+  isNumber,
+  isText,
+  listForm,
+  nullableForm,
+  recordForm,
+  textForm,
+  wordForm,
+  type Form,
+} from "../../kernel/json-form.ts";
+import { jsonSetting, settingPrefixes } from "../../kernel/stored-settings.ts";
 import type { Write } from "../../protocol/durable.ts";
 import type { PauseReport, ShownHold } from "../../protocol/pauses.ts";
-import type { PauseRow } from "../../roster/pause-rows.ts";
+import { type PauseRow, pauseKinds, type Freeze, type Hold } from "../../roster/pause-rows.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
 
 /** An order that is being written, or of which the other bolts are being asked. */
@@ -59,13 +72,34 @@ export interface PausesContinuations {
 
 export type PausesContext = RoomContext<PausesContinuations>;
 
-type ListName = "pauses" | "shown-holds";
+const prefixes = { pauses: settingPrefixes.pauses, "shown-holds": settingPrefixes.shownHolds } as const;
+type ListName = keyof typeof prefixes;
 /** The items in one setting. */
 const pageMax = 16;
 
+const pauseFields = { id: isText, by: isText, reason: isText, untilMs: nullableForm(isNumber) };
+const holdFields = {
+  ...pauseFields,
+  kind: wordForm(pauseKinds),
+  envoy: textForm<EnvoyId>(),
+  hostname: textForm<Hold["hostname"]>(),
+};
+const freezeForm = recordForm<Freeze>({
+  ...pauseFields,
+  kind: wordForm(["freeze"]),
+  pattern: isText,
+  tree: nullableForm(isText),
+});
+const rowForm = recordForm<PauseRow>({
+  kind: wordForm(["pause"]),
+  begins: nullableForm(eitherForm<Freeze | Hold>([freezeForm, recordForm<Hold>(holdFields)])),
+  ends: listForm(isText),
+});
+const shownForm = recordForm<ShownHold>({ ...holdFields, isTooOld: isFlag });
+
 export function savedState(settings: ReadonlyMap<string, string>): PausesState {
-  const local = savedList<PauseRow>("pauses", settings);
-  const told = savedList<ShownHold>("shown-holds", settings);
+  const local = savedList("pauses", rowForm, settings);
+  const told = savedList("shown-holds", shownForm, settings);
   const shown = new Map<EnvoyId, readonly ShownHold[]>();
   for (const hold of told) shown.set(hold.envoy, [...(shown.get(hold.envoy) ?? []), hold]);
   return {
@@ -82,10 +116,10 @@ export function savedState(settings: ReadonlyMap<string, string>): PausesState {
 }
 
 /** Settings cannot be deleted, so a list ends at its first empty page. Only `listWrites` writes them. */
-function savedList<Item>(name: ListName, settings: ReadonlyMap<string, string>): readonly Item[] {
+function savedList<Item>(name: ListName, form: Form<Item>, settings: ReadonlyMap<string, string>): readonly Item[] {
   const items: Item[] = [];
-  for (let page = 0; (settings.get(`${name}:${page}`) ?? "[]") !== "[]"; page++)
-    items.push(...(JSON.parse(settings.get(`${name}:${page}`) ?? "") as Item[]));
+  for (let page = 0; (settings.get(`${prefixes[name]}${page}`) ?? "[]") !== "[]"; page++)
+    items.push(...(jsonSetting(settings, `${prefixes[name]}${page}`, listForm(form)) ?? []));
   return items;
 }
 
@@ -96,5 +130,5 @@ export function listWrites<Item>(name: ListName, before: readonly Item[], after:
   const pages = Array.from({ length: Math.ceil(Math.max(before.length, after.length) / pageMax) }, (_, page) => page);
   return pages
     .filter((page) => textOf(before, page) !== textOf(after, page))
-    .map((page) => ({ type: "setting", name: `${name}:${page}`, value: textOf(after, page) }));
+    .map((page) => ({ type: "setting", name: `${prefixes[name]}${page}`, value: textOf(after, page) }));
 }

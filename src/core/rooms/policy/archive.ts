@@ -9,6 +9,8 @@
  * and deletes them, so the index counts only as far as its policies are in the file store.
  */
 import { memoized } from "../../kernel/collections.ts";
+import { isNumber, isText, listForm, optionalForm, recordForm, textForm, tupleForm } from "../../kernel/json-form.ts";
+import { jsonSetting, settingNames } from "../../kernel/stored-settings.ts";
 import { policyLimits } from "../../policy/policy.ts";
 import type { FileOutcome } from "../../protocol/files.ts";
 import { keepLimits, keepOf } from "../../protocol/kept-versions.ts";
@@ -17,12 +19,22 @@ import { signatureReport } from "./authors.ts";
 import type { PolicyVersion } from "./history.ts";
 import type { ArchiveState, PolicyContext, PolicyRoom } from "./state.ts";
 
-const setting = "policy-archive";
+const signaturesForm = recordForm<NonNullable<ArchivedPolicy["signatures"]>>({
+  state: textForm(),
+  by: listForm(isText),
+  missing: isNumber,
+});
+const policyForm = recordForm<ArchivedPolicy>({
+  tree: isText,
+  signatures: optionalForm(signaturesForm),
+  refusedFor: optionalForm(isText),
+});
+const fileForm = tupleForm<ArchiveIndex["files"][number]>([isText, isNumber, isNumber]);
+const indexForm = recordForm<ArchiveIndex>({ policies: listForm(policyForm), files: listForm(fileForm) });
 
 export function savedArchive(settings: ReadonlyMap<string, string>): ArchiveState {
-  const text = settings.get(setting);
-  // Only this file writes it, into a checksummed record.
-  const index = text === undefined ? emptyIndex : (JSON.parse(text) as ArchiveIndex);
+  // An empty index in the place of a wrong one would have all archived files deleted.
+  const index = jsonSetting(settings, settingNames.policyArchive, indexForm) ?? emptyIndex;
   return { index, moving: null, failedWith: null };
 }
 
@@ -97,5 +109,5 @@ function saveArchive({ archive, files }: PolicyRoom, index: ArchiveIndex, ctx: P
   archive.index = index;
   files.wantedFor = null;
   if (ctx.world.storeFailed === null)
-    ctx.store([{ type: "setting", name: setting, value: JSON.stringify(index) }], [], null);
+    ctx.store([{ type: "setting", name: settingNames.policyArchive, value: JSON.stringify(index) }], [], null);
 }

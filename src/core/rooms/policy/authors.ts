@@ -18,6 +18,8 @@ import {
 } from "../../authors/standing.ts";
 import { Malformed } from "../../kernel/bytes.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
+import { isFlag, isNumber, isText, listForm, recordForm } from "../../kernel/json-form.ts";
+import { jsonSetting, settingNames } from "../../kernel/stored-settings.ts";
 import { signingIn, encodeSigning } from "../../policy/codec.ts";
 import type { Policy } from "../../policy/policy.ts";
 import type { SavedState, Write } from "../../protocol/durable.ts";
@@ -29,17 +31,23 @@ import * as refusals from "./refusals.ts";
 import type { AuthorsState, PolicyContext, PublishRequest, PolicyRoom } from "./state.ts";
 import { PolicyCache } from "./policy-cache.ts";
 
-const setting = "authors";
 /** The most proposals in a row. A new bolt fetches only the newest versions, and the live one has to be among them. */
 const proposalsMax = { unsigned: 8, signed: 16 } as const;
+
+const standingForm = recordForm<AuthorsStanding>({
+  list: isText,
+  number: isNumber,
+  id: isText,
+  isOn: isFlag,
+  lists: listForm(isText),
+});
 
 /** The state at a start. `unservable` names the signed policies on disk that are invalid; see `learnSigning`. */
 export function initialAuthors({
   policies,
   settings,
 }: Pick<SavedState, "policies" | "settings">): Pick<PolicyRoom, "authors" | "unservable"> {
-  // Only this file writes it, into a checksummed record.
-  const authors = { held: JSON.parse(settings.get(setting) ?? "null") as AuthorsStanding | null, versions: new Map() };
+  const authors = { held: jsonSetting(settings, settingNames.authors, standingForm) ?? null, versions: new Map() };
   const room = { authors, unservable: new Map<string, string>() };
   for (const { digest, bytes } of policies) learnSigning({ ...room, cache: new PolicyCache() }, digest, bytes);
   return room;
@@ -92,7 +100,7 @@ export function followAuthors(authors: AuthorsState, stored: readonly PolicyVers
 }
 
 function standingWrite({ list, number, id, isOn, lists }: AuthorsStanding): Write {
-  return { type: "setting", name: setting, value: JSON.stringify({ list, number, id, isOn, lists }) };
+  return { type: "setting", name: settingNames.authors, value: JSON.stringify({ list, number, id, isOn, lists }) };
 }
 
 /** Answers with the lists and the release that this bolt serves. The seed of the salts is left out. */

@@ -3,10 +3,11 @@
  * one policy for good, so the index is never wrong; a policy that it lacks is decoded.
  */
 import { required } from "../../kernel/assert.ts";
+import { isNumber, isText, listForm, parseAs, recordForm, tupleForm } from "../../kernel/json-form.ts";
+import { settingNames } from "../../kernel/stored-settings.ts";
 import type { FileSource } from "../../policy/resource.ts";
 import type { PolicyContext, PolicyRoom } from "./state.ts";
 
-const setting = "policy-files";
 /** Size from which a policy is in the index. */
 const largeBytes = 65_536;
 /** The index is written whole, with each version. */
@@ -18,11 +19,16 @@ interface SavedIndex {
   readonly trees: (readonly [tree: string, places: readonly number[]])[];
 }
 
+const fileForm = tupleForm<SavedIndex["files"][number]>([isText, isText, isNumber]);
+const treeForm = tupleForm<SavedIndex["trees"][number]>([isText, listForm(isNumber)]);
+const indexForm = recordForm<SavedIndex>({ files: listForm(fileForm), trees: listForm(treeForm) });
+
 export function savedIndex(settings: ReadonlyMap<string, string>): ReadonlyMap<string, readonly FileSource[]> {
-  const text = settings.get(setting);
+  const text = settings.get(settingNames.policyFiles);
   if (text === undefined) return new Map();
-  // Only this file writes it, into a checksummed record.
-  const saved = JSON.parse(text) as SavedIndex;
+  const saved = parseAs(indexForm, text);
+  // Without the index, the start only takes longer.
+  if (saved?.trees.every(([, places]) => places.every((at) => at in saved.files)) !== true) return new Map();
   const files = saved.files.map(([path, digest, size]) => ({ path, digest, size }));
   const fileAt = (at: number): FileSource => required(files[at], "the index of files lacks one");
   return new Map(saved.trees.map(([tree, places]) => [tree, places.map(fileAt)]));
@@ -45,5 +51,5 @@ export function saveIndex({ held, files }: PolicyRoom, ctx: PolicyContext): void
   };
   for (const tree of trees) index.trees.push([tree, (files.named.get(tree) ?? []).map(placeOf)]);
   const value = JSON.stringify(index);
-  if (value.length <= charactersMax) ctx.store([{ type: "setting", name: setting, value }], [], null);
+  if (value.length <= charactersMax) ctx.store([{ type: "setting", name: settingNames.policyFiles, value }], [], null);
 }

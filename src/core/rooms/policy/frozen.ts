@@ -8,6 +8,8 @@
  */
 import type { Version } from "../../fleet-model/rollout.ts";
 import { Malformed } from "../../kernel/bytes.ts";
+import { isNumber, isText, listForm, nullableForm, recordForm, textForm } from "../../kernel/json-form.ts";
+import { jsonSetting, settingNames } from "../../kernel/stored-settings.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import { policyLimits, type Policy } from "../../policy/policy.ts";
 import type { FrozenLack } from "../../protocol/pauses.ts";
@@ -17,17 +19,16 @@ import { missingFiles } from "./kept-files.ts";
 import { servedVersions, targetOf, versionsBeforeFounding, withdrawalsIn } from "./rollbacks.ts";
 import type { FrozenState, FrozenVersion, PolicyContext, PolicyRoom } from "./state.ts";
 
-/** It has the versions without a row, since a standalone server forgets all but its last ones. */
-const setting = "frozen-versions";
 /** Each is held whole in memory. */
 const versionsMax = 8;
 
-/** These names are on disk. */
+/** These names are on disk, for the versions without a row: a standalone server forgets all but its last ones. */
 type Named = Pick<Version, "row" | "version" | "tree">;
 
+const namedForm = recordForm<Named>({ row: nullableForm(textForm()), version: isNumber, tree: isText });
+
 export function savedFrozen(settings: ReadonlyMap<string, string>): FrozenState {
-  // Only this file writes it, into a checksummed record.
-  const saved = JSON.parse(settings.get(setting) ?? "[]") as readonly Named[];
+  const saved = jsonSetting(settings, settingNames.frozenVersions, listForm(namedForm)) ?? [];
   return { versions: saved.map((one) => ({ ...one, bytes: null })), withdrawn: [], isLoading: false };
 }
 
@@ -50,7 +51,8 @@ export function followFreezes(room: PolicyRoom, ctx: PolicyContext): void {
     .slice(0, versionsMax)
     .map((named) => entryFor(frozen, named, world));
   const value = savedText(frozen);
-  if (value !== saved && world.storeFailed === null) ctx.store([{ type: "setting", name: setting, value }], [], null);
+  if (value !== saved && world.storeFailed === null)
+    ctx.store([{ type: "setting", name: settingNames.frozenVersions, value }], [], null);
   const unread = frozen.versions.find(
     ({ tree, bytes }) => bytes === null && room.held.has(tree) && !room.unservable.has(tree),
   );

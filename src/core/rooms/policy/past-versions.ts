@@ -8,14 +8,17 @@ import type { World } from "../context.ts";
 import { isDone } from "../rollout-acts.ts";
 import { historyOf, type PolicyVersion } from "./history.ts";
 import type { PolicyRoom } from "./state.ts";
+import { versionForm } from "../../fleet-model/stored-versions.ts";
+import { parseAs } from "../../kernel/json-form.ts";
+import { settingPrefixes } from "../../kernel/stored-settings.ts";
 
-const prefix = "policy-past-";
-
-/** Oldest first. */
+/** Oldest first. One of a wrong form is left out. */
 export function savedPast(settings: ReadonlyMap<string, string>): readonly PolicyVersion[] {
   const past: PolicyVersion[] = [];
-  // Only this file writes them, into checksummed records, with the fields of `SavedVersion`.
-  for (const [name, text] of settings) if (name.startsWith(prefix)) past.push(JSON.parse(text) as PolicyVersion);
+  for (const [name, text] of settings) {
+    const version = name.startsWith(settingPrefixes.pastVersion) ? parseAs(versionForm, text) : undefined;
+    if (version !== undefined) past.push(version);
+  }
   return past.sort((a, b) => a.version - b.version);
 }
 
@@ -28,7 +31,7 @@ export function newlyPast({ pastVersions }: PolicyRoom, old: readonly PolicyVers
 }
 
 export function pastWrite(version: PolicyVersion): Write {
-  return { type: "setting", name: `${prefix}${version.version}`, value: JSON.stringify(version) };
+  return { type: "setting", name: `${settingPrefixes.pastVersion}${version.version}`, value: JSON.stringify(version) };
 }
 
 /** Every version that an operator can list or name, oldest first. */

@@ -56,6 +56,8 @@ import type { FileOutcome } from "../../protocol/files.ts";
 import { invariant, required } from "../../kernel/assert.ts";
 import { atOnce, followedBy } from "../../kernel/slices.ts";
 import { packed, unpacked } from "../../kernel/packed.ts";
+import { listForm } from "../../kernel/json-form.ts";
+import { jsonSetting, settingNames } from "../../kernel/stored-settings.ts";
 import { advanceHeld, initialAuthors, learnSigning, mayServe, whyNotSigned } from "./authors.ts";
 import { baseOf, firstBaseWrites, noteForgottenSince, noteLacking, saveBase } from "./stacks-base.ts";
 import { answerPublished } from "./standby-files.ts";
@@ -70,6 +72,7 @@ import { splitComment } from "../../protocol/version-comment.ts";
 import { keepOf } from "../../protocol/kept-versions.ts";
 import { archived } from "./archive.ts";
 import { completeTrees } from "./archive-index.ts";
+import { versionForm } from "../../fleet-model/stored-versions.ts";
 
 /** Begins the publish of the bytes that an operator has given, or that a rollback has loaded. */
 export function beginPublish(room: PolicyRoom, call: CallId, request: PublishRequest, ctx: PolicyContext): void {
@@ -394,10 +397,7 @@ function publishStandalone(
   ctx.store([...writes, ...past.map(pastWrite)], [], { type: "standalone", forCall: call, call, version, past });
 }
 
-/** The setting with the history of a standalone server. */
-export const historySetting = "policy-history";
-
-/** A version in that setting. The type is spelled out because these names are on disk. */
+/** A version in the history of a standalone server. The type is spelled out because these names are on disk. */
 export type SavedVersion = {
   readonly row: RowId | null;
   readonly author: BoltId | null;
@@ -410,7 +410,7 @@ export type SavedVersion = {
 };
 
 export function historyWrite(standaloneHistory: readonly SavedVersion[]): Extract<Write, { type: "setting" }> {
-  return { type: "setting", name: historySetting, value: JSON.stringify(standaloneHistory) };
+  return { type: "setting", name: settingNames.policyHistory, value: JSON.stringify(standaloneHistory) };
 }
 
 /** Answers after the policy of this call was stored. */
@@ -517,9 +517,7 @@ export function refuse(call: CallId, refusal: Refusal, ctx: PolicyContext): void
 
 /** The history of a standalone server from its settings; oldest first. */
 export function savedHistory(settings: ReadonlyMap<string, string>): readonly PolicyVersion[] {
-  const text = settings.get(historySetting);
-  // Only this room writes it, into a checksummed record.
-  return text === undefined ? [] : (JSON.parse(text) as readonly SavedVersion[]);
+  return jsonSetting(settings, settingNames.policyHistory, listForm(versionForm)) ?? [];
 }
 
 /**

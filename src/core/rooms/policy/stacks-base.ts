@@ -11,6 +11,16 @@
  */
 import { bodyDigest } from "../../authors/release.ts";
 import { toHex } from "../../kernel/hex.ts";
+import {
+  isNumber,
+  isText,
+  listForm,
+  nullableForm,
+  optionalForm,
+  recordForm,
+  type Form,
+} from "../../kernel/json-form.ts";
+import { jsonSetting, settingNames } from "../../kernel/stored-settings.ts";
 import type { Policy } from "../../policy/policy.ts";
 import type { SavedState, Write } from "../../protocol/durable.ts";
 import type { Elsewhere, PublishOptions } from "../../protocol/policy.ts";
@@ -23,13 +33,18 @@ import type { PolicyContext, PolicyRoom, StacksBase } from "./state.ts";
 import { countingVersions } from "./versions.ts";
 import { splitComment } from "../../protocol/version-comment.ts";
 
-const setting = "stacks-base";
+const baseForm: Form<StacksBase> = recordForm<StacksBase>({
+  rows: listForm(isText),
+  body: nullableForm(isText),
+  restoredAt: optionalForm(isNumber),
+  lacks: optionalForm(listForm(isText)),
+  remote: optionalForm((value) => baseForm(value)),
+});
 
 /** The base at a start; null when the policies on disk were stored by older software, which kept none. */
 export function savedBase({ policies, settings }: Pick<SavedState, "policies" | "settings">): StacksBase | null {
-  const text = settings.get(setting);
-  // Only this file writes it, into a checksummed record.
-  if (text !== undefined) return JSON.parse(text) as StacksBase;
+  const saved = jsonSetting(settings, settingNames.stacksBase, baseForm);
+  if (saved !== undefined) return saved;
   return policies.length === 0 ? { rows: [], body: null } : null;
 }
 
@@ -50,7 +65,11 @@ export function saveRestoredBase({ base }: PolicyRoom, ctx: PolicyContext): void
 }
 
 export function baseWrite({ rows, body, restoredAt, lacks, remote }: StacksBase): Extract<Write, { type: "setting" }> {
-  return { type: "setting", name: setting, value: JSON.stringify({ rows, body, restoredAt, lacks, remote }) };
+  return {
+    type: "setting",
+    name: settingNames.stacksBase,
+    value: JSON.stringify({ rows, body, restoredAt, lacks, remote }),
+  };
 }
 
 /** What is stored together with the first policy. At a start, policies without a base count as those of older software. */

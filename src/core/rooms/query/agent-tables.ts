@@ -21,9 +21,10 @@ import { fleetLimits, type TablePart, type TableRequest } from "../../protocol/f
 import { limitOf } from "../../protocol/tiny-limits.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
 import { queryLimits, type HeldTable, type QueryContext, type QueryRoom, type TablePull } from "./state.ts";
-import { isOlderVersion, versionOfLevel } from "../../kernel/software-version.ts";
+import { versionOfLevel } from "../../kernel/software-version.ts";
 import { facts } from "../../policy/facts.ts";
 import { invariant } from "../../kernel/assert.ts";
+import { isTooOld } from "../../kernel/too-old.ts";
 
 const timeout = ofMs(5_000);
 /** Peers asked in one interval. */
@@ -122,7 +123,7 @@ export function takeTables(
 ): readonly TableRequest[] {
   const reply = outcome.ok ? outcome.reply : null;
   const incarnation = room.replicas.get(peer)?.history.version.incarnation;
-  if (reply?.type === "refused" && reply.refusal.code === "REQUEST_INVALID" && incarnation !== undefined) {
+  if (isTooOld({ reply }) && incarnation !== undefined) {
     room.oldBolts.set(peer, incarnation);
     // It may have gone back to that release, and then nothing would ever renew the table from before.
     room.tables.delete(peer);
@@ -140,7 +141,11 @@ export function takeTables(
 function hasLostFacts({ entries }: TablePart, relay: BoltId, author: BoltId, { roster }: World): boolean {
   const { level } = facts.address;
   const lacksThem = (bolt: BoltId): boolean =>
-    isOlderVersion(roster.profile(bolt)?.message.softwareVersion ?? "", versionOfLevel(level));
+    isTooOld({
+      version: roster.profile(bolt)?.message.softwareVersion ?? "",
+      needed: versionOfLevel(level),
+      ifUnknown: true,
+    });
   return lacksThem(relay) && !lacksThem(author) && entries.some(({ agent }) => (agent?.level ?? level) >= level);
 }
 

@@ -5,6 +5,7 @@
 import { compareKeys } from "../../fleet-model/fleet-row.ts";
 import { wholeRun, type SeriesStart } from "../../fleet-model/run-series.ts";
 import type { BoltId } from "../../kernel/id.ts";
+import { isTooOld } from "../../kernel/too-old.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import { failureRowsMax, type FailingEnvoy, type FailingSince, type FailurePart } from "../../protocol/runs.ts";
@@ -70,7 +71,7 @@ export function takeFailures(
 ): boolean {
   const reading = readings.get(bolt);
   if (reply !== null && reading !== undefined) return takeRuns(room, reading, reply, ctx);
-  const isOlder = reply?.type === "refused" && reply.refusal.code === "REQUEST_INVALID";
+  const isOlder = isTooOld({ reply });
   if (reply !== null && !isOlder) return false;
   const begun = newReading(call, bolt);
   readings.set(bolt, begun);

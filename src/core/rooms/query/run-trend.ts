@@ -14,6 +14,7 @@ import {
 } from "../../protocol/runs.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import { wallText } from "../../kernel/time.ts";
+import { isTooOld } from "../../kernel/too-old.ts";
 import type { CallId, World } from "../context.ts";
 import { whyMissing, type MemberReply } from "../gather.ts";
 import { sourcesOf } from "./envoy-answers.ts";
@@ -88,7 +89,7 @@ function numbersBefore(end: number, all: readonly (readonly RunHour[])[]): Pick<
 function sourceOf(one: MemberReply, fromMs: number, world: World): EnvoySource {
   const { bolt, reply } = one;
   if (reply?.type !== "run-hours") {
-    const isOlder = reply?.type === "refused" && reply.refusal.code === "REQUEST_INVALID";
+    const isOlder = isTooOld({ reply });
     return missingSource(bolt, isOlder ? "its release does not count runs" : whyMissing(one), world);
   }
   const sinceMs = reply.countedSinceMs ?? 0;

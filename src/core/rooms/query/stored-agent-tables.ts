@@ -2,16 +2,12 @@
  * Keeps on disk what nobody can tell again after a restart, of an agent that stays offline or a bolt that stays away:
  * all facts in the agent tables, and a small part of the rest. This bolt's own table comes first.
  */
-import {
-  agentTablesSetting,
-  ownTable,
-  storedTablesText,
-  type StoredTable,
-} from "../../fleet-model/agent-table-codec.ts";
+import { ownTable, storedTablesText, type StoredTable } from "../../fleet-model/agent-table-codec.ts";
 import { noAgents, type AgentTable } from "../../fleet-model/agent-table.ts";
 import { changedPages } from "../../fleet-model/stored-facts.ts";
 import { savedAgentTables } from "../../fleet-model/stored-tables.ts";
 import { parseBoltId, type BoltId } from "../../kernel/id.ts";
+import { settingNames } from "../../kernel/stored-settings.ts";
 import type { Write } from "../../protocol/durable.ts";
 import type { World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
@@ -71,7 +67,7 @@ function smallPart(room: QueryRoom, tables: readonly StoredTable[], isStopping: 
   const mayWait = !isStopping && entries > fewEntries && at !== null && world.now - at < world.config.tier2Us;
   if (serials === stored || mayWait) return [];
   room.storedTables = { at: world.now, serials };
-  return [{ type: "setting", name: agentTablesSetting, value: storedTablesText(tables) }];
+  return [{ type: "setting", name: settingNames.agentTables, value: storedTablesText(tables) }];
 }
 
 /** The pages of facts that differ from those on disk. The pages of a table that is held no more are emptied. */

@@ -1,13 +1,13 @@
 /** The state of the restore room, and the setting in which a restore outlasts a restart. */
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
+import { isFlag, isNumber, isText, listForm, recordForm, textForm, wordForm } from "../../kernel/json-form.ts";
+import { jsonSetting, settingNames } from "../../kernel/stored-settings.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { Write } from "../../protocol/durable.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
 import type { CallId, RoomContext } from "../context.ts";
 import type { PeerCaller } from "../room.ts";
-
-const setting = "restore";
 
 /** The last restore. These names are on disk. */
 export interface SavedRestore {
@@ -56,13 +56,20 @@ export interface RestoreContinuations {
 }
 export type RestoreContext = RoomContext<RestoreContinuations>;
 
-/** Only this room writes the setting, into a checksummed record. */
+const restoreForm = recordForm<SavedRestore>({
+  notice: isText,
+  state: wordForm(["behind", "alone", "over"]),
+  version: isNumber,
+  mayBeAhead: isFlag,
+  unhalted: listForm(textForm()),
+});
+
 export function savedRestore(settings: ReadonlyMap<string, string>): SavedRestore | null {
-  return JSON.parse(settings.get(setting) ?? "null") as SavedRestore | null;
+  return jsonSetting(settings, settingNames.restore, restoreForm) ?? null;
 }
 
 export function restoreWrite(saved: SavedRestore): Write {
-  return { type: "setting", name: setting, value: JSON.stringify(saved) };
+  return { type: "setting", name: settingNames.restore, value: JSON.stringify(saved) };
 }
 
 export function initialRestore(

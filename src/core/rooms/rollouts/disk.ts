@@ -5,26 +5,28 @@
  */
 import type { RecordedAct } from "../../fleet-model/rollout.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
+import { listForm, nullableForm } from "../../kernel/json-form.ts";
+import { jsonSetting, settingNames, settingPrefixes } from "../../kernel/stored-settings.ts";
 import type { Draft, Write } from "../../protocol/durable.ts";
 import { encodeReport } from "../../protocol/rollout-reports.ts";
 import type { WaitingCheckIn } from "../context.ts";
-import { noRoles, noSuspects, type RolloutsContext, type RolloutsState, type SavedProgress } from "./state.ts";
+import { noRoles, noSuspects, type RolloutsContext, type RolloutsState } from "./state.ts";
 import { readPage, storedPart, watchOf, type StoredWatch } from "./stored-watch.ts";
 import { becomeSilent, markSaved, touch } from "./transitions.ts";
 import type { Watch } from "./watch-state.ts";
+import { recordedActForm } from "../../fleet-model/stored-versions.ts";
+import { progressForm } from "./stored-progress.ts";
 
-const progressSetting = "rollout";
-const actsSetting = "rollout-acts";
-const pageSetting = (page: number): string => `rollout-watches:${page}`;
+const pageSetting = (page: number): string => `${settingPrefixes.watches}${page}`;
 /** The watches on one page, which is written whole. */
 const pageMax = 32;
 
-/** The state at a start. Only this file writes these settings, into checksummed records. */
+/** The state at a start. */
 export function savedState(settings: ReadonlyMap<string, string>): RolloutsState {
   const state: RolloutsState = {
     followed: "",
     followedAt: null,
-    progress: JSON.parse(settings.get(progressSetting) ?? "null") as SavedProgress | null,
+    progress: jsonSetting(settings, settingNames.rolloutProgress, nullableForm(progressForm)) ?? null,
     watches: new Map(),
     waiters: new Map(),
     oldAgents: new Set(),
@@ -55,7 +57,7 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
     isActing: false,
     actedAt: null,
     passedAllAt: null,
-    standaloneActs: JSON.parse(settings.get(actsSetting) ?? "[]") as readonly RecordedAct[],
+    standaloneActs: jsonSetting(settings, settingNames.rolloutActs, listForm(recordedActForm)) ?? [],
     writtenActs: [],
     ordered: new Map(),
   };
@@ -107,7 +109,7 @@ export function save(state: RolloutsState, ctx: RolloutsContext): void {
   state.parked = [];
   if (ctx.world.storeFailed !== null) return release(checkIns, ctx);
   const writes = [...dirtyPages].map((page) => setting(pageSetting(page), pageText(state, state.pages[page])));
-  if (state.isProgressDirty) writes.push(setting(progressSetting, JSON.stringify(state.progress)));
+  if (state.isProgressDirty) writes.push(setting(settingNames.rolloutProgress, JSON.stringify(state.progress)));
   const drafts: Draft[] = report === null ? [] : [{ type: "rollout-report", payload: encodeReport(report) }];
   const given = checkIns.map(({ envoy }) => state.watches.get(envoy)?.given ?? "");
   dirtyPages.clear();
@@ -141,7 +143,7 @@ function pageText({ watches }: RolloutsState, envoys: readonly EnvoyId[] | undef
 }
 
 export function actsWrite(acts: readonly RecordedAct[]): Write {
-  return setting(actsSetting, JSON.stringify(acts));
+  return setting(settingNames.rolloutActs, JSON.stringify(acts));
 }
 
 function setting(name: string, value: string): Write {

@@ -8,7 +8,7 @@ import {
   type RolesOutcome,
   type RolesReport,
 } from "../../protocol/rollout-roles.ts";
-import { isTooOld } from "../old-bolts.ts";
+import { isOldBolt } from "../old-bolts.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import { heededBolts, isReporting, otherBolts } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
@@ -22,7 +22,7 @@ const countNames = Object.keys(nobody) as readonly (keyof RoleCounts)[];
 
 /** Whether losses are excused and first boots tried. An earlier release would not pause for either. */
 export function judgesByRole(scene: Scene): boolean {
-  return scene.rollout.hasBudgets && !heededBolts(scene).some((bolt) => isTooOld(bolt, scene.world, rolesVersion));
+  return scene.rollout.hasBudgets && !heededBolts(scene).some((bolt) => isOldBolt(bolt, scene.world, rolesVersion));
 }
 
 /** The watches of ephemeral machines that have the candidate. */

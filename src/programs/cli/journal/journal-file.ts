@@ -13,6 +13,7 @@ import { openSqliteStore } from "../../../adapters/sqlite/store.ts";
 import { jsonLine } from "../../../adapters/terminal/output-formats.ts";
 import { JournalWriter } from "../../../core/bolt/journal-writer.ts";
 import { parseBoltId, type BoltId } from "../../../core/kernel/id.ts";
+import { DamagedSetting } from "../../../core/kernel/stored-settings.ts";
 import type { LoadPage } from "../../../core/protocol/durable.ts";
 import { entriesAfter, entryOf, faultAfter } from "../../../core/protocol/journal-chain.ts";
 import { isFoundBy } from "../../../core/protocol/journal-search.ts";
@@ -222,6 +223,10 @@ async function readDatabase(path: string, scratch: string): Promise<JournalFile>
       if (page.type === "journal") records.push(...page.records);
     }
     return { bolt, nameOf: (id) => nameIn(view, id), head: JournalWriter.initial(saved.settings).head, records };
+  } catch (caught) {
+    if (!(caught instanceof DamagedSetting)) throw caught;
+    const message = `This database is damaged (${caught.message}).`;
+    throw new Refused({ code: "DATABASE_DAMAGED", message, value: path, next: "name another copy" });
   } finally {
     await close();
   }

@@ -26,6 +26,7 @@ import { addRecoveryCommands } from "./recovery-commands.ts";
 import { makeRecoveryKey, parsePublicHalf } from "./recovery-key.ts";
 import { keepable } from "./server-keys.ts";
 import { openSecretOutput } from "../access/secret-output.ts";
+import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 export interface Outputs {
   readonly "spanner init": Mutation<"init", "genesis" | "recoveryKey" | "recoverySeed"> & {
@@ -98,7 +99,7 @@ export async function foundSpanner(session: Session, { dryRun, recoveryOut }: In
   let founded;
   try {
     founded = await session.ask("init", { dryRun, ...(made && { recoveryKey: made.id }) }).catch((caught: unknown) => {
-      if (!(caught instanceof Refused) || caught.refusal.code !== "REQUEST_INVALID") throw caught;
+      if (!(caught instanceof Refused) || !isTooOld({ refusal: caught.refusal })) throw caught;
       session.note("This server runs 0.1-alpha, and makes the recovery key itself.");
       return session.ask("init", { dryRun });
     });

@@ -24,6 +24,7 @@ import {
   type Published,
   type PublishOptions,
 } from "./publish-output.ts";
+import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 export async function publishFromHere(
   session: Session,
@@ -71,7 +72,7 @@ function explain(caught: unknown): never {
       ...refusal,
       next: refusal.next?.replace(/config pull( --stacks DIR)?/u, pullHere) ?? pullHere,
     });
-  if (refusal.code !== "REQUEST_INVALID" || !/policy|larger/u.test(refusal.message)) throw caught;
+  if (!isTooOld({ refusal }) || !/policy|larger/u.test(refusal.message)) throw caught;
   const message = "This server is too old to accept a policy from another machine unless authors are on.";
   throw new Refused({ code: "AUTHORS_OFF", message, next: "upgrade the server, or publish without --stacks" });
 }

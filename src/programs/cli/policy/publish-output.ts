@@ -26,6 +26,7 @@ import { pauseLines } from "../../../adapters/wording/pause-text.ts";
 import { changeName, otherVersionLines, setbackWarning } from "../../../adapters/wording/publish-text.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
+import { isTooOld } from "../../../core/kernel/too-old.ts";
 import { repeated } from "../../../adapters/input/command-line.ts";
 
 export type Published = Answer<"config-publish">;
@@ -88,7 +89,7 @@ export async function askWithNewer<Newer extends object>(
   try {
     return await ask(newer);
   } catch (caught) {
-    if (newer === undefined || refusalIn(caught).code !== "REQUEST_INVALID") throw caught;
+    if (newer === undefined || !isTooOld({ refusal: refusalIn(caught) })) throw caught;
     return ask(undefined);
   }
 }
@@ -106,8 +107,10 @@ export async function askWithGit(
 ): Promise<Published> {
   if (git?.afterVersion === undefined) return askWithNewer(git, ask);
   return ask(git).catch((caught: unknown) => {
-    const { code, message } = refusalIn(caught);
-    if (code === "REQUEST_INVALID" && message.includes("This key is not known here")) throw new Refused(tooOldToQueue);
+    const refusal = refusalIn(caught);
+    // A wrong value has the same code as an unknown key, and released servers tell them apart only in words.
+    if (isTooOld({ refusal }) && refusal.message.includes("This key is not known here"))
+      throw new Refused(tooOldToQueue);
     throw caught;
   });
 }

@@ -12,13 +12,12 @@ import { endpointsOf } from "./endpoints.ts";
 import type { CheckInDetails } from "../../../fleet-model/rollout.ts";
 import type { EnvoysContext, EnvoysRoom, FallbackList } from "../state.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
+import { settingNames, textSetting } from "../../../kernel/stored-settings.ts";
 import type { World } from "../../context.ts";
-
-const settingName = "fallback";
 
 /** The state at a start: rank and digest of the last list, so that a new one never has a lower rank. */
 export function savedFallback(settings: ReadonlyMap<string, string>): FallbackList {
-  const [rank = "0", key = ""] = (settings.get(settingName) ?? "").split(" ");
+  const [rank = "0", key = ""] = (textSetting(settings, settingNames.fallback, /^\d+ /u) ?? "").split(" ");
   return { list: null, rank: Number(rank), key, isStale: true, isSigning: false };
 }
 
@@ -88,6 +87,6 @@ function renewFallback(room: EnvoysRoom, ctx: EnvoysContext): void {
   const genesis = required(world.roster.view().genesis, "a member has no genesis");
   const issuer = required(world.self, "a member has no key");
   const fallback = { genesis, issuer, rank: held.rank, endpoints };
-  const kept = { type: "setting", name: settingName, value: `${held.rank} ${key}` } as const;
+  const kept = { type: "setting", name: settingNames.fallback, value: `${held.rank} ${key}` } as const;
   ctx.store([kept], [{ type: "fallback", fallback }], { type: "fallback" });
 }

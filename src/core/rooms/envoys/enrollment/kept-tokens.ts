@@ -12,26 +12,39 @@ import { enrollmentTokenId, type SignedEnrollmentToken } from "../../../fleet-mo
 import type { BoltId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { ofMs } from "../../../kernel/time.ts";
+import { isNumber, isText, listForm, nullableForm, textForm, tupleForm } from "../../../kernel/json-form.ts";
+import { jsonSetting, settingNames } from "../../../kernel/stored-settings.ts";
 import { isEphemeralPattern } from "../../../pattern/ephemeral.ts";
 import type { LoadPage } from "../../../protocol/durable.ts";
-import { enrollmentTokenLimits, tokensSettingName, type TokenNote } from "../../../protocol/enrollment-tokens.ts";
+import { enrollmentTokenLimits, type TokenNote } from "../../../protocol/enrollment-tokens.ts";
 import type { PeerReply, PeerRequest } from "../../../protocol/peer.ts";
 import type { CallId, World } from "../../context.ts";
 import { isMemberKey, keepersOf } from "../../keepers.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { replaces, spentUses, usesAtPartners } from "../removals/token-uses.ts";
 import type { EnvoysContext, EnvoysRoom, TokenNotes } from "../state.ts";
-import { firstListed, openTokens, savedEnrollmentTokens, tokensSetting } from "./token-store.ts";
+import { firstListed, openTokens, copiedTokens, tokensSetting } from "./token-store.ts";
 import { wholeUpTo } from "../../copy-keeper.ts";
 
-const settingName = "vouchers-of-others";
 const timeout = ofMs(5_000);
 
 /** A note as stored: by position, so that renaming a field changes nothing. */
 type SavedNote = readonly [string, BoltId, string, number, number, number, number, BoltId | null, number];
 
+const noteForm = tupleForm<SavedNote>([
+  isText,
+  textForm(),
+  isText,
+  isNumber,
+  isNumber,
+  isNumber,
+  isNumber,
+  nullableForm(textForm()),
+  isNumber,
+]);
+
 export function savedTokenNotes(settings: ReadonlyMap<string, string>): TokenNotes {
-  const saved = JSON.parse(settings.get(settingName) ?? "[]") as SavedNote[];
+  const saved = jsonSetting(settings, settingNames.tokensOfOthers, listForm(noteForm)) ?? [];
   const notes = saved.map(([id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent]) => {
     return [id, { id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent }] as const;
   });
@@ -224,7 +237,7 @@ function keep({ tokenNotes: { byId } }: EnvoysRoom, notes: readonly TokenNote[],
     const { id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent } = note;
     return [id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent];
   });
-  const write = { type: "setting", name: settingName, value: JSON.stringify(saved) } as const;
+  const write = { type: "setting", name: settingNames.tokensOfOthers, value: JSON.stringify(saved) } as const;
   if (whyNoWrites(ctx.world) === null) ctx.store([write], [], null);
   return news;
 }
@@ -260,7 +273,7 @@ export function onCopiedTokens(room: EnvoysRoom, primary: BoltId, page: LoadPage
     return void copies.delete(primary);
   reading.isRead = true;
   const current = ctx.world.roster.view().genesis;
-  const made = savedEnrollmentTokens(new Map([[tokensSettingName, page.value]])).filter(
+  const made = copiedTokens(page.value).filter(
     ({ issuer, genesis = current }) => issuer === undefined && genesis === current,
   );
   const notes = made.map((token) => ({ ...(byId.get(token.id) ?? noteOf(token, primary, 0)), asOfMs: upToMs }));

@@ -1,7 +1,17 @@
 /** The list of the enrollment tokens that this bolt has made or revoked: how it is stored, and which are still open. */
 import type { BoltId, RowId } from "../../../kernel/id.ts";
+import {
+  isFlag,
+  isNumber,
+  isText,
+  listForm,
+  optionalForm,
+  parseAs,
+  recordForm,
+  textForm,
+} from "../../../kernel/json-form.ts";
+import { jsonSetting, settingNames } from "../../../kernel/stored-settings.ts";
 import { isEphemeralPattern } from "../../../pattern/ephemeral.ts";
-import { tokensSettingName } from "../../../protocol/enrollment-tokens.ts";
 import type { World } from "../../context.ts";
 import type { EnvoysRoom, KeptEnrollmentToken } from "../state.ts";
 
@@ -17,12 +27,31 @@ type SavedEnrollmentToken = {
   readonly isRevoked: boolean;
 };
 
+const tokenForm = recordForm<SavedEnrollmentToken>({
+  id: isText,
+  genesis: optionalForm(textForm()),
+  issuer: optionalForm(textForm()),
+  pattern: isText,
+  count: isNumber,
+  madeMs: isNumber,
+  expiresMs: isNumber,
+  isRevoked: isFlag,
+});
+
 /** The tokens on disk at a start. */
 export function savedEnrollmentTokens(settings: ReadonlyMap<string, string>): readonly KeptEnrollmentToken[] {
-  const saved = JSON.parse(settings.get(tokensSettingName) ?? "[]") as SavedEnrollmentToken[];
+  const saved = jsonSetting(settings, settingNames.tokens, listForm(tokenForm)) ?? [];
   return saved.map(({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is }) => {
     return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is };
   });
+}
+
+/**
+ * The tokens in the copy of a primary's setting. A wrong form adds none to those that the primary has told of, and takes
+ * none away. It is the primary that refuses to start with it, and its standby is needed then.
+ */
+export function copiedTokens(text: string): readonly SavedEnrollmentToken[] {
+  return parseAs(listForm(tokenForm), text) ?? [];
 }
 
 /** Tokens that have not expired, revoked ones too, the oldest first. */
@@ -53,5 +82,5 @@ export function tokensSetting({ tokens }: EnvoysRoom): {
       return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is };
     },
   );
-  return { type: "setting", name: tokensSettingName, value: JSON.stringify(saved) };
+  return { type: "setting", name: settingNames.tokens, value: JSON.stringify(saved) };
 }

@@ -11,6 +11,16 @@ import type { EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
 import { after, ofMs } from "../../../kernel/time.ts";
+import {
+  isFlag,
+  isNumber,
+  nullableForm,
+  optionalForm,
+  recordForm,
+  textForm,
+  type Form,
+} from "../../../kernel/json-form.ts";
+import { jsonSetting, settingNames } from "../../../kernel/stored-settings.ts";
 import type { AdminRequest } from "../../../protocol/admin.ts";
 import type { StoreFailure } from "../../../protocol/durable.ts";
 import {
@@ -349,14 +359,20 @@ type SavedMoves = {
   readonly rebalance: { readonly perS: number };
 };
 
+const drainForm = recordForm<SavedMoves["drain"]>({
+  to: nullableForm(textForm()),
+  perS: isNumber,
+  isPaused: isFlag,
+  began: optionalForm(isNumber),
+});
+const rebalanceForm = recordForm<SavedMoves["rebalance"]>({ perS: isNumber });
+
 /** Drain and rebalance on disk at a start; neither goes on before it is applied. */
 export function savedMoves(settings: ReadonlyMap<string, string>): Moves {
-  const saved = <Name extends keyof SavedMoves>(name: Name): SavedMoves[Name] | null => {
-    const text = settings.get(name) ?? "";
-    return text === "" ? null : (JSON.parse(text) as SavedMoves[Name]);
-  };
-  const drain: Drain | null = saved("drain");
-  const rebalance: Rebalance | null = saved("rebalance");
+  const saved = <Move>(name: string, form: Form<Move>): Move | null =>
+    settings.get(name) === "" ? null : (jsonSetting(settings, name, form) ?? null);
+  const drain: Drain | null = saved(settingNames.drain, drainForm);
+  const rebalance: Rebalance | null = saved(settingNames.rebalance, rebalanceForm);
   const waiting = { drainAt: null, rebalanceAt: null, rebalanceRequests: 0 };
   return {
     drain,
@@ -375,5 +391,5 @@ export function moveSetting<Name extends keyof SavedMoves>(
   name: Name,
   kept: SavedMoves[Name] | null,
 ): { readonly type: "setting"; readonly name: string; readonly value: string } {
-  return { type: "setting", name, value: kept === null ? "" : JSON.stringify(kept) };
+  return { type: "setting", name: settingNames[name], value: kept === null ? "" : JSON.stringify(kept) };
 }

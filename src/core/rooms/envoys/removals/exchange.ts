@@ -14,6 +14,7 @@ import { required } from "../../../kernel/assert.ts";
 import { parseEnvoyId, type BoltId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
+import { isTooOld } from "../../../kernel/too-old.ts";
 import type { Write } from "../../../protocol/durable.ts";
 import type { PeerReply } from "../../../protocol/peer.ts";
 import { pageSetting, removalLimits, type RemovalPeerRequest } from "../../../protocol/removals.ts";
@@ -43,11 +44,6 @@ const queueMax = 8;
 const bucketsAtOnce = 8;
 /** What a page takes in a reply beside its payload. */
 const pageOverheadBytes = 80;
-
-/** Whether the reply comes from a release without this log, which refuses the request as unknown. */
-export function keepsNoLog(reply: PeerReply): boolean {
-  return reply.type === "refused" && reply.refusal.code === "REQUEST_INVALID";
-}
 
 export function onLinked(room: EnvoysRoom, bolt: BoltId, ctx: EnvoysContext): void {
   room.removals.exchange.withoutLog.delete(bolt);
@@ -152,7 +148,7 @@ export function onDigests(room: EnvoysRoom, outcome: CallOutcome, ctx: EnvoysCon
     const differing = outcome.reply.buckets.filter(({ bucket, digest }) => own.get(bucket) !== digest);
     running.buckets = differing.map(({ bucket }) => bucket);
     running.isChecked = outcome.reply.isChecked;
-  } else if (outcome.ok && keepsNoLog(outcome.reply)) {
+  } else if (outcome.ok && isTooOld({ reply: outcome.reply })) {
     // Such a peer ends the wait, but cannot say what the others know.
     room.removals.exchange.withoutLog.add(running.bolt);
   } else running.isWhole = false;

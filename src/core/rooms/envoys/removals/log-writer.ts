@@ -25,13 +25,14 @@ import { concat } from "../../../kernel/bytes.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { after, ofMs, type Micros } from "../../../kernel/time.ts";
+import { isTooOld } from "../../../kernel/too-old.ts";
 import type { Draft, Signed } from "../../../protocol/durable.ts";
 import type { TakeOut } from "../../../protocol/moves.ts";
 import { nameOf } from "../../../roster/names.ts";
 import type { CallOutcome, World } from "../../context.ts";
 import { failedWrite, whyNoWrites } from "../../storage.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
-import { keepsNoLog, noteNews, takeEntries } from "./exchange.ts";
+import { noteNews, takeEntries } from "./exchange.ts";
 import type { RemovalLog } from "./removal-log.ts";
 import type { Announcement, RemovalContinuations } from "./removals-state.ts";
 
@@ -241,14 +242,14 @@ export function onOfferReply(
 ): void {
   const { offer: number, bolt, isFirst } = sent;
   const offer = required(writer.offers.get(number), "a reply came for no offer");
-  if (isFirst && outcome.ok && keepsNoLog(outcome.reply)) {
+  if (isFirst && outcome.ok && isTooOld({ reply: outcome.reply })) {
     if (offer.waiting.some(({ isOnlyLogged }) => isOnlyLogged)) offer.missed.add(bolt);
     for (const request of offer.waiting.flatMap(({ order }) => order ?? [])) {
       offer.open++;
       ctx.call({ bolt }, { type: "take-out", request }, offerTimeout, { ...sent, isFirst: false });
     }
   }
-  if (!outcome.ok || (outcome.reply.type !== "accepted" && !keepsNoLog(outcome.reply))) offer.missed.add(bolt);
+  if (!outcome.ok || (outcome.reply.type !== "accepted" && !isTooOld({ reply: outcome.reply }))) offer.missed.add(bolt);
   if (--offer.open > 0) return;
   writer.offers.delete(number);
   answer(offer.waiting, offer.missed, ctx);

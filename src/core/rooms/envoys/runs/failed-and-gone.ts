@@ -14,6 +14,7 @@ import { isFailing } from "../../../fleet-model/run.ts";
 import { wholeRun } from "../../../fleet-model/run-series.ts";
 import { append } from "../../../kernel/collections.ts";
 import { cover } from "../../../kernel/coverage.ts";
+import { settingNames } from "../../../kernel/stored-settings.ts";
 import type { Write } from "../../../protocol/durable.ts";
 import {
   failedGroupLimits,
@@ -25,7 +26,6 @@ import {
 import { hourMs } from "../../../protocol/runs.ts";
 import type { World } from "../../context.ts";
 import type { EnvoysRoom } from "../state.ts";
-import { failedAndGoneSetting } from "./runs-state.ts";
 import type { ListedFleet } from "../../../protocol/machines.ts";
 import { withoutTag } from "../../../pattern/ephemeral.ts";
 
@@ -108,7 +108,7 @@ function keepOnly(room: EnvoysRoom, kept: readonly FailedMachine[]): Write[] {
 
 function replace({ runs }: EnvoysRoom, machines: readonly FailedMachine[]): Write[] {
   runs.failedAndGone = machines;
-  return [{ type: "setting", name: failedAndGoneSetting, value: JSON.stringify(machines) }];
+  return [{ type: "setting", name: settingNames.failedAndGone, value: JSON.stringify(machines) }];
 }
 
 /** A machine that has a record counts among the envoys instead. */

@@ -6,12 +6,12 @@ import { entryOf } from "../../../fleet-model/agent-table.ts";
 import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
 import { ownNamesOf } from "../../../fleet-model/packed-facts.ts";
 import { after, micros, ofMs } from "../../../kernel/time.ts";
+import { settingNames, settingPrefixes } from "../../../kernel/stored-settings.ts";
 import type { LoadPage, Write } from "../../../protocol/durable.ts";
-import { lastNamePrefix, lastNameValue } from "../../../protocol/last-names.ts";
+import { lastNameValue } from "../../../protocol/last-names.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { oldStandby } from "../../old-bolts.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
-import { hasLastNamesSetting } from "./runs-state.ts";
 
 const pruneEvery = ofMs(3_600_000);
 const pageNames = 500;
@@ -24,11 +24,11 @@ export function lastNameWrites({ runs, served, ownFleet }: EnvoysRoom, machines:
     const own = ownNamesOf(served.get(envoy)?.facts ?? entryOf(ownFleet.agents(), envoy)?.facts);
     return nameWrite(envoy, lastNameValue({ envoy, hostname, own }));
   });
-  return [...names, { type: "setting", name: hasLastNamesSetting, value: "true" }];
+  return [...names, { type: "setting", name: settingNames.hasLastNames, value: "true" }];
 }
 
 function nameWrite(key: string, value: string): Write {
-  return { type: "setting", name: lastNamePrefix + key, value };
+  return { type: "setting", name: settingPrefixes.lastName + key, value };
 }
 
 /** Called when a name may have become useless: a stored run has made others expire, or a machine is forgotten. */

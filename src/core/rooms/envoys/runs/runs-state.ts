@@ -10,15 +10,26 @@
  */
 import type { Placement } from "../../../fleet-model/placement.ts";
 import type { RunPosition } from "../../../fleet-model/run.ts";
-import { sharedId, shortened, type RunFailures } from "../../../fleet-model/run-series.ts";
+import { sharedId, shortened, type RunFailures, type Series } from "../../../fleet-model/run-series.ts";
 import { parseEnvoyId, type BoltId, type EnvoyId } from "../../../kernel/id.ts";
 import { micros, type Micros } from "../../../kernel/time.ts";
+import {
+  isFlag,
+  isNumber,
+  isText,
+  listForm,
+  nullableForm,
+  optionalForm,
+  parseAs,
+  recordForm,
+  textForm,
+  tupleForm,
+  wordForm,
+} from "../../../kernel/json-form.ts";
+import { settingNames, settingPrefixes } from "../../../kernel/stored-settings.ts";
 import { envoySettings, type SavedState, type StoredRun, type Write } from "../../../protocol/durable.ts";
 import { runHoursMax, type RunHour } from "../../../protocol/runs.ts";
 import type { FailedMachine } from "../../../protocol/failed-groups.ts";
-
-export const failedAndGoneSetting = "failed-and-gone";
-export const hasLastNamesSetting = "has-last-names";
 
 export interface RunsState {
   /** The failures in the newest run known here of each envoy that has any. */
@@ -98,7 +109,11 @@ export function leftWrite(envoy: EnvoyId, left: Left): Write {
 }
 
 export function hourWrite(hour: NumberedHour): Write {
-  return { type: "setting", name: `run-hours/${hour.serial % runHoursMax}`, value: JSON.stringify(hour) };
+  return {
+    type: "setting",
+    name: `${settingPrefixes.runHours}${hour.serial % runHoursMax}`,
+    value: JSON.stringify(hour),
+  };
 }
 
 export function noteLeft({ left }: Pick<RunsState, "left">, envoy: EnvoyId, bolt: BoltId, atMs: number): void {
@@ -108,20 +123,56 @@ export function noteLeft({ left }: Pick<RunsState, "left">, envoy: EnvoyId, bolt
   left.set(bolt, there);
 }
 
-/** The state at a start. The casts are safe because only this folder writes these settings. */
+const hourForm = recordForm<NumberedHour>({
+  serial: isNumber,
+  countedSinceMs: nullableForm(isNumber),
+  hour: isNumber,
+  envoys: isNumber,
+  failing: isNumber,
+  runs: isNumber,
+  failedRuns: isNumber,
+  newFailures: isNumber,
+});
+const sinceForm = recordForm<Series["since"]>({
+  number: isNumber,
+  startedMs: isNumber,
+  policyVersion: isNumber,
+  isExact: isFlag,
+});
+const seriesForm = recordForm<Series>({ since: sinceForm, resources: listForm(isText) });
+const failuresForm = recordForm<RunFailures>({
+  number: isNumber,
+  startedMs: isNumber,
+  series: listForm(seriesForm),
+  isCut: optionalForm(wordForm([true])),
+});
+const leftForm = tupleForm<Left[number]>([textForm(), isNumber]);
+const goneForm = recordForm<FailedMachine>({
+  envoy: textForm(),
+  hostname: textForm(),
+  number: isNumber,
+  resource: nullableForm(isText),
+  forgottenMs: isNumber,
+});
+
+/** The state at a start. These settings only sum up runs, so one of a wrong form is left out. */
 export function savedRuns({ settings, health }: Pick<SavedState, "settings" | "health">): RunsState {
   const failures = new Map<EnvoyId, RunFailures>();
   const left = new Map<BoltId, LeftRuns>();
   const stored: NumberedHour[] = [];
   for (const [name, value] of settings) {
     if (value === "") continue;
-    const [kind, key = ""] = name.split("/");
-    const envoy = parseEnvoyId(key);
-    if (kind === "run-hours") stored.push(JSON.parse(value) as NumberedHour);
-    else if (kind === "failing" && envoy !== undefined)
-      failures.set(envoy, withSharedIds(JSON.parse(value) as RunFailures));
-    else if (kind === "runs-left" && envoy !== undefined)
-      for (const [bolt, atMs] of JSON.parse(value) as Left) noteLeft({ left }, envoy, bolt, atMs);
+    const prefix = name.slice(0, name.indexOf("/") + 1);
+    const envoy = parseEnvoyId(name.slice(prefix.length));
+    if (prefix === settingPrefixes.runHours) {
+      const hour = parseAs(hourForm, value);
+      if (hour !== undefined) stored.push(hour);
+    } else if (prefix === settingPrefixes.failing && envoy !== undefined) {
+      const saved = parseAs(failuresForm, value);
+      if (saved !== undefined) failures.set(envoy, withSharedIds(saved));
+    } else if (prefix === settingPrefixes.runsLeft && envoy !== undefined) {
+      for (const [bolt, atMs] of parseAs(listForm(leftForm), value) ?? []) noteLeft({ left }, envoy, bolt, atMs);
+    }
   }
   // An hour that was written after the clock was set back has taken in the later ones.
   const hours = stored
@@ -139,8 +190,8 @@ export function savedRuns({ settings, health }: Pick<SavedState, "settings" | "h
     hours,
     countedSinceMs: hours.length === 0 && health.length > 0 ? 0 : (hours.at(-1)?.countedSinceMs ?? null),
     hourDueAt: null,
-    failedAndGone: JSON.parse(settings.get(failedAndGoneSetting) ?? "[]") as FailedMachine[],
-    pruneNamesAt: settings.has(hasLastNamesSetting) ? micros(0) : null,
+    failedAndGone: parseAs(listForm(goneForm), settings.get(settingNames.failedAndGone) ?? "[]") ?? [],
+    pruneNamesAt: settings.has(settingNames.hasLastNames) ? micros(0) : null,
   };
 }
 

@@ -13,6 +13,7 @@ import { Malformed } from "../../../kernel/bytes.ts";
 import { extended } from "../../../kernel/collections.ts";
 import { fromHex, toHex } from "../../../kernel/hex.ts";
 import { parseBoltId, type BoltId } from "../../../kernel/id.ts";
+import { settingPrefixes } from "../../../kernel/stored-settings.ts";
 import type { Write } from "../../../protocol/durable.ts";
 import { inheritedLimits, type InheritedPage } from "../../../protocol/unserved.ts";
 import { whyNoWrites } from "../../storage.ts";
@@ -123,20 +124,21 @@ export function dropInherited({ lastFleets }: QueryRoom, bolt: BoltId, ctx: Quer
   if (writes.length > 0) ctx.store(writes, [], null);
 }
 
-const settingPrefix = "inherited.";
-
 function pageWrite(bolt: BoltId, page: number, value: string): Write {
-  return { type: "setting", name: `${settingPrefix}${bolt}.${page}`, value };
+  return { type: "setting", name: `${settingPrefixes.inherited}${bolt}.${page}`, value };
 }
 
 /** What the disk has at a start. The pages of a bolt end at the first that is empty or cannot be read. */
 export function savedInherited(settings: ReadonlyMap<string, string>): Map<BoltId, Inherited> {
   const saved = new Map<BoltId, Inherited>();
-  for (const name of [...settings.keys()].filter((one) => one.startsWith(settingPrefix) && one.endsWith(".0")).sort()) {
-    const bolt = parseBoltId(name.slice(settingPrefix.length, -2));
+  for (const name of [...settings.keys()]
+    .filter((one) => one.startsWith(settingPrefixes.inherited) && one.endsWith(".0"))
+    .sort()) {
+    const bolt = parseBoltId(name.slice(settingPrefixes.inherited.length, -2));
     if (bolt === undefined) continue;
     const pages: InheritedPage[] = [];
-    const next = (): InheritedPage | null => parsePage(settings.get(`${settingPrefix}${bolt}.${pages.length}`) ?? "");
+    const next = (): InheritedPage | null =>
+      parsePage(settings.get(`${settingPrefixes.inherited}${bolt}.${pages.length}`) ?? "");
     for (let page = next(); page !== null; page = next()) pages.push(page);
     if (pages.length > 0) saved.set(bolt, { pages, stored: pages.length, backAt: null });
   }

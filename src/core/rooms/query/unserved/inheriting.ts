@@ -15,6 +15,7 @@ import { noHealth } from "../../../fleet-model/run.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
+import { isTooOld } from "../../../kernel/too-old.ts";
 import { scanRecordsMax } from "../../../protocol/copy.ts";
 import type { LoadPage } from "../../../protocol/durable.ts";
 import { limitOf } from "../../../protocol/tiny-limits.ts";
@@ -184,8 +185,7 @@ export function onInheritedPage(
     inherit(room, bolt, { rows: reply.rows.filter(isValid), enrolled: reply.enrolled.filter(isValid) }, ctx);
     if (page + 1 < inheritedLimits.pages) return askPeer(bolt, search, peer, page + 1, ctx);
   }
-  const isTooOld = outcome.ok && outcome.reply.type === "refused" && outcome.reply.refusal.code === "REQUEST_INVALID";
-  if (isTooOld || reply?.isEarly === false) search.answered.push(peer);
+  if ((outcome.ok && isTooOld({ reply: outcome.reply })) || reply?.isEarly === false) search.answered.push(peer);
   else {
     search.retryAt = after(now, search.pause);
     search.pause = micros(Math.min(2 * search.pause, config.tier1Us));
