@@ -55,6 +55,8 @@ export class Rollout {
   given = 1;
   /** The substitutes that bolts have named, each with its lost machine. Losses judges whether they were due. */
   readonly substitutes = new Map<string, string>();
+  /** Those lost machines that were served again. */
+  readonly returned = new Set<string>();
   /** Whether some bolt may have judged it by role at some time, and whether all have all the time. */
   mayHaveRoles = false;
   hasRoles: boolean;
@@ -100,7 +102,8 @@ export class Rollout {
     const place = this.substitutes.get(hostname) ?? hostname;
     if (!this.canaries.includes(place)) return false;
     const substitute = [...this.substitutes].findLast(([, lost]) => lost === place)?.[0];
-    const isBack = (): boolean => this.#scene.world.envoys.some((one) => one.hostname === place && one.isUp());
+    const isBack = (): boolean =>
+      this.#scene.world.envoys.some((one) => one.hostname === place && (one.isUp() || this.returned.has(place)));
     return substitute === undefined || (substitute === hostname && !isBack());
   }
 

@@ -71,6 +71,9 @@ export class Rollouts implements Judge {
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
     const course = reply.type === "policy" || reply.type === "same" ? this.#courses.of(envoy) : undefined;
+    if (course !== undefined && course.role !== null)
+      for (const { substitutes, returned } of this.#byKey.values())
+        if ([...substitutes.values()].includes(course.hostname)) returned.add(course.hostname);
     if (course?.hasArrived === true) this.#noteArrival(course, by);
     if (reply.type !== "policy" || reply.catalog === null || course === undefined) return;
     const live = this.look(by);

@@ -238,6 +238,8 @@ export class Told implements RolloutJudge {
       const isSure =
         (!served || keyOf(served) === keyOf(rollout.served)) &&
         rollout.wasFailing(course) === false &&
+        // The failures of a first boot may be those of the base.
+        !rollout.isFirstBoot(course) &&
         !rollout.mayBeHeld(course) &&
         this.#courses.steadyUs(course) > this.#lagUs();
       return stint === undefined
