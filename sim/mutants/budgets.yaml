@@ -14,7 +14,7 @@ budgets:
     bug: A finished rollout does not name the machines that fell silent within the budget.
     in: src/core/rooms/rollouts/left-out.ts
     replace: "if (machine.isOffline || isAway(watch)) return"
-    with: "if (troubleOf(watch) === \"silent\") return"
+    with: 'if (troubleOf(watch) === "silent") return'
   newcomer-goes-with-its-wave:
     bug: A machine that enrolls during a rollout gets the candidate with the wave of its name.
     in: src/core/rooms/rollouts/tally.ts

@@ -1422,8 +1422,8 @@ noise:
     bug: The first revert of a machine halts a rollout, although its plan has budgets.
     about: days
     in: src/core/rooms/rollouts/suspects.ts
-    replace: "mayRetry ? \"granted\" : \"spent\""
-    with: "\"spent\""
+    replace: 'mayRetry ? "granted" : "spent"'
+    with: '"spent"'
   retry-is-not-pushed:
     bug: A bolt waits for a machine that has reverted, and never has it try again.
     about: days

@@ -22,8 +22,8 @@ losses:
     bug: The loss of a substitute halts nothing.
     about: cloud
     in: src/core/rooms/rollouts/losses.ts
-    replace: "isUnprovedCanary(scene, watch.standsFor)) return \"unexcused\";"
-    with: "isUnprovedCanary(scene, watch.standsFor)) return \"lost\";"
+    replace: 'isUnprovedCanary(scene, watch.standsFor)) return "unexcused";'
+    with: 'isUnprovedCanary(scene, watch.standsFor)) return "lost";'
   role-loses-any-number:
     bug: A role may lose any number of machines that sign off.
     about: cloud
@@ -53,7 +53,7 @@ losses:
     about: days
     in: src/core/rooms/rollouts/stored-watch.ts
     replace: "role: roleOf(stored),"
-    with: "role: roleOf(stored) ?? \"permanent\","
+    with: 'role: roleOf(stored) ?? "permanent",'
 first-boots:
   no-first-boot-is-tried:
     bug: Every new machine gets the base first.
@@ -113,5 +113,5 @@ first-boots:
     bug: A machine whose first boot has failed does not get the base.
     about: cloud
     in: src/core/rooms/rollouts/offer.ts
-    replace: "?.firstBoot === \"failed\" &&"
-    with: "?.firstBoot === \"never\" &&"
+    replace: '?.firstBoot === "failed" &&'
+    with: '?.firstBoot === "never" &&'

@@ -51,7 +51,11 @@ test("TI-25 the index links every page of the manual", () => {
   const index = "docs/README.md";
   // Installed files name these, which only point to another page.
   const pointers = ["docs/operating/monitoring.md", "docs/reference/alerts.md"];
-  const linked = new Set([index, ...pointers, ...linksOf({ path: index, text: textOf(index) }).map(({ file }) => file)]);
+  const linked = new Set([
+    index,
+    ...pointers,
+    ...linksOf({ path: index, text: textOf(index) }).map(({ file }) => file),
+  ]);
   const manual = pages.map(({ path }) => path).filter((path) => /^docs\/(?:[^/]+\/)?[^/]+$/u.test(path));
   expect(manual.filter((path) => !linked.has(path))).toEqual([]);
 });
