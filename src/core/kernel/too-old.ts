@@ -12,6 +12,10 @@ type Evidence =
       readonly ifUnknown?: boolean;
     }
   | { readonly refusal: Refusal }
+  /** Its refusal at a route of the admin API that earlier releases lack. */
+  | { readonly atNewRoute: Refusal }
+  /** A field of its answer that came with the feature, and that newer servers always send. */
+  | { readonly newField: unknown }
   | { readonly reply: { readonly type: string; readonly refusal?: Refusal | null } | null };
 
 /**
@@ -24,6 +28,8 @@ export function isTooOld(evidence: Evidence): boolean {
     const { version, needed, ifUnknown = false } = evidence;
     return /^\d+\./u.test(version) ? isOlderVersion(version, needed) : ifUnknown;
   }
+  if ("newField" in evidence) return evidence.newField === undefined;
+  if ("atNewRoute" in evidence) return evidence.atNewRoute.code === "NOT_FOUND";
   if ("refusal" in evidence) return evidence.refusal.code === "REQUEST_INVALID";
   return evidence.reply?.type === "refused" && evidence.reply.refusal?.code === "REQUEST_INVALID";
 }

@@ -30,6 +30,7 @@ import {
 import { reportBackup } from "./report.ts";
 import { checkUnpackedBackup, temporaryFolder } from "./restore.ts";
 import { deleteOld, keptName } from "./retention.ts";
+import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 /** The timeout for the whole download, unless --timeout is given. */
 const defaultTimeoutMs = 3_600_000;
@@ -180,12 +181,12 @@ async function* archiveOf(session: Session): AsyncGenerator<Uint8Array> {
   try {
     yield* new AdminClient({ ...targetOf(options, host), timeoutMs }).download("/api/v1/backup");
   } catch (caught) {
-    const { code } = refusalIn(caught);
-    if (code === "NOT_FOUND") {
+    const refusal = refusalIn(caught);
+    if (isTooOld({ atNewRoute: refusal })) {
       const message = "This server's release is too old to be backed up while it runs.";
       throw new Refused({ code: "BOLT_TOO_OLD", message, next: "stop vigosrv, then repeat this command on its host" });
     }
-    if (code !== "UNREACHABLE" || options.server !== undefined) throw caught;
+    if (refusal.code !== "UNREACHABLE" || options.server !== undefined) throw caught;
     yield* archiveOfStopped(session);
   }
 }

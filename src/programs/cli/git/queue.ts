@@ -37,6 +37,7 @@ import {
   type Seen,
 } from "./queue-moves.ts";
 import { carrierOf, reinstatedBy, type Job } from "./queue-place.ts";
+import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 export interface Publisher {
   /** Publishes the folder, and prints the outcome. Null after a dry run or a proposal. */
@@ -121,7 +122,7 @@ class QueuedJob implements Job {
   async #see(): Promise<Seen> {
     const history = commitHistory(await askVersions(this.#session));
     const { rollout } = await this.#session.ask("rollout-status", {});
-    if (rollout !== null && rollout.checkinMs === undefined) throw new Refused(tooOldToQueue);
+    if (rollout !== null && isTooOld({ newField: rollout.checkinMs })) throw new Refused(tooOldToQueue);
     return { history, rollout };
   }
 

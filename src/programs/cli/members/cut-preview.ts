@@ -5,6 +5,7 @@ import { wallText } from "../../../core/kernel/time.ts";
 import { whatCutTakes } from "../journal/what-goes.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
 import { loadRecoveryKey } from "./recovery-key.ts";
+import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 /** Undefined if the server cannot tell: it runs an earlier release, or lacks a row of the cut. */
 type Preview = Answer<"remove">["preview"];
@@ -37,7 +38,7 @@ export async function askPreview(
     });
     return "payload" in answer ? undefined : answer.preview;
   } catch (caught) {
-    if (refusalIn(caught).code === "NOT_FOUND") return undefined;
+    if (isTooOld({ atNewRoute: refusalIn(caught) })) return undefined;
     throw caught;
   }
 }

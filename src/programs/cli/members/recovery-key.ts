@@ -15,6 +15,7 @@ import type { CliHost } from "../host.ts";
 import type { Answer, Session } from "../session.ts";
 import { confirmRemoval } from "../journal/what-goes.ts";
 import { fileInput } from "../bounded-input.ts";
+import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 export interface RecoveryKey extends Signer {
   /** The secret half, 64 hex digits. */
@@ -137,7 +138,7 @@ function targetIn(draft: Uint8Array, { bolt, cut }: Removal): string {
 }
 
 function isOldServer(caught: unknown): boolean {
-  return caught instanceof Refused && caught.refusal.code === "NOT_FOUND";
+  return caught instanceof Refused && isTooOld({ atNewRoute: caught.refusal });
 }
 
 export function explainOldServer(caught: unknown): never {
