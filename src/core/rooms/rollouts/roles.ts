@@ -62,16 +62,20 @@ export function addTo(roles: Roles, role: string | null, more: Partial<RoleCount
   roles.set(role ?? "", counts);
 }
 
+/** A machine that has baked and then signed off, as in an evening's scale-in, says nothing against the version. */
+export function isLoss({ standing, past }: Watch): boolean {
+  return standing.is === "lost" && !(past.hasLeftWell && past.hasBaked);
+}
+
 function countOwn(scene: Scene, watches: readonly Watch[]): Roles {
   const roles: Roles = new Map();
   for (const watch of watches) {
     const { role, standing, past, firstBoot } = watch;
-    const isLoss = standing.is === "lost" && !(past.hasLeftWell && past.hasBaked);
     addTo(roles, role, {
       baked: Number(past.hasBaked),
       baking: Number(isAboutToBake(watch, scene)),
-      lost: Number(isLoss),
-      vanished: Number(isLoss && !past.hasLeftWell),
+      lost: Number(isLoss(watch)),
+      vanished: Number(isLoss(watch) && !past.hasLeftWell),
       boots: Number(firstBoot !== null && standing.is !== "lost"),
       booted: Number(firstBoot === "passed" && (past.hasBaked || isAboutToBake(watch, scene))),
     });

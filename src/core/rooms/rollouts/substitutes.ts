@@ -8,7 +8,7 @@ import { cover } from "../../kernel/coverage.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import { rolesReportLimits } from "../../protocol/rollout-roles.ts";
-import { countsOf, isAboutToBake, isGone, substitutesElsewhere } from "./roles.ts";
+import { countsOf, isAboutToBake, isGone, isLoss, substitutesElsewhere } from "./roles.ts";
 import type { Scene } from "./rollout.ts";
 import { revive, standIn } from "./transitions.ts";
 import type { Watch } from "./watch-state.ts";
@@ -87,7 +87,7 @@ function isFit(scene: Scene, machine: RolloutMachine, lost: Lost): boolean {
 /** Notes the vacancies, and returns the lost machines whose substitutes have yet to bake. */
 export function findSubstitutes(scene: Scene, watches: readonly Watch[]): readonly Hostname[] {
   const { state } = scene.room;
-  const lost = watches.filter(({ standing, past }) => standing.is === "lost" && !(past.hasBaked && past.hasLeftWell));
+  const lost = watches.filter(isLoss);
   const needy = [...lost, ...untouchedCanaries(scene)].filter((one) => needsSubstitute(scene, one, watches));
   return needy.flatMap(({ hostname, role }) => {
     const present = watches.find(({ standsFor }) => standsFor === hostname);
