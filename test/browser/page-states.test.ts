@@ -97,6 +97,19 @@ test("keys lead to pages, are listed, and stay switched off", async () => {
   expect(await dialog.getByRole("checkbox").isChecked()).toBe(false);
 });
 
+test("a machine that could apply nothing is not shown or counted as applied", async () => {
+  const east = server("east");
+  const agent = new TrialAgent("db1.east.example.com");
+  await agent.enrollHere(await tokenOf(east, agent.hostname), waitTimeoutMs);
+  mkdirSync(join(agent.root, "motd", "in-the-way"), { recursive: true });
+  agent.start();
+  const { page } = await signedIn(east);
+  await open(page, "/envoys");
+  const row = page.getByRole("row").filter({ hasText: agent.hostname });
+  await expect.poll(() => row.allTextContents()).toEqual([expect.stringContaining("not applied")]);
+  await page.getByRole("link", { name: "applied or failed" }).waitFor();
+});
+
 test("who is missing is named, and without any connection all stays with its time", async () => {
   const east = server("east");
   const west = server("west");

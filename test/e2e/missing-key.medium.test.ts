@@ -33,6 +33,8 @@ test("a missing key is named with its crate and is not called applied, and a dry
     .poll(() => run("config status"), { timeout: waitTimeoutMs })
     .toContain("applied on 0 of 1 machine; 1 could apply none of it");
   expect(await run(`envoys show ${web1}`)).toMatch(/applied:? +no:/u);
+  expect(await run("envoys count")).toMatch(/policy:.*applied or failed/u);
+  await agent.waitForLog("not applied");
   expect(await run(`config publish --dry-run --on ${web1}`)).toContain(gap);
   write({ db1: "a", [web1]: "b" });
   expect(await run(`config publish --dry-run --on ${web1}`)).toMatch(

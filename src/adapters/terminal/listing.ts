@@ -21,7 +21,7 @@ export interface Column<Row> {
   /** Sorts rows where the text would sort wrongly; null comes last. */
   readonly sortKey?: (row: Row) => number | null;
   readonly tone?: (row: Row) => Tone | undefined;
-  /** The name and values that the column had in release 0.1; `--sort-by` and `--filter` accept these too. */
+  /** The name and values that the column had in an earlier release; `--sort-by` and `--filter` accept these too. */
   readonly released?: { readonly name: string; readonly of: (row: Row) => string };
 }
 

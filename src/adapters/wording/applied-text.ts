@@ -31,6 +31,11 @@ export function shownPolicyState(envoy: {
   return policyState === failedOnLive.policyState && status === failedOnLive.status ? "failed" : policyState;
 }
 
+/** Names a counted state. The count of `applied` includes the machines of `failedOnLive`, as its filter does. */
+export function countedStateText(state: string, failed: number): string {
+  return state === failedOnLive.policyState && failed > 0 ? "applied or failed" : state;
+}
+
 /** "applied on 2 of 6 machines; 3 pending, 1 with no policy". `failed` counts the machines of `failedOnLive`. */
 export function appliedText(counts: PolicyStateCounts, failed: number): string {
   const { applied, pending, "no-policy": noPolicy, unknown, waiting = 0 } = counts;

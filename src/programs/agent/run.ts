@@ -212,8 +212,8 @@ function logRun(log: Log, { trigger, counts, outcomes, error, tookMs, policyVers
   const { ok, changed, failed, skipped } = counts;
   const why: { readonly trigger: "interval" | "policy" | "push" | "operator" } = { trigger };
   const fields = { ...why, policyVersion, ok, changed, failed, skipped, tookMs, ...(error === null ? {} : { error }) };
-  if (error !== null || counts.failed > 0) log.warn("applied, not all of it", fields);
-  else log.info("applied", fields);
+  if (error === null && failed === 0) log.info("applied", fields);
+  else log.warn(error !== null && ok + changed === 0 ? "not applied" : "applied, not all of it", fields);
 }
 
 /** An entry of the log is one line, so each line of a program's output gets its own, behind a bar. */

@@ -6,6 +6,7 @@
 import type { JSX } from "preact";
 import type { Shape, Counters } from "../../adapters/status/bolt-state.ts";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
+import { countedStateText } from "../../adapters/wording/applied-text.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { Definitions, Mix, State, countOf } from "./parts.tsx";
 import { status } from "./shell.tsx";
@@ -82,7 +83,12 @@ export function Axes({ counts, at }: { counts: Counts | null; at: string }): JSX
       {axes.map(([title, axis, values]) => {
         const known: Readonly<Record<string, number>> = counts?.[axis] ?? {};
         const parts = values
-          .map((value) => ({ value, shape: shapes[value] ?? "good", count: known[value] ?? 0 }))
+          .map((value) => ({
+            value,
+            word: countedStateText(value, counts?.status.failed ?? 0).replace("-", " "),
+            shape: shapes[value] ?? "good",
+            count: known[value] ?? 0,
+          }))
           .filter(({ value, count }) => (value !== "unknown" && value !== "waiting") || count > 0);
         return (
           <Axis
@@ -104,7 +110,12 @@ export function Axes({ counts, at }: { counts: Counts | null; at: string }): JSX
 interface AxisProps {
   readonly title: string;
   readonly axis: keyof Counts;
-  readonly parts: readonly { readonly value: string; readonly shape: Shape; readonly count: number }[];
+  readonly parts: readonly {
+    readonly value: string;
+    readonly word: string;
+    readonly shape: Shape;
+    readonly count: number;
+  }[];
   readonly isCounted: boolean;
   readonly at: string;
   readonly chosen: URLSearchParams;
@@ -117,7 +128,7 @@ function Axis({ title, axis, parts, isCounted, at, chosen }: AxisProps): JSX.Ele
       <h2>{title}</h2>
       <Mix parts={parts} />
       <p class="parts">
-        {parts.map(({ value, shape, count }) => {
+        {parts.map(({ value, word: shown, shape, count }) => {
           const isChosen = words.includes(value);
           const next = isChosen ? words.filter((word) => word !== value) : [...words, value];
           const to = linkOf(at, chosen, axis, next.length === 0 ? null : next.join(","));
@@ -129,7 +140,7 @@ function Axis({ title, axis, parts, isCounted, at, chosen }: AxisProps): JSX.Ele
               aria-current={isChosen || undefined}
               onClick={follow}
             >
-              <State shape={shape}>{value.replace("-", " ")}</State>
+              <State shape={shape}>{shown}</State>
               <b>{isCounted ? countOf(count) : "…"}</b>
             </a>
           );

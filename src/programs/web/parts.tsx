@@ -237,7 +237,7 @@ const envoyTerms = [
   ["Changed", "The last 1 or 2 runs made changes."],
   ["Diverged", "3 or more runs in a row made changes."],
   ["Offline", "Connection lost and not back, or no check-in for 2.5 times the usual interval."],
-  ["Applied", "Its last run had what the live policy gives it, whatever the result."],
+  ["Applied", "Its last run had what the live policy gives it. If all of that failed, it is not applied."],
   ["Pending", "It has not run what the live policy gives it."],
   ["Waiting", "A rollout is under way, and it has not got the new version or has taken it back."],
   ["No policy", "No line of the policy matches its hostname, so it is left as it is."],

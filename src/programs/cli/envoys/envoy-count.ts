@@ -7,6 +7,7 @@ import { byOption, groupColumns, noteUntold } from "./envoy-facts.ts";
 import { filterOf, filterOptions, once, type FilterOptions } from "./envoy-filter.ts";
 import type { CliHost } from "../host.ts";
 import type { Answer, Session } from "../session.ts";
+import { countedStateText } from "../../../adapters/wording/applied-text.ts";
 
 export interface Outputs {
   readonly "envoys count": Answer<"envoy-counts">;
@@ -48,7 +49,7 @@ function showStates(session: Session, counts: Counts): void {
     ["status", lineOf(status)],
     ["drift", lineOf(drift)],
     ["reachability", lineOf(reachability)],
-    ["policy", policyState === undefined ? "not known to this server" : lineOf(policyState)],
+    ["policy", policyState === undefined ? "not known to this server" : lineOf(policyState, status.failed)],
     ...sourceLines(bolts),
   ] as const;
   session.showFacts(lines, counts, `${total}`);
@@ -66,8 +67,8 @@ function showGroups(session: Session, counts: Counts, by: NonNullable<Counts["by
   });
 }
 
-function lineOf(counts: Readonly<Record<string, number>>): string {
+function lineOf(counts: Readonly<Record<string, number>>, failed = 0): string {
   return Object.entries(counts)
-    .map(([word, count]) => `${count} ${word}`)
+    .map(([word, count]) => `${count} ${countedStateText(word, failed)}`)
     .join(", ");
 }

@@ -83,7 +83,8 @@ function columnsOf(rollout: RolloutJson, nowMs: number): readonly Column<Row>[] 
     { name: "WAVE", of: ({ number }) => String(number), sortKey: ({ number }) => number },
     { name: "MACHINES", of: ({ wave }) => waveMachinesText(wave), sortKey: ({ wave }) => waveSize(wave) },
     { ...count("GIVEN", ({ given }) => given), wide: true },
-    count("APPLIED", ({ applied }) => applied),
+    // A machine counts as soon as it has run the version, even if it could apply none of it.
+    { ...count("REACHED", ({ applied }) => applied), released: count("APPLIED", ({ applied }) => applied) },
     count("HEALTHY", ({ healthy }) => healthy),
     trouble("FAILED", ({ failed }) => failed),
     trouble("SILENT", ({ silent }) => silent),

@@ -70,7 +70,7 @@ test("envoys count shows the total and each axis, and sends the filters of a lis
     "status: 0 no-data, 2 converged, 0 degraded, 1 failed",
     "drift: 3 none, 0 changed, 0 diverged",
     "reachability: 2 online, 1 offline",
-    "policy: 2 applied, 1 pending, 0 no-policy, 0 unknown",
+    "policy: 2 applied or failed, 1 pending, 0 no-policy, 0 unknown",
     "",
   ]);
   const none = { bolt: null, drift: null, reachability: null, policyState: null, at: null };

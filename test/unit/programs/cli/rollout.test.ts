@@ -18,6 +18,11 @@ import { tempFolder } from "../../../support/temp-folder.ts";
 
 const running: RolloutStatus = { ...haltedRollout, state: "running", halts: [] };
 
+test("the column of reached machines still filters by its released name", async () => {
+  const line = "rollout status --filter applied=38 -o name";
+  expect((await runAt(line, () => json({ type: "rollout", rollout: haltedRollout }))).out).toBe("2\n");
+});
+
 test("the status of a halt has the waves, the cause and the way back", async () => {
   const { code, out } = await runAt("rollout status", () => json({ type: "rollout", rollout: haltedRollout }));
   expect([code, ...out.split("\n").map((line) => line.trimEnd())]).toEqual([
@@ -25,7 +30,7 @@ test("the status of a halt has the waves, the cause and the way back", async () 
     'version 12 "new TLS settings", at east-1: HALTED in wave 2 of 3 at 00:37 UTC',
     "It has reached 40 of the 3613 machines that it changes.",
     "",
-    "WAVE  MACHINES                   APPLIED  HEALTHY  FAILED  SILENT  LEFT OUT  STATE",
+    "WAVE  MACHINES                   REACHED  HEALTHY  FAILED  SILENT  LEFT OUT  STATE",
     "1     2 canaries                 2        2        0       0       0         passed 00:21 UTC",
     "2     412 in *.west.example.com  38       30       2       0       3 off     halted by web7.west.example.com and others",
     "3     3199 (the rest)            0        0        0       0       0         not begun",
