@@ -178,7 +178,14 @@ export type DiskFault = Extract<
   MachineFault,
   {
     fault:
-      `${"disk" | "copy"}-${string}` | "lose-disk" | "keep-image" | "old-image" | "wipe" | "clone" | "thief" | "flood";
+      | `${"disk" | "copy"}-${string}`
+      | "lose-disk"
+      | "keep-image"
+      | "old-image"
+      | "wipe"
+      | "clone"
+      | "thief"
+      | "flood";
   }
 >;
 

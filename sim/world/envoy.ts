@@ -136,7 +136,8 @@ export class SimEnvoy implements AgentPorts {
   slowUs = 0;
   /** What to call when a fault of each kind strikes it. */
   onStrike:
-    Partial<Record<"lost-answer" | "agent-deaf" | "agent-slow" | "agent-crash-at-write", () => void>> | undefined;
+    | Partial<Record<"lost-answer" | "agent-deaf" | "agent-slow" | "agent-crash-at-write", () => void>>
+    | undefined;
   /** The end of the last run that took longer for that, µs. */
   #slowRunEndsUs = 0;
   /** The port to which it has opened its stream, at a bolt whose work takes time. It may not be served there yet. */

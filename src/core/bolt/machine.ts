@@ -62,7 +62,9 @@ export type Caller =
   | { readonly type: "admin"; readonly user: string; readonly order?: JournalOrder };
 
 export type AnyRequest =
-  { readonly peer: PeerRequest } | { readonly agent: AgentRequest } | { readonly admin: AdminRequest };
+  | { readonly peer: PeerRequest }
+  | { readonly agent: AgentRequest }
+  | { readonly admin: AdminRequest };
 
 export type Input =
   | { readonly type: "start"; readonly boot: Boot }

@@ -39,7 +39,9 @@ export interface Operation {
  * incoming call `gathering`. It is null when nothing waits.
  */
 export type PendingCall =
-  Operation | { readonly room: RoomName; readonly gathering: CallId; readonly bolt: BoltId } | null;
+  | Operation
+  | { readonly room: RoomName; readonly gathering: CallId; readonly bolt: BoltId }
+  | null;
 
 /** The operation behind a ticket. The type `rows` carries rows and profiles of others, to be merged once stored. */
 export type PendingTicket =
@@ -197,7 +199,8 @@ export interface NewRows {
 }
 
 export type Task =
-  { readonly type: "event"; readonly event: RoomEvent } | { readonly type: "rows"; readonly incoming: NewRows };
+  | { readonly type: "event"; readonly event: RoomEvent }
+  | { readonly type: "rows"; readonly incoming: NewRows };
 
 /** The limit of tasks in one step. Reaching it means that two rooms trigger each other without end. */
 const tasksMax = 20_000;

@@ -52,7 +52,8 @@ export interface CopiesPort {
 }
 
 export type CarrierOutcome =
-  { readonly ok: true; readonly reply: Received<Frame> } | ({ readonly ok: false } & CallFailure);
+  | { readonly ok: true; readonly reply: Received<Frame> }
+  | ({ readonly ok: false } & CallFailure);
 
 export interface NetPort {
   /** Sends to the multicast group; the datagram may be lost. */

@@ -15,7 +15,8 @@ import type { MemberReply } from "./gather.ts";
 
 /** The caller: a bolt, named by its stream, or an anonymous client. */
 export type PeerCaller =
-  { readonly type: "bolt"; readonly bolt: BoltId } | { readonly type: "anonymous"; readonly source: string };
+  | { readonly type: "bolt"; readonly bolt: BoltId }
+  | { readonly type: "anonymous"; readonly source: string };
 
 /** One function for each `type` of a union. Its first argument is that member of the union. */
 export type Table<Union extends Tagged, Rest extends unknown[], Result = void> = {

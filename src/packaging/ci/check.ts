@@ -5,17 +5,14 @@
 import { lint } from "./lint.ts";
 import { outcomeOf, runSteps, type Step } from "./steps.ts";
 
-/** Files that did not change are not looked at again. */
-const cache = ["--cache", "--cache-strategy", "content", "--cache-location", ".build/format-cache"];
-
 // The compiler and the linter are written in Go, which by default collects garbage far more often than they need.
 process.env["GOGC"] ??= "400";
 process.env["GOMEMLIMIT"] ??= "3GiB";
 
 await runSteps("check", [
+  step("format", ["node_modules/oxfmt/bin/oxfmt", "--check"]),
   step("types", [".ci/ready.mjs", "--types"]),
   { name: "lint", run: lint },
-  step("format", ["node_modules/prettier/bin/prettier.cjs", "--check", "--log-level=warn", ".", ...cache]),
   step("tidy", [".build/src/packaging/ci/test.js", "--project=tidy"]),
 ]);
 

@@ -42,7 +42,8 @@ export interface RequestTools {
 
 /** Where the pages are served: beside the REST API, at an address of their own, or nowhere. */
 export type WebPlace =
-  { readonly at: "api" | "apart"; readonly files: WebFiles } | { readonly at: "off"; readonly why: Refusal };
+  | { readonly at: "api" | "apart"; readonly files: WebFiles }
+  | { readonly at: "off"; readonly why: Refusal };
 
 export interface WebParts {
   readonly place: WebPlace;

@@ -25,7 +25,10 @@ export interface ReadStacks {
 }
 
 export type StacksResult =
-  ReadStacks | { readonly isUnchanged: true } | { readonly problems: readonly string[] } | { readonly unsafe: Refusal };
+  | ReadStacks
+  | { readonly isUnchanged: true }
+  | { readonly problems: readonly string[] }
+  | { readonly unsafe: Refusal };
 
 export const threadTimeoutMs = 180_000;
 /** With the usual 16 MiB, collecting garbage would take a third of the time. */

@@ -20,7 +20,8 @@ export interface Host {
 
 /** What a carrier tells the core of an agent. */
 export type AgentNews =
-  { readonly type: "reply"; readonly outcome: AgentOutcome } | { readonly type: "pushed" | "disconnected" };
+  | { readonly type: "reply"; readonly outcome: AgentOutcome }
+  | { readonly type: "pushed" | "disconnected" };
 
 /** The core of an agent, which enrolls at once and then checks in. */
 export interface RunningAgent {

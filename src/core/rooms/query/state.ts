@@ -334,7 +334,8 @@ export interface Pull {
   outdated: readonly OutdatedReplica[];
   /** The pages received for the first of the requests. */
   partial:
-    ({ readonly author: BoltId; readonly version: FleetVersion; readonly proof: SignedBeacon | null } & Delta) | null;
+    | ({ readonly author: BoltId; readonly version: FleetVersion; readonly proof: SignedBeacon | null } & Delta)
+    | null;
   transfer: Transfer | null;
 }
 
@@ -440,7 +441,10 @@ export interface QueryContinuations {
     | { readonly type: "peer-runs"; readonly call: CallId; readonly query: StoredRunQuery }
     | { readonly type: "reasons"; readonly call: CallId };
   readonly gather:
-    { readonly type: "parts"; readonly query: number } | PendingRunQuery | PendingFailures | PendingTrend;
+    | { readonly type: "parts"; readonly query: number }
+    | PendingRunQuery
+    | PendingFailures
+    | PendingTrend;
 }
 
 export type QueryContext = RoomContext<QueryContinuations>;

@@ -34,7 +34,8 @@ export interface Outputs {
   };
   /** The second form is printed with `--new`. */
   readonly "spanner identity":
-    Pick<Answer<"identity">, "key" | "name" | "patterns" | "tlsPin"> | (NewIdentityJson & DryRunFields);
+    | Pick<Answer<"identity">, "key" | "name" | "patterns" | "tlsPin">
+    | (NewIdentityJson & DryRunFields);
   readonly "spanner leave": Mutation<"leave", "row" | "journalKeptBy">;
   readonly "spanner consent": Pick<Answer<"consent">, "key" | "consent">;
 }

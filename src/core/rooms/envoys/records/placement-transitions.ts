@@ -323,7 +323,8 @@ export function removedRecord(
 
 /** The offer of a hand-over. The source shows the agent's receipt, or has none because it only expects the envoy. */
 export type Offer = { readonly by: PlacedBy } & (
-  { readonly receipt: SignedReceipt } | { readonly expected: OfferedEnvoy }
+  | { readonly receipt: SignedReceipt }
+  | { readonly expected: OfferedEnvoy }
 );
 
 /** The offer of an envoy that is held or granted. */
