@@ -38,9 +38,11 @@ const shared: Options = {
   testTimeout: waitTimeoutMs + (isSmall ? 60_000 : 480_000),
   hookTimeout: waitTimeoutMs + 60_000,
   server: { deps: { external: [/\/\.build\/(src|sim|transports)\//u] } },
-  expect: { poll: { timeout: waitTimeoutMs } },
+  // A question to a real server costs a TLS handshake, so the default of 50 ms keeps a third of a core busy.
+  expect: { poll: { timeout: waitTimeoutMs, interval: 250 } },
   globalSetup: [".ci/ready-to-test.mjs"],
   setupFiles: [
+    fileURLToPath(new URL("./test/support/equal-bytes.ts", import.meta.url)),
     fileURLToPath(new URL("./test/support/property-seeds.ts", import.meta.url)),
     fileURLToPath(new URL("./test/support/tuned-engine.ts", import.meta.url)),
   ],
@@ -48,7 +50,11 @@ const shared: Options = {
 
 const special: Readonly<Record<string, Options>> = {
   // All tests that start no built program.
-  fast: { include: ["test/**/*.test.ts"], exclude: [`test/{tidy,${folders.join()}}/**`, ...otherSizes] },
+  fast: {
+    include: ["test/**/*.test.ts"],
+    exclude: [`test/{tidy,${folders.join()}}/**`, ...otherSizes],
+    expect: { poll: { timeout: waitTimeoutMs } },
+  },
   // One worker parses each source once for all checkers. Interop would put a proxy before each use of the parser.
   tidy: { maxWorkers: 1, deps: { interopDefault: false }, sequence: { groupOrder: 1 } },
   // These two judge what happens within some seconds, so nothing computes beside them.
@@ -64,7 +70,9 @@ const projects = [...folders, "fast", "tidy"];
 class InProjectOrder extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rankOf = ({ project }: TestSpecification): number => projects.indexOf(project.name);
-    return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b));
+    // The agent's tests start thousands of programs, which is cheapest while their worker is still small.
+    const turnOf = ({ moduleId }: TestSpecification): number => (moduleId.includes("/programs/agent/") ? 0 : 1);
+    return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b) || turnOf(a) - turnOf(b));
   }
 }
 

@@ -18,6 +18,7 @@ import {
   smallPattern,
 } from "../support/patterns.ts";
 import { sampled } from "../support/sampling.ts";
+import { anyCharacter } from "../support/any-character.ts";
 
 const lengthMax = 7;
 const names = allHostnames("ab-.", lengthMax);
@@ -25,7 +26,7 @@ const names = allHostnames("ab-.", lengthMax);
 test("PA-1 what parses is what the grammar of RFC 1123 generates", () => {
   const nearly = fc.string({ unit: fc.constantFrom("a", "Z", "0", "-", ".", "é", " "), maxLength: 8 });
   fc.assert(
-    fc.property(fc.oneof(nearly, fc.string({ unit: "binary", maxLength: 300 })), (text) => {
+    fc.property(fc.oneof(nearly, fc.string({ unit: anyCharacter, maxLength: 300 })), (text) => {
       const isValid = text.length <= 253 && /^[\x20-\x7e]*$/.test(text) && hostnameRegex.test(text.toLowerCase());
       const parsed = parseHostname(text);
       expect(parsed.ok).toBe(isValid);
@@ -39,7 +40,7 @@ test("PA-1 what parses is what the grammar of RFC 1123 generates", () => {
 test("any text gives a pattern or a refusal, and its normal form parses to itself", () => {
   const nearly = fc.string({ unit: fc.constantFrom(..."aZ09-.*?[]!~é"), maxLength: 12 });
   fc.assert(
-    fc.property(fc.oneof(nearly, fc.string({ unit: "binary", maxLength: 300 })), (text) => {
+    fc.property(fc.oneof(nearly, fc.string({ unit: anyCharacter, maxLength: 300 })), (text) => {
       const parsed = parsePattern(text);
       if (parsed.ok) expect(pattern(parsed.value.text)).toEqual(parsed.value);
       else expect(parsed.refusal).toMatchObject({ code: "PATTERN_INVALID", value: text });

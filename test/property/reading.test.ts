@@ -5,6 +5,7 @@ import { readServerConfig } from "../../src/adapters/config/server-config.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { parseYaml } from "../../src/adapters/yaml/yaml-source.ts";
 import { sampled } from "../support/sampling.ts";
+import { anyCharacter } from "../support/any-character.ts";
 
 const good = [
   "server:\n  grpc_listen: \":1530\"\n  tls: {cert_file: tls/cert}\n  tls_sans: [a.example.com, 'b']\n",
@@ -41,7 +42,7 @@ const mutated = fc
   })
   .map((edits) => edits.reduce((text, [at, cut, put]) => text.slice(0, at) + put + text.slice(at + cut), good));
 const soup = fc.array(fc.constantFrom(...pieces), { maxLength: 60 }).map((parts) => parts.join(""));
-const anyText = fc.oneof(mutated, soup, fc.string({ unit: "binary", maxLength: 80 }));
+const anyText = fc.oneof(mutated, soup, fc.string({ unit: anyCharacter, maxLength: 80 }));
 
 test("RD-2 T47 any text gives a config or problems that can be shown", () => {
   fc.assert(

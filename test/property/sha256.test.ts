@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { portableSha256 } from "../../src/core/kernel/digest.ts";
 import { nodeSha256 } from "../../src/adapters/crypto/install-sha256.ts";
+import { anyCharacter } from "../support/any-character.ts";
 
 test("SE-3 Node's SHA-256 and the portable one agree, as bytes and as hex", () => {
   fc.assert(
@@ -14,7 +15,7 @@ test("SE-3 Node's SHA-256 and the portable one agree, as bytes and as hex", () =
 });
 
 test("SE-3 both hash a text as its UTF-8, a lone surrogate as U+FFFD", () => {
-  const unit = fc.oneof(fc.string({ unit: "binary", maxLength: 3 }), fc.constantFrom("\ud800", "\udfff"));
+  const unit = fc.oneof(fc.string({ unit: anyCharacter, maxLength: 3 }), fc.constantFrom("\ud800", "\udfff"));
   fc.assert(
     fc.property(fc.string({ unit }), (text) => {
       const expected = portableSha256.hex(new TextEncoder().encode(text));

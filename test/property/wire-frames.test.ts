@@ -41,6 +41,7 @@ import {
 } from "../support/fleet-arbitraries.ts";
 import { keyOf, signerOf, toySignatures } from "../support/toy-signatures.ts";
 import { sampled } from "../support/sampling.ts";
+import { anyCharacter } from "../support/any-character.ts";
 
 const bytesOf = (length: number): fc.Arbitrary<Uint8Array> => fc.uint8Array({ minLength: length, maxLength: length });
 const hexOf = (length: number): fc.Arbitrary<string> => bytesOf(length).map(toHex);
@@ -50,7 +51,7 @@ const count = fc.oneof(fc.nat(300), fc.nat({ max: Number.MAX_SAFE_INTEGER }));
 const positive = count.map((value) => Math.max(1, value));
 const small = fc.nat({ max: 0xffff_ffff });
 // At most 48 bytes: every field of a message holds as much.
-const text = fc.string({ unit: "binary", maxLength: 12 });
+const text = fc.string({ unit: anyCharacter, maxLength: 12 });
 const texts = fc.array(text, { maxLength: 4 });
 const addresses = fc.record({ grpc: texts, api: texts });
 const flag = fc.boolean();
@@ -409,10 +410,10 @@ test("WI-8 a bundle comes back from its text, and any text gives a bundle or BUN
     }),
     { numRuns: sampled(500) },
   );
-  const near = fc.string({ unit: "binary", maxLength: 300 }).map((rest) => `vigo1-${rest}`);
+  const near = fc.string({ unit: anyCharacter, maxLength: 300 }).map((rest) => `vigo1-${rest}`);
   const alphabet = fc.stringMatching(/^[\w-]*$/u).map((rest) => `vigo1-${rest}`);
   fc.assert(
-    fc.property(fc.oneof(fc.string({ unit: "binary" }), near, alphabet), (given) => {
+    fc.property(fc.oneof(fc.string({ unit: anyCharacter }), near, alphabet), (given) => {
       expect(decodeBundle(given)).toMatchObject({ ok: false, refusal: { code: "BUNDLE_CORRUPT" } });
     }),
     { numRuns: sampled(3_000) },

@@ -20,6 +20,7 @@ import { micros } from "../../src/core/kernel/time.ts";
 import { asking, presenting, removal } from "../support/peer-ends.ts";
 import { keyOf, signerOf, toySignatures } from "../support/toy-signatures.ts";
 import { sampled } from "../support/sampling.ts";
+import { anyCharacter } from "../support/any-character.ts";
 
 const id = (name: string): RowId => toHex(sha256(encodeUtf8(name))) as RowId;
 const east = signerOf(keyOf("east"));
@@ -192,7 +193,7 @@ test("WI-8 T5 a bundle survives white space, and a changed text is the same bund
       expect(decodeBundle(code.slice(0, at) + gap + code.slice(at))).toEqual({ ok: true, value: open });
     }),
   );
-  const letter = fc.string({ unit: "binary", minLength: 1, maxLength: 1 }).filter((one) => !/\s/u.test(one));
+  const letter = fc.string({ unit: anyCharacter, minLength: 1, maxLength: 1 }).filter((one) => !/\s/u.test(one));
   fc.assert(
     fc.property(fc.nat(code.length - 1), letter, fc.nat(2), (at, one, how) => {
       const after = code.slice(how === 1 ? at : at + 1);

@@ -46,10 +46,23 @@ function build(commit: string, folder: string): void {
   git("archive", "--output", join(folder, "sources.tar"), commit);
   run("tar", "-xf", "sources.tar");
   run("cp", "-alH", join(root, "node_modules"), "node_modules");
+  dropUnusedTools(folder);
   // Its types were checked when it was released.
   const base = join(folder, "tsconfig.base.json");
   writeFileSync(base, readFileSync(base, "utf8").replace('"compilerOptions": {', '$& "noCheck": true,'));
-  run(process.execPath, ".ci/ready.mjs");
+  // Releases before 0.3.0 know no targets, and build everything.
+  run(process.execPath, ".ci/ready.mjs", "vigosrv", "vigosim", "scripts");
+}
+
+/** Its build needs neither its formatter nor its browser driver, so their versions are no reason to install anew. */
+function dropUnusedTools(folder: string): void {
+  for (const file of ["package.json", "package-lock.json"].map((name) => join(folder, name))) {
+    const isUnused = (key: string): boolean => /^(?:node_modules\/)?(?:prettier|playwright-core)$/u.test(key);
+    const kept: unknown = JSON.parse(readFileSync(file, "utf8"), (key, value: unknown) =>
+      isUnused(key) ? undefined : value,
+    );
+    writeFileSync(file, JSON.stringify(kept, null, 2));
+  }
 }
 
 export function programsOf(commit: string): Programs & { readonly vigosim: string } {

@@ -188,8 +188,16 @@ export function twoSigners(): [Signer, Signer] {
   return a.id < b.id ? [a, b] : [b, a];
 }
 
-/** A CA and a server certificate of their own. */
-export function newTls(): Promise<TlsMaterial> {
+const spareTls: TlsMaterial[] = [];
+
+/** A CA and a server certificate that nothing else in this test has. They are slow to make, so later tests reuse them. */
+export async function newTls(): Promise<TlsMaterial> {
+  const tls = spareTls.pop() ?? (await makeTls());
+  onTestFinished(() => void spareTls.push(tls));
+  return tls;
+}
+
+function makeTls(): Promise<TlsMaterial> {
   const folder = join(tempFolder(), "tls");
   const path = (name: string): string => join(folder, name);
   const paths = { certFile: path("cert"), keyFile: path("key"), caFile: path("ca"), caKeyFile: path("ca_key") };

@@ -4,7 +4,7 @@ import { request, type Agent } from "node:https";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
-import { openTls } from "../../src/adapters/crypto/tls.ts";
+import { openTls, type TlsMaterial } from "../../src/adapters/crypto/tls.ts";
 import { done } from "../../src/core/kernel/refusal.ts";
 import type { Role } from "../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
@@ -51,14 +51,20 @@ interface ServeOptions extends Partial<
   readonly onEntry?: () => void;
 }
 
+let sharedTls: Promise<TlsMaterial> | undefined;
+
+function makeTls(): Promise<TlsMaterial> {
+  const folder = tempFolder();
+  const path = (name: string): string => join(folder, name);
+  const paths = { certFile: path("cert"), keyFile: path("key"), caFile: path("ca"), caKeyFile: path("ca_key") };
+  return openTls(paths, { hostname: "127.0.0.1", sans: ["east.example.com"], nowMs: Date.now() });
+}
+
 export async function serveWeb(
   bolt: Bolt = () => ({ type: "status", status: statusReport() }),
   { connectionsMax = 100, web = {}, onEntry, ...more }: ServeOptions = {},
 ): Promise<WebServer> {
-  const path = (name: string): string => join(folder, name);
-  const folder = tempFolder();
-  const paths = { certFile: path("cert"), keyFile: path("key"), caFile: path("ca"), caKeyFile: path("ca_key") };
-  const tls = await openTls(paths, { hostname: "127.0.0.1", sans: ["east.example.com"], nowMs: Date.now() });
+  const tls = await (sharedTls ??= makeTls());
   const orders: string[] = [];
   const entries: EntryDraft[] = [];
   const tokens = accessTokens(token);

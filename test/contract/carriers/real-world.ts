@@ -26,17 +26,14 @@ import type { AgentNews, Host, RunningAgent, World } from "./world.ts";
 
 const loopback = "127.0.0.1";
 const log = createLoggers({ level: "fatal", format: "json" }).of("contract");
-/** Making one takes longer than most tests, so the nth host of every world has the same. */
-const certificates: Promise<TlsMaterial>[] = [];
 
 /** `hasJoinPorts`: the REST server takes most of the time of a start, so it is opened only where it is called. */
 export function realWorld(hasJoinPorts: boolean): World {
   const way = new Way();
   const groupPort = reserveUdpPort();
-  let hosts = 0;
   return {
     addHost: async (original) => {
-      const tls = await (certificates[hosts++] ??= newTls());
+      const tls = await newTls();
       return openHost({ self: original?.signer ?? newSigner(), tls, way, groupPort: await groupPort, hasJoinPorts });
     },
     addAgent: startAgent,

@@ -33,13 +33,14 @@ import { rowMatcher } from "../../../../src/core/rooms/query/envoy-scan.ts";
 import { matchingFacts, RowFacts } from "../../../../src/core/rooms/query/facts.ts";
 import { Roster } from "../../../../src/core/roster/roster.ts";
 import { readOrThrow } from "../../../../src/core/kernel/bytes.ts";
+import { anyCharacter } from "../../../support/any-character.ts";
 
 const usual = packFacts({ ...sampleFacts, addresses: "10.1.2.3 2001:db8::1" });
 
 test("FA-101 any text becomes a word that means nothing to a shell, to JSON or in a path", () => {
   fc.assert(
     fc.property(
-      fc.string({ unit: "binary", maxLength: 100 }),
+      fc.string({ unit: anyCharacter, maxLength: 100 }),
       fc.constantFrom("", "-rf ", "../", "=", "$("),
       (text, start) => {
         const word = asFactWord(start + text);

@@ -11,6 +11,7 @@ import { catalogOf, LivePolicy, policyDigest } from "../../../../src/core/policy
 import { sortResources } from "../../../../src/core/policy/order.ts";
 import type { Policy } from "../../../../src/core/policy/policy.ts";
 import { resourceId, type FileResource, type Resource } from "../../../../src/core/policy/resource.ts";
+import { anyCharacter } from "../../../support/any-character.ts";
 
 const file = (path: string, more: Partial<FileResource> = {}): FileResource => ({
   kind: "file",
@@ -139,9 +140,9 @@ test("PO-4 dependencies come first, what is notified later, and the rest as writ
 });
 
 test("PO-1 texts of all scripts and lengths have the bytes that UTF-8 gives them, and no others are text", () => {
-  const long = fc.tuple(fc.integer({ min: 4_090, max: 8_200 }), fc.string({ unit: "binary", maxLength: 4 }));
+  const long = fc.tuple(fc.integer({ min: 4_090, max: 8_200 }), fc.string({ unit: anyCharacter, maxLength: 4 }));
   const texts = fc.oneof(
-    fc.string({ unit: "binary" }),
+    fc.string({ unit: anyCharacter }),
     long.map(([length, end]) => "x".repeat(length) + end),
     long.map(([length, end]) => end + "x".repeat(length) + end),
   );

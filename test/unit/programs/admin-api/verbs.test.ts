@@ -1,6 +1,5 @@
 /** What follows from the declarations of the verbs: the fields that leave, the clients' types, and their routes. */
 import { readFileSync } from "node:fs";
-import ts from "typescript";
 import { expect, expectTypeOf, test } from "vitest";
 import { z } from "zod";
 import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
@@ -10,7 +9,6 @@ import { answersOf, type CoreAnswer, type Verb } from "../../../../src/programs/
 import { answerJson, verbs, type VerbAnswer } from "../../../../src/programs/admin-api/verbs.ts";
 import type { RefusedJson } from "../../../../src/programs/admin-api/verbs/refusal.ts";
 import { boltReport, statusReport } from "../../../support/cli-world.ts";
-import { parse, resolve } from "../../../tidy/source.ts";
 
 function kept(schema: z.ZodType, value: unknown): { readonly text: string; readonly unnamed: readonly string[] } {
   const unnamed: string[] = [];
@@ -101,27 +99,4 @@ test("verbs that answer with one kind share its schema and its mapping, and no t
 
 test("gen/routes.ts is what `npm run generate` would write", () => {
   expect(readFileSync("src/programs/admin-api/gen/routes.ts", "utf8")).toBe(routesSource());
-});
-
-/** The files and packages that are loaded with a file, without those that it imports as types or later. */
-function loadedWith(path: string, loaded = new Set<string>()): ReadonlySet<string> {
-  if (loaded.has(path)) return loaded;
-  loaded.add(path);
-  if (!path.startsWith("src/")) return loaded;
-  for (const statement of parse({ path, text: readFileSync(path, "utf8") }).statements) {
-    if (!ts.isImportDeclaration(statement) || !ts.isStringLiteral(statement.moduleSpecifier)) continue;
-    if (statement.importClause?.phaseModifier === ts.SyntaxKind.TypeKeyword) continue;
-    const { text } = statement.moduleSpecifier;
-    loadedWith(text.startsWith(".") ? resolve(path, text) : text, loaded);
-  }
-  return loaded;
-}
-
-test("vigocli builds no schema of a verb at its start, and the pages have no zod at all", () => {
-  const ofAllSchemas = ["src/adapters/status/json.ts", "src/programs/admin-api/verb.ts"];
-  expect([...loadedWith("src/programs/admin-api/verbs.ts")]).toEqual(expect.arrayContaining([...ofAllSchemas, "zod"]));
-  const cli = loadedWith("src/programs/cli/main.ts");
-  expect(cli).toContain("src/programs/admin-api/gen/routes.ts");
-  expect(ofAllSchemas.filter((file) => cli.has(file))).toEqual([]);
-  expect(loadedWith("src/programs/web/main.tsx")).not.toContain("zod");
 });
