@@ -160,7 +160,7 @@ function runningText(rollout: RolloutJson): string {
   const holds = holdTexts(rollout);
   const held = holds.length === 0 ? "" : `; ${holds.join("; ")}. Next: ${nextStepOf(rollout) ?? ""}`;
   const bake = applied > healthy && bakeMs > 0 ? ` so far (the bake takes ${spanText(bakeMs)})` : "";
-  return `Wave ${wave} of ${waveCount}: ${applied} of ${waveSize({ machines, given })} applied, ${healthy} healthy${bake}${held}.`;
+  return `Wave ${wave} of ${waveCount}: ${applied} of ${waveSize({ machines, given })} reached, ${healthy} healthy${bake}${held}.`;
 }
 
 /**

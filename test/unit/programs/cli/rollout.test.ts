@@ -97,7 +97,7 @@ test("--wait outlasts a restart of its server, and ends with 0 only for its own 
     code: 0,
     input: { staging: "staged" },
   });
-  expect(finished.err.match(/Wave 2 of 3: 38 of 412 applied, 30 healthy so far \(the bake takes \d/gu)).toHaveLength(1);
+  expect(finished.err.match(/Wave 2 of 3: 38 of 412 reached, 30 healthy so far \(the bake takes \d/gu)).toHaveLength(1);
   const halted = await waitFor(running, haltedRollout);
   expect(`${halted.code} ${halted.err}`).toMatch(/^7 .*ssl_sesion_cache.*ROLLOUT_HALTED.*rollout abort/su);
   expect((await waitFor({ ...running, state: "aborted" })).code).toBe(7);
@@ -110,7 +110,7 @@ test("machines that have enrolled since the publish count toward the size of the
   const grown = { ...running, waves: running.waves.map((wave) => ({ ...wave, machines: 3 })) };
   const { err } = await waitFor(grown, { ...grown, state: "finished" });
   const status = await runAt("rollout status", () => json({ type: "rollout", rollout: grown }));
-  expect(err).toContain("Wave 2 of 3: 38 of 40 applied");
+  expect(err).toContain("Wave 2 of 3: 38 of 40 reached");
   expect(status.out).toContain("40 in *.west.example.com");
 });
 
