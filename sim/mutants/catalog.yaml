@@ -1,11 +1,12 @@
 # Planted bugs for vigosim mutants, by area. docs/concepts/determinism.md explains the fields.
 merge:
   first-profile-stays:
-    bug: A newer profile of a bolt is ignored.
+    # A bolt that ignored its own profiles too would write them without end, and hang before any oracle could object.
+    bug: A newer profile of another bolt is ignored.
     about: fleet
-    in: src/core/roster/roster.ts
-    replace: current === undefined || compareProfiles(profile, current) > 0
-    with: current === undefined
+    in: src/core/bolt/intake.ts
+    replace: this.#roster.isNewProfile(profile)
+    with: this.#roster.isNewProfile(profile) && this.#roster.profile(origin) === undefined
   digest-keeps-old-profiles:
     bug: The digest of a roster misses a changed profile.
     about: fleet

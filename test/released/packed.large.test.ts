@@ -59,6 +59,7 @@ const browser = sharedBrowser();
 test("the playground of an installation plays the gallery, and what clicks have made, as Node does", async () => {
   const playground = await openPlayground(await browser.open({ offline: true, reducedMotion: "reduce" }), installed);
   await playground.expectGalleryAsInNode();
+  await playground.button("free play").click();
   await playground.seek(20);
   for (const name of ["Cut the link between b1 and b2", "Race two joiners", "Publish bad", "Crash"])
     await playground.button(name).click();
