@@ -5,9 +5,8 @@ import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { faultsOf, sharedBrowser } from "../support/browser.ts";
-import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli } from "../support/run-program.ts";
-import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
+import { enrolledAgent } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 
 const server = sharedFleet({ names: ["east", "west"] });
@@ -24,8 +23,7 @@ async function publish(at: TrialServer): Promise<void> {
 
 /** An envoy with a run. */
 async function someEnvoy(at: TrialServer): Promise<string> {
-  const agent = new TrialAgent("web1.west.example.com");
-  await agent.enrollHere(await tokenOf(at, agent.hostname), waitTimeoutMs);
+  const agent = await enrolledAgent(at, "web1.west.example.com");
   agent.start();
   const runs = async (): Promise<number> => expectAnswer(await at.ask("runs", {}), "runs").runs.length;
   await expect.poll(runs).toBeGreaterThan(0);
@@ -99,8 +97,7 @@ test("keys lead to pages, are listed, and stay switched off", async () => {
 
 test("a machine that could apply nothing is not shown or counted as applied", async () => {
   const east = server("east");
-  const agent = new TrialAgent("db1.east.example.com");
-  await agent.enrollHere(await tokenOf(east, agent.hostname), waitTimeoutMs);
+  const agent = await enrolledAgent(east, "db1.east.example.com");
   mkdirSync(join(agent.root, "motd", "in-the-way"), { recursive: true });
   agent.start();
   const { page } = await signedIn(east);

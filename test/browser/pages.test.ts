@@ -68,7 +68,9 @@ async function toldCounts(at: TrialServer): Promise<Record<string, number>> {
   const states = Object.entries({ ...status, ...drift, ...reachability, ...policyState });
   // The page has this one only while some envoy is in it.
   const all = states.filter(([name, count]) => name !== "unknown" || count > 0);
-  return Object.fromEntries(all.map(([name, count]) => [name.replace("-", " "), count]));
+  const wordOf = (name: string): string =>
+    name === "applied" && status?.["failed"] !== 0 ? "applied or failed" : name.replace("-", " ");
+  return Object.fromEntries(all.map(([name, count]) => [wordOf(name), count]));
 }
 
 test("what happens on a machine is told by page, REST and vigocli of each bolt, in equal numbers", async () => {

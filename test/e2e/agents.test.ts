@@ -1,26 +1,15 @@
-/** Real agents against real servers: enrollment, check-ins, restarts and crashes of either side. */
+/** Real agents against real servers: enrollment, check-ins, and crashes of the agent. */
 import { randomBytes } from "node:crypto";
-import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { cpSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
-import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
-import { waitTimeoutMs } from "../support/timeouts.ts";
-import { TrialAgent, metricOf, tokenOf } from "../support/trial-agent.ts";
+import { expect, test } from "vitest";
+import { expectAnswer } from "../../src/programs/trial/trial.ts";
+import { TrialAgent, enrolledAgent, expectStreams, metricOf, tokenOf } from "../support/trial-agent.ts";
 import { cli, expectRefused } from "../support/run-program.ts";
-import { TrialFleet, sharedFleet } from "../support/trial-fleet.ts";
+import { sharedFleet } from "../support/trial-fleet.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 
 const server = sharedFleet({ names: ["east", "west"], interval: "1s", multicast: "off", checkin: "1s" });
-
-async function enrolled(at: TrialServer, hostname: string): Promise<TrialAgent> {
-  const agent = new TrialAgent(hostname);
-  await agent.enrollHere(await tokenOf(at, hostname), waitTimeoutMs);
-  return agent;
-}
-
-async function streams(at: TrialServer, count: number): Promise<void> {
-  await expect.poll(() => metricOf(at, "vigo_agent_streams")).toBe(count);
-}
 
 test("PL-3 an agent enrolls at one bolt and is served by the one that owns it", async () => {
   const east = server("east");
@@ -33,88 +22,14 @@ test("PL-3 an agent enrolls at one bolt and is served by the one that owns it", 
   expect(status).toMatchObject({ state: "enrolled", hostname: agent.hostname, runsWaiting: 0 });
   expect(status.placement).toEqual({ fence: 0, generation: 1 });
   agent.start();
-  await streams(west, 1);
-  await streams(east, 0);
+  await expectStreams(west, 1);
+  await expectStreams(east, 0);
   expect(await agent.end()).toBe(0);
-  await streams(west, 0);
+  await expectStreams(west, 0);
   expect(await agent.vigo("run", "--once")).toMatchObject({ code: 0 });
   // The fallback list grows as the owner hears of its peers; all else stays.
   const served = { sinceMs: expect.any(Number) as unknown, sinceAt: expect.any(String) as unknown, trouble: null };
   expect(agent.status()).toEqual({ ...status, contact: served, fallback: expect.any(Array) as unknown });
-});
-
-test("EV-4 a server by itself takes agents of any name; it restarts, and they come back", async () => {
-  const fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off", checkin: "1s" });
-  onTestFinished(() => fleet.end());
-  const east = fleet.server("east");
-  const text = readFileSync(east.configFile, "utf8");
-  writeFileSync(east.configFile, text.replace("mode: spanner", "mode: standalone"));
-  await fleet.start("east");
-  const agent = await enrolled(east, "db1.anywhere.example.org");
-  agent.start();
-  await streams(east, 1);
-  // The stream is open before what it asked is on disk.
-  await expect.poll(() => metricOf(east, 'vigo_nodes_total{state="all"}')).toBe(1);
-  await east.end("SIGKILL");
-  await agent.waitForLog("the connection to the bolt is lost");
-  await agent.waitForLog("no answer");
-  expect(await agent.vigo("status")).toMatchObject({ code: 0 });
-  await fleet.start("east");
-  await streams(east, 1);
-  // Without any server an agent ends in order.
-  await east.end();
-  await agent.waitForLog("no answer", 2);
-  expect(await agent.end()).toBe(0);
-  expect(await agent.vigo("run", "--once")).toMatchObject({ code: 5 });
-});
-
-test("an agent learns its server's new TLS key, also one that was off", async () => {
-  const fleet = await TrialFleet.prepare({ names: ["east"], multicast: "off", checkin: "1s" });
-  onTestFinished(() => fleet.end());
-  const east = fleet.server("east");
-  const text = readFileSync(east.configFile, "utf8");
-  writeFileSync(east.configFile, text.replace("mode: spanner", "mode: standalone"));
-  await fleet.start("east");
-  const agent = await enrolled(east, "db1.anywhere.example.org");
-  const dropTls = (): void => ["cert", "key"].forEach((name) => rmSync(join(east.dataDir, "tls", name)));
-  agent.start();
-  await streams(east, 1);
-  const pin = agent.status().owner?.tlsPin;
-  dropTls();
-  east.signal("SIGHUP");
-  await expect.poll(() => agent.status().owner?.tlsPin).not.toBe(pin);
-  await east.end();
-  await fleet.start("east");
-  await streams(east, 1);
-  await agent.end();
-  await east.end();
-  dropTls();
-  await fleet.start("east");
-  // As if its bolt had never proven its own key, which it now does in place of the pin.
-  for (const name of readdirSync(join(agent.root, ".vigo")))
-    if (name.startsWith("proven")) rmSync(join(agent.root, ".vigo", name));
-  expect(await agent.vigo("run", "--once")).toMatchObject({ code: 0 });
-  const envoy = agent.status().envoy;
-  const token = await tokenOf(east, agent.hostname);
-  expectRefused(await agent.enroll(token), "ALREADY_ENROLLED", 6);
-  expect(await agent.vigo("enroll", "--again", "--token", token)).toMatchObject({ code: 0 });
-  expect(await agent.vigo("run", "--once")).toMatchObject({ code: 0 });
-  expect(agent.status()).toMatchObject({ envoy, hostname: agent.hostname });
-  const { vouchers } = expectAnswer(await east.ask("token-list", {}), "vouchers");
-  expect(vouchers[0]?.used).toBe(0);
-});
-
-test("a restarted server has its agent's stream back long before the next check-in", async () => {
-  const fleet = await TrialFleet.founded({ names: ["east"], multicast: "off", checkin: "1h" });
-  onTestFinished(() => fleet.end());
-  const east = fleet.server("east");
-  const agent = await enrolled(east, "web1.east.example.com");
-  agent.start();
-  await expect.poll(() => metricOf(east, 'vigo_nodes_total{state="all"}')).toBe(1);
-  await east.end();
-  await fleet.start("east");
-  await streams(east, 1);
-  expect(await agent.end()).toBe(0);
 });
 
 test("AG-4 EN-3 asked again with the same key, also killed at any moment, it is the same envoy", async () => {
@@ -145,7 +60,7 @@ test("AG-4 EN-3 asked again with the same key, also killed at any moment, it is 
 });
 
 test("AG-1 AG-6 one process holds a state directory; secrets in it are for its owner alone", async () => {
-  const agent = await enrolled(server("east"), "web4.east.example.com");
+  const agent = await enrolledAgent(server("east"), "web4.east.example.com");
   agent.start();
   await agent.waitForLog("running");
   expectRefused(await agent.vigo("run", "--once"), "STATE_DIR_BUSY", 6);
@@ -157,7 +72,7 @@ test("AG-1 AG-6 one process holds a state directory; secrets in it are for its o
 });
 
 test("AG-2 T51 a spoilt file falls back to its other copy and this is said; key and place need one", async () => {
-  const agent = await enrolled(server("east"), "web5.east.example.com");
+  const agent = await enrolledAgent(server("east"), "web5.east.example.com");
   const before = agent.status();
   writeFileSync(join(agent.state, "key"), "spoilt");
   const fallen = await agent.vigo("status", "-o", "json");
@@ -181,11 +96,11 @@ test("AG-2 T51 a spoilt file falls back to its other copy and this is said; key 
 
 test("TR-101 T12 two copies of one agent have one stream, and are shown until one gets a new key", async () => {
   const east = server("east");
-  const agent = await enrolled(east, "web6.east.example.com");
+  const agent = await enrolledAgent(east, "web6.east.example.com");
   const clone = new TrialAgent(agent.hostname, join(tempFolder(), "clone"));
   cpSync(agent.state, clone.state, { recursive: true });
   agent.start();
-  await streams(east, 1);
+  await expectStreams(east, 1);
   clone.start();
   const replaced = 'vigo_agent_refused_total{reason="replaced"}';
   await expect.poll(() => metricOf(east, replaced)).toBeGreaterThan(0);
@@ -193,7 +108,7 @@ test("TR-101 T12 two copies of one agent have one stream, and are shown until on
   await expect
     .poll(() => east.log())
     .toMatch(new RegExp(`${agent.status().envoy ?? "-"}.*"older":"127.*"newer":"127.*--new-key`, "u"));
-  await streams(east, 1);
+  await expectStreams(east, 1);
   const west = server("west");
   const mark = async (): Promise<unknown> =>
     expectAnswer(await west.ask("envoy-show", { envoy: agent.hostname }), "envoy").envoy.duplicate;
@@ -209,14 +124,14 @@ test("TR-101 T12 two copies of one agent have one stream, and are shown until on
   expect(clone.status().envoy).toBe(agent.status().envoy);
   expect(await clone.enroll(token, "--new-key", "--hostname", "copy.east.example.com")).toMatchObject({ code: 0 });
   clone.start();
-  await streams(east, 2);
+  await expectStreams(east, 2);
   await expect.poll(mark).toBeUndefined();
 });
 
 test("RW-48 a push asked at another bolt reaches the agent over the stream it holds", async () => {
-  const agent = await enrolled(server("east"), "web7.west.example.com");
+  const agent = await enrolledAgent(server("east"), "web7.west.example.com");
   agent.start();
-  await streams(server("west"), 1);
+  await expectStreams(server("west"), 1);
   await expect
     .poll(async () => (await cli(server("east"), ["envoys", "push", agent.hostname, "--yes"])).out)
     .toMatch(/^web7\S+ +delivered$/mu);

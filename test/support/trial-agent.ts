@@ -1,6 +1,6 @@
 /** A real agent of one test, ended with it at the latest; and what `vigo status` says of it. */
 import { join } from "node:path";
-import { onTestFinished } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import { StateDir } from "../../src/programs/agent/state-dir.ts";
 import { statusText, type AgentStatus } from "../../src/programs/agent/status.ts";
 import { eventually, expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
@@ -55,4 +55,15 @@ export async function metricOf(server: TrialServer, line: string): Promise<numbe
   const text = await server.client().get("/metrics");
   const found = text.split("\n").find((one) => one.startsWith(`${line} `));
   return Number(found?.slice(line.length + 1) ?? 0);
+}
+
+export async function enrolledAgent(at: TrialServer, hostname: string): Promise<TrialAgent> {
+  const agent = new TrialAgent(hostname);
+  await agent.enrollHere(await tokenOf(at, hostname), waitTimeoutMs);
+  return agent;
+}
+
+/** Waits until so many agents are connected. */
+export async function expectStreams(at: TrialServer, count: number): Promise<void> {
+  await expect.poll(() => metricOf(at, "vigo_agent_streams")).toBe(count);
 }
