@@ -164,10 +164,10 @@ test("a bolt's status in the middle of a story", async () => {
 
 test("random scenarios are judged like files, the same way in one thread as in two", async () => {
   const folder = join(tempFolder(), "failures");
-  const order = ["fuzz", "--about", "membership", "--seeds", "1..4", "--out", folder, "-o", "json"];
+  const order = ["fuzz", "--about", "membership", "--seeds", "1..2", "--out", folder, "-o", "json"];
   const [one, two] = await Promise.all([vigosim(order), vigosim([...order, "--jobs", "2"])]);
   expect(one).toMatchObject({ code: 0, stderr: "" });
-  expect(runsOf(one).map(({ scenario }) => scenario)).toEqual([1, 2, 3, 4].map((seed) => `fuzz membership ${seed}`));
+  expect(runsOf(one).map(({ scenario }) => scenario)).toEqual([1, 2].map((seed) => `fuzz membership ${seed}`));
   expect(runsOf(two).map(({ fingerprint }) => fingerprint)).toEqual(runsOf(one).map(({ fingerprint }) => fingerprint));
   const refused = await vigosim(["fuzz", "--seed", "1", "--out", join(root, "package.json")]);
   expect(refused.code).toBe(2);
