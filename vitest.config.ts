@@ -38,7 +38,7 @@ const shared: Options = {
   testTimeout: waitTimeoutMs + (isSmall ? 60_000 : 480_000),
   hookTimeout: waitTimeoutMs + 60_000,
   server: { deps: { external: [/\/\.build\/(src|sim|transports)\//u] } },
-  // A question to a real server costs a TLS handshake, so the default of 50 ms keeps a third of a core busy.
+  // A question to a real server costs a TLS handshake, which is too much to repeat every 50 ms, the default.
   expect: { poll: { timeout: waitTimeoutMs, interval: 250 } },
   globalSetup: [".ci/ready-to-test.mjs"],
   setupFiles: [

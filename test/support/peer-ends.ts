@@ -192,16 +192,16 @@ const spareTls: TlsMaterial[] = [];
 
 /** A CA and a server certificate that nothing else in this test has. They are slow to make, so later tests reuse them. */
 export async function newTls(): Promise<TlsMaterial> {
-  const tls = spareTls.pop() ?? (await makeTls());
+  const tls = spareTls.pop() ?? (await makeTls("east.example.com"));
   onTestFinished(() => void spareTls.push(tls));
   return tls;
 }
 
-function makeTls(): Promise<TlsMaterial> {
+export function makeTls(hostname: string, ...sans: string[]): Promise<TlsMaterial> {
   const folder = join(tempFolder(), "tls");
   const path = (name: string): string => join(folder, name);
   const paths = { certFile: path("cert"), keyFile: path("key"), caFile: path("ca"), caKeyFile: path("ca_key") };
-  return openTls(paths, { hostname: "east.example.com", sans: [], nowMs: Date.now() });
+  return openTls(paths, { hostname, sans, nowMs: Date.now() });
 }
 
 /** Address without what a PROFILE would tell. */

@@ -1,10 +1,9 @@
 /** A REST server with pages on a real TLS socket, whose bolt answers as the test says. */
 import type { IncomingHttpHeaders } from "node:http";
 import { request, type Agent } from "node:https";
-import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
-import { openTls, type TlsMaterial } from "../../src/adapters/crypto/tls.ts";
+import type { TlsMaterial } from "../../src/adapters/crypto/tls.ts";
 import { done } from "../../src/core/kernel/refusal.ts";
 import type { Role } from "../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
@@ -13,7 +12,7 @@ import type { AccessTokens } from "../../src/programs/admin-api/access/access-to
 import { openAdminServer, type AdminServerOptions } from "../../src/programs/admin-api/server.ts";
 import type { WebOptions } from "../../src/programs/admin-api/web/web-routes.ts";
 import { statusReport } from "./cli-world.ts";
-import { tempFolder } from "./temp-folder.ts";
+import { makeTls } from "./peer-ends.ts";
 import { accessTokens, webOptions } from "./web-options.ts";
 import { policyFilesOf } from "../../src/programs/server/policy-files.ts";
 
@@ -53,18 +52,11 @@ interface ServeOptions extends Partial<
 
 let sharedTls: Promise<TlsMaterial> | undefined;
 
-function makeTls(): Promise<TlsMaterial> {
-  const folder = tempFolder();
-  const path = (name: string): string => join(folder, name);
-  const paths = { certFile: path("cert"), keyFile: path("key"), caFile: path("ca"), caKeyFile: path("ca_key") };
-  return openTls(paths, { hostname: "127.0.0.1", sans: ["east.example.com"], nowMs: Date.now() });
-}
-
 export async function serveWeb(
   bolt: Bolt = () => ({ type: "status", status: statusReport() }),
   { connectionsMax = 100, web = {}, onEntry, ...more }: ServeOptions = {},
 ): Promise<WebServer> {
-  const tls = await (sharedTls ??= makeTls());
+  const tls = await (sharedTls ??= makeTls("127.0.0.1", "east.example.com"));
   const orders: string[] = [];
   const entries: EntryDraft[] = [];
   const tokens = accessTokens(token);
