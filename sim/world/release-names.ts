@@ -4,9 +4,9 @@ import { z } from "zod";
 /** The release that `downgrade` means unless it names one. */
 export const oldestRelease = "ab8d57b0";
 /** The release that random scenarios mix with. */
-export const lastRelease = "0.3.0";
+export const lastRelease = "0.4.0";
 
-const earlierNames = [oldestRelease, "0.2.0", lastRelease] as const;
+const earlierNames = [oldestRelease, "0.2.0", "0.3.0", lastRelease] as const;
 export type EarlierName = (typeof earlierNames)[number];
 export type ReleaseName = EarlierName | "current";
 
@@ -15,9 +15,10 @@ export const earlierReleases = {
   ab8d57b0: { commit: "ab8d57b0", version: "0.1.0+20261226061655", successor: "0.1.1" },
   "0.2.0": { commit: "b6c7d851", version: "0.2.0+20261231200208", successor: "0.3.0" },
   "0.3.0": { commit: "944a26f9", version: "0.3.0+20270101220311", successor: "0.4.0" },
+  "0.4.0": { commit: "4b9f9052", version: "0.4.0+20270102200338", successor: "0.5.0" },
 } as const satisfies Record<EarlierName, object>;
 
-const error = `The earlier releases that the simulator runs are ${lastRelease}, 0.2.0 and 0.1.0. Older ones are tried only as real processes, by npm run test:released.`;
+const error = `The earlier releases that the simulator runs are ${lastRelease}, 0.3.0, 0.2.0 and 0.1.0. Older ones are tried only as real processes, by npm run test:released.`;
 
 export const releaseField = z.enum([...earlierNames, "current"], { error });
 export const earlierField = z.enum(earlierNames, { error });

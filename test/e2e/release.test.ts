@@ -83,6 +83,7 @@ test("the changelog begins with this version, and no release is above it for Deb
     "0.1.0+20261226061655.gab8d57b0",
     "0.2.0+20261231200208.gb6c7d851",
     "0.3.0+20270101220311.g944a26f9",
+    "0.4.0+20270102200338.g4b9f9052",
   ]) {
     runTool(["dpkg", "--compare-versions", released, "lt", `${version}+0.unknown`]);
     expect(isOlderVersion(released, `${version}+0.unknown`)).toBe(true);
