@@ -120,6 +120,8 @@ export type Effect =
       readonly to: CallTarget;
       readonly request: PeerRequest | JoinOrder;
       readonly timeout: Micros;
+      /** It may be large, and lasts beyond `timeout` while its bytes come. */
+      readonly isTransfer?: true;
     }
   /** Asks an agent to check in, or for a dry run. The call ends with the reply `accepted`, or with a failure. */
   | {

@@ -8,6 +8,7 @@ import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import { Random, type RandomState } from "../kernel/random.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Micros } from "../kernel/time.ts";
+import { stallTime } from "../kernel/transfer.ts";
 import type { Sliced } from "../kernel/slices.ts";
 import type { AdminAnswer } from "../protocol/admin.ts";
 import { affectedBolts } from "../protocol/affected-bolts.ts";
@@ -135,6 +136,12 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
     const sent = request.type === "join-order" ? request : this.#journal.withActor(request, continuation?.forCall);
     this.#outbox.effect({ type: "call", call, to, request: sent, timeout });
     if ("bolt" in to && request.type !== "join-order") this.#noteOrder(request, to.bolt);
+  }
+
+  transfer(bolt: BoltId, asked: PeerRequest, continuation: Tagged | null): void {
+    const call = this.#pending.call(this.#operation(continuation));
+    const request = this.#journal.withActor(asked, continuation?.forCall);
+    this.#outbox.effect({ type: "call", call, to: { bolt }, request, timeout: stallTime, isTransfer: true });
   }
 
   push(to: EnvoyId, timeout: Micros, continuation: Tagged | null, dryRun?: number): void {

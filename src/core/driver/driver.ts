@@ -369,13 +369,13 @@ export class Driver {
     for (const peer of to) ports.net.send(peer, frame);
   }
 
-  #call({ call, to, request, timeout }: Extract<Effect, { type: "call" }>): void {
+  #call({ call, to, request, timeout, isTransfer }: Extract<Effect, { type: "call" }>): void {
     const { ports, codec } = this.#parts;
     const done = (outcome: CarrierOutcome): void =>
       this.#feed({ type: "reply", call, outcome: this.#outcome(outcome, "bolt" in to ? to.bolt : null) });
     if (request.type !== "join-order") {
       const frame = packet<Frame>({ type: "request", request }, codec.encode);
-      if ("bolt" in to) return ports.net.call(to.bolt, frame, timeout, done);
+      if ("bolt" in to) return ports.net.call(to.bolt, frame, timeout, done, isTransfer);
       return ports.net.join(to, frame, timeout, done);
     }
     // The machine cannot sign, so it orders a join, and the real request is signed here with our key and the invite's.

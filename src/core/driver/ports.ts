@@ -60,8 +60,18 @@ export interface NetPort {
   multicast(datagram: Packet<DatagramMessage>): void;
   /** Sends on the open stream to that bolt; the frame is dropped when there is none. */
   send(to: BoltId, frame: Packet<Frame>): void;
-  /** A call on the open stream; ends by itself after `timeout`. */
-  call(to: BoltId, frame: Packet<Frame>, timeout: Micros, done: (outcome: CarrierOutcome) => void): void;
+  /**
+   * A call on the open stream; ends by itself after `timeout`. That of a transfer is prolonged by the bytes that come from
+   * that bolt (kernel/transfer.ts). Its frames may take the bulk connection (bulk-route.ts), so other frames can overtake
+   * them, those of transfers too.
+   */
+  call(
+    to: BoltId,
+    frame: Packet<Frame>,
+    timeout: Micros,
+    done: (outcome: CarrierOutcome) => void,
+    isTransfer?: boolean,
+  ): void;
   /** A call to a join port; a wrong pin is found before anything is sent. */
   join(to: JoinAddress, frame: Packet<Frame>, timeout: Micros, done: (outcome: CarrierOutcome) => void): void;
   /** Asks an agent on its open stream to check in now, or for a dry run; true when it has acknowledged in time. */

@@ -498,6 +498,11 @@ export interface RoomContext<Own extends Continuations> {
     continuation: ContinuationOf<Own, "call"> | null,
   ): void;
   /**
+   * Calls a bolt for a part of something large; `replied` always follows. The call lasts while bytes come from that
+   * bolt (kernel/transfer.ts), and later messages may overtake its request and its reply.
+   */
+  transfer(to: BoltId, request: PeerRequest, continuation: ContinuationOf<Own, "call"> | null): void;
+  /**
    * Tells an agent on its open stream to check in now, or to ask for the job `dryRun` instead. `replied` follows as
    * after `call`, with `took` if the agent received the push.
    */

@@ -2,6 +2,7 @@
 import type { BoltId } from "../kernel/id.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import { isTooOld } from "../kernel/too-old.ts";
+import { partsMax } from "../kernel/transfer.ts";
 import { nameOf } from "../roster/names.ts";
 import type { World } from "./context.ts";
 
@@ -11,6 +12,14 @@ const firstVersion = "0.3.0";
 export function isOldBolt(bolt: BoltId, { roster, self }: World, needed: string = firstVersion): boolean {
   const version = bolt === self ? "" : (roster.profile(bolt)?.message.softwareVersion ?? "");
   return isTooOld({ version, needed });
+}
+
+/** The first release with a bulk connection. */
+export const bulkVersion = "0.5.0";
+
+/** The most parts that a transfer asks of this bolt at once. An older one would send them ahead of its heartbeats. */
+export function partsMaxOf(bolt: BoltId, world: World): number {
+  return isOldBolt(bolt, world, bulkVersion) ? 1 : partsMax;
 }
 
 export function namesOfOldMembers(world: World): string[] {

@@ -4,6 +4,8 @@ import type { Frame } from "./frame.ts";
 
 /** Calls of the peer that may be under way on one stream. */
 export const servedCallsMax = 64;
+/** Transfers are counted apart, because each asks for many parts at once. */
+export const servedTransfersMax = 192;
 
 /** Both refusals are temporary. A bolt that was just admitted is a stranger only until its row arrives. */
 export const strangerRefusal: Frame = refusalFrame(

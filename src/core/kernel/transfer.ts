@@ -1,0 +1,61 @@
+/**
+ * The one rule for all that can be large, such as files, policies, fleets, copies and uploads (TR-111): a transfer is given
+ * up only when its bytes stop coming, and it asks for enough at once to keep the line full. Everything here is plain
+ * data, and every time is in ms of a monotonic clock.
+ */
+import { ofMs, type Micros } from "./time.ts";
+
+export const transferLimits = {
+  /** A transfer ends when nothing of it has come for so long. */
+  stallMs: 30_000,
+  /** It also ends when it stays below this rate, so that a trickle cannot hold it open. */
+  leastBytesPerS: 1_024,
+} as const;
+
+/** The timeout with which a call of a transfer begins. */
+export const stallTime: Micros = ofMs(transferLimits.stallMs);
+
+/**
+ * The moment at which a transfer is given up, after `bytes` more of it have come. Each byte buys the time that it takes
+ * at the least rate, and no more than `stallMs` can be saved up. A transfer begins with `nowMs + stallMs`.
+ */
+export function prolonged(untilMs: number, bytes: number, nowMs: number): number {
+  return Math.max(untilMs, Math.min(untilMs + msAtLeastRate(bytes), nowMs + transferLimits.stallMs));
+}
+
+/** The time that a sender allows for bytes whose progress it cannot see, because they wait in its kernel. */
+export function msAtLeastRate(bytes: number): number {
+  return Math.ceil((1_000 * bytes) / transferLimits.leastBytesPerS);
+}
+
+/** What a transfer in parts has seen of its line, from which follows how many parts may be under way. */
+export interface PartWindow {
+  /** When the latest parts have come. */
+  readonly arrivedMs: number[];
+  /** The shortest time from asking for a part to having it. */
+  quickestMs: number;
+}
+
+/** The most parts that one transfer between bolts has under way. */
+export const partsMax = 64;
+/** Parts that take longer than this are not asked for further ahead. */
+const slowestMs = 1_500;
+
+export function newWindow(): PartWindow {
+  return { arrivedMs: [], quickestMs: slowestMs };
+}
+
+export function notePart(window: PartWindow, askedMs: number, nowMs: number): void {
+  window.quickestMs = Math.min(window.quickestMs, Math.max(1, nowMs - askedMs));
+  if (window.arrivedMs.push(nowMs) > partsMax / 2) window.arrivedMs.shift();
+}
+
+/**
+ * How many parts may be under way: twice as many as have come within two round trips, and at least two. So the number
+ * grows until the line is full, and then stays at what the line carries in a few round trips, or in three seconds.
+ * Whatever is asked for next waits no longer than that.
+ */
+export function windowSize({ arrivedMs, quickestMs }: PartWindow, nowMs: number, most: number): number {
+  const sinceMs = nowMs - Math.min(slowestMs, 2 * quickestMs);
+  return Math.min(most, 2 * Math.max(1, arrivedMs.filter((atMs) => atMs >= sinceMs).length));
+}
