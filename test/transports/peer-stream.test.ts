@@ -27,12 +27,13 @@ function stuck(
   const stream = new PeerStream({
     identity: { peer: keyOf("flood"), process: "", dialledByUs: false },
     isStranger,
-    pipe: new Pipe(duplex, () => undefined),
+    pipe: new Pipe(duplex, { destroy: () => undefined, bytesRead: () => 0 }),
     events: { onMessage: () => undefined, onRequest, onRefused: () => "", onEnded: () => undefined },
     strangerReply,
     busyReply,
     outbox,
-    silenceMs: 1_000,
+    bulk: null,
+    times: { silence: 1_000 },
     nowMs: () => 0,
   });
   const frame = Uint8Array.of(1);

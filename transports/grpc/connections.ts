@@ -101,6 +101,16 @@ export class Connections {
     return this.#slots.vouchFor(this.#open.get(remote)?.socket);
   }
 
+  /** Hands the connection of a member over to the caller, who watches and closes it from now on. */
+  adopt(remote: string): void {
+    this.vouchFor(remote);
+    this.#open.delete(remote);
+  }
+
+  socketAt(remote: string): Socket | undefined {
+    return this.#open.get(remote)?.socket;
+  }
+
   cut(remote: string): void {
     this.#open.get(remote)?.socket.destroy();
   }

@@ -71,11 +71,14 @@ export function dial({ address, ip }: IpRoute, peer: PeerAddress, timeoutMs: num
     });
     const remote = ip.includes(":") ? `[${ip}]:${port}` : `${ip}:${port}`;
     const client = new Client(`${ip.includes(":") ? "ipv6" : "ipv4"}:${remote}`, credentials, dialOptions);
-    const pipe = new Pipe(client.makeBidiStreamRequest<PeerMessage, PeerMessage>(streamPath, encode, decode), () => {
-      client.close();
-      credentials.destroy();
-      const why = late ?? pipe.why;
-      finish(() => reject(credentials.hasConnected ? new Error(why) : new Blocked(why)));
+    const pipe = new Pipe(client.makeBidiStreamRequest<PeerMessage, PeerMessage>(streamPath, encode, decode), {
+      bytesRead: () => credentials.bytesRead,
+      destroy: () => {
+        client.close();
+        credentials.destroy();
+        const why = late ?? pipe.why;
+        finish(() => reject(credentials.hasConnected ? new Error(why) : new Blocked(why)));
+      },
     });
     let late: string | undefined;
     const timer = setTimeout(() => {

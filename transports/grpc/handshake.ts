@@ -11,6 +11,7 @@
  * Instead of its hello or proof the acceptor may send a refusal, with the row that explains it. Only a bolt that has
  * proven its key learns that it was removed. A proof is valid for its own connection alone.
  */
+import { randomBytes } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import type { ErrorCode } from "../../src/core/kernel/errors/catalog.ts";
 import { assertNever } from "../../src/core/kernel/assert.ts";
@@ -23,6 +24,7 @@ import {
   HelloProofSchema,
   PeerMessageSchema,
   type Hello,
+  type HelloProof,
   type PeerMessage,
 } from "../../src/core/wire/gen/spanner_pb.ts";
 import type { Signer, Verifier } from "../../src/core/wire/signatures.ts";
@@ -50,7 +52,8 @@ export interface HandshakeContext {
 }
 
 export type HandshakeResult =
-  | { readonly ok: true; readonly peer: BoltId; readonly process: string }
+  /** `bulkTicket` is null if the other side has no bulk connections. */
+  | { readonly ok: true; readonly peer: BoltId; readonly process: string; readonly bulkTicket: Uint8Array | null }
   | {
       readonly ok: false;
       readonly why: string;
@@ -59,6 +62,8 @@ export type HandshakeResult =
       /** The genesis tag of the other side, when it belongs to another spanner of the same name. */
       readonly foreign: string | null;
     };
+
+const ticketBytes = 32;
 
 type Done = (result: HandshakeResult) => void;
 type MessageHandler = (message: PeerMessage) => void;
@@ -94,7 +99,8 @@ export function handshakeAsDialler(
         if (pair === null || !isHelloProven(pair, "acceptor", message.value.signature, context.verifier)) {
           return done(failed("its signature is not valid for this connection"));
         }
-        return done({ ok: true, peer, process: toHex(pair.acceptor.process) });
+        const bulkTicket = message.value.bulkTicket.length === ticketBytes ? message.value.bulkTicket : null;
+        return done({ ok: true, peer, process: toHex(pair.acceptor.process), bulkTicket });
       }
       case "refused":
         return done(refused(message.value, context.verifier));
@@ -127,7 +133,7 @@ export function handshakeAsAcceptor(
       }
       case "proof":
         if (hellos === null) return done(failed("a proof came before the hello"));
-        return done(answerProof(context, pipe, hellos, tlsPins, message.value.signature));
+        return done(answerProof(context, pipe, hellos, tlsPins, message.value));
       case "refused":
       case "carried":
       case undefined:
@@ -175,7 +181,7 @@ function answerProof(
   pipe: Pipe,
   hellos: Omit<HelloPair, "tlsPin">,
   tlsPins: readonly string[],
-  signature: Uint8Array,
+  { signature, hasBulk }: HelloProof,
 ): HandshakeResult {
   const proven = tlsPins
     .map((tlsPin) => ({ ...hellos, tlsPin }))
@@ -187,8 +193,9 @@ function answerProof(
   }
   const row = context.keyring().departed.get(peer);
   if (row !== undefined) return refuseRemoved(pipe, row);
-  sendProof(pipe, signHello(proven, "acceptor", context.self));
-  return { ok: true, peer, process: toHex(hellos.dialler.process) };
+  const bulkTicket = hasBulk ? new Uint8Array(randomBytes(ticketBytes)) : null;
+  sendProof(pipe, signHello(proven, "acceptor", context.self), bulkTicket);
+  return { ok: true, peer, process: toHex(hellos.dialler.process), bulkTicket };
 }
 
 /** Refuses a key that left or was removed, with the row. */
@@ -215,8 +222,8 @@ function refuse(pipe: Pipe, code: ErrorCode, message: string, value?: string): E
   return failed(`${code}: ${message}`);
 }
 
-function sendProof(pipe: Pipe, signature: Uint8Array): void {
-  const value = create(HelloProofSchema, { signature });
+function sendProof(pipe: Pipe, signature: Uint8Array, bulkTicket: Uint8Array | null = null): void {
+  const value = create(HelloProofSchema, { signature, hasBulk: true, ...(bulkTicket && { bulkTicket }) });
   pipe.write(create(PeerMessageSchema, { message: { case: "proof", value } }));
 }
 

@@ -1,28 +1,27 @@
 /**
  * A stream between two bolts after its hello, the same at both ends (TR-7 to TR-9). It carries calls with ids and
- * timeouts in both directions, and one-way messages. It limits strangers, whose keys are not on the roster.
+ * timeouts in both directions, and one-way messages. It limits strangers, whose keys are not on the roster. The large
+ * frames of transfers take a bulk connection beside it, which lives no longer than the stream.
  *
  *   open --either side ends, silence, something that is no message--> ended: every call under way ends with it
  */
-import { create } from "@bufbuild/protobuf";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import { ofMs, toMs, type Micros } from "../../src/core/kernel/time.ts";
+import { msAtLeastRate } from "../../src/core/kernel/transfer.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
+import { hangs } from "../../src/core/driver/redial.ts";
+import { keepaliveMs, patienceMs, type SilenceTimes } from "../../src/core/driver/silence.ts";
 import { frameBytesMax } from "../../src/core/wire/frame.ts";
 import { isPresenting } from "../../src/core/wire/frames.ts";
 import type { Refusal } from "../../src/core/wire/gen/parts_pb.ts";
-import {
-  CarriedSchema,
-  PeerMessageSchema,
-  type Carried,
-  type PeerMessage,
-} from "../../src/core/wire/gen/spanner_pb.ts";
-import { servedCallsMax } from "../../src/core/wire/stream-refusals.ts";
-import { Calls, failSoon } from "./calls.ts";
-import { Outbox, type OutboxLimits } from "./outbox.ts";
+import type { Carried, PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
+import { servedCallsMax, servedTransfersMax } from "../../src/core/wire/stream-refusals.ts";
+import { BulkConnection, type BulkTerms } from "./bulk-connection.ts";
+import { Calls, failSoon, timeoutMsMax } from "./calls.ts";
+import { Outbox, type MessageType, type OutboxLimits } from "./outbox.ts";
 import type { Pipe, Reader } from "./pipe.ts";
-import { hangs } from "../../src/core/driver/redial.ts";
-import { keepalive } from "./service.ts";
+import { RoundTrip } from "./round-trip.ts";
+import { carrying, keepalive } from "./service.ts";
 
 export interface StreamEvents {
   onMessage(peer: BoltId, frame: Uint8Array): void;
@@ -48,8 +47,9 @@ export interface StreamOptions {
   readonly strangerReply: Uint8Array;
   readonly busyReply: Uint8Array;
   readonly outbox: OutboxLimits;
-  /** The stream ends when the peer has been silent this long. */
-  readonly silenceMs: number;
+  /** Null if the peer has no bulk connections. */
+  readonly bulk: BulkTerms | null;
+  readonly times: SilenceTimes;
   nowMs(): number;
 }
 
@@ -57,9 +57,10 @@ export interface StreamOptions {
 const askedMax = 1_024;
 /** Bytes that a stranger may send in all. */
 const strangerBytesMax = 32 * 1_024 * 1_024;
-const timeoutMsMax = 300_000;
 /** Bytes of a message beside its frame, at most. */
 const headBytes = 32;
+
+type Posted = Pick<Carried, "call" | "frame"> & Partial<Pick<Carried, "isReply" | "patienceMs" | "isTransfer">>;
 
 export class PeerStream implements Reader {
   readonly identity: StreamIdentity;
@@ -68,8 +69,13 @@ export class PeerStream implements Reader {
   readonly #options: StreamOptions;
   readonly #outbox: Outbox;
   readonly #calls = new Calls();
+  readonly #roundTrip = new RoundTrip();
+  readonly #bulk: BulkConnection | null;
   #sentMs: number;
   #receivedMs: number;
+  #tendedMs: number;
+  /** What both connections had received at the last `tend`. */
+  #bytesRead: number;
   #strangerBytes = 0;
   #isEnded = false;
 
@@ -78,8 +84,12 @@ export class PeerStream implements Reader {
     this.identity = options.identity;
     this.isStranger = options.isStranger;
     this.#options = options;
-    this.#outbox = new Outbox((message, written) => options.pipe.write(message, written), options.outbox);
-    this.#sentMs = this.#receivedMs = options.nowMs();
+    const write = (message: PeerMessage, written?: () => void): void => this.#write(message, written);
+    const onMessage = (message: PeerMessage): void => this.#read(message);
+    this.#outbox = new Outbox(write, options.outbox);
+    this.#bulk = options.bulk && new BulkConnection(options.bulk, { write, onMessage, nowMs: () => options.nowMs() });
+    this.#sentMs = this.#receivedMs = this.#tendedMs = options.nowMs();
+    this.#bytesRead = options.pipe.bytesRead;
     options.pipe.attach(this);
   }
 
@@ -89,7 +99,12 @@ export class PeerStream implements Reader {
 
   /** No call is open and no message waits. */
   get isIdle(): boolean {
-    return this.#calls.askedCount === 0 && this.#calls.servedCount === 0 && this.#outbox.isEmpty;
+    const calls = this.#calls.askedCount + this.#calls.servedCount(false) + this.#calls.servedCount(true);
+    return calls === 0 && this.#outboxes().every(({ isEmpty }) => isEmpty);
+  }
+
+  get roundTripMs(): number | null {
+    return this.#roundTrip.ms;
   }
 
   /** One-way messages dropped because the peer, or the way to it, is too slow. */
@@ -98,30 +113,46 @@ export class PeerStream implements Reader {
   }
 
   tell(frame: Uint8Array): void {
-    this.#post("notification", { call: 0n, isReply: false, patienceMs: 0, frame });
+    this.#post("notification", { call: 0n, frame });
   }
 
-  call(frame: Uint8Array, timeout: Micros, done: (outcome: CarrierOutcome) => void): void {
+  call(frame: Uint8Array, timeout: Micros, done: (outcome: CarrierOutcome) => void, isTransfer: boolean): void {
     const id = this.#calls.nextId();
     const timeoutMs = clampTimeout(toMs(timeout));
     const isFull = this.#calls.askedCount >= askedMax;
-    if (isFull || !this.#post("call", { call: id, isReply: false, patienceMs: timeoutMs, frame }))
+    if (isFull || !this.#post("call", { call: id, patienceMs: timeoutMs, frame, isTransfer }, isTransfer))
       return failSoon(done);
-    this.#calls.ask(id, timeoutMs, done, () => {
-      const wasSent = !this.#outbox.withdraw(id);
+    const late = (): void => {
+      const wasSent = !this.#outboxes().some((outbox) => outbox.withdraw(id));
+      if (isTransfer) this.#bulk?.doubt();
       this.#calls.settle(id, { ok: false, why: "late", perhapsDone: wasSent });
-    });
+    };
+    if (!isTransfer) return this.#calls.ask(id, timeoutMs, done, late);
+    const untilMs = this.#options.nowMs() + timeoutMs + msAtLeastRate(frame.length);
+    this.#calls.askTransfer(id, { late, untilMs, requestBytes: frame.length }, done);
   }
 
-  /** Expires calls, sends a keepalive when one is due, and detects silence. Call it a few times within `silenceMs`. */
+  /** Takes a bulk connection that the peer has dialled, if it shows the ticket of this stream. */
+  takeBulk(ticket: Uint8Array, pipe: Pipe): boolean {
+    return !this.isStranger && this.#bulk?.accept(ticket, pipe) === true;
+  }
+
+  /** Expires calls, sends a keepalive when one is due, and detects silence. Call it a few times between keepalives. */
   tend(): void {
-    const { silenceMs } = this.#options;
+    const { times, pipe } = this.#options;
     const nowMs = this.#options.nowMs();
-    this.#calls.expire(nowMs);
-    if (nowMs - this.#receivedMs >= silenceMs) return this.#end(hangs.stream, () => this.#options.pipe.cut());
-    if (nowMs - this.#sentMs < silenceMs / 3) return;
-    this.#sentMs = nowMs;
-    this.#options.pipe.write(keepalive());
+    const bytesRead = pipe.bytesRead + (this.#bulk?.bytesRead ?? 0);
+    const arrivedBytes = Math.max(0, bytesRead - this.#bytesRead);
+    this.#bytesRead = bytesRead;
+    // TR-112: a member's bytes count as life, and a stranger's only once they are a whole message. They are dated back
+    // to the last look, so that they do not delay the notice of a split.
+    if (arrivedBytes > 0 && !this.isStranger) this.#receivedMs = Math.max(this.#receivedMs, this.#tendedMs);
+    this.#tendedMs = nowMs;
+    this.#calls.expire(nowMs, arrivedBytes);
+    const isSilent = nowMs - this.#receivedMs >= patienceMs(times, this.isStranger ? 0 : (this.#roundTrip.ms ?? 0));
+    const why = isSilent ? hangs.stream : (this.#bulk?.tend() ?? null);
+    if (why !== null) return this.#fail(why);
+    if (nowMs - this.#sentMs >= keepaliveMs(times)) this.#write(keepalive());
   }
 
   /** Restarts the silence timer after this process was stalled, because the peer's messages may still be unread. */
@@ -138,24 +169,31 @@ export class PeerStream implements Reader {
   }
 
   onMessage(message: PeerMessage): void {
+    const carried = message.message.case === "carried" ? message.message.value : undefined;
+    if (carried !== undefined) this.#roundTrip.onReceived(carried, this.#options.nowMs());
+    if (carried?.wantsBulk === true) this.#bulk?.open();
+    this.#read(message);
+  }
+
+  onEnded(why: string): void {
+    this.#end(why, () => undefined);
+  }
+
+  /** Takes a message of either connection. */
+  #read(message: PeerMessage): void {
     if (this.#isEnded) return;
     this.#receivedMs = this.#options.nowMs();
     if (message.message.case === "refused")
       return this.end(this.#options.events.onRefused(this, message.message.value));
     const carried = message.message.case === "carried" ? message.message.value : undefined;
-    if (carried === undefined)
-      return this.#failProtocol(`the peer sent ${message.message.case ?? "something"} unasked`);
+    if (carried === undefined) return this.#fail(`the peer sent ${message.message.case ?? "something"} unasked`);
     const { call, isReply, frame } = carried;
-    if (frame.length > frameBytesMax) return this.#failProtocol("the peer sent a frame that is too large");
+    if (frame.length > frameBytesMax) return this.#fail("the peer sent a frame that is too large");
     if (isReply) return this.#calls.settle(call, { ok: true, reply: { bytes: frame } });
-    if (this.isStranger && !this.#allows(frame)) return this.#failProtocol("a stranger sent too much");
+    if (this.isStranger && !this.#allows(frame)) return this.#fail("a stranger sent too much");
     // Call id 0 marks a one-way message.
     if (call !== 0n) return this.#serve(carried);
     if (!this.isStranger) this.#options.events.onMessage(this.identity.peer, frame);
-  }
-
-  onEnded(why: string): void {
-    this.#end(why, () => undefined);
   }
 
   /** Adds the frame to the bytes that a stranger has sent. False when they exceed its limit. */
@@ -164,16 +202,18 @@ export class PeerStream implements Reader {
     return this.#strangerBytes <= strangerBytesMax;
   }
 
-  #serve({ call, frame, patienceMs: callerTimeoutMs }: Carried): void {
-    // A call counts until the connection has its reply, which bounds the replies in the outbox.
-    const underWay = this.#calls.servedCount + this.#outbox.repliesWaiting;
-    if (underWay >= servedCallsMax) return this.#refuse(call, this.#options.busyReply);
+  #serve({ call, frame, patienceMs: callerTimeoutMs, isTransfer: isMarked }: Carried): void {
+    const isTransfer = isMarked && !this.isStranger;
+    // A call counts until the connection has its reply, which bounds the replies in the outboxes.
+    const waiting = this.#outbox.repliesWaiting + (isTransfer ? (this.#bulk?.outbox.repliesWaiting ?? 0) : 0);
+    if (this.#calls.servedCount(isTransfer) + waiting >= (isTransfer ? servedTransfersMax : servedCallsMax))
+      return this.#refuse(call, this.#options.busyReply);
     if (this.isStranger && !isPresenting(frame)) return this.#refuse(call, this.#options.strangerReply);
     const timeout = clampTimeout(callerTimeoutMs);
-    if (!this.#calls.serve(call, this.#options.nowMs() + timeout))
-      return this.#failProtocol("two calls have one number");
+    if (!this.#calls.serve(call, this.#options.nowMs() + timeout, isTransfer))
+      return this.#fail("two calls have one number");
     this.#options.events.onRequest(this.identity.peer, frame, ofMs(timeout), (reply) => {
-      if (this.#calls.answer(call)) this.#reply(call, reply);
+      if (this.#calls.answer(call, isTransfer)) this.#post("reply", { call, isReply: true, frame: reply }, isTransfer);
     });
   }
 
@@ -182,14 +222,10 @@ export class PeerStream implements Reader {
    * message, which the outbox may drop when a peer floods us.
    */
   #refuse(call: bigint, frame: Uint8Array): void {
-    this.#post("notification", { call, isReply: true, patienceMs: 0, frame });
+    this.#post("notification", { call, isReply: true, frame });
   }
 
-  #reply(call: bigint, frame: Uint8Array): void {
-    this.#post("reply", { call, isReply: true, patienceMs: 0, frame });
-  }
-
-  #failProtocol(why: string): void {
+  #fail(why: string): void {
     this.#end(why, () => this.#options.pipe.cut());
   }
 
@@ -197,19 +233,28 @@ export class PeerStream implements Reader {
     if (this.#isEnded) return;
     this.#isEnded = true;
     close();
-    this.#calls.settleAll("unreachable", this.#outbox.unsent());
+    this.#bulk?.close();
+    this.#calls.settleAll("unreachable", new Set(this.#outboxes().flatMap((outbox) => [...outbox.unsent()])));
     this.#options.events.onEnded(this, why);
   }
 
+  #outboxes(): readonly Outbox[] {
+    return this.#bulk === null ? [this.#outbox] : [this.#outbox, this.#bulk.outbox];
+  }
+
   /** False when the message will not be sent. */
-  #post(
-    type: "notification" | "call" | "reply",
-    carried: Pick<Carried, "call" | "isReply" | "patienceMs" | "frame">,
-  ): boolean {
-    if (this.#isEnded || carried.frame.length > frameBytesMax) return false;
+  #post(type: MessageType, carried: Posted, isOfTransfer = false): boolean {
+    const bytes = carried.frame.length;
+    if (this.#isEnded || bytes > frameBytesMax) return false;
+    const outbox = isOfTransfer && this.#bulk?.takes(bytes) === true ? this.#bulk.outbox : this.#outbox;
+    return outbox.post(type, carried.call, carrying(carried), bytes + headBytes);
+  }
+
+  /** Hands a message to the stream's own connection. */
+  #write(message: PeerMessage, written?: () => void): void {
     this.#sentMs = this.#options.nowMs();
-    const message = create(PeerMessageSchema, { message: { case: "carried", value: create(CarriedSchema, carried) } });
-    return this.#outbox.post(type, carried.call, message, carried.frame.length + headBytes);
+    if (message.message.case === "carried") this.#roundTrip.stamp(message.message.value, this.#sentMs);
+    this.#options.pipe.write(message, written);
   }
 }
 

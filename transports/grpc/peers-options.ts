@@ -1,5 +1,6 @@
 /** Options, events and times of a bolt's streams with its peers. */
 import { redialTimes, type RedialTimes } from "../../src/core/driver/redial.ts";
+import { silenceTimes, type SilenceTimes } from "../../src/core/driver/silence.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import { encodeFrame } from "../../src/core/wire/frames.ts";
@@ -28,7 +29,8 @@ export interface PeersOptions {
 
 /** Messages come as bytes, not yet decoded. */
 export interface PeersEvents extends Pick<StreamEvents, "onMessage" | "onRequest"> {
-  onLink(peer: BoltId, isUp: boolean, why: string): void;
+  /** `process` is the peer's process at the other end of that stream. */
+  onLink(peer: BoltId, isUp: boolean, why: string, process: string): void;
   /** A peer refused us and showed the row that explains it. */
   onShown(peer: BoltId, row: SignedRow): void;
   /** A bolt of another spanner of the same name was met at `remote`. `tag` is the tag of its genesis. */
@@ -38,9 +40,7 @@ export interface PeersEvents extends Pick<StreamEvents, "onMessage" | "onRequest
 }
 
 /** All in ms. */
-export interface PeerTimes extends RedialTimes {
-  /** A peer silent for so long is gone. */
-  readonly silence: number;
+export interface PeerTimes extends RedialTimes, SilenceTimes {
   /** The time to connect to one address. */
   readonly connect: number;
   /** The time for the whole hello. */
@@ -56,7 +56,7 @@ export interface PeersStats {
 }
 
 export const timesDefault: PeerTimes = {
-  silence: 3_000,
+  ...silenceTimes,
   connect: 3_000,
   greeting: 5_000,
   ...redialTimes,

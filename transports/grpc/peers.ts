@@ -8,6 +8,7 @@
  *   no connection --probe after probe, beside the waits--> connected --dial--> greeting ...
  *   called by a stranger --> greeting --proven--> may only present itself --on the roster--> up
  */
+import type { TLSSocket } from "node:tls";
 import type { ServerDuplexStream } from "@grpc/grpc-js";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
@@ -16,8 +17,11 @@ import type { SignedRow } from "../../src/core/roster/row.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import { Probes } from "../../src/core/driver/probes.ts";
 import { EndedStreams, hangs, unreportedFailures, waitAfterFailure } from "../../src/core/driver/redial.ts";
+import { keepaliveMs } from "../../src/core/driver/silence.ts";
 import type { PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
 import { addressesMax, addressesOf, split } from "./addresses.ts";
+import type { BulkDial } from "./bulk-connection.ts";
+import { bulkPipe, dialBulk } from "./bulk-socket.ts";
 import { failSoon } from "./calls.ts";
 import { Blocked, WrongIdentity, dial, probe, type DialledStream, type IpRoute } from "./dial.ts";
 import {
@@ -123,6 +127,7 @@ export class Peers {
     port.addService(serviceDefinition, {
       Stream: (call: ServerDuplexStream<PeerMessage, PeerMessage>) => this.#accept(call),
     });
+    port.onBulk = (socket, remote) => this.#acceptBulk(socket, remote);
     port.addService(reflectionDefinition, reflectionService);
     this.#ticker = setInterval(() => this.#tend(), this.#times.silence / 12);
     this.#ticker.unref();
@@ -154,10 +159,21 @@ export class Peers {
     this.#slots.get(to)?.current?.tell(frame);
   }
 
-  call(to: BoltId, frame: Uint8Array, timeout: Micros, done: (outcome: CarrierOutcome) => void): void {
+  call(
+    to: BoltId,
+    frame: Uint8Array,
+    timeout: Micros,
+    done: (outcome: CarrierOutcome) => void,
+    isTransfer = false,
+  ): void {
     const stream = this.#slots.get(to)?.current ?? null;
     if (stream === null) failSoon(done);
-    else stream.call(frame, timeout, done);
+    else stream.call(frame, timeout, done, isTransfer);
+  }
+
+  /** Null without a stream, and until it is measured, which a bolt before 0.5.0 does not allow. */
+  roundTripMs(to: BoltId): number | null {
+    return this.#slots.get(to)?.current?.roundTripMs ?? null;
   }
 
   /** Ends the open stream, after the message that is being handled. */
@@ -172,7 +188,7 @@ export class Peers {
   }
 
   stats(): PeersStats {
-    const open = [...this.#slots.values()].flatMap(({ current }) => (current === null ? [] : [current]));
+    const open = this.#currentStreams();
     return {
       open: open.length,
       strangers: open.filter(({ isStranger }) => isStranger).length,
@@ -189,6 +205,14 @@ export class Peers {
     for (const stream of this.#fading.keys()) stream.end("this bolt stops");
     for (const { current } of Array.from(this.#slots.values())) current?.end("this bolt stops");
     return this.#port.close();
+  }
+
+  #currentStreams(): PeerStream[] {
+    return [...this.#slots.values()].flatMap(({ current }) => current ?? []);
+  }
+
+  #tellLink({ identity }: PeerStream, isUp: boolean, why: string): void {
+    this.#options.on.onLink(identity.peer, isUp, why, identity.process);
   }
 
   #slotOf(peer: BoltId): Slot {
@@ -217,7 +241,7 @@ export class Peers {
     for (const stream of this.#fading.keys()) if (stream.identity.peer === slot.peer) stream.isStranger = false;
     if (slot.current?.isStranger === true) {
       slot.current.isStranger = false;
-      this.#options.on.onLink(slot.peer, true, "accepted");
+      this.#tellLink(slot.current, true, "accepted");
     }
     if (!isMoved) return;
     slot.failures = 0;
@@ -330,17 +354,21 @@ export class Peers {
     return slot?.current === null && !this.#isClosed ? slot.address : null;
   }
 
-  async #greet({ peer, address }: IpRoute, { pipe, tlsPin }: DialledStream): Promise<string | null> {
+  async #greet(route: IpRoute, { pipe, tlsPin }: DialledStream): Promise<string | null> {
+    const { peer, address } = route;
     const slot = this.#slotOf(peer);
     while (slot.greeting !== null) await slot.greeting;
     if (this.#missing(peer) === null) {
       this.#reject(this.#slotOf(peer), pipe);
       return null;
     }
+    // The peer may have changed its certificate since. A key that only an authority vouches for is not enough.
+    const dialsBulk: BulkDial = (ticket, done) =>
+      dialBulk(route, { tlsPins: [tlsPin, slot.address?.tlsPin ?? null], ticket }, done);
     slot.greeting = new Promise((resolve) => {
       this.#handshake(
         pipe,
-        true,
+        dialsBulk,
         (done) => handshakeAsDialler(this.#handshakeContext, peer, pipe, tlsPin, done),
         resolve,
       );
@@ -361,12 +389,13 @@ export class Peers {
     const remote = call.getPeer();
     const endGreeting = this.#greetings.begin(remote, call);
     if (endGreeting === null) return;
-    const pipe = new Pipe(call, () => this.#port.cut(remote));
+    const socket = this.#port.connections.socketAt(remote);
+    const pipe = new Pipe(call, { destroy: () => this.#port.cut(remote), bytesRead: () => socket?.bytesRead ?? 0 });
     // The port closes idle connections. This one is exempt, since handshake and stream have timeouts of their own.
     call.once("close", this.#port.connections.hold(remote));
     const begin = (done: (result: HandshakeResult) => void): ((message: PeerMessage) => void) =>
       handshakeAsAcceptor(this.#handshakeContext, pipe, this.#port.pins(), done);
-    this.#handshake(pipe, false, begin, (result) => {
+    this.#handshake(pipe, null, begin, (result) => {
       endGreeting();
       if (!result.ok) this.#reportRefusal(null, result, remote);
       else if ((this.#slots.get(result.peer)?.address ?? null) !== null)
@@ -374,10 +403,26 @@ export class Peers {
     });
   }
 
-  /** Runs a handshake to its end; after a good one the stream reads on from the very next message. */
+  /** Gives a bulk connection to the stream whose ticket its first message shows, or cuts it. */
+  #acceptBulk(socket: TLSSocket, remote: string): void {
+    const { connections } = this.#port;
+    const pipe = bulkPipe(socket, connections.socketAt(remote) ?? socket);
+    const onMessage = ({ message }: PeerMessage): void => {
+      const streams = [...this.#currentStreams(), ...this.#fading.keys()];
+      if (message.case === "proof" && streams.some((stream) => stream.takeBulk(message.value.bulkTicket, pipe)))
+        connections.adopt(remote);
+      else pipe.cut();
+    };
+    pipe.attach({ onMessage, onEnded: () => undefined });
+  }
+
+  /**
+   * Runs a handshake to its end; after a good one the stream reads on from the very next message. `dialsBulk` is null at
+   * the end that has accepted.
+   */
   #handshake(
     pipe: Pipe,
-    dialledByUs: boolean,
+    dialsBulk: BulkDial | null,
     begin: (done: (result: HandshakeResult) => void) => (message: PeerMessage) => void,
     resolve: (result: HandshakeResult) => void,
   ): void {
@@ -386,7 +431,7 @@ export class Peers {
       if (isOver) return;
       isOver = true;
       clearTimeout(timer);
-      if (result.ok) this.#admit(result, dialledByUs, pipe);
+      if (result.ok) this.#admit(result, dialsBulk, pipe);
       else pipe.end();
       resolve(result);
     };
@@ -395,8 +440,9 @@ export class Peers {
   }
 
   /** Turns a connection whose handshake has succeeded into a stream of that peer. */
-  #admit(result: Extract<HandshakeResult, { ok: true }>, dialledByUs: boolean, pipe: Pipe): void {
-    const { peer, process } = result;
+  #admit(result: Extract<HandshakeResult, { ok: true }>, dialsBulk: BulkDial | null, pipe: Pipe): void {
+    const { peer, process, bulkTicket } = result;
+    const dialledByUs = dialsBulk !== null;
     const slot = this.#slotOf(peer);
     const identity = { peer, process, dialledByUs };
     if (this.#isClosed || (dialledByUs && slot.address === null)) return this.#reject(slot, pipe);
@@ -408,7 +454,8 @@ export class Peers {
       strangerReply,
       busyReply,
       outbox: this.#options.outbox ?? outboxLimits,
-      silenceMs: this.#times.silence,
+      bulk: bulkTicket && { ticket: bulkTicket, dial: dialsBulk },
+      times: this.#times,
       nowMs: () => performance.now(),
     });
     slot.failures = 0;
@@ -449,14 +496,14 @@ export class Peers {
   #replace(slot: Slot, older: PeerStream, stream: PeerStream, why: string): void {
     slot.current = null;
     older.end(why);
-    if (!older.isStranger) this.#options.on.onLink(slot.peer, false, why);
+    if (!older.isStranger) this.#tellLink(older, false, why);
     this.#install(slot, stream);
   }
 
   #install(slot: Slot, stream: PeerStream): void {
     slot.current = stream;
     const why = stream.identity.dialledByUs ? "dialled" : "accepted";
-    if (!stream.isStranger) this.#options.on.onLink(slot.peer, true, why);
+    if (!stream.isStranger) this.#tellLink(stream, true, why);
   }
 
   #limitStrangers(): void {
@@ -480,7 +527,7 @@ export class Peers {
       return;
     }
     slot.current = null;
-    if (!stream.isStranger) this.#options.on.onLink(slot.peer, false, why);
+    if (!stream.isStranger) this.#tellLink(stream, false, why);
     this.#dialAfter(slot, slot.ended.onEnded(this.#times, performance.now()));
     this.#forgetIfUnused(slot);
   }
@@ -489,10 +536,9 @@ export class Peers {
   #tend(): void {
     const nowMs = performance.now();
     // A late timer means that this process was stalled, so the silence meanwhile is not the peers' fault.
-    const isLate = nowMs - this.#tendedMs > this.#times.silence / 3;
+    const isLate = nowMs - this.#tendedMs > keepaliveMs(this.#times);
     this.#tendedMs = nowMs;
-    const open = [...this.#slots.values()].flatMap(({ current }) => (current === null ? [] : [current]));
-    for (const stream of [...open, ...this.#fading.keys()]) {
+    for (const stream of [...this.#currentStreams(), ...this.#fading.keys()]) {
       if (isLate) stream.forgiveSilence();
       stream.tend();
     }

@@ -1,5 +1,5 @@
 /**
- * Wraps one gRPC stream, whichever end opened it. It delivers messages, reports when each sent message was written,
+ * Wraps one gRPC stream or bulk connection, whichever end opened it. It delivers messages, reports when each sent message was written,
  * ends exactly once, and can be cut at once. Its reader changes while it runs: first the handshake, then `PeerStream`.
  *
  *   open --the other end, an error, end, cut--> ended
@@ -21,19 +21,26 @@ export interface Reader {
   onEnded(why: string): void;
 }
 
+/** The connection below a pipe. */
+export interface Underlying {
+  /** Closes it, and may be called more than once. */
+  destroy(): void;
+  /** The bytes that it has received. They also grow while a large message is on its way. */
+  bytesRead(): number;
+}
+
 /** How long the other end may take to see that the stream has ended. */
 const lingerMs = 1_000;
 
 export class Pipe {
   readonly #duplex: Duplex;
-  readonly #destroy: () => void;
+  readonly #connection: Underlying;
   #reader: Reader | null = null;
   #endedBy: string | null = null;
 
-  /** `destroy` closes the underlying connection, and may be called more than once. */
-  constructor(duplex: Duplex, destroy: () => void) {
+  constructor(duplex: Duplex, connection: Underlying) {
     this.#duplex = duplex;
-    this.#destroy = destroy;
+    this.#connection = connection;
     duplex.on("error", (error) => this.#ended(plain(error)));
     duplex.on("end", () => this.#ended("the peer ended the stream"));
     duplex.on("cancelled", () => this.#ended("the peer cut the stream"));
@@ -43,6 +50,10 @@ export class Pipe {
   /** Why it ended; empty while it is open. */
   get why(): string {
     return this.#endedBy ?? "";
+  }
+
+  get bytesRead(): number {
+    return this.#connection.bytesRead();
   }
 
   /** Passes all further messages to `reader`. The first reader also learns of an end that came before it. */
@@ -66,7 +77,7 @@ export class Pipe {
     if (this.#endedBy !== null) return;
     this.#endedBy = "ended here";
     this.#duplex.end();
-    setTimeout(this.#destroy, lingerMs).unref();
+    setTimeout(() => this.#connection.destroy(), lingerMs).unref();
   }
 
   /** Cuts the stream and its connection at once. */
@@ -75,14 +86,14 @@ export class Pipe {
       this.#endedBy = "cut here";
       this.#duplex.end();
     }
-    this.#destroy();
+    this.#connection.destroy();
   }
 
   #ended(why: string): void {
     if (this.#endedBy !== null) return;
     this.#endedBy = why;
     this.#duplex.end();
-    this.#destroy();
+    this.#connection.destroy();
     this.#reader?.onEnded(why);
   }
 }

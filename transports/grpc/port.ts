@@ -22,6 +22,7 @@ import {
 import { ConnectionSlots, endsOf } from "../../src/adapters/os/connection-slots.ts";
 import { backlogLimits } from "../../src/core/driver/work-queue.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
+import { bulkProtocol } from "./bulk-socket.ts";
 import { envoyOf, pinOf } from "./certificate.ts";
 import { Connections, connectionTimes, type ConnectionTimes } from "./connections.ts";
 import { listenOptions } from "./service.ts";
@@ -76,6 +77,8 @@ export class GrpcPort {
   /** Ports that stand in for the real ones, by both ends of a connection; see `#take`. */
   readonly #aliases = new Map<string, number>();
   #pins: readonly string[];
+  /** Gets each bulk connection after its TLS handshake. One that is not adopted is cut like any that says nothing. */
+  onBulk: (socket: TLSSocket, remote: string) => void = (socket) => socket.destroy();
 
   private constructor(tcp: TcpServer, port: number, tls: ServerTls, times: ConnectionTimes, slots: ConnectionSlots) {
     this.port = port;
@@ -90,7 +93,7 @@ export class GrpcPort {
       // An agent's certificate is signed by itself: it proves the key, and the records say what that key may do.
       rejectUnauthorized: false,
       // With `ALPNProtocols`, each socket would keep a copy in Node's pool of Buffers, and with it a slab of up to 64 KiB.
-      ALPNCallback: ({ protocols }) => protocols.find((protocol) => protocol === "h2"),
+      ALPNCallback: ({ protocols }) => protocols.find((protocol) => protocol === "h2" || protocol === bulkProtocol),
       handshakeTimeout: handshakeMs,
     });
     tcp.on("connection", (socket: Socket) => slots.take(socket) && this.#take(socket));
@@ -188,6 +191,7 @@ export class GrpcPort {
     socket.on("error", () => socket.destroy());
     const alias = this.#aliases.size === 0 ? undefined : this.#aliases.get(endsOf(socket));
     if (alias !== undefined) Object.defineProperty(socket, "remotePort", { value: alias });
+    if (socket.alpnProtocol === bulkProtocol) return this.onBulk(socket, remoteOf(socket));
     const certificate = socket.getPeerX509Certificate();
     const envoy = certificate === undefined ? undefined : envoyOf(certificate);
     if (envoy !== undefined) this.connections.identify(remoteOf(socket), envoy, socket);

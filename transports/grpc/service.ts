@@ -1,9 +1,14 @@
 /** The one method of VigoSpanner as grpc-js wants it: messages are PeerMessage, bounded before they are decoded. */
-import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { create, fromBinary, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
 import type { ChannelOptions, ServiceDefinition } from "@grpc/grpc-js";
 import { agentReplyBytesMax } from "../../src/core/wire/agent-frames.ts";
 import { frameBytesMax } from "../../src/core/wire/frame.ts";
-import { CarriedSchema, PeerMessageSchema, type PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
+import {
+  CarriedSchema,
+  PeerMessageSchema,
+  type Carried,
+  type PeerMessage,
+} from "../../src/core/wire/gen/spanner_pb.ts";
 
 /** The largest message on a stream: a frame and a little head. */
 export const messageBytesMax: number = frameBytesMax + 1_024;
@@ -42,9 +47,12 @@ export function decode(bytes: Buffer): PeerMessage {
  * "I am still here": a reply to no call. Each side says it when it has said nothing else for a while, and neither side
  * answers it.
  */
-export function keepalive(): PeerMessage {
-  const value = create(CarriedSchema, { call: 0n, isReply: true });
-  return create(PeerMessageSchema, { message: { case: "carried", value } });
+export function keepalive(flags: Partial<Pick<Carried, "wantsBulk" | "isPing">> = {}): PeerMessage {
+  return carrying({ call: 0n, isReply: true, ...flags });
+}
+
+export function carrying(carried: MessageInitShape<typeof CarriedSchema>): PeerMessage {
+  return create(PeerMessageSchema, { message: { case: "carried", value: create(CarriedSchema, carried) } });
 }
 
 /** Sizes are bounded for every caller, before anything is allocated. */

@@ -16,7 +16,7 @@ export class VerifyingCredentials extends ChannelCredentials {
   readonly #check: CertificateCheck;
   readonly #own: { readonly cert: string; readonly key: string } | null;
   readonly #sockets = new Set<Socket>();
-  #hasConnected = false;
+  #tcp: Socket | null = null;
   #isDestroyed = false;
 
   /**
@@ -36,7 +36,11 @@ export class VerifyingCredentials extends ChannelCredentials {
 
   /** Whether the other side has taken the TCP connection, even if it has ended since. */
   get hasConnected(): boolean {
-    return this.#hasConnected;
+    return this.#tcp !== null;
+  }
+
+  get bytesRead(): number {
+    return this.#tcp?.bytesRead ?? 0;
   }
 
   /** Ends the connection at once, or as soon as it comes about. */
@@ -71,7 +75,7 @@ export class VerifyingCredentials extends ChannelCredentials {
       socket.destroy();
       return Promise.reject(new Error("the connection came too late"));
     }
-    this.#hasConnected = true;
+    this.#tcp = socket;
     return new Promise((resolve, reject) => {
       const name = this.#servername === undefined ? {} : { servername: this.#servername };
       // The chain does not decide about a peer's certificate: `#check` does, and then the hello.

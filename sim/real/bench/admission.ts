@@ -183,7 +183,7 @@ function netOf(peers: Peers, group: MulticastGroup, { members }: Spanner): NetPo
   return {
     multicast: (datagram) => group.send(datagram.bytes()),
     send: (to, frame) => peers.tell(to, frame.bytes()),
-    call: (to, frame, timeout, done) => peers.call(to, frame.bytes(), timeout, done),
+    call: (to, frame, ...rest) => peers.call(to, frame.bytes(), ...rest),
     // A real join goes over REST; here its frame is handed straight to the driver of the other bolt.
     join: ({ url }, frame, timeout, done) => {
       const target = required(

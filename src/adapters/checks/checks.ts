@@ -77,7 +77,7 @@ export function runChecks(status: StatusJson, inputs: CheckInputs): Finding[] {
     ...removalFindings(status),
     ...(status.lostDatabase === undefined ? [phaseFinding(status)] : []),
     ...nameFindings(status),
-    ...(status.mode === "spanner" ? spannerFindings(status, inputs) : standaloneFindings(status)),
+    ...(status.mode === "spanner" ? spannerFindings(status, inputs) : standaloneFindings(status, inputs)),
     ...pairFindings(status, inputs),
     ...fleetFindings(status, inputs),
     ...ephemeralFindings(inputs.ephemeral),

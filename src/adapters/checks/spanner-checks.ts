@@ -17,6 +17,13 @@ export interface LinkTrouble {
   readonly isStalling: boolean;
 }
 
+/** A link that keeps breaking, and the reason of its last break. */
+export interface LinkFlaps {
+  readonly count: number;
+  readonly withinMs: number;
+  readonly why: string;
+}
+
 /** What this server noted when it first saw a drain. */
 export interface SeenDrain {
   readonly sinceMs: number;
@@ -41,6 +48,7 @@ export interface SpannerInputs {
   /** The bolts that this server has ever heard by multicast. */
   readonly multicastPeers?: readonly string[] | undefined;
   readonly troubles?: ReadonlyMap<string, LinkTrouble>;
+  readonly flaps?: ReadonlyMap<string, LinkFlaps>;
   readonly drains?: SeenDrains;
 }
 
@@ -57,17 +65,19 @@ export function spannerFindings(status: StatusJson, inputs: SpannerInputs): Find
     reachFinding(status, peers, inputs),
     rosterFinding(status),
     ...(isOut ? [] : [...clockFindings(peers), ...peers.flatMap((peer) => peerFindings(peer, inputs))]),
+    ...(isOut ? [] : flapFindings(status, inputs)),
     ...status.bolts.flatMap((bolt) => [...standingFindings(bolt, status), ...drainFindings(bolt, inputs)]),
   ];
 }
 
 /** What the two servers of a standalone pair know of each other, and the checks of a pair do not say. */
-export function standaloneFindings(status: StatusJson): Finding[] {
+export function standaloneFindings(status: StatusJson, inputs: SpannerInputs): Finding[] {
   const { bolts } = status;
   const marked = (mark: BoltJson["marks"][number]): BoltJson[] => bolts.filter(({ marks }) => marks.includes(mark));
   return [
     ...clockFindings(bolts),
     ...marked("disk failed").flatMap((peer) => peerFindings(peer, {})),
+    ...flapFindings(status, inputs),
     ...marked("duplicate").flatMap((bolt) => standingFindings(bolt, status)),
   ];
 }
@@ -153,7 +163,7 @@ function peerFindings({ id, name, marks }: BoltJson, { troubles, awaited }: Span
   }
   const trouble = troubles?.get(id);
   if (trouble?.isStalling === true) {
-    const says = `connections open and then hang (${trouble.why}): large packets are lost, or its process is frozen`;
+    const says = `connections open and then hang (${trouble.why}): the line keeps failing, large packets are lost, or its process is frozen`;
     const next = "check the path MTU (ping -M do -s 1472 HOST), and that vigosrv responds on that server";
     return [{ ...about, result: "failed", title: `Connections to ${name} hang`, says, next }];
   }
@@ -170,6 +180,16 @@ function peerFindings({ id, name, marks }: BoltJson, { troubles, awaited }: Span
     ? `start vigosrv on ${name}, and run the same join there again`
     : peerAdvice(name);
   return [{ ...about, result: "failed", title: `${name} cannot be reached`, says, next }];
+}
+
+function flapFindings({ bolts }: StatusJson, { flaps }: SpannerInputs): Finding[] {
+  return bolts.flatMap(({ id, name }): Finding[] => {
+    const found = flaps?.get(id);
+    if (found === undefined) return [];
+    const says = `it flaps: it broke ${found.count} times within ${ageText(found.withinMs)} (${found.why})`;
+    const next = `look for loss on the way to ${name} (mtr HOST), and for a firewall that ends connections`;
+    return [{ check: `link to ${name}`, result: "warning", title: `The link to ${name} flaps`, says, next, bolt: id }];
+  });
 }
 
 export function peerAdvice(name: string): string {

@@ -55,6 +55,17 @@ const boltSchema = z
     intervalMs: z.number().nullable(),
     heardBy: z.enum(beaconSources),
     linkUp: z.boolean().nullable().describe("Whether a stream to it is open; null for this bolt."),
+    roundTripMs: z
+      .number()
+      .nullable()
+      .exactOptional()
+      .describe(
+        "The round trip of that stream; null without one, and for a bolt before 0.5.0. Left out for this bolt.",
+      ),
+    linkBreaks: z
+      .object({ silent: z.number(), closed: z.number() })
+      .exactOptional()
+      .describe("How often the stream has ended since this server's start, by reason. Left out for this bolt."),
     skewMs: z.number().nullable().describe("Its clock less ours at its newest heartbeat, transit time included."),
     version: z.string().nullable(),
     addresses: addressesSchema,

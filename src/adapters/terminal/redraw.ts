@@ -3,9 +3,9 @@
  * outputs get a new copy after each change.
  */
 
-const ticking = new Set(["ageMs", "rowsAgeMs", "skewMs"]);
+const ticking = new Set(["ageMs", "rowsAgeMs", "skewMs", "roundTripMs"]);
 
-/** A value as text without ages and clock differences, which always change. */
+/** A value as text without ages, clock differences and round trips, which always change. */
 export function textWithoutAges(value: unknown): string {
   return JSON.stringify(value, (name, inner: unknown) => (ticking.has(name) ? null : inner)) ?? "";
 }

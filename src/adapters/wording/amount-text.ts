@@ -49,3 +49,8 @@ export function shortVersion(version: string): string {
 export function shortId(id: string | null): string {
   return id === null || id === "" ? "-" : id.slice(0, 10);
 }
+
+/** `0.4 ms` or `212 ms`; `-` for one that nobody knows. */
+export function roundTripText(roundTripMs: number | null = null): string {
+  return roundTripMs === null ? "-" : `${roundTripMs} ms`;
+}

@@ -9,6 +9,7 @@ import { softwareVersion } from "../../core/kernel/software-version.ts";
 import type { AgentsStats } from "../../../transports/grpc/agents.ts";
 import { results, type Finding } from "../../adapters/status/finding.ts";
 import { addDiskGauges, type DiskFigures } from "./disk-metrics.ts";
+import { addLinkMetrics } from "./link-metrics.ts";
 import type { Monitor } from "./monitor.ts";
 import { addPairGauges } from "./pair-metrics.ts";
 import { registerProcessMetrics } from "./process-metrics.ts";
@@ -93,6 +94,7 @@ export class Metrics {
       () => this.#source?.diskFigures(),
       () => this.#status,
     );
+    addLinkMetrics(registers, () => this.#status?.bolts ?? []);
     addPairGauges(registers, () => this.#status?.pair);
     addRolloutGauges(registers, () => this.#status?.rollout);
   }
@@ -218,14 +220,6 @@ export class Metrics {
         for (const { id, name, ageMs } of status?.bolts ?? []) {
           if (id !== status?.self && ageMs !== null) this.set({ bolt: name }, ageMs / 1_000);
         }
-      },
-    });
-    new Gauge({
-      name: "vigo_links_up",
-      help: "Open streams to other bolts.",
-      registers,
-      collect() {
-        this.set(read()?.bolts.filter(({ linkUp }) => linkUp === true).length ?? 0);
       },
     });
     new Counter({

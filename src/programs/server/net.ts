@@ -2,8 +2,10 @@
 import type { Driver } from "../../core/driver/driver.ts";
 import type { NetPort } from "../../core/driver/ports.ts";
 import { packet, type DatagramMessage, type Packet } from "../../core/driver/codec.ts";
-import { idBytes } from "../../core/kernel/id.ts";
+import { hangs } from "../../core/driver/redial.ts";
+import { idBytes, type BoltId } from "../../core/kernel/id.ts";
 import { toMs } from "../../core/kernel/time.ts";
+import type { StatusReport } from "../../core/protocol/status.ts";
 import type { Signer, Verifier } from "../../core/wire/signatures.ts";
 import { encodeFrame } from "../../core/wire/frames.ts";
 import type { Frame } from "../../core/wire/frame.ts";
@@ -32,8 +34,10 @@ export type Arrivals = Pick<
 export interface Net {
   readonly port: NetPort;
   readonly grpcPort: number;
-  /** Sends all that arrives to this driver. */
-  attach(driver: Arrivals): void;
+  /** Sends all that arrives to this driver. The log calls bolts by `nameOf`. */
+  attach(driver: Arrivals, nameOf?: (bolt: BoltId) => string): void;
+  /** Adds the round trips and the breaks of the links to the bolts of a status. */
+  withLinks(status: StatusReport): StatusReport;
   /** Datagrams dropped before they were decoded, by reason. */
   drops(): ReadonlyMap<DropLabel, number>;
   agents(): AgentsStats;
@@ -59,6 +63,8 @@ export interface NetOptions {
 export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetOptions): Promise<Net> {
   const { config, tls } = ctx;
   let driver: Arrivals | null = null;
+  let nameOf = (bolt: BoltId): string => bolt;
+  let isClosing = false;
   const links = new PeerLinks();
   const group = openGroup(ctx, log, (bytes, source) => driver?.onDatagram({ bytes }, source));
   const opening = Peers.open({
@@ -70,8 +76,11 @@ export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetO
     verifier,
     spannerId: config.spannerId,
     on: {
-      onLink: (peer, isUp, why) => {
-        links.onLink(peer, isUp, why, performance.now());
+      onLink: (peer, isUp, why, process) => {
+        links.onLink(peer, isUp, why, performance.now(), process);
+        // A bolt that is restarted closes its streams, which is no cause for a warning.
+        if (!isUp && !isClosing)
+          log[why === hangs.stream ? "warn" : "info"]("the link to a bolt broke", { bolt: nameOf(peer), why });
         driver?.onLink(peer, isUp, why);
       },
       onMessage: (peer, bytes) => driver?.onMessage(peer, { bytes }),
@@ -94,16 +103,30 @@ export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetO
     port: netPort(peers, group, agents),
     grpcPort: port,
     links,
-    attach: (attached) => void (driver = attached),
+    attach: (attached, names = nameOf) => void ([driver, nameOf] = [attached, names]),
+    withLinks: (status) => ({
+      ...status,
+      bolts: status.bolts.map((bolt) =>
+        bolt.id === status.self
+          ? bolt
+          : { ...bolt, roundTripMs: rounded(peers.roundTripMs(bolt.id)), linkBreaks: links.breaksOf(bolt.id) },
+      ),
+    }),
     drops: () => dropsOf(group),
     agents: () => agents.stats(),
     setTls: (next) => peers.swapTls(serverTlsOf(next)),
     close: async () => {
+      isClosing = true;
       group?.close();
       agents.close();
       await peers.close();
     },
   };
+}
+
+/** Tenths of a millisecond matter only nearby. */
+function rounded(ms: number | null): number | null {
+  return ms === null ? null : Number(ms.toFixed(ms < 10 ? 1 : 0));
 }
 
 function agentsOn(
@@ -168,7 +191,7 @@ function netPort(peers: Peers, group: MulticastGroup | null, agents: Agents): Ne
   return {
     multicast: (datagram: Packet<DatagramMessage>) => group?.send(datagram.bytes()),
     send: (to, frame) => peers.tell(to, frame.bytes()),
-    call: (to, frame, timeout, done) => peers.call(to, frame.bytes(), timeout, done),
+    call: (to, frame, ...rest) => peers.call(to, frame.bytes(), ...rest),
     join: (to, frame, timeout, done) => {
       void callJoinPort({ ...to, frame: frame.bytes(), timeout }).then(done);
     },

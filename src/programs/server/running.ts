@@ -52,6 +52,7 @@ import { recordEvent, recordRestore, recordWrongToken } from "./server-entries.t
 import { webPlaceOf } from "./web-place.ts";
 import { backupOf } from "./backup.ts";
 import { OwnStacks } from "./stacks.ts";
+import { nameOf } from "../../core/roster/names.ts";
 import { awaitFreePatterns, isUseless, monitorOf, withFindings } from "./bolt-checks.ts";
 import type { Checked, Monitor } from "./monitor.ts";
 import { policyFilesOf } from "./policy-files.ts";
@@ -148,7 +149,7 @@ export class RunningServer {
       onEvent: (verb, detail) => recordEvent(this, verb, detail),
     });
     this.signIns = signInsOf(ctx.config, options.log, { apiUrl: this.#bootstrap().url, nowMs: () => this.wallMs() });
-    net.attach(this.#driver);
+    net.attach(this.#driver, (bolt) => nameOf(this.#bolt, bolt));
   }
 
   /** Opens the ports and starts the bolt. Throws `Refused`; then nothing runs. */
@@ -201,7 +202,7 @@ export class RunningServer {
 
   /** The bolt's status with the findings of all checks. It also updates the member marker on disk. */
   status(): StatusReport & Checked {
-    const status = this.#bolt.view(monotonicUs());
+    const status = this.#net.withLinks(this.#bolt.view(monotonicUs()));
     this.#marker.follow(this.#bolt);
     return { ...status, ...this.monitor.check(status) };
   }
@@ -265,7 +266,7 @@ export class RunningServer {
     // The marker is saved before the caller learns that this server has founded, joined or left a spanner.
     this.#marker.follow(this.#bolt);
     await untilServed(this.#bolt, request, answer, sleep);
-    return answer;
+    return answer.type === "status" ? { ...answer, status: this.#net.withLinks(answer.status) } : answer;
   }
 
   /** New connections at both ports get this certificate; open ones stay. */

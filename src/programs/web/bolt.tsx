@@ -1,7 +1,7 @@
 /** The page `/spanner/bolts/{key}`: one bolt, and the state of its envoys. */
 import type { JSX } from "preact";
 import { boltState } from "../../adapters/status/bolt-state.ts";
-import { skewText } from "../../adapters/wording/amount-text.ts";
+import { roundTripText, skewText } from "../../adapters/wording/amount-text.ts";
 import { commandFor } from "./command.ts";
 import { Age, Blank, DetailList, Head, Loading, State } from "./parts.tsx";
 import { Roster } from "./roster.tsx";
@@ -58,6 +58,7 @@ export function Bolt({ id, isDrain }: { id: string; isDrain: boolean }): JSX.Ele
           ["Hostname patterns", bolt.patterns.length === 0 ? "none" : bolt.patterns.join(", ")],
           ["Public key", <code title={bolt.id}>{bolt.id.slice(0, 10)}</code>],
           ["Connection", isSelf ? "–" : `${bolt.heardBy}, link ${bolt.linkUp === true ? "up" : "down"}`],
+          ["Round trip", roundTripText(bolt.roundTripMs)],
           ["Clock skew", skewText(bolt.skewMs)],
           ["Address", bolt.addresses.grpc.join(", ") || "–"],
           ["Version", bolt.version ?? "–"],

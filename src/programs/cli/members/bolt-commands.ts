@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import type { Command } from "commander";
-import { ageText, shortId, skewText, countText } from "../../../adapters/wording/amount-text.ts";
+import { ageText, shortId, roundTripText, skewText, countText } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { BoltJson } from "../../../adapters/status/status-json.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -120,7 +120,7 @@ function addShow(group: Command, host: CliHost): void {
 }
 
 function factsOf(bolt: BoltRow): readonly HeadingLine[] {
-  const { addresses } = bolt;
+  const { addresses, linkBreaks } = bolt;
   return [
     ["name", bolt.name],
     ["key", bolt.id],
@@ -129,6 +129,8 @@ function factsOf(bolt: BoltRow): readonly HeadingLine[] {
     ["rows", bolt.rowsAgeMs === null ? "none are held" : `${ageText(bolt.rowsAgeMs)} old`],
     ["connection", bolt.heardBy],
     ["link", bolt.linkUp === null ? "-" : bolt.linkUp ? "up" : "down"],
+    ["round trip", roundTripText(bolt.roundTripMs)],
+    ["link breaks", linkBreaks === undefined ? "-" : `${linkBreaks.silent} silent, ${linkBreaks.closed} closed`],
     ["clock skew", skewText(bolt.skewMs)],
     ["patterns", bolt.patterns.join(", ")],
     ["envoys", counterText(bolt, "envoys")],

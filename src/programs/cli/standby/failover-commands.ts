@@ -22,11 +22,12 @@ import {
   type MutationOptions,
 } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { askPair, awaitBriefly, inPairWords, pauseMs, triesMax, type PairStatus } from "./pair-session.ts";
+import { askPair, awaitBriefly, inPairWords, pauseMs, type PairStatus } from "./pair-session.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import { awaitUnmarked, isMarkedIn } from "../placement/back-in-service.ts";
 import { rateOf } from "../option-values.ts";
 import type { PrimaryJson } from "../../../adapters/status/pair-json.ts";
+import { silenceMsMax } from "../../../core/driver/silence.ts";
 import { whyStuck } from "../../../core/protocol/disk.ts";
 
 export interface Outputs {
@@ -43,6 +44,8 @@ interface MoveOptions extends MutationOptions {
   readonly rate: number;
 }
 
+/** The tries last five seconds longer than a stream to a dead server stays open, however far away it is. */
+const triesMax = (silenceMsMax + 5_000) / pauseMs;
 const temporaryCodes: ReadonlySet<RefusalCode> = new Set(["NOT_DEAD", "BUSY", "UNREACHABLE"]);
 
 export function addFailoverCommands(root: Command, peer: Command, host: CliHost): void {

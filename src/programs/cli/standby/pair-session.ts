@@ -24,8 +24,7 @@ export async function askPair(session: Session): Promise<PairStatus> {
 }
 
 /**
- * 40 tries with 250 ms between them make ten seconds. That is longer than a stream to a dead server stays open, and
- * longer than roster rows take to spread.
+ * 40 tries with 250 ms between them make ten seconds. That is longer than roster rows take to spread.
  */
 export const triesMax = 40;
 export const pauseMs = 250;

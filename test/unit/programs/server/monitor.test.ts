@@ -244,6 +244,24 @@ test("peers get time after a start; then a silent one is named with the cause, a
   expect(problems()).toEqual([]);
 });
 
+test("a link that breaks again and again is named until it holds, and one to a restarted peer is not", async () => {
+  const { problems, links, clock } = await server();
+  const breaks = (why: string, before: string, after: string): void => {
+    clock.ms += 100_000;
+    links.onLink(west, false, why, clock.ms, before);
+    links.onLink(west, true, "dialled", clock.ms, after);
+  };
+  for (const life of [1, 2, 3]) breaks("the peer ended the stream", `${life}`, `${life + 1}`);
+  breaks(hangs.stream, "4", "4");
+  breaks(hangs.stream, "4", "4");
+  expect(problems()).toEqual([]);
+  breaks("read ECONNRESET", "4", "4");
+  expect(problems()).toEqual(like(/^link to west-1 warning: .*broke 3 times within 15 min \(read ECONNRESET\)/u));
+  expect(links.breaksOf(west)).toEqual({ silent: 2, closed: 4 });
+  clock.ms += 180_000;
+  expect(problems()).toEqual([]);
+});
+
 test("a drain is forgotten after an hour, restarts between or not, or when the drained bolt is back", async () => {
   const { problems, clock, start } = await server();
   const drained = { marks: ["draining"], counters: noEnvoys } as const;

@@ -1,0 +1,159 @@
+/**
+ * The second connection between two bolts, which takes the large frames of transfers so that heartbeats and halts do not
+ * wait behind them (TR-113). It is opened when either end first needs it, always by the end that has dialled the stream,
+ * because only that route is known to work. Frames wait for it meanwhile.
+ *
+ *   closed --a large frame, or the peer asks--> opening --> open --lost, or silent when asked--> the stream ends
+ *      ^                                           | not in time
+ *      '-------------- after a minute ------- unavailable: its frames take the stream, one at a time
+ */
+import { timingSafeEqual } from "node:crypto";
+import { BulkRoute } from "../../src/core/driver/bulk-route.ts";
+import { hangs } from "../../src/core/driver/redial.ts";
+import { transferLimits } from "../../src/core/kernel/transfer.ts";
+import type { PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
+import { bulkOpenMs } from "./bulk-socket.ts";
+import { Outbox, outboxLimits } from "./outbox.ts";
+import type { Pipe } from "./pipe.ts";
+import { keepalive } from "./service.ts";
+
+/** Calls `done` once, with null if no connection comes about. */
+export type BulkDial = (ticket: Uint8Array, done: (pipe: Pipe | null) => void) => void;
+
+export interface BulkTerms {
+  readonly ticket: Uint8Array;
+  /** Null at the end that has accepted the stream. */
+  readonly dial: BulkDial | null;
+}
+
+/** The stream that a bulk connection belongs to. */
+interface Stream {
+  write(message: PeerMessage, written?: () => void): void;
+  onMessage(message: PeerMessage): void;
+  nowMs(): number;
+}
+
+type Write = readonly [message: PeerMessage, written: () => void];
+
+type State =
+  | { readonly type: "closed" }
+  | { readonly type: "opening"; readonly untilMs: number; readonly held: Write[] }
+  | { readonly type: "unavailable"; readonly untilMs: number }
+  /** `doubt`: the peer was asked for a sign of life, when so many bytes had come. */
+  | { readonly type: "open"; readonly pipe: Pipe; doubt: { readonly untilMs: number; readonly bytes: number } | null }
+  | { readonly type: "lost"; readonly untilMs: number; readonly why: string }
+  | { readonly type: "ended" };
+
+const unavailableMs = 60_000;
+/** A peer that stops closes both connections. The stream's last messages get so long to arrive. */
+const lastWordsMs = 1_000;
+
+export class BulkConnection {
+  /** It hands over one frame at a time, so that little waits on the stream when that has to take them. */
+  readonly outbox = new Outbox((...write) => this.#write(write), { ...outboxLimits, handedBytesMax: 65_536 });
+  readonly #terms: BulkTerms;
+  readonly #stream: Stream;
+  readonly #route = new BulkRoute();
+  #state: State = { type: "closed" };
+
+  constructor(terms: BulkTerms, stream: Stream) {
+    this.#terms = terms;
+    this.#stream = stream;
+  }
+
+  get bytesRead(): number {
+    return this.#state.type === "open" ? this.#state.pipe.bytesRead : 0;
+  }
+
+  /** Whether this frame of a transfer belongs into `outbox`. */
+  takes(bytes: number): boolean {
+    return this.#route.isBulk(bytes, this.#stream.nowMs());
+  }
+
+  /** Begins to open the connection, unless that has been done or has just failed. */
+  open(): void {
+    if (this.#state.type !== "closed") return;
+    this.#state = { type: "opening", untilMs: this.#stream.nowMs() + bulkOpenMs, held: [] };
+    const { dial, ticket } = this.#terms;
+    if (dial === null) this.#stream.write(keepalive({ wantsBulk: true }));
+    else dial(ticket, (pipe) => (pipe === null ? this.#giveUp() : this.#take(pipe)));
+  }
+
+  /** Takes a connection that the peer has dialled, if it shows the ticket and there is none yet. */
+  accept(shown: Uint8Array, pipe: Pipe): boolean {
+    const { ticket, dial } = this.#terms;
+    if (dial !== null || shown.length !== ticket.length || !timingSafeEqual(shown, ticket) || !this.#isWanted())
+      return false;
+    pipe.write(keepalive());
+    this.#take(pipe);
+    return true;
+  }
+
+  /** A transfer has stalled. That may be the peer's disk, so the connection is asked whether it still carries. */
+  doubt(): void {
+    const state = this.#state;
+    if (state.type !== "open" || state.doubt !== null) return;
+    state.doubt = { untilMs: this.#stream.nowMs() + transferLimits.stallMs, bytes: state.pipe.bytesRead };
+    state.pipe.write(keepalive({ isPing: true }));
+  }
+
+  /** Follows the time. Returns why the stream has to end, since frames may be lost; otherwise null. */
+  tend(): string | null {
+    const state = this.#state;
+    const nowMs = this.#stream.nowMs();
+    if (state.type === "open") {
+      if (state.doubt?.bytes !== state.pipe.bytesRead) state.doubt = null;
+      return state.doubt !== null && nowMs >= state.doubt.untilMs ? hangs.stream : null;
+    }
+    if (!("untilMs" in state) || nowMs < state.untilMs) return null;
+    if (state.type === "lost") return `its bulk connection has ended: ${state.why}`;
+    if (state.type === "opening") this.#giveUp();
+    else this.#state = { type: "closed" };
+    return null;
+  }
+
+  close(): void {
+    if (this.#state.type === "open") this.#state.pipe.cut();
+    this.#state = { type: "ended" };
+  }
+
+  #isWanted(): boolean {
+    return ["closed", "opening", "unavailable"].includes(this.#state.type);
+  }
+
+  #write(write: Write): void {
+    this.open();
+    const state = this.#state;
+    if (state.type === "open") state.pipe.write(...write);
+    else if (state.type === "opening") state.held.push(write);
+    else this.#stream.write(...write);
+  }
+
+  #take(pipe: Pipe): void {
+    if (!this.#isWanted()) return pipe.cut();
+    this.#moveOn({ type: "open", pipe, doubt: null });
+    pipe.attach({
+      onMessage: (message) => {
+        if (message.message.case === "carried" && message.message.value.isPing) this.#answerPing();
+        this.#stream.onMessage(message);
+      },
+      onEnded: (why) => (this.#state = { type: "lost", untilMs: this.#stream.nowMs() + lastWordsMs, why }),
+    });
+  }
+
+  /** A frame that waits is an answer too, and a peer that asks without end makes nothing grow. */
+  #answerPing(): void {
+    if (this.outbox.isEmpty) this.outbox.post("notification", 0n, keepalive(), 1);
+  }
+
+  #giveUp(): void {
+    if (this.#state.type === "opening")
+      this.#moveOn({ type: "unavailable", untilMs: this.#stream.nowMs() + unavailableMs });
+  }
+
+  #moveOn(next: State): void {
+    const held = this.#state.type === "opening" ? this.#state.held : [];
+    this.#state = next;
+    for (const write of held) this.#write(write);
+  }
+}

@@ -1,0 +1,106 @@
+/**
+ * The socket of a bulk connection: TLS to the gRPC port, told apart by ALPN, and then messages with their length in four
+ * bytes before them. It has no HTTP/2, whose window grpc-js cannot widen at the end that accepts, so only TCP limits it in
+ * either direction. The first message shows the ticket that the two bolts have exchanged on their stream.
+ *
+ *   dialler                      acceptor
+ *   is it the pinned key?
+ *   ticket               -->     does a member's stream have it?
+ *                        <--     keepalive                          now the connection is open
+ */
+import { EventEmitter } from "node:events";
+import { connect as connectTcp, isIP, type Socket } from "node:net";
+import { connect as connectTls } from "node:tls";
+import { create } from "@bufbuild/protobuf";
+import { HelloProofSchema, PeerMessageSchema, type PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
+import { split } from "./addresses.ts";
+import { pinOf } from "./certificate.ts";
+import type { IpRoute } from "./dial.ts";
+import { Pipe, type Duplex } from "./pipe.ts";
+import { decode, encode, messageBytesMax } from "./service.ts";
+
+export const bulkProtocol = "vigo-bulk/1";
+/** The time to open a bulk connection, on a line that may be full. */
+export const bulkOpenMs = 10_000;
+/** An idle bulk connection says nothing, so the kernel's keepalives hold it open in routers, and find it dead. */
+const probeAfterMs = 15_000;
+const headBytes = 4;
+
+/** `tcp` is the socket below `tls`. It counts bytes as they come, and not only whole records. */
+export function bulkPipe(tls: Socket, tcp: Pick<Socket, "bytesRead">): Pipe {
+  return new Pipe(new Framed(tls), { destroy: () => tls.destroy(), bytesRead: () => tcp.bytesRead });
+}
+
+/**
+ * Dials the route that the stream took. Only a server with one of these TLS keys is shown the ticket. `done` is called
+ * once: before any further message is read, or with null if the connection is not open in time.
+ */
+export function dialBulk(
+  { address, ip }: IpRoute,
+  { tlsPins, ticket }: { readonly tlsPins: readonly (string | null)[]; readonly ticket: Uint8Array },
+  done: (pipe: Pipe | null) => void,
+): void {
+  const { host, port } = split(address);
+  const socket = connectTcp({ host: ip, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: probeAfterMs });
+  const name = isIP(host) === 0 ? { servername: host } : {};
+  // No authority counts here, and without the empty list Node would read all that it knows.
+  const fixed = { ca: [], ALPNProtocols: [bulkProtocol], minVersion: "TLSv1.3" as const, rejectUnauthorized: false };
+  const tls = connectTls({ socket, ...fixed, ...name });
+  const pipe = bulkPipe(tls, socket);
+  const finish = (open: Pipe | null): void => {
+    clearTimeout(timer);
+    if (open === null) pipe.cut();
+    done(open);
+  };
+  const timer = setTimeout(() => finish(null), bulkOpenMs).unref();
+  pipe.attach({ onMessage: () => finish(pipe), onEnded: () => finish(null) });
+  tls.once("secureConnect", () => {
+    const certificate = tls.getPeerX509Certificate();
+    if (certificate === undefined || !tlsPins.includes(pinOf(certificate))) return finish(null);
+    const value = create(HelloProofSchema, { bulkTicket: ticket });
+    pipe.write(create(PeerMessageSchema, { message: { case: "proof", value } }));
+  });
+}
+
+/** A socket as a stream of messages. */
+class Framed extends EventEmitter implements Duplex {
+  readonly #socket: Socket;
+  /** The head or the message that is being filled, and how much of it has come. */
+  #part = Buffer.alloc(headBytes);
+  #filled = 0;
+  #isHead = true;
+
+  constructor(socket: Socket) {
+    super();
+    this.#socket = socket;
+    socket.on("data", (chunk: Buffer) => this.#onData(chunk));
+    socket.on("error", (error) => this.emit("error", error));
+    socket.once("close", () => this.emit("close"));
+  }
+
+  write(message: PeerMessage, written: () => void): boolean {
+    const bytes = encode(message);
+    const head = Buffer.alloc(headBytes);
+    head.writeUInt32BE(bytes.length);
+    return this.#socket.write(Buffer.concat([head, bytes]), () => written());
+  }
+
+  end(): void {
+    this.#socket.end();
+  }
+
+  #onData(chunk: Buffer): void {
+    for (let at = 0; !this.#socket.destroyed;) {
+      const count = chunk.copy(this.#part, this.#filled, at);
+      at += count;
+      this.#filled += count;
+      if (this.#filled < this.#part.length) return;
+      const part = this.#part;
+      const length = this.#isHead ? part.readUInt32BE() : headBytes;
+      if (length > messageBytesMax)
+        return void this.#socket.destroy(new Error(`it sends a message of ${length} bytes`));
+      [this.#part, this.#filled, this.#isHead] = [Buffer.allocUnsafe(length), 0, !this.#isHead];
+      if (this.#isHead) this.emit("data", decode(part));
+    }
+  }
+}
