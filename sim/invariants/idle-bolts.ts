@@ -117,7 +117,7 @@ export function strandedFindings(bolt: Bolt, { rooms }: ReturnType<Bolt["image"]
     pushes: [envoys.pushes.jobs, envoys.pushes.storing],
     "a copy": Array.from(envoys.pair.walks.values(), ({ isLoading }) => isLoading),
     publishes: [policy.publishing, policy.censuses, policy.withdrawnChecks, policy.isWritingUnasked],
-    policies: [policy.fetch, policy.storing, policy.loading, policy.computing, policy.readers, policy.files.fetch],
+    policies: [policy.fetch, policy.storing, policy.loading, policy.computing, policy.readers, policy.files.queue],
     rollouts: [rollouts.isSaving, rollouts.isActing, rollouts.parked, policy.isLoadingBase],
     pauses: [pauses.orders, pauses.questions, pauses.isCarrying, policy.frozen.isLoading],
     questions: [query.queries, query.failureScans, query.refreshing.waiting, restore.held],

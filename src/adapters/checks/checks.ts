@@ -142,7 +142,8 @@ function servingFinding({ policy }: StatusJson, versions: readonly VersionState[
     return { check: "policy", result: "failed", title: "The newest policy cannot be stored", says, next };
   }
   if (ofVersions.result !== "ok") return ofVersions;
-  return ok("policy", `this bolt is still fetching or loading version ${live.version}, ${meanwhile}`);
+  const files = live.lacks === undefined ? "" : `; ${lackText(live.lacks)}`;
+  return ok("policy", `this bolt is still fetching or loading version ${live.version}, ${meanwhile}${files}`);
 }
 
 function servedText(policy: StatusJson["policy"]): string {

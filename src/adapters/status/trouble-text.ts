@@ -1,8 +1,8 @@
 /** Troubles of a server in words, for the checks and for the commands that show them among other facts. */
 import { joinBytesMax } from "../../core/roster/row.ts";
 import { assertNever } from "../../core/kernel/assert.ts";
-import type { SignatureReport } from "../../core/protocol/policy.ts";
-import { countText, shortId } from "../wording/amount-text.ts";
+import type { SignatureReport, VersionReport } from "../../core/protocol/policy.ts";
+import { countText, progressText, shortId } from "../wording/amount-text.ts";
 import type { BoltJson, StatusJson } from "./status-json.ts";
 
 /** Whether a bolt was declared dead and is silent, so that others adopt its envoys. */
@@ -96,7 +96,7 @@ export interface VersionState {
   readonly isMissing?: boolean;
   readonly refusedFor: string | null;
   readonly signatures?: Pick<SignatureReport, "state" | "missing">;
-  readonly lacks?: { readonly files: number; readonly first: string; readonly why: string | null };
+  readonly lacks?: NonNullable<VersionReport["lacks"]>;
   readonly baseLack?: { readonly version: number; readonly file: string | null };
 }
 
@@ -121,9 +121,11 @@ export function baseLackText({ version, file }: NonNullable<VersionState["baseLa
   );
 }
 
-export function lackText({ files, first, why }: NonNullable<VersionState["lacks"]>): string {
+export function lackText({ files, first, why, heldBytes, totalBytes }: NonNullable<VersionState["lacks"]>): string {
   const others = files === 1 ? "" : ` and ${countText(files - 1, "other file")}`;
-  return `this bolt lacks ${first}${others}: ${why ?? "it is still fetching"}`;
+  const isCounted = heldBytes !== undefined && totalBytes !== undefined;
+  const progress = isCounted ? `, and has ${progressText(heldBytes, totalBytes)}` : "";
+  return `this bolt lacks ${first}${others}: ${why ?? `it is still fetching${progress}`}`;
 }
 
 /** The versions after the live one that no bolt may serve. */

@@ -14,7 +14,8 @@ export class StoredFiles {
   readonly held: Map<string, Uint8Array> = new Map();
   /** The files in the server's stacks/, by path. */
   readonly stacks: Map<string, Uint8Array> = new Map();
-  #arriving: Uint8Array[] = [];
+  /** The parts of the files that are being received, by digest. */
+  readonly arriving: Map<string, Uint8Array[]> = new Map();
 
   perform(operation: FileOperation): FileOutcome {
     switch (operation.type) {
@@ -22,13 +23,14 @@ export class StoredFiles {
         return this.#import(operation.files);
       case "write": {
         const { file, from, bytes } = operation;
-        if (from === 0) this.#arriving = [];
-        this.#arriving.push(bytes);
+        const parts = [...(from === 0 ? [] : (this.arriving.get(file.digest) ?? [])), bytes];
+        this.arriving.set(file.digest, parts);
         if (from + bytes.length < file.size) return done;
-        return this.#put(file, concat(...this.#arriving.splice(0))) ? done : missing;
+        this.arriving.delete(file.digest);
+        return this.#put(file, concat(...parts)) ? done : missing;
       }
       case "discard":
-        this.#arriving = [];
+        this.arriving.delete(operation.digest);
         return done;
       case "read": {
         const bytes = this.held.get(operation.digest)?.slice(operation.from, operation.from + fileLimits.partBytes);

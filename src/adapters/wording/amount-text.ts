@@ -35,6 +35,12 @@ export function countText(count: number, word: string): string {
   return `${count} ${word}${count === 1 ? "" : "s"}`;
 }
 
+/** `2.5 of 6.0 MiB`, or `120 of 400 KiB`: how much of something has come. */
+export function progressText(bytes: number, totalBytes: number): string {
+  if (totalBytes < 1_048_576) return `${Math.floor(bytes / 1_024)} of ${Math.ceil(totalBytes / 1_024)} KiB`;
+  return `${(Math.floor(bytes / 104_857.6) / 10).toFixed(1)} of ${(totalBytes / 1_048_576).toFixed(1)} MiB`;
+}
+
 /** The first of `count` names; `...` stands for the others. */
 export function namesText(names: readonly string[], count: number): string {
   return [...names, ...(count > names.length ? ["..."] : [])].join(", ");

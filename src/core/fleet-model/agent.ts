@@ -143,8 +143,16 @@ export type AgentReply =
   | { readonly type: "show" }
   /** The machine has signed off, as its check-in asked. */
   | { readonly type: "left" }
-  /** Not now; the placement stays. `ownerAt`: the endpoint of the owner, when that is another bolt. */
-  | { readonly type: "wait"; readonly retryMs: number; readonly refusal: Refusal; readonly ownerAt?: Endpoint }
+  /** Not now; the placement stays. */
+  | {
+      readonly type: "wait";
+      readonly retryMs: number;
+      readonly refusal: Refusal;
+      /** The endpoint of the owner, when that is another bolt. */
+      readonly ownerAt?: Endpoint;
+      /** The bolt is fetching the file that was asked for. This number changes while it makes progress. */
+      readonly fetchedBytes?: number;
+    }
   | { readonly type: "refused"; readonly refusal: Refusal };
 
 export type Served = Extract<AgentReply, { type: "same" | "policy" }>;

@@ -18,8 +18,13 @@ export const fileLimits = {
 export const digestBytes = 32;
 
 /** The length of the part that begins at this byte. */
-export function partLength({ size }: FileSource, from: number): number {
+export function partLength({ size }: Pick<FileSource, "size">, from: number): number {
   return Math.min(fileLimits.partBytes, size - from);
+}
+
+/** The number of parts of a file. An empty one has one. */
+export function partCount({ size }: Pick<FileSource, "size">): number {
+  return Math.max(1, Math.ceil(size / fileLimits.partBytes));
 }
 
 export function sourcesIn(resources: readonly Resource[]): FileSource[] {

@@ -25,12 +25,10 @@ export interface FilePart {
 export type FileOperation =
   /** Copies files from this server's stacks/ into the store, unless it already has an intact copy. */
   | { readonly type: "import"; readonly files: readonly FileSource[] }
-  /**
-   * Writes a part of the one file that is being received. The first part starts it anew, and the last one stores it.
-   */
+  /** Appends a part to a file that is being received. The first part starts it anew, and the last one stores it. */
   | { readonly type: "write"; readonly file: FileSource; readonly from: number; readonly bytes: Uint8Array }
-  /** Drops the parts of the file that was arriving. */
-  | { readonly type: "discard" }
+  /** Drops the parts of a file that was being received. */
+  | { readonly type: "discard"; readonly digest: string }
   | { readonly type: "read"; readonly digest: string; readonly from: number }
   /** Reads a whole file, which must be small, from the store or from where an import would take it. */
   | { readonly type: "read-source"; readonly file: FileSource }

@@ -60,9 +60,15 @@ export interface VersionReport extends ListedVersion {
   readonly isMissing?: boolean;
   /**
    * Set on the live version when some of its files are not here. `why` says why the `first` one is missing, and is null
-   * while that file is being fetched.
+   * while that file is being fetched. Its files have `totalBytes` together, of which `heldBytes` are here.
    */
-  readonly lacks?: { readonly files: number; readonly first: string; readonly why: string | null };
+  readonly lacks?: {
+    readonly files: number;
+    readonly first: string;
+    readonly why: string | null;
+    readonly heldBytes?: number;
+    readonly totalBytes?: number;
+  };
   /** Set on the live version when no bolt has supplied the base of its rollout, or a `file` of that base. */
   readonly baseLack?: { readonly version: number; readonly file: string | null };
   /** Set on a version that is stored here, if policies are or were signed by authors. */

@@ -70,7 +70,7 @@ export class FileStore implements FilePort {
       for (const left of [this.#uploads, snapshotFolder(dataDir)])
         if (existsSync(left)) rmSync(left, { recursive: true });
       const names = existsSync(this.#folder) ? readdirSync(this.#folder).sort() : [];
-      for (const name of [arriving, importing]) if (names.includes(name)) rmSync(this.#path(name));
+      for (const name of names) if (name === importing || name.startsWith(arriving)) rmSync(this.#path(name));
       this.saved = names.filter((name) => digestForm.test(name));
     } catch (caught) {
       throw storageRefusal(this.#folder, caught);
@@ -93,7 +93,7 @@ export class FileStore implements FilePort {
       case "write":
         return this.#inTurn(() => this.#write(operation));
       case "discard":
-        return this.#inTurn(() => this.#remove([arriving]));
+        return this.#inTurn(() => this.#remove([arrivingName(operation)]));
       case "read":
         return this.#read(operation);
       case "read-source":
@@ -158,17 +158,18 @@ export class FileStore implements FilePort {
 
   /** Appends one part of a file that arrives from another bolt; `from` is its offset. The last part completes it. */
   async #write({ file, from, bytes }: Extract<FileOperation, { type: "write" }>): Promise<FileOutcome> {
+    const name = arrivingName(file);
     let isArriving = false;
     try {
       if (from === 0 && !this.#makeRoom(file)) return full;
-      await writeFile(this.#path(arriving), bytes, { mode: secretFileMode, flag: from === 0 ? "w" : "a" });
+      await writeFile(this.#path(name), bytes, { mode: secretFileMode, flag: from === 0 ? "w" : "a" });
       isArriving = from + bytes.length < file.size;
       if (isArriving) return done;
-      if (!(await this.#seal(arriving, file))) return missing;
+      if (!(await this.#seal(name, file))) return missing;
       await syncPath(this.#folder);
       return done;
     } finally {
-      if (!isArriving) await this.#remove([arriving]);
+      if (!isArriving) await this.#remove([name]);
     }
   }
 
@@ -252,6 +253,10 @@ export class FileStore implements FilePort {
   #path(name: string): string {
     return join(this.#folder, name);
   }
+}
+
+function arrivingName({ digest }: Pick<FileSource, "digest">): string {
+  return `${arriving}-${digest}`;
 }
 
 /** A chunk of this size is hashed in about a millisecond. */

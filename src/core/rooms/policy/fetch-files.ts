@@ -1,87 +1,244 @@
 /**
- * Fetches the files that a bolt wants and lacks, one part at a time and straight to disk: from the author of their
- * version, otherwise from any linked bolt. A file that no bolt has does not delay the others.
+ * Fetches the files that a bolt wants and lacks, straight to disk: from the author of their version, otherwise from any
+ * linked bolt. Parts are asked for in the order of the queue, as many as the line takes, also across files. A file that
+ * no bolt has does not delay the others. What is on disk stays there until the file is whole or unwanted (FI-11).
  *
- *   next of the round --> part asked --> part written --last one, right digest--> held
- *                            | no answer, not held, wrong bytes: the next bolt, from the first part
- *                            v none left, or the disk fails: unavailable; another round after a pause
+ *   queued --> parts asked, and written in order --last one, right digest--> held
+ *                | no answer, not held: the next bolt, from the bytes on disk
+ *                | wrong digest: from the first part
+ *                v no bolt left, or the disk fails
+ *              unavailable, unless a line that was delivering has just broken; another round after a pause
  */
 import { cover } from "../../kernel/coverage.ts";
-import { required } from "../../kernel/assert.ts";
-import { ofMs } from "../../kernel/time.ts";
-import { partLength } from "../../policy/file-source.ts";
+import type { BoltId } from "../../kernel/id.ts";
+import { after, earliest, ofMs, toMs } from "../../kernel/time.ts";
+import { newWindow, notePart, partsMax, stallTime, windowSize } from "../../kernel/transfer.ts";
+import { fileLimits, partCount, partLength } from "../../policy/file-source.ts";
 import type { FileOutcome } from "../../protocol/files.ts";
-import type { CallOutcome } from "../context.ts";
+import type { CallFailure, CallOutcome, World } from "../context.ts";
+import { partsMaxOf } from "../old-bolts.ts";
 import { retryTime, sources } from "./fetch.ts";
 import type { PolicyVersion } from "./history.ts";
-import type { FileFetch, FilesState, PolicyContext } from "./state.ts";
+import { beginRound } from "./kept-files.ts";
+import type { AskedPart, FileFetch, FileLine, FilesState, PolicyContext, WrittenPart } from "./state.ts";
 
-const partTimeout = ofMs(10_000);
+const { partBytes } = fileLimits;
+/** The most parts that are asked for or in memory. A disk that is slower than the line holds the fetch back here. */
+export const unwrittenPartsMax = 2 * partsMax;
+/** The pause between rounds while a broken line is waited for. */
+const breakPause = ofMs(2_000);
 
-/** Starts the next fetch of this round unless one is under way. */
+/** Drops the fetches that are no longer needed, and goes on with this round. */
 export function fetchFiles(files: FilesState, accepted: readonly PolicyVersion[], ctx: PolicyContext): void {
-  while (files.fetch === null) {
-    const digest = files.queue.pop();
-    if (digest === undefined) {
-      if (files.unavailable.size === 0) files.rounds = 0;
-      else files.retryAt ??= retryTime(files.rounds++, ctx);
-      return;
+  for (const fetch of files.fetches.values()) if (!isNeeded(files, fetch.file.digest)) drop(files, fetch, ctx);
+  for (let digest = askAhead(files, ctx); digest !== null; digest = askAhead(files, ctx)) {
+    const wanted = files.held.has(digest) ? undefined : files.wanted.get(digest);
+    if (wanted === undefined) {
+      files.queue.delete(digest);
+      continue;
     }
-    const wanted = files.wanted.get(digest);
-    if (wanted === undefined || files.held.has(digest)) continue;
-    const bolts = sources(wanted.tree, accepted, ctx).filter((bolt) => !files.silent.has(bolt));
-    requestPart(files, { file: wanted.file, bolts, from: 0 }, ctx);
+    const fetch = files.fetches.get(digest) ?? newFetch(files, wanted.file);
+    turnTo(files, fetch, sources(wanted.tree, accepted, ctx), ctx);
+  }
+  if (files.queue.size > 0) return;
+  for (const [bolt, { calls }] of files.lines) if (calls === 0) files.lines.delete(bolt);
+  if (files.unavailable.size === 0) files.rounds = 0;
+  else files.retryAt ??= retryTime(files.rounds++, ctx);
+}
+
+/** Asks for as many parts as there is room for. Returns the next file if that has no bolt to ask yet, or else null. */
+export function askAhead(files: FilesState, ctx: PolicyContext): string | null {
+  let room = unwrittenPartsMax - files.writes;
+  for (const { calls } of files.lines.values()) room -= calls;
+  for (const { early } of files.fetches.values()) room -= early.size;
+  for (const digest of files.queue) {
+    const fetch = files.fetches.get(digest);
+    const bolt = fetch?.bolts[0];
+    if (fetch === undefined || bolt === undefined) return digest;
+    while (fetch.asked < partCount(fetch.file)) {
+      if (room-- <= 0 || !askForPart(files, fetch, bolt, ctx)) return null;
+    }
+  }
+  return null;
+}
+
+/** Returns false if the line to that bolt is full. The window counts bytes, so many small files fit it at once. */
+function askForPart(files: FilesState, fetch: FileFetch, bolt: BoltId, ctx: PolicyContext): boolean {
+  const line = files.lines.get(bolt) ?? newLine(files, bolt);
+  const most = partsMaxOf(bolt, ctx.world);
+  const askedMs = toMs(ctx.world.now);
+  const { file, attempt } = fetch;
+  const { digest } = file;
+  const from = fetch.asked * partBytes;
+  const length = partLength(file, from);
+  if (line.calls >= most || line.askedBytes + length > partBytes * windowSize(line.window, askedMs, most)) return false;
+  line.calls++;
+  line.askedBytes += length;
+  const asked = { bolt, line: line.number, digest, attempt, part: fetch.asked++, length, askedMs };
+  ctx.transfer(bolt, { type: "file-part", digest, from }, { type: "file-part", ...asked });
+  return true;
+}
+
+function newLine(files: FilesState, bolt: BoltId): FileLine {
+  const line = { number: ++files.numbers, window: newWindow(), calls: 0, askedBytes: 0, oddBytes: 0, partAt: null };
+  files.lines.set(bolt, line);
+  return line;
+}
+
+function newFetch(files: FilesState, file: FileFetch["file"]): FileFetch {
+  const fetch: FileFetch = {
+    file,
+    number: ++files.numbers,
+    attempt: 0,
+    bolts: [],
+    givers: new Set(),
+    asked: 0,
+    written: 0,
+    early: new Map(),
+  };
+  files.fetches.set(file.digest, fetch);
+  return fetch;
+}
+
+/** Returns whether the fetch simply goes on, so that nothing has changed about what can be served. */
+export function onFilePart(files: FilesState, asked: AskedPart, outcome: CallOutcome, ctx: PolicyContext): boolean {
+  const line = files.lines.get(asked.bolt);
+  if (line?.number !== asked.line) return true;
+  if (!outcome.ok) {
+    onBreak(files, asked.bolt, line, outcome, ctx);
+    return false;
+  }
+  line.calls--;
+  line.askedBytes -= asked.length;
+  const fetch = files.fetches.get(asked.digest);
+  if (fetch?.attempt !== asked.attempt) return false;
+  const { reply } = outcome;
+  if (reply.type !== "file-part" || reply.bytes.length !== asked.length) {
+    turnTo(files, fetch, fetch.bolts.slice(1), ctx);
+    return false;
+  }
+  line.partAt = ctx.world.now;
+  line.oddBytes += asked.length;
+  if (line.oddBytes >= partBytes) notePart(line.window, asked.askedMs, toMs(ctx.world.now));
+  line.oddBytes %= partBytes;
+  files.fetchedBytes += asked.length;
+  fetch.givers.add(asked.bolt);
+  fetch.early.set(asked.part, reply.bytes);
+  writeInOrder(files, fetch, ctx);
+  return true;
+}
+
+function writeInOrder(files: FilesState, fetch: FileFetch, ctx: PolicyContext): void {
+  const { file, number, early } = fetch;
+  for (let bytes = early.get(fetch.written); bytes !== undefined; bytes = early.get(fetch.written)) {
+    const from = fetch.written * partBytes;
+    early.delete(fetch.written++);
+    files.writes++;
+    const isLast = fetch.written === partCount(file);
+    ctx.file({ type: "write", file, from, bytes }, { type: "file", step: "written", file, number, isLast });
   }
 }
 
-function requestPart(files: FilesState, fetch: FileFetch, ctx: PolicyContext): void {
-  const [bolt] = fetch.bolts;
-  if (bolt === undefined) return giveUp(files, fetch, "no bolt that it reaches has a sound copy", ctx);
-  files.fetch = fetch;
-  const request = { type: "file-part", digest: fetch.file.digest, from: fetch.from } as const;
-  ctx.call({ bolt }, request, partTimeout, { type: "file-part" });
-}
-
-export function onFilePart(files: FilesState, outcome: CallOutcome, ctx: PolicyContext): void {
-  const fetch = required(files.fetch, "a part of a file came that nobody asked for");
-  const { file, from, bolts } = fetch;
-  const isNeeded = files.wanted.has(file.digest) && !files.held.has(file.digest);
-  const bytes = outcome.ok && outcome.reply.type === "file-part" ? outcome.reply.bytes : null;
-  if (isNeeded && bytes?.length === partLength(file, from)) {
-    return ctx.file({ type: "write", file, from, bytes }, { type: "file", step: "written" });
-  }
-  if (from > 0) {
+/** A call has failed. That ends all calls to its bolt, whose replies are ignored from now on. */
+function onBreak(
+  files: FilesState,
+  bolt: BoltId,
+  { partAt }: FileLine,
+  { why }: CallFailure,
+  ctx: PolicyContext,
+): void {
+  files.lines.delete(bolt);
+  files.silent.add(bolt);
+  if (partAt !== null) {
     cover("the fetch of a file broke off after a part");
-    ctx.file({ type: "discard" }, { type: "file", step: "removed" });
+    // A call that is late has already waited for its bytes.
+    files.patientUntil = after(why === "late" ? partAt : ctx.world.now, stallTime);
   }
-  if (!outcome.ok && bolts[0] !== undefined) files.silent.add(bolts[0]);
-  if (isNeeded) askNextBolt(files, fetch, ctx);
-  else files.fetch = null;
+  for (const fetch of files.fetches.values()) {
+    if (fetch.bolts[0] === bolt && fetch.written < partCount(fetch.file)) turnTo(files, fetch, fetch.bolts, ctx);
+  }
 }
 
-export function onPartWritten(files: FilesState, outcome: FileOutcome, ctx: PolicyContext): void {
-  const fetch = required(files.fetch, "a part of a file was written that nobody fetched");
-  if (outcome.type === "failed") return giveUp(files, fetch, `its disk does not take it (${outcome.why})`, ctx);
-  if (outcome.type === "missing") return askNextBolt(files, fetch, ctx);
-  const { file } = fetch;
-  const from = fetch.from + partLength(file, fetch.from);
-  if (from < file.size) return requestPart(files, { ...fetch, from }, ctx);
-  files.fetch = null;
-  files.held.add(file.digest);
-  files.unavailable.delete(file.digest);
-  // Its version may have gone while the last part was written.
-  if (!files.wanted.has(file.digest)) files.wantedFor = null;
-  ctx.note({ what: "file-fetched", detail: file.path });
+/** A stream has opened, so what a break has interrupted goes on at once. Returns whether there is any such fetch. */
+export function resumeFetches(files: FilesState, world: World): boolean {
+  const isInterrupted = isPatient(files, world) || [...files.fetches.values()].some(({ bolts }) => bolts.length === 0);
+  if (isInterrupted) beginRound(files);
+  return isInterrupted;
 }
 
-function askNextBolt(files: FilesState, { file, bolts }: FileFetch, ctx: PolicyContext): void {
-  requestPart(files, { file, bolts: bolts.slice(1), from: 0 }, ctx);
+/** Returns what `onFilePart` does. */
+export function onPartWritten(files: FilesState, part: WrittenPart, outcome: FileOutcome, ctx: PolicyContext): boolean {
+  const { digest, path } = part.file;
+  const fetch = files.fetches.get(digest);
+  files.writes--;
+  if (outcome.type === "done" && !part.isLast) return true;
+  if (outcome.type === "done") {
+    if (fetch?.number === part.number) files.fetches.delete(digest);
+    files.queue.delete(digest);
+    files.held.add(digest);
+    files.unavailable.delete(digest);
+    // Its version may have gone while the last part was written.
+    if (!files.wanted.has(digest)) files.wantedFor = null;
+    ctx.note({ what: "file-fetched", detail: path });
+  } else if (fetch?.number === part.number) {
+    drop(files, fetch, ctx);
+    // If several bolts have given parts, any of them may be at fault, so the last one is asked for the whole.
+    const bolts = fetch.givers.size > 1 ? fetch.bolts : fetch.bolts.slice(1);
+    if (outcome.type === "failed") giveUp(files, part.file, `its disk does not take it (${outcome.why})`, ctx);
+    else turnTo(files, newFetch(files, part.file), bolts, ctx);
+  }
+  return false;
 }
 
-function giveUp(files: FilesState, { file }: FileFetch, why: string, ctx: PolicyContext): void {
-  const { digest, path } = file;
-  files.fetch = null;
-  if (!files.wanted.has(digest) || files.held.has(digest)) return;
+/** Goes on from the bytes on disk at the first of these bolts that still answers, or else leaves this round. */
+function turnTo(files: FilesState, fetch: FileFetch, bolts: readonly BoltId[], ctx: PolicyContext): void {
+  fetch.bolts = bolts.filter((bolt) => !files.silent.has(bolt));
+  fetch.attempt = ++files.numbers;
+  fetch.asked = fetch.written;
+  fetch.early.clear();
+  if (fetch.bolts.length > 0) return;
+  if (fetch.written === 0) files.fetches.delete(fetch.file.digest);
+  if (!isPatient(files, ctx.world)) return giveUp(files, fetch.file, "no bolt that it reaches has a sound copy", ctx);
+  files.queue.delete(fetch.file.digest);
+  files.retryAt ??= earliest(after(ctx.world.now, breakPause), files.patientUntil ?? undefined) ?? null;
+}
+
+function giveUp(files: FilesState, { digest, path }: FileFetch["file"], why: string, ctx: PolicyContext): void {
+  files.queue.delete(digest);
+  if (!isNeeded(files, digest)) return;
   if (files.unavailable.get(digest) !== why) ctx.note({ what: "file-unavailable", detail: `${path}: ${why}` });
   files.unavailable.set(digest, why);
+}
+
+function drop(files: FilesState, { file: { digest }, written }: FileFetch, ctx: PolicyContext): void {
+  files.fetches.delete(digest);
+  if (written > 0) ctx.file({ type: "discard", digest }, { type: "file", step: "removed" });
+}
+
+function isNeeded({ wanted, held }: FilesState, digest: string): boolean {
+  return wanted.has(digest) && !held.has(digest);
+}
+
+function isPatient({ patientUntil }: FilesState, { now }: World): boolean {
+  return patientUntil !== null && now < patientUntil;
+}
+
+/**
+ * Why a file that is not here cannot be had; null while it may still come. One that an earlier round has left
+ * unavailable may come again once parts arrive, also if they are of a file ahead of it in the queue.
+ */
+export function whyUnavailable(files: FilesState, digest: string, world: World): string | null {
+  const isDelivering = files.queue.has(digest) && [...files.lines.values()].some(({ partAt }) => partAt !== null);
+  return isDelivering || isPatient(files, world) ? null : (files.unavailable.get(digest) ?? null);
+}
+
+/** How much of the files of a policy is here, with the parts of those that are on their way. */
+export function fileProgress(files: FilesState, tree: string): { heldBytes: number; totalBytes: number } {
+  const progress = { heldBytes: 0, totalBytes: 0 };
+  for (const [digest, size] of new Map(files.named.get(tree)?.map((file) => [file.digest, file.size]))) {
+    const written = files.held.has(digest) ? Infinity : (files.fetches.get(digest)?.written ?? 0);
+    progress.heldBytes += Math.min(size, written * partBytes);
+    progress.totalBytes += size;
+  }
+  return progress;
 }

@@ -29,13 +29,18 @@ export function initialFiles(
     importing: new Map(),
     wanted: new Map(),
     wantedFor: null,
-    fetch: null,
-    queue: [],
+    fetches: new Map(),
+    lines: new Map(),
+    numbers: 0,
+    fetchedBytes: 0,
+    patientUntil: null,
+    queue: new Set(),
     silent: new Set(),
     unavailable: new Map(),
     retryAt: null,
     rounds: 0,
     reads: 0,
+    writes: 0,
   };
   for (const { digest, bytes } of policies) {
     const named = index.get(digest);
@@ -96,9 +101,12 @@ export function keepFiles(room: PolicyRoom, accepted: readonly PolicyVersion[], 
   if (!isAwaited && files.named.get(trees[0] ?? "") !== null) removeUnwanted(room, publishing, ctx);
 }
 
-/** Every wanted file that is not here is asked for once more, those of the newest version first. */
+/**
+ * Every wanted file that is not here is asked for once more, those of the newest version first. So a fetch that is under
+ * way for an older version yields to them.
+ */
 export function beginRound(files: FilesState): void {
-  files.queue = [...files.wanted.keys()].filter((digest) => !files.held.has(digest)).reverse();
+  files.queue = new Set([...files.wanted.keys()].filter((digest) => !files.held.has(digest)));
   files.silent.clear();
   files.retryAt = null;
 }

@@ -72,7 +72,7 @@ import {
   type PolicyContinuations,
   type ReadContinuation,
 } from "./state.ts";
-import { fetchFiles, onFilePart, onPartWritten } from "./fetch-files.ts";
+import { askAhead, fetchFiles, onFilePart, onPartWritten, resumeFetches } from "./fetch-files.ts";
 import { beginRound, initialFiles, isAwaitingFiles, keepFiles, missingFiles } from "./kept-files.ts";
 import { givePart, giveToAgent, onPartRead } from "./serve-files.ts";
 import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
@@ -87,7 +87,7 @@ import { followAuthors, initialAuthors, mayServe, resetAuthors, answerAuthors } 
 import { exportVersion, notePull, onExportLoaded } from "./export.ts";
 import { onStandbyDue, onStandbyReply, standbyDeadline } from "./standby-files.ts";
 import { noteForgotten, noteForgottenSince, savedBase, saveRestoredBase } from "./stacks-base.ts";
-import { recentVersions, serveLive, versionsBeforeFounding, withdrawnNumbers } from "./rollbacks.ts";
+import { passedRollback, recentVersions, serveLive, versionsBeforeFounding, withdrawnNumbers } from "./rollbacks.ts";
 import { splitComment } from "../../protocol/version-comment.ts";
 import { followFreezes, frozenVersion, onFrozenLoaded, savedFrozen } from "./frozen.ts";
 import type { FrozenLack } from "../../protocol/pauses.ts";
@@ -207,6 +207,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
           room.retryAt = null;
           update();
         },
+        linked: () => (resumeFetches(room.files, ctx.world) ? update() : undefined),
         phase: update,
         policy: update,
         acted: ({ refusal }) => (refusal === null ? update() : undefined),
@@ -286,10 +287,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       replied: {
         "standby-file": ({ call }, outcome) => onStandbyReply(room.files, call, outcome, ctx),
         withdrawn: ({ call }, outcome) => onChecking(room, call, outcome.ok ? outcome.reply : null, ctx),
-        "file-part": (_, outcome) => {
-          onFilePart(room.files, outcome, ctx);
-          if (room.files.fetch === null) this.#update(ctx);
-        },
+        "file-part": (asked, outcome) => this.#fetchOn(onFilePart(room.files, asked, outcome, ctx), ctx),
         "dry-run-page": ({ call }, outcome) => jobs.onPageReply(room.dryRuns, call, outcome, ctx),
         "dry-run-push": ({ job }, outcome) => jobs.onJobPushed(room.dryRuns, job, outcome.ok, ctx),
         fetch: ({ number }, outcome) => {
@@ -396,11 +394,15 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       return this.#update(ctx);
     }
     if (continuation.step === "imported") onImported(this.#room, continuation.call, outcome, ctx);
-    if (continuation.step === "written") onPartWritten(files, outcome, ctx);
+    if (continuation.step === "written") return this.#fetchOn(onPartWritten(files, continuation, outcome, ctx), ctx);
     if (continuation.step === "read") onPartRead(files, outcome, continuation, ctx);
-    // A part that was read, or one of a fetch that goes on, changes nothing about what can be served.
-    const isRoutine = continuation.step === "read" ? outcome.type === "done" : files.fetch !== null;
-    if (!isRoutine || continuation.step === "imported") this.#update(ctx);
+    // A part that was read changes nothing about what can be served.
+    if (continuation.step !== "read" || outcome.type !== "done") this.#update(ctx);
+  }
+
+  /** Most parts of a large file only make room for the next, which needs no whole update. */
+  #fetchOn(isRoutine: boolean, ctx: PolicyContext): void {
+    if (!isRoutine || askAhead(this.#room.files, ctx) !== null) this.#update(ctx);
   }
 
   /**
@@ -505,7 +507,11 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     this.#deleteUnused(accepted, best, ctx);
     keepFiles(room, accepted, ctx);
     fetchFiles(room.files, accepted, ctx);
-    if (best === undefined || !isAwaitingFiles(room.files, best.tree)) this.#serveNewest(best, ctx);
+    const isReady = (tree: string): boolean => isServable(tree) && !isAwaitingFiles(room.files, tree);
+    this.#serveNewest(
+      best === undefined || isReady(best.tree) ? best : passedRollback(accepted, isReady, ctx.world),
+      ctx,
+    );
     fetchMissing(room, accepted, ctx);
     publishFirst(room, ctx);
     restateIfDue(room, ctx);

@@ -71,6 +71,18 @@ export function withdrawnNumbers(room: PolicyRoom, world: World): readonly numbe
   return withdrawalsIn(servedVersions(room, world, newest)).map(({ version }) => version.version);
 }
 
+/** The newest rollback after the served version that is ready. It does not wait for the files of a later version. */
+export function passedRollback(
+  accepted: readonly PolicyVersion[],
+  isReady: (tree: string) => boolean,
+  { policy }: World,
+): PolicyVersion | undefined {
+  const at = accepted.findLastIndex(({ row, version }) => row === policy?.row && version === policy.version);
+  return at < 0
+    ? undefined
+    : accepted.slice(at + 1).findLast((one) => targetOf(one) !== undefined && isReady(one.tree));
+}
+
 /** Serves a policy, and has machines pushed if it is a rollback, or if this bolt skipped one while it was away. */
 export function serveLive(room: PolicyRoom, live: LivePolicy, ctx: PolicyContext): void {
   const before = ctx.world.policy;

@@ -3,6 +3,7 @@ import { cover } from "../../kernel/coverage.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
 import type { CallId } from "../context.ts";
+import { whyUnavailable } from "./fetch-files.ts";
 import * as refusals from "./refusals.ts";
 import type { FileRead, FilesState, PolicyContext } from "./state.ts";
 import type { LivePolicy } from "../../policy/live.ts";
@@ -31,7 +32,7 @@ export function giveToAgent(
 }
 
 export function givePart(files: FilesState, read: FileRead, from: number, ctx: PolicyContext): void {
-  if (!files.held.has(read.digest)) return refuseRead(read, files.unavailable.get(read.digest) ?? null, ctx);
+  if (!files.held.has(read.digest)) return refuseRead(files, read, whyUnavailable(files, read.digest, ctx.world), ctx);
   files.reads++;
   ctx.file({ type: "read", digest: read.digest, from }, { type: "file", step: "read", ...read });
 }
@@ -39,21 +40,29 @@ export function givePart(files: FilesState, read: FileRead, from: number, ctx: P
 /** A file that the disk has lost or damaged is fetched anew. */
 export function onPartRead(files: FilesState, outcome: FileOutcome, read: FileRead, ctx: PolicyContext): void {
   files.reads--;
-  if (outcome.type === "failed") return refuseRead(read, `its disk does not give it (${outcome.why})`, ctx);
+  if (outcome.type === "failed") return refuseRead(files, read, `its disk does not give it (${outcome.why})`, ctx);
   if (outcome.type === "done") {
     return ctx.respond(read.call, { type: "file-part", bytes: outcome.bytes ?? new Uint8Array(0) });
   }
   if (files.held.delete(read.digest)) {
     cover("a stored file was gone when it was read");
-    files.queue.push(read.digest);
+    files.queue = new Set([read.digest, ...files.queue]);
     ctx.note({ what: "file-damaged", detail: files.wanted.get(read.digest)?.file.path ?? read.digest });
   }
-  refuseRead(read, null, ctx);
+  refuseRead(files, read, null, ctx);
 }
 
 /** `why`: null while the file may still come. */
-function refuseRead({ call, isAgent }: FileRead, why: string | null, ctx: PolicyContext): void {
+function refuseRead(
+  { fetchedBytes }: FilesState,
+  { call, isAgent }: FileRead,
+  why: string | null,
+  ctx: PolicyContext,
+): void {
   const refusal = refusals.sourceUnavailable(why ?? "it is still fetching it");
   if (!isAgent) return ctx.respond(call, { type: "refused", refusal, row: null });
-  ctx.respond(call, why === null ? { type: "wait", retryMs: 2_000, refusal } : { type: "refused", refusal });
+  ctx.respond(
+    call,
+    why === null ? { type: "wait", retryMs: 2_000, refusal, fetchedBytes } : { type: "refused", refusal },
+  );
 }

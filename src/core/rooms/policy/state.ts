@@ -7,6 +7,7 @@ import type { Staged, Version } from "../../fleet-model/rollout.ts";
 import type { FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
+import type { PartWindow } from "../../kernel/transfer.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { PolicyDifference } from "../../policy/difference.ts";
 import type {
@@ -190,11 +191,50 @@ export interface AwaitedFiles {
   retryAt: Micros | null;
 }
 
-/** The fetch of a file from the first of `bolts`; `from`: where the part under way begins. */
+/** A file that is on its way, or of which parts lie on disk. */
 export interface FileFetch {
   readonly file: FileSource;
-  readonly bolts: readonly BoltId[];
-  readonly from: number;
+  /** Identifies its parts on disk, so that the outcomes of earlier writes are ignored. */
+  readonly number: number;
+  /** Identifies the turn of the first of `bolts`, so that earlier replies are ignored. */
+  attempt: number;
+  /** The bolts still to ask in this round; none while it waits for the next. */
+  bolts: readonly BoltId[];
+  /** The bolts that have given parts. */
+  readonly givers: Set<BoltId>;
+  /** The number of parts that were asked for, and that were passed to the disk. */
+  asked: number;
+  written: number;
+  /** The parts that have overtaken an earlier one, by their index. */
+  readonly early: Map<number, Uint8Array>;
+}
+
+/** The calls for parts of files to one bolt, until one of them fails or the round ends. */
+export interface FileLine {
+  readonly number: number;
+  readonly window: PartWindow;
+  /** The open calls, and the bytes that they ask for. */
+  calls: number;
+  askedBytes: number;
+  /** The bytes of short parts, which the window counts once they add up to a whole one. */
+  oddBytes: number;
+  /** When the latest part has come; null before the first. */
+  partAt: Micros | null;
+}
+
+/** A call for the part with the index `part`. `line` and `attempt` are the numbers of its line and its fetch. */
+export interface AskedPart {
+  readonly bolt: BoltId;
+  readonly line: number;
+  readonly digest: string;
+  readonly attempt: number;
+  readonly part: number;
+  readonly length: number;
+  readonly askedMs: number;
+}
+
+export interface WrittenPart extends Pick<FileFetch, "file" | "number"> {
+  readonly isLast: boolean;
 }
 
 /** A request for a part of a file. */
@@ -218,17 +258,25 @@ export interface FilesState {
   wanted: Map<string, { readonly file: FileSource; readonly tree: string }>;
   /** Identifies the policies from which `wanted` was computed; null when it has to be computed anew. */
   wantedFor: string | null;
-  fetch: FileFetch | null;
-  /** The digests left in this round, the next one last, and the bolts that did not answer in it. */
-  queue: string[];
+  readonly fetches: Map<string, FileFetch>;
+  readonly lines: Map<BoltId, FileLine>;
+  /** The last number that a fetch, an attempt or a line has got. */
+  numbers: number;
+  /** The bytes of all parts that have come since the start. */
+  fetchedBytes: number;
+  /** After a line that was delivering has broken, no file counts as unavailable before this time. */
+  patientUntil: Micros | null;
+  /** The digests left in this round, the most urgent first, and the bolts that did not answer in it. */
+  queue: Set<string>;
   readonly silent: Set<BoltId>;
   /** Wanted files that could not be had, with the reason. */
   readonly unavailable: Map<string, string>;
   /** The time of the next round, and the number of rounds in a row that left a file unavailable. */
   retryAt: Micros | null;
   rounds: number;
-  /** Parts that are being read. */
+  /** Parts that are being read, and written. */
   reads: number;
+  writes: number;
 }
 
 /** The policies that are kept only for rollbacks and diffs (archive.ts). */
@@ -253,7 +301,8 @@ export type KeptRead = { readonly tree: string } & (
 );
 
 export type FileContinuation = { readonly type: "file" } & (
-  | { readonly step: "written" | "removed" }
+  | { readonly step: "removed" }
+  | ({ readonly step: "written" } & WrittenPart)
   | { readonly step: "imported" | "compared"; readonly call: CallId }
   | { readonly step: "diffed"; readonly comparison: Comparison }
   | { readonly step: "archived"; readonly tree: string }
@@ -410,7 +459,7 @@ export interface PolicyContinuations {
     | { readonly type: "dry-run-page"; readonly call: CallId }
     | { readonly type: "dry-run-push"; readonly job: number }
     | { readonly type: "fetch"; readonly number: number }
-    | { readonly type: "file-part" };
+    | ({ readonly type: "file-part" } & AskedPart);
   readonly store:
     | { readonly type: "pulled"; readonly call: CallId; readonly base: StacksBase; readonly answer: PolicyAnswer }
     | { readonly type: "authors-reset"; readonly call: CallId; readonly held: AuthorsStanding }

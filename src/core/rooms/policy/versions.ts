@@ -14,6 +14,7 @@ import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
 import { listedHistory } from "./past-versions.ts";
 import * as refusals from "./refusals.ts";
 import type { PolicyContext, PolicyRoom } from "./state.ts";
+import { fileProgress, whyUnavailable } from "./fetch-files.ts";
 import { missingFiles } from "./kept-files.ts";
 import { mayBeServed, signatureReport } from "./authors.ts";
 import { rivalsOf } from "./rivals.ts";
@@ -127,7 +128,7 @@ export function versionReports(room: PolicyRoom, world: World, versions: readonl
       isHeld: entry
         ? complete.has(version.tree)
         : room.held.has(version.tree) && missingFiles(room.files, version.tree).length === 0,
-      ...(key === liveKey ? { ...lackOf(room, version), ...baseLackField(world.baseLack()) } : {}),
+      ...(key === liveKey ? { ...lackOf(room, version, world), ...baseLackField(world.baseLack()) } : {}),
       refusedFor: room.unservable.get(version.tree) ?? entry?.refusedFor ?? null,
       ...(entry?.signatures && { signatures: entry.signatures }),
       ...signaturesOf(room, version, later.has(key)),
@@ -205,13 +206,14 @@ export function withVersionTrouble(status: StatusReport, room: PolicyRoom, world
 }
 
 /** What this bolt lacks of a version: all of it, or a number of source files, and one of them with the reason, if known. */
-function lackOf(room: PolicyRoom, { tree }: PolicyVersion): Pick<VersionReport, "isMissing" | "lacks"> {
+function lackOf(room: PolicyRoom, { tree }: PolicyVersion, world: World): Pick<VersionReport, "isMissing" | "lacks"> {
   if (!room.held.has(tree)) return room.missing.has(tree) ? { isMissing: true } : {};
   const { files } = room;
   const missing = missingFiles(files, tree);
-  const first = missing.find(({ digest }) => files.unavailable.has(digest)) ?? missing[0];
+  const first = missing.find(({ digest }) => whyUnavailable(files, digest, world) !== null) ?? missing[0];
   if (first === undefined) return {};
-  return { lacks: { files: missing.length, first: first.path, why: files.unavailable.get(first.digest) ?? null } };
+  const why = whyUnavailable(files, first.digest, world);
+  return { lacks: { files: missing.length, first: first.path, why, ...fileProgress(files, tree) } };
 }
 
 /** A base that is still being fetched is left out, because the check `policy` warns of this field. */

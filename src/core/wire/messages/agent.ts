@@ -232,6 +232,7 @@ const wait: Codec<Reply<"wait">, wire.Wait> = codec(wire.WaitSchema, {
   retryMs: waitMs,
   refusal: part.refusal,
   ownerAt: field.optional(endpoint),
+  fetchedBytes: field.optional(field.uint64),
 });
 
 const replies: Codec<AgentReply, wire.AgentReply["says"]> = union(

@@ -96,6 +96,8 @@ const versionSchema = z
         files: z.number(),
         first: z.string(),
         why: z.string().nullable().describe("Why the first is missing; null while it is being fetched."),
+        heldBytes: z.number().exactOptional().describe("How much of the version's files is here, parts included."),
+        totalBytes: z.number().exactOptional().describe("The size of all files of the version."),
       })
       .exactOptional()
       .describe("Only for the live version, when some of its files are not here."),

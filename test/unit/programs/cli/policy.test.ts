@@ -133,7 +133,7 @@ test("status names the version at each bolt, and who did not answer", async () =
 
 test("status and history say that the newest version or the base of its rollout is missing", async () => {
   const newest = { row, author: east, authorName: "east-1", version: 5, tree, comment: "motd", wallMs: 0 };
-  const answersWith = (lack: Pick<VersionReport, "isMissing" | "baseLack">): Answers => {
+  const answersWith = (lack: Pick<VersionReport, "isMissing" | "baseLack" | "lacks">): Answers => {
     const versions = [{ ...newest, isLive: true, isHeld: false, refusedFor: null, ...lack }];
     const status = json({ type: "policy-status", live: { version: 4, row, tree }, bolts: [], complete: true });
     const history = json({ type: "policy-history", versions, older: 0 });
@@ -146,6 +146,8 @@ test("status and history say that the newest version or the base of its rollout 
   );
   expect((await runAt("config history", answersWith({}))).out).toMatch(/\n5 .* not stored +motd\n/u);
   expect((await runAt("config status", answersWith({}))).out).toMatch(/not stored: +this bolt is still fetching/u);
+  const lacks = { files: 1, first: "files/big", why: null, heldBytes: 2_700_000, totalBytes: 6_291_456 };
+  expect((await runAt("config status", answersWith({ lacks }))).out).toMatch(/still fetching, and has 2.5 of 6.0 MiB/u);
   const baseless = answersWith({ baseLack: { version: 3, file: "files/motd" } });
   expect((await runAt("config status", baseless)).out).toMatch(/base: +this bolt lacks files\/motd of version 3/u);
 });

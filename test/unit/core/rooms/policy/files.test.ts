@@ -6,6 +6,7 @@ import type { AgentReply, AgentRequest } from "../../../../../src/core/fleet-mod
 import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import { fileLimits } from "../../../../../src/core/policy/file-source.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../src/core/protocol/admin.ts";
+import { unwrittenPartsMax } from "../../../../../src/core/rooms/policy/fetch-files.ts";
 import { keptPolicies } from "../../../../../src/core/rooms/policy/history.ts";
 import { initialFiles } from "../../../../../src/core/rooms/policy/kept-files.ts";
 import { PolicyCache } from "../../../../../src/core/rooms/policy/policy-cache.ts";
@@ -14,7 +15,8 @@ import { micros } from "../../../../../src/core/kernel/time.ts";
 import { readsMax } from "../../../../../src/core/rooms/policy/serve-files.ts";
 import { a } from "../../../../support/apply-catalog.ts";
 import { checkIn, checkInOf, hostOf } from "../../../../support/harness-agents.ts";
-import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import type { Harness } from "../../../../support/harness.ts";
+import type { HarnessBolt, PendingEvent } from "../../../../support/harness-bolt.ts";
 import { settled } from "../../../../support/harness-gossip.ts";
 import { testFile, type TestFile } from "../../../../support/file-sources.ts";
 import { envoyOf, keyOf } from "../../../../support/toy-signatures.ts";
@@ -143,6 +145,154 @@ test("a version waits for files that are on their way", () => {
   harness.settle();
   expect(second.machine.policy?.version).toBe(1);
   expect(heldBy(second)).toEqual(digests(long));
+});
+
+const large = testFile("large", 12 * fileLimits.partBytes - 7);
+const isPart = (next: PendingEvent): boolean => next.type === "reply" && next.reply.type === "file-part";
+
+/** Lets so many parts arrive and be written, and returns the replies that are under way behind them. */
+function passParts(harness: Harness, count: number): PendingEvent[] {
+  for (let part = 0; part < count; part++) harness.until(isPart).perform();
+  const others = (): PendingEvent | undefined => harness.pending.find((next) => !isPart(next));
+  for (let next = others(); next !== undefined; next = others()) harness.perform(next);
+  return harness.pending.splice(0);
+}
+
+function breakLink(harness: Harness, one: HarnessBolt, other: HarnessBolt, lost: readonly PendingEvent[]): void {
+  harness.setLink(one, other, false);
+  for (const next of lost)
+    if (next.type === "reply") next.call.end({ ok: false, why: "unreachable", perhapsDone: true });
+}
+
+const fetchedBy = (bolt: HarnessBolt): number => bolt.machine.image().rooms.policy.files.fetchedBytes;
+const lackOf = (bolt: HarnessBolt): object | undefined => {
+  const answer = bolt.execute({ type: "config-history" });
+  return answer.type === "policy-history" ? answer.versions.at(-1)?.lacks : undefined;
+};
+
+test.each([
+  ["150 small files", Array.from({ length: 150 }, (_, at) => testFile(`small${at}`, 900))],
+  ["a file of 100 parts", [testFile("huge", 100 * fileLimits.partBytes)]],
+])("FI-11 a few round trips bring %s, in whatever order the replies come", (_, files) => {
+  const { harness, first, second } = settled(2);
+  first.ask(requestOf(first, files));
+  let roundTrips = 0;
+  for (let replies = passParts(harness, 1); replies.length > 0; replies = passParts(harness, 0), roundTrips++)
+    for (const reply of replies.reverse()) reply.perform();
+  expect(heldBy(second)).toEqual(digests(...files));
+  expect(roundTrips).toBeLessThan(7);
+});
+
+test("FI-11 a bolt of 0.4.0 is asked for one part at a time", () => {
+  const { harness, first } = settled(2, { softwareVersion: "0.4.0" });
+  first.ask(requestOf(first, [large, short]));
+  expect(passParts(harness, 5)).toHaveLength(1);
+});
+
+test("FI-11 a disk that is slower than the line holds the fetch back", () => {
+  const { harness, first, second } = settled(2);
+  const files = Array.from({ length: 2 * unwrittenPartsMax }, (_, at) => testFile(`small${at}`, 9));
+  first.ask(requestOf(first, files));
+  harness.until(isPart).perform();
+  const others = () => harness.pending.find((next) => next.type !== "sync" || next.bolt !== second);
+  for (let next = others(); next !== undefined; next = others()) harness.perform(next);
+  expect(fetchedBy(second)).toBe(9 * unwrittenPartsMax);
+  harness.settle();
+  expect(heldBy(second)).toEqual(digests(...files));
+});
+
+test("FI-11 after a break the version waits, and the fetch goes on from the disk once the link is back", () => {
+  const { harness, first, second } = settled(2);
+  first.ask(requestOf(first, [large]));
+  breakLink(harness, first, second, passParts(harness, 4));
+  harness.run(25_000);
+  expect(second.machine.policy).toBeNull();
+  expect(lackOf(second)).toMatchObject({
+    why: null,
+    heldBytes: 4 * fileLimits.partBytes,
+    totalBytes: large.source.size,
+  });
+  harness.link();
+  harness.settle();
+  expect(second.machine.policy?.version).toBe(1);
+  expect(fetchedBy(second)).toBe(large.source.size);
+});
+
+test("FI-11 a long break makes a file unavailable and keeps its parts; agents wait again when more come", () => {
+  const { harness, first, second } = settled(2);
+  checkIn(second, "web1");
+  first.ask(requestOf(first, [large, short]));
+  breakLink(harness, first, second, passParts(harness, 4));
+  harness.run(31_000);
+  expect(second.machine.policy?.version).toBe(1);
+  expect(ask(second, "web1", large)).toMatchObject(refused("SOURCE_UNAVAILABLE"));
+  harness.link();
+  const replies = passParts(harness, 1);
+  for (const file of [large, short])
+    expect(ask(second, "web1", file)).toMatchObject({ type: "wait", fetchedBytes: 5 * fileLimits.partBytes });
+  harness.pending.push(...replies);
+  harness.settle();
+  expect(heldBy(second)).toEqual(digests(large, short));
+  expect(fetchedBy(second)).toBe(large.source.size + short.source.size);
+});
+
+test.each([
+  ["sound", large.bytes, 0],
+  ["wrong", new Uint8Array(large.source.size), large.source.size],
+])("FI-11 another bolt completes a file whose first parts are %s", (_, bytes, wasted) => {
+  const { harness, first, second, last } = settled(3);
+  last.crash();
+  publish(first, large);
+  harness.run(1_000);
+  first.disk.files.held.set(large.source.digest, bytes);
+  last.boot();
+  harness.link();
+  harness.gossip();
+  breakLink(harness, first, last, passParts(harness, 4));
+  harness.settle();
+  expect(heldBy(last)).toEqual(heldBy(second));
+  expect(fetchedBy(last)).toBe(large.source.size + wasted);
+});
+
+test("FI-11 a file of an earlier version yields to that of the newest, and then goes on", () => {
+  const { harness, first, second } = settled(2);
+  first.ask(requestOf(first, [large]));
+  const replies = passParts(harness, 1);
+  publish(first, short);
+  harness.run(1_000);
+  harness.pending.push(...replies);
+  while (second.machine.policy === null) harness.pending.shift()?.perform();
+  expect(heldBy(second)).toEqual(digests(short));
+  harness.settle();
+  expect(fetchedBy(second)).toBe(large.source.size + short.source.size);
+});
+
+test.each(["first", "second"] as const)("FI-11 a rollback at the %s bolt does not wait for a file", (name) => {
+  const bolts = settled(2);
+  const { harness, first, second } = bolts;
+  publish(first, short);
+  harness.run(1_000);
+  first.ask(requestOf(first, [large]));
+  passParts(harness, 1);
+  expect(rollBack(bolts[name], "1")).toMatchObject({ version: 3, isNew: true });
+  harness.run(1_000);
+  expect([first, second].map(({ machine }) => machine.policy?.version)).toEqual([3, 3]);
+  expect(heldBy(second)).toEqual(digests(short));
+});
+
+test("FI-11 a rollback does not wait for the file of a version that has followed it", () => {
+  const { harness, first, second } = settled(2);
+  publish(first, short);
+  publish(first, empty);
+  harness.run(1_000);
+  second.crash();
+  rollBack(first, "1");
+  publish(first, large);
+  second.boot();
+  harness.link();
+  harness.gossip();
+  passParts(harness, 1);
+  expect(second.machine.policy?.version).toBe(3);
 });
 
 test("PO-9 wrong bytes are not taken: the version is served without that file, which comes later", () => {
