@@ -28,6 +28,7 @@ import { eventText } from "../scenario/event-text.ts";
 import { Expectations, stateOf } from "../scenario/expectations.ts";
 import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
 import { keepSome } from "./kept-runs.ts";
+import { hasBandwidth } from "../scenario/network-forms.ts";
 import { segmentRules, segmentsOf } from "../scenario/segments.ts";
 import { boltNames, patternsOf } from "../scenario/load.ts";
 import type { LoadFigures } from "../scenario/load-watch.ts";
@@ -272,7 +273,7 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
   const world = new SimWorld({
     seed: options.seed,
     signatures,
-    inBytes: options.inBytes || scenario.bytes === true || mixesReleases(scenario) || hasBadMemory(scenario),
+    inBytes: options.inBytes || needsBytes(scenario),
     keepRecords: options.keepRecords,
     latencyUs: scenario.network.latency,
     habits: scenario.agents,
@@ -317,6 +318,10 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
   if (options.onCopy !== undefined) watchCopies(made, options.onCopy);
   world.loop.probe = options.probeOf?.(made) ?? null;
   return made;
+}
+
+function needsBytes(scenario: Scenario): boolean {
+  return scenario.bytes === true || mixesReleases(scenario) || hasBadMemory(scenario) || hasBandwidth(scenario.network);
 }
 
 function watchCopies({ pairs, world }: ScenarioRun, onCopy: NonNullable<PlayOptions["onCopy"]>): void {

@@ -5,6 +5,7 @@ import type { ScenarioEvent } from "./grammar.ts";
 import { harmText } from "./harm.ts";
 import { planText } from "./staging.ts";
 import { rateText } from "./rates.ts";
+import { fileSetText } from "./sized-files.ts";
 import { spelled } from "./spellings.ts";
 
 /** `partition, groups b1, b3 | b2, until 1m30s`. */
@@ -12,6 +13,9 @@ export function eventText(event: ScenarioEvent): string {
   const kind = "do" in event ? spelled("step", event.do) : event.fault;
   const texts: Readonly<Record<string, string>> = {
     ...("plan" in event && event.plan && { plan: planText(event.plan) }),
+    ...("do" in event &&
+      event.do === "publish" &&
+      event.files && { files: event.files.map(fileSetText).join(" and ") }),
     ...("fault" in event && "rate" in event && { rate: rateText(event.rate) }),
     ...("killed" in event && typeof event.killed === "object" && { killed: rateText(event.killed) }),
   };

@@ -4,15 +4,15 @@
  */
 import { z } from "zod";
 import { size } from "../../src/adapters/yaml/amounts.ts";
-import { micros } from "../../src/core/kernel/time.ts";
 import { tinyLimits } from "../../src/core/protocol/tiny-limits.ts";
 import { releaseField } from "../world/release-names.ts";
 import { expectationSchema } from "./expectation-forms.ts";
 import { faultSchema } from "./fault-forms.ts";
 import { costs, habitFields, speed } from "./load-forms.ts";
+import { network } from "./network-forms.ts";
 import type { Folders } from "./publish.ts";
 import { stepSchema } from "./steps.ts";
-import { name, names, range, signedSpan, span, syncMode } from "./fields.ts";
+import { name, names, signedSpan, span, syncMode } from "./fields.ts";
 import { schemaWithBothSpellings } from "./spellings.ts";
 import { keepLimits } from "../../src/core/protocol/kept-versions.ts";
 
@@ -100,12 +100,6 @@ const agents = z.strictObject({
     .default({})
     .describe("Settings by patterns of hostnames; the first that matches counts."),
   ...habitFields,
-});
-
-export const lan = { min: micros(200), max: micros(2_000) };
-const network = z.strictObject({
-  latency: range.default(lan).describe("One way, within a segment."),
-  between: range.optional().describe("One way, between segments; as latency unless given."),
 });
 
 /** An operator's step or a fault. */

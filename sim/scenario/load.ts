@@ -19,6 +19,7 @@ import { stepAnswers } from "./steps.ts";
 import { readFolders } from "./folders.ts";
 import { isLinkFault } from "./link-faults.ts";
 import { checkPolicies, policyNames } from "./policy-checks.ts";
+import { checkLines } from "./line-checks.ts";
 import { sitesOf } from "./sites.ts";
 import { checkWords, isCode } from "./state-words.ts";
 import { unknown } from "./unknown-name.ts";
@@ -158,6 +159,7 @@ function checkNames(scenario: Scenario, complain: Complain, warn: Complain): voi
   const withSites = { ...known, bolts: new Map([...known.bolts, ...sites]) };
   checkPolicies(scenario, hostnames, complain, warn);
   checkCloud(scenario, complain);
+  checkLines(scenario, servers, complain);
   checkReleases(scenario, hostnames, complain);
   const expectedToFail = stepsExpectedToFail(scenario);
   scenario.steps.forEach((event, step) => {

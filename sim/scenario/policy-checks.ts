@@ -13,6 +13,7 @@ import { isMachineState, type MachineState } from "./machine-state-forms.ts";
 import { textsOn } from "./machine-texts.ts";
 import { policySaying, resourceIds, type Folders } from "./publish.ts";
 import { policyOf } from "./sample-crates.ts";
+import { filesIn } from "./sized-files.ts";
 import { unknown } from "./unknown-name.ts";
 
 type Complain = (path: Path, complaint: Complaint) => void;
@@ -39,6 +40,8 @@ export function checkPolicies(scenario: Scenario, hostnames: Hostnames, complain
     if ("resource" in step) checkId(step.resource, ["steps", at, "resource"]);
     if ("do" in step && step.do === "publish" && (step.says ?? step.stacks) === undefined)
       complain(["steps", at], { message: "A publish needs stacks, a folder, or says, a text for the sample policy." });
+    if ("do" in step && step.do === "publish" && step.stacks !== undefined && step.files !== undefined)
+      complain(["steps", at, "files"], { message: "A folder has its own files; take out files or stacks." });
     const harms = "harm" in step ? (step.harm ?? []) : [];
     const policy = harms.length === 0 ? undefined : publishedBy(step, folders);
     if (policy === undefined) continue;
@@ -107,7 +110,7 @@ function publishedBy(step: ScenarioEvent, folders: Folders): Policy | undefined 
   if (step.do === "publish-crates") return policyOf(step, needsService(step.harm));
   if (step.do !== "publish") return undefined;
   if (step.stacks !== undefined) return folders?.get(step.stacks)?.policy;
-  return policySaying(step.says ?? "", needsService(step.harm));
+  return policySaying(step.says ?? "", needsService(step.harm), filesIn(step.files ?? []));
 }
 
 /** The ids that any line of a policy gives, with the variables of that line filled in. */

@@ -8,6 +8,7 @@ import { encodeUtf8 } from "../../src/core/kernel/utf8.ts";
 import { filesOf } from "../../src/core/policy/file-source.ts";
 import { encodePolicy } from "../../src/core/policy/codec.ts";
 import type { Crate, Policy } from "../../src/core/policy/policy.ts";
+import type { SampleFile } from "./sized-files.ts";
 
 /** A folder of stacks, as it was read. */
 export interface Folder {
@@ -28,8 +29,13 @@ export const sayingId = `file ${path}`;
 /** The ids of the resources in every sample policy. */
 export const resourceIds: readonly string[] = [sayingId, ...dependsOn, "file /srv/scenario/page"];
 
+/** Where a source file of the sample policy lies on a machine. */
+function placeOf(file: Pick<SampleFile, "path">): string {
+  return file.path.replace(/^files/u, "/srv/scenario");
+}
+
 /** The crate whose file has this text. It has a service only for a harm that needs one. */
-export function crateSaying(text: string, hasService = false): Crate {
+export function crateSaying(text: string, hasService = false, files: readonly SampleFile[] = []): Crate {
   const service = {
     kind: "service",
     name: "scenario",
@@ -47,26 +53,38 @@ export function crateSaying(text: string, hasService = false): Crate {
       { kind: "directory", path: "/srv/scenario", ensure: "present", ...owned },
       { kind: "file", path: "/srv/scenario/page", ensure: "present", content: "page", ...owned, dependsOn },
       ...(hasService ? [service] : []),
+      ...files.map(({ bytes: _, ...source }) => {
+        return {
+          kind: "file",
+          path: placeOf(source),
+          ensure: "present",
+          content: "",
+          ...owned,
+          dependsOn,
+          source,
+        } as const;
+      }),
     ],
   };
 }
 
 /** The policy that gives this crate to all machines. */
-export function policySaying(text: string, hasService = false): Policy {
+export function policySaying(text: string, hasService = false, files: readonly SampleFile[] = []): Policy {
   const lines = [{ match: "*", crates: ["scenario"], variables: [] }];
-  return { lines, crates: [crateSaying(text, hasService)], sources: [] };
+  return { lines, crates: [crateSaying(text, hasService, files)], sources: [] };
 }
 
 export function policyContaining(text: string): Uint8Array {
   return encodePolicy(policySaying(text));
 }
 
-/** The same policy as the files of stacks/, by their paths. JSON is YAML. */
-export function stacksContaining(text: string): Readonly<Record<string, string>> {
+/** The same policy as the files of stacks/, by their paths, without its source files. JSON is YAML. */
+export function stacksContaining(text: string, files: readonly SampleFile[] = []): Readonly<Record<string, string>> {
   const resources = [
     { file: path, content: text },
     { directory: "/srv/scenario" },
     { file: "/srv/scenario/page", content: "page", depends_on: dependsOn },
+    ...files.map((file) => ({ file: placeOf(file), source: file.path, depends_on: dependsOn })),
   ];
   return {
     "envoys.vgo": JSON.stringify([{ match: "*", crates: ["scenario"] }]),

@@ -4,11 +4,12 @@ import { encodeUtf8 } from "../../src/core/kernel/utf8.ts";
 import { asComposed } from "../../src/core/policy/codec.ts";
 import { fileLimits } from "../../src/core/policy/file-source.ts";
 import type { Crate, Policy, PolicyLine } from "../../src/core/policy/policy.ts";
-import { resourceId, type FileSource, type Resource } from "../../src/core/policy/resource.ts";
+import { resourceId, type Resource } from "../../src/core/policy/resource.ts";
 import { secretsLevel } from "../../src/core/policy/secrets.ts";
 import { crateSaying } from "./publish.ts";
 import { under } from "./sample-conditions.ts";
 import { teamCrate } from "./sample-team.ts";
+import type { SampleFile } from "./sized-files.ts";
 
 /** Those that random scenarios of any topic draw from. */
 export const usualCrates = ["base", "web", "tools", "accounts", "db", "assets"] as const;
@@ -90,10 +91,6 @@ const choices: readonly Resource[] = [
 
 /** The ids that a recipe can leave out. */
 export const sampleIds: readonly string[] = [...new Set(Object.values(fixedResources).flat().map(resourceId))];
-
-export interface SampleFile extends FileSource {
-  readonly bytes: Uint8Array;
-}
 
 const editions = new Map<number, readonly SampleFile[]>();
 

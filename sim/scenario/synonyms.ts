@@ -46,10 +46,23 @@ const faults: Readonly<Record<string, string>> = {
   "stale-dns": "misdirect",
 };
 const steps: Readonly<Record<string, string>> = { init: "found", create: "found", add: "admit", evict: "remove" };
+const ofLines: Readonly<Record<string, string>> = {
+  rate: "bandwidth",
+  speed: "bandwidth",
+  throughput: "bandwidth",
+  capacity: "bandwidth",
+  buffer: "queue",
+  links: "lines",
+  segments: "between",
+};
 
 /** The problem with our name added, when its value is a synonym of one, or a fault given as a step or the reverse. */
 export function withSynonym(problem: Problem): Problem {
   const { path, value, suggestion } = problem;
+  const key = /^network\.(?:lines\[\d+\]\.)?(\w+)$/u.exec(path)?.[1];
+  const ofLine =
+    key === "latency" && path.includes("lines") ? "delay" : new Map(Object.entries(ofLines)).get(key ?? "");
+  if (ofLine !== undefined) return { ...problem, suggestion: ofLine };
   const names = path.endsWith(".fault") ? faults : path.endsWith(".do") ? steps : {};
   const ours = Object.entries(names).find(([other]) => value?.toLowerCase().replaceAll("_", "-") === `"${other}"`)?.[1];
   const meant = ours === undefined ? underOtherKey(problem) : (suggestion ?? ours);

@@ -2,7 +2,10 @@
  * One stream between two machines: messages arrive in the order sent or not at all. Lost segments delay them, and they
  * wait while the link is cut. Each end learns by itself that the stream is gone.
  *
- *   open --link cut for the keepalive, process dead, closed by an end--> gone     (each end: up --notices--> down)
+ *   open --silent for too long, process dead, closed by an end--> gone     (each end: up --notices--> down)
+ *
+ * Over a line with a bandwidth, messages take time and wait for each other. Bytes that come then prolong the calls of
+ * transfers, whose large frames take a bulk connection beside the stream (TR-111 to TR-113).
  */
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import { required } from "../../src/core/kernel/assert.ts";
@@ -10,16 +13,25 @@ import { micros, type Micros } from "../../src/core/kernel/time.ts";
 import { packet as packetOf, type Packet, type Received } from "../../src/core/driver/codec.ts";
 import { frameBytesMax, type Frame } from "../../src/core/wire/frame.ts";
 import { encodeFrame } from "../../src/core/wire/frames.ts";
-import { busyRefusal, servedCallsMax } from "../../src/core/wire/stream-refusals.ts";
+import { busyRefusal, servedCallsMax, servedTransfersMax } from "../../src/core/wire/stream-refusals.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
+import { BulkRoute } from "../../src/core/driver/bulk-route.ts";
+import { patienceMs, silenceTimes } from "../../src/core/driver/silence.ts";
+import { msAtLeastRate } from "../../src/core/kernel/transfer.ts";
 import type { Loop } from "../loop/loop.ts";
 import { randomStreams, type SimRandom } from "./sim-random.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { events } from "./kinds.ts";
+import { Deadline } from "./line-calls.ts";
+import type { Flow, Lines, Parcel } from "./lines.ts";
 import { boltsMax, type LinkConditions } from "./link-conditions.ts";
 
-/** The time without an answer after which a stream counts as dead, µs. */
-export const keepaliveUs = 3_000_000;
+/** The time without a byte after which a stream nearby counts as dead, µs. Earlier releases allow no stream more. */
+export const silenceUs = 1_000 * silenceTimes.silence;
+/** No call lasts longer, however its bytes come, µs. */
+const longestCallUs = 300_000_000;
+/** The round trips that it takes to open the bulk connection. */
+const bulkRoundTrips = 2.5;
 /** The first pause before a retransmission, µs; doubles each time. */
 export const retransmitUs = 200_000;
 export const retransmitsMax = 5;
@@ -34,6 +46,7 @@ export interface NetworkContext {
   readonly loop: Loop;
   readonly random: SimRandom;
   readonly conditions: LinkConditions;
+  readonly lines: Lines;
   readonly inBytes: boolean;
   /** The bytes of all frames so far, when packets travel as bytes. */
   readonly traffic: { bytes: number };
@@ -41,14 +54,31 @@ export interface NetworkContext {
 
 type Message =
   | { readonly type: "say"; readonly packet: Packet<Frame> }
-  | { readonly type: "request"; readonly id: number; readonly packet: Packet<Frame>; readonly timeout: Micros }
-  | { readonly type: "reply"; readonly id: number; readonly packet: Received<Frame> };
+  | ({ readonly type: "request"; readonly packet: Packet<Frame>; readonly timeout: Micros } & OfCall)
+  /** `file` is the digest of the source file of which it has a part. */
+  | ({ readonly type: "reply"; readonly packet: Received<Frame>; readonly file?: string | undefined } & OfCall);
+
+interface OfCall {
+  readonly id: number;
+  readonly isTransfer: boolean;
+}
+
+/** The way to one end over a line with a bandwidth. */
+interface Way {
+  readonly stream: Flow;
+  readonly bulk: Flow;
+  /** Null unless both ends have a bulk connection. */
+  readonly route: BulkRoute | null;
+  /** The arrival of the last message on the bulk connection, µs. */
+  lastBulkArrivalUs: number;
+}
 
 /** One end of a connection. */
 export interface End {
   readonly endpoint: Endpoint;
   /** The epoch of the process that opened this end. A restarted process has another, and gets nothing from here. */
   readonly epoch: number;
+  readonly isEarlier: boolean;
   /** Whether its process considers the stream open. */
   isUp: boolean;
   /** Whether its process knows of the stream. A stream from a stranger, a bolt that is no peer, is not announced. */
@@ -59,11 +89,14 @@ export interface End {
   readonly blocked: Message[];
   /** The calls that its process has not answered yet: by id, the time at which the caller gives up, µs. */
   readonly served: Map<number, number>;
+  readonly servedTransfers: Map<number, number>;
 }
 
 interface OpenCall {
   readonly side: 0 | 1;
   readonly done: (outcome: CarrierOutcome) => void;
+  /** Only a transfer over a line with a bandwidth has this. */
+  readonly transfer?: { readonly deadline: Deadline; readonly requestBytes: number };
 }
 
 /** A message on its way, as the payload of a loop event. */
@@ -84,11 +117,25 @@ export class Connection {
   #nextCall = 1;
   /** The callback that `close` was given. It is called for each end when that end notices. */
   #noticed: ((side: 0 | 1) => void) | null = null;
+  /** The ways to both ends; null on an infinitely wide link. */
+  readonly #ways: readonly [Way, Way] | null;
+  #bulk: "unused" | "open" | { readonly waiting: (() => void)[] } = "unused";
+  readonly #onSilent: (side: 0 | 1) => void;
 
-  constructor(network: NetworkContext, dialler: Endpoint, acceptor: Endpoint) {
+  /** `onSilent` is called when an end of an earlier release has waited too long for the rest of a message. */
+  constructor(network: NetworkContext, dialler: Endpoint, acceptor: Endpoint, onSilent: (side: 0 | 1) => void) {
     this.#network = network;
     this.openedUs = network.loop.nowUs;
     this.ends = [endOf(dialler), endOf(acceptor)];
+    this.#onSilent = onSilent;
+    this.#ways = network.lines.isNarrow(dialler.index, acceptor.index) ? [this.#wayTo(0), this.#wayTo(1)] : null;
+  }
+
+  /** The time without a byte after which this end gives the stream up, µs. */
+  patienceUs(side: 0 | 1): number {
+    if (this.ends[side].isEarlier) return silenceUs;
+    const roundTripUs = this.#network.conditions.roundTripUs(this.ends[0].endpoint.index, this.ends[1].endpoint.index);
+    return 1_000 * patienceMs(silenceTimes, roundTripUs / 1_000);
   }
 
   sideOf(index: number): 0 | 1 {
@@ -109,15 +156,27 @@ export class Connection {
   }
 
   /** Sends a request from the machine with the index `from`. `done` gets the reply, a timeout or the stream's end. */
-  call(from: number, packet: Packet<Frame>, timeout: Micros, done: (outcome: CarrierOutcome) => void): void {
+  call(
+    from: number,
+    packet: Packet<Frame>,
+    timeout: Micros,
+    done: (outcome: CarrierOutcome) => void,
+    isTransfer: boolean,
+  ): void {
     const side = this.sideOf(from);
     const id = this.#nextCall++;
-    this.#calls.set(id, { side, done });
-    this.#send(side, { type: "request", id, packet, timeout });
     const { loop } = this.#network;
-    loop.schedule(loop.nowUs + timeout, events.timeout, from, this.peerOf(from).index, () => {
-      this.#endCall(id, { ok: false, why: "late", perhapsDone: true });
-    });
+    const to = this.peerOf(from).index;
+    const onLate = (): void => this.#endCall(id, { ok: false, why: "late", perhapsDone: true });
+    this.#send(side, { type: "request", id, isTransfer, packet, timeout });
+    if (!isTransfer || this.#ways === null) {
+      this.#calls.set(id, { side, done });
+      return loop.schedule(loop.nowUs + timeout, events.timeout, from, to, onLate);
+    }
+    const requestBytes = packet.bytes().length;
+    const deadline = new Deadline(this.#network, [from, to], onLate, longestCallUs);
+    deadline.allow(timeout + 1_000 * msAtLeastRate(requestBytes));
+    this.#calls.set(id, { side, done, transfer: { deadline, requestBytes } });
   }
 
   /**
@@ -135,6 +194,8 @@ export class Connection {
       case "request":
         return this.#deliverRequest(side, from, message, refuse);
       case "reply":
+        // The caller cannot see its request leave, so that counts as progress only now.
+        this.#prolong(side, this.#calls.get(message.id)?.transfer?.requestBytes ?? 0);
         return this.#endCall(message.id, { ok: true, reply: message.packet });
     }
   }
@@ -154,6 +215,7 @@ export class Connection {
     if (!this.isOpen) return;
     this.isOpen = false;
     this.#noticed = noticed;
+    this.fallSilent();
     const { loop, conditions, random } = this.#network;
     for (const side of [0, 1] as const) {
       const { endpoint } = this.ends[side];
@@ -161,9 +223,14 @@ export class Connection {
       const link = conditions.link(other, endpoint.index);
       const onWayUs =
         link.minUs + random.below(randomStreams.delay, other * boltsMax + endpoint.index, link.spanUs + 1);
-      const delayUs = by === null || by === side ? 0 : link.cutsStreams ? keepaliveUs : onWayUs;
+      const delayUs = by === null || by === side ? 0 : link.cutsStreams ? this.patienceUs(side) : onWayUs;
       loop.schedule(loop.nowUs + delayUs, events.stream, endpoint.index, other, () => this.#notice(side));
     }
+  }
+
+  /** Drops what waits for the line. */
+  fallSilent(): void {
+    for (const flow of this.#ways?.flatMap(({ stream, bulk }) => [stream, bulk]) ?? []) this.#network.lines.drop(flow);
   }
 
   /** Makes one end notice at once that the stream is closed, unless it has already. */
@@ -185,9 +252,14 @@ export class Connection {
     refuse: (frame: Received<Frame>) => Packet<Frame> | null,
   ): void {
     const arrival = this.#arrival(message.packet);
-    const { endpoint, isAnnounced, served } = this.ends[side];
-    const refusal = this.#isBusy(side) ? busyReply : isAnnounced ? null : refuse(arrival);
-    if (refusal !== null) return this.#send(side, { type: "reply", id: message.id, packet: refusal });
+    const { id } = message;
+    const end = this.ends[side];
+    const { endpoint } = end;
+    const isTransfer = message.isTransfer && !end.isEarlier;
+    const served = isTransfer ? end.servedTransfers : end.served;
+    const isBusy = this.#isFull(served, isTransfer ? servedTransfersMax : servedCallsMax);
+    const refusal = isBusy ? busyReply : end.isAnnounced ? null : refuse(arrival);
+    if (refusal !== null) return this.#send(side, { type: "reply", id, isTransfer, packet: refusal });
     served.set(message.id, this.#network.loop.nowUs + message.timeout);
     endpoint.run((driver) => {
       driver.onRequest({ type: "bolt", bolt: from }, arrival, message.timeout, (reply) => {
@@ -196,7 +268,9 @@ export class Connection {
         if (!this.carries(reply)) return;
         this.#send(side, {
           type: "reply",
-          id: message.id,
+          id,
+          isTransfer,
+          file: this.#ways === null ? undefined : fileAskedFor(message.packet.message),
           packet: this.#network.inBytes ? { bytes: reply.bytes() } : reply,
         });
       });
@@ -204,11 +278,10 @@ export class Connection {
   }
 
   /** Whether an end has too many unanswered calls to take another. Forgets those whose callers have given up. */
-  #isBusy(side: 0 | 1): boolean {
-    const { served } = this.ends[side];
-    if (served.size < servedCallsMax) return false;
+  #isFull(served: End["served"], most: number): boolean {
+    if (served.size < most) return false;
     for (const [id, untilUs] of served) if (untilUs < this.#network.loop.nowUs) served.delete(id);
-    return served.size >= servedCallsMax;
+    return served.size >= most;
   }
 
   #arrival(packet: Packet<Frame>): Received<Frame> {
@@ -243,9 +316,68 @@ export class Connection {
       conditions.strike(from, end.endpoint.index, "loss");
       delayUs += retransmitUs * 2 ** again;
     }
-    end.lastArrivalUs = Math.max(end.lastArrivalUs, loop.nowUs + delayUs);
     const delivery: Delivery = { connection: this, side: to, message };
+    if (this.#ways !== null) return this.#sendOnLine(this.#ways[to], delivery, delayUs);
+    end.lastArrivalUs = Math.max(end.lastArrivalUs, loop.nowUs + delayUs);
     loop.schedule(end.lastArrivalUs, events.frame, end.endpoint.index, from, delivery);
+  }
+
+  #wayTo(side: 0 | 1): Way {
+    const { index } = this.ends[side].endpoint;
+    const open = (): Flow =>
+      this.#network.lines.open(this.peerOf(index).index, index, (bytes) => this.#prolong(side, bytes));
+    const route = this.ends.some(({ isEarlier }) => isEarlier) ? null : new BulkRoute();
+    return { stream: open(), bulk: open(), route, lastBulkArrivalUs: 0 };
+  }
+
+  #sendOnLine(way: Way, delivery: Delivery, delayUs: number): void {
+    const { loop, lines } = this.#network;
+    const { side, message } = delivery;
+    const end = this.ends[side];
+    const { from, to } = way.stream;
+    const bytes = sizeOf(message);
+    const isBulk =
+      message.type !== "say" && message.isTransfer && way.route?.isBulk(bytes, loop.nowUs / 1_000) === true;
+    const parcel: Parcel = {
+      bytes,
+      file: message.type === "reply" ? message.file : undefined,
+      onBegin: end.isEarlier ? () => this.#awaitWhole(way.stream, parcel, side) : undefined,
+      onSent: (queuedUs) => {
+        const atUs = Math.max(isBulk ? way.lastBulkArrivalUs : end.lastArrivalUs, loop.nowUs + queuedUs + delayUs);
+        if (isBulk) way.lastBulkArrivalUs = atUs;
+        else end.lastArrivalUs = atUs;
+        loop.schedule(atUs, events.frame, to, from, delivery);
+      },
+    };
+    if (isBulk) this.#onceBulkIsOpen(() => lines.send(way.bulk, parcel));
+    else lines.send(way.stream, parcel);
+  }
+
+  #awaitWhole(flow: Flow, parcel: Parcel, side: 0 | 1): void {
+    const { loop } = this.#network;
+    loop.schedule(loop.nowUs + silenceUs, events.stream, flow.to, flow.from, () => {
+      if (flow.parcels[0] === parcel) this.#onSilent(side);
+    });
+  }
+
+  #onceBulkIsOpen(send: () => void): void {
+    if (this.#bulk === "open") return send();
+    if (this.#bulk !== "unused") return void this.#bulk.waiting.push(send);
+    const { loop, conditions } = this.#network;
+    const a = this.ends[0].endpoint.index;
+    const b = this.ends[1].endpoint.index;
+    const waiting = [send];
+    this.#bulk = { waiting };
+    loop.schedule(loop.nowUs + Math.round(bulkRoundTrips * conditions.roundTripUs(a, b)), events.stream, a, b, () => {
+      this.#bulk = "open";
+      if (this.isOpen) for (const one of waiting) one();
+    });
+  }
+
+  /** Prolongs the open transfers of an end by bytes that have come to it. */
+  #prolong(side: 0 | 1, bytes: number): void {
+    if (bytes === 0) return;
+    for (const call of this.#calls.values()) if (call.side === side) call.transfer?.deadline.onBytes(bytes);
   }
 
   /** Whether the link to this end is cut. */
@@ -258,6 +390,7 @@ export class Connection {
     const call = this.#calls.get(id);
     if (call === undefined) return;
     this.#calls.delete(id);
+    call.transfer?.deadline.cancel();
     const end = required(this.ends[call.side], "a call has no caller");
     if (end.epoch === end.endpoint.epoch()) end.endpoint.run(() => call.done(outcome));
   }
@@ -273,16 +406,22 @@ function endOf(endpoint: Endpoint): End {
   return {
     endpoint,
     epoch: endpoint.epoch(),
+    isEarlier: endpoint.isEarlier(),
     isUp: true,
     isAnnounced: false,
     lastArrivalUs: 0,
     blocked: [],
     served: new Map(),
+    servedTransfers: new Map(),
   };
 }
 
 /** Timeout of connection attempts, µs. */
 export const connectTimeoutUs: Micros = micros(3_000_000);
+
+function fileAskedFor(frame: Frame): string | undefined {
+  return frame.type === "request" && frame.request.type === "file-part" ? frame.request.digest : undefined;
+}
 
 function sizeOf({ type, packet }: Message): number {
   if (type !== "reply") return packet.bytes().length;

@@ -17,6 +17,7 @@ import type { Loop } from "../loop/loop.ts";
 import { randomStreams, type SimRandom } from "./sim-random.ts";
 import { retransmitsMax, retransmitUs } from "./connection.ts";
 import type { Harms } from "./harms.ts";
+import type { Lines } from "./lines.ts";
 import type { Catalogs } from "./machine.ts";
 import type { Streams } from "./streams.ts";
 import { boltsMax, type LinkConditions } from "./link-conditions.ts";
@@ -86,6 +87,7 @@ export interface EnvoyContext<Envoy, Process> {
   readonly loop: Loop;
   readonly random: SimRandom;
   readonly conditions: LinkConditions;
+  readonly lines: Lines;
   readonly signatures: SignatureScheme;
   readonly inBytes: boolean;
   readonly catalogs: Catalogs;

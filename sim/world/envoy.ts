@@ -44,6 +44,9 @@ import { longest, type Pause } from "../../src/core/roster/pause-rows.ts";
 import { sampleFacts, type Facts } from "../../src/core/policy/facts.ts";
 import { signedPause } from "../../src/core/policy/signing.ts";
 import { isEphemeralPattern } from "../../src/core/pattern/ephemeral.ts";
+import { fileLimits } from "../../src/core/policy/file-source.ts";
+import { stallTime } from "../../src/core/kernel/transfer.ts";
+import { ClientConnection, type LineCall } from "./line-calls.ts";
 import { Departures, noDepartures } from "./departures.ts";
 
 const timeout = ofMs(requestMs);
@@ -58,6 +61,7 @@ const leavingUs = 5_000_000;
 const usualFacts: readonly Facts[] = [sampleFacts];
 const noNames: readonly string[] = [];
 
+const sizeOf = (arrival: Received<AgentRequest>): number => ("message" in arrival ? 0 : arrival.bytes.length);
 const lineOf = ({ code, message }: Refusal): string => `${code}: ${message}`;
 
 type Context = EnvoyContext<SimEnvoy, SimProcess>;
@@ -79,7 +83,12 @@ interface OpenRequest {
   readonly lateUs: number;
   readonly handshakeMs: number;
   readonly request: AgentRequest;
+  /** Set over a line with a bandwidth. Its deadline then counts, and not `lateUs`. */
+  onLine?: LineCall | undefined;
 }
+
+/** The connections of an agent to one bolt: `bulk` is for the parts of large files. */
+type Connections = Partial<Record<"main" | "bulk", ClientConnection>>;
 
 /**
  * The machine implements its driver's ports itself, because separate objects for tens of thousands of agents would take
@@ -142,6 +151,8 @@ export class SimEnvoy implements AgentPorts {
   #slowRunEndsUs = 0;
   /** The port to which it has opened its stream, at a bolt whose work takes time. It may not be served there yet. */
   #connectedTo: AgentPort | null = null;
+  /** Its connections over lines with a bandwidth; made at the first one. */
+  #connections: Map<SimProcess, Connections> | undefined;
   /** The policy and the run reports on its disk. */
   work: SavedWork | null = null;
   /** The second copy of that file, which is one write older. */
@@ -175,6 +186,8 @@ export class SimEnvoy implements AgentPorts {
   aheadMs = 0;
   /** Whether its run is waiting for source files. */
   isFetching = false;
+  /** Whether its last run was told to end early. */
+  #isRunCut = false;
   /** Its placement when an operator removed it from the fleet. */
   removedPlacement: Placement | null = null;
   /** Whether its token has given it its name. */
@@ -269,6 +282,33 @@ export class SimEnvoy implements AgentPorts {
     return this.isCutOff() ? null : agentDelayUs(this.#context, from, to);
   }
 
+  isEarlier(): boolean {
+    return this.build.release !== "current";
+  }
+
+  /** Its connection to a bolt; undefined if no line with a bandwidth lies between them. */
+  #connection(target: SimProcess, kind: keyof Connections): ClientConnection | undefined {
+    if (!this.#context.lines.isNarrow(this.site, target.index)) return undefined;
+    const held = (this.#connections ??= new Map<SimProcess, Connections>()).get(target) ?? {};
+    this.#connections.set(target, held);
+    return (held[kind] ??= new ClientConnection(
+      this.#context,
+      events.envoy,
+      this.site,
+      target.index,
+      !this.isEarlier(),
+    ));
+  }
+
+  /** Ends its connections to a bolt. Their calls fail after `resetUs`, or else at their deadlines. */
+  #closeConnections(target: SimProcess, resetUs: number | null): void {
+    for (const connection of Object.values(this.#connections?.get(target) ?? {})) {
+      connection.fallSilent();
+      if (resetUs !== null) this.#later(resetUs, () => connection.reset());
+    }
+    this.#connections?.delete(target);
+  }
+
   image(): AgentDisk {
     const { saved, work, unfinished, interval, spreadMs, authors, build, holdFiles } = this;
     return { saved, work, unfinished, interval, spreadMs, authors, build, holdFiles };
@@ -352,6 +392,7 @@ export class SimEnvoy implements AgentPorts {
   /** Crashes now; its disk stays. */
   crash(): void {
     this.#endStream();
+    for (const target of this.#connections?.keys() ?? []) this.#closeConnections(target, null);
     this.#driver?.die();
     this.#driver = null;
     this.#isLeaving = false;
@@ -409,17 +450,22 @@ export class SimEnvoy implements AgentPorts {
     loop.schedule(loop.nowUs + (isOpen ? timeout : 1), events.envoy, from.index, this.site, () => end(false));
     if (!isOpen || way === null) return;
     const life = this.#life;
-    loop.schedule(loop.nowUs + way, events.envoy, this.site, from.index, () => {
+    const arrive = (): void => {
       if (life !== this.#life) return;
       if (back !== null) loop.schedule(loop.nowUs + back, events.envoy, from.index, this.site, () => end(true));
       if (job === undefined) this.#onPush();
       else if (job === upgradeJob) this.#upgrade(from);
       else this.#takeJob(from, job);
-    });
+    };
+    const connection = this.#connection(from, "main");
+    if (connection === undefined) loop.schedule(loop.nowUs + way, events.envoy, this.site, from.index, arrive);
+    else connection.push(way, arrive);
   }
 
   /** Called when a bolt's process has ended. After a power cut the agent notices that only by an unanswered ping. */
   onBoltExit(bolt: Bolt, from: SimProcess, withPower: boolean): void {
+    if (this.#connections?.has(from) === true)
+      this.#closeConnections(from, withPower ? null : this.#delayUs(from.index, this.site));
     if (this.servedBy !== bolt || this.#driver === null) return;
     const way = withPower ? null : this.#delayUs(from.index, this.site);
     this.#later(way ?? silenceUs, () => {
@@ -516,9 +562,22 @@ export class SimEnvoy implements AgentPorts {
     this.isFetching = true;
     const held = (machine.files ??= new Set());
     const after = (delayUs: number, action: () => void): void => this.#later(delayUs, action);
-    fetchFiles({ hostname, bolts: this.#knownBolts(), held, after }, lacked, () => {
+    const large = new Set(lacked.flatMap(({ digest, size }) => (size > fileLimits.partBytes ? digest : [])));
+    const download = {
+      hostname,
+      bolts: this.#knownBolts(large),
+      held,
+      after,
+      nowMs: () => Math.floor(this.#context.loop.nowUs / 1_000),
+      isEarlier: this.isEarlier(),
+      isCancelled: () => this.#isRunCut,
+    };
+    this.#isRunCut = false;
+    fetchFiles(download, lacked, () => {
       this.isFetching = false;
-      this.#endRun(request, machine.apply(catalog, catalogs), startedMs);
+      const isEnded = this.#isRunCut && lacked.some(({ digest }) => !held.has(digest));
+      const made = isEnded ? machine.leaveUnapplied(catalog, catalogs) : machine.apply(catalog, catalogs);
+      this.#endRun(request, made, startedMs);
     });
   }
 
@@ -536,8 +595,9 @@ export class SimEnvoy implements AgentPorts {
     else this.#later(tookMs * 1_000, () => this.#onApplied(applied));
   }
 
-  /** A simulated run has applied all of its resources when it begins, so this is only shown to the judges. */
+  /** A simulated run applies all of its resources at once, so only one that waits for files can end early. */
   endRun(): void {
+    this.#isRunCut = true;
     this.#context.onAgent(this, "cuts its run short");
   }
 
@@ -572,19 +632,33 @@ export class SimEnvoy implements AgentPorts {
     this.#knownBolts()[0]?.({ type: "dry-run", question: { type: "published", hostname, version } }, () => undefined);
   }
 
-  /** Sends a request beside those of its core, on a connection of its own. The reply is null when none comes in time. */
-  askAside(target: SimProcess | undefined, request: AgentRequest, done: (reply: AgentReply | null) => void): void {
+  /**
+   * Sends a request beside those of its core. The reply is null when none comes in time. With `isLarge` it asks for a
+   * part of a large file, for which an agent of the current build has a second connection.
+   */
+  askAside(
+    target: SimProcess | undefined,
+    request: AgentRequest,
+    done: (reply: AgentReply | null) => void,
+    isLarge = false,
+  ): void {
     const { loop, inBytes, signatures } = this.#context;
+    const life = this.#life;
     let isOver = false;
     const end = (reply: AgentReply | Malformed | null): void => {
-      if (isOver) return;
+      onLine?.end();
+      if (isOver || life !== this.#life) return;
       isOver = true;
       done(reply instanceof Malformed ? null : reply);
     };
-    this.#later(target?.isUp() === true ? timeout : 1_000, () => end(null));
+    const file = request.type === "file-part" ? request.digest : undefined;
+    const timeoutUs = file === undefined || this.isEarlier() ? timeout : stallTime;
+    const isUp = target?.isUp() === true;
+    const connection = isUp ? this.#connection(target, isLarge && !this.isEarlier() ? "bulk" : "main") : undefined;
+    const onLine: LineCall | undefined = connection?.call(timeoutUs, () => end(null));
+    if (onLine === undefined) this.#later(isUp ? timeoutUs : 1_000, () => end(null));
     const wayUs = target === undefined ? null : this.#delayUs(this.site, target.index);
     if (target === undefined || wayUs === null) return;
-    const life = this.#life;
     const arrival: Received<AgentRequest> = inBytes
       ? { bytes: this.build.encodeAgentRequest(request) }
       : { message: request };
@@ -594,16 +668,18 @@ export class SimEnvoy implements AgentPorts {
       const backUs = this.#delayUs(target.index, this.site);
       if (backUs === null || life !== this.#life) return;
       const bytes = inBytes ? throughMemory(this.#context, target.index, this.site, reply.bytes()) : null;
-      this.#later(backUs, () => end(bytes === null ? reply.message : this.build.decodeAgentReply(bytes, signatures)));
+      const read = (): void => end(bytes === null ? reply.message : this.build.decodeAgentReply(bytes, signatures));
+      if (onLine === undefined) this.#later(backUs, read);
+      else onLine.answer(reply.bytes().length, backUs, read, reply.message.type === "file-part" ? file : undefined);
     };
-    const call = { request, lateUs: loop.nowUs + timeout };
-    loop.schedule(loop.nowUs + wayUs, events.envoy, target.index, this.site, () => {
-      target.serve(this.id, this.#afterMemory(arrival, target), call, onReply);
-    });
+    const call = { request, lateUs: loop.nowUs + timeoutUs };
+    const arrive = (): void => target.serve(this.id, this.#afterMemory(arrival, target), call, onReply);
+    if (onLine === undefined) loop.schedule(loop.nowUs + wayUs, events.envoy, target.index, this.site, arrive);
+    else onLine.ask(sizeOf(arrival), wayUs, arrive);
   }
 
   /** Its own bolt, and then up to two of its fallback list. */
-  #knownBolts(): Ask[] {
+  #knownBolts(largeFiles?: ReadonlySet<string>): Ask[] {
     const { saved } = this;
     if (saved === null) return [];
     const own = saved.assignment.message;
@@ -615,7 +691,9 @@ export class SimEnvoy implements AgentPorts {
       return server?.id === ("bolt" in endpoint ? endpoint.bolt : own.placement.owner) ? server : undefined;
     });
     if (this.servedBy !== null && this.#servedAt !== null) servers[0] = this.#servedAt;
-    return servers.map((server) => (request, done) => this.askAside(server, request, done));
+    const isLarge = (request: AgentRequest): boolean =>
+      request.type === "file-part" && largeFiles?.has(request.digest) === true;
+    return servers.map((server) => (request, done) => this.askAside(server, request, done, isLarge(request)));
   }
 
   #upgrade(from: SimProcess): void {
@@ -626,7 +704,7 @@ export class SimEnvoy implements AgentPorts {
       hostname,
       life: this.#life,
       trust: () => (this.#gate?.isOn() === true ? (this.authors?.trust ?? null) : null),
-      ask: (request, done) => this.askAside(from, request, done),
+      ask: (request, done) => this.askAside(from, request, done, request.type === "file-part"),
       after: (delayUs, action) => this.#later(delayUs, action),
       restart: () => {
         this.crash();
@@ -695,12 +773,15 @@ export class SimEnvoy implements AgentPorts {
     }
     const delayUs = this.#delayUs(this.site, target.index);
     if (delayUs === null) return this.#timeOut(open);
+    open.onLine = this.#connection(target, "main")?.call(timeout, () => this.#answer(open, { ok: false, why: "late" }));
     const arrival: Received<AgentRequest> = inBytes
       ? { bytes: this.build.encodeAgentRequest(request) }
       : { message: request };
     const there = target;
     const sent = this.#afterMemory(arrival, there);
-    loop.schedule(loop.nowUs + delayUs, events.envoy, there.index, this.site, () => this.#arrive(there, sent, open));
+    const arrive = (): void => this.#arrive(there, sent, open);
+    if (open.onLine === undefined) loop.schedule(loop.nowUs + delayUs, events.envoy, there.index, this.site, arrive);
+    else open.onLine.ask(sizeOf(sent), delayUs, arrive);
   }
 
   /** A request as it reaches the decoder of a bolt. */
@@ -715,10 +796,12 @@ export class SimEnvoy implements AgentPorts {
     const isOnStream = travelsOnStream(open.request);
     const hasStream = this.#connectedTo === port || (this.servedBy !== null && this.servedBy === target.bolt());
     if (isOnStream && hasStream) return this.#hand(target, arrival, open);
+    open.onLine?.deadline.allow(1_000 * open.handshakeMs + timeout);
     port.connect(this.#context.habits.backoff === false ? connectMs : open.handshakeMs, (isOpen) => {
       if (open.id !== this.#requestId) return;
       if (!isOpen) return this.#unreachable(open);
       if (isOnStream) this.#connectedTo = port;
+      open.onLine?.deadline.allow(timeout);
       this.#hand(target, arrival, { ...open, lateUs: this.#context.loop.nowUs + timeout });
     });
   }
@@ -742,7 +825,7 @@ export class SimEnvoy implements AgentPorts {
     this.#context.onBoltReply(this, target, open.request, reply.message);
     // A bolt that was paused may answer requests that have timed out; the agent may be served elsewhere by now.
     if (open.id !== this.#requestId) return;
-    if (loop.nowUs > open.lateUs) return this.#timeOut(open);
+    if (open.onLine === undefined && loop.nowUs > open.lateUs) return this.#timeOut(open);
     if (reply.message.type === "same" || reply.message.type === "policy") {
       this.servedMs = Math.floor(loop.nowUs / 1_000);
       this.#context.onServed(this, target);
@@ -756,14 +839,17 @@ export class SimEnvoy implements AgentPorts {
     else if (this.slowUs > 0) this.onStrike?.["agent-slow"]?.();
     const delayUs = says === this.lostAnswerType ? null : this.#delayUs(target.index, this.site);
     const readUs = loop.nowUs + (delayUs ?? Infinity) + this.slowUs;
-    if (readUs > open.lateUs) return this.#timeOut(open);
+    if (open.onLine === undefined ? readUs > open.lateUs : delayUs === null) return this.#timeOut(open);
     const bytes = inBytes ? throughMemory(this.#context, target.index, this.site, reply.bytes()) : null;
     const given = bytes === null ? reply.message : this.build.decodeAgentReply(bytes, signatures);
-    loop.schedule(readUs, events.envoy, this.site, target.index, () => this.#onReply(open, given));
+    const arrive = (): void => this.#onReply(open, given);
+    if (open.onLine === undefined) loop.schedule(readUs, events.envoy, this.site, target.index, arrive);
+    else open.onLine.answer(reply.bytes().length, readUs - loop.nowUs, arrive);
   }
 
   /** Ends the request at its timeout. */
   #timeOut(open: OpenRequest): void {
+    if (open.onLine !== undefined) return;
     const { loop } = this.#context;
     loop.schedule(Math.max(open.lateUs, loop.nowUs), events.envoy, this.site, 0, () => {
       this.#answer(open, { ok: false, why: "late" });
@@ -800,7 +886,8 @@ export class SimEnvoy implements AgentPorts {
   }
 
   /** Gives the agent the outcome of its current request. Any further outcome of that request is ignored. */
-  #answer({ id }: OpenRequest, outcome: AgentOutcome): void {
+  #answer({ id, onLine }: OpenRequest, outcome: AgentOutcome): void {
+    onLine?.end();
     if (id !== this.#requestId) return;
     this.#requestId++;
     this.isAsking = false;

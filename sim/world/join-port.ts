@@ -8,6 +8,7 @@ import { randomStreams } from "./sim-random.ts";
 import { connectTimeoutUs, type NetworkContext } from "./connection.ts";
 import { events, nobody } from "./kinds.ts";
 import type { JoinCall } from "./context.ts";
+import { ClientConnection, type LineCall } from "./line-calls.ts";
 import { boltsMax } from "./link-conditions.ts";
 
 /** Performs one call; `done` is called once. */
@@ -19,9 +20,12 @@ export function answerJoin(
 ): void {
   const { loop } = network;
   let isOver = false;
+  /** Null on an infinitely wide link. */
+  let onLine: LineCall | null = null;
   const finish = (outcome: Parameters<JoinCall["done"]>[0]): void => {
     if (isOver) return;
     isOver = true;
+    onLine?.end();
     call.done(outcome);
   };
   const after = (delayUs: number, action: () => void): void =>
@@ -39,7 +43,17 @@ export function answerJoin(
     if (epoch !== target.epoch())
       after(delayUs(target, from), () => finish({ ok: false, why: "unreachable", perhapsDone: isSent }));
   });
-  after(call.timeout, () => finish({ ok: false, why: "late", perhapsDone: isSent }));
+  const late = (): void => finish({ ok: false, why: "late", perhapsDone: isSent });
+  if (network.lines.isNarrow(from.index, target.index)) {
+    const connection = new ClientConnection(network, events.stream, from.index, target.index, !from.isEarlier());
+    onLine = connection.call(call.timeout, late);
+  } else after(call.timeout, late);
+  const carry = (
+    way: "ask" | "answer",
+    frame: Pick<JoinCall["frame"], "bytes">,
+    wayUs: number,
+    arrive: () => void,
+  ): void => (onLine === null ? after(wayUs, arrive) : onLine[way](frame.bytes().length, wayUs, arrive));
   // The TCP and TLS handshakes take two round trips.
   after((delayUs(from, target) + delayUs(target, from)) * 2, () => {
     if (isOver || isCut() || !target.isUp()) return;
@@ -47,13 +61,13 @@ export function answerJoin(
       return finish({ ok: false, why: "wrong-identity", perhapsDone: false });
     }
     isSent = true;
-    after(delayUs(from, target), () => {
+    carry("ask", call.frame, delayUs(from, target), () => {
       if (isCut()) return;
       const arrival = network.inBytes ? { bytes: call.frame.bytes() } : call.frame;
       target.run((driver) => {
         driver.onRequest({ type: "anonymous", source: `10.0.0.${from.index}` }, arrival, call.timeout, (reply) => {
           const returned = network.inBytes ? { bytes: reply.bytes() } : reply;
-          after(delayUs(target, from), () => {
+          carry("answer", reply, delayUs(target, from), () => {
             if (!isCut()) finish({ ok: true, reply: returned });
           });
         });

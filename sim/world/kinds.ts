@@ -28,6 +28,8 @@ export const events = {
   agentDue: 10,
   /** A bolt's processor has done a piece of work. */
   worked: 11,
+  /** A line has sent the last byte of a message. */
+  line: 12,
 } as const;
 
 export const effectKinds = {
@@ -60,6 +62,7 @@ export const kindNames: ReadonlyMap<number, string> = new Map([
   [events.envoy, "envoy"],
   [events.agentDue, "agentDue"],
   [events.worked, "worked"],
+  [events.line, "line"],
   [effectKinds.multicast, "multicast"],
   [effectKinds.send, "tell"],
   [effectKinds.call, "call"],

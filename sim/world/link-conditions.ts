@@ -3,6 +3,15 @@
  * use after a change of rules, so a quiet network costs one look-up for each message.
  */
 
+/** One direction of a line with a bandwidth. All links that name the same object share it. */
+export interface Line {
+  /** Such as `from europe to asia`. */
+  readonly name: string;
+  readonly bytesPerS: number;
+  /** The longest wait in its queue. */
+  readonly queueUs: number;
+}
+
 /** An effect on the links from the bolts `from` to the bolts `to`; null means every bolt. */
 export interface LinkRule {
   readonly from: ReadonlySet<number> | null;
@@ -15,6 +24,8 @@ export interface LinkRule {
     /** A datagram is lost, and the next `burst` ones with it. A lost segment of a stream is sent again. */
     | { readonly type: "loss"; readonly perMillion: number; readonly burst: number; readonly multicastOnly: boolean }
     | { readonly type: "delay"; readonly minUs: number; readonly maxUs: number }
+    /** The link crosses this line. Only a permanent rule may say so. */
+    | { readonly type: "line"; readonly line: Line }
     | { readonly type: "duplicate"; readonly perMillion: number }
     /** A datagram is delayed by up to `byUs`, so that others overtake it. */
     | { readonly type: "reorder"; readonly perMillion: number; readonly byUs: number }
@@ -37,6 +48,8 @@ export interface LinkState {
   readonly burst: number;
   readonly minUs: number;
   readonly spanUs: number;
+  /** The lines with a bandwidth that it crosses; without any it is infinitely wide. */
+  readonly lines: readonly Line[];
   readonly duplicatePerMillion: number;
   readonly reorderPerMillion: number;
   readonly reorderUs: number;
@@ -54,6 +67,8 @@ export const boltsMax = 1_024;
 export class LinkConditions {
   /** How many rules of faults have been added. */
   #added = 0;
+  /** Whether any link has a bandwidth. */
+  hasLines = false;
   /** The names of the ends that are sites of machines, and no bolts. */
   readonly sites = new Map<number, string>();
   readonly #rules = new Map<number, LinkRule>();
@@ -80,6 +95,7 @@ export class LinkConditions {
   /** Adds a rule that `clear` does not remove. */
   addPermanent(rule: LinkRule): void {
     this.#permanent.push(rule);
+    this.hasLines ||= rule.effect.type === "line";
     this.#forgetLinks();
   }
 
@@ -112,6 +128,13 @@ export class LinkConditions {
     return made;
   }
 
+  /** The mean round trip between two ends, without waits in queues, µs. */
+  roundTripUs(a: number, b: number): number {
+    const there = this.link(a, b);
+    const back = this.link(b, a);
+    return there.minUs + back.minUs + Math.round((there.spanUs + back.spanUs) / 2);
+  }
+
   /** Tells the faults with this effect on a link that they have struck a datagram, or a message of a stream. */
   strike(from: number, to: number, type: LinkRule["effect"]["type"], carrier: Carrier = "streams"): void {
     if (this.#rules.size === 0) return;
@@ -142,6 +165,7 @@ export class LinkConditions {
       burst: 0,
       minUs: this.#baseMinUs,
       spanUs: this.#baseMaxUs - this.#baseMinUs,
+      lines: [] as readonly Line[],
       duplicatePerMillion: 0,
       reorderPerMillion: 0,
       reorderUs: 0,
@@ -190,6 +214,9 @@ function apply(effect: LinkRule["effect"], sum: Mutable): void {
     case "delay":
       sum.minUs += effect.minUs;
       sum.spanUs += effect.maxUs - effect.minUs;
+      return;
+    case "line":
+      sum.lines = [...sum.lines, effect.line];
       return;
     case "duplicate":
       sum.duplicatePerMillion = combined(sum.duplicatePerMillion, effect.perMillion);

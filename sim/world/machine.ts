@@ -207,6 +207,13 @@ export class SimMachine {
     return (this.#resourcesOf(catalog, catalogs) ?? []).flatMap(({ source }) => (this.#lacks(source) ? source : []));
   }
 
+  /** The result of a run that a rollback has ended while it waited for its files. */
+  leaveUnapplied(catalog: Catalog, catalogs: Catalogs): ApplyResult {
+    const skipped = (this.#resourcesOf(catalog, catalogs) ?? []).map(({ id }) => ({ id, ...outcomeOf.rolledBack }));
+    const outcomes = fitting([{ id: "policy", ...outcomeOf.withdrawn }, ...skipped]);
+    return { counts: { ...nothing, failed: 1, skipped: skipped.length }, outcomes, error: null };
+  }
+
   /** What a run of a catalog would change. */
   lookAt(bytes: Uint8Array | null, catalogs: Catalogs): DryRunReport {
     const resources = (bytes && this.#resourcesOf({ bytes, fingerprint: catalogFingerprint(bytes) }, catalogs)) ?? [];
@@ -370,5 +377,7 @@ const outcomeOf = {
   flaked: { result: "failed", detail: "connection timed out" },
   harmed: { result: "failed", detail: "does not work as this version has it" },
   unrendered: { result: "failed", detail: "TEMPLATE_FAILED: The file stays, as its template fails on this machine." },
+  withdrawn: { result: "failed", detail: "POLICY_WITHDRAWN: This version was rolled back during the run." },
+  rolledBack: { result: "skipped", detail: "this version was rolled back" },
   skipped: { result: "skipped", detail: `${dependsOnText} a resource that failed` },
 } as const satisfies Record<string, Outcome>;

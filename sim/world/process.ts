@@ -148,6 +148,10 @@ export class SimProcess implements Endpoint {
     return this.#state.phase === "paused";
   }
 
+  isEarlier(): boolean {
+    return this.build.release !== "current";
+  }
+
   /** Whether it is paused or slowed, or has work waiting, so that what reaches it now may be handled late. */
   isSlow(): boolean {
     return this.isPaused() || (this.processor !== null && (this.processor.isSlowed() || this.processor.isBehind()));
@@ -517,9 +521,9 @@ export class SimProcess implements Endpoint {
           this.#effect(effectKinds.send, context.indexOf(to), 0);
           context.streams.send(this, to, frame);
         },
-        call: (to, frame, timeout, done) => {
+        call: (to, frame, timeout, done, isTransfer) => {
           this.#effect(effectKinds.call, context.indexOf(to), 0);
-          context.streams.call(this, to, frame, timeout, done);
+          context.streams.call(this, to, frame, timeout, done, isTransfer);
         },
         join: ({ url, pin }, frame, timeout, done) => {
           this.#effect(effectKinds.join, nobody, 0);

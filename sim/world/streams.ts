@@ -23,7 +23,7 @@ import {
 } from "../../src/core/driver/redial.ts";
 import { millisecondUs, type Micros } from "../../src/core/kernel/time.ts";
 import { randomStreams } from "./sim-random.ts";
-import { Connection, connectTimeoutUs, keepaliveUs, type Delivery, type NetworkContext } from "./connection.ts";
+import { Connection, connectTimeoutUs, type Delivery, type NetworkContext } from "./connection.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { events, nobody } from "./kinds.ts";
 import { boltsMax } from "./link-conditions.ts";
@@ -98,9 +98,10 @@ export class Streams {
     packet: Packet<Frame>,
     timeout: Micros,
     done: (outcome: CarrierOutcome) => void,
+    isTransfer = false,
   ): void {
     const connection = this.#current(from, to);
-    if (connection?.carries(packet) === true) return connection.call(from.index, packet, timeout, done);
+    if (connection?.carries(packet) === true) return connection.call(from.index, packet, timeout, done, isTransfer);
     const { loop } = this.#network;
     loop.probe?.network?.onNoStream(from.index, to, packet);
     const epoch = from.epoch();
@@ -138,13 +139,16 @@ export class Streams {
       : { ...message, packet: { bytes: throughMemory(this.#network, from, to, packet.bytes) } };
   }
 
-  /** Closes the streams of a process that is gone. After a power cut the peers notice by keepalive only. */
+  /** Closes the streams of a process that is gone. After a power cut the peers notice only the silence. */
   onExit(endpoint: Endpoint, withPower: boolean): void {
     const links = this.#links.get(endpoint.index);
     this.#links.delete(endpoint.index);
     for (const connection of links?.current.values() ?? []) {
-      if (!withPower) this.#close(connection, connection.sideOf(endpoint.index), "connection reset");
-      else this.#after(keepaliveUs, endpoint.index, () => this.#close(connection, null, hangs.stream));
+      const side = connection.sideOf(endpoint.index);
+      const patienceUs = connection.patienceUs(side === 0 ? 1 : 0);
+      connection.fallSilent();
+      if (!withPower) this.#close(connection, side, "connection reset");
+      else this.#after(patienceUs, endpoint.index, () => this.#close(connection, null, hangs.stream));
     }
   }
 
@@ -155,7 +159,8 @@ export class Streams {
       connection.onConditions();
       if (connection.cutSinceUs === null || before !== null) continue;
       const sinceUs = connection.cutSinceUs;
-      this.#after(keepaliveUs, connection.ends[0].endpoint.index, () => {
+      const patienceUs = Math.min(connection.patienceUs(0), connection.patienceUs(1));
+      this.#after(patienceUs, connection.ends[0].endpoint.index, () => {
         if (connection.cutSinceUs === sinceUs) this.#close(connection, null, hangs.stream);
       });
     }
@@ -282,7 +287,9 @@ export class Streams {
     if (links.current.get(peer)?.isOpen === true && theirs.current.get(dialler.id)?.isOpen === true) return true;
     this.#replace(dialler, links.current.get(peer));
     this.#replace(acceptor, theirs.current.get(dialler.id));
-    const connection = new Connection(this.#network, dialler, acceptor);
+    const connection: Connection = new Connection(this.#network, dialler, acceptor, (side) =>
+      this.#close(connection, side, hangs.stream),
+    );
     this.#open.add(connection);
     links.current.set(peer, connection);
     links.failures.delete(peer);

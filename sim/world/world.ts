@@ -19,7 +19,7 @@ import { strangerRefusal } from "../../src/core/wire/stream-refusals.ts";
 import { Loop } from "../loop/loop.ts";
 import type { ReleaseName } from "./release-names.ts";
 import { SimRandom, randomStreams } from "./sim-random.ts";
-import type { Delivery } from "./connection.ts";
+import type { Delivery, NetworkContext } from "./connection.ts";
 import type { EnrollmentSettings } from "../../src/core/agent/machine.ts";
 import { AgentTwins } from "./agent-twins.ts";
 import { SimEnvoy } from "./envoy.ts";
@@ -33,6 +33,7 @@ import { SimProcess } from "./process.ts";
 import { Recordings } from "./recordings.ts";
 import { Streams, type Directory } from "./streams.ts";
 import type { AgentHabits, EnvoyContext, JoinCall, ProcessContext, Watch } from "./context.ts";
+import { Lines } from "./lines.ts";
 import { LinkConditions } from "./link-conditions.ts";
 import { settingSharer } from "./disk.ts";
 import { Calm } from "./calm.ts";
@@ -77,6 +78,7 @@ export class SimWorld {
   readonly loop: Loop;
   readonly random: SimRandom;
   readonly conditions: LinkConditions;
+  readonly lines: Lines;
   readonly calm: Calm;
   readonly harms: Harms;
   readonly multicast: Multicast;
@@ -110,6 +112,7 @@ export class SimWorld {
   /** Called when an agent has saved a placement. */
   onPlaceSaved: ((envoy: SimEnvoy) => void) | null = null;
   readonly #options: WorldOptions;
+  readonly #network: NetworkContext;
   /** The bolts that have run in the current event, for `onStep`. */
   readonly #touched: SimProcess[] = [];
   readonly #byHost = new Map<string, SimProcess>();
@@ -129,6 +132,7 @@ export class SimWorld {
     this.loop = new Loop((kind, bolt, peer, payload) => this.#handle(kind, bolt, peer, payload), options.keepRecords);
     this.random = new SimRandom(options.seed);
     this.conditions = new LinkConditions(options.latencyUs.min, options.latencyUs.max);
+    this.lines = new Lines(this.loop, this.conditions);
     this.calm = new Calm(this.loop, this.processes);
     this.harms = new Harms(this.loop);
     // To its bolt, a machine that its policy has cut off is like one whose answers are lost.
@@ -137,16 +141,15 @@ export class SimWorld {
       else this.calm.end(({ cause }) => cause === "cut-off");
     };
     this.multicast = new Multicast(this.loop, this.random, this.conditions, options.inBytes);
-    const { loop, random, conditions } = this;
-    this.streams = new Streams(
-      { loop, random, conditions, inBytes: options.inBytes, traffic: this.streamTraffic },
-      this.#directory(),
-    );
+    const { loop, random, conditions, lines } = this;
+    this.#network = { loop, random, conditions, lines, inBytes: options.inBytes, traffic: this.streamTraffic };
+    this.streams = new Streams(this.#network, this.#directory());
     this.#processContext = this.#makeContext();
     this.#envoyContext = {
       loop,
       random,
       conditions,
+      lines,
       signatures: options.signatures,
       inBytes: options.inBytes,
       catalogs: new Catalogs(),
@@ -264,6 +267,7 @@ export class SimWorld {
 
   /** Call this after the rules of links have changed, or a process was paused or resumed. */
   conditionsChanged(): void {
+    this.lines.onConditions();
     this.streams.onConditions();
   }
 
@@ -387,14 +391,7 @@ export class SimWorld {
   /** Carries a request to join the spanner to the machine that its URL names. */
   #join(from: SimProcess, call: JoinCall): void {
     const host = call.url.replace(/^https:\/\//u, "").replace(/[:/].*$/u, "");
-    const network = {
-      loop: this.loop,
-      random: this.random,
-      conditions: this.conditions,
-      inBytes: this.#options.inBytes,
-      traffic: this.streamTraffic,
-    };
-    answerJoin(network, from, this.#answering(this.#byHost.get(host)), call);
+    answerJoin(this.#network, from, this.#answering(this.#byHost.get(host)), call);
   }
 }
 

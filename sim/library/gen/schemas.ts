@@ -75,6 +75,15 @@ export type Scenario = {
   readonly network?: {
     /** One way, within a segment. */ readonly latency?: string;
     /** One way, between segments; as latency unless given. */ readonly between?: string;
+    /** Of the line between each two segments, in each direction, such as 20Mbit/s; unlimited unless given. */ readonly bandwidth?: string;
+    /** The longest wait in the queue of a full line; 100ms unless given. */ readonly queue?: string;
+    /** Single lines, each with between or site, and with its own delay, bandwidth or queue. */ readonly lines?: ReadonlyArray<{
+      /** The two segments that it connects. */ readonly between?: ReadonlyArray<string>;
+      /** The site that it connects to its segment. */ readonly site?: string;
+      /** One way, on top of latency. */ readonly delay?: string;
+      /** In each direction, shared by all connections, such as 2Mbit/s. */ readonly bandwidth?: string;
+      /** The longest wait in its queue while it is full. */ readonly queue?: string;
+    }>;
   };
   /** Steps and faults, in any order. */ readonly steps: ReadonlyArray<Step | Fault>;
   /** States that have to hold. */ readonly expect?: ReadonlyArray<Expectation>;
@@ -452,6 +461,17 @@ export type Step = {
       /** The bolt that gets the request. */ readonly on: string;
       /** A folder like stacks/, as seen from the scenario's file. */ readonly stacks?: string;
       /** A text that distinguishes it from other sample policies; with stacks, its message. */ readonly says?: string;
+      /** Source files for the sample policy: one entry or a list, each with size, and perhaps count, name, edition. */ readonly files?: {
+        /** The file is /srv/scenario/NAME, and several are NAME-1 and so on. */ readonly name?: string;
+        /** Allowed: 16B to 16777216B. */ readonly size: string;
+        readonly count?: number;
+        /** Another edition has other bytes. */ readonly edition?: number;
+      } | ReadonlyArray<{
+        /** The file is /srv/scenario/NAME, and several are NAME-1 and so on. */ readonly name?: string;
+        /** Allowed: 16B to 16777216B. */ readonly size: string;
+        readonly count?: number;
+        /** Another edition has other bytes. */ readonly edition?: number;
+      }>;
       /** What this version does to machines; one or a list. Each has does (fails, cuts-off, restarts, powers-off, gets-replaced), and perhaps resource, contains, after, envoys, machines, runs, first_boot, signs_off and shows_in. */ readonly harm?: {
         /** The resource fails, cuts the machine off, has its service started in each run, or powers it off. With gets-replaced, the cloud ends the machine if that is ephemeral. */ readonly does: "fails" | "cuts-off" | "restarts" | "powers-off" | "gets-replaced";
         /** The id of the harmful resource. */ readonly resource?: string;

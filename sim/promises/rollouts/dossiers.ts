@@ -5,7 +5,7 @@
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
-import { keepaliveUs, retransmittedUsMax } from "../../world/connection.ts";
+import { retransmittedUsMax, silenceUs } from "../../world/connection.ts";
 import type { Disturbance } from "../../world/calm.ts";
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -54,7 +54,7 @@ export class Dossiers implements RolloutJudge {
   hears(server: SimProcess, peer: SimProcess): boolean {
     const isLinked = this.#lives.get(server)?.links.has(peer.id) === true;
     const clearUs = this.#scene.world.calm.clearForUs("links", (one) => one.server === undefined);
-    return isLinked && clearUs > retransmittedUsMax + keepaliveUs && this.isAble(peer);
+    return isLinked && clearUs > retransmittedUsMax + silenceUs && this.isAble(peer);
   }
 
   onGiven({ server, rollout, brief }: Sight, course: Course): void {

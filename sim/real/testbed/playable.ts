@@ -5,9 +5,10 @@ import type { RealNetwork } from "../../report/verdict-text.ts";
 import { agentsStartedBy, endOf } from "../../scenario/bounds.ts";
 import { stateOf } from "../../scenario/expectations.ts";
 import { isEverydayFault, type Fault } from "../../scenario/fault-forms.ts";
-import { lan, type Scenario, type ScenarioEvent } from "../../scenario/grammar.ts";
+import type { Scenario, ScenarioEvent } from "../../scenario/grammar.ts";
 import { isLinkFault } from "../../scenario/link-faults.ts";
 import { boltNames } from "../../scenario/load.ts";
+import { hasBandwidth, lan } from "../../scenario/network-forms.ts";
 import { mixesReleases } from "../../scenario/releases.ts";
 import { hasProcessors } from "../../scenario/load-watch.ts";
 import { whyNotReal } from "../../scenario/steps.ts";
@@ -63,7 +64,7 @@ const unobservable = {
 export function networkNeeds({ steps, network }: Scenario): Path[] {
   const needs = (event: ScenarioEvent): boolean =>
     "fault" in event && (isLinkFault(event) || ofAddresses.includes(event.fault));
-  const isSlow = network.between !== undefined || network.latency.max > lan.max;
+  const isSlow = (network.between ?? network.lines ?? network.bandwidth) !== undefined || network.latency.max > lan.max;
   return [
     ...(isSlow ? [["network"]] : []),
     ...steps.flatMap((event, at) => (needs(event) ? [["steps", at, "fault"]] : [])),
@@ -89,6 +90,8 @@ export function checkPlayable(scenario: Scenario, on: RealNetwork | undefined, c
   });
   for (const path of on === "loopback" ? networkNeeds(scenario) : [])
     complain(path, { message: "Loopback has no links of its own; use --on netns." });
+  if (hasBandwidth(scenario.network))
+    complain(["network"], { message: "Only the simulator limits the bandwidth of a line; take bandwidth out." });
   const { agents } = scenario;
   if (hasProcessors(scenario)) complain(["bolts"], { message: ownSpeed });
   if (agents?.backoff === false || agents?.spread === false) complain(["agents"], { message: misbehaving });

@@ -6,6 +6,7 @@ import type { PushSelection } from "../../../src/core/protocol/push.ts";
 import { name } from "../fields.ts";
 import { declareHarms, harm, needsService } from "../harm.ts";
 import { policySaying, sayingId, stacksContaining, stacksOf } from "../publish.ts";
+import { fileSets, filesIn } from "../sized-files.ts";
 import { planFile, planned, stagingFields, stagingOf } from "../staging.ts";
 import { typed } from "./operator.ts";
 import { hosts, keyOrNull, on, stepKind } from "./step.ts";
@@ -55,6 +56,7 @@ export const policySteps = [
         .max(200)
         .optional()
         .describe("A text that distinguishes it from other sample policies; with stacks, its message."),
+      files: fileSets.optional(),
       harm,
       ...stagingFields,
     },
@@ -64,11 +66,13 @@ export const policySteps = [
       const comment = says.slice(0, 100);
       const folder =
         step.stacks === undefined ? null : required(operator.folders?.get(step.stacks), "a folder is unread");
-      const policy = planned(folder?.policy ?? policySaying(says, needsService(step.harm)), step);
+      const sized = filesIn(step.files ?? []);
+      const files = folder?.files ?? new Map(sized.map(({ path, bytes }) => [path, bytes]));
+      const policy = planned(folder?.policy ?? policySaying(says, needsService(step.harm), sized), step);
       const simulator = operator.simulator?.();
       if (simulator !== undefined) {
         declareHarms(simulator, step, policy, folder === null ? sayingId : undefined);
-        for (const [path, bytes] of folder?.files ?? []) simulator.server(step.on).disk.files.stacks.set(path, bytes);
+        for (const [path, bytes] of files) simulator.server(step.on).disk.files.stacks.set(path, bytes);
       }
       operator.give(step.on, step.id, {
         request: { type: "config-publish", policy: encodePolicy(policy), comment, dryRun: false, ...stagingOf(step) },
@@ -79,7 +83,10 @@ export const policySteps = [
           now: step.now,
           "leave-behind": step.leave_behind,
         }),
-        stacks: { ...(folder === null ? stacksContaining(says) : stacksOf(folder)), ...planFile(step) },
+        stacks: {
+          ...(folder === null ? { ...stacksContaining(says, sized), ...Object.fromEntries(files) } : stacksOf(folder)),
+          ...planFile(step),
+        },
       });
     },
   }),

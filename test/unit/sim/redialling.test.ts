@@ -4,6 +4,7 @@ import { Loop } from "../../../sim/loop/loop.ts";
 import type { Endpoint } from "../../../sim/world/endpoint.ts";
 import { LinkConditions } from "../../../sim/world/link-conditions.ts";
 import { SimRandom } from "../../../sim/world/sim-random.ts";
+import { Lines } from "../../../sim/world/lines.ts";
 import { Streams } from "../../../sim/world/streams.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
@@ -28,13 +29,21 @@ class Mesh {
       genesis: () => genesis,
       isUp: () => !this.#dead.has(index),
       isPaused: () => false,
+      isEarlier: () => false,
       epoch: () => 1,
       beforeAnswer: nothing,
       noteLinks: nothing,
       run: nothing,
     }));
     this.#streams = new Streams(
-      { loop: this.#loop, random, conditions: this.#conditions, inBytes: false, traffic: { bytes: 0 } },
+      {
+        loop: this.#loop,
+        random,
+        conditions: this.#conditions,
+        lines: new Lines(this.#loop, this.#conditions),
+        inBytes: false,
+        traffic: { bytes: 0 },
+      },
       {
         byAddress: (address) => this.#ends[(this.#lookedUp = Number(address))],
         refuseStranger: nothing,
