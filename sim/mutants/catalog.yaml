@@ -587,8 +587,8 @@ promises:
   standby-refusal-counts-as-file:
     bug: "Breaks: with sync: one, a publish is acknowledged only once the standby has all its files."
     in: src/core/rooms/policy/standby-files.ts
-    replace: if (!outcome.ok || outcome.reply.type !== "file-part") return
-    with: if (!outcome.ok) return
+    replace: if (held.has(at)) confirm(
+    with: confirm(
   changed-resources-do-not-count-as-held:
     bug: "Breaks: an envoy is failed only when no resource held; one whose run changed some resources and failed at others is degraded."
     in: src/core/fleet-model/run.ts

@@ -282,6 +282,7 @@ export class SimDisk {
 
 function digestsReadBy(operation: FileOperation): readonly string[] {
   if (operation.type === "import") return operation.files.map(({ digest }) => digest);
+  if (operation.type === "verify") return operation.digests;
   if (operation.type === "read-source") return [operation.file.digest];
   return operation.type === "read" || operation.type === "read-whole" ? [operation.digest] : [];
 }

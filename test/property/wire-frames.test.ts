@@ -220,6 +220,7 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   }),
   fc.record({ type: as("revoke-enrollment-token"), id: hexOf(32), dryRun: flag }),
   fc.record({ type: as("file-part"), digest: hexOf(32), from: fc.nat({ max: 134_217_728 }) }),
+  fc.record({ type: as("check-files"), digests: few(hexOf(32)) }),
   fc.record({ type: as("policy-page"), tree: hexOf(32), from: fc.nat({ max: 4_194_304 }) }),
 );
 const refusal = fc.record(
@@ -259,6 +260,12 @@ const reply: fc.Arbitrary<PeerReply> = fc.oneof(
   fc.record({ type: as("enrollment-tokens"), tokens: few(issuedEnrollmentToken), more: flag }),
   fc.record({ type: as("enrollment-token-uses"), counts: few(small) }),
   fc.record({ type: as("file-part"), bytes: fc.uint8Array({ maxLength: 20 }) }),
+  fc.record({
+    type: as("checked-files"),
+    held: few(small),
+    fetching: few(fc.record({ digest: hexOf(32), bytes: small })),
+    why: text,
+  }),
   fc.record({ type: as("policy-page"), bytes: fc.option(fc.uint8Array({ maxLength: 20 })), length: small }),
   fc.record({ type: as("admitted"), admit: rowId, rows: few(row), page: small, pages: small }),
   fc.record({ type: as("beacon"), beacon: fc.option(beacon), fresh: fc.constant(null), heldMs }),

@@ -1694,6 +1694,11 @@ export type Status = {
     readonly intervalMs: number | null;
     readonly heardBy: "multicast" | "stream" | "relay" | "none";
     /** Whether a stream to it is open; null for this bolt. */ readonly linkUp: boolean | null;
+    /** The round trip of that stream; null without one, and for a bolt before 0.5.0. Left out for this bolt. */ readonly roundTripMs?: number | null;
+    /** How often the stream has ended since this server's start, by reason. Left out for this bolt. */ readonly linkBreaks?: {
+      readonly silent: number;
+      readonly closed: number;
+    };
     /** Its clock less ours at its newest heartbeat, transit time included. */ readonly skewMs: number | null;
     readonly version: string | null;
     readonly addresses: {

@@ -36,6 +36,8 @@ export class StoredFiles {
         const bytes = this.held.get(operation.digest)?.slice(operation.from, operation.from + fileLimits.partBytes);
         return bytes === undefined ? missing : { type: "done", bytes };
       }
+      case "verify":
+        return { type: "done", lost: operation.digests.filter((digest) => !this.held.has(digest)) };
       case "read-source": {
         const { digest, path } = operation.file;
         const bytes = this.held.get(digest) ?? this.stacks.get(path);

@@ -30,6 +30,8 @@ export type FileOperation =
   /** Drops the parts of a file that was being received. */
   | { readonly type: "discard"; readonly digest: string }
   | { readonly type: "read"; readonly digest: string; readonly from: number }
+  /** Checks these files as a read from their first byte does, and removes the damaged ones. */
+  | { readonly type: "verify"; readonly digests: readonly string[] }
   /** Reads a whole file, which must be small, from the store or from where an import would take it. */
   | { readonly type: "read-source"; readonly file: FileSource }
   /** These two store and read an archived policy, as a whole. */
@@ -41,8 +43,13 @@ export type FileOperation =
   | { readonly type: "remove"; readonly digests: readonly string[] };
 
 export type FileOutcome =
-  /** A read sets `bytes`, and `find-program` sets `program`. */
-  | { readonly type: "done"; readonly bytes?: Uint8Array; readonly program?: AgentProgram }
+  /** A read sets `bytes`, `find-program` sets `program`, and `verify` lists the absent and damaged files in `lost`. */
+  | {
+      readonly type: "done";
+      readonly bytes?: Uint8Array;
+      readonly program?: AgentProgram;
+      readonly lost?: readonly string[];
+    }
   /** The file is absent or does not match its digest. After an import, `path` says which file. */
   | { readonly type: "missing"; readonly path?: string }
   /** `why` is the error from the disk. */

@@ -65,6 +65,20 @@ export const expectedMax = 150;
 /** Maximum number of envoys in a request for their receipts, which have to fit the reply. */
 export const takenMax = 128;
 
+/** Maximum number of digests in a request to check files. */
+export const checkedFilesMax = 1_024;
+
+/** What a standby says about the files that its primary has asked about. */
+export interface CheckedFiles {
+  readonly type: "checked-files";
+  /** The places, in the request, of the files that are sound on its disk. */
+  readonly held: readonly number[];
+  /** The files that it is fetching, asked about or not, with the bytes that it has of each. */
+  readonly fetching: readonly { readonly digest: string; readonly bytes: number }[];
+  /** Why it cannot get the first file that it lacks; empty if it knows no obstacle. */
+  readonly why: string;
+}
+
 /** One-way messages. `beacon` and `newest` relay signed beacons; a bolt sends its own by another effect. */
 export type PeerNotification =
   | { readonly type: "beacon"; readonly beacon: SignedBeacon }
@@ -161,6 +175,8 @@ type BareRequest =
   /** Requests a page of the policy with this digest, from this byte on. */
   | { readonly type: "policy-page"; readonly tree: string; readonly from: number }
   | FilePartRequest
+  /** Has a standby verify these files on its disk. Bolts up to 0.4.0 refuse it. */
+  | { readonly type: "check-files"; readonly digests: readonly string[] }
   /** Starts, stops or shows a drain or rebalance, for an operator at the caller. */
   | { readonly type: "move"; readonly request: MoveRequest }
   /** Sends one page of a dry run's catalog. The reply is `accepted`; after the last page it is the agent's report. */
@@ -237,6 +253,7 @@ export type PeerReply =
   /** `bytes` is null if the called bolt does not have the policy. `length` is that of the whole policy. */
   | { readonly type: "policy-page"; readonly bytes: Uint8Array | null; readonly length: number }
   | FilePart
+  | CheckedFiles
   /** One page of an ADMIT with its ancestry, in row order; `pages`: their number. */
   | {
       readonly type: "admitted";

@@ -96,6 +96,8 @@ export class FileStore implements FilePort {
         return this.#inTurn(() => this.#remove([arrivingName(operation)]));
       case "read":
         return this.#read(operation);
+      case "verify":
+        return this.#inTurn(() => this.#verifyAll(operation.digests));
       case "read-source":
         return this.#inTurn(() => Promise.resolve(this.#readSource(operation.file)));
       case "put":
@@ -215,6 +217,12 @@ export class FileStore implements FilePort {
     } finally {
       await file.close();
     }
+  }
+
+  async #verifyAll(digests: readonly string[]): Promise<FileOutcome> {
+    const lost: string[] = [];
+    for (const digest of digests) if (!(await this.#verify(digest, soundForMs))) lost.push(digest);
+    return { type: "done", lost };
   }
 
   #readSource({ path, digest }: FileSource): FileOutcome {

@@ -85,7 +85,7 @@ import { answerHistory, historyAnswer, withVersionTrouble } from "./versions.ts"
 import { limitOf } from "../../protocol/tiny-limits.ts";
 import { followAuthors, initialAuthors, mayServe, resetAuthors, answerAuthors } from "./authors.ts";
 import { exportVersion, notePull, onExportLoaded } from "./export.ts";
-import { onStandbyDue, onStandbyReply, standbyDeadline } from "./standby-files.ts";
+import { checkFiles, onPartAsked, onStandbyDue, onStandbyReply, onVerified, standbyDeadline } from "./standby-files.ts";
 import { noteForgotten, noteForgottenSince, savedBase, saveRestoredBase } from "./stacks-base.ts";
 import { passedRollback, recentVersions, serveLive, versionsBeforeFounding, withdrawnNumbers } from "./rollbacks.ts";
 import { splitComment } from "../../protocol/version-comment.ts";
@@ -190,8 +190,15 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       },
       strangerRefusal: refusals.notKept,
       member: {
-        "policy-page": (request, call) => this.#givePage(call, request, ctx),
-        "file-part": ({ digest, from }, call) => givePart(room.files, { call, digest, isAgent: false }, from, ctx),
+        "policy-page": (request, call, by) => {
+          onPartAsked(room.files, by, request.tree, request.from, ctx);
+          this.#givePage(call, request, ctx);
+        },
+        "file-part": ({ digest, from }, call, by) => {
+          onPartAsked(room.files, by, digest, from, ctx);
+          givePart(room.files, { call, digest, isAgent: false }, from, ctx);
+        },
+        "check-files": ({ digests }, call) => checkFiles(room.files, { call, digests }, ctx),
         "dry-run": (page, call, from) => jobs.takePage(room.dryRuns, call, from, page, ctx),
       },
       events: {
@@ -285,7 +292,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     const room = this.#room;
     return {
       replied: {
-        "standby-file": ({ call }, outcome) => onStandbyReply(room.files, call, outcome, ctx),
+        "standby-files": (check, outcome) => onStandbyReply(room.files, check, outcome, ctx),
         withdrawn: ({ call }, outcome) => onChecking(room, call, outcome.ok ? outcome.reply : null, ctx),
         "file-part": (asked, outcome) => this.#fetchOn(onFilePart(room.files, asked, outcome, ctx), ctx),
         "dry-run-page": ({ call }, outcome) => jobs.onPageReply(room.dryRuns, call, outcome, ctx),
@@ -387,6 +394,8 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   #onFileDone(outcome: FileOutcome, continuation: FileContinuation, ctx: PolicyContext): void {
     const { files } = this.#room;
     if (continuation.step === "compared") return onChecking(this.#room, continuation.call, outcome, ctx);
+    if (continuation.step === "verified")
+      return onVerified(files, continuation, outcome, ctx) ? this.#update(ctx) : undefined;
     if (continuation.step === "diffed") return onComparedFile(this.#room, outcome, continuation.comparison, ctx);
     if (continuation.step === "from-archive") return this.#onArchiveRead(outcome, continuation.next, ctx);
     if (continuation.step === "archived") {

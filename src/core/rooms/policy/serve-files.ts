@@ -37,19 +37,22 @@ export function givePart(files: FilesState, read: FileRead, from: number, ctx: P
   ctx.file({ type: "read", digest: read.digest, from }, { type: "file", step: "read", ...read });
 }
 
-/** A file that the disk has lost or damaged is fetched anew. */
 export function onPartRead(files: FilesState, outcome: FileOutcome, read: FileRead, ctx: PolicyContext): void {
   files.reads--;
   if (outcome.type === "failed") return refuseRead(files, read, `its disk does not give it (${outcome.why})`, ctx);
   if (outcome.type === "done") {
     return ctx.respond(read.call, { type: "file-part", bytes: outcome.bytes ?? new Uint8Array(0) });
   }
-  if (files.held.delete(read.digest)) {
-    cover("a stored file was gone when it was read");
-    files.queue = new Set([read.digest, ...files.queue]);
-    ctx.note({ what: "file-damaged", detail: files.wanted.get(read.digest)?.file.path ?? read.digest });
-  }
+  onFileLost(files, read.digest, ctx);
   refuseRead(files, read, null, ctx);
+}
+
+/** A file that the disk has lost or damaged is fetched anew. */
+export function onFileLost(files: FilesState, digest: string, ctx: PolicyContext): void {
+  if (!files.held.delete(digest)) return;
+  cover("a stored file was gone when it was read");
+  files.queue = new Set([digest, ...files.queue]);
+  ctx.note({ what: "file-damaged", detail: files.wanted.get(digest)?.file.path ?? digest });
 }
 
 /** `why`: null while the file may still come. */

@@ -184,11 +184,29 @@ export type PendingWork = Omit<PendingImport, "tree">;
 /** A publish whose answer waits until the standby holds its files. */
 export interface AwaitedFiles {
   readonly answer: Published;
-  /** The files that the standby has not been seen to have; the last one is next. */
-  readonly left: FileSource[];
-  readonly until: Micros;
+  /** The files that the standby has not been seen to have, by digest. */
+  readonly left: Map<string, FileSource>;
+  /** The standby does not know the request `check-files`. */
+  isOldStandby: boolean;
+  /** The requests of this round that are under way. */
+  requests: number;
+  /** Why the latest round has not confirmed all that it asked about. */
+  setback:
+    | { readonly type: "lacking"; readonly digest: string; readonly why: string }
+    | { readonly type: "unanswered"; readonly code: string | null }
+    | null;
+  /** How far each fetch of the standby has got. */
+  readonly fetches: Map<string, { readonly bytes: number; readonly hasGoneBack: boolean }>;
+  /** When the wait ends unless the standby makes progress. */
+  untilMs: number;
   /** Null while the standby is being asked. */
   retryAt: Micros | null;
+}
+
+/** The files that a standby is to check. `call` is the publish at the primary, and the request at the standby. */
+export interface FilesCheck {
+  readonly call: CallId;
+  readonly digests: readonly string[];
 }
 
 /** A file that is on its way, or of which parts lie on disk. */
@@ -304,6 +322,7 @@ export type FileContinuation = { readonly type: "file" } & (
   | { readonly step: "removed" }
   | ({ readonly step: "written" } & WrittenPart)
   | { readonly step: "imported" | "compared"; readonly call: CallId }
+  | { readonly step: "verified"; readonly check: FilesCheck; readonly verified: readonly string[] }
   | { readonly step: "diffed"; readonly comparison: Comparison }
   | { readonly step: "archived"; readonly tree: string }
   | { readonly step: "from-archive"; readonly next: KeptRead }
@@ -454,7 +473,7 @@ export interface PolicyContinuations {
         readonly of: PolicyVersion;
       };
   readonly call:
-    | { readonly type: "standby-file"; readonly call: CallId }
+    | ({ readonly type: "standby-files" } & FilesCheck)
     | { readonly type: "withdrawn"; readonly call: CallId }
     | { readonly type: "dry-run-page"; readonly call: CallId }
     | { readonly type: "dry-run-push"; readonly job: number }

@@ -21,6 +21,7 @@ import * as queries from "./queries.ts";
 import * as removals from "./removals.ts";
 import * as rollouts from "./rollouts.ts";
 import * as roster from "./roster.ts";
+import * as standby from "./standby.ts";
 import * as status from "./status.ts";
 import { diskStates } from "../../protocol/disk.ts";
 import { shownHolds } from "./pauses.ts";
@@ -87,6 +88,7 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   "peer-view": named("sight", part.empty),
   "policy-page": named("policyPage", status.policyPage),
   "file-part": named("filePart", part.filePartRequest),
+  "check-files": named("checkFiles", standby.checkFiles),
   "rollout-reports": named("rolloutReports", rollouts.reports),
   "rollout-missing": named("rolloutMissing", only("of", part.rowId)),
   "pause-heard": named("pauseHeard", status.pauseHeard),
@@ -160,6 +162,7 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
   "peer-view": named("sight", only("view", status.peerView)),
   "policy-page": named("policyPage", status.policyPageReply),
   "file-part": named("filePart", part.filePart),
+  "checked-files": named("checkedFiles", standby.checkedFiles),
   "rollout-reports": named("rolloutReports", rollouts.reportsReply),
   "rollout-missing": named("rolloutMissing", rollouts.missingReply),
 

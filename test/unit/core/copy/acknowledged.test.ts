@@ -4,14 +4,15 @@ import { StoredCopies } from "../../../../src/adapters/store/stored-copies.ts";
 import { positionAfter, positionWrite } from "../../../../src/core/copy/history.ts";
 import type { AgentReply, AgentRequest } from "../../../../src/core/fleet-model/agent.ts";
 import { encodePolicy } from "../../../../src/core/policy/codec.ts";
-import type { AdminRequest } from "../../../../src/core/protocol/admin.ts";
+import type { AdminAnswer, AdminRequest } from "../../../../src/core/protocol/admin.ts";
 import { noPeers } from "../../../../src/core/protocol/pair.ts";
+import type { PeerReply } from "../../../../src/core/protocol/peer.ts";
 import { a } from "../../../support/apply-catalog.ts";
 import { hostOf } from "../../../support/harness-agents.ts";
 import type { HarnessBolt } from "../../../support/harness-bolt.ts";
 import { codeOf } from "../../../support/harness-membership.ts";
 import { Harness } from "../../../support/harness.ts";
-import { testFile } from "../../../support/file-sources.ts";
+import { testFile, type TestFile } from "../../../support/file-sources.ts";
 import { envoyOf } from "../../../support/toy-signatures.ts";
 
 const promote = { type: "promote", bolt: null, withoutCopy: false, dryRun: false } as const;
@@ -119,6 +120,129 @@ test("SB-39 a publish whose files do not arrive says so, also when repeated, unt
   pair.setSync(false);
   pair.harness.run(300);
   expect(told.answer).toMatchObject({ type: "published", version: 1 });
+});
+
+/** A policy with one resource for each of the files. */
+function publishingAll(bolt: HarnessBolt, files: readonly TestFile[], text = ""): AdminRequest {
+  for (const { source, bytes } of files) bolt.disk.files.stacks.set(source.path, bytes);
+  const resources = files.map(({ source }, at) => ({ ...a("file", { source, path: `/srv/${at}` }), id: `web/${at}` }));
+  const lines = [{ match: "*", crates: ["web"], variables: [["text", text] as const] }];
+  const policy = encodePolicy({ lines, crates: [{ name: "web", variables: [], resources }], sources: [] });
+  return { type: "config-publish", policy, comment: "", dryRun: false };
+}
+
+/** Has the standby refuse `check-files`, as the releases before 0.5.0 do. */
+function makeStandbyOld({ harness, primary, standby }: HarnessPair): void {
+  const tooOld = { type: "refused", refusal: { code: "REQUEST_INVALID", message: "" }, row: null } as const;
+  harness.responders.set(standby.id, ({ request, end }) => {
+    const answer = (reply: PeerReply): void =>
+      void harness.pending.push({
+        type: "copy",
+        bolt: standby,
+        at: harness.soon(),
+        perform: () => end({ ok: true, reply }),
+      });
+    if (request.type === "check-files") answer(tooOld);
+    else standby.serve({ type: "bolt", bolt: primary.id }, request, answer);
+  });
+}
+
+/** The answer to an order, and the simulated seconds until it. */
+function timed(
+  { harness, primary }: HarnessPair,
+  request: AdminRequest,
+  each?: () => void,
+): [AdminAnswer | null, number] {
+  const told = primary.ask(request);
+  let tenths = 0;
+  for (; told.answer === null && tenths < 6_000; tenths++) {
+    harness.run(100);
+    each?.();
+  }
+  return [told.answer, tenths / 10];
+}
+
+const smallFiles = (count: number): TestFile[] => Array.from({ length: count }, (_, at) => testFile(`${at}`, 2_000));
+
+test.each([
+  ["this release", 1_500, 6],
+  ["0.4.0", 150, 25],
+])("SB-39 a standby of %s checks %i unchanged files within %i round trips", (release, count, roundTrips) => {
+  const pair = new HarnessPair();
+  const files = smallFiles(count);
+  timed(pair, publishingAll(pair.primary, files));
+  if (release === "0.4.0") makeStandbyOld(pair);
+  pair.harness.wayUs = 100_000;
+  const [answer, seconds] = timed(pair, publishingAll(pair.primary, files, "changed"));
+  expect(answer).toMatchObject({ type: "published", version: 2 });
+  // This includes the work of both disks, where each operation takes half a round trip.
+  expect(Math.round(seconds / 0.2)).toBeLessThanOrEqual(roundTrips);
+});
+
+test.each(["this release", "0.4.0"])("SB-39 a standby of %s fetches what its disk has lost first", (release) => {
+  const pair = new HarnessPair();
+  const files = smallFiles(60);
+  timed(pair, publishingAll(pair.primary, files));
+  if (release === "0.4.0") makeStandbyOld(pair);
+  const { held } = pair.standby.disk.files;
+  for (const { source } of files.slice(0, 40)) held.delete(source.digest);
+  expect(pair.order(publishingAll(pair.primary, files, "changed"))).toBe("published");
+  expect(held.size).toBe(60);
+});
+
+/** The primary gives one part of a file every five seconds, while `gives` says so. It does not see the requests. */
+function trickle({ harness, primary, standby }: HarnessPair, large: TestFile, gives: () => boolean): () => void {
+  const asked: (() => void)[] = [];
+  harness.responders.set(primary.id, ({ request, end }) => {
+    const answer = (reply: PeerReply): void => end({ ok: true, reply });
+    if (request.type !== "file-part") return primary.serve({ type: "bolt", bolt: standby.id }, request, answer);
+    asked.push(() => answer({ type: "file-part", bytes: large.bytes.slice(request.from, request.from + 61_440) }));
+  });
+  let tenths = 0;
+  return () => (++tenths % 50 === 0 && gives() ? asked.shift()?.() : undefined);
+}
+
+test("SB-39 TR-111 a publish waits as long as the standby's fetch goes on, and no longer", () => {
+  const large = testFile("large", 20 * 61_440);
+  const [going, stalled] = [new HarnessPair(), new HarnessPair()];
+  const [answer, seconds] = timed(
+    going,
+    publishingAll(going.primary, [large]),
+    trickle(going, large, () => true),
+  );
+  expect([answer?.type, seconds >= 100]).toEqual(["published", true]);
+  let parts = 10;
+  const [refused] = timed(
+    stalled,
+    publishingAll(stalled.primary, [large]),
+    trickle(stalled, large, () => parts-- > 0),
+  );
+  const message: unknown = expect.stringContaining("lacks a file");
+  expect(refused).toMatchObject({ refusal: { code: "STANDBY_AWAITED", value: "files/large", message } });
+});
+
+test("SB-39 TR-111 the requests of a standby of 0.4.0 show its progress, but not when it starts over for ever", () => {
+  const pair = new HarnessPair();
+  const { harness, primary, standby } = pair;
+  const large = testFile("large", 20 * 61_440);
+  makeStandbyOld(pair);
+  harness.cut(standby, primary);
+  let tenths = 0;
+  const [answer, seconds] = timed(pair, publishingAll(primary, [large]), () => {
+    if (++tenths % 50 !== 0) return;
+    const request = { type: "file-part", digest: large.source.digest, from: ((tenths / 50) % 20) * 61_440 } as const;
+    primary.serve({ type: "bolt", bolt: standby.id }, request, () => undefined);
+  });
+  expect(answer).toMatchObject({ refusal: { code: "STANDBY_AWAITED" } });
+  expect(Math.floor(seconds / 100)).toBe(2);
+});
+
+test("SB-39 a standby that does not answer is not said to lack a file", () => {
+  const pair = new HarnessPair();
+  pair.harness.cut(pair.primary, pair.standby);
+  const [answer] = timed(pair, publishing(pair.primary));
+  const message: unknown = expect.stringContaining("the standby does not answer");
+  expect(answer).toMatchObject({ refusal: { code: "STANDBY_AWAITED", message } });
 });
 
 test("SB-35 a token that is spent in the copy lets nobody in while a restarted standby opens that", () => {

@@ -37,6 +37,7 @@ test("disk and memory answer alike, and only whole files outlast a restart", asy
     { type: "import", files: [one.source, empty.source] },
     readOne,
     { ...readOne, from: 200 },
+    { type: "verify", digests: [one.source.digest, far.source.digest] },
     write(0),
     readFar,
     write(10, one),
@@ -73,6 +74,10 @@ test("PO-9 a damaged file is given to nobody, and an import brings it back unles
   damage();
   await perform(importOne);
   expect(await perform(readOne)).toEqual({ type: "done", bytes: one.bytes });
+  damage();
+  const digests = [one.source.digest];
+  expect(await perform({ type: "verify", digests })).toEqual({ type: "done", lost: digests });
+  await perform(importOne);
   damage();
   expect(await perform(readOne)).toEqual({ type: "missing" });
   appendFileSync(join(dataDir, "stacks", one.source.path), "more");
