@@ -207,8 +207,8 @@ policy:
     bug: After a failed request for a policy no other bolt is asked.
     about: policy
     in: src/core/rooms/policy/fetch.ts
-    replace: if (page === null) return fetchFromNext(room, fetch, ctx);
-    with: if (page === null) return;
+    replace: if (reply === null || bytes === null) return fetchFromNext(room, fetch, ctx);
+    with: if (reply === null || bytes === null) return;
   missing-version-unreported:
     bug: A bolt that cannot get the newest version does not say so.
     about: policy

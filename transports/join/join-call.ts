@@ -18,6 +18,7 @@ import { toMs, type Micros } from "../../src/core/kernel/time.ts";
 import type { JoinAddress } from "../../src/core/rooms/context.ts";
 import { frameBytesMax } from "../../src/core/wire/frame.ts";
 import { connectionErrorText } from "../../src/adapters/os/connection-error.ts";
+import { TransferTimer } from "../../src/adapters/os/transfer-timer.ts";
 import { connectByName } from "../../src/adapters/os/first-connection.ts";
 
 /** The pin is the SHA-256 of the public key, hex; with null, any server is accepted. */
@@ -30,13 +31,13 @@ const handshakeHangs = "it takes the connection, then TLS hangs, as when large p
 const headerBytesMax = 16_384;
 const timeoutMsMax = 300_000;
 
-/** Sends the frame and resolves with the outcome. Never rejects. */
+/** Sends the frame and resolves with the outcome. The timeout is prolonged while the reply comes. Never rejects. */
 export async function callJoinPort(call: JoinCall): Promise<CarrierOutcome> {
   const url = urlOf(call.url);
   if (url === undefined) return notSent("unreachable");
   const deadline = new AbortController();
   const timeoutMs = Math.min(timeoutMsMax, Math.max(1, Math.ceil(toMs(call.timeout))));
-  const timer = setTimeout(() => deadline.abort(), timeoutMs);
+  const timer = new TransferTimer(timeoutMs, () => deadline.abort());
   try {
     const socket = await connected(url, call.linkLocal, deadline.signal);
     if (typeof socket === "string") {
@@ -47,9 +48,9 @@ export async function callJoinPort(call: JoinCall): Promise<CarrierOutcome> {
       socket.destroy();
       return notSent("wrong-identity");
     }
-    return await exchange(url, socket, call.frame, deadline.signal);
+    return await exchange(url, socket, call.frame, deadline.signal, timer);
   } finally {
-    clearTimeout(timer);
+    timer.stop();
   }
 }
 
@@ -93,7 +94,13 @@ async function connected(url: URL, allowsLinkLocal: boolean, deadline: AbortSign
   });
 }
 
-function exchange(url: URL, socket: TLSSocket, frame: Uint8Array, deadline: AbortSignal): Promise<CarrierOutcome> {
+function exchange(
+  url: URL,
+  socket: TLSSocket,
+  frame: Uint8Array,
+  deadline: AbortSignal,
+  timer: TransferTimer,
+): Promise<CarrierOutcome> {
   return new Promise((resolve) => {
     const finish = (outcome: CarrierOutcome): void => {
       resolve(outcome);
@@ -113,7 +120,10 @@ function exchange(url: URL, socket: TLSSocket, frame: Uint8Array, deadline: Abor
     });
     sent.on("error", lost);
     sent.on("close", lost);
-    sent.on("response", (response) => readReply(response, finish, lost));
+    sent.on("response", (response) => {
+      response.on("data", ({ length }: Buffer) => timer.onBytes(length));
+      readReply(response, finish, lost);
+    });
     sent.end(frame);
   });
 }

@@ -123,7 +123,7 @@ function call(run: ExchangeRun, request: PeerRequest): void {
   const { peer, exchange, ctx } = run;
   if (++exchange.steps > gossipLimits.exchangeSteps) return endExchange(run, "broke-off");
   const continuation = { type: "exchange", peer, exchange: exchange.number } as const;
-  ctx.call({ bolt: peer }, request, gossipSpans.exchangeTimeout, continuation);
+  ctx.transfer(peer, request, continuation);
 }
 
 function addRows({ peer, exchange, ctx }: ExchangeRun, page: OfferPage): void {

@@ -181,14 +181,14 @@ function offerLeave(to: BoltId, admission: "to show" | "shown", ctx: GossipConte
   const row = farewellRow(ctx.world);
   if (row === undefined) return;
   const request = { type: "offer", rows: [row], profiles: [] } as const;
-  ctx.call({ bolt: to }, request, gossipSpans.exchangeTimeout, { type: "farewell", to, admission });
+  ctx.call({ bolt: to }, request, gossipSpans.farewellTimeout, { type: "farewell", to, admission });
 }
 
 /** Sends a page of our admission to a peer that does not know this key (GS-15). */
 function showAdmission(to: BoltId, rows: readonly SignedRow[], ctx: GossipContext): void {
   const { page, left } = firstPage(rows);
   const request = { type: "present-ancestry", rows: page, more: left.length > 0 } as const;
-  ctx.call({ bolt: to }, request, gossipSpans.exchangeTimeout, { type: "farewell", to, admission: left });
+  ctx.call({ bolt: to }, request, gossipSpans.farewellTimeout, { type: "farewell", to, admission: left });
 }
 
 /**

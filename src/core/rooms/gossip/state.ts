@@ -40,7 +40,7 @@ export const gossipLimits = {
 export const gossipSpans: {
   readonly mismatchWait: Micros;
   readonly exchangeYoung: Micros;
-  readonly exchangeTimeout: Micros;
+  readonly farewellTimeout: Micros;
   readonly queryTimeout: Micros;
   readonly soonWait: Micros;
   readonly soonGap: Micros;
@@ -52,7 +52,7 @@ export const gossipSpans: {
   mismatchWait: ofMs(300),
   /** Another exchange begins only when the running ones are this old, because they may settle the mismatch. */
   exchangeYoung: ofMs(500),
-  exchangeTimeout: ofMs(5_000),
+  farewellTimeout: ofMs(5_000),
   queryTimeout: ofMs(2_000),
   /** A beacon after a change of own state is sent after a random wait up to this. */
   soonWait: ofMs(100),

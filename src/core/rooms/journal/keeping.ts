@@ -13,7 +13,6 @@ import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
-import { ofMs } from "../../kernel/time.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
 import { entriesAfter, faultAfter } from "../../protocol/journal-chain.ts";
 import { emptyHead, journalLimits, type JournalHead, type JournalRecord } from "../../protocol/journal.ts";
@@ -33,7 +32,6 @@ import {
 } from "./replicas.ts";
 import type { Filling, JournalContext, JournalState, Origin, PulledPage } from "./state.ts";
 
-const timeout = ofMs(5_000);
 /** So many origins and callers may wait for one filling. */
 const waitingMax = 16;
 
@@ -104,8 +102,8 @@ function askForPage(state: JournalState, bolt: BoltId, ctx: JournalContext): voi
   const query = entriesAfter(replicaOf(state.replicas, bolt)?.head.seq ?? 0);
   const pulled = { type: "pulled", bolt } as const;
   if (origin.type === "copy") ctx.load({ ...query, copyOf: bolt }, pulled);
-  else if (origin.type === "bolt") ctx.call({ bolt }, query, timeout, pulled);
-  else ctx.call({ bolt: origin.keeper }, { type: "kept-entries", shelf: origin.replica, query }, timeout, pulled);
+  else if (origin.type === "bolt") ctx.transfer(bolt, query, pulled);
+  else ctx.transfer(origin.keeper, { type: "kept-entries", shelf: origin.replica, query }, pulled);
 }
 
 export function onPulled(state: JournalState, bolt: BoltId, outcome: CallOutcome, ctx: JournalContext): void {

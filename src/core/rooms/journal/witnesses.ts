@@ -148,7 +148,7 @@ export function followIfDisplaced(state: JournalState, rows: readonly SignedRow[
 function follow(state: JournalState, bolt: BoltId, held: JournalHead, ctx: JournalContext): void {
   const isUnderWay = state.following.has(bolt);
   state.following.set(bolt, isUnderWay);
-  if (!isUnderWay) ctx.call({ bolt }, entriesAfter(held.seq), timeout, { type: "followed", bolt });
+  if (!isUnderWay) ctx.transfer(bolt, entriesAfter(held.seq), { type: "followed", bolt });
 }
 
 /** Checks the entries, stores the new head or the break, and asks again if the bolt has still more. */

@@ -1,8 +1,8 @@
 /**
  * The joiner's side of a join. The operator gives this server a bundle, the decoded text of an invite. The server asks
- * one member's URL after another for the rows that admit it, page by page, and verifies them (AD-11).
+ * one member's URL after another for the rows that admit it, several pages at once, and verifies them (AD-11).
  *
- *   idle --join--> asking(url, page) --page--> asking(same url, next page)
+ *   idle --join--> asking(url, page) --page--> asking(same url, next pages)
  *                        |  |--final refusal--> idle, refused
  *                        |  |--no proof from this url--> asking(next url, page 0); after the last: idle, refused with
  *                        |  |                            the most telling failure
@@ -16,7 +16,8 @@ import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
-import { ofMs } from "../../kernel/time.ts";
+import { ofMs, toMs } from "../../kernel/time.ts";
+import { newWindow, notePart, stallTime, windowSize } from "../../kernel/transfer.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { Bundle } from "../../protocol/membership.ts";
 import type { StoreFailure } from "../../protocol/durable.ts";
@@ -34,6 +35,7 @@ import { isAlone, isMember, standingOf } from "./own-phase.ts";
 import {
   membershipLimits,
   type MembershipContext,
+  type MembershipContinuations,
   type PendingJoin,
   type ProvenAdmission,
   type JoinFailure,
@@ -43,7 +45,10 @@ import { servedRelease } from "../../authors/served-release.ts";
 import { ownSpannerId } from "./pairing.ts";
 import { hasPeers } from "../../roster/pairs.ts";
 
+/** The time for a URL to show that a member answers there. The further pages are a transfer. */
 const joinTimeout = ofMs(10_000);
+/** Each page is a connection of its own, and a member allows one source 20 attempts at once. */
+const pagesAtOnce = 12;
 
 const unproven = "The server that was asked did not prove the admission it claims";
 const mintForgotten = "the bolt that created it does not know it any more, as after a restore from a backup";
@@ -52,6 +57,8 @@ const mintForgotten = "the bolt that created it does not know it any more, as af
 const weights = { unreachable: 1, undecided: 2, wrongPin: 3, unverified: 4 } as const;
 
 type JoinRequest = Extract<AdminRequest, { type: "join" }>;
+type Pages = Pick<PendingJoin, "attempt" | "announced" | "received" | "asked" | "window">;
+type AskedPage = Extract<MembershipContinuations["call"], { type: "join-page" }>;
 type Admitted = Extract<PeerReply, { type: "admitted" }>;
 
 /** `spanner bolt join`. */
@@ -65,10 +72,8 @@ export function onJoin(call: CallId, request: JoinRequest, room: MembershipRoom,
   if (refusal !== null) return ctx.refuse(call, refusal);
   const self = required(world.self, "a server in spanner mode has no key");
   if (dryRun) return ctx.respond(call, { type: "joined", bolt: self, sponsor: null, admit: null, dryRun: true });
-  const beginning = { urlIndex: 0, announced: null, received: [], worst: null } as const;
   const { tokenSeed, linkLocal } = request;
-  const attempt = ++room.state.attempt;
-  requestPage({ phase: "asking", call, attempt, bundle, tokenSeed, urls: from, linkLocal, ...beginning }, room, ctx);
+  askUrl({ phase: "asking", call, bundle, tokenSeed, urls: from, urlIndex: 0, linkLocal, worst: null }, room, ctx);
 }
 
 /** Finds out whether this invite has already admitted this server, as when the operator repeats a join. */
@@ -132,10 +137,22 @@ function maySwitchSpanner({ genesis }: Bundle, { state }: MembershipRoom, world:
   return genesis !== world.roster.view().genesis && isAlone(world) && isQuiet;
 }
 
-function requestPage(join: PendingJoin, room: MembershipRoom, ctx: MembershipContext): void {
-  room.state.change = join;
-  const { config, self } = ctx.world;
-  const { bundle, tokenSeed, received } = join;
+/** Asks the current URL from the first page on. Replies to earlier requests are ignored from now on. */
+function askUrl(join: Omit<PendingJoin, keyof Pages>, room: MembershipRoom, ctx: MembershipContext): void {
+  const pages: Pages = {
+    attempt: ++room.state.attempt,
+    announced: null,
+    received: new Map(),
+    asked: 1,
+    window: newWindow(),
+  };
+  room.state.change = { ...join, ...pages };
+  requestPage(room.state.change, 0, ctx);
+}
+
+function requestPage(join: PendingJoin, page: number, ctx: MembershipContext): void {
+  const { config, self, now } = ctx.world;
+  const { bundle, tokenSeed } = join;
   const url = required(join.urls[join.urlIndex], "a join is past its last URL");
   const claim = {
     genesis: bundle.genesis,
@@ -147,20 +164,27 @@ function requestPage(join: PendingJoin, room: MembershipRoom, ctx: MembershipCon
     addresses: config.addresses,
   };
   const pin = bundle.addresses.includes(url) ? bundle.pin : null;
-  const order = { type: "join-order", claim, tokenSeed, page: received.length } as const;
-  ctx.call({ url, pin, linkLocal: join.linkLocal }, order, joinTimeout, {
+  const order = { type: "join-order", claim, tokenSeed, page } as const;
+  ctx.call({ url, pin, linkLocal: join.linkLocal }, order, page === 0 ? joinTimeout : stallTime, {
     type: "join-page",
     attempt: join.attempt,
+    page,
+    askedMs: toMs(now),
   });
 }
 
 /** A URL answered with a page or a refusal, or did not answer. */
-export function onJoinReply(outcome: CallOutcome, attempt: number, room: MembershipRoom, ctx: MembershipContext): void {
+export function onJoinReply(
+  outcome: CallOutcome,
+  asked: AskedPage,
+  room: MembershipRoom,
+  ctx: MembershipContext,
+): void {
   const join = room.state.change;
-  if (join.phase !== "asking" || join.attempt !== attempt) return;
+  if (join.phase !== "asking" || join.attempt !== asked.attempt) return;
   if (!outcome.ok) return onLost(outcome, join, room, ctx);
   const { reply } = outcome;
-  if (reply.type === "admitted") return onPage(reply, join, room, ctx);
+  if (reply.type === "admitted") return onPage(reply, asked, join, room, ctx);
   if (reply.type === "refused") return onRefused(reply, join, room, ctx);
   onUnproven(join, room, ctx);
 }
@@ -205,7 +229,7 @@ function onRefused(
   const isSeated = reply.refusal.code === "ALREADY_MEMBER" && reply.row !== null;
   if (isSeated && whyLost(ctx.world) !== null && !isReturn(bundle)) {
     cover("a member without its database came back by another invite");
-    return requestPage(asReturn(join), room, ctx);
+    return askUrl(asReturn(join), room, ctx);
   }
   const isForgotten = reply.refusal.code === "TOKEN_UNVERIFIABLE" && join.bundle.addresses.includes(url);
   // An address in the bundle is the minter's, as the pin proves. The minter stored the MINT before it handed out the
@@ -220,18 +244,32 @@ function onRefused(
 }
 
 function asReturn(join: PendingJoin): PendingJoin {
-  return { ...join, bundle: { ...join.bundle, mint: join.bundle.genesis }, announced: null, received: [] };
+  return { ...join, bundle: { ...join.bundle, mint: join.bundle.genesis } };
 }
 
-function onPage(reply: Admitted, join: PendingJoin, room: MembershipRoom, ctx: MembershipContext): void {
+function onPage(
+  reply: Admitted,
+  asked: AskedPage,
+  join: PendingJoin,
+  room: MembershipRoom,
+  ctx: MembershipContext,
+): void {
   const { admit, page, pages, rows } = reply;
   const announced = join.announced ?? { admit, pages };
-  const fits = page === join.received.length && pages > page;
+  const fits = page === asked.page && pages > page;
   if (!fits || announced.admit !== admit || announced.pages !== pages) return onUnproven(join, room, ctx);
   if (pages > joinPagesMax) return onUnverified(refusals.rosterTooLarge(pages * pageBytes), join, room, ctx);
-  const received = [...join.received, rows];
-  if (received.length < pages) return requestPage({ ...join, announced, received }, room, ctx);
-  const all = received.flat();
+  const { received, window } = join;
+  received.set(page, rows);
+  if (received.size < pages) {
+    const nowMs = toMs(ctx.world.now);
+    notePart(window, asked.askedMs, nowMs);
+    const upTo = Math.max(join.asked, Math.min(pages, received.size + windowSize(window, nowMs, pagesAtOnce)));
+    room.state.change = { ...join, announced, asked: upTo };
+    for (let next = join.asked; next < upTo; next++) requestPage(join, next, ctx);
+    return;
+  }
+  const all = [...received].sort(([a], [b]) => a - b).flatMap(([, some]) => some);
   const self = required(ctx.world.self, "a server in spanner mode has no key");
   const verified = verifyAdmission(all, admit, self, join.bundle, ctx.world);
   if (!verified.ok) return onUnverified(verified.refusal, join, room, ctx);
@@ -243,7 +281,7 @@ function onProven(proven: ProvenAdmission, join: PendingJoin, room: MembershipRo
   // An invite brings only the rows up to the admission. A member that has lost its database needs its own later rows
   // too, or its next row forks its log. So it asks the same bolt once more, as a returning member (AD-29).
   if (whyLost(ctx.world) !== null && ctx.world.config.former?.genesis === bundle.genesis && !isReturn(bundle))
-    return requestPage({ ...asReturn(join), urls: join.urls.slice(0, join.urlIndex + 1), proven }, room, ctx);
+    return askUrl({ ...asReturn(join), urls: join.urls.slice(0, join.urlIndex + 1), proven }, room, ctx);
   if (isMove(bundle, ctx.world) && !maySwitchSpanner(bundle, room, ctx.world)) {
     return failJoin(
       refusals.alreadyMember("This server's own spanner changed during the join, so it stays there."),
@@ -293,7 +331,7 @@ function onUnverified(refusal: Refusal, join: PendingJoin, room: MembershipRoom,
 function tryNextUrl(failure: JoinFailure, join: PendingJoin, room: MembershipRoom, ctx: MembershipContext): void {
   const worst = join.worst !== null && join.worst.weight >= failure.weight ? join.worst : failure;
   if (join.urlIndex + 1 < join.urls.length) {
-    return requestPage({ ...join, urlIndex: join.urlIndex + 1, announced: null, received: [], worst }, room, ctx);
+    return askUrl({ ...join, urlIndex: join.urlIndex + 1, worst }, room, ctx);
   }
   const isUncertain = worst.weight < weights.unverified && room.state.uncertain.has(pairOf(join, ctx));
   const refusal = isUncertain

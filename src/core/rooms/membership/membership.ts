@@ -113,7 +113,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
       },
       replied: {
         relay: ({ redemption, minter }, outcome) => onRelayReply(outcome, redemption, minter, room, ctx),
-        "join-page": ({ attempt }, outcome) => onJoinReply(outcome, attempt, room, ctx),
+        "join-page": (asked, outcome) => onJoinReply(outcome, asked, room, ctx),
         elder: (asked, outcome) => onElderReply(outcome, asked, ctx),
         return: (asked, outcome) => onReturnReply(outcome, asked, ctx),
         "remote-row": ({ remote }, outcome) => onRemoteRow(outcome, remote, ctx),

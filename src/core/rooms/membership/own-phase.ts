@@ -151,7 +151,7 @@ export function phaseOf(standing: OwnPhase, change: MembershipChange): OwnPhase 
       return { phase: "founding", why: "The founding statement is being written." };
     case "asking": {
       if (change.announced === null) return { phase: "joining", why: "Asking a member for admission." };
-      const joinProgress = { received: change.received.length, pages: change.announced.pages };
+      const joinProgress = { received: change.received.size, pages: change.announced.pages };
       return { phase: "joining", why: "Receiving the member list.", joinProgress };
     }
     case "taking":

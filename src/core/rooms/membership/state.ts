@@ -13,6 +13,7 @@ import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Write } from "../../protocol/durable.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import type { Micros } from "../../kernel/time.ts";
+import type { PartWindow } from "../../kernel/transfer.ts";
 import type { Secret } from "../../kernel/verified.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { Bundle, LiveSettings } from "../../protocol/membership.ts";
@@ -171,8 +172,10 @@ export interface PendingJoin {
   readonly urlIndex: number;
   /** The ADMIT and the number of pages that the first page announced; null until that page has come. */
   readonly announced: { readonly admit: RowId; readonly pages: number } | null;
-  /** The pages that have come from the current URL. */
-  readonly received: readonly (readonly SignedRow[])[];
+  /** The pages that have come from the current URL, by number, and how many were asked for. */
+  readonly received: Map<number, readonly SignedRow[]>;
+  readonly asked: number;
+  readonly window: PartWindow;
   /** The most telling failure so far. */
   readonly worst: JoinFailure | null;
   /** What the invite has brought. It is taken if the return that follows fails, as it does at an earlier release. */
@@ -291,7 +294,7 @@ export interface MembershipContinuations {
     | { readonly type: "token-key"; readonly call: CallId; readonly ttlMs: number; readonly bound: InviteBound | null };
   readonly call:
     | { readonly type: "relay"; readonly redemption: Redemption; readonly minter: BoltId }
-    | { readonly type: "join-page"; readonly attempt: number }
+    | { readonly type: "join-page"; readonly attempt: number; readonly page: number; readonly askedMs: number }
     | { readonly type: "return"; readonly call: CallId; readonly bolt: BoltId; readonly dryRun: boolean }
     | { readonly type: "remote-row"; readonly remote: RemoteOrder }
     | {

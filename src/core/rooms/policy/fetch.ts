@@ -1,20 +1,23 @@
 /**
- * Fetches the bytes of a policy by their digest, page by page: from its author, otherwise from any linked bolt. Only
- * the whole can be checked, so after a wrong page the next bolt is asked from the first page on (PO-9).
+ * Fetches the bytes of a policy by their digest, several pages at once: from its author, otherwise from any linked bolt.
+ * After a break the next bolt is asked for the rest. Only the whole can be checked, so after a wrong page it is asked
+ * from the first page on (PO-9).
  *
  *   idle --a policy is missing--> fetching --last page, right digest--> storing --on disk--> idle
- *                                   | no answer, not held, wrong bytes: the next bolt, from the first page
+ *                                   | no answer, not held, wrong bytes: the next bolt
  *                                   v none left: idle, again after a pause; older ones meanwhile
  */
 import { concat } from "../../kernel/bytes.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { after, micros, ofMs, type Micros } from "../../kernel/time.ts";
+import { after, micros, ofMs, toMs, type Micros } from "../../kernel/time.ts";
+import { newWindow, notePart, windowSize } from "../../kernel/transfer.ts";
 import { policyDigest } from "../../policy/live.ts";
 import { policyLimits } from "../../policy/policy.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
 import type { Stage } from "../../roster/rollout-rows.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallOutcome, World } from "../context.ts";
+import { partsMaxOf } from "../old-bolts.ts";
 import { isDone, ordersOf } from "../rollout-acts.ts";
 import type { PolicyVersion } from "./history.ts";
 import { historyWrite } from "./publish.ts";
@@ -25,7 +28,6 @@ import { readsFirst } from "./large.ts";
 import { learnSigning } from "./authors.ts";
 import { firstBaseWrites } from "./stacks-base.ts";
 
-const pageTimeout = ofMs(5_000);
 const pauseMs = 2_000;
 /** The most bolts that are asked before a pause. */
 const sourcesMax = 8;
@@ -40,11 +42,14 @@ export function fetchMissing(room: PolicyRoom, accepted: readonly PolicyVersion[
     (one) => !room.held.has(one) && !room.storing.has(one) && !publishing.has(one) && !room.unavailable.has(one),
   );
   const [tree] = lacking;
+  if (tree === undefined && room.retryAt === null) room.broken = null;
   if (tree === undefined) return;
   const [from, ...others] = withCopies(sources(tree, accepted, ctx), ctx.world);
   // Without a bolt to ask, the older ones never get their turn, and one of them may be the base of a rollout.
   if (from === undefined) return scheduleRetry(room, lacking, ctx);
-  requestPage(room, { tree, number: ++room.fetches, from, others, parts: [], receivedBytes: 0 }, ctx);
+  const parts = room.broken?.tree === tree ? room.broken.parts : [];
+  room.broken = null;
+  beginFetch(room, { tree, from, others, parts }, ctx);
 }
 
 /** The author of a policy, then the other linked bolts in random order. */
@@ -82,35 +87,78 @@ function isMember(world: World, bolt: BoltId): boolean {
   return world.roster.view().byId.get(bolt)?.standing.status === "member";
 }
 
-function requestPage(room: PolicyRoom, fetch: PolicyFetch, ctx: PolicyContext): void {
-  room.fetch = fetch;
-  const { from, tree, receivedBytes, number } = fetch;
-  if (!ctx.world.links.has(from) && copiedBolts(ctx.world).includes(from)) {
-    const rest = { digest: tree, from: receivedBytes, limit: policyLimits.bytes };
-    return ctx.load({ type: "policy", copyOf: from, ...rest }, { type: "copied-policy", number });
-  }
-  ctx.call({ bolt: from }, { type: "policy-page", tree, from: receivedBytes }, pageTimeout, { type: "fetch", number });
+/** Asks for one page, which shows how long the policy and the pages of that bolt are. */
+function beginFetch(
+  room: PolicyRoom,
+  begun: Pick<PolicyFetch, "tree" | "from" | "others" | "parts">,
+  ctx: PolicyContext,
+): void {
+  const { tree, from, others } = begun;
+  const parts = [...begun.parts];
+  const receivedBytes = parts.reduce((sum, { length }) => sum + length, 0);
+  const number = ++room.fetches;
+  const fresh = { early: new Map<number, Uint8Array>(), pages: null, window: newWindow() };
+  room.fetch = { tree, number, from, others, parts, receivedBytes, isResumed: receivedBytes > 0, ...fresh };
+  if (ctx.world.links.has(from) || !copiedBolts(ctx.world).includes(from))
+    return requestPage(room.fetch, receivedBytes, ctx);
+  const rest = { digest: tree, from: receivedBytes, limit: policyLimits.bytes };
+  ctx.load({ type: "policy", copyOf: from, ...rest }, { type: "copied-policy", number });
+}
+
+function requestPage({ from, tree, number }: PolicyFetch, at: number, ctx: PolicyContext): void {
+  const continuation = { type: "fetch", number, at, askedMs: toMs(ctx.world.now) } as const;
+  ctx.transfer(from, { type: "policy-page", tree, from: at }, continuation);
 }
 
 export function onCopiedPolicy(room: PolicyRoom, page: LoadPage, number: number, ctx: PolicyContext): void {
   const { bytes, length } = page.type === "policy" ? page : { bytes: null, length: 0 };
-  onPage(room, { ok: true, reply: { type: "policy-page", bytes, length } }, number, ctx);
+  const asked = { number, at: room.fetch?.receivedBytes ?? 0, askedMs: toMs(ctx.world.now) };
+  onPage(room, { ok: true, reply: { type: "policy-page", bytes, length } }, asked, ctx);
 }
 
-/** Takes the outcome of the request for a page. */
-export function onPage(room: PolicyRoom, outcome: CallOutcome, number: number, ctx: PolicyContext): void {
+/** Takes the outcome of the request for the page that begins `at` this byte. */
+export function onPage(
+  room: PolicyRoom,
+  outcome: CallOutcome,
+  { number, at, askedMs }: { readonly number: number; readonly at: number; readonly askedMs: number },
+  ctx: PolicyContext,
+): void {
   const { fetch } = room;
   if (fetch?.number !== number) return;
-  const page = pageIn(outcome, fetch);
-  if (page === null) return fetchFromNext(room, fetch, ctx);
-  const next = {
-    ...fetch,
-    parts: [...fetch.parts, page.bytes],
-    receivedBytes: fetch.receivedBytes + page.bytes.length,
-  };
-  if (next.receivedBytes < page.length) return requestPage(room, next, ctx);
-  const bytes = concat(...next.parts);
-  if (policyDigest(bytes) !== fetch.tree) return fetchFromNext(room, fetch, ctx);
+  const reply = outcome.ok && outcome.reply.type === "policy-page" ? outcome.reply : null;
+  const bytes = reply?.bytes ?? null;
+  if (reply === null || bytes === null) return fetchFromNext(room, fetch, ctx);
+  const pages = (fetch.pages ??= { length: reply.length, pageBytes: bytes.length, askedBytes: at + bytes.length });
+  const isPossible = bytes.length > 0 && bytes.length === Math.min(pages.pageBytes, pages.length - at);
+  if (!isPossible || reply.length !== pages.length || pages.length > policyLimits.bytes)
+    return onWrongBytes(room, fetch, ctx);
+  fetch.early.set(at, bytes);
+  for (let next = fetch.early.get(fetch.receivedBytes); next; next = fetch.early.get(fetch.receivedBytes)) {
+    fetch.early.delete(fetch.receivedBytes);
+    fetch.parts.push(next);
+    fetch.receivedBytes += next.length;
+  }
+  if (fetch.receivedBytes === pages.length) return onWhole(room, fetch, ctx);
+  const nowMs = toMs(ctx.world.now);
+  notePart(fetch.window, askedMs, nowMs);
+  const aheadBytes = pages.pageBytes * windowSize(fetch.window, nowMs, partsMaxOf(fetch.from, ctx.world));
+  for (
+    ;
+    pages.askedBytes < Math.min(pages.length, fetch.receivedBytes + aheadBytes);
+    pages.askedBytes += pages.pageBytes
+  )
+    requestPage(fetch, pages.askedBytes, ctx);
+}
+
+/** What came before a break may be the wrong part, so then the same bolt is asked for all. */
+function onWrongBytes(room: PolicyRoom, fetch: PolicyFetch, ctx: PolicyContext): void {
+  if (fetch.isResumed) beginFetch(room, { ...fetch, parts: [] }, ctx);
+  else fetchFromNext(room, { ...fetch, parts: [] }, ctx);
+}
+
+function onWhole(room: PolicyRoom, fetch: PolicyFetch, ctx: PolicyContext): void {
+  const bytes = concat(...fetch.parts);
+  if (policyDigest(bytes) !== fetch.tree) return onWrongBytes(room, fetch, ctx);
   room.fetch = null;
   room.failures = 0;
   room.missing.delete(fetch.tree);
@@ -126,23 +174,11 @@ export function storeFetched(room: PolicyRoom, tree: string, bytes: Uint8Array, 
   ctx.store(writes, [], { type: "fetched", tree, length: bytes.length });
 }
 
-/** The next page of the policy; null when this bolt does not have it, or sent an impossible page. */
-function pageIn(
-  outcome: CallOutcome,
-  { receivedBytes }: PolicyFetch,
-): { readonly bytes: Uint8Array; readonly length: number } | null {
-  if (!outcome.ok || outcome.reply.type !== "policy-page") return null;
-  const { bytes, length } = outcome.reply;
-  if (bytes === null || length > policyLimits.bytes || bytes.length === 0 || receivedBytes + bytes.length > length)
-    return null;
-  return { bytes, length };
-}
-
-function fetchFromNext(room: PolicyRoom, { tree, others }: PolicyFetch, ctx: PolicyContext): void {
+function fetchFromNext(room: PolicyRoom, { tree, others, parts }: PolicyFetch, ctx: PolicyContext): void {
   const [from, ...left] = others;
+  if (from !== undefined) return beginFetch(room, { tree, from, others: left, parts }, ctx);
   room.fetch = null;
-  if (from !== undefined)
-    return requestPage(room, { tree, number: ++room.fetches, from, others: left, parts: [], receivedBytes: 0 }, ctx);
+  room.broken = parts.length === 0 ? null : { tree, parts };
   // Older versions are not fetched at the first failure: one lost answer should not make a superseded version live.
   if (room.failures > 0 || room.retryAt !== null) room.unavailable.add(tree);
   scheduleRetry(room, [tree], ctx);

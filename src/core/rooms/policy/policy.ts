@@ -110,6 +110,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       computing: new Map(clonePlain(state.computing)),
       withdrawnChecks: new Map(clonePlain(state.withdrawnChecks)),
       dryRuns: clonePlain(state.dryRuns),
+      fetch: clonePlain(state.fetch),
       storing: new Set(state.storing),
       unavailable: new Set(state.unavailable),
       missing: new Set(state.missing),
@@ -140,6 +141,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       dryRuns: { orders: new Map(), jobs: new Map(), loads: 0 },
       fetch: null,
       fetches: 0,
+      broken: null,
       storing: new Set(),
       loading: null,
       isLoadingBase: false,
@@ -297,8 +299,8 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         "file-part": (asked, outcome) => this.#fetchOn(onFilePart(room.files, asked, outcome, ctx), ctx),
         "dry-run-page": ({ call }, outcome) => jobs.onPageReply(room.dryRuns, call, outcome, ctx),
         "dry-run-push": ({ job }, outcome) => jobs.onJobPushed(room.dryRuns, job, outcome.ok, ctx),
-        fetch: ({ number }, outcome) => {
-          onPage(room, outcome, number, ctx);
+        fetch: (asked, outcome) => {
+          onPage(room, outcome, asked, ctx);
           this.#update(ctx);
         },
       },

@@ -6,8 +6,8 @@
 import type { Staged, Version } from "../../fleet-model/rollout.ts";
 import type { FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import type { Micros } from "../../kernel/time.ts";
 import type { PartWindow } from "../../kernel/transfer.ts";
+import type { Micros } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { PolicyDifference } from "../../policy/difference.ts";
 import type {
@@ -46,8 +46,15 @@ export interface PolicyFetch {
   readonly from: BoltId;
   /** The bolts to ask next. */
   readonly others: readonly BoltId[];
-  readonly parts: readonly Uint8Array[];
-  readonly receivedBytes: number;
+  /** The pages from the first on, and those that have overtaken others, by where they begin. */
+  readonly parts: Uint8Array[];
+  receivedBytes: number;
+  readonly early: Map<number, Uint8Array>;
+  /** Whether the first of `parts` are from before a break. */
+  readonly isResumed: boolean;
+  /** What the first reply has shown, and where the next page begins that is not asked for yet. */
+  pages: { readonly length: number; readonly pageBytes: number; askedBytes: number } | null;
+  readonly window: PartWindow;
 }
 
 export type RolloutFields = Pick<
@@ -433,6 +440,8 @@ export interface PolicyState {
   readonly fetch: PolicyFetch | null;
   /** The number of fetches begun so far, from which each gets its `number`. */
   readonly fetches: number;
+  /** What had come of a policy when the last bolt stopped answering. */
+  readonly broken: Pick<PolicyFetch, "tree" | "parts"> | null;
   /** Digests of the fetched policies that are being stored. */
   readonly storing: ReadonlySet<string>;
   /** Digest of the policy that is being loaded to be served. */
@@ -477,8 +486,8 @@ export interface PolicyContinuations {
     | { readonly type: "withdrawn"; readonly call: CallId }
     | { readonly type: "dry-run-page"; readonly call: CallId }
     | { readonly type: "dry-run-push"; readonly job: number }
-    | { readonly type: "fetch"; readonly number: number }
-    | ({ readonly type: "file-part" } & AskedPart);
+    | ({ readonly type: "file-part" } & AskedPart)
+    | { readonly type: "fetch"; readonly number: number; readonly at: number; readonly askedMs: number };
   readonly store:
     | { readonly type: "pulled"; readonly call: CallId; readonly base: StacksBase; readonly answer: PolicyAnswer }
     | { readonly type: "authors-reset"; readonly call: CallId; readonly held: AuthorsStanding }
@@ -549,6 +558,7 @@ export interface PolicyRoom {
   readonly dryRuns: DryRuns;
   fetch: PolicyFetch | null;
   fetches: number;
+  broken: PolicyState["broken"];
   readonly storing: Set<string>;
   loading: string | null;
   isLoadingBase: boolean;

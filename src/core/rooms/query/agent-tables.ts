@@ -16,7 +16,6 @@ import {
   withEntries,
 } from "../../fleet-model/agent-table.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { ofMs } from "../../kernel/time.ts";
 import { fleetLimits, type TablePart, type TableRequest } from "../../protocol/fleet.ts";
 import { limitOf } from "../../protocol/tiny-limits.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
@@ -26,7 +25,6 @@ import { facts } from "../../policy/facts.ts";
 import { invariant } from "../../kernel/assert.ts";
 import { isTooOld } from "../../kernel/too-old.ts";
 
-const timeout = ofMs(5_000);
 /** Peers asked in one interval. */
 const peersMax = 4;
 /** Calls to one peer: enough for two million entries. */
@@ -101,7 +99,7 @@ function roundsOf({ tableRounds, replicas }: QueryRoom, author: BoltId): { versi
 
 function call(room: QueryRoom, pull: TablePull, ctx: QueryContext): void {
   room.tablePull = pull;
-  ctx.call({ bolt: pull.peer }, { type: "agent-tables", requests: pull.requests }, timeout, { type: "tables" });
+  ctx.transfer(pull.peer, { type: "agent-tables", requests: pull.requests }, { type: "tables" });
 }
 
 /** Takes a reply, and asks the same peer for what did not fit, or the next peer for what this one lacks. */

@@ -10,7 +10,7 @@
  */
 import { extended } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { after, micros, ofMs, type Micros } from "../../kernel/time.ts";
+import { after, micros, type Micros } from "../../kernel/time.ts";
 import { isMoved, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import { compareFleetVersions, type FleetVersion } from "../../fleet-model/fleet-history.ts";
 import { applyPatch, type RowPatch } from "../../fleet-model/fleet-patch.ts";
@@ -33,7 +33,6 @@ import { storeTables } from "./stored-agent-tables.ts";
 import { storeReplicas } from "./stored-replicas.ts";
 import type { QueryRoom, OutdatedReplica, Pull, QueryContext } from "./state.ts";
 
-const timeout = ofMs(5_000);
 /** Peers asked in one interval. */
 const peersMax = 4;
 /** The most peers that are asked for the last known fleets of bolts that send no beacons. */
@@ -118,7 +117,7 @@ function fleetRequestFor(room: QueryRoom, author: BoltId, ctx: QueryContext): Fl
 
 function call(room: QueryRoom, pull: Pull, request: PeerRequest, ctx: QueryContext): void {
   if (++pull.calls > callsMax) return pullFromNextPeer(room, pull.askedPeers, ctx);
-  ctx.call({ bolt: pull.peer }, request, timeout, { type: "pull", pull: pull.number });
+  ctx.transfer(pull.peer, request, { type: "pull", pull: pull.number });
 }
 
 /** Takes the outcome of a call in an exchange. */

@@ -31,7 +31,6 @@ import { findBanned } from "../ephemeral/forgetting.ts";
 
 type RequestOf<Type> = Extract<RemovalPeerRequest, { type: Type }>;
 
-const timeout = ofMs(5_000);
 /** News is passed on after this delay, so that a burst of it needs one exchange. */
 const newsDelay = ofMs(200);
 /** A bolt that has not caught up tries again after this delay. */
@@ -120,7 +119,7 @@ function beginNext({ removals: { exchange }, ledger }: EnvoysRoom, ctx: EnvoysCo
       isWhole: true,
     };
     const request = { type: "removal-digests", digest: ledger.log.digest(), isReturned } as const;
-    ctx.call({ bolt }, request, timeout, { type: "removal-digests" });
+    ctx.transfer(bolt, request, { type: "removal-digests" });
   }
 }
 
@@ -176,7 +175,7 @@ function requestPages(room: EnvoysRoom, bucket: number, from: string, ctx: Envoy
   const held = room.ledger.log.idsIn(bucket).filter((id) => id > from);
   const request = { type: "removal-pages", bucket, after: from, held: held.slice(0, removalLimits.held) } as const;
   running.open++;
-  ctx.call({ bolt: running.bolt }, request, timeout, { type: "removal-pages", bucket, after: from });
+  ctx.transfer(running.bolt, request, { type: "removal-pages", bucket, after: from });
 }
 
 export function pagesReply({ ledger: { log } }: EnvoysRoom, request: RequestOf<"removal-pages">): PeerReply {

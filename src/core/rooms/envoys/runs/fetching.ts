@@ -14,7 +14,7 @@ import { failuresOf } from "../../../fleet-model/run-series.ts";
 import { required } from "../../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
-import { ofMs, toMs } from "../../../kernel/time.ts";
+import { toMs } from "../../../kernel/time.ts";
 import { runPageMax, runsOfEnvoyMax, type LoadPage, type StoredRun, type Write } from "../../../protocol/durable.ts";
 import { leftBoltsMax, type RunsPage } from "../../../protocol/runs.ts";
 import { hasDeparted, isLost } from "../../../roster/view.ts";
@@ -29,7 +29,6 @@ import { traceSeries } from "./series.ts";
 /** Envoys that are worked on at once. Their commits are made together. */
 const lanes = 64;
 const triesMax = 3;
-const timeout = ofMs(5_000);
 
 /** Has the runs of an envoy fetched from these bolts, and its series traced. `continueFetches` begins that. */
 export function want({ wanted }: RunsState, envoy: EnvoyId, bolts: readonly BoltId[]): void {
@@ -160,14 +159,14 @@ function askForPage(envoy: EnvoyId, fetch: Fetch, ctx: EnvoysContext): void {
   const continuation = { type: "former-runs", envoy } as const;
   // A bolt that has just died may still be linked, so the last try goes to its copy.
   if (world.links.has(bolt) && fetch.tries < (keeper === null ? triesMax : triesMax - 1))
-    return ctx.call({ bolt }, { type: "runs", query }, timeout, continuation);
+    return ctx.transfer(bolt, { type: "runs", query }, continuation);
   if (keeper === null || fetch.tries >= triesMax) {
     cover("the runs of an envoy were left at its former bolt");
     fetch.failed.push(bolt);
     return askNextBolt(envoy, fetch, ctx);
   }
   if (keeper === world.self) ctx.load({ type: "runs", ...query, copyOf: bolt }, continuation);
-  else ctx.call({ bolt: keeper }, { type: "runs", query: { ...query, copyOf: bolt } }, timeout, continuation);
+  else ctx.transfer(keeper, { type: "runs", query: { ...query, copyOf: bolt } }, continuation);
 }
 
 /** A standby keeps the copy of a primary that is out of the spanner, although the two are no pair any more. */

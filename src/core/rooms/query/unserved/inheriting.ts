@@ -28,7 +28,6 @@ import { dropInherited, inherit, storeInherited } from "./inherited.ts";
 import { hasUnserved } from "./unserved.ts";
 import { hasExpired } from "./expiry.ts";
 
-const timeout = ofMs(5_000);
 const firstPause = ofMs(500);
 /** The most peers that are asked, besides the standby. */
 const peersMax = 8;
@@ -164,7 +163,7 @@ function nextPeer(bolt: BoltId, { answered, pause }: Search, { world, random }: 
 
 function askPeer(bolt: BoltId, search: Search, peer: BoltId, page: number, ctx: QueryContext): void {
   search.asked = peer;
-  ctx.call({ bolt: peer }, { type: "inherited", bolt, page }, timeout, { type: "inherited", bolt, page });
+  ctx.transfer(peer, { type: "inherited", bolt, page }, { type: "inherited", bolt, page });
 }
 
 /** Takes a peer's page. A bolt of an older release refuses the request, and has nothing to give. */

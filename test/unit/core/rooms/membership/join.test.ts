@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import type { RowId } from "../../../../../src/core/kernel/id.ts";
 import type { SignedRow } from "../../../../../src/core/roster/row.ts";
-import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
+import type { HarnessBolt, HarnessCall } from "../../../../support/harness-bolt.ts";
 import { Harness } from "../../../../support/harness.ts";
 import {
   codeOf,
@@ -13,6 +13,7 @@ import {
   inviteFor,
   joinRequest,
   leaveTo,
+  proofOf,
   spanner,
 } from "../../../../support/harness-membership.ts";
 import { keyOf } from "../../../../support/toy-signatures.ts";
@@ -31,6 +32,31 @@ test("a joiner becomes a member, registers its profile and can invite", () => {
   expect(one.phase).toBe("member");
   expect(one.roster.profile(one.id)?.message.tlsPin).toBe("1".repeat(64));
   expect(harness.bolt("two").execute(joinRequest(invite(one), one))).toMatchObject({ type: "joined", sponsor: one.id });
+});
+
+test("TR-111 the pages after the first are asked for several at once, and may come in any order", () => {
+  const { harness, east } = founderWithInvite();
+  const tickets = Array.from({ length: 8 }, () => invite(east));
+  const ticket = required(tickets.at(-1), "no invite");
+  const one = harness.bolt("one");
+  const whole = east.askAsPeer(
+    { type: "anonymous", source: "one" },
+    { type: "join", proof: proofOf(ticket, one), page: 0 },
+  );
+  if (whole.type !== "admitted") throw new Error(codeOf(whole));
+  const asked: HarnessCall[] = [];
+  harness.responders.set(thief, (call) => void asked.push(call));
+  const box = one.ask({ ...joinRequest(ticket), from: [thief] });
+  const order: number[] = [];
+  for (harness.settle(); asked.length > 0; harness.settle()) {
+    const { request, end } = required(asked.pop(), "no call");
+    const page = "page" in request ? Number(request.page) : NaN;
+    order.push(page);
+    end({ ok: true, reply: { ...whole, rows: whole.rows.slice(page, page + 1), page, pages: whole.rows.length } });
+  }
+  expect(order.slice(0, 2)).toEqual([0, 2]);
+  expect(order.toSorted((a, b) => a - b)).toEqual([...whole.rows.keys()]);
+  expect(box.answer).toMatchObject({ type: "joined", sponsor: east.id });
 });
 
 test("without --from the bundle's own addresses are asked", () => {

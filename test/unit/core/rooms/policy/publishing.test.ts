@@ -127,17 +127,43 @@ test("PO-9 bytes come in pages, and wrong ones cost only the bolt that sent them
   hear(stage, "a", long);
   const begun = answer(stage, page(long.slice(0, publishingLimits.pageBytes), long.length));
   expect(begun).toMatchObject({ to: { bolt: keyOf("a") }, from: 0 });
-  const forged = long.slice(publishingLimits.pageBytes);
-  forged[7] = 255;
-  answer(stage, page(forged, long.length));
+  const forged = long.with(publishingLimits.pageBytes + 7, 255);
+  for (const from of [1, 2].map((count) => count * publishingLimits.pageBytes))
+    answer(stage, page(forged.slice(from, from + publishingLimits.pageBytes), long.length));
   const anew = answer(stage, page(long.slice(0, 100_000), long.length));
   expect(anew).toMatchObject({ to: { bolt: keyOf("c") }, from: 0 });
   expect(answer(stage, null).from).toBe(100_000);
   expect(stage.asked).toEqual([]);
-  for (const wrong of [page(new Uint8Array(0), 5), page(null)]) answer(stage, wrong);
+  // What came before the break may be the wrong part, so the bolt that goes on from there gets a second turn.
+  const turns = [page(new Uint8Array(0), 5), page(new Uint8Array(0), 5), page(null)].map((wrong) =>
+    answer(stage, wrong),
+  );
+  expect(turns.map(({ from }) => from)).toEqual([100_000, 0, 0]);
   answer(stage, page(long));
   expect(stage.bolt.machine.policy?.digest).toBe(policyDigest(long));
   expect(heldBy(stage.bolt)).toEqual([policyDigest(long)]);
+});
+
+test("TR-111 several pages are asked for at once, may come in any order, and are not fetched again after a break", () => {
+  const stage = boltB();
+  const long = somePolicy("long", 40_000);
+  const given: number[] = [];
+  const give = (): void => {
+    const { from } = required(stage.asked[0], "nobody is asked for a page").request as PageRequest;
+    given.push(answer(stage, page(long.slice(from, from + 1_000), long.length)).from);
+  };
+  hear(stage, "a", long);
+  for (let count = 0; count < 10; count++) give();
+  expect(stage.asked.length).toBeGreaterThan(10);
+  for (const call of stage.asked.splice(0)) call.end({ ok: false, why: "unreachable", perhapsDone: true });
+  stage.harness.settle();
+  expect(stage.asked).toMatchObject([{ to: { bolt: keyOf("c") }, request: { from: 10_000 } }]);
+  while (stage.asked.length > 0) {
+    stage.asked.reverse();
+    give();
+  }
+  expect(stage.bolt.machine.policy?.digest).toBe(policyDigest(long));
+  expect(given).toHaveLength(Math.ceil(long.length / 1_000));
 });
 
 test("nobody is linked: asked again after a pause, and at once when a row comes", () => {

@@ -1,0 +1,41 @@
+/** Ends a transfer over a socket by the rule of `core/kernel/transfer.ts`. */
+import { prolonged } from "../../core/kernel/transfer.ts";
+
+export class TransferTimer {
+  readonly #onStalled: () => void;
+  #untilMs: number;
+  #timer: NodeJS.Timeout;
+
+  /** `onStalled` is called at most once: after `firstMs`, or as much later as bytes have bought. */
+  constructor(firstMs: number, onStalled: () => void) {
+    this.#onStalled = onStalled;
+    this.#untilMs = performance.now() + firstMs;
+    this.#timer = this.#wait();
+  }
+
+  onBytes(count: number): void {
+    this.#untilMs = prolonged(this.#untilMs, count, performance.now());
+  }
+
+  /** Allows at least so long from now, as for the answer to a request that has just been sent. */
+  allow(ms: number): void {
+    this.#untilMs = Math.max(this.#untilMs, performance.now() + ms);
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer);
+  }
+
+  #wait(): NodeJS.Timeout {
+    const untilMs = this.#untilMs;
+    const onDue = (): void => (this.#untilMs === untilMs ? this.#onStalled() : void (this.#timer = this.#wait()));
+    return setTimeout(onDue, Math.ceil(untilMs - performance.now())).unref();
+  }
+}
+
+/** A socket reports only whole writes, so a writer sees its progress only if it writes in pieces. */
+const pieceBytes = 16_384;
+
+export function* piecesOf(bytes: Uint8Array): Generator<Uint8Array> {
+  for (let at = 0; at < bytes.length; at += pieceBytes) yield bytes.subarray(at, at + pieceBytes);
+}
