@@ -2,12 +2,15 @@
  * The client of a bolt's REST API. It checks the certificate against a pin or a CA before it sends the first byte, so a
  * token never reaches the wrong server (AM-5).
  */
-import { request as requestPlain, type IncomingMessage } from "node:http";
+import { request as requestPlain, type ClientRequest, type IncomingMessage } from "node:http";
 import { request as requestTls } from "node:https";
 import type { Socket } from "node:net";
+import { addAbortSignal } from "node:stream";
 import { X509Certificate, createHash } from "node:crypto";
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import type { Refusal } from "../../core/kernel/refusal.ts";
+import { transferLimits } from "../../core/kernel/transfer.ts";
+import { piecesOf, TransferTimer } from "../../adapters/os/transfer-timer.ts";
 import { connectByName } from "../../adapters/os/first-connection.ts";
 import { connectionErrorText } from "../../adapters/os/connection-error.ts";
 import { fillPath, queryOf } from "./verb-address.ts";
@@ -42,6 +45,7 @@ export interface SocketTarget {
 export type Target = TlsTarget | SocketTarget;
 /** Called for each answer that says that the token ends soon. */
 export type OnTokenEnding = (leftMs: number) => void;
+/** `timeoutMs` is the wait for an answer. A large request or answer takes as long as its bytes keep moving (TR-111). */
 export type ClientOptions = Target & { readonly timeoutMs: number; readonly onTokenEnding?: OnTokenEnding | undefined };
 
 interface Connection {
@@ -76,6 +80,8 @@ class Unverified extends Error {}
 
 /** Beside a proxy, a firewall often drops the direct route. This outlasts one DNS server that does not answer. */
 const directDialMs = 8_000;
+/** The kernel takes so much at once, so the sending of it shows nothing of the line. */
+const smallBodyBytes = 65_536;
 const answerBytesMax = 64 * 1_024 * 1_024;
 
 export class AdminClient {
@@ -114,16 +120,21 @@ export class AdminClient {
     return this.#send("GET", path, null, false, read);
   }
 
-  /** An answer of any length, as it comes. Throws `ClientRefused`, also for a refusal of the server. */
-  async *download(path: string): AsyncGenerator<Uint8Array> {
-    const response = await this.#send("POST", path, "{}", false, async (one) => {
+  /** An answer of any length, as it comes, until `signal` aborts. Throws `ClientRefused`, also for a refusal. */
+  async *download(path: string, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
+    const response = await this.#send("POST", path, "{}", false, async (one, timer) => {
       if (one.statusCode === 200) return one;
-      const answer = answerIn(await read(one));
+      const answer = answerIn(await read(one, timer));
       const other: Refusal = { code: "ANSWER_INVALID", message: "The server answered with no download." };
       throw new ClientRefused(answer.answer === "refused" ? (answer.refusal as Refusal) : other);
     });
+    if (signal !== undefined) addAbortSignal(signal, response);
+    const timer = new TransferTimer(transferLimits.stallMs, () => response.destroy(new Error("stalled")));
     try {
-      yield* response;
+      for await (const chunk of response as AsyncIterable<Buffer>) {
+        timer.onBytes(chunk.length);
+        yield chunk;
+      }
     } catch {
       const message = "The connection ended or timed out before the answer was complete.";
       throw new ClientRefused({
@@ -131,6 +142,9 @@ export class AdminClient {
         message,
         next: "look for the cause with `vigocli events`, then try again",
       });
+    } finally {
+      timer.stop();
+      response.destroy();
     }
   }
 
@@ -143,13 +157,16 @@ export class AdminClient {
     path: string,
     body: string | null,
     isOrder: boolean,
-    take: (response: IncomingMessage) => Promise<T>,
+    take: (response: IncomingMessage, timer: TransferTimer) => Promise<T>,
   ): Promise<T> {
-    const deadline = AbortSignal.timeout(this.#options.timeoutMs);
+    const { timeoutMs } = this.#options;
+    const late = new AbortController();
+    const deadline = late.signal;
+    const timer = new TransferTimer(timeoutMs, () => late.abort());
     const { server, origin, socket, credentials } = await this.#open(this.#options, deadline);
     const url = new URL(path, origin);
     const request = url.protocol === "http:" ? requestPlain : requestTls;
-    return new Promise((resolve, reject) => {
+    return new Promise<T>((resolve, reject) => {
       const headers = {
         ...credentials,
         connection: "close",
@@ -167,11 +184,12 @@ export class AdminClient {
         }
         const leftS = Number(response.headers[tokenEndHeader]);
         if (Number.isFinite(leftS)) this.#options.onTokenEnding?.(1_000 * leftS);
-        take(response).then(resolve, lost);
+        take(response, timer).then(resolve, lost);
       });
       sent.on("error", lost);
-      sent.end(body ?? undefined);
-    });
+      if (body === null || body.length <= smallBodyBytes) sent.end(body ?? undefined);
+      else void sendBody(sent, Buffer.from(body), timer).then(() => timer.allow(timeoutMs));
+    }).finally(() => timer.stop());
   }
 
   /** Connects by TLS or at the local socket, and gives the headers that identify the caller there. */
@@ -301,11 +319,21 @@ function jsonIn(text: string): unknown {
   }
 }
 
-async function read(response: IncomingMessage): Promise<string> {
+async function sendBody(sent: ClientRequest, body: Uint8Array, timer: TransferTimer): Promise<void> {
+  for (const piece of piecesOf(body)) {
+    await new Promise((resolve) => sent.write(piece, resolve));
+    if (sent.destroyed) return;
+    timer.onBytes(piece.length);
+  }
+  sent.end();
+}
+
+async function read(response: IncomingMessage, timer: TransferTimer): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     bytes += chunk.length;
+    timer.onBytes(chunk.length);
     if (bytes > answerBytesMax)
       throw new ClientRefused({ code: "ANSWER_INVALID", message: "The answer is too large." });
     chunks.push(chunk);

@@ -16,7 +16,7 @@ import type { Caller } from "./access/caller.ts";
 import { Guard, unauthorized, type Credentials } from "./access/guard.ts";
 import { isJournaled, orderOf, recordOrder } from "./journaling.ts";
 import { listenLocally } from "./http/local-socket.ts";
-import { createApp, listen, vouchFor, type Listening, type TlsPair } from "./http/https-app.ts";
+import { awaitUpload, createApp, listen, vouchFor, type Listening, type TlsPair } from "./http/https-app.ts";
 import { broken, refuse } from "./http/http-errors.ts";
 import { verbNames, verbs, type AnswerJson, type VerbName } from "./verbs.ts";
 import { answerVerb, type Answerer } from "./answer-verb.ts";
@@ -255,9 +255,13 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
     onRequest: async (request, reply) => {
       const caller = await options.guard.identify(request, reply, opens);
       if (caller === null) await sendJson(reply, refusedJson(unauthorized));
-      else if (allows(caller.actor.role, role)) callers.set(request, caller);
       // The role is too low. `answerVerb` is called only to journal the attempt and to word the refusal.
-      else await sendJson(reply, await answerVerb(name, request.params as object, options, caller));
+      else if (!allows(caller.actor.role, role))
+        await sendJson(reply, await answerVerb(name, request.params as object, options, caller));
+      else {
+        callers.set(request, caller);
+        if (method !== "GET") awaitUpload(request.raw);
+      }
     },
     // The body stays out of the journal: in an invalid one, any part could be a secret.
     onError: async (request, _reply, { statusCode = 500 }) => {

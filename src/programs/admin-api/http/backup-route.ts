@@ -2,6 +2,8 @@
 import { pipeline } from "node:stream/promises";
 import type { FastifyInstance, FastifyReply } from "fastify";
 import { Refused } from "../../../adapters/os/refused.ts";
+import { piecesOf, TransferTimer } from "../../../adapters/os/transfer-timer.ts";
+import { transferLimits } from "../../../core/kernel/transfer.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { roleRefusal } from "../../../core/protocol/access.ts";
 import { refusedJson } from "../refusal-json.ts";
@@ -22,8 +24,6 @@ interface BackupOptions {
   readonly onBroken: (error: unknown) => void;
 }
 
-/** Only one backup runs at a time, so a client that reads nothing for this long is cut off. */
-const stalledMs = 60_000;
 const busy: Refusal = { code: "BUSY", message: "Another backup of this server is under way.", retryAfterS: 30 };
 const schema = {
   operationId: "backup-create",
@@ -62,22 +62,27 @@ export function addBackup(app: FastifyInstance, source: BackupSource, { guard, a
 
 /**
  * Streams the archive. Its first part is read before the headers go out, so that an early failure can still be answered
- * with a refusal. A later failure, or the revocation of the caller's token, cuts the connection.
+ * with a refusal. A later failure, or the revocation of the caller's token, cuts the connection. So does a client that
+ * stalls, since only one backup runs at a time.
  */
 async function send(archive: AsyncGenerator<Uint8Array>, reply: FastifyReply, caller: Caller): Promise<void> {
   const first = await archive.next();
+  const { raw } = reply.hijack();
+  const timer = new TransferTimer(transferLimits.stallMs, () => raw.destroy());
   async function* all(): AsyncGenerator<Uint8Array> {
     for (let next = first; next.done !== true; next = await archive.next()) {
       if (!caller.isValid()) throw new Refused(unauthorized);
-      yield next.value;
+      for (const piece of piecesOf(next.value)) {
+        yield piece;
+        timer.onBytes(piece.length);
+      }
     }
   }
   try {
-    const { raw } = reply.hijack();
-    raw.setTimeout(stalledMs, () => raw.destroy());
     raw.writeHead(200, { "content-type": "application/octet-stream", "cache-control": "no-store" });
     await pipeline(all(), raw);
   } finally {
+    timer.stop();
     await archive.return(undefined);
   }
 }

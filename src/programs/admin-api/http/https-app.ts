@@ -4,6 +4,7 @@ import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import type { z } from "zod";
 import { ConnectionSlots, endsOf } from "../../../adapters/os/connection-slots.ts";
+import { TransferTimer } from "../../../adapters/os/transfer-timer.ts";
 import { withMomentTexts } from "../../../adapters/terminal/moments.ts";
 import { refusedJson } from "../refusal-json.ts";
 import { headerKiBMax, nothingHere, sendError, sendUnreadable, challenge } from "./http-errors.ts";
@@ -18,7 +19,9 @@ export interface TlsPair {
 }
 
 const bodyBytesMax = 262_144;
+/** The time for a whole request, unless its caller is known. */
 const requestMs = 35_000;
+const tooLate = { code: "ERR_HTTP_REQUEST_TIMEOUT" };
 /** The longest part of a path: above the limits of all verbs, so that those refuse with their own message. */
 const urlPartMax = 8_192;
 /** Silent connections are closed after this time (T45). */
@@ -49,7 +52,9 @@ export function createApp(options: {
     logger: false,
     routerOptions: { maxParamLength: urlPartMax },
     frameworkErrors: (error, _request, reply) => void sendError(error, reply, options.onBroken),
-    clientErrorHandler: sendUnreadable,
+    clientErrorHandler: (error, socket) => {
+      if (error.code !== tooLate.code || !uploading.has(socket)) sendUnreadable(error, socket);
+    },
   });
   app.setValidatorCompiler<z.ZodType>(
     ({ schema }) =>
@@ -134,6 +139,25 @@ export function admitCaller({ socket, headers }: IncomingMessage): string | null
 export function vouchFor(socket: Socket): () => void {
   const connection = connections.get(socket);
   return connection?.slots.vouchFor(connection.socket) ?? (() => undefined);
+}
+
+/** The connections on which a known caller is sending a body. */
+const uploading = new WeakSet<Socket>();
+
+/** Lets the body of a known caller's request take as long as its bytes keep coming (TR-111). */
+export function awaitUpload(request: IncomingMessage): void {
+  const { socket } = request;
+  if (request.complete || request.destroyed) return;
+  const timer = new TransferTimer(requestMs, () => request.complete || sendUnreadable(tooLate, socket));
+  const release = vouchFor(socket);
+  uploading.add(socket);
+  // A listener for data would begin to read the body before its parser does.
+  request.once("resume", () => request.on("data", ({ length }: Buffer | string) => timer.onBytes(length)));
+  request.once("close", () => {
+    timer.stop();
+    release();
+    uploading.delete(socket);
+  });
 }
 
 /**

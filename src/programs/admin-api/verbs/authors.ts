@@ -72,14 +72,17 @@ export const authorVerbs = {
     route: "POST /config/files",
     role: "publisher",
     about: "Stores a file for a policy that will be sent.",
-    input: z.strictObject({ bytes: z.string().describe("The file, as hex.") }),
+    input: z.strictObject({
+      bytes: z.string().describe("The file, as hex."),
+      isBase64: z.boolean().optional().describe("It is base64 instead, which is a third shorter."),
+    }),
     secretInputs: ["bytes"],
     journal: "first",
     bodyBytes,
     output: answer("uploaded", { digest: z.string() }),
     answer: async (input, parts) => {
       if (parts.allowsRemotePublish?.() !== true && !(await hasAuthors(parts))) return refusedJson(remotePublishOff);
-      const bytes = bytesOfHex(input.bytes);
+      const bytes = Buffer.from(input.bytes, input.isBase64 === true ? "base64" : "hex");
       // Callers cannot ask for a dry run; the server makes one for the journal entry.
       const stored = "dryRun" in input ? done(sha256Hex(bytes)) : await parts.policyFiles.upload(bytes);
       return stored.ok ? { answer: "uploaded" as const, digest: stored.value } : refusedJson(stored.refusal);

@@ -32,7 +32,7 @@ import { checkUnpackedBackup, temporaryFolder } from "./restore.ts";
 import { deleteOld, keptName } from "./retention.ts";
 import { isTooOld } from "../../../core/kernel/too-old.ts";
 
-/** The timeout for the whole download, unless --timeout is given. */
+/** The time for the server to make its snapshot. --timeout replaces it, and bounds the download too. */
 const defaultTimeoutMs = 3_600_000;
 
 export interface CreateOptions extends PassphraseOptions {
@@ -178,8 +178,9 @@ function requireFree(path: string): void {
 async function* archiveOf(session: Session): AsyncGenerator<Uint8Array> {
   const { options, host } = session;
   const timeoutMs = session.hasTimeout ? session.timeoutMs : defaultTimeoutMs;
+  const deadline = session.hasTimeout ? AbortSignal.timeout(timeoutMs) : undefined;
   try {
-    yield* new AdminClient({ ...targetOf(options, host), timeoutMs }).download("/api/v1/backup");
+    yield* new AdminClient({ ...targetOf(options, host), timeoutMs }).download("/api/v1/backup", deadline);
   } catch (caught) {
     const refusal = refusalIn(caught);
     if (isTooOld({ atNewRoute: refusal })) {

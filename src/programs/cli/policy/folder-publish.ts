@@ -10,6 +10,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { encodePolicy } from "../../../core/policy/codec.ts";
 import { filesOf } from "../../../core/policy/file-source.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
+import type { FileSource } from "../../../core/policy/resource.ts";
 import { sourceChanged } from "../../../core/rooms/policy/refusals.ts";
 import { hexOfBytes } from "../../admin-api/words.ts";
 import { readOwnStacks } from "../authors/live.ts";
@@ -79,6 +80,9 @@ function explain(caught: unknown): never {
 
 const pullHere = "config pull --stacks DIR";
 
+/** Small files go side by side, so that they do not wait for each other's round trips. */
+const batchLimits = { files: 16, bytes: 1_048_576 } as const;
+
 /** Uploads the files of the policy that have these digests, each once. */
 export async function sendFiles(
   session: Session,
@@ -87,9 +91,27 @@ export async function sendFiles(
   readFile: FileReader,
 ): Promise<void> {
   const wanted = new Set(digests);
-  for (const file of filesOf(policy).filter(({ digest }) => wanted.delete(digest))) {
+  const files = filesOf(policy).filter(({ digest }) => wanted.delete(digest));
+  const isBase64 = sizeOf(files) > batchLimits.bytes && (await takesBase64(session));
+  const send = async (file: FileSource): Promise<void> => {
     const bytes = await readFile(file);
     if (bytes === null) throw new Refused(sourceChanged(file.path));
-    await session.ask("config-upload", { bytes: hexOfBytes(bytes) });
+    const input = isBase64 ? { bytes: Buffer.from(bytes).toString("base64"), isBase64 } : { bytes: hexOfBytes(bytes) };
+    await session.ask("config-upload", input);
+  };
+  while (files.length > 0) {
+    let count = Math.min(files.length, batchLimits.files);
+    while (count > 1 && sizeOf(files.slice(0, count)) > batchLimits.bytes) count--;
+    await Promise.all(files.splice(0, count).map(send));
   }
+}
+
+function sizeOf(files: readonly FileSource[]): number {
+  return files.reduce((sum, { size }) => sum + size, 0);
+}
+
+/** Trying it would cost an older server a whole upload. */
+async function takesBase64(session: Session): Promise<boolean> {
+  const { version = "" } = (await session.ask("status", {})).status;
+  return !isTooOld({ version, needed: "0.5.0", ifUnknown: true });
 }
