@@ -9,7 +9,8 @@ import { medianOf, repeated, type Report } from "../../bench/figure.ts";
 import { LinkConditions } from "../../world/link-conditions.ts";
 import { Network } from "../network/network.ts";
 import { missingOn, thisSystem, type System } from "../network/preflight.ts";
-import { hosts, runOn, serfPort, startBolts, startSerf, type Cluster } from "./clusters.ts";
+import { hosts, serfPort, startBolts, startSerf, type Cluster } from "./clusters.ts";
+import { runOn } from "./hosted-bolt.ts";
 import { restMs, scratchFolder, usageOf } from "./setup.ts";
 
 interface SerfSizes {

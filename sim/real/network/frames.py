@@ -5,6 +5,8 @@ import struct
 
 # The largest of a TAP: no datagram is fragmented, so a fault meets it once.
 MTU = 65521
+# Where lines have a bandwidth, packets have their usual size, on which queues and the effect of loss depend.
+LINE_MTU = 1500
 ETHERNET_HEADER, IP_HEADER, UDP_HEADER = 14, 20, 8
 IPV4 = b"\x08\x00"
 

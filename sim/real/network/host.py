@@ -9,13 +9,13 @@ import socket
 import struct
 import subprocess
 
-from frames import MTU
-
 CLONE_NEWNET = 0x40000000
 TUNSETIFF, IFF_TAP, IFF_NO_PI = 0x400454CA, 0x0002, 0x1000
 # Hosts send everything to one static neighbor, and the switch goes by IP address. ARP would delay the end of a cut,
 # and fill a table that all namespaces of the machine share.
 GATEWAY, MAC = "10.77.255.254", "02:00:00:00:00:01"
+# The switch may fall behind for a moment, which must not look like loss.
+QUEUE_FRAMES = 10000
 
 libc = ctypes.CDLL(None, use_errno=True)
 
@@ -42,8 +42,9 @@ def entered(*system_call):
 
 
 class Host:
-    def __init__(self, ip_program, address, segment):
+    def __init__(self, ip_program, mtu, address, segment):
         self.ip_program = ip_program
+        self.mtu = mtu
         self.segment = segment
         with entered("unshare", CLONE_NEWNET):
             self.namespace = open_namespace()
@@ -53,7 +54,7 @@ class Host:
 
     def set_address(self, address):
         commands = f"""link set lo up
-            link set eth0 address {MAC} mtu {MTU} up
+            link set eth0 address {MAC} mtu {self.mtu} txqueuelen {QUEUE_FRAMES} up
             address flush dev eth0
             address add {address}/32 dev eth0
             neighbor replace {GATEWAY} lladdr {MAC} dev eth0 nud permanent

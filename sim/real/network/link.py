@@ -14,8 +14,9 @@ def chance(generator, per_million):
 
 
 class Link:
-    def __init__(self, seed, target):
+    def __init__(self, seed, target, lines):
         self.state = None
+        self.lines = lines
         self.target = target
         self.loop = asyncio.get_running_loop()
         # Apart, so that the fate of the nth datagram does not depend on the timing of TCP.
@@ -36,8 +37,11 @@ class Link:
     def _carry_segment(self, frame):
         if self.state["cutsStreams"] or chance(self.stream_random, self.state["streamLossPerMillion"]):
             return
+        crossed = self._cross_lines(frame)
+        if crossed is None:
+            return
         # Segments keep their order; timers of the same moment would not.
-        due = self.loop.time() + self._delay_us(self.stream_random) / 1e6
+        due = crossed + self._delay_us(self.stream_random) / 1e6
         self.last_segment_due = max(due, self.last_segment_due + 1e-6)
         self._deliver_at(self.last_segment_due, frame)
 
@@ -52,6 +56,12 @@ class Link:
             is_corrupt = size > 0 and chance(generator, state["corruptPerMillion"])
             copy = frames.flip_bit(frame, generator.randrange(size * 8)) if is_corrupt else frame
             self._deliver_at(self.loop.time() + delay_us / 1e6, copy)
+
+    def _cross_lines(self, frame):
+        """When a segment has left the last line, or None if a queue drops it. The few datagrams take no room."""
+        now = self.loop.time()
+        crossed = [self.lines[terms["name"]].cross(terms, len(frame), now) for terms in self.state["lines"]]
+        return None if None in crossed else max(crossed, default=now)
 
     def _is_lost(self):
         per_million = self.state["datagramLossPerMillion"]

@@ -10,6 +10,8 @@ export interface NetworkOptions {
   readonly seed: number | string;
   /** The segment of each host. Multicast stays within a segment. */
   readonly segments?: readonly number[];
+  /** Whether links will have a bandwidth. */
+  readonly hasLines?: boolean;
 }
 
 interface Noise {
@@ -37,12 +39,15 @@ export class Network {
     this.#addressesUsed = namespacePaths.length;
   }
 
-  static async open({ hosts: length, seed, segments = [] }: NetworkOptions): Promise<Network> {
+  static async open({ hosts: length, seed, segments = [], hasLines = false }: NetworkOptions): Promise<Network> {
     const refusal = networkRefusal(length);
     if (refusal !== null) throw new Refused(refusal);
     const process = new SwitchProcess(programPath("python3"));
     const hosts = Array.from({ length }, (_, host) => ({ address: nthAddress(host), segment: segments[host] ?? 0 }));
-    return new Network(process, (await process.ask("open", { ip: programPath("ip"), seed, hosts })) as string[]);
+    return new Network(
+      process,
+      (await process.ask("open", { ip: programPath("ip"), seed, hosts, has_lines: hasLines })) as string[],
+    );
   }
 
   /** The address of the host's interface eth0. */

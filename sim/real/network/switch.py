@@ -4,6 +4,7 @@ it is carried out. When stdin ends, as it does when the caller dies, the hosts g
 """
 
 import asyncio
+import collections
 import contextlib
 import json
 import os
@@ -14,13 +15,12 @@ import time
 
 import frames
 from forward import open_forward
-from host import GATEWAY, Host, kill_programs
+from host import GATEWAY, QUEUE_FRAMES, Host, kill_programs
+from line import Line
 from link import Link
 
 CAPTURED_MAX = 256
 COMMAND_BYTES_MAX = 16 << 20
-# The length of a TAP's queue.
-FRAMES_A_TURN = 1000
 
 
 class Switch:
@@ -30,11 +30,12 @@ class Switch:
         self.captured = {}
         self.noise_random = random.Random()
 
-    async def do_open(self, ip, seed, hosts):
+    async def do_open(self, ip, seed, hosts, has_lines):
         self.noise_random.seed(f"{seed} noise")
-        self.hosts = [Host(ip, **host) for host in hosts]
+        self.hosts = [Host(ip, frames.LINE_MTU if has_lines else frames.MTU, **host) for host in hosts]
+        lines = collections.defaultdict(Line)
         for source, host in enumerate(self.hosts):
-            self.links.append([Link(f"{seed} {source} {to}", target) for to, target in enumerate(self.hosts)])
+            self.links.append([Link(f"{seed} {source} {to}", target, lines) for to, target in enumerate(self.hosts)])
             asyncio.get_running_loop().add_reader(host.tap, self.read_frames, source)
         return [host.path() for host in self.hosts]
 
@@ -70,7 +71,7 @@ class Switch:
 
     def read_frames(self, source):
         with contextlib.suppress(BlockingIOError):
-            for _ in range(FRAMES_A_TURN):
+            for _ in range(QUEUE_FRAMES):
                 frame = os.read(self.hosts[source].tap, frames.ETHERNET_HEADER + frames.MTU)
                 if frames.is_ipv4(frame):
                     self.route(source, frame)

@@ -8,7 +8,7 @@ import { isEverydayFault, type Fault } from "../../scenario/fault-forms.ts";
 import type { Scenario, ScenarioEvent } from "../../scenario/grammar.ts";
 import { isLinkFault } from "../../scenario/link-faults.ts";
 import { boltNames } from "../../scenario/load.ts";
-import { hasBandwidth, lan } from "../../scenario/network-forms.ts";
+import { lan } from "../../scenario/network-forms.ts";
 import { mixesReleases } from "../../scenario/releases.ts";
 import { hasProcessors } from "../../scenario/load-watch.ts";
 import { whyNotReal } from "../../scenario/steps.ts";
@@ -90,8 +90,6 @@ export function checkPlayable(scenario: Scenario, on: RealNetwork | undefined, c
   });
   for (const path of on === "loopback" ? networkNeeds(scenario) : [])
     complain(path, { message: "Loopback has no links of its own; use --on netns." });
-  if (hasBandwidth(scenario.network))
-    complain(["network"], { message: "Only the simulator limits the bandwidth of a line; take bandwidth out." });
   const { agents } = scenario;
   if (hasProcessors(scenario)) complain(["bolts"], { message: ownSpeed });
   if (agents?.backoff === false || agents?.spread === false) complain(["agents"], { message: misbehaving });

@@ -5,6 +5,7 @@ import type { RealNetwork } from "../../report/verdict-text.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import { segmentRules, segmentsOf } from "../../scenario/segments.ts";
 import { boltNames } from "../../scenario/load.ts";
+import { hasBandwidth } from "../../scenario/network-forms.ts";
 import { LinkConditions, type LinkState } from "../../world/link-conditions.ts";
 import { Network } from "../network/network.ts";
 import type { CommandLine } from "./programs.ts";
@@ -48,7 +49,13 @@ export class Site {
     const known = segmentsOf(scenario);
     const segments = serverNames(scenario).map((_, server) => known[server] ?? 0);
     if (on === "loopback") return new Site(scenario, null, await loopbackAddresses(segments));
-    const network = await Network.open({ hosts: 2 * segments.length, seed, segments: [...segments, ...segments] });
+    const hasLines = hasBandwidth(scenario.network);
+    const network = await Network.open({
+      hosts: 2 * segments.length,
+      seed,
+      segments: [...segments, ...segments],
+      hasLines,
+    });
     const addresses = segments.map((_, server) => ({ host: network.address(server), ...usualPorts }));
     const site = new Site(scenario, network, addresses);
     await site.applyConditions();
