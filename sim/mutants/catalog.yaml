@@ -291,7 +291,7 @@ standby:
     bug: An outcome from before a new stream or a reseed still counts.
     about: standby
     in: src/core/driver/sender-driver.ts
-    replace: if (session !== this.#session) return;
+    replace: if (attempt !== this.#attempt) return;
     with: ""
   sb-6-falls-back:
     bug: After five seconds writes stop waiting for the standby.

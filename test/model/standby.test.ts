@@ -7,6 +7,7 @@ import { CopyModel } from "./copy-model.ts";
 import { explore, type Model } from "./explore.ts";
 import { newcomersModel, pairingModel, publishModel, standbysModel } from "./order-models.ts";
 import { checkModel, seedModel } from "./page-models.ts";
+import { ResumeModel } from "./resume-model.ts";
 import { ServingModel } from "./serving-model.ts";
 
 const more = process.env["VIGO_MODEL_BOUNDS"] === "wide" ? 1 : 0;
@@ -46,6 +47,22 @@ test.for([
 ] as const)("SB-3 SB-4 SB-5 SB-7 SB-9 SB-10 SB-24 SB-36 without %s, with sync: %s, %s", ([rule, sync, finding]) => {
   const bounds = rule === "digests" || rule === "timelines" ? longFork : everyFault;
   expectFinding(new CopyModel(sync, bounds, rule), finding);
+});
+
+test("SB-9 SB-41 a seed that resumes after breaks becomes a whole copy", () => {
+  expectFinding(new ResumeModel(), null);
+});
+
+test.for([
+  ["resuming", "a break makes a seed start over"],
+  ["each message once", "a copy is no whole seed"],
+  ["the order of the numbers", "a copy is no whole seed"],
+  ["a new id for each session", "a copy is no whole seed"],
+  ["asking before resuming", "a copy is no whole seed"],
+  ["the end of a session at a refusal", "a copy is no whole seed"],
+  ["sending again what is not answered", "a seed waits for ever"],
+] as const)("SB-9 SB-41 without %s, %s", ([rule, finding]) => {
+  expectFinding(new ResumeModel(rule), finding);
 });
 
 test.for([

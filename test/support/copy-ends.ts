@@ -32,7 +32,15 @@ export class CopyEnds {
   readonly primary: End;
   readonly standby: End = endOf("two", { standbyOf: ["one"] });
   nowMs = 1;
+  requestMs = 1;
   replyMs = 1;
+  /** A further delay for each frame of a transfer, by which others overtake it. */
+  bulkMs: () => number = () => 0;
+  /** Removes the session from the replies, so that both ends talk as they do with a bolt before 0.5.0. */
+  hasSessions = true;
+  /** The bytes of the parts that have arrived at either end, and the most calls that were under way at once. */
+  readonly counts = { bytes: 0, calls: 0, callsMax: 0 };
+  #stream = 0;
   #due: { readonly atMs: number; readonly run: () => void }[] = [];
 
   /** Both run, and the copy is whole. */
@@ -81,6 +89,17 @@ export class CopyEnds {
     return this;
   }
 
+  /** The stream breaks with all that is on its way, and both processes live on. */
+  cut(): this {
+    this.#stream++;
+    this.counts.calls = 0;
+    return this.#link(false);
+  }
+
+  heal(): this {
+    return this.#link(true);
+  }
+
   kill(end: End): this {
     [end.running, end.life] = [null, end.life + 1];
     return this.#link(false);
@@ -107,13 +126,28 @@ export class CopyEnds {
       remember: (contact) => (end.contact = contact),
       pageRecords: 4,
     };
-    const call: NetPort["call"] = (_to, frame, _timeout, done) =>
-      later(1, () => {
-        const reply = (given: Frame): void =>
-          later(this.replyMs, () => done({ ok: true, reply: { bytes: encodeFrame(given) } }));
-        const isKept = this.standby.running?.onPart(end.id, decodeFrame(frame.bytes(), signatures) as CopyPart, reply);
+    const call: NetPort["call"] = (_to, frame, _timeout, done, isTransfer) => {
+      const { counts } = this;
+      const stream = this.#stream;
+      const carry = (ms: number, carried: Frame, arrive: () => void): void =>
+        later(ms + (isTransfer === true ? this.bulkMs() : 0), () => {
+          if (stream !== this.#stream) return;
+          counts.bytes += carried.type === "copy" ? carried.bytes.length : 0;
+          arrive();
+        });
+      const reply = (given: Frame): void =>
+        carry(this.replyMs, given, () => {
+          counts.calls--;
+          const seen = this.hasSessions ? given : { ...given, session: undefined };
+          done({ ok: true, reply: { bytes: encodeFrame(seen) } });
+        });
+      const part = decodeFrame(frame.bytes(), signatures) as CopyPart;
+      counts.callsMax = Math.max(counts.callsMax, ++counts.calls);
+      carry(this.requestMs, part, () => {
+        const isKept = this.standby.running?.onPart(end.id, part, reply);
         if (isKept === false) reply({ type: "reply", reply: { type: "refused", refusal: notNamed, row: null } });
       });
+    };
     const clock = { now: () => ofMs(this.nowMs), wallMs: () => this.nowMs };
     const randomBytes = (length: number): Uint8Array => new Uint8Array(length).fill(life);
     const ports = { clock, store, net: { call }, randomBytes, stopped: ignore, note: ignore };

@@ -12,6 +12,7 @@ export const coveragePoints: readonly string[] = [
   "a comparison of member lists found a row that a bolt lacks",
   "a copy had writes that its primary lacks",
   "a copy of a fleet was refreshed after an order",
+  "a copy went on where it was interrupted",
   "a cut undid removals of machines",
   "a dry run was sent to its bolt again",
   "a failing machine was forgotten",

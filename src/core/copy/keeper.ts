@@ -6,8 +6,9 @@
  *   beside it: begin-seed --> seeding --finish-seed--> whole
  */
 import { cameBy, type EnvoyRecord } from "../fleet-model/record.ts";
-import { assertNever } from "../kernel/assert.ts";
+import { assertNever, required } from "../kernel/assert.ts";
 import { concat, Malformed } from "../kernel/bytes.ts";
+import { sha256Hex } from "../kernel/digest.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import { micros, ofMs, type Micros } from "../kernel/time.ts";
@@ -30,6 +31,8 @@ export interface Keeper {
   /** The same moment by the monotonic clock, from which the age of the copy is taken. */
   upToAt: Micros;
   isSeeding: boolean;
+  /** The read that is under way, or else the one that `read-on` stands for; null after the end of a table. */
+  reading: Extract<CopyMessage, { type: "read" | "read-digest" }> | null;
   bytes: number;
   problem: Refusal | null;
   /** The greetings since the primary last sent anything else. */
@@ -57,7 +60,7 @@ const synced = { type: "synced" } as const;
 
 export function newKeeper(): Keeper {
   const nothing = { head: null, upToMs: 0, upToAt: micros(0), bytes: 0, records: new Map(), holders: new Map() };
-  return { ...nothing, isOpen: false, isSeeding: false, problem: null, greetings: 0, tokens: "[]" };
+  return { ...nothing, isOpen: false, isSeeding: false, reading: null, problem: null, greetings: 0, tokens: "[]" };
 }
 
 /** Handles a message of the primary. The keeper must be open. */
@@ -88,9 +91,14 @@ export function onCopyMessage(
       return { operation: { type, writes: [positionWrite(position)], keepsPrevious } };
     }
     case "read":
+    case "read-digest":
       if (message.at.digest !== keeper.head?.position.digest) return refuse(keeper, outOfStep);
+      keeper.reading = message;
       return { operation: { type: "load", query: message.query } };
+    case "read-on":
+      return keeper.reading === null ? { reply: synced } : onCopyMessage(keeper, keeper.reading, verifier, time);
     case "head":
+    case "digest":
     case "page":
     case "synced":
     case "refused":
@@ -150,7 +158,7 @@ export function onCopyOutcome(
   }
   if (outcome.type === "loaded") {
     const { page } = outcome;
-    if (page.type === "scan") return { type: "page", bytes: encodeWrites(page.writes), next: page.next };
+    if (page.type === "scan") return onRead(keeper, encodeWrites(page.writes), page.next);
     keeper.isOpen = false;
     return refuse(keeper, copyPaused("standby", "the copy cannot be read")).reply;
   }
@@ -159,6 +167,12 @@ export function onCopyOutcome(
   else if (operation.type === "begin-seed") keeper.isSeeding = true;
   else if (operation.type === "commit" && operation.to === "copy") onAppended(keeper, operation.writes, time);
   return synced;
+}
+
+function onRead(keeper: Keeper, bytes: Uint8Array, next: string | null): CopyMessage {
+  const read = required(keeper.reading, "a page was loaded that nobody reads");
+  keeper.reading = next === null ? null : { ...read, query: { ...read.query, after: next } };
+  return read.type === "read" ? { type: "page", bytes, next } : { type: "digest", digest: sha256Hex(bytes) };
 }
 
 function onOpened(keeper: Keeper, saved: SavedState | null, time: Reading): void {

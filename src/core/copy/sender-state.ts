@@ -20,9 +20,14 @@ import type { CopyHead, CopyMessage } from "../wire/copy-messages.ts";
 import type { Verifier } from "../wire/signatures.ts";
 import type { History } from "./history.ts";
 
-/** The sender has one action under way at a time, and gets its outcome before it asks for the next. */
+/**
+ * The sender gets the outcome of each action before it asks for the next, except for `ask`. Several messages can await
+ * their replies, which come in the same order.
+ */
 export type SenderAction =
   | { readonly type: "ask"; readonly message: CopyMessage }
+  /** Asks the standby whether the conversation can go on after a break. */
+  | { readonly type: "resume" }
   | { readonly type: "load"; readonly query: LogQuery | ScanQuery }
   /** Records in the database that a standby has answered. */
   | { readonly type: "pair" }
@@ -37,21 +42,26 @@ export type SenderPhase =
   | { readonly type: "scanning"; readonly cursor: ScanCursor; readonly base: Position | null }
   /** `end` is the primary's position when the last page was read. */
   | { readonly type: "replaying"; readonly at: Position; readonly end: Position }
-  | { readonly type: "following" }
+  /** `sent` is the last commit that was sent. `hasBacklog` means that its page of the log had no room for the next. */
+  | { readonly type: "following"; readonly sent: Position; readonly hasBacklog: boolean }
   | { readonly type: "restoring"; readonly at: Position; readonly cursor: ScanCursor };
 
-/** A `peer check` under way. It has ended when no pages are left. */
+/** A page of the primary's tables, as it was at the position `at`. */
+export interface CheckedPage {
+  readonly at: Position;
+  readonly query: ScanQuery;
+  readonly digest: string;
+  readonly records: number;
+}
+
+/** A `peer check` under way. It has ended when no pages are left, and none is still to be compared. */
 export interface Check {
   cursor: ScanCursor | null;
   pagesLeft: number;
-  /** A page of the primary, to be compared once the copy is at that position. */
-  page: {
-    readonly at: Position;
-    readonly query: ScanQuery;
-    readonly bytes: Uint8Array;
-    readonly records: number;
-    readonly next: string | null;
-  } | null;
+  /** The page to ask the standby for, once the commits up to its position are sent. */
+  page: CheckedPage | null;
+  /** The pages that the standby was asked for, the oldest first. */
+  readonly asked: CheckedPage[];
   readonly tables: CheckedTable[];
 }
 
@@ -59,6 +69,8 @@ export interface Sender {
   phase: SenderPhase;
   /** Actions that run before the phase continues. */
   queue: SenderAction[];
+  /** The phase and the queue wait for the standby to resume the conversation after a break. */
+  isInterrupted: boolean;
   /** Whether the standby's greeting on this stream has been evaluated. */
   isHeard: boolean;
   /** The position that the standby last reported. It is `acknowledged` only if it is in the primary's history. */
@@ -96,11 +108,30 @@ export interface SenderView {
   readonly verifier: Verifier;
 }
 
+/** The state of the conversation with the standby. */
+export interface SenderLine {
+  /** The messages that await their replies, the oldest first. */
+  readonly open: readonly CopyMessage[];
+  /** Whether a further message would go out at once. */
+  readonly hasRoom: boolean;
+  /** False for a standby before 0.5.0. */
+  readonly hasSession: boolean;
+}
+
 export function newSender(): Sender {
   const times = { retryAt: micros(0), restUntil: micros(0), heartbeatAt: micros(0) };
   const unknown = { isHeard: false, copyAt: null, acknowledged: null, problem: null, isCopyAhead: false };
   const seeds = { reseed: null, finishing: null, overruns: 0 };
-  return { phase: { type: "greeting" }, queue: [], check: null, failures: 0, ...seeds, ...unknown, ...times };
+  return {
+    phase: { type: "greeting" },
+    queue: [],
+    isInterrupted: false,
+    check: null,
+    failures: 0,
+    ...seeds,
+    ...unknown,
+    ...times,
+  };
 }
 
 export const firstCursor: ScanCursor = { table: copiedTables[0], after: "" };

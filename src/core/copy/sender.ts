@@ -10,20 +10,31 @@
  *      |             '--it has other writes--> COPY_DIVERGED                                |
  *      '--no copy, or `peer reseed`--> scanning --> replaying --> following     scanning <--'
  *
- * Every failure, and every new stream, leads back to greeting.
+ * Every failure leads back to greeting. So does a break, unless a seed, a restore or a large commit is under way. That is
+ * only interrupted, and goes on if the standby still has the session (SB-41).
  */
 import { assertNever, required } from "../kernel/assert.ts";
-import { concat, equalBytes, Malformed } from "../kernel/bytes.ts";
+import { concat, Malformed } from "../kernel/bytes.ts";
 import { cover } from "../kernel/coverage.ts";
+import { sha256Hex } from "../kernel/digest.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import { after, micros, ofMs, type Micros } from "../kernel/time.ts";
-import type { LogEntry, Position, ScanQuery } from "../protocol/copy.ts";
+import type { LogEntry, LogQuery, Position, ScanQuery } from "../protocol/copy.ts";
 import type { LoadPage, LoadQuery } from "../protocol/durable.ts";
 import type { CopyHead, CopyMessage } from "../wire/copy-messages.ts";
 import { decodeWrites, encodeWrites } from "../wire/writes.ts";
 import { leadsTo, parseHistory, positionWrite } from "./history.ts";
 import { copyDiverged, copyNewer, copyPaused, outOfStep, seedOverrun } from "./refusals.ts";
-import { cursorAfter, firstCursor, scanAt, type Sender, type SenderAction, type SenderView } from "./sender-state.ts";
+import {
+  cursorAfter,
+  firstCursor,
+  scanAt,
+  type Sender,
+  type SenderAction,
+  type SenderLine,
+  type SenderPhase,
+  type SenderView,
+} from "./sender-state.ts";
 
 const heartbeatEvery = ofMs(10_000);
 /** Commits that nobody waits for are collected for this long and sent together. */
@@ -35,9 +46,15 @@ const restMax = ofMs(250);
 type ScanPage = Extract<LoadPage, { type: "scan" }>;
 type Page = Extract<CopyMessage, { type: "page" }>;
 
-/** Returns the next action, or the time at which to ask again. */
-export function nextAction(sender: Sender, view: SenderView): SenderAction | Micros {
+/** What the sender does next depends on the replies to these. */
+const awaitedTypes: ReadonlySet<CopyMessage["type"]> = new Set(["hello", "begin-seed", "finish-seed", "read"]);
+
+/** Returns the next action, or the time at which to ask again, or null to wait for a reply. */
+export function nextAction(sender: Sender, view: SenderView, line: SenderLine): SenderAction | Micros | null {
   if (view.now < sender.retryAt) return sender.retryAt;
+  if (sender.isInterrupted) return { type: "resume" };
+  if (line.open.some(({ type }) => awaitedTypes.has(type))) return null;
+  if (!line.hasRoom && (sender.queue[0]?.type ?? "ask") === "ask") return null;
   const queued = sender.queue.shift();
   if (queued !== undefined) return queued;
   if (view.now < sender.restUntil && !view.isAwaited && sender.check === null) return sender.restUntil;
@@ -57,8 +74,11 @@ export function nextAction(sender: Sender, view: SenderView): SenderAction | Mic
       sender.finishing = phase.at.digest === sender.acknowledged?.digest ? null : phase.at.digest;
       return ask({ type: "finish-seed", position: phase.at, keepsPrevious: sender.reseed === "ordered" });
     case "following":
-      return follow(sender, view);
+      return follow(sender, phase, view, line);
     case "restoring":
+      // Only the standby knows where a page ends, so it keeps the cursor. Policies are too large to ask for many at once.
+      if (line.hasSession && phase.cursor.after !== "" && phase.cursor.table !== "policies")
+        return ask({ type: "read-on" });
       return ask({ type: "read", at: phase.at, query: scanAt(phase.cursor, view) });
     default:
       return assertNever(phase);
@@ -70,15 +90,26 @@ export function nextAction(sender: Sender, view: SenderView): SenderAction | Mic
  * During `peer check` it first reads a page here, brings the copy up to the position of that page, and then asks the
  * standby for the same page, to compare the two.
  */
-function follow(sender: Sender, view: SenderView): SenderAction | Micros {
+function follow(
+  sender: Sender,
+  { sent, hasBacklog }: Extract<SenderPhase, { type: "following" }>,
+  view: SenderView,
+  { open, hasSession }: SenderLine,
+): SenderAction | Micros | null {
   const { check } = sender;
-  const at = required(sender.acknowledged, "a copy follows from nowhere");
-  if (check?.page === null && check.cursor !== null)
+  if (check?.page === null && check.cursor !== null && check.pagesLeft > 0)
     return { type: "load", query: scanAt(check.cursor, view, view.retainedSinceMs) };
-  const goal = check?.page?.at ?? view.head ?? at;
-  if (at.number < goal.number) return loadLog(at.number + 1, goal);
-  if (check !== null && check.page !== null) return ask({ type: "read", at, query: check.page.query });
-  return view.now < sender.heartbeatAt ? sender.heartbeatAt : ask({ type: "append", after: at, entries: [] });
+  const page = check?.page ?? null;
+  const goal = page?.at ?? view.head ?? sent;
+  // Commits that do not fill a page wait for the last reply, so that the standby syncs them together.
+  if (open.length > 0 && page === null && !hasBacklog) return null;
+  if (sent.number < goal.number) return loadLog(sent.number + 1, goal);
+  if (check !== null && page !== null) {
+    check.asked.push(page);
+    check.page = null;
+    return ask({ type: hasSession ? "read-digest" : "read", at: sent, query: page.query });
+  }
+  return view.now < sender.heartbeatAt ? sender.heartbeatAt : ask({ type: "append", after: sent, entries: [] });
 }
 
 function ask(message: CopyMessage): SenderAction {
@@ -91,17 +122,29 @@ function loadLog(from: number, to: Position): SenderAction {
 
 /** Starts over with a greeting at once. */
 export function greet(sender: Sender): void {
-  [sender.phase, sender.queue] = [{ type: "greeting" }, []];
+  [sender.phase, sender.queue, sender.isInterrupted] = [{ type: "greeting" }, [], false];
   sender.retryAt = sender.restUntil = sender.heartbeatAt = micros(0);
 }
 
-/**
- * Starts over after a backoff of 250 ms, doubling up to 4 s. A null `problem` means that the standby gave no answer.
- */
+/** The standby still has the session. A seed that the log no longer reaches is given up before more of it is sent. */
+export function onResumed(sender: Sender, { head }: SenderView): void {
+  cover("a copy went on where it was interrupted");
+  [sender.isInterrupted, sender.isHeard] = [false, true];
+  const base = sender.phase.type === "scanning" ? sender.phase.base : null;
+  if (base === null || base.number === head?.number) return;
+  sender.queue.push({ type: "load", query: { type: "log", from: base.number + 1, to: base.number + 1 } });
+}
+
+/** Starts over after a backoff. A null `problem` means that the standby gave no answer. */
 export function onFailure(sender: Sender, problem: Refusal | null, now: Micros): void {
   greet(sender);
   sender.problem = problem ?? sender.problem;
   sender.isHeard &&= problem !== null;
+  backOff(sender, now);
+}
+
+/** Waits 250 ms, doubling up to 4 s. */
+export function backOff(sender: Sender, now: Micros): void {
   sender.retryAt = after(now, ofMs(250 << Math.min(4, sender.failures++)));
 }
 
@@ -112,18 +155,23 @@ export function onReply(sender: Sender, asked: CopyMessage, reply: CopyMessage |
     if (reply.refusal.code === outOfStep.code) sender.reseed ??= "out-of-step";
     return onFailure(sender, reply.refusal, view.now);
   }
+  const isRead = asked.type === "read" || asked.type === "read-on";
   if (asked.type === "hello" && reply.type === "head") return onHead(sender, reply.copy);
-  if (asked.type === "read" && reply.type === "page") return onPage(sender, reply, view);
-  if (reply.type !== "synced" || asked.type === "hello" || asked.type === "read")
+  if (isRead && reply.type === "page") return onPage(sender, reply, view);
+  if (asked.type === "read-digest" && reply.type === "digest") return onCompared(sender, reply.digest);
+  if (reply.type !== "synced" || asked.type === "hello" || asked.type === "read" || asked.type === "read-digest")
     return onFailure(sender, null, view.now);
   if (asked.type === "append") onAcknowledged(sender, asked.entries.at(-1)?.position ?? asked.after, view);
-  else if (asked.type === "finish-seed") onAcknowledged(sender, asked.position, view);
-  else if (sender.problem?.code !== "COPY_NEWER") sender.problem = sender.overruns > 1 ? seedOverrun : null;
+  else if (asked.type === "finish-seed") {
+    sender.phase = { type: "following", sent: asked.position, hasBacklog: false };
+    onAcknowledged(sender, asked.position, view);
+  } else if (!isRead && sender.problem?.code !== "COPY_NEWER")
+    sender.problem = sender.overruns > 1 ? seedOverrun : null;
 }
 
 /** The standby has confirmed that its copy is at this position, so all earlier problems are over. */
 function onAcknowledged(sender: Sender, position: Position, { now, head }: SenderView): void {
-  [sender.phase, sender.acknowledged, sender.copyAt] = [{ type: "following" }, position, position.number];
+  [sender.acknowledged, sender.copyAt] = [position, position.number];
   [sender.problem, sender.reseed, sender.failures] = [null, null, 0];
   [sender.finishing, sender.overruns] = [null, 0];
   sender.heartbeatAt = after(now, heartbeatEvery);
@@ -153,7 +201,7 @@ function compare(sender: Sender, copy: CopyHead, logged: Position | undefined, v
   }
   if (sender.reseed === "ordered" || (isBehind && sender.reseed !== null)) return beginSeed(sender);
   if (isBehind) {
-    [sender.phase, sender.queue] = [{ type: "following" }, [{ type: "pair" }]];
+    [sender.phase, sender.queue] = [{ type: "following", sent: copy.position, hasBacklog: false }, [{ type: "pair" }]];
     return;
   }
   // SB-7: a server that starts takes back what its own disk lacks.
@@ -187,7 +235,7 @@ function beginSeed(sender: Sender): void {
  * database at `view.head`. The scan does not rest once a seed has failed for being slower than the writes.
  */
 export function onLoaded(sender: Sender, query: LoadQuery, page: LoadPage, took: Micros, view: SenderView): void {
-  if (page.type === "log" && query.type === "log") return onEntries(sender, query.from, page.entries, view);
+  if (page.type === "log" && query.type === "log") return onEntries(sender, query, page.entries, view);
   if (page.type !== "scan" || query.type !== "scan")
     return onFailure(sender, copyPaused("primary", "its database cannot be read"), view.now);
   onScanned(sender, query, page, required(view.head, "a scan began before the first commit"));
@@ -196,7 +244,7 @@ export function onLoaded(sender: Sender, query: LoadQuery, page: LoadPage, took:
 }
 
 /** Handles commits read from the log: compares the copy with them, or sends them as part of a seed or to append. */
-function onEntries(sender: Sender, from: number, entries: readonly LogEntry[], view: SenderView): void {
+function onEntries(sender: Sender, { from, to }: LogQuery, entries: readonly LogEntry[], view: SenderView): void {
   const { phase } = sender;
   const last = entries.at(-1)?.position;
   if (phase.type === "comparing") return compare(sender, phase.copy, last, view);
@@ -204,14 +252,15 @@ function onEntries(sender: Sender, from: number, entries: readonly LogEntry[], v
   // SB-8: only a seed can bring commits that the log has dropped.
   if (last === undefined || hasGap) {
     cover("the replication log had dropped what a copy needs");
-    if (phase.type === "replaying") sender.overruns++;
+    if (phase.type !== "following") sender.overruns++;
     return beginSeed(sender);
   }
   if (phase.type === "replaying") {
     sender.phase = { ...phase, at: last };
     sender.queue.push(ask({ type: "seed", bytes: concat(...entries.map(({ bytes }) => bytes)) }));
-  } else {
-    sender.queue.push(ask({ type: "append", after: required(sender.acknowledged, "no copy follows"), entries }));
+  } else if (phase.type === "following") {
+    sender.phase = { ...phase, sent: last, hasBacklog: last.number < to };
+    sender.queue.push(ask({ type: "append", after: phase.sent, entries }));
   }
 }
 
@@ -226,12 +275,16 @@ function onScanned(sender: Sender, query: ScanQuery, { writes, next }: ScanPage,
     const cursor = cursorAfter(query, next);
     sender.phase = cursor === null ? { type: "replaying", at: base, end: head } : { type: "scanning", cursor, base };
     if (writes.length > 0) sender.queue.push(ask({ type: "seed", bytes }));
-  } else if (check !== null) check.page = { at: head, query, bytes, records: writes.length, next };
+  } else if (check !== null) {
+    check.page = { at: head, query, digest: sha256Hex(bytes), records: writes.length };
+    check.cursor = cursorAfter(query, next);
+    check.pagesLeft = check.cursor === null ? 0 : check.pagesLeft - 1;
+  }
 }
 
 /** Handles a page of the standby's copy: writes it to the database being restored, or compares it for `peer check`. */
 function onPage(sender: Sender, theirs: Page, view: SenderView): void {
-  const { phase, check } = sender;
+  const { phase } = sender;
   if (phase.type === "restoring") {
     const writes = decodeWrites(theirs.bytes, view.verifier);
     if (writes instanceof Malformed) return onFailure(sender, copyNewer(writes.message), view.now);
@@ -240,10 +293,12 @@ function onPage(sender: Sender, theirs: Page, view: SenderView): void {
     if (cursor !== null) return void (sender.phase = { ...phase, cursor });
     const operation = { type: "finish-seed", writes: [positionWrite(phase.at)], keepsPrevious: false } as const;
     sender.queue.push({ type: "restore", operation }, { type: "restart" });
-  } else if (check !== null && check.page !== null) {
-    const { query, records, bytes, next } = check.page;
-    check.tables.push({ table: query.table, records, isEqual: equalBytes(bytes, theirs.bytes) });
-    [check.cursor, check.page] = [cursorAfter(query, next), null];
-    check.pagesLeft = check.cursor === null ? 0 : check.pagesLeft - 1;
-  }
+  } else onCompared(sender, sha256Hex(theirs.bytes));
+}
+
+/** Handles the digest that the standby's copy has for the oldest page that `peer check` has asked for. */
+function onCompared({ check }: Sender, digest: string): void {
+  const page = check?.asked.shift();
+  if (page !== undefined)
+    check?.tables.push({ table: page.query.table, records: page.records, isEqual: page.digest === digest });
 }

@@ -4,6 +4,7 @@
  */
 import { newKeeper, onCopyMessage, onCopyOutcome, type Keeper, type Reading } from "../copy/keeper.ts";
 import { joinPart, noPart, partsOf } from "../copy/parts.ts";
+import { Session } from "../copy/session.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import type { BoltId } from "../kernel/id.ts";
 import type { CopyOperation } from "../protocol/durable.ts";
@@ -24,17 +25,21 @@ export interface CopyContext {
   onChange(): void;
 }
 
+interface Waiting {
+  readonly message: CopyMessage | Malformed;
+  readonly onReply: (reply: CopyMessage) => void;
+}
+
 export class KeeperDriver {
   readonly state: Keeper = newKeeper();
   readonly #primary: BoltId;
   readonly #ctx: CopyContext;
   readonly #arrived: Uint8Array[] = [];
   #replyParts: CopyPart[] = [];
-  /**
-   * The message being handled. A new one replaces it: a primary asks one thing at a time, so it has given up on the
-   * old.
-   */
-  #waiting: { readonly message: CopyMessage | Malformed; readonly answer: (part: CopyPart) => void } | null = null;
+  /** The session that the last greeting has opened. */
+  #session: Session | null = null;
+  /** The message being handled. One without a session replaces it, because the primary has then given up on the old. */
+  #waiting: Waiting | null = null;
   #isBusy = false;
 
   constructor(primary: BoltId, ctx: CopyContext) {
@@ -44,28 +49,53 @@ export class KeeperDriver {
   }
 
   onPart(part: CopyPart, answer: (part: CopyPart) => void): void {
-    // An empty part asks for the next part of the reply.
-    if (part.total === 0) return answer(this.#replyParts.shift() ?? noPart);
-    const bytes = joinPart(this.#arrived, part);
-    if (bytes === null || bytes instanceof Malformed) return answer(noPart);
-    this.#waiting = { message: decodeCopyMessage(bytes, this.#ctx.verifier), answer };
+    if (part.session === undefined) this.#onLonePart(part, answer);
+    else if (part.session === this.#session?.id) this.#session.onPart(part, answer);
+    else answer(noPart);
     this.#goOn();
   }
 
   /** Closes the copy, which stays on disk. */
   close(): void {
-    this.#waiting = null;
+    this.#session?.dismiss();
+    [this.#session, this.#waiting] = [null, null];
     this.#ctx.copies.perform(this.#primary, { type: "close" }, () => undefined);
   }
 
+  /** Takes a part of a greeting, or of any message of a primary before 0.5.0, which ignores the session in the reply. */
+  #onLonePart(part: CopyPart, answer: (part: CopyPart) => void): void {
+    // An empty part asks for the next part of the reply.
+    if (part.total === 0) return answer(this.#replyParts.shift() ?? noPart);
+    const bytes = joinPart(this.#arrived, part);
+    if (bytes === null || bytes instanceof Malformed) return answer(noPart);
+    // Parts of an earlier session may still be on their way, even to an earlier keeper, so the clock gives the id.
+    const session = Math.max(this.#ctx.ports.clock.now(), (this.#session?.id ?? 0) + 1);
+    this.#session?.dismiss();
+    this.#session = new Session(session);
+    const onReply = (reply: CopyMessage): void => {
+      this.#replyParts = partsOf(encodeCopyMessage(reply)).map((one) => ({ ...one, session }));
+      answer(this.#replyParts.shift() ?? noPart);
+    };
+    this.#waiting = { message: decodeCopyMessage(bytes, this.#ctx.verifier), onReply };
+  }
+
+  #nextOfSession(): Waiting | null {
+    const session = this.#session;
+    const bytes = session?.take();
+    if (bytes === undefined) return null;
+    const onReply = (reply: CopyMessage): void => session?.onReply(encodeCopyMessage(reply), reply.type === "refused");
+    return { message: decodeCopyMessage(bytes, this.#ctx.verifier), onReply };
+  }
+
   #goOn(): void {
-    const waiting = this.#waiting;
-    if (this.#isBusy || waiting === null) return;
+    while (!this.#isBusy && (this.#waiting ??= this.#nextOfSession()) !== null) this.#handle(this.#waiting);
+  }
+
+  #handle(waiting: Waiting): void {
     const reply = (message: CopyMessage): void => {
       if (this.#waiting !== waiting) return;
       this.#waiting = null;
-      this.#replyParts = partsOf(encodeCopyMessage(message));
-      waiting.answer(this.#replyParts.shift() ?? noPart);
+      waiting.onReply(message);
     };
     if (!this.state.isOpen)
       return this.#perform({ type: "open" }, (why) => (this.state.isOpen ? undefined : reply(why)));

@@ -274,7 +274,7 @@ export class Replication {
   }
 
   #isRestoring(): boolean {
-    return this.#sender?.state.phase.type === "restoring";
+    return this.#sender?.stateName() === "restoring";
   }
 
   /** Whether this server has to restore its database from the standby; stays true between two attempts (SB-36). */

@@ -1,27 +1,30 @@
 /**
  * The primary's end of replication. The sender (the pure logic in `copy/sender.ts`) decides what to load and send to
- * the standby; this driver performs its actions one at a time, and answers `vigocli peer check` and `peer reseed`.
+ * the standby; this driver performs its actions and the calls of their conversation, and answers `vigocli peer check` and `peer reseed`.
  */
-import { joinPart, noPart, partsOf } from "../copy/parts.ts";
-import { copyPaused, notReady } from "../copy/refusals.ts";
+import { Conversation, type Call } from "../copy/conversation.ts";
+import { copyNewer, copyPaused, notReady } from "../copy/refusals.ts";
 import { firstCursor, newSender, type Sender, type SenderAction, type SenderView } from "../copy/sender-state.ts";
-import { greet, nextAction, onFailure, onLoaded, onReply } from "../copy/sender.ts";
+import { backOff, greet, nextAction, onFailure, onLoaded, onReply, onResumed } from "../copy/sender.ts";
 import { assertNever } from "../kernel/assert.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import type { BoltId } from "../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../kernel/refusal.ts";
-import { between, earliest, micros, ofMs, type Micros } from "../kernel/time.ts";
+import { between, earliest, micros, toMs, type Micros } from "../kernel/time.ts";
 import { isTooOld } from "../kernel/too-old.ts";
+import { stallTime } from "../kernel/transfer.ts";
 import type { CopyAnswer, CopyRequest, LogQuery, Position, ScanQuery, SendingStatus } from "../protocol/copy.ts";
 import type { LoadPage } from "../protocol/durable.ts";
 import { decodeCopyMessage, encodeCopyMessage, type CopyMessage } from "../wire/copy-messages.ts";
-import type { Frame } from "../wire/frame.ts";
+import type { CopyPart, Frame } from "../wire/frame.ts";
 import { decodeFrame, sealFrame } from "../wire/frames.ts";
 import { packet } from "./codec.ts";
 import type { CopyingStore } from "./copying-store.ts";
 import type { CopyContext } from "./keeper-driver.ts";
+import type { CarrierOutcome } from "./ports.ts";
 
-const callTimeout = ofMs(30_000);
+/** Commits up to this size take less than `stallTime` at the least rate, and delay a heartbeat little. */
+const smallCommitBytes = 16_384;
 /** Pages that one request of `peer check` compares. */
 const checkPages = 24;
 
@@ -34,10 +37,14 @@ export class SenderDriver {
   readonly #ctx: CopyContext;
   readonly #store: CopyingStore;
   readonly #view: () => SenderView;
-  /** Rises whenever the conversation with the standby starts over, so that earlier outcomes are ignored. */
-  #session = 0;
-  /** An action is under way, and the next one waits for its outcome. */
+  /** It is replaced whenever the sender starts over, so that earlier outcomes are ignored. */
+  #conversation = new Conversation<CopyMessage>();
+  /** Rises whenever the calls under way are given up, which a break does too. */
+  #attempt = 0;
+  /** An action on this server's disk is under way, and the next one waits for its outcome. */
   #isBusy = false;
+  /** The standby has been asked to resume. */
+  #isResuming = false;
   /** When the standby last went from answering to silent. */
   #unlinkedAt: Micros | undefined;
   /** The first commit that is not acknowledged, as last seen in memory. */
@@ -52,12 +59,10 @@ export class SenderDriver {
   }
 
   onLink(isUp: boolean): void {
-    if (this.state.isHeard) this.#unlinkedAt = this.#ctx.ports.clock.now();
+    this.#noteSilence();
     this.isLinked = isUp;
-    this.state.isHeard = false;
     this.state.failures = 0;
-    // Once a restore is about to restart the bolt, it must finish: the bolt has to start with the restored database.
-    if (this.state.queue.at(-1)?.type !== "restart") this.#beginAnew();
+    if (!this.#isFinishing()) this.#onBreak();
   }
 
   /**
@@ -68,12 +73,18 @@ export class SenderDriver {
     this.#endCheck();
     const from = (this.state.acknowledged?.number ?? 0) + 1;
     if (this.#oldest?.number !== from) this.#oldest = this.#store.recent({ from, to: from })?.[0]?.position;
-    while (!this.#isBusy && (this.isLinked || this.state.queue.length > 0)) {
-      const action = nextAction(this.state, this.#view());
-      if (typeof action === "number") {
-        this.dueAt = action;
-        return;
+    while (this.isLinked || this.#isFinishing()) {
+      const view = this.#view();
+      const conversation = this.#conversation;
+      const call = this.state.isInterrupted || this.#isFinishing() ? undefined : conversation.nextCall(toMs(view.now));
+      if (call !== undefined) {
+        this.#send(call);
+        continue;
       }
+      if (this.#isBusy || this.#isResuming) return;
+      const [open, hasRoom] = [conversation.open(), conversation.hasRoom(toMs(view.now))];
+      const action = nextAction(this.state, view, { open, hasRoom, hasSession: conversation.session !== undefined });
+      if (action === null || typeof action === "number") return void (this.dueAt = action ?? undefined);
       this.#perform(action);
     }
   }
@@ -95,9 +106,10 @@ export class SenderDriver {
   }
 
   stateName(): SendingStatus["state"] {
-    const { phase, problem } = this.state;
-    if (phase.type === "restoring") return phase.type;
+    const { phase, problem, isInterrupted } = this.state;
+    if (phase.type === "restoring" && !isInterrupted) return phase.type;
     if (problem !== null) return "stopped";
+    if (isInterrupted) return "unknown";
     if (phase.type === "following") return phase.type;
     return phase.type === "scanning" || phase.type === "replaying" ? "seeding" : "unknown";
   }
@@ -106,7 +118,7 @@ export class SenderDriver {
     const { state } = this;
     if (request.type === "peer-check") {
       if (state.check !== null) return answer(refused(notReady("another check is under way")));
-      state.check = { cursor: request.from ?? firstCursor, pagesLeft: checkPages, page: null, tables: [] };
+      state.check = { cursor: request.from ?? firstCursor, pagesLeft: checkPages, page: null, asked: [], tables: [] };
       this.#onChecked = answer;
       return;
     }
@@ -132,40 +144,86 @@ export class SenderDriver {
 
   /** Answers the pending `peer check` if it has compared its pages, or cannot go on. */
   #endCheck(): void {
-    const { check, phase, acknowledged } = this.state;
-    if (check === null || (check.pagesLeft > 0 && phase.type === "following")) return;
+    const { check, phase, acknowledged, isInterrupted } = this.state;
+    if (check === null) return;
+    const hasMore = check.pagesLeft > 0 || check.page !== null || check.asked.length > 0;
+    if (hasMore && phase.type === "following" && !isInterrupted) return;
     this.state.check = null;
-    if (check.pagesLeft > 0) return this.#onChecked?.(refused(this.#whyNotReady()));
+    if (hasMore) return this.#onChecked?.(refused(this.#whyNotReady()));
     const position = acknowledged?.number ?? 0;
     this.#onChecked?.(done({ type: "peer-checked", position, tables: check.tables, next: check.cursor }));
   }
 
-  /** Abandons the action under way, and starts the conversation with the standby from its greeting. */
+  /** Once a restore is about to restart the bolt, it must finish: the bolt has to start with the restored database. */
+  #isFinishing(): boolean {
+    return this.state.queue.at(-1)?.type === "restart";
+  }
+
+  /** Gives up the calls under way. The conversation is kept if a greeting would have much to send again. */
+  #onBreak(): void {
+    const { phase, check } = this.state;
+    const isLong = phase.type === "following" ? this.#conversation.hasLargeMessage() : phase.type !== "comparing";
+    if (this.#conversation.session === undefined || !isLong || check !== null) return this.#beginAnew();
+    this.#giveUpCalls();
+    [this.state.isInterrupted, this.state.retryAt] = [true, micros(0)];
+  }
+
+  /** Starts the conversation with the standby from its greeting. */
   #beginAnew(): void {
-    this.#session++;
-    this.#isBusy = false;
     greet(this.state);
+    this.#abandon();
     this.#endCheck();
+  }
+
+  #abandon(): void {
+    this.#giveUpCalls();
+    this.#conversation = new Conversation();
+    this.#isBusy = false;
+  }
+
+  #giveUpCalls(): void {
+    this.#attempt++;
+    this.#isResuming = false;
+  }
+
+  /** Runs a step of the sender, and abandons all that is under way if the step has failed. */
+  #step(step: () => void): void {
+    const { failures } = this.state;
+    step();
+    if (this.state.failures > failures) this.#abandon();
   }
 
   /** Marks the driver as busy, and returns the callback for the outcome of the action that is starting. */
   #then<T>(handle: (outcome: T) => void): (outcome: T) => void {
-    const session = this.#session;
+    const conversation = this.#conversation;
     this.#isBusy = true;
     return (outcome) => {
-      // SB-5: an answer counts only on the stream on which it was asked for.
-      if (session !== this.#session) return;
+      if (conversation !== this.#conversation) return;
       this.#isBusy = false;
-      handle(outcome);
+      this.#step(() => handle(outcome));
       this.#ctx.onChange();
     };
   }
 
   #perform(action: SenderAction): void {
     const { copies, self } = this.#ctx;
+    const conversation = this.#conversation;
     switch (action.type) {
-      case "ask":
-        return this.#ask(action.message, partsOf(encodeCopyMessage(action.message)), []);
+      case "ask": {
+        const { message } = action;
+        return conversation.add(
+          message,
+          encodeCopyMessage(message),
+          message.type === "read-on" ? conversation.replyBytes : 0,
+        );
+      }
+      case "resume":
+        this.#isResuming = true;
+        return this.#call(conversation.resumption(), true, (answer) => {
+          this.#isResuming = false;
+          if (conversation.resume(answer)) onResumed(this.state, this.#view());
+          else this.#beginAnew();
+        });
       case "load":
         return this.#load(action.query);
       case "pair":
@@ -193,7 +251,8 @@ export class SenderDriver {
 
   #load(query: LogQuery | ScanQuery): void {
     const entries = query.type === "log" ? this.#store.recent(query) : null;
-    if (entries !== null) return onLoaded(this.state, query, { type: "log", entries }, micros(0), this.#view());
+    if (entries !== null)
+      return this.#step(() => onLoaded(this.state, query, { type: "log", entries }, micros(0), this.#view()));
     const { store, clock } = this.#ctx.ports;
     const began = clock.now();
     const loaded = (page: LoadPage): void => {
@@ -204,39 +263,59 @@ export class SenderDriver {
     store.load(query, this.#then(loaded));
   }
 
-  /** Sends the remaining `parts` of a message, one in each call, and then collects the reply's parts in `arrived`. */
-  #ask(asked: CopyMessage, parts: Frame[], arrived: Uint8Array[]): void {
+  #send(call: Call<CopyMessage>): void {
     const { ports, verifier } = this.#ctx;
-    const onFrame = (frame: Frame | Malformed | null): void => {
-      if (frame === null || frame instanceof Malformed) return this.#onSilence();
-      if (frame.type !== "copy") return this.#onOtherFrame(asked, frame);
-      if (parts.length > 0) return this.#ask(asked, parts, arrived);
-      const bytes = joinPart(arrived, frame);
-      if (bytes === null) return this.#ask(asked, parts, arrived);
-      if (bytes instanceof Malformed || bytes.length === 0) return this.#onSilence();
-      onReply(this.state, asked, decodeCopyMessage(bytes, verifier), this.#view());
-    };
-    const then = this.#then(onFrame);
-    ports.net.call(this.standby, packet(parts.shift() ?? noPart, sealFrame), callTimeout, (outcome) => {
-      if (!outcome.ok) return then(null);
-      then("message" in outcome.reply ? outcome.reply.message : decodeFrame(outcome.reply.bytes, verifier));
+    const conversation = this.#conversation;
+    // As part of a transfer, a small commit could wait on the bulk connection behind a file, and stall all writes.
+    const isSmallCommit = call.exchange.tag.type === "append" && call.part.total <= smallCommitBytes;
+    this.#call(call.part, !isSmallCommit || conversation.open().length > 1, (answer) => {
+      if (!conversation.onAnswer(call, answer, toMs(ports.clock.now()))) {
+        this.#noteSilence();
+        return this.#step(() => onFailure(this.state, null, ports.clock.now()));
+      }
+      for (let next = conversation.takeReply(); next !== undefined; next = this.#conversation.takeReply()) {
+        const { tag, bytes } = next;
+        this.#step(() => onReply(this.state, tag, decodeCopyMessage(bytes, verifier), this.#view()));
+      }
     });
+  }
+
+  #call(part: CopyPart, isTransfer: boolean, onAnswer: (answer: CopyPart) => void): void {
+    const { ports, verifier } = this.#ctx;
+    const attempt = this.#attempt;
+    const onOutcome = (outcome: CarrierOutcome): void => {
+      // SB-5: an answer counts only on the stream on which it was asked for.
+      if (attempt !== this.#attempt) return;
+      if (this.#isFinishing()) return;
+      const reply = outcome.ok ? outcome.reply : null;
+      const frame = reply === null ? null : "message" in reply ? reply.message : decodeFrame(reply.bytes, verifier);
+      if (frame === null || frame instanceof Malformed) this.#onSilence();
+      else if (frame.type === "copy") onAnswer(frame);
+      else this.#onOtherFrame(frame);
+      this.#ctx.onChange();
+    };
+    ports.net.call(this.standby, packet<Frame>(part, sealFrame), stallTime, onOutcome, isTransfer);
   }
 
   /**
    * Handles an answer that is no replication message. A lasting refusal goes to the sender; anything else counts as no
    * answer. REQUEST_INVALID means that the standby runs a release without replication.
    */
-  #onOtherFrame(asked: CopyMessage, frame: Frame): void {
-    const reply = frame.type === "reply" && frame.reply.type === "refused" ? frame.reply : null;
-    if (reply === null || reply.refusal.retryAfterS !== undefined) return this.#onSilence();
-    const isOlder = isTooOld({ refusal: reply.refusal });
-    onReply(this.state, asked, isOlder ? new Malformed("the standby knows no copies") : reply, this.#view());
+  #onOtherFrame(frame: Frame): void {
+    const refusal = frame.type === "reply" && frame.reply.type === "refused" ? frame.reply.refusal : null;
+    if (refusal === null || refusal.retryAfterS !== undefined) return this.#onSilence();
+    const problem = isTooOld({ refusal }) ? copyNewer("the standby knows no copies") : refusal;
+    this.#step(() => onFailure(this.state, problem, this.#ctx.ports.clock.now()));
   }
 
   #onSilence(): void {
-    const { clock } = this.#ctx.ports;
-    if (this.state.isHeard) this.#unlinkedAt = clock.now();
-    onFailure(this.state, null, clock.now());
+    this.#noteSilence();
+    this.#onBreak();
+    backOff(this.state, this.#ctx.ports.clock.now());
+  }
+
+  #noteSilence(): void {
+    if (this.state.isHeard) this.#unlinkedAt = this.#ctx.ports.clock.now();
+    this.state.isHeard = false;
   }
 }

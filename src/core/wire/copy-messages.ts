@@ -5,7 +5,7 @@ import type { Refusal } from "../kernel/refusal.ts";
 import { copiedTables, scanRecordsMax, type LogEntry, type Position, type ScanQuery } from "../protocol/copy.ts";
 import { isMoment } from "../protocol/journal-chain.ts";
 import { codec, decode, inline, named, only, union, type Body, type Codec, type MessageCodec } from "./codec.ts";
-import { anyBytes, anyText, checked, countUpTo, flag, list, uint64 } from "./fields.ts";
+import { anyBytes, anyText, checked, countUpTo, flag, hex, list, uint64 } from "./fields.ts";
 import * as wire from "./gen/spanner_pb.ts";
 import { empty, refusal } from "./messages/parts.ts";
 import type { Verifier } from "./signatures.ts";
@@ -27,6 +27,11 @@ export type CopyMessage =
   | { readonly type: "finish-seed"; readonly position: Position; readonly keepsPrevious: boolean }
   /** Scans the copy, which must be at that position; the reply is `page`. */
   | { readonly type: "read"; readonly at: Position; readonly query: ScanQuery }
+  /** Reads the page after the last one that was read. The reply is `page`, or `synced` after the end of that table. */
+  | { readonly type: "read-on" }
+  /** Like `read`, but the reply is `digest`: the SHA-256 of the page's bytes. */
+  | { readonly type: "read-digest"; readonly at: Position; readonly query: ScanQuery }
+  | { readonly type: "digest"; readonly digest: string }
   | { readonly type: "page"; readonly bytes: Uint8Array; readonly next: string | null }
   /** The standby has written what it was sent to its disk. */
   | { readonly type: "synced" }
@@ -91,6 +96,9 @@ const messages: Codec<CopyMessage, wire.CopyMessage["message"]> = union("a messa
   seed: only("bytes", anyBytes),
   "finish-seed": named("finishSeed", finishSeed),
   read,
+  "read-on": named("readOn", empty),
+  "read-digest": named("readDigest", read),
+  digest: only("digest", hex(32)),
   page,
   synced: empty,
   refused: only("refusal", refusal),

@@ -14,6 +14,12 @@ export interface CopyPart {
   readonly from: number;
   readonly total: number;
   readonly bytes: Uint8Array;
+  /** From 0.5.0 on, the reply to a greeting names a session, and all later parts carry it. */
+  readonly session?: number | undefined;
+  /** The number of the message in the session, from 1. A call with 0 asks to resume the session. */
+  readonly number?: number | undefined;
+  /** The primary has the replies up to this message. In the answer to 0, the standby has the messages up to this one. */
+  readonly done?: number | undefined;
 }
 
 /** A frame has at most so many bytes: 64 KiB of content and a little head. */

@@ -5,7 +5,7 @@
 import { toBinary } from "@bufbuild/protobuf";
 import { Malformed } from "../kernel/bytes.ts";
 import { codec, decode, named, only, union, type Body, type Codec } from "./codec.ts";
-import { anyBytes, uint32 } from "./fields.ts";
+import { anyBytes, count, optional, uint32 } from "./fields.ts";
 import { frameBytesMax, type Frame } from "./frame.ts";
 import * as wire from "./gen/spanner_pb.ts";
 import { notification, replies, request } from "./messages/peer.ts";
@@ -18,6 +18,9 @@ const copyPart: Codec<Body<Frame, "copy">, wire.CopyPart> = codec(wire.CopyPartS
   from: uint32,
   total: uint32,
   bytes: anyBytes,
+  session: optional(count),
+  number: optional(count),
+  done: optional(count),
 });
 
 const frames: Codec<Frame, wire.Frame["frame"]> = union("a frame", {
