@@ -1,8 +1,10 @@
 /** What a simulated agent does beside its core, as `vigo` does: it fetches source files, and makes dry runs. */
+import { Downloads, type DownloadPorts, type PartialFile } from "../../src/core/agent/downloads.ts";
 import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
 import type { DryRunCatalog, DryRunReport } from "../../src/core/fleet-model/dry-run.ts";
 import { concat } from "../../src/core/kernel/bytes.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
+import { transferLimits } from "../../src/core/kernel/transfer.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import type { FileSource } from "../../src/core/policy/resource.ts";
 
@@ -11,25 +13,81 @@ export type Ask = (request: AgentRequest, done: (reply: AgentReply | null) => vo
 
 export interface Download {
   readonly hostname: Hostname;
-  /** The bolts to ask, its own first. One that fails is not asked again in this run. */
+  /** The bolts to ask, its own first. */
   readonly bolts: Ask[];
   /** The digests of the files that the machine has. */
   readonly held: Set<string>;
+  /** Whether the agent is of an earlier release. */
+  readonly isEarlier: boolean;
   after(delayUs: number, action: () => void): void;
+  nowMs(): number;
+  /** Whether the run was told to end early. */
+  isCancelled(): boolean;
 }
 
-/** How often a bolt may ask the agent to wait for one part. */
+/** What the last run of each machine has left unfinished, by the set of its files. */
+const unfinished = new WeakMap<Download["held"], PartialFile | null>();
+/** How often a download looks whether its run was told to end, µs. */
+const cancelUs = 500_000;
+
+/** The ports of the agent's own download on simulated bolts. */
+export function downloadPorts(agent: Pick<Download, "hostname" | "bolts" | "after" | "nowMs">): DownloadPorts {
+  const { hostname } = agent;
+  return {
+    bolts: agent.bolts.map((ask) => ({ digest, from }, done) => {
+      const askedMs = agent.nowMs();
+      ask({ type: "file-part", hostname, digest, from }, (reply) => {
+        const isLate = agent.nowMs() - askedMs >= transferLimits.stallMs;
+        done(reply ?? { type: "silent", why: "no answer", isLate });
+      });
+    }),
+    nowMs: () => agent.nowMs(),
+    after: (delayMs, action) => agent.after(1_000 * delayMs, action),
+  };
+}
+
+/** Fetches the files one after another, and adds those that have come to `held`. */
+export function fetchFiles(download: Download, files: readonly FileSource[], done: () => void): void {
+  if (download.isEarlier) return fetchAsEarlier(download, files, done);
+  const { held } = download;
+  const downloads = new Downloads(downloadPorts(download), unfinished.get(held));
+  const left = [...files];
+  let isOver = false;
+  const fetchNext = (): void => {
+    const file = left.shift();
+    isOver = file === undefined;
+    if (file === undefined) {
+      unfinished.set(held, downloads.unfinished());
+      return done();
+    }
+    if (held.has(file.digest)) return fetchNext();
+    downloads.fetch(file, left, ({ type }) => {
+      if (type === "whole") held.add(file.digest);
+      if (type === "cancelled") left.length = 0;
+      fetchNext();
+    });
+  };
+  const watchRun = (): void => {
+    if (isOver) return;
+    if (download.isCancelled()) downloads.cancel();
+    else download.after(cancelUs, watchRun);
+  };
+  fetchNext();
+  watchRun();
+}
+
+/** How often a bolt may ask an agent of an earlier release to wait for one part. */
 const waitsMax = 3;
 
-/** Fetches the files one after another, each from the first bolt that gives all of it with the right digest. */
-export function fetchFiles(download: Download, files: readonly FileSource[], done: () => void): void {
+/** An earlier release asks for one part at a time, and takes each file from the first bolt that gives all of it. */
+function fetchAsEarlier(download: Download, files: readonly FileSource[], done: () => void): void {
   const [file, ...others] = files;
   const [ask] = download.bolts;
   if (file === undefined || ask === undefined) return done();
   const end = (isWhole: boolean): void => {
     if (isWhole) download.held.add(file.digest);
     else download.bolts.shift();
-    fetchFiles(download, isWhole ? others : files, done);
+    fetchAsEarlier(download, isWhole ? others : files, done);
   };
   const fetchRest = (bytes: Uint8Array, waits: number): void => {
     if (bytes.length >= file.size) return end(sha256Hex(bytes) === file.digest);

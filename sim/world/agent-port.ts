@@ -10,10 +10,12 @@ import { connectMs } from "../../src/core/agent/delays.ts";
 import { packet, type Packet, type Received } from "../../src/core/driver/codec.ts";
 import type { Driver } from "../../src/core/driver/driver.ts";
 import {
+  admitsPart,
   backlogLimits,
   busyReply,
   busyWaitMs,
   fileQueueLimits,
+  partLimits,
   WorkQueue,
   workQueueLimits,
 } from "../../src/core/driver/work-queue.ts";
@@ -60,6 +62,8 @@ export class AgentPort {
   readonly #backlog: WorkQueue;
   readonly #requests: WorkQueue;
   readonly #fileParts: WorkQueue;
+  /** How many of those each agent has asked for. */
+  readonly #partsOf = new Map<EnvoyId, number>();
   /** The clock of the slices: the time that all work handed to the processor so far takes. */
   #workedMs = 0;
   #isClosed = false;
@@ -120,11 +124,29 @@ export class AgentPort {
         if (!isCancelled) act((driver) => driver.onAgent(envoy, arrival, onReply));
       });
     };
-    if ((request.type === "file-part" ? this.#fileParts : this.#requests).take(work)) return;
-    overload.refusals++;
+    const isPart = request.type === "file-part";
+    const isExtra = isPart && this.#partsOf.has(envoy);
+    if (isPart ? this.#takePart(envoy, work) : this.#requests.take(work)) return;
+    if (!isExtra) overload.refusals++;
     processor.charge(refusalShare * costs.checkin);
-    const waitMs = busyWaitMs((bound) => random.below(randomStreams.busy, bolt, bound));
+    const waitMs = isExtra
+      ? partLimits.extra.retryMs
+      : busyWaitMs((bound) => random.below(randomStreams.busy, bolt, bound));
     act(() => answer(packet(busyReply(waitMs), encodeAgentReply)));
+  }
+
+  #takePart(envoy: EnvoyId, work: () => void): boolean {
+    const own = this.#partsOf.get(envoy) ?? 0;
+    const { waiting } = this.#fileParts;
+    const begin = (): void => {
+      const left = (this.#partsOf.get(envoy) ?? 0) - 1;
+      if (left > 0) this.#partsOf.set(envoy, left);
+      else this.#partsOf.delete(envoy);
+      work();
+    };
+    if (!admitsPart(own, waiting, waiting) || !this.#fileParts.take(begin)) return false;
+    this.#partsOf.set(envoy, own + 1);
+    return true;
   }
 
   #pay(costUs: number, done: () => void): void {

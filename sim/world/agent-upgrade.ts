@@ -4,6 +4,7 @@
  *
  *   ordered --"started"--> offer --allowed--> fetched in parts --trial--> restarted, or "failed"
  */
+import { Downloads } from "../../src/core/agent/downloads.ts";
 import type { Trust } from "../../src/core/authors/judge.ts";
 import { judgeProgram } from "../../src/core/authors/programs.ts";
 import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
@@ -13,11 +14,12 @@ import {
   type UpgradeOffer,
   type UpgradeState,
 } from "../../src/core/fleet-model/upgrade.ts";
-import { concat } from "../../src/core/kernel/bytes.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
+import { transferLimits } from "../../src/core/kernel/transfer.ts";
 import { encodeUtf8 } from "../../src/core/kernel/utf8.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import type { FileOperation, FileOutcome } from "../../src/core/protocol/files.ts";
+import { downloadPorts, type Ask } from "./agent-errands.ts";
 
 /** How an upgrade of an agent goes. `boasts`: it says that it has upgraded, and has not. */
 export const upgradeFates = ["works", "fails", "hangs", "boasts", "is a package", "has no archive"] as const;
@@ -101,7 +103,7 @@ export class AgentInstallation {
       if (reply?.type !== "upgrade") return end("failed", "its bolt offers nothing");
       const why = this.#whyNot(reply, agent);
       if (why !== null) return end("failed", why);
-      fetchArchive(agent, reply, [], (isWhole) => {
+      fetchArchive(agent, reply, (isWhole) => {
         if (!isWhole) end("failed", "the archive did not come whole");
         else if (this.#fate !== "hangs") agent.after(this.#trialUs, () => this.#afterTrial(agent, reply, end));
       });
@@ -133,17 +135,19 @@ export class AgentInstallation {
   }
 }
 
-function fetchArchive(
-  agent: UpgradingAgent,
-  offer: UpgradeOffer,
-  parts: readonly Uint8Array[],
-  done: (isWhole: boolean) => void,
-): void {
-  const held = concat(...parts);
-  if (held.length >= offer.size) return done(sha256Hex(held) === offer.digest);
-  agent.ask({ type: "file-part", hostname: agent.hostname, digest: offer.digest, from: held.length }, (reply) => {
-    if (reply?.type === "file-part" && reply.bytes.length > 0)
-      fetchArchive(agent, offer, [...parts, reply.bytes], done);
-    else done(false);
-  });
+/** An `UpgradingAgent` has no clock, so the download counts its pauses, and a whole stall for each lost reply. */
+function fetchArchive(agent: UpgradingAgent, { digest, size }: UpgradeOffer, done: (isWhole: boolean) => void): void {
+  let nowMs = 0;
+  const ask: Ask = (request, onReply) =>
+    agent.ask(request, (reply) => {
+      if (reply === null) nowMs += transferLimits.stallMs;
+      onReply(reply);
+    });
+  const after = (delayUs: number, action: () => void): void => {
+    nowMs += delayUs / 1_000;
+    agent.after(delayUs, action);
+  };
+  const ports = downloadPorts({ hostname: agent.hostname, bolts: [ask], after, nowMs: () => nowMs });
+  const downloads = new Downloads({ ...ports, isOwnUp: true, partBytes });
+  downloads.fetch({ path: "the agent", digest, size }, [], ({ type }) => done(type === "whole"));
 }

@@ -112,18 +112,22 @@ export class AgentConnection {
     return !this.#isProofDue;
   }
 
+  /** Here and in `ask`, the bytes that arrive on the connection prolong `timeoutMs`. */
   unary(method: AgentMethod, bytes: Uint8Array, timeoutMs: number): Promise<AgentCallOutcome> {
     return new Promise((resolve) => {
       let reply: Uint8Array | undefined;
       const call = this.#client.call(agentPath(method), {
-        timeoutMs,
+        timeoutMs: null,
         bytesMax: agentReplyBytesMax,
         onMessage: (message) => (reply ??= message),
-        onEnd: (end) =>
-          resolve(end.code === statusCodes.ok && reply !== undefined ? { ok: true, reply } : failureOf(end)),
+        onEnd: (end) => {
+          unwatch();
+          resolve(end.code === statusCodes.ok && reply !== undefined ? { ok: true, reply } : failureOf(end));
+        },
       });
-      if (call === null) resolve(failureOf(connectionLost));
-      else call.end(bytes);
+      if (call === null) return resolve(failureOf(connectionLost));
+      const unwatch = this.#client.watchRequest(bytes.length, timeoutMs, () => call.giveUp());
+      call.end(bytes);
     });
   }
 
@@ -133,9 +137,10 @@ export class AgentConnection {
       if (this.#isDown || this.#pending !== null) {
         return resolve({ ok: false, why: "unreachable", detail: "the stream is not free" });
       }
-      const timer = setTimeout(() => this.#over({ ok: false, why: "late", detail: "no answer in time" }), timeoutMs);
+      const onLate = (): void => this.#over({ ok: false, why: "late", detail: "no answer in time" });
+      const unwatch = this.#client.watchRequest(bytes.length, timeoutMs, onLate);
       this.#pending = (outcome) => {
-        clearTimeout(timer);
+        unwatch();
         this.#pending = null;
         resolve(outcome);
       };

@@ -1,9 +1,11 @@
 /**
  * Manages an agent's connections ("lines") to bolts. The home line, to the bolt that the agent last called as its
- * owner, stays open because pushes come over it. A line to any other bolt is closed after one call, or kept as the
- * spare line while that bolt sends parts of files.
+ * owner, stays open because pushes come over it. A line to any other bolt is closed after one call. The parts of a
+ * large file, and any part from another bolt, take a line for files, so that check-ins and pushes do not wait (FI-7).
  */
 import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
+import type { BoltId } from "../../src/core/kernel/id.ts";
+import { transferLimits } from "../../src/core/kernel/transfer.ts";
 import {
   AgentConnection,
   type ConnectionEnd,
@@ -11,6 +13,7 @@ import {
   type AgentCallOutcome,
 } from "./agent-connection.ts";
 import type { AgentMethod } from "./agent-service.ts";
+import { FileLine } from "./file-line.ts";
 
 export interface AgentConnectionsOptions extends Pick<
   AgentConnectionOptions,
@@ -30,16 +33,19 @@ export interface AgentCall {
   readonly handshakeMs?: AgentConnectionOptions["handshakeMs"];
   /** The request goes over the home line, which is moved to this endpoint if need be. */
   readonly isToOwner: boolean;
+  /** It is for one of many parts of a file. */
+  readonly isBulk?: boolean;
 }
 
-/** A line for files is closed when it was not used for so long. */
-const idleMs = 2_000;
+const closedHere: AgentCallOutcome = { ok: false, why: "unreachable", detail: "closed here" };
 
 export class AgentConnections {
   readonly #options: AgentConnectionsOptions;
   #home: AgentConnection | null = null;
-  /** The line to another bolt that has just sent a part of a file. */
-  #spare: { readonly line: AgentConnection; readonly timer: NodeJS.Timeout } | null = null;
+  /** Made at first use. */
+  #fileLines: Map<BoltId, FileLine> | undefined;
+  /** Until when all parts take the home line, because its bolt has taken no second connection. */
+  #homeOnlyUntilMs = 0;
   #wasReplaced = false;
   #isClosed = false;
 
@@ -47,24 +53,22 @@ export class AgentConnections {
     this.#options = options;
   }
 
-  /** Send one request at a time; only a request for a part of a file may run beside it. */
-  async send({ endpoint, method, bytes, timeoutMs, handshakeMs, isToOwner }: AgentCall): Promise<AgentCallOutcome> {
+  /** Send one request at a time; only requests for parts of files may run beside it. */
+  async send(call: AgentCall): Promise<AgentCallOutcome> {
+    const { endpoint, method, bytes, timeoutMs, handshakeMs, isToOwner } = call;
     if (isToOwner && this.#home !== null && !this.#home.isDown && isSame(this.#home.door, endpoint)) {
       return this.#home.ask(bytes, timeoutMs);
     }
-    const isPart = method === "GetFilePart";
-    if (isPart && this.#home?.door.bolt === endpoint.bolt && this.#home.isVerified)
-      return this.#home.unary(method, bytes, timeoutMs);
+    if (method === "GetFilePart") return this.#askForPart(call);
     if (isToOwner) this.disconnect();
     const isForCheckIn = isToOwner && method === "CheckIn";
     const options = { ...this.#options, door: endpoint, handshakeMs, isForCheckIn, wasReplaced: this.#wasReplaced };
     const onDown = (line: AgentConnection, end: ConnectionEnd): void => this.#onDown(line, end);
-    const spare = isPart ? this.#takeSpare(endpoint) : null;
-    const line = spare ?? (await AgentConnection.connect({ ...options, onDown }));
+    const line = await AgentConnection.connect({ ...options, onDown });
     if (!(line instanceof AgentConnection)) return line;
     if (this.#isClosed) {
       line.close();
-      return { ok: false, why: "unreachable", detail: "closed here" };
+      return closedHere;
     }
     if (isToOwner) {
       this.#home = line;
@@ -72,20 +76,39 @@ export class AgentConnections {
       return line.ask(bytes, timeoutMs);
     }
     const outcome = await line.unary(method, bytes, timeoutMs);
-    if (isPart && outcome.ok) this.#spare = { line, timer: setTimeout(() => this.#takeSpare(null), idleMs).unref() };
-    else line.close();
+    line.close();
     return outcome;
   }
 
-  /** Returns the spare line if it leads to this endpoint, and otherwise closes it. */
-  #takeSpare(endpoint: BoltEndpoint | null): AgentConnection | null {
-    if (this.#spare === null) return null;
-    const { line, timer } = this.#spare;
-    this.#spare = null;
-    clearTimeout(timer);
-    if (endpoint !== null && !line.isDown && isSame(line.door, endpoint)) return line;
-    line.close();
-    return null;
+  /** A congested line or a full port may let no second connection through, while the home line works. */
+  async #askForPart({ endpoint, bytes, timeoutMs, isBulk = false }: AgentCall): Promise<AgentCallOutcome> {
+    if (this.#isClosed) return closedHere;
+    let home = this.#homeAt(endpoint.bolt);
+    if (home === null || (isBulk && performance.now() >= this.#homeOnlyUntilMs)) {
+      const outcome = await this.#fileLine(endpoint, home).ask(bytes, timeoutMs);
+      home = this.#homeAt(endpoint.bolt);
+      if (outcome.isUnconnected !== true || home === null) return outcome;
+      this.#homeOnlyUntilMs = performance.now() + transferLimits.stallMs;
+    }
+    return home.unary("GetFilePart", bytes, timeoutMs);
+  }
+
+  #homeAt(bolt: BoltId): AgentConnection | null {
+    return this.#home?.door.bolt === bolt && this.#home.isVerified ? this.#home : null;
+  }
+
+  /** The handshake may have to share the line with the downloads of many machines. */
+  #fileLine(endpoint: BoltEndpoint, home: AgentConnection | null): FileLine {
+    const lines = (this.#fileLines ??= new Map<BoltId, FileLine>());
+    const options = { ...this.#options, door: home?.door ?? endpoint, handshakeMs: transferLimits.stallMs };
+    const line =
+      lines.get(endpoint.bolt) ??
+      new FileLine(
+        (onDown) => AgentConnection.connect({ ...options, onDown }),
+        () => lines.delete(endpoint.bolt),
+      );
+    lines.set(endpoint.bolt, line);
+    return line;
   }
 
   watch(everyMs: number | null): void {
@@ -94,7 +117,7 @@ export class AgentConnections {
 
   close(): void {
     this.#isClosed = true;
-    this.#takeSpare(null);
+    for (const line of this.#fileLines?.values() ?? []) line.close();
     this.disconnect();
   }
 

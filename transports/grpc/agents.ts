@@ -14,9 +14,11 @@ import { agentServiceDefinition, replacedHeader, staysHeader, type AgentMethod }
 import type { GrpcPort } from "./port.ts";
 import { ReplacedStreams, plainAddress, sourceOf } from "./replaced-streams.ts";
 import {
+  admitsPart,
   busyReply,
   busyWaitMs,
   fileQueueLimits,
+  partLimits,
   WorkQueue,
   workQueueLimits,
   type WorkThread,
@@ -77,6 +79,7 @@ export const eventLoop: WorkThread = { nowMs: () => performance.now(), soon: (ac
 const attemptLimits: RateLimit = { burst: 20, every: 6_000, namesMax: 4_096 };
 
 type Unary = ServerUnaryCall<Buffer, Buffer>;
+type Failure = NonNullable<Parameters<sendUnaryData<Buffer>>[0]>;
 
 export class Agents {
   readonly #options: AgentsOptions;
@@ -90,6 +93,7 @@ export class Agents {
   readonly #replaced = new ReplacedStreams();
   readonly #lost = new LostStreams(performance.now());
   readonly #ticker = setInterval(() => this.#lost.onTick(performance.now()), tickMs).unref();
+  #openParts = 0;
   #isClosed = false;
 
   constructor(port: GrpcPort, options: AgentsOptions) {
@@ -154,17 +158,50 @@ export class Agents {
       takeFromLimit(this.#attempts, source, attemptLimits, performance.now());
       return done({ code: status.UNAUTHENTICATED, details: "no signature under this key may be believed" });
     }
+    const noRoom = method === "GetFilePart" ? this.#whyNoPart(remote) : null;
+    if (noRoom !== null) return done(noRoom);
+    const closePart = method === "GetFilePart" ? this.#openPart(call, remote) : null;
     const bytes = new Uint8Array(call.request);
     const hasRoom = (method === "GetFilePart" ? this.#fileQueue : this.#queue).take(() => {
       if (call.cancelled || this.#isClosed) return;
       const answer = (reply: Uint8Array, says: AgentReply["type"]): void => {
         if (source !== null && says === "refused")
           takeFromLimit(this.#attempts, source, attemptLimits, performance.now());
+        // A stranger that leaves its refusal unread must take no room.
+        if (says !== "file-part") closePart?.();
+        // Only enrolled machines get these, which may be large.
+        if (says === "file-part" || says === "dry-run")
+          this.#port.connections.sending(remote, reply.length, performance.now());
         done(null, Buffer.from(reply.buffer, reply.byteOffset, reply.byteLength));
       };
       this.#options.onRequest(envoy, bytes, answer, source === null ? undefined : plainAddress(remote));
     });
-    if (!hasRoom) done(this.#refuseForNow("busy", "too much is asked at once", busyWait()));
+    if (hasRoom) return;
+    closePart?.();
+    done(this.#refuseForNow("busy", "too much is asked at once", busyWait()));
+  }
+
+  #whyNoPart(remote: string): Failure | null {
+    const own = this.#port.connections.countParts(remote, 0);
+    if (admitsPart(own, this.#openParts, this.#fileQueue.waiting)) return null;
+    // A caller that still has a part under way only learns the size of its share, which is no overload.
+    if (own > 0) return retryLater("too many parts are asked for at once", partLimits.extra.retryMs);
+    return this.#refuseForNow("busy", "too much is asked at once", busyWait());
+  }
+
+  /** Counts a part as open until its call is over, or the returned function is called. */
+  #openPart(call: Unary, remote: string): () => void {
+    let isOpen = false;
+    const setOpen = (is: boolean): void => {
+      if (is === isOpen) return;
+      isOpen = is;
+      this.#openParts += is ? 1 : -1;
+      this.#port.connections.countParts(remote, is ? 1 : -1);
+    };
+    setOpen(!call.cancelled);
+    // grpc-js emits this whenever the stream of the call closes, also after the reply.
+    call.once("cancelled", () => setOpen(false));
+    return () => setOpen(false);
   }
 
   /** Accepts an agent's long-lived stream. It replaces any older stream with the same key. */
@@ -240,11 +277,9 @@ export class Agents {
     return envoy;
   }
 
-  #refuseForNow(reason: AgentRefusal, details: string, waitMs: number): Parameters<sendUnaryData<Buffer>>[0] {
+  #refuseForNow(reason: AgentRefusal, details: string, waitMs: number): Failure {
     this.#count(reason);
-    const metadata = new Metadata();
-    metadata.set("grpc-retry-pushback-ms", String(Math.ceil(waitMs)));
-    return { code: status.RESOURCE_EXHAUSTED, details, metadata };
+    return retryLater(details, waitMs);
   }
 
   #count(reason: AgentRefusal): void {
@@ -253,6 +288,12 @@ export class Agents {
 }
 
 const noKey = { code: status.UNAUTHENTICATED, details: "an agent shows a TLS certificate with its Ed25519 key" };
+
+function retryLater(details: string, waitMs: number): Failure {
+  const metadata = new Metadata();
+  metadata.set("grpc-retry-pushback-ms", String(Math.ceil(waitMs)));
+  return { code: status.RESOURCE_EXHAUSTED, details, metadata };
+}
 
 function busyWait(): number {
   return busyWaitMs((bound) => Math.floor(Math.random() * bound));

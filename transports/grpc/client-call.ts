@@ -23,7 +23,7 @@ export interface CallStatus {
 
 export interface CallOptions {
   readonly metadata?: Readonly<Record<string, string>>;
-  /** The time for the whole call; null for a call that stays open. */
+  /** The time for the whole call; null for a call that stays open, or whose caller watches it. */
   readonly timeoutMs: number | null;
   /** The largest incoming message. A longer one ends the call before memory is allocated for it. */
   readonly bytesMax: number;
@@ -49,18 +49,21 @@ export class ClientCall {
   #status: CallStatus = connectionLost;
   #isOver = false;
 
-  constructor(stream: ClientHttp2Stream, options: CallOptions) {
+  /** `onBytes` is told of all that arrives, also before a message is whole. */
+  constructor(stream: ClientHttp2Stream, options: CallOptions, onBytes: (bytes: number) => void) {
     this.#stream = stream;
     this.#options = options;
-    const late = (): void => this.#finish({ code: statusCodes.deadlineExceeded, detail: "no answer in time" });
-    this.#timer = options.timeoutMs === null ? undefined : setTimeout(late, options.timeoutMs);
+    this.#timer = options.timeoutMs === null ? undefined : setTimeout(() => this.giveUp(), options.timeoutMs);
     stream.on("response", (headers) => {
       options.onHeaders?.(headers);
       if (headers[":status"] === constants.HTTP_STATUS_OK) this.#status = statusIn(headers);
       else this.#fail(`it answers with HTTP status ${headers[":status"]}`);
     });
     stream.on("trailers", (headers: IncomingHttpHeaders) => (this.#status = statusIn(headers)));
-    stream.on("data", (chunk: Buffer) => this.#onData(chunk));
+    stream.on("data", (chunk: Buffer) => {
+      onBytes(chunk.length);
+      this.#onData(chunk);
+    });
     for (const event of ["end", "error", "close"]) stream.on(event, () => this.#finish(this.#status));
   }
 
@@ -71,6 +74,11 @@ export class ClientCall {
   /** Writes the last message. */
   end(message: Uint8Array): void {
     if (this.#stream.writable) this.#stream.end(framed(message));
+  }
+
+  /** Ends the call as too late. */
+  giveUp(): void {
+    this.#finish({ code: statusCodes.deadlineExceeded, detail: "no answer in time" });
   }
 
   #onData(chunk: Buffer): void {

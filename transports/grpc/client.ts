@@ -6,6 +6,7 @@ import { connect as connectHttp2, type ClientHttp2Session } from "node:http2";
 import type { Socket } from "node:net";
 import { connect as connectTls, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
 import { ClientCall, type CallOptions } from "./client-call.ts";
+import { CallDeadline, msToSend } from "./call-deadline.ts";
 import { proofBytes } from "./bolt-proof.ts";
 
 interface PemTls {
@@ -45,6 +46,8 @@ const pinnedTls = { ca: [], rejectUnauthorized: false, ALPNProtocols: ["h2"], mi
 const groups = /^3\.[0-4]\./u.test(process.versions.openssl) ? { ecdhCurve: "X25519:P-256:P-384:P-521" } : {};
 /** The flow-control window. With HTTP/2's default of 64 KiB a large answer would take many round trips. */
 const windowBytes = 1_048_576;
+/** The answers to pings wait behind a slow reply. This many cover a whole window at the least rate. */
+const maxOutstandingPings = 256;
 
 /** Reads certificate and key ahead of any connection, which takes milliseconds. */
 export function preparedTls(tls: PemTls): ClientOptions["tls"] {
@@ -56,6 +59,13 @@ export class GrpcClient {
   readonly #session: ClientHttp2Session;
   #timer: NodeJS.Timeout | undefined;
   #ping: ClientOptions["ping"];
+  /** The deadlines of the calls that the arriving bytes prolong. */
+  #deadlines: readonly CallDeadline[] = [];
+  /** When a call last got bytes, and when the server was last sent something. */
+  #heardMs = 0;
+  #spokeMs = 0;
+  /** Until when a large request may still be on its way, with a ping behind it. */
+  #sendingUntilMs = 0;
 
   private constructor(socket: TLSSocket, session: ClientHttp2Session, ping: ClientOptions["ping"]) {
     this.#socket = socket;
@@ -93,7 +103,11 @@ export class GrpcClient {
         if (socket.alpnProtocol !== "h2") return lost();
         const settings = { enablePush: false, initialWindowSize: windowBytes };
         const authority = { protocol: "https:", hostname: host.includes(":") ? `[${host}]` : host, port: String(port) };
-        const session = connectHttp2(authority as URL, { createConnection: () => socket, settings });
+        const session = connectHttp2(authority as URL, {
+          createConnection: () => socket,
+          settings,
+          maxOutstandingPings,
+        });
         session.on("error", lost).once("remoteSettings", () => {
           if (session.destroyed) return lost();
           clearTimeout(timer);
@@ -113,7 +127,33 @@ export class GrpcClient {
     if (this.#session.closed || this.#session.destroyed) return null;
     const timeout = options.timeoutMs === null ? {} : { "grpc-timeout": `${Math.ceil(options.timeoutMs)}m` };
     const headers = { ":method": "POST", ":path": path, "content-type": "application/grpc", te: "trailers" };
-    return new ClientCall(this.#session.request({ ...headers, ...timeout, ...options.metadata }), options);
+    const stream = this.#session.request({ ...headers, ...timeout, ...options.metadata });
+    return new ClientCall(stream, options, (bytes) => this.#onBytes(bytes));
+  }
+
+  /**
+   * Watches a request of so many bytes that is being sent, until the returned function is called. `onLate` is called
+   * after `timeoutMs`, and later if the request is large or bytes arrive on this connection.
+   */
+  watchRequest(bytes: number, timeoutMs: number, onLate: () => void): () => void {
+    const deadline = new CallDeadline(timeoutMs + msToSend(bytes), onLate);
+    this.#spokeMs = performance.now();
+    this.#sendingUntilMs = Math.max(this.#sendingUntilMs, this.#spokeMs + msToSend(bytes));
+    this.#deadlines = [...this.#deadlines, deadline];
+    return () => {
+      deadline.cancel();
+      this.#deadlines = this.#deadlines.filter((one) => one !== deadline);
+      if (this.#deadlines.length === 0) this.#sendingUntilMs = 0;
+    };
+  }
+
+  /** The server's own ping waits behind a slow reply, so this side shows meanwhile that it is alive. */
+  #onBytes(bytes: number): void {
+    const nowMs = (this.#heardMs = performance.now());
+    for (const deadline of this.#deadlines) deadline.onBytes(bytes, nowMs);
+    if (this.#deadlines.length === 0 || nowMs - this.#spokeMs < this.#ping.answerMs / 2) return;
+    this.#spokeMs = nowMs;
+    if (!this.#session.destroyed) this.#session.ping(() => undefined);
   }
 
   /** Ends the connection at once, and its calls with it. */
@@ -135,8 +175,17 @@ export class GrpcClient {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
       if (this.#session.destroyed) return this.close();
-      this.#timer = setTimeout(() => this.close(), times.answerMs).unref();
+      this.#awaitAnswer(times.answerMs);
       this.#session.ping((error) => (error === null ? this.#pingLater() : this.close()));
     }, times.everyMs).unref();
+  }
+
+  /** The ping or its answer may wait behind data, and then the time for it begins when that has passed. */
+  #awaitAnswer(waitMs: number): void {
+    this.#timer = setTimeout(() => {
+      const leftMs = Math.max(this.#heardMs, this.#sendingUntilMs) + this.#ping.answerMs - performance.now();
+      if (leftMs > 0) this.#awaitAnswer(leftMs);
+      else this.close();
+    }, waitMs).unref();
   }
 }

@@ -1,12 +1,17 @@
 /**
  * Tracks the connections of the gRPC port with their callers, and cuts idle ones. The first message has one timeout and
  * later messages another. Neither applies while a stream holds the connection: its owner watches it then (TR-22).
+ * The second begins only when a large reply has had its time. A connection that is pinged is also cut when no byte has
+ * come for as long as a ping and its answer may take; the answer itself may be late, because it waits behind data.
  *
  *   accepted --TLS done--> silent --a message--> spoken to --hold--> held --release--> spoken to
  */
 import type { Socket } from "node:net";
 import type { ConnectionSlots } from "../../src/adapters/os/connection-slots.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
+import { msAtLeastRate } from "../../src/core/kernel/transfer.ts";
+import { downloadLimits } from "../../src/core/agent/downloads.ts";
+import { fileLimits } from "../../src/core/policy/file-source.ts";
 import type { TLSSocket } from "node:tls";
 
 interface Connection {
@@ -16,6 +21,12 @@ interface Connection {
   heardMs: number;
   hasSpoken: boolean;
   holds: number;
+  /** The parts of files that it has asked for, and that are not written yet. */
+  parts: number;
+  /** For how many sweeps it may be silent (0: it is not pinged), for how many it has been, and what it had sent before. */
+  silentSweepsMax: number;
+  silentSweeps: number;
+  bytesRead: number;
   /** The TLS socket of an agent, kept until the bolt has proven its key on it. */
   unproven?: TLSSocket | undefined;
 }
@@ -30,6 +41,9 @@ export interface ConnectionTimes {
 }
 
 export const connectionTimes: ConnectionTimes = { firstMessage: 10_000, nextMessage: 60_000 };
+
+/** All that an agent may have asked for at once. */
+const windowBytes = downloadLimits.parts * fileLimits.partBytes;
 
 export class Connections {
   readonly #slots: ConnectionSlots;
@@ -50,7 +64,17 @@ export class Connections {
   }
 
   add(remote: string, socket: Socket, nowMs: number): void {
-    const made = { socket, envoy: null, heardMs: nowMs, hasSpoken: false, holds: 0 };
+    const made = {
+      socket,
+      envoy: null,
+      heardMs: nowMs,
+      hasSpoken: false,
+      holds: 0,
+      parts: 0,
+      silentSweepsMax: 0,
+      silentSweeps: 0,
+      bytesRead: 0,
+    };
     this.#open.set(remote, made);
     socket.once("close", () => {
       if (this.#open.get(remote)?.socket === socket) this.#open.delete(remote);
@@ -81,7 +105,27 @@ export class Connections {
     const found = this.#open.get(remote);
     if (found === undefined) return;
     found.hasSpoken = true;
-    found.heardMs = nowMs;
+    found.heardMs = Math.max(found.heardMs, nowMs);
+  }
+
+  /** Notes that an enrolled machine is sent a large reply, which may lie in the kernel for long after it was written. */
+  sending(remote: string, bytes: number, nowMs: number): void {
+    const found = this.#open.get(remote);
+    if (found === undefined) return;
+    const doneMs = Math.max(found.heardMs, nowMs) + msAtLeastRate(bytes);
+    found.heardMs = Math.min(doneMs, nowMs + msAtLeastRate(Math.max(bytes, windowBytes)));
+  }
+
+  /** Changes the number of the caller's unwritten parts, and returns it. */
+  countParts(remote: string, change: number): number {
+    const found = this.#open.get(remote);
+    return found === undefined ? 0 : (found.parts += change);
+  }
+
+  /** Silence is counted in sweeps, so the time in which this process itself stands still is held against nobody. */
+  expectPingAnswers(remote: string, withinSweeps: number): void {
+    const found = this.#open.get(remote);
+    if (found !== undefined) found.silentSweepsMax = withinSweeps;
   }
 
   /** Exempts the connection from the idle timeouts, until the returned function is called. */
@@ -122,12 +166,23 @@ export class Connections {
   /** Cuts the connections that were idle for too long, and returns their number. */
   sweep(nowMs: number): number {
     let cut = 0;
-    for (const { socket, heardMs, hasSpoken, holds } of this.#open.values()) {
+    for (const connection of this.#open.values()) {
+      const { socket, heardMs, hasSpoken, holds, parts } = connection;
       const allowedMs = hasSpoken ? this.#times.nextMessage : this.#times.firstMessage;
-      if (holds > 0 || nowMs - heardMs < allowedMs) continue;
+      // A stream does not excuse a caller that leaves its parts unread, since those take room from all others.
+      const isIdle = (holds === 0 || parts > 0) && nowMs - heardMs >= allowedMs;
+      if (!isIdle && !isSilent(connection)) continue;
       socket.destroy();
       cut++;
     }
     return cut;
   }
+}
+
+function isSilent(connection: Connection): boolean {
+  if (connection.silentSweepsMax === 0) return false;
+  const { bytesRead } = connection.socket;
+  connection.silentSweeps = bytesRead === connection.bytesRead ? connection.silentSweeps + 1 : 0;
+  connection.bytesRead = bytesRead;
+  return connection.silentSweeps >= connection.silentSweepsMax;
 }

@@ -14,7 +14,6 @@ import {
 import {
   Server,
   ServerCredentials,
-  type ChannelOptions,
   type ConnectionInjector,
   type ServiceDefinition,
   type UntypedServiceImplementation,
@@ -55,6 +54,10 @@ const portCount = 65_536;
  */
 const closePing = { everyMs: 15_000, answerMs: 20_000 };
 const watchedMax = 2_000;
+/** The pings of all other connections. They are rare, because agents are many and peers have keepalives of their own. */
+const rarePing = { everyMs: 120_000, answerMs: 20_000 };
+/** The longest time that grpc-js takes as an option. */
+const neverMs = 2_147_483_647;
 
 /**
  * A grpc-js server, and the means to hand it a connection. grpc-js pings all connections of a server at one interval,
@@ -63,6 +66,8 @@ const watchedMax = 2_000;
 interface Http2Side {
   readonly server: Server;
   readonly injector: ConnectionInjector;
+  /** The sweeps within which a living caller answers a ping, or sends anything else. */
+  readonly silentSweeps: number;
 }
 
 export class GrpcPort {
@@ -71,7 +76,7 @@ export class GrpcPort {
   readonly #tcp: TcpServer;
   readonly #tls: TlsServer;
   readonly #watched: Http2Side;
-  readonly #others: Http2Side = http2Side({});
+  readonly #others: Http2Side;
   #watchedCount = 0;
   readonly #sweeper: NodeJS.Timeout;
   /** Ports that stand in for the real ones, by both ends of a connection; see `#take`. */
@@ -85,8 +90,10 @@ export class GrpcPort {
     this.#tcp = tcp;
     this.connections = new Connections(slots, times);
     this.#pins = [pinOfPem(tls.certChain)];
-    const { everyMs, answerMs } = times.ping ?? closePing;
-    this.#watched = http2Side({ "grpc.keepalive_time_ms": everyMs, "grpc.keepalive_timeout_ms": answerMs });
+    const { ping = closePing } = times;
+    const sweepMs = Math.min(times.firstMessage, ping.answerMs) / 4;
+    this.#watched = http2Side(ping, sweepMs);
+    this.#others = http2Side(rarePing, sweepMs);
     this.#tls = createTlsServer({
       ...contextOf(tls),
       requestCert: true,
@@ -98,7 +105,7 @@ export class GrpcPort {
     });
     tcp.on("connection", (socket: Socket) => slots.take(socket) && this.#take(socket));
     this.#tls.on("secureConnection", (socket: TLSSocket) => this.#handToHttp2(socket));
-    this.#sweeper = setInterval(() => this.connections.sweep(performance.now()), times.firstMessage / 4);
+    this.#sweeper = setInterval(() => this.connections.sweep(performance.now()), sweepMs);
     this.#sweeper.unref();
   }
 
@@ -195,16 +202,26 @@ export class GrpcPort {
     const certificate = socket.getPeerX509Certificate();
     const envoy = certificate === undefined ? undefined : envoyOf(certificate);
     if (envoy !== undefined) this.connections.identify(remoteOf(socket), envoy, socket);
-    if (envoy === undefined || this.#watchedCount >= watchedMax) return this.#others.injector.injectConnection(socket);
-    this.#watchedCount++;
-    socket.once("close", () => this.#watchedCount--);
-    this.#watched.injector.injectConnection(socket);
+    const side = envoy === undefined || this.#watchedCount >= watchedMax ? this.#others : this.#watched;
+    this.connections.expectPingAnswers(remoteOf(socket), side.silentSweeps);
+    if (side === this.#watched) {
+      this.#watchedCount++;
+      socket.once("close", () => this.#watchedCount--);
+    }
+    side.injector.injectConnection(socket);
   }
 }
 
-function http2Side(options: ChannelOptions): Http2Side {
-  const server = new Server({ ...listenOptions, ...options });
-  return { server, injector: server.createConnectionInjector(ServerCredentials.createInsecure()) };
+/** grpc-js only sends the pings. It would end a connection whose bytes still flow, so `Connections` ends the dead ones. */
+function http2Side({ everyMs, answerMs }: typeof closePing, sweepMs: number): Http2Side {
+  const server = new Server({
+    ...listenOptions,
+    "grpc.keepalive_time_ms": everyMs,
+    "grpc.keepalive_timeout_ms": neverMs,
+    "grpc.max_connection_idle_ms": neverMs,
+  });
+  const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
+  return { server, injector, silentSweeps: Math.ceil((everyMs + answerMs) / sweepMs) };
 }
 
 function remoteOf(socket: Socket, port = socket.remotePort ?? 0): string {

@@ -18,7 +18,18 @@ export interface WorkQueueLimits {
 
 export const workQueueLimits: WorkQueueLimits = { waitingMax: 2_048, sliceMs: 5, fairPieces: 16 };
 /** Parts of files have a queue of their own, of which one is started in each turn, so that they delay no check-in (FI-7). */
-export const fileQueueLimits: WorkQueueLimits = { waitingMax: 256, sliceMs: 0 };
+export const fileQueueLimits: WorkQueueLimits = { waitingMax: 320, sliceMs: 0 };
+/**
+ * A part is "open" from its request until the kernel has taken the reply, of which the process holds about two copies.
+ * Only a caller's first open part may use all of the room, so those that ask for many at once push nobody out.
+ */
+export const partLimits = { openMax: 512, extra: { waitingMax: 64, openMax: 192, retryMs: 250 } } as const;
+
+/** Whether a request for a part may join the queue. `own`: the open parts of its caller, among all that are `open`. */
+export function admitsPart(own: number, open: number, waiting: number): boolean {
+  const { openMax, extra } = partLimits;
+  return own === 0 ? open < openMax : open < extra.openMax && waiting < extra.waitingMax;
+}
 /**
  * The connections that wait to be accepted, one in each turn. In vigosrv this queue is the kernel's, which ignores
  * further ones; their callers' kernels ask again.

@@ -47,7 +47,7 @@ export const upgradeLimits = {
   /** How often an agent says that it is at work, and after what silence its upgrade has failed. */
   progressMs: 15_000,
   silenceMs: 90_000,
-  /** The time allowed for the first run of the new agent, and for the whole upgrade. */
+  /** The time allowed for the first run of the new agent, and for all that follows the last progress of its download. */
   trialMs: 600_000,
   wholeMs: 1_800_000,
 } as const;

@@ -35,11 +35,14 @@ export interface BoltRequest {
   readonly endpoint: BoltEndpoint;
   readonly method: "Enrol" | "CheckIn" | "ReportRun" | "DryRun" | "GetFilePart" | "Upgrade";
   readonly bytes: Uint8Array;
+  /** The bytes that arrive on its connection prolong this. */
   readonly timeoutMs: number;
   /** The time for a new connection whose host has accepted it, if that is to be longer than usual. */
   readonly handshakeMs?: number;
   /** Whether it goes to the agent's owner, over the connection that stays open. */
   readonly isToOwner: boolean;
+  /** It is for one of many parts of a file, which take a connection of their own. */
+  readonly isBulk?: boolean;
 }
 
 export type BoltResponse =

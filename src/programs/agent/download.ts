@@ -1,28 +1,24 @@
-/**
- * Fetches the source files of one run, part by part: from the agent's bolt, else from those of its fallback list
- * (FI-10). A bolt that is silent, or has made the run wait too long, is not asked again in that run, so many files cost
- * no more waiting than one.
- */
-import { setTimeout as sleep } from "node:timers/promises";
+/** Connects the download of source files and of the agent's program (core/agent/downloads.ts) to real bolts and timers. */
 import { Refused } from "../../adapters/os/refused.ts";
+import {
+  damaged,
+  Downloads,
+  sourceUnreachable,
+  type PartialFile,
+  type PartOutcome,
+  type PartRequest,
+} from "../../core/agent/downloads.ts";
 import type { SavedEnrollment } from "../../core/agent/machine.ts";
 import { OwnerEndpoints } from "../../core/agent/owner-endpoints.ts";
 import type { BoltEndpoint } from "../../core/fleet-model/statement.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";
-import type { Refusal } from "../../core/kernel/refusal.ts";
+import { transferLimits } from "../../core/kernel/transfer.ts";
 import type { Hostname } from "../../core/pattern/hostname.ts";
-import { partLength } from "../../core/policy/file-source.ts";
 import type { FileSource } from "../../core/policy/resource.ts";
 import { decodeAgentReply, sealAgentRequest } from "../../core/wire/agent-frames.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";
 import type { AgentHost } from "./agent-process.ts";
-import { isContentOf } from "./resources/files/source-cache.ts";
-
-const timeoutMs = 10_000;
-/** How long a bolt may keep the agent waiting for one part. */
-const retryForMs = 120_000;
-/** After so many bolts without an answer, the agent assumes that its own network is down. */
-const silentMax = 3;
+import { rolledBackText, StillRunning } from "./resources/commands/program-result.ts";
 
 export interface DownloadOptions {
   readonly hostname: Hostname;
@@ -32,12 +28,13 @@ export interface DownloadOptions {
   readonly verifier: Verifier;
   /** Aborts when the agent is asked to end. */
   readonly shutdown: AbortSignal;
+  /** Aborts when a rollback has withdrawn the version. */
+  readonly withdrawn?: AbortSignal;
+  /** The own bolt has just answered. */
+  readonly isOwnUp?: boolean;
+  /** What the run before has left unfinished. */
+  readonly earlier?: PartialFile | null;
 }
-
-type PartOutcome =
-  | { readonly type: "part"; readonly bytes: Uint8Array }
-  | { readonly type: "wait"; readonly refusal: Refusal; readonly retryMs: number }
-  | { readonly type: "refused" | "silent"; readonly refusal: Refusal };
 
 /** The bolts that an agent with this enrollment may ask. */
 export function endpointsFor(place: SavedEnrollment): readonly BoltEndpoint[] {
@@ -46,83 +43,60 @@ export function endpointsFor(place: SavedEnrollment): readonly BoltEndpoint[] {
   return [own, ...others.filter(({ bolt }) => bolt !== own.bolt)];
 }
 
-export class Downloads {
+/** The downloads of one run, or of one upgrade. */
+export class BoltDownloads {
   readonly #options: DownloadOptions;
-  readonly #givenUp = new Map<BoltEndpoint, Refusal>();
+  readonly #downloads: Downloads;
+  #pause: NodeJS.Timeout | undefined;
 
   constructor(options: DownloadOptions) {
+    const { endpoints, isOwnUp = false, earlier } = options;
     this.#options = options;
+    this.#downloads = new Downloads(
+      {
+        bolts: endpoints.map((endpoint) => (request, done) => void this.#ask(endpoint, request).then(done)),
+        nowMs: () => performance.now(),
+        after: (delayMs, action) => (this.#pause = setTimeout(action, delayMs)),
+        isOwnUp,
+      },
+      earlier,
+    );
   }
 
-  /** Rejects with `Refused`, which gives the answer of the agent's own bolt and adds those of the others. */
-  async fetch(source: FileSource): Promise<Uint8Array> {
-    const content = new Uint8Array(source.size);
-    const refusals: Refusal[] = [];
-    let silent = 0;
-    for (const endpoint of this.#options.endpoints) {
-      const refusal = this.#givenUp.get(endpoint) ?? (await this.#fill(content, source, endpoint));
-      if (refusal === null) return content;
-      refusals.push(refusal);
-      if (this.#givenUp.has(endpoint) && ++silent === silentMax) break;
-    }
-    const [own = unreachable("it knows none"), ...others] = refusals;
-    const besides = [...new Set(others.map(({ code }) => code))].join(", ");
-    const message = besides === "" ? own.message : `${own.message} Other bolts: ${besides}.`;
-    throw new Refused({ ...own, message, value: source.path });
+  unfinished(): PartialFile | null {
+    return this.#downloads.unfinished();
   }
 
-  /** Downloads the file into `content`. Returns null on success, else the refusal. */
-  async #fill(content: Uint8Array, source: FileSource, endpoint: BoltEndpoint): Promise<Refusal | null> {
-    for (let from = 0; from < source.size;) {
-      let outcome = await this.#awaitPart(source, from, endpoint);
-      // If the connection breaks midway, the part is asked for again, so that earlier parts are not lost.
-      if (outcome.type === "silent" && from > 0) outcome = await this.#awaitPart(source, from, endpoint);
-      if (outcome.type === "silent" || outcome.type === "wait") this.#givenUp.set(endpoint, outcome.refusal);
-      if (outcome.type !== "part") return outcome.refusal;
-      if (outcome.bytes.length !== partLength(source, from)) return damaged;
-      content.set(outcome.bytes, from);
-      from += outcome.bytes.length;
-    }
-    return isContentOf(source, content) ? null : damaged;
+  /** Rejects with `Refused`, or with `StillRunning` if the version is withdrawn. */
+  fetch(source: FileSource, following: Iterable<FileSource> = []): Promise<Uint8Array> {
+    const { shutdown, withdrawn } = this.#options;
+    const signals = withdrawn === undefined ? [shutdown] : [shutdown, withdrawn];
+    const cancel = (): void => this.#downloads.cancel();
+    if (signals.some(({ aborted }) => aborted)) cancel();
+    for (const signal of signals) signal.addEventListener("abort", cancel);
+    return new Promise((resolve, reject) => {
+      this.#downloads.fetch(source, following, (outcome) => {
+        clearTimeout(this.#pause);
+        for (const signal of signals) signal.removeEventListener("abort", cancel);
+        if (outcome.type === "whole") return resolve(outcome.bytes);
+        if (outcome.type === "refused") return reject(new Refused(outcome.refusal));
+        if (withdrawn?.aborted === true) return reject(new StillRunning(rolledBackText));
+        const message = "The agent was stopped before the download finished; its next run fetches it.";
+        reject(new Refused({ code: "SOURCE_UNREACHABLE", message, value: source.path }));
+      });
+    });
   }
 
-  async #awaitPart(source: FileSource, from: number, endpoint: BoltEndpoint): Promise<PartOutcome> {
-    const { shutdown: signal } = this.#options;
-    for (let leftMs = retryForMs; !signal.aborted;) {
-      const outcome = await this.#ask(source, from, endpoint);
-      if (outcome.type !== "wait") return outcome;
-      const waitMs = Math.max(outcome.retryMs, 100);
-      if ((leftMs -= waitMs) < 0) return outcome;
-      await sleep(waitMs, undefined, { signal }).catch(() => undefined);
-    }
-    const message = "The agent was stopped before the download finished; its next run fetches it.";
-    throw new Refused({ code: "SOURCE_UNREACHABLE", message, value: source.path });
-  }
-
-  async #ask({ digest }: FileSource, from: number, endpoint: BoltEndpoint): Promise<PartOutcome> {
+  async #ask(endpoint: BoltEndpoint, { digest, from, isBulk }: PartRequest): Promise<PartOutcome> {
     const { hostname, send, verifier } = this.#options;
     const bytes = sealAgentRequest({ type: "file-part", hostname, digest, from });
-    const response = await send({ endpoint, method: "GetFilePart", bytes, timeoutMs, isToOwner: false });
+    const { stallMs: timeoutMs } = transferLimits;
+    const response = await send({ endpoint, method: "GetFilePart", bytes, timeoutMs, isToOwner: false, isBulk });
     if (!response.ok) {
-      const refusal = unreachable(response.detail);
-      return response.why === "busy"
-        ? { type: "wait", refusal, retryMs: response.retryMs }
-        : { type: "silent", refusal };
+      if (response.why !== "busy") return { type: "silent", why: response.detail, isLate: response.why === "late" };
+      return { type: "busy", retryMs: response.retryMs, refusal: sourceUnreachable(response.detail) };
     }
     const reply = decodeAgentReply(response.reply, verifier);
-    if (reply instanceof Malformed) return { type: "refused", refusal: damaged };
-    if (reply.type === "file-part") return { type: "part", bytes: reply.bytes };
-    return reply.type === "wait" || reply.type === "refused" ? reply : { type: "refused", refusal: damaged };
+    return reply instanceof Malformed ? { type: "refused", refusal: damaged } : reply;
   }
 }
-
-function unreachable(why: string): Refusal {
-  const message = `This machine has no copy of the file, and cannot download it from its bolt: ${why}.`;
-  return { code: "SOURCE_UNREACHABLE", message, next: "vigo status" };
-}
-
-const damaged: Refusal = {
-  code: "SOURCE_DAMAGED",
-  message: "What the bolt sent is not the file that the policy names, so it was not used.",
-  next: "on that bolt, run vigocli doctor",
-};

@@ -16,7 +16,7 @@ import { envoyTlsOf, type EnvoyTls } from "../../adapters/crypto/envoy-certifica
 import type { Log } from "../../adapters/os/log.ts";
 import { AgentProcess, type AgentHost, type BoltResponse, type BoltRequest } from "./agent-process.ts";
 import { jitterSeedOf, type Cadence, type StateDir } from "./state-dir.ts";
-import { Downloads, endpointsFor, type DownloadOptions } from "./download.ts";
+import { BoltDownloads, endpointsFor, type DownloadOptions } from "./download.ts";
 import { SourceCache, type Download } from "./resources/files/source-cache.ts";
 import { required } from "../../core/kernel/assert.ts";
 import { duplicateAdvice } from "../../adapters/wording/duplicate-text.ts";
@@ -77,8 +77,8 @@ export interface AgentOptions {
 export interface RunningAgent {
   readonly envoy: EnvoyId;
   readonly process: AgentProcess;
-  /** Fetches the sources of one run, until `shutdown` aborts. */
-  downloader(shutdown: AbortSignal): Download;
+  /** Fetches the sources of one run, until either signal aborts. It goes on with a file that the run before has left. */
+  downloader(shutdown: AbortSignal, withdrawn: AbortSignal): Download;
   /** Resolves when the current run and `others` have ended. The connections stay open until then. */
   stop(others?: Promise<void>): Promise<void>;
 }
@@ -154,8 +154,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
   return {
     envoy,
     process,
-    downloader: (shutdown) =>
-      downloaderOf(process, { send: (request) => connections.send(request), verifier: signatures, shutdown }),
+    downloader: downloaderOf(process, { send: (request) => connections.send(request), verifier: signatures }),
     stop: async (others) => {
       endWatch();
       await process.stop();
@@ -190,16 +189,21 @@ function saveWork(state: StateDir, work: SavedWork): void {
 }
 
 /** The enrollment is read when the first file is needed: the agent may have been handed over since its run began. */
-function downloaderOf(agent: AgentProcess, options: Omit<DownloadOptions, "hostname" | "endpoints">): Download {
-  let downloads: Downloads | undefined;
-  return (source) => {
-    const place = required(agent.saved(), "an agent without a place applies a policy");
-    downloads ??= new Downloads({
-      ...options,
-      hostname: place.receipt.message.hostname,
-      endpoints: endpointsFor(place),
-    });
-    return downloads.fetch(source);
+function downloaderOf(
+  agent: AgentProcess,
+  options: Pick<DownloadOptions, "send" | "verifier">,
+): RunningAgent["downloader"] {
+  let downloads: BoltDownloads | undefined;
+  return (shutdown, withdrawn) => {
+    const earlier = downloads?.unfinished() ?? null;
+    downloads = undefined;
+    return (source, following) => {
+      const place = required(agent.saved(), "an agent without a place applies a policy");
+      const { hostname } = place.receipt.message;
+      const endpoints = endpointsFor(place);
+      downloads ??= new BoltDownloads({ ...options, hostname, endpoints, shutdown, withdrawn, earlier });
+      return downloads.fetch(source, following);
+    };
   };
 }
 

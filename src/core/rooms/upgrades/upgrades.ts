@@ -27,7 +27,9 @@ import { noAnswerText, type CallId, type CallOutcome, type RoomContext, type Wor
 import type { Handlers, Room } from "../room.ts";
 
 interface Upgrade extends UpgradeOrder {
-  readonly begunAt: Micros;
+  /** When it began, or its agent last asked for a part further on in the program. That part begins at `askedFrom`. */
+  advancedAt: Micros;
+  askedFrom: number;
   heardAt: Micros;
   state: UpgradeState;
   why: string;
@@ -113,7 +115,10 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
 
   /** Sends a part of the program. Returns false if the request is not for the program that this agent was offered. */
   givePart(call: CallId, envoy: EnvoyId, { digest, from }: FilePartRequest, ctx: Context): boolean {
-    if (this.#underWay(envoy, ctx.world)?.digest !== digest) return false;
+    const upgrade = this.#underWay(envoy, ctx.world);
+    if (upgrade?.digest !== digest) return false;
+    upgrade.heardAt = ctx.world.now;
+    if (from > upgrade.askedFrom) Object.assign(upgrade, { advancedAt: ctx.world.now, askedFrom: from });
     ctx.file({ type: "read-program", digest, from }, { type: "part", call });
     return true;
   }
@@ -160,7 +165,8 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
     const ended = all.filter(({ state }) => state !== "started");
     if (all.length - ended.length >= upgradeLimits.underWay) return busy;
     const { now } = world;
-    const upgrade: Upgrade = { ...order, begunAt: now, heardAt: now, state: "started", why: "", digest: null };
+    const progress = { advancedAt: now, askedFrom: 0, heardAt: now };
+    const upgrade: Upgrade = { ...order, ...progress, state: "started", why: "", digest: null };
     if (order.dryRun) return upgrade;
     // Evict the one heard from longest ago, not the first begun: a slow one that just ended may not have been read yet.
     const [stalest] = ended.sort((a, b) => a.heardAt - b.heardAt);
@@ -199,7 +205,7 @@ function settle(upgrade: Upgrade, world: World): void {
   else if (world.now > after(upgrade.heardAt, ofMs(upgradeLimits.silenceMs))) {
     cover("an agent fell silent during its upgrade");
     end(upgrade, "failed", "its agent fell silent; see vigo status and the log there");
-  } else if (world.now > after(upgrade.begunAt, ofMs(upgradeLimits.wholeMs)))
+  } else if (world.now > after(upgrade.advancedAt, ofMs(upgradeLimits.wholeMs)))
     end(upgrade, "failed", `it has not ended in ${upgradeLimits.wholeMs / 60_000} minutes`);
   else return;
   upgrade.heardAt = world.now;

@@ -24,7 +24,7 @@ import { softwareVersion } from "../../../core/kernel/software-version.ts";
 import { decodeAgentReply, sealAgentRequest } from "../../../core/wire/agent-frames.ts";
 import { authorsLost } from "../../../core/agent/authors-gate.ts";
 import { loadAuthors } from "../authors/saved.ts";
-import { Downloads } from "../download.ts";
+import { BoltDownloads } from "../download.ts";
 import type { Send } from "../dry-run/ask-bolt.ts";
 import { placeIn } from "../run.ts";
 import type { StateDir } from "../state-dir.ts";
@@ -91,7 +91,8 @@ async function install(offer: UpgradeOffer, installation: Installation, options:
   const hasAuthors = requireAllowed(offer, state);
   log.info("upgrading", { from: softwareVersion, to: version });
   const { hostname } = placeIn(state).receipt.message;
-  const downloads = new Downloads({ hostname, endpoints: [endpoint], send, verifier: createEd25519(), shutdown });
+  const verifier = createEd25519();
+  const downloads = new BoltDownloads({ hostname, endpoints: [endpoint], send, verifier, shutdown, isOwnUp: true });
   const archive = await downloads.fetch({ path: "the agent", digest, size });
   // This is checked again, because a bolt can prolong the download until authors have changed or were turned on.
   requireAllowed(offer, state);

@@ -9,7 +9,7 @@ import { fileLimits } from "../../../../src/core/policy/file-source.ts";
 import type { FileResource } from "../../../../src/core/policy/resource.ts";
 import { sourceUnavailable } from "../../../../src/core/rooms/policy/refusals.ts";
 import { decodeAgentRequest, encodeAgentReply } from "../../../../src/core/wire/agent-frames.ts";
-import { Downloads } from "../../../../src/programs/agent/download.ts";
+import { BoltDownloads } from "../../../../src/programs/agent/download.ts";
 import type { Download } from "../../../../src/programs/agent/resources/files/source-cache.ts";
 import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
 import { digestOf, testFile, type TestFile } from "../../../support/file-sources.ts";
@@ -31,13 +31,18 @@ const lying: Answering = () => ({ type: "file-part", bytes: new Uint8Array(text.
 const lacking: Answering = () => ({ type: "refused", refusal: sourceUnavailable("it is gone") });
 const silent: Answering = () => null;
 
-function from(bolts: readonly Answering[], shutdown = new AbortController().signal): { download: Download } {
+function from(
+  bolts: readonly Answering[],
+  shutdown = new AbortController().signal,
+  withdrawn = new AbortController().signal,
+): { download: Download } {
   const endpoints = bolts.map((_, at) => ({ bolt: keyOf(`b${at}`), addresses: [], tlsPin: String(at) }));
-  const downloads = new Downloads({
+  const downloads = new BoltDownloads({
     hostname: "web1" as Hostname,
     endpoints,
     verifier: toySignatures,
     shutdown,
+    withdrawn,
     send: ({ endpoint, bytes }) => {
       const request = readOrThrow(decodeAgentRequest(bytes, toySignatures));
       const answer = bolts[Number(endpoint.tlsPin)] ?? silent;
@@ -46,7 +51,7 @@ function from(bolts: readonly Answering[], shutdown = new AbortController().sign
       return Promise.resolve({ ok: true, reply: encodeAgentReply(reply) });
     },
   });
-  return { download: (source) => downloads.fetch(source) };
+  return { download: (source, following) => downloads.fetch(source, following) };
 }
 
 test("a dry run tells by the digest what would change, and shows lines only of text that is here", async () => {
@@ -107,17 +112,44 @@ test.each([
   expect(await resultsIn(root, [fileOf(text)], from([bolt, sound]))).toEqual(["changed"]);
 });
 
-test("FI-10 a wait and a lost part cost nothing, silent bolts are asked once, and a stop ends a wait", async () => {
+test("FI-10 a wait and a lost part fail nothing, silent bolts are asked once, and a stop ends a wait", async () => {
   const wait = { type: "wait", retryMs: 1, refusal: sourceUnavailable("it is still fetching it") } as const;
   let asked = 0;
   const halting: Answering = (digest, at) => (++asked === 1 ? wait : asked === 4 ? null : sound(digest, at));
   expect(await resultsIn(tempFolder(), [fileOf(large)], from([halting]))).toEqual(["changed"]);
-  expect(asked).toBe(7);
+  asked = 0;
   const counted: Answering = () => (++asked > 0 ? null : wait);
   await resultsIn(tempFolder(), [large, text].map(fileOf), from(Array.from({ length: 9 }, () => counted)));
-  expect(asked).toBe(10);
+  // Each of three bolts is asked for the first window.
+  expect(asked).toBe(6);
   const shutdown = new AbortController();
   const fetching = from([() => ({ ...wait, retryMs: 100_000 })], shutdown.signal).download(text.source);
   shutdown.abort();
   await expect(fetching).rejects.toThrow("was stopped");
+});
+
+test("FI-12 a rollback ends a download that waits, and its resource is skipped", async () => {
+  const rollback = new AbortController();
+  const fetching: Answering = () => {
+    queueMicrotask(() => rollback.abort());
+    return { type: "wait", retryMs: 100_000, refusal: sourceUnavailable("it is still fetching it"), fetchedBytes: 1 };
+  };
+  expect(await resultsIn(tempFolder(), [fileOf(large)], from([fetching], undefined, rollback.signal))).toEqual([
+    "skipped",
+  ]);
+});
+
+test("FI-12 a run asks ahead for the small files that it lacks, and for each once", async () => {
+  const files = Array.from({ length: 6 }, (_, at) => testFile(`small${at}`, 9));
+  const root = tempFolder();
+  const writtenWhenAsked: number[] = [];
+  const bolt: Answering = (digest) => {
+    writtenWhenAsked.push(readdirSync(root).length);
+    return {
+      type: "file-part",
+      bytes: files.find(({ source }) => source.digest === digest)?.bytes ?? new Uint8Array(0),
+    };
+  };
+  await resultsIn(root, files.map(fileOf), from([bolt]));
+  expect([writtenWhenAsked, readdirSync(root).length]).toEqual([[0, 1, 1, 1, 1, 1], 6]);
 });

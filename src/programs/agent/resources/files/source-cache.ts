@@ -18,8 +18,11 @@ import {
 import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
 import type { FileSource } from "../../../../core/policy/resource.ts";
 
-/** The bytes of a file from a bolt, with its digest. Rejects with `Refused`, which says why not. */
-export type Download = (source: FileSource) => Promise<Uint8Array>;
+/**
+ * The bytes of a file from a bolt, with its digest. Rejects with `Refused`, which says why not. `following` are the files
+ * that the run is likely to need next.
+ */
+export type Download = (source: FileSource, following?: Iterable<FileSource>) => Promise<Uint8Array>;
 
 export function isContentOf({ digest, size }: FileSource, bytes: Uint8Array): boolean {
   return bytes.length === size && createHash("sha256").update(bytes).digest("hex") === digest;

@@ -8,6 +8,7 @@ import { countText } from "../../../../adapters/wording/amount-text.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
 import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
+import { fileLimits, sourcesIn } from "../../../../core/policy/file-source.ts";
 import type { FileResource, FileSource } from "../../../../core/policy/resource.ts";
 import { checkPath, ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { contentDiff, contentSummary } from "./difference.ts";
@@ -91,9 +92,16 @@ export async function sourcedContent(source: FileSource, ctx: ResourceContext): 
     const message = "This machine has no copy of the file, and this run asks no bolt.";
     throw new Refused({ code: "SOURCE_UNREACHABLE", message, value: source.path, next: "vigo run --once" });
   }
-  const bytes = await download(source);
+  const bytes = await download(source, lackedAfter(source, ctx));
   cache?.keep(source, () => bytes);
   return bytes;
+}
+
+/** The small sources that follow this one in the catalog, and of which the machine has no copy. */
+function* lackedAfter({ digest }: FileSource, ctx: ResourceContext): Iterable<FileSource> {
+  const sources = sourcesIn(ctx.catalog);
+  for (const source of sources.slice(sources.findIndex((one) => one.digest === digest) + 1))
+    if (source.size <= fileLimits.partBytes && heldContent(source, ctx) === null) yield source;
 }
 
 function contentText({ status, bytes }: Found, { size }: FileSource, content: Uint8Array | null): string {
