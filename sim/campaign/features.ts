@@ -4,6 +4,7 @@
  */
 import { isEphemeralPattern } from "../../src/core/pattern/ephemeral.ts";
 import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
+import { hasBandwidth } from "../scenario/network-forms.ts";
 import { countsOf, type Coverage } from "./coverage.ts";
 
 type Test = (scenario: Scenario) => boolean;
@@ -47,6 +48,7 @@ const features: Readonly<Record<string, Test>> = {
   guard: step((event) => "plan" in event && event.plan?.guardMs !== undefined),
   harm: step((event) => "harm" in event && event.harm !== undefined),
   licenses: kinds("install-license"),
+  lines: ({ network }) => hasBandwidth(network),
   load: (scenario) => scenario.bolts.costs !== undefined || kinds("slow", "agent-slow")(scenario),
   membership: kinds("join", "leave", "remove"),
   noise: kinds("machines-reboot", "machines-go-off", "machines-retire", "machines-arrive", "resource-flakes"),

@@ -68,6 +68,7 @@ const topicTexts: Readonly<Record<Topic, string>> = {
   freezes: "fleets are frozen and machines are held, while versions go out",
   conditions: "policies depend on facts of machines, which differ and change",
   expansion: "a crate is expanded into resources and files for each of its lines",
+  regions: "lines between regions and to sites have a bandwidth, and large files cross them through outages",
   days: "versions go out by themselves, while machines reboot, go off, arrive, retire and fail now and then",
   "pile-ups": "several disasters at once: restores, lost disks, clones and thefts",
 };

@@ -26,6 +26,7 @@ import { licensesTheme } from "./themes/licenses.ts";
 import { loadTheme } from "./themes/load.ts";
 import { noiseTheme } from "./themes/noise.ts";
 import { readsTheme } from "./themes/reads.ts";
+import { regionsTheme } from "./themes/regions.ts";
 import { releasesTheme } from "./themes/releases.ts";
 import { restoresTheme } from "./themes/restores.ts";
 import { rolloutsTheme } from "./themes/rollouts.ts";
@@ -64,7 +65,10 @@ const weights: readonly (readonly [theme: Theme, usually: number, inAll: number]
 ];
 
 /** Add a new theme here. These have random numbers of their own, so the seeds that lack them stay as they are. */
-const laterWeights: typeof weights = [[cloudTheme, 8, 25]];
+const laterWeights: typeof weights = [
+  [cloudTheme, 8, 25],
+  [regionsTheme, 6, 20],
+];
 
 /** The themes that each topic always has. */
 const themesByTopic = {
@@ -89,6 +93,7 @@ const themesByTopic = {
   freezes: [freezesTheme, rolloutsTheme, fleetTheme],
   conditions: [conditionsTheme, policyTheme],
   expansion: [expansionTheme, policyTheme],
+  regions: [regionsTheme, policyTheme],
   "pile-ups": [pileUpTheme],
 } as const satisfies Readonly<Record<string, readonly Theme[]>>;
 

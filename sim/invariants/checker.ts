@@ -11,6 +11,7 @@ import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import type { Roster } from "../../src/core/roster/roster.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
+import { fullLine } from "../world/calm.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Watch } from "../world/context.ts";
 import type { SimWorld } from "../world/world.ts";
@@ -192,6 +193,7 @@ export class Checker {
     const world = required(this.#world, "the checker is not attached to a world");
     const { nowUs } = world.loop;
     world.calm.look();
+    if (world.lines.isFull()) world.calm.disturb(fullLine);
     const late = world.processes.length > smallWorld ? [] : this.#checkGossip(world);
     for (const [process, finding] of [...late, ...this.#recoveries.check(world)]) this.#report(process, [finding]);
     const needless = this.idle.check(world);

@@ -203,9 +203,10 @@ function judgeEnd(playing: Playing, expectations: Expectations, options: PlayOpt
   const hasClones = unjudged === limitations["key-used-twice"];
   const apart = unjudged === null || hasClones ? serversApart(run) : [];
   const healthy = running.filter((process) => !apart.includes(process));
-  for (const pair of run.pairs) pair.finish(healthy, scenario.settle);
-  checker.finish(healthy, run.pending(), scenario.settle, apart);
-  if (hasClones && apart.length === 0) checker.finishBesideClones(scenario.settle);
+  const quietUs = Math.min(scenario.settle, world.calm.linesFreeForUs());
+  for (const pair of run.pairs) pair.finish(healthy, quietUs);
+  checker.finish(healthy, run.pending(), quietUs, apart);
+  if (hasClones && apart.length === 0) checker.finishBesideClones(quietUs);
   const warnings = [...run.strikes.warnings(), ...expectations.warnings()];
   // The audit lets the world run on. Unless an exercise follows, its events are no part of the run and its fingerprint.
   const { exercise } = scenario;
@@ -213,7 +214,7 @@ function judgeEnd(playing: Playing, expectations: Expectations, options: PlayOpt
   if (settled !== null) world.loop.probe = null;
   // Its judges take every server that runs for a part of the whole.
   const whole = apart.length === 0 ? healthy : [];
-  if (options.skipsAudit !== true) run.model.audit(whole, scenario.settle);
+  if (options.skipsAudit !== true) run.model.audit(whole, quietUs);
   if (exercise !== undefined && checker.violations().length === 0) {
     // Its steps are events of the loop, so that traces and reports have them as causes.
     const insert = (event: ScenarioEvent): void => {

@@ -31,6 +31,8 @@ const blockingFaults: ReadonlySet<string> = new Set([
  * `heal`, may leave less.
  */
 const afterHealUs = 300_000_000;
+/** The time in which what has waited for a full line takes effect. */
+const afterFullLineUs = 15_000_000;
 
 /** Whether a finding is about what has to hold under any number of disasters (docs/concepts/promises.md). */
 export function survivesPileUps(oracle: string, concern: Concern | undefined): boolean {
@@ -50,6 +52,7 @@ export function whyUnjudged({ scenario, world, checker }: ScenarioRun): string |
   const endless = lasting.find(({ at }) => at >= lastHealUs);
   if (endless !== undefined) return `the fault ${endless.fault} never ends`;
   if (lasting.length > 0 && scenario.settle < afterHealUs) return "after a heal, settle has to be at least 5m";
+  if (world.calm.linesFreeForUs() < afterFullLineUs) return "a line is still full; give it more time with settle";
   const running = world.processes.filter((process) => process.isUp());
   if (!shareKey(running)) return null;
   // Two servers with one key keep overwriting each other's PROFILE, at every bolt.

@@ -2,6 +2,7 @@
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { ScenarioEvent } from "../scenario/grammar.ts";
+import { longestWayUs } from "../scenario/network-forms.ts";
 import type { SimProcess } from "../world/process.ts";
 import { noteFault, noteRequest } from "./disturbances.ts";
 import { enrollmentJudges } from "./enrollment/judges.ts";
@@ -52,8 +53,7 @@ export class Model {
     scene.world.onRun = (envoy, run) => {
       for (const judge of ofRuns) judge.onRun?.(envoy, run);
     };
-    const { latency, between = latency } = scene.scenario.network;
-    scene.world.calm.latencyUs = Math.max(latency.max, between.max);
+    scene.world.calm.latencyUs = longestWayUs(scene.scenario.network);
   }
 
   onEvent(event: ScenarioEvent): void {

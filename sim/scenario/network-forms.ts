@@ -1,6 +1,7 @@
 /** The network of a scenario file: its delays, and the lines between segments and to sites. */
 import { z } from "zod";
 import { micros } from "../../src/core/kernel/time.ts";
+import { briefWaitUs } from "../world/lines.ts";
 import { name, range, span } from "./fields.ts";
 
 export const lan = { min: micros(200), max: micros(2_000) };
@@ -58,4 +59,13 @@ export const network = z.strictObject({
 /** Whether any line has a bandwidth. Such a scenario plays in bytes, because messages need their sizes. */
 export function hasBandwidth({ bandwidth: ofAll, lines = [] }: z.output<typeof network>): boolean {
   return ofAll !== undefined || lines.some((one) => one.bandwidth !== undefined);
+}
+
+/** About the longest way of a message, without a fault or a full line, µs. */
+export function longestWayUs(form: z.output<typeof network>): number {
+  const { latency, between = latency, lines = [] } = form;
+  const longestUs = (isOfSite: boolean): number =>
+    Math.max(0, ...lines.map(({ site, delay }) => ((site !== undefined) === isOfSite ? (delay?.max ?? 0) : 0)));
+  const waitUs = hasBandwidth(form) ? briefWaitUs : 0;
+  return Math.max(latency.max, between.max, longestUs(false)) + longestUs(true) + waitUs;
 }

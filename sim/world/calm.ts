@@ -35,7 +35,7 @@ const extents = {
 export type Extent = keyof typeof extents;
 
 export interface Disturbance {
-  /** The name of a fault, or else `restart`, `overload`, `cut-off`, `order` or `placement`. */
+  /** The name of a fault, or else `restart`, `overload`, `full-line`, `cut-off`, `order` or `placement`. */
   readonly cause: string;
   readonly scope: Scope;
   /** The name of the server, if it strikes only one. */
@@ -45,6 +45,13 @@ export interface Disturbance {
   readonly fromUs: number;
   /** It may lie ahead, and is Infinity while no end is known. */
   toUs: number;
+}
+
+/** A line with a bandwidth has held messages up. */
+export const fullLine = { cause: "full-line", scope: "server" } as const;
+
+export function isFullLine({ cause }: Disturbance): boolean {
+  return cause === fullLine.cause;
 }
 
 type Filter = (disturbance: Disturbance) => boolean;
@@ -59,7 +66,7 @@ const latencyMaxUs = 500_000;
 export const always: Span = { fromUs: 0, toUs: Infinity };
 
 export class Calm {
-  /** The longest way of a message between two servers, without a fault. */
+  /** The longest way of a message, without a fault or a full line. */
   latencyUs = 0;
   readonly #loop: Loop;
   readonly #servers: readonly SimProcess[];
@@ -147,6 +154,11 @@ export class Calm {
     for (const one of this.#all)
       if (one.toUs > lastUs && isOf(extent, one) && counts?.(one) !== false) lastUs = one.toUs;
     return Math.max(0, this.#loop.nowUs - lastUs);
+  }
+
+  /** For how long no line has been full; Infinity if none ever was. */
+  linesFreeForUs(): number {
+    return this.#loop.nowUs - (this.#all.findLast(isFullLine)?.toUs ?? -Infinity);
   }
 
   /** For how long no fault has begun or ended, and no server has started or stopped. */

@@ -23,12 +23,12 @@ import { randomStreams, type SimRandom } from "./sim-random.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { events } from "./kinds.ts";
 import { Deadline } from "./line-calls.ts";
-import type { Flow, Lines, Parcel } from "./lines.ts";
+import type { Cargo, Flow, Lines, Parcel } from "./lines.ts";
 import { boltsMax, type LinkConditions } from "./link-conditions.ts";
 
 /** The time without a byte after which a stream nearby counts as dead, µs. Earlier releases allow no stream more. */
 export const silenceUs = 1_000 * silenceTimes.silence;
-/** No call lasts longer, however its bytes come, µs. */
+/** No transfer lasts longer once those before it are answered, however its bytes come, µs. */
 const longestCallUs = 300_000_000;
 /** The round trips that it takes to open the bulk connection. */
 const bulkRoundTrips = 2.5;
@@ -55,8 +55,7 @@ export interface NetworkContext {
 type Message =
   | { readonly type: "say"; readonly packet: Packet<Frame> }
   | ({ readonly type: "request"; readonly packet: Packet<Frame>; readonly timeout: Micros } & OfCall)
-  /** `file` is the digest of the source file of which it has a part. */
-  | ({ readonly type: "reply"; readonly packet: Received<Frame>; readonly file?: string | undefined } & OfCall);
+  | ({ readonly type: "reply"; readonly packet: Received<Frame>; readonly cargo?: Cargo | undefined } & OfCall);
 
 interface OfCall {
   readonly id: number;
@@ -194,8 +193,7 @@ export class Connection {
       case "request":
         return this.#deliverRequest(side, from, message, refuse);
       case "reply":
-        // The caller cannot see its request leave, so that counts as progress only now.
-        this.#prolong(side, this.#calls.get(message.id)?.transfer?.requestBytes ?? 0);
+        this.#noteAnswered(side, message.id);
         return this.#endCall(message.id, { ok: true, reply: message.packet });
     }
   }
@@ -270,7 +268,7 @@ export class Connection {
           type: "reply",
           id,
           isTransfer,
-          file: this.#ways === null ? undefined : fileAskedFor(message.packet.message),
+          cargo: this.#ways === null ? undefined : cargoAskedFor(message.packet.message),
           packet: this.#network.inBytes ? { bytes: reply.bytes() } : reply,
         });
       });
@@ -340,7 +338,7 @@ export class Connection {
       message.type !== "say" && message.isTransfer && way.route?.isBulk(bytes, loop.nowUs / 1_000) === true;
     const parcel: Parcel = {
       bytes,
-      file: message.type === "reply" ? message.file : undefined,
+      cargo: message.type === "reply" ? message.cargo : undefined,
       onBegin: end.isEarlier ? () => this.#awaitWhole(way.stream, parcel, side) : undefined,
       onSent: (queuedUs) => {
         const atUs = Math.max(isBulk ? way.lastBulkArrivalUs : end.lastArrivalUs, loop.nowUs + queuedUs + delayUs);
@@ -372,6 +370,14 @@ export class Connection {
       this.#bulk = "open";
       if (this.isOpen) for (const one of waiting) one();
     });
+  }
+
+  /** The caller cannot see the request of a transfer leave, so that counts as progress only with its reply. */
+  #noteAnswered(side: 0 | 1, id: number): void {
+    const transfer = this.#calls.get(id)?.transfer;
+    if (transfer === undefined) return;
+    this.#prolong(side, transfer.requestBytes);
+    for (const [later, call] of this.#calls) if (later > id && call.side === side) call.transfer?.deadline.renew();
   }
 
   /** Prolongs the open transfers of an end by bytes that have come to it. */
@@ -419,8 +425,8 @@ function endOf(endpoint: Endpoint): End {
 /** Timeout of connection attempts, µs. */
 export const connectTimeoutUs: Micros = micros(3_000_000);
 
-function fileAskedFor(frame: Frame): string | undefined {
-  return frame.type === "request" && frame.request.type === "file-part" ? frame.request.digest : undefined;
+function cargoAskedFor(frame: Frame): Cargo | undefined {
+  return frame.type === "request" && frame.request.type === "file-part" ? { file: frame.request.digest } : undefined;
 }
 
 function sizeOf({ type, packet }: Message): number {

@@ -45,6 +45,7 @@ import { sampleFacts, type Facts } from "../../src/core/policy/facts.ts";
 import { signedPause } from "../../src/core/policy/signing.ts";
 import { isEphemeralPattern } from "../../src/core/pattern/ephemeral.ts";
 import { fileLimits } from "../../src/core/policy/file-source.ts";
+import type { FileSource } from "../../src/core/policy/resource.ts";
 import { stallTime } from "../../src/core/kernel/transfer.ts";
 import { ClientConnection, type LineCall } from "./line-calls.ts";
 import { Departures, noDepartures } from "./departures.ts";
@@ -59,6 +60,7 @@ const silenceUs = 80_000_000;
 /** How long a machine that shuts down tries to sign off, µs. */
 const leavingUs = 5_000_000;
 const usualFacts: readonly Facts[] = [sampleFacts];
+const noFiles: readonly FileSource[] = [];
 const noNames: readonly string[] = [];
 
 const sizeOf = (arrival: Received<AgentRequest>): number => ("message" in arrival ? 0 : arrival.bytes.length);
@@ -186,6 +188,8 @@ export class SimEnvoy implements AgentPorts {
   aheadMs = 0;
   /** Whether its run is waiting for source files. */
   isFetching = false;
+  /** The source files that the machine lacked when its last run began. */
+  awaitedFiles: readonly FileSource[] = noFiles;
   /** Whether its last run was told to end early. */
   #isRunCut = false;
   /** Its placement when an operator removed it from the fleet. */
@@ -550,6 +554,7 @@ export class SimEnvoy implements AgentPorts {
     const { catalogs } = this.#context;
     this.#context.onAgent(this, "applies");
     const startedMs = this.#wallMs();
+    this.awaitedFiles = noFiles;
     const { catalog } = request;
     const hostname = this.saved?.receipt.message.hostname;
     const refusal = this.#gate?.whyNotApplied(request, hostname ?? "") ?? null;
@@ -560,6 +565,7 @@ export class SimEnvoy implements AgentPorts {
     if (lacked.length === 0 || hostname === undefined)
       return this.#endRun(request, machine.apply(catalog, catalogs), startedMs);
     this.isFetching = true;
+    this.awaitedFiles = lacked;
     const held = (machine.files ??= new Set());
     const after = (delayUs: number, action: () => void): void => this.#later(delayUs, action);
     const large = new Set(lacked.flatMap(({ digest, size }) => (size > fileLimits.partBytes ? digest : [])));
@@ -669,8 +675,9 @@ export class SimEnvoy implements AgentPorts {
       if (backUs === null || life !== this.#life) return;
       const bytes = inBytes ? throughMemory(this.#context, target.index, this.site, reply.bytes()) : null;
       const read = (): void => end(bytes === null ? reply.message : this.build.decodeAgentReply(bytes, signatures));
+      const cargo = file !== undefined && reply.message.type === "file-part" ? { file, machine: this.id } : undefined;
       if (onLine === undefined) this.#later(backUs, read);
-      else onLine.answer(reply.bytes().length, backUs, read, reply.message.type === "file-part" ? file : undefined);
+      else onLine.answer(reply.bytes().length, backUs, read, cargo);
     };
     const call = { request, lateUs: loop.nowUs + timeoutUs };
     const arrive = (): void => target.serve(this.id, this.#afterMemory(arrival, target), call, onReply);

@@ -5,7 +5,7 @@
 import { prolonged } from "../../src/core/kernel/transfer.ts";
 import type { Loop } from "../loop/loop.ts";
 import { events } from "./kinds.ts";
-import type { Flow, Lines, Parcel } from "./lines.ts";
+import type { Cargo, Flow, Lines, Parcel } from "./lines.ts";
 
 interface Network {
   readonly loop: Loop;
@@ -19,7 +19,8 @@ const countedBytes = 100;
 export class Deadline {
   readonly #network: Network;
   readonly #ends: readonly [caller: number, callee: number];
-  readonly #lastUs: number;
+  readonly #longestUs: number;
+  #lastUs: number;
   #onLate: (() => void) | null;
   #untilUs = 0;
   #uncountedBytes = 0;
@@ -29,6 +30,7 @@ export class Deadline {
     this.#network = network;
     this.#ends = ends;
     this.#onLate = onLate;
+    this.#longestUs = longestUs;
     this.#lastUs = network.loop.nowUs + longestUs;
   }
 
@@ -44,6 +46,11 @@ export class Deadline {
     const untilMs = prolonged(this.#untilUs / 1_000, this.#uncountedBytes, this.#network.loop.nowUs / 1_000);
     this.#untilUs = Math.round(1_000 * untilMs);
     this.#uncountedBytes = 0;
+  }
+
+  /** Counts the longest time from now on. */
+  renew(): void {
+    this.#lastUs = this.#network.loop.nowUs + this.#longestUs;
   }
 
   cancel(): void {
@@ -67,7 +74,7 @@ export interface LineCall {
   readonly deadline: Deadline;
   /** `delayUs` is the delay of the link, to which the line adds. */
   ask(bytes: number, delayUs: number, arrive: () => void): void;
-  answer(bytes: number, delayUs: number, arrive: () => void, file?: string): void;
+  answer(bytes: number, delayUs: number, arrive: () => void, cargo?: Cargo): void;
   /** Cancels what has not been sent yet. */
   end(): void;
 }
@@ -98,8 +105,8 @@ export class ClientConnection {
   /** `onFailure` is called when the deadline passes or the connection is reset, unless the call has ended. */
   call(timeoutUs: number, onFailure: () => void): LineCall {
     const sent: (readonly [Direction, Parcel])[] = [];
-    const send = (direction: Direction, bytes: number, delayUs: number, arrive: () => void, file?: string): void => {
-      if (this.#calls.has(call)) sent.push([direction, this.#send(direction, bytes, delayUs, arrive, file)]);
+    const send = (direction: Direction, bytes: number, delayUs: number, arrive: () => void, cargo?: Cargo): void => {
+      if (this.#calls.has(call)) sent.push([direction, this.#send(direction, bytes, delayUs, arrive, cargo)]);
     };
     const fail = (): void => {
       call.end();
@@ -108,7 +115,8 @@ export class ClientConnection {
     const call: LineCall = {
       deadline: new Deadline(this.#network, [this.#flows[0].from, this.#flows[0].to], fail),
       ask: (bytes, delayUs, arrive) => send(0, bytes, delayUs, arrive),
-      answer: (bytes, delayUs, arrive, file) => send(1, bytes, delayUs, () => this.#calls.has(call) && arrive(), file),
+      answer: (bytes, delayUs, arrive, cargo) =>
+        send(1, bytes, delayUs, () => this.#calls.has(call) && arrive(), cargo),
       end: () => {
         this.#calls.delete(call);
         call.deadline.cancel();
@@ -137,7 +145,7 @@ export class ClientConnection {
     for (const fail of Array.from(this.#calls.values())) fail();
   }
 
-  #send(direction: Direction, bytes: number, delayUs: number, arrive: () => void, file?: string): Parcel {
+  #send(direction: Direction, bytes: number, delayUs: number, arrive: () => void, cargo?: Cargo): Parcel {
     const { loop, lines } = this.#network;
     const flow = this.#flows[direction];
     const onSent = (queuedUs: number): void => {
@@ -145,7 +153,7 @@ export class ClientConnection {
       this.#lastArrivalUs[direction] = atUs;
       loop.schedule(atUs, this.#kind, flow.to, flow.from, arrive);
     };
-    const parcel = { bytes, file, onSent };
+    const parcel = { bytes, cargo, onSent };
     lines.send(flow, parcel);
     return parcel;
   }

@@ -5,17 +5,26 @@
  *
  * Bytes move as a fluid, so there is one event for each message, and none while the lines are idle.
  */
+import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import type { Loop } from "../loop/loop.ts";
 import { events, nobody } from "./kinds.ts";
 import type { Line, LinkConditions } from "./link-conditions.ts";
 
 /** What TCP, TLS and HTTP/2 add to a message. */
 export const headerBytes = 100;
+/** A line that holds no message up for longer than this only adds to the latency. Otherwise it is full. */
+export const briefWaitUs = 150_000;
+
+/** A part of a source file, on its way to a bolt or to the machine that is named. */
+export interface Cargo {
+  /** Its digest. */
+  readonly file: string;
+  readonly machine?: EnvoyId;
+}
 
 export interface Parcel {
   readonly bytes: number;
-  /** The digest of the source file of which it is a part. */
-  readonly file?: string | undefined;
+  readonly cargo?: Cargo | undefined;
   /** Called when the messages before it are sent. */
   readonly onBegin?: (() => void) | undefined;
   /** Called when its last byte is sent, with its wait in queues, µs. */
@@ -46,11 +55,14 @@ export class Flow {
 }
 
 export class Lines {
-  /** Told how much of a parcel has crossed, when it is sent or dropped. */
-  onCarried: ((flow: Flow, parcel: Parcel, bytes: number) => void) | null = null;
+  /** Told how much of a part has crossed, when it is sent or dropped. */
+  onCarried: ((flow: Flow, cargo: Cargo, bytes: number) => void) | null = null;
+  /** Told when a line has held a message up for longer than `briefWaitUs`. */
+  onFull: (() => void) | null = null;
   readonly #loop: Loop;
   readonly #conditions: LinkConditions;
   readonly #busy = new Set<Flow>();
+  readonly #handedUs = new WeakMap<Parcel, number>();
   #advancedUs = 0;
   /** The moment of the next event; Infinity without one. */
   #armedUs = Infinity;
@@ -71,6 +83,7 @@ export class Lines {
 
   send(flow: Flow, parcel: Parcel): void {
     this.advance();
+    this.#handedUs.set(parcel, this.#loop.nowUs);
     flow.waitingBytes += parcel.bytes + headerBytes;
     if (flow.parcels.push(parcel) > 1) return;
     this.#begin(flow);
@@ -87,7 +100,7 @@ export class Lines {
     const sentBytes = kept[0] === head ? head.bytes + headerBytes - flow.headBytes : 0;
     flow.waitingBytes = kept.reduce((sum, { bytes }) => sum + bytes + headerBytes, -sentBytes);
     if (kept[0] === head) return;
-    this.onCarried?.(flow, head, Math.max(0, head.bytes - flow.headBytes));
+    if (head.cargo !== undefined) this.onCarried?.(flow, head.cargo, Math.max(0, head.bytes - flow.headBytes));
     this.#begin(flow);
     this.#share();
   }
@@ -96,6 +109,12 @@ export class Lines {
   onConditions(): void {
     this.advance();
     this.#share();
+  }
+
+  /** Whether a line is holding a message up for longer than `briefWaitUs`. */
+  isFull(): boolean {
+    const isLate = (parcel: Parcel): boolean => this.#loop.nowUs - (this.#handedUs.get(parcel) ?? 0) > briefWaitUs;
+    return [...this.#busy].some(({ parcels, bytesPerUs }) => bytesPerUs > 0 && parcels.some(isLate));
   }
 
   /** Tells all flows of the bytes that they have sent until now. */
@@ -176,8 +195,10 @@ export class Lines {
     for (const flow of done) this.#begin(flow);
     this.#share();
     for (const { flow, parcel } of sent) {
-      this.onCarried?.(flow, parcel, parcel.bytes);
-      parcel.onSent(this.#queuedUs(flow));
+      const queuedUs = this.#queuedUs(flow);
+      if (this.#loop.nowUs + queuedUs - (this.#handedUs.get(parcel) ?? 0) > briefWaitUs) this.onFull?.();
+      if (parcel.cargo !== undefined) this.onCarried?.(flow, parcel.cargo, parcel.bytes);
+      parcel.onSent(queuedUs);
     }
   }
 

@@ -36,7 +36,7 @@ import type { AgentHabits, EnvoyContext, JoinCall, ProcessContext, Watch } from 
 import { Lines } from "./lines.ts";
 import { LinkConditions } from "./link-conditions.ts";
 import { settingSharer } from "./disk.ts";
-import { Calm } from "./calm.ts";
+import { Calm, fullLine } from "./calm.ts";
 import { nameToAsk } from "../../src/core/agent/contact.ts";
 
 /** The options of a world. */
@@ -134,6 +134,7 @@ export class SimWorld {
     this.conditions = new LinkConditions(options.latencyUs.min, options.latencyUs.max);
     this.lines = new Lines(this.loop, this.conditions);
     this.calm = new Calm(this.loop, this.processes);
+    this.lines.onFull = () => this.calm.disturb(fullLine);
     this.harms = new Harms(this.loop);
     // To its bolt, a machine that its policy has cut off is like one whose answers are lost.
     this.harms.onCuts = (isAnyCut) => {

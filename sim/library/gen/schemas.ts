@@ -1652,7 +1652,7 @@ export type State = (
 );
 
 /** What happens in random scenarios. */
-export type Topic = "membership" | "fleet" | "policy" | "invites" | "all" | "authors" | "enrollment" | "claims" | "reads" | "upgrades" | "standby" | "trouble" | "rollouts" | "guard" | "harm" | "load" | "releases" | "damage" | "freezes" | "conditions" | "expansion" | "pile-ups" | "days" | "cloud" | "convergence" | "basic";
+export type Topic = "membership" | "fleet" | "policy" | "invites" | "all" | "authors" | "enrollment" | "claims" | "reads" | "upgrades" | "standby" | "trouble" | "rollouts" | "guard" | "harm" | "load" | "releases" | "damage" | "freezes" | "conditions" | "expansion" | "regions" | "pile-ups" | "days" | "cloud" | "convergence" | "basic";
 
 /** What `vigocli spanner status -o json` prints. */
 export type Status = {

@@ -15,6 +15,7 @@ import { Machines } from "./machines.ts";
 import { Publications } from "./publications.ts";
 import { Pushes } from "./pushes.ts";
 import { Signatures } from "./signatures.ts";
+import { Transfers } from "./transfers.ts";
 import { KeptVersions } from "./kept-versions.ts";
 
 export function policyJudges(scene: Scene): Judge[] {
@@ -32,6 +33,7 @@ export function policyJudges(scene: Scene): Judge[] {
     Errands,
     KeptVersions,
     FirstRuns,
+    Transfers,
   ];
   const own = [
     publications,

@@ -7,6 +7,7 @@ import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import type { Fault } from "../../scenario/fault-forms.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
+import { longestWayUs } from "../../scenario/network-forms.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Assertion, Scene } from "../judge.ts";
@@ -46,9 +47,8 @@ export class Surroundings {
   #heartbeatUs: number | null = null;
 
   constructor(scene: Scene) {
-    const { latency, between = latency } = scene.scenario.network;
     this.#scene = scene;
-    this.#delayUs = Math.max(latency.max, between.max);
+    this.#delayUs = longestWayUs(scene.scenario.network);
   }
 
   get calm(): Calm {
