@@ -4,7 +4,7 @@ about: >-
   whole all the same, because each attempt goes on where the last one ended.
 rules: [SB-9, SB-41]
 settle: 90s
-network: {between: 300ms, bandwidth: 200kbit/s}
+network: {between: 300ms, bandwidth: 80kbit/s}
 bolts:
   count: 2
   tier1: 5s

@@ -82,8 +82,11 @@ export class SenderDriver {
         continue;
       }
       if (this.#isBusy || this.#isResuming) return;
-      const [open, hasRoom] = [conversation.open(), conversation.hasRoom(toMs(view.now))];
-      const action = nextAction(this.state, view, { open, hasRoom, hasSession: conversation.session !== undefined });
+      const action = nextAction(this.state, view, {
+        open: conversation.open(),
+        hasRoom: conversation.hasRoom(toMs(view.now)),
+        hasSession: conversation.session !== undefined,
+      });
       if (action === null || typeof action === "number") return void (this.dueAt = action ?? undefined);
       this.#perform(action);
     }

@@ -145,7 +145,8 @@ export function standbyDeadline({ awaited }: FilesState): Deadline | undefined {
 }
 
 function notAtStandby({ answer, left, setback }: AwaitedFiles): Refusal {
-  const [code, published] = ["STANDBY_AWAITED", `Version ${answer.version} is published, but the standby`] as const;
+  const code = "STANDBY_AWAITED";
+  const published = `Version ${answer.version} is published, but the standby`;
   const again = "publishing the same files again waits for it once more";
   if (setback?.type !== "lacking") {
     const how = (setback?.code ?? null) === null ? "does not answer" : `answers ${setback?.code}`;

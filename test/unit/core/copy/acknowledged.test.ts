@@ -204,7 +204,8 @@ function trickle({ harness, primary, standby }: HarnessPair, large: TestFile, gi
 
 test("SB-39 TR-111 a publish waits as long as the standby's fetch goes on, and no longer", () => {
   const large = testFile("large", 20 * 61_440);
-  const [going, stalled] = [new HarnessPair(), new HarnessPair()];
+  const going = new HarnessPair();
+  const stalled = new HarnessPair();
   const [answer, seconds] = timed(
     going,
     publishingAll(going.primary, [large]),

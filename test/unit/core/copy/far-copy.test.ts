@@ -94,7 +94,7 @@ test.for(cases)("TR-111 SB-41 a %s of %s fills the line, and a break costs few b
   expect(whole.ends.counts.callsMax).toBeLessThanOrEqual(partsMax);
   expectEqual(whole.ends);
   const { ends, isDone } = transfers[kind](content);
-  passUntil(ends, () => ends.counts.bytes > (whole.ends.counts.bytes * 2) / 3);
+  passUntil(ends, () => ends.counts.bytes > whole.ends.counts.bytes / 2);
   // The answers to what has just arrived get lost.
   ends.cut().pass(1_000).heal();
   passUntil(ends, isDone);
@@ -127,7 +127,8 @@ test.for([1, 2, 3, 4, 5, 6])("SB-9 SB-41 seeds under writes stay sound through a
     () => ends.primary.running?.onRequest({ type: "peer-reseed", dryRun: false }, () => undefined),
     () => (random.below(4) === 0 ? ends.cut().start(random.below(2) === 0 ? ends.primary : ends.standby) : undefined),
   ];
-  let [seeds, copy] = [0, ends.copy];
+  let seeds = 0;
+  let { copy } = ends;
   for (let round = 0; round < 400; round++) {
     const run = writes.runWrite("a", writes.runOf(1 + random.below(200), { startedMs: round }));
     images.set(position(ends.primary.disk), ends.primary.disk.copy());
