@@ -96,8 +96,10 @@ export class ResumeModel implements Model<State> {
     const isCurrent = Number(session) === s.session;
     const answer = (to: State): State => (isCurrent ? put(to, `${at}`) : to);
     if (Number(session) !== s.kept) return;
-    if (at <= s.taken && (this.#without !== "each message once" || s.seed.length > 2))
-      return yield [`the standby answers ${message} again`, answer(s)];
+    if (at <= s.taken && (this.#without !== "each message once" || s.seed.length > 2)) {
+      yield [`the standby answers ${message} again`, answer(s)];
+      return;
+    }
     if (at > s.taken + 1 && this.#without !== "the order of the numbers") return;
     const taken = { ...s, taken: Math.max(at, s.taken) };
     const done = page === finish ? { copy: s.seed } : { seed: s.seed + page };

@@ -4,6 +4,7 @@
  * too, but are not fetched. All others are deleted.
  */
 import { Malformed } from "../../kernel/bytes.ts";
+import { cover } from "../../kernel/coverage.ts";
 import { mayBeEnvelope } from "../../policy/envelope.ts";
 import { fileLimits, filesOf } from "../../policy/file-source.ts";
 import type { FileSource } from "../../policy/resource.ts";
@@ -109,6 +110,14 @@ export function beginRound(files: FilesState): void {
   files.queue = new Set([...files.wanted.keys()].filter((digest) => !files.held.has(digest)));
   files.silent.clear();
   files.retryAt = null;
+}
+
+/** A file that the disk has lost or damaged is fetched anew. */
+export function onFileLost(files: FilesState, digest: string, ctx: PolicyContext): void {
+  if (!files.held.delete(digest)) return;
+  cover("a stored file was gone when it was read");
+  files.queue = new Set([digest, ...files.queue]);
+  ctx.note({ what: "file-damaged", detail: files.wanted.get(digest)?.file.path ?? digest });
 }
 
 function removeUnwanted({ files, archive }: PolicyRoom, publishing: readonly string[], ctx: PolicyContext): void {

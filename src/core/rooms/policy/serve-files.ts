@@ -1,9 +1,9 @@
 /** Gives out parts of files: to members any that is held, to an agent only those that its own catalog names (FI-6). */
-import { cover } from "../../kernel/coverage.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
 import type { CallId } from "../context.ts";
 import { whyUnavailable } from "./fetch-files.ts";
+import { onFileLost } from "./kept-files.ts";
 import * as refusals from "./refusals.ts";
 import type { FileRead, FilesState, PolicyContext } from "./state.ts";
 import type { LivePolicy } from "../../policy/live.ts";
@@ -45,14 +45,6 @@ export function onPartRead(files: FilesState, outcome: FileOutcome, read: FileRe
   }
   onFileLost(files, read.digest, ctx);
   refuseRead(files, read, null, ctx);
-}
-
-/** A file that the disk has lost or damaged is fetched anew. */
-export function onFileLost(files: FilesState, digest: string, ctx: PolicyContext): void {
-  if (!files.held.delete(digest)) return;
-  cover("a stored file was gone when it was read");
-  files.queue = new Set([digest, ...files.queue]);
-  ctx.note({ what: "file-damaged", detail: files.wanted.get(digest)?.file.path ?? digest });
 }
 
 /** `why`: null while the file may still come. */

@@ -23,7 +23,7 @@ import type { FileOutcome } from "../../protocol/files.ts";
 import { checkedFilesMax, type CheckedFiles } from "../../protocol/peer.ts";
 import type { Published } from "../../protocol/policy.ts";
 import type { CallId, CallOutcome } from "../context.ts";
-import { onFileLost } from "./serve-files.ts";
+import { onFileLost } from "./kept-files.ts";
 import type { AwaitedFiles, FilesCheck, FilesState, PolicyContext } from "./state.ts";
 
 const pause = ofMs(200);
