@@ -239,6 +239,8 @@ export class Connection {
 
   #notice(side: 0 | 1): void {
     if (!this.ends[side].isUp) return;
+    // A call that follows a failed one must fail at once too, as on a real stream.
+    this.ends[side].isUp = false;
     this.#endCallsOf(side);
     this.#noticed?.(side);
   }

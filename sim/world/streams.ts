@@ -329,7 +329,6 @@ export class Streams {
       const end = connection.ends[side];
       const { endpoint } = end;
       const peer = connection.peerOf(endpoint.index).id;
-      end.isUp = false;
       const links = this.#links.get(endpoint.index);
       if (links === undefined || end.epoch !== endpoint.epoch()) return;
       if (links.current.get(peer) === connection) links.current.delete(peer);

@@ -1,10 +1,12 @@
 /** Between which bolts a carrier holds links, and what it tells of them (RW-31 to RW-36, RW-101). */
 import { describe, expect, test } from "vitest";
+import { packet } from "../../../src/core/driver/codec.ts";
 import type { RowId } from "../../../src/core/kernel/id.ts";
 import { ofMs } from "../../../src/core/kernel/time.ts";
 import type { Frame } from "../../../src/core/wire/frame.ts";
+import { encodeFrame } from "../../../src/core/wire/frames.ts";
 import { removal } from "../../support/peer-ends.ts";
-import { CarriedBolt, brief, ended, entry, linkedPair, numbered } from "./carried-bolt.ts";
+import { CarriedBolt, brief, ended, entry, linkedPair, longTimeout, numbered, type Outcome } from "./carried-bolt.ts";
 import type { World } from "./world.ts";
 
 const notSent = { why: "unreachable", perhapsDone: false };
@@ -55,6 +57,17 @@ export function linksContract(newWorld: () => World): void {
       await a.sees(again, "up");
       await a.roundTrip(again);
       expect({ open, requests: again.requests }).toEqual({ open: [lost], requests: [] });
+    });
+
+    test("RW-32 a call that is made while the open ones end does not wait for its timeout", async () => {
+      const world = newWorld();
+      const [a, b] = await linkedPair(world);
+      let again: Outcome[] = [];
+      a.net.call(b.id, packet(numbered(1), encodeFrame), longTimeout, () => (again = a.call(b, numbered(2))));
+      await entry(world, b.requests, 0);
+      b.host.kill();
+      await a.sees(b, "down");
+      expect(await ended(world, again)).toEqual([notSent]);
     });
 
     test("RW-32 a restart that nobody saw is told as down and up", async () => {
