@@ -266,7 +266,9 @@ export class RunningServer {
     // The marker is saved before the caller learns that this server has founded, joined or left a spanner.
     this.#marker.follow(this.#bolt);
     await untilServed(this.#bolt, request, answer, sleep);
-    return answer.type === "status" ? { ...answer, status: this.#net.withLinks(answer.status) } : answer;
+    return answer.type === "status" || answer.type === "bolt"
+      ? { ...answer, status: this.#net.withLinks(answer.status) }
+      : answer;
   }
 
   /** New connections at both ports get this certificate; open ones stay. */
