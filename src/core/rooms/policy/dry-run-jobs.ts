@@ -19,6 +19,7 @@ import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { after, ofMs, sooner, type Deadline } from "../../kernel/time.ts";
 import { isTooOld } from "../../kernel/too-old.ts";
+import { stallTime } from "../../kernel/transfer.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import type { Policy } from "../../policy/policy.ts";
 import { authorNeeded, type DryRunPage } from "../../protocol/policy.ts";
@@ -33,7 +34,7 @@ import { signedLevel } from "../../policy/signing.ts";
 import { factsOf, leftOutReport } from "./dry-run-left-out.ts";
 import { assertionsOn, withCrateNamed } from "../../fleet-model/failed-assertion.ts";
 
-/** The time to acknowledge a page or a push. Each bolt on the report's way back waits this much longer for it. */
+/** The time to acknowledge a push. Each bolt on the report's way back waits this much longer for it. */
 const stepMs = 5_000;
 /** Reading a large policy can keep a bolt busy until its peers drop their streams; those are soon back. */
 const retry = { times: 2, pause: ofMs(2_000), within: ofMs(15_000) } as const;
@@ -80,13 +81,11 @@ function nextPage(order: DryRunOrder, most: number): DryRunPage {
 }
 
 function sendPage(call: CallId, order: DryRunOrder, ctx: PolicyContext): void {
-  const page = nextPage(order, dryRunLimits.pageBytes);
-  const timeout = ofMs(order.sent < page.length ? stepMs : dryRunLimits.machineMs + 3 * stepMs);
-  ctx.call({ bolt: order.on.bolt }, { type: "dry-run", ...page }, timeout, {
-    type: "dry-run-page",
-    forCall: call,
-    call,
-  });
+  const { bolt } = order.on;
+  const page = { type: "dry-run", ...nextPage(order, dryRunLimits.pageBytes) } as const;
+  const continuation = { type: "dry-run-page", forCall: call, call } as const;
+  if (order.sent < page.length) ctx.transfer(bolt, page, continuation);
+  else ctx.call({ bolt }, page, ofMs(dryRunLimits.machineMs + 3 * stepMs), continuation);
 }
 
 /** Takes the owner's reply to a page. The reply to the last page is the machine's report. */
@@ -115,7 +114,7 @@ export function takePage(runs: DryRuns, call: CallId, asker: BoltId, page: DryRu
   const parts = [...(before?.parts ?? []), page.bytes];
   const received = page.from + page.bytes.length;
   const isWhole = received === page.length;
-  const until = after(world.now, ofMs(2 * stepMs + (isWhole ? dryRunLimits.machineMs : 0)));
+  const until = after(world.now, isWhole ? ofMs(2 * stepMs + dryRunLimits.machineMs) : stallTime);
   runs.jobs.set(number, { asker, envoy, hostname, parts, received, signing, until, call: isWhole ? call : null });
   if (!isWhole) return ctx.respond(call, { type: "accepted" });
   ctx.note({ what: "dry-run", about: asker, detail: `of a policy that is not published, on ${hostname}` });
