@@ -68,8 +68,13 @@ export interface VersionQuestion {
   readonly withinMs: number;
 }
 
-/** A herd is sent these, in this order. */
-export type HerdMessage = HerdOptions | LastAnswer | VersionQuestion;
+/** Says that the bolt is down. The answer comes when the running agents are back, or after `againMs`. */
+export interface BoltDown {
+  readonly againMs: number;
+}
+
+/** A herd is sent the first two in this order, and then the others. */
+export type HerdMessage = HerdOptions | LastAnswer | VersionQuestion | BoltDown;
 
 interface Member {
   readonly key: KeyPair;
@@ -89,6 +94,7 @@ export class Herd {
   readonly #options: HerdOptions;
   readonly #members: readonly Member[];
   readonly #result: HerdResult = { tookMs: [], refused: 0, lost: 0, back: 0 };
+  readonly #back = new Set<Signer>();
   /** By version, the wall times at which agents began to apply it. */
   readonly #gotAtMs = new Map<number, number[]>();
 
@@ -115,9 +121,16 @@ export class Herd {
   }
 
   /** Starts all agents at once. Resolves when all are back or their time is over; they keep running. */
-  async start(last: LastAnswer): Promise<HerdResult> {
-    const endMs = performance.now() + last.spreadMs + this.#options.graceMs;
+  start(last: LastAnswer): Promise<HerdResult> {
     for (const member of this.#members) this.#startOne(member, last);
+    return this.whenBack({ againMs: last.spreadMs + this.#options.graceMs });
+  }
+
+  /** Counts anew from now on. */
+  async whenBack({ againMs }: BoltDown): Promise<HerdResult> {
+    const endMs = performance.now() + againMs;
+    Object.assign(this.#result, { tookMs: [], refused: 0, lost: 0, back: 0 });
+    this.#back.clear();
     while (this.#result.back < this.#members.length && performance.now() < endMs) await sleep(100);
     return this.#result;
   }
@@ -137,7 +150,6 @@ export class Herd {
     const result = this.#result;
     const { streamsMax } = this.#options;
     let connections: AgentConnections | null = null;
-    let isBack = false;
     let hangsUp = false;
     let applied = quietRun(policy);
     const apply = (held: HeldPolicy): Promise<ApplyOutcome> => {
@@ -177,8 +189,8 @@ export class Herd {
       verifier: signatures,
       onStep: (reply) => {
         if (reply?.type === "wait" || reply?.type === "refused") result.refused++;
-        if (reply?.type === "same" && !isBack) {
-          isBack = true;
+        if (reply?.type === "same" && !this.#back.has(signer)) {
+          this.#back.add(signer);
           hangsUp = ++result.back > streamsMax;
         }
         if (!hangsUp || !agent.isSettled()) return;

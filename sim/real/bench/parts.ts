@@ -123,7 +123,7 @@ export const parts: readonly Part[] = [
   }),
   part({
     name: "power-cut",
-    measures: "the return of all agents of a real server after a power cut",
+    measures: "the return of all agents of a real server after a power cut, and after its restart",
     sizes: { agents: 30_000 },
     kind: "real",
     onlyNamed: "it takes more than ten minutes",
