@@ -1871,6 +1871,11 @@ export type Status = {
     };
     readonly count: number;
   };
+  /** Only while the bolt fetches source files of that version: how many of their bytes it has, and of all. */ readonly fetching?: {
+    readonly version: number;
+    readonly heldBytes: number;
+    readonly totalBytes: number;
+  };
   /** Machines of this bolt that keep a later version than it serves: the first, and the highest version. */ readonly ahead?: {
     readonly machines: number;
     readonly hostnames: ReadonlyArray<string>;
@@ -1900,6 +1905,7 @@ export type Status = {
     /** Up to ten other bolts on which a freeze holds the rollout. That freeze need not be in frozenBy. */ readonly frozenOn?: ReadonlyArray<string>;
     /** Up to ten other bolts that hold the rollout because their policy.accept makes them ignore a skip or the end of a halt. */ readonly ignoredOn?: ReadonlyArray<string>;
     /** Up to ten bolts that hold the rollout because they cannot write, or lack a file. */ readonly blockedOn?: ReadonlyArray<string>;
+    /** Up to ten bolts that it waits for while they or their machines fetch source files. That needs no action. */ readonly fetchingOn?: ReadonlyArray<string>;
     /** The first machines whose run of it does not end or is not reported, or whose retry is late. */ readonly overdue?: ReadonlyArray<string>;
     /** Set while a running rollout gives no further machine the version. It goes on or halts by itself. */ readonly pause?: {
       /** Too many machines have failed lately or are silent, or those that an earlier version hurt go first. */ readonly why: "failed" | "silent" | "hurt";

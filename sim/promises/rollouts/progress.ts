@@ -1,7 +1,7 @@
 /**
  * R2, and R3 for what holds a version up. Once faults and orders are over, a rollout goes from wave to wave in the time
  * that the manual gives it, or its status names what holds it. That has to be true: a bolt that is away or serves another
- * version, a canary that is not well, a machine that is still silent or is slow, or a freeze.
+ * version, a canary that is not well, a machine that is still silent or is slow, files on their way, or a freeze.
  */
 import { problemsOf } from "../../../src/adapters/status/finding.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
@@ -22,6 +22,8 @@ export class Progress implements RolloutJudge {
   readonly #around: Surroundings;
   /** Where each bolt shows the rollout to stand, and since when. */
   readonly #standing = new Map<SimProcess, { readonly rollout: Rollout; readonly text: string; sinceUs: number }>();
+  /** When each bolt, or a machine of it, was last seen fetching while a status said so. */
+  readonly #fetchingUs = new Map<SimProcess, number>();
 
   constructor(scene: Scene, publications: Publications, courses: Courses, around: Surroundings) {
     this.#scene = scene;
@@ -34,11 +36,21 @@ export class Progress implements RolloutJudge {
     const { server, rollout, brief } = sight;
     const { nowUs } = this.#around;
     if (brief === undefined) return void this.#standing.delete(server);
-    const { state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn } = brief;
-    const text = [state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn, brief.pause?.why].join(
-      " ",
-    );
+    const { state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn, fetchingOn } = brief;
+    const text = [
+      state,
+      wave,
+      heldBy,
+      unfitCanaries,
+      frozenBy,
+      frozenOn,
+      ignoredOn,
+      blockedOn,
+      fetchingOn,
+      brief.pause?.why,
+    ].join(" ");
     const standing = this.#standing.get(server);
+    if (fetchingOn !== undefined) this.#noteFetches(standing?.text !== text);
     if (standing?.rollout !== rollout || standing.text !== text)
       return void this.#standing.set(server, { rollout, text, sinceUs: nowUs });
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
@@ -69,6 +81,7 @@ export class Progress implements RolloutJudge {
       frozenOn = [],
       ignoredOn = [],
       blockedOn = [],
+      fetchingOn = [],
       overdue = [],
     } = brief;
     const lapsed = halts.find(
@@ -92,6 +105,10 @@ export class Progress implements RolloutJudge {
       if (named === undefined || !blockedOn.includes(name)) return false;
       return !problemsOf(checksOf(named)).some(({ check }) => ["disk", "copy", "policy"].includes(check));
     });
+    const supplied = bolts.find(({ id, name }) => {
+      const named = id === server.id ? server : this.#around.fellowOf(server, id)?.peer;
+      return named !== undefined && fetchingOn.includes(name) && !this.#hasFetchedLately(named);
+    });
     const fit = unfitCanaries.find(isWell);
     const prompt = overdue.find(
       (hostname) => this.#courses.named(hostname)?.envoy.isSlow() === false && isWell(hostname),
@@ -108,12 +125,28 @@ export class Progress implements RolloutJudge {
     else if (prompt !== undefined) fail("R3", ` for the run of ${prompt}, which has ended`);
     else if (thawed !== undefined) fail("R2", ` for a freeze on ${thawed.name}, which shows none`);
     else if (sound !== undefined) fail("R2", ` for a trouble of ${sound.name}, whose checks show none`);
+    else if (supplied !== undefined) fail("R2", ` for files at ${supplied.name}, where none are on their way`);
     else if (obeying !== undefined) fail("R2", ` for an order that ${obeying.name} does not ignore`);
     else if (
       state === "running" &&
-      [heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn, overdue].flat().length === 0
+      [heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn, fetchingOn, overdue].flat().length === 0
     )
       fail("R2", ", and nothing holds it");
+  }
+
+  /** A status may be behind the end of a download by the time that a report takes, and a crashed agent is waited for. */
+  #hasFetchedLately(server: SimProcess): boolean {
+    const lateUs = 120_000_000 + 4 * this.#around.heartbeatUs();
+    return this.#around.nowUs - (this.#fetchingUs.get(server) ?? -Infinity) < lateUs;
+  }
+
+  /** A download may have ended just before a status first shows it. */
+  #noteFetches(isFirst: boolean): void {
+    const servers = [
+      ...this.#scene.world.processes.filter((server) => isFirst || server.status()?.fetching !== undefined),
+      ...this.#courses.all().flatMap(({ envoy, service }) => (envoy.isFetching ? (service?.by ?? []) : [])),
+    ];
+    for (const server of servers) this.#fetchingUs.set(server, this.#around.nowUs);
   }
 
   #hasIgnoredSkip(server: SimProcess, bolt: BoltId, rollout: Sight["rollout"]): boolean {

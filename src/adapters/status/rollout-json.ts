@@ -107,6 +107,11 @@ const brief = {
   blockedOn: strings
     .exactOptional()
     .describe("Up to ten bolts that hold the rollout because they cannot write, or lack a file."),
+  fetchingOn: strings
+    .exactOptional()
+    .describe(
+      "Up to ten bolts that it waits for while they or their machines fetch source files. That needs no action.",
+    ),
   overdue: strings
     .exactOptional()
     .describe("The first machines whose run of it does not end or is not reported, or whose retry is late."),

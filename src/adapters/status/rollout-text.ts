@@ -183,6 +183,11 @@ export function holdTexts(rollout: RolloutBriefJson): string[] {
   return holdsOf(rollout).map(({ says }) => says);
 }
 
+/** A wait that ends by itself, and so is none of the holds. Null without one. */
+export function fetchingText({ fetchingOn }: RolloutBriefJson): string | null {
+  return fetchingOn === undefined ? null : `source files are still on their way at ${fetchingOn.join(", ")}`;
+}
+
 /** Why a running rollout gives no further machine the version; null if it does. */
 export function pauseLine(rollout: RolloutBriefJson): string | null {
   const { pause } = rollout;
@@ -280,6 +285,7 @@ export function remarksOf(rollout: RolloutJson): string[] {
     ];
   if (!isUnderWay(rollout)) return resultLines(rollout);
   const holds = holdTexts(rollout);
+  const fetching = fetchingText(rollout);
   const isWaiting = state === "running" && rollout.pause === undefined && holds.length === 0 && waitingFor.length > 0;
   return [
     ...halts.map((halt) => `${haltText(halt)}${halt.detail === "" ? "" : `: ${halt.detail}`}`),
@@ -287,7 +293,8 @@ export function remarksOf(rollout: RolloutJson): string[] {
     ...(state === "running" ? runningTexts(rollout) : retryTexts(rollout)),
     ...roleLines(rollout),
     ...holds.map((text) => `The rollout is held: ${text}.`),
-    ...(isWaiting
+    ...(fetching === null ? [] : [`The rollout waits, since ${fetching}. See vigocli config status.`]),
+    ...(isWaiting && fetching === null
       ? [
           `This wave has yet to pass on ${waitingFor.length === 1 ? "server" : "servers"} ` +
             `${namesText(waitingFor.slice(0, 5), waitingFor.length)}.`,

@@ -78,6 +78,10 @@ const boltSchema = z
   .meta({ id: "Bolt" });
 export type BoltJson = Json<typeof boltSchema>;
 
+export const fetchingSchema = z
+  .object({ version: z.number(), heldBytes: z.number(), totalBytes: z.number() })
+  .describe("Only while the bolt fetches source files of that version: how many of their bytes it has, and of all.");
+
 export const aheadSchema = z
   .object({ machines: z.number(), hostnames: strings, version: z.number() })
   .describe("Machines of this bolt that keep a later version than it serves: the first, and the highest version.");
@@ -216,6 +220,7 @@ export const statusSchema = z
       .object({ live: namedVersionSchema, newest: namedVersionSchema, count: z.number() })
       .exactOptional()
       .describe("Versions of the policy that were published side by side with the live one."),
+    fetching: fetchingSchema.exactOptional(),
     ahead: aheadSchema.exactOptional(),
     rollout: rolloutBriefSchema.exactOptional().describe("Only while one is running or halted."),
     pauses: pausesBriefSchema.exactOptional().describe("The freezes and holds in force; left out without any."),
@@ -288,6 +293,7 @@ export const sightSchema = z
     policy: policySchema.nullable(),
     level: z.number().describe("The highest level of policies that it reads."),
     bolts: z.array(sightingSchema),
+    fetching: fetchingSchema.exactOptional(),
   })
   .meta({ id: "Sight", description: "The spanner as another bolt sees it." });
 export type SightJson = Json<typeof sightSchema>;

@@ -1,5 +1,7 @@
 /** The state of each version of the policy, and what is wrong with them, in the words of the terminal and the pages. */
 import { aheadAdvice, aheadText, rivalsAdvice, rivalsText, type NamedVersion } from "../wording/version-text.ts";
+import type { FilesProgress } from "../../core/protocol/status.ts";
+import { progressText } from "../wording/amount-text.ts";
 import { baseLackText, lackText, missingAdvice, missingText, refusedAbove, type VersionState } from "./trouble-text.ts";
 
 interface Listed extends VersionState {
@@ -15,6 +17,11 @@ type Line = readonly [label: string, text: string];
 function liveWord({ isMissing, isHeld, lacks }: Listed): string {
   if (isMissing === true) return "missing";
   return isHeld || lacks !== undefined ? "live" : "not stored";
+}
+
+/** `fetching version 5: 2.5 of 6.0 MiB`, for a bolt in a list. */
+export function fetchingWords({ version, heldBytes, totalBytes }: FilesProgress): string {
+  return `fetching version ${version}: ${progressText(heldBytes, totalBytes)}`;
 }
 
 /** The state of a version in the history, such as `live`, `missing` or `kept`. */

@@ -201,6 +201,8 @@ export class Agent implements AgentMachine {
         return [];
       case "pushed":
         return this.#onPush();
+      case "downloading":
+        return this.#work.onDownloading();
       case "disconnected":
         // Pushes need an open connection. A request that is under way learns of the loss by its own outcome.
         if (this.#contact.phase === "idle") this.#reconnectLater(now);

@@ -130,6 +130,14 @@ export class Guard {
     this.#isResumed = false;
   }
 
+  /** Parts of files end a silence, but prove nothing: their connection may be older than a change of the run. */
+  onDownloading(): void {
+    const { phase, unheardMs } = this.saved;
+    if (phase === "undoing") this.#enter("new");
+    else if (watchedPhases.has(phase) && unheardMs > 0) this.#enter(phase);
+    else if (watchedPhases.has(phase)) this.#failedAt = null;
+  }
+
   /** A request had no answer. `pauseMs` is how long the agent counts as cut off before its start. */
   onUnheard(now: Micros, pauseMs: number): void {
     if (this.#msLeft() === Infinity) return;

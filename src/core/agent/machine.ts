@@ -145,6 +145,8 @@ export type AgentInput =
   | { readonly type: "hold"; readonly hold: Pause | null }
   /** A push by its bolt: it is to check in now. */
   | { readonly type: "pushed" }
+  /** A bolt has answered a request of the run for a part of a file. */
+  | { readonly type: "downloading" }
   /** The connection to its owner, over which pushes come, is gone. */
   | { readonly type: "disconnected" };
 

@@ -226,6 +226,15 @@ export class Work {
     return guard.saved === saved ? noEffects : [this.#keep()];
   }
 
+  /** Tells the guard that a bolt has answered a download, which may have left no room on the line for check-ins. */
+  onDownloading(): readonly AgentEffect[] {
+    const guard = this.#guard;
+    if (guard === null || this.#isUndoing) return noEffects;
+    const { saved } = guard;
+    guard.onDownloading();
+    return guard.saved === saved ? noEffects : [this.#keep()];
+  }
+
   /** Whether the guard wants all bolts asked in a row. */
   wantsAllAsked(): boolean {
     return this.#guard?.wantsAllAsked() === true && !this.isLeaving;

@@ -184,6 +184,7 @@ export class Rooms {
     world.isWatched = (envoy): boolean => this.rollouts.isWatched(envoy);
     world.isSuspect = (envoy): boolean => this.rollouts.isSuspect(envoy, world);
     world.versionFor = (hostname, fleets): VersionFor => this.rollouts.versionFor(hostname, world, fleets);
+    world.isFetchingFiles = (): boolean => this.policy.isFetchingFiles(world);
     world.lacksFile = (): boolean => world.policy !== null && this.policy.lacksFile(world.policy.digest);
     world.baseLack = (): BaseLack | null => this.policy.baseLack(world);
     world.isRolloutStuck = (): boolean => this.rollouts.isStuck(world);
@@ -271,6 +272,7 @@ export class Rooms {
     const ctx = this.contexts.policy;
     const hostname = hostnameInFleet(this.envoys.ledger, { envoy, hostname: request.hostname }, ctx.world);
     this.policy.onAgentFile(call, hostname, request, ctx);
+    if (hostname !== null && ctx.world.rollout !== null) ctx.emit({ type: "downloading", envoy });
   }
 
   dispatch(event: RoomEvent): void {

@@ -112,6 +112,7 @@ export class SharedWorld implements World {
   frozenVersion: World["frozenVersion"] = () => "missing";
   versionFor: World["versionFor"] = () => ({ policy: this.policy });
   lacksFile: () => boolean = () => false;
+  isFetchingFiles: () => boolean = () => false;
   baseLack: World["baseLack"] = () => null;
   isRolloutStuck: () => boolean = () => false;
   unfitCanaries: World["unfitCanaries"] = () => [];

@@ -65,6 +65,7 @@ export interface AgentPorts {
 
 const due: AgentInput = { type: "due" };
 const pushed: AgentInput = { type: "pushed" };
+const downloading: AgentInput = { type: "downloading" };
 const disconnected: AgentInput = { type: "disconnected" };
 const saveFailed: AgentInput = { type: "save-failed" };
 
@@ -112,6 +113,11 @@ export class AgentDriver extends PausingAgent {
   /** Its bolt asks it to check in. */
   onPush(): void {
     this.#feed(pushed);
+  }
+
+  /** A bolt has answered a request of the run for a part of a file. */
+  onDownloading(): void {
+    this.#feed(downloading);
   }
 
   /** The connection to the bolt was lost while no request was open on it. */

@@ -16,7 +16,7 @@ import type { Explanation } from "../policy/explanation.ts";
 import type { Leaving } from "../policy/leaving.ts";
 import type { PlanFit } from "../policy/plan-review.ts";
 import type { RolloutPreview } from "./rollouts.ts";
-import type { MachinesAhead, ServedPolicy } from "./status.ts";
+import type { FilesProgress, MachinesAhead, ServedPolicy } from "./status.ts";
 import type { Signing } from "../policy/signing.ts";
 import type { Pin } from "../authors/release.ts";
 import type { Refusal } from "../kernel/refusal.ts";
@@ -391,6 +391,7 @@ export type PolicyAnswer =
         readonly bolt: BoltId;
         readonly name: string;
         readonly serves: ServedPolicy | null;
+        readonly fetching?: FilesProgress;
         readonly missing: string | null;
       }[];
       readonly complete: boolean;

@@ -89,6 +89,8 @@ export interface ReportsReply {
   readonly isIdle?: true;
   /** The called bolt cannot write, or lacks a file. No report can say so, since signing one takes a write. */
   readonly isBlocked?: true;
+  /** Source files are on their way to the called bolt, or to machines that its wave waits for. */
+  readonly isFetching?: true;
   readonly roles?: RolesReport;
 }
 

@@ -143,6 +143,8 @@ export interface RolloutBrief {
   readonly ignoredOn?: readonly string[];
   /** The names of the first bolts that hold it since they cannot write, or lack a file; else left out. */
   readonly blockedOn?: readonly string[];
+  /** The first bolts that it waits for while they or their machines fetch source files; else left out. */
+  readonly fetchingOn?: readonly string[];
   /** The first machines that hold it since they check in, and a good run of it is overdue; else left out. */
   readonly overdue?: readonly Hostname[];
   /** Set while a running rollout gives no further machine the version; else left out. */

@@ -184,6 +184,7 @@ export interface StatusReport {
   readonly rivals?: { readonly live: NamedVersion; readonly newest: NamedVersion; readonly count: number };
   /** Left out without any. */
   readonly ahead?: MachinesAhead;
+  readonly fetching?: FilesProgress;
   readonly rollout?: RolloutBrief;
   /** Left out without any freeze or hold. */
   readonly pauses?: PausesBrief;
@@ -223,6 +224,14 @@ export interface PeerView {
   /** The highest level of policies that it reads. */
   readonly level: number;
   readonly bolts: readonly BoltView[];
+  readonly fetching?: FilesProgress;
+}
+
+/** A bolt is fetching source files of the live version. All its files have `totalBytes`, of which `heldBytes` are there. */
+export interface FilesProgress {
+  readonly version: number;
+  readonly heldBytes: number;
+  readonly totalBytes: number;
 }
 
 /** The time since the last beacon of a bolt, and the time after which it is stale. */

@@ -177,6 +177,8 @@ export interface World {
   versionFor(hostname: Hostname, fleets?: readonly ListedFleet[]): VersionFor;
   /** Whether a file that the served policy names is not on this disk. */
   lacksFile(): boolean;
+  /** Whether files of the live version are on their way to this bolt, which may not serve that version yet. */
+  isFetchingFiles(): boolean;
   /** What this bolt lacks of the base of that rollout; null if nothing. */
   baseLack(): BaseLack | null;
   /** Whether that rollout waits for a freeze, or for one of `unfitCanaries`. A new publish gets past both. */
@@ -289,6 +291,8 @@ export type RoomEvent =
   | { readonly type: "retry"; readonly envoys: readonly EnvoyId[] }
   /** A run is on disk during a rollout. `before` is the health that the machine had without it. */
   | { readonly type: "reported"; readonly envoy: EnvoyId; readonly run: Run; readonly before: Health }
+  /** A machine has asked for a part of a source file during a rollout. */
+  | { readonly type: "downloading"; readonly envoy: EnvoyId }
   /** A request for a ROLLOUT row; `acted` follows. `call` is null when no operator waits for it. */
   | { readonly type: "act"; readonly call: CallId | null; readonly body: RolloutRow }
   /** The act is on disk, unless there is a refusal. */

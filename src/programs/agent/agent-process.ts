@@ -150,6 +150,10 @@ export class AgentProcess {
     this.#run(() => this.#driver.onDisconnected());
   }
 
+  onDownloading(): void {
+    if (!this.#isStopped) this.#run(() => this.#driver.onDownloading());
+  }
+
   isSettled(): boolean {
     return this.#driver.isSettled();
   }

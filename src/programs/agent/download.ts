@@ -34,6 +34,8 @@ export interface DownloadOptions {
   readonly isOwnUp?: boolean;
   /** What the run before has left unfinished. */
   readonly earlier?: PartialFile | null;
+  /** Called when a bolt has answered. */
+  readonly onAnswer?: () => void;
 }
 
 /** The bolts that an agent with this enrollment may ask. */
@@ -96,6 +98,7 @@ export class BoltDownloads {
       if (response.why !== "busy") return { type: "silent", why: response.detail, isLate: response.why === "late" };
       return { type: "busy", retryMs: response.retryMs, refusal: sourceUnreachable(response.detail) };
     }
+    this.#options.onAnswer?.();
     const reply = decodeAgentReply(response.reply, verifier);
     return reply instanceof Malformed ? { type: "refused", refusal: damaged } : reply;
   }

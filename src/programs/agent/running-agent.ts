@@ -193,6 +193,7 @@ function downloaderOf(
   agent: AgentProcess,
   options: Pick<DownloadOptions, "send" | "verifier">,
 ): RunningAgent["downloader"] {
+  const onAnswer = (): void => agent.onDownloading();
   let downloads: BoltDownloads | undefined;
   return (shutdown, withdrawn) => {
     const earlier = downloads?.unfinished() ?? null;
@@ -201,7 +202,7 @@ function downloaderOf(
       const place = required(agent.saved(), "an agent without a place applies a policy");
       const { hostname } = place.receipt.message;
       const endpoints = endpointsFor(place);
-      downloads ??= new BoltDownloads({ ...options, hostname, endpoints, shutdown, withdrawn, earlier });
+      downloads ??= new BoltDownloads({ ...options, hostname, endpoints, shutdown, withdrawn, earlier, onAnswer });
       return downloads.fetch(source, following);
     };
   };

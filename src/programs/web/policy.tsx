@@ -11,7 +11,7 @@ import { changeName, setbackWarning } from "../../adapters/wording/publish-text.
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import { isUnderWay, reachText, previewLines } from "../../adapters/status/rollout-text.ts";
 import { noneLiveText } from "../../adapters/status/trouble-text.ts";
-import { versionTroubleLines, versionWord } from "../../adapters/status/version-lines.ts";
+import { fetchingWords, versionTroubleLines, versionWord } from "../../adapters/status/version-lines.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { boltPath } from "./attention.ts";
@@ -175,8 +175,9 @@ interface ServingState {
   readonly word: string;
 }
 
-function stateOf({ serves, missing }: Serving["bolts"][number], current: Serving["live"]): ServingState {
+function stateOf({ serves, fetching, missing }: Serving["bolts"][number], current: Serving["live"]): ServingState {
   if (missing !== null) return { shape: "gone", word: `no response: ${missing}` };
+  if (fetching !== undefined) return { shape: "warn", word: fetchingWords(fetching) };
   if (serves === null) return current === null ? { shape: "none", word: "none" } : { shape: "warn", word: "none yet" };
   if (serves.row === current?.row && serves.tree === current.tree) return { shape: "good", word: "current" };
   return { shape: "warn", word: serves.version < (current?.version ?? 0) ? "behind" : "another version" };

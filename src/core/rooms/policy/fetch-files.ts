@@ -17,6 +17,7 @@ import { fileLimits, partCount, partLength } from "../../policy/file-source.ts";
 import type { FileOutcome } from "../../protocol/files.ts";
 import type { CallFailure, CallOutcome, World } from "../context.ts";
 import { partsMaxOf } from "../old-bolts.ts";
+import { isPatient } from "./file-progress.ts";
 import { retryTime, sources } from "./fetch.ts";
 import type { PolicyVersion } from "./history.ts";
 import { beginRound } from "./kept-files.ts";
@@ -217,28 +218,4 @@ function drop(files: FilesState, { file: { digest }, written }: FileFetch, ctx: 
 
 function isNeeded({ wanted, held }: FilesState, digest: string): boolean {
   return wanted.has(digest) && !held.has(digest);
-}
-
-function isPatient({ patientUntil }: FilesState, { now }: World): boolean {
-  return patientUntil !== null && now < patientUntil;
-}
-
-/**
- * Why a file that is not here cannot be had; null while it may still come. One that an earlier round has left
- * unavailable may come again once parts arrive, also if they are of a file ahead of it in the queue.
- */
-export function whyUnavailable(files: FilesState, digest: string, world: World): string | null {
-  const isDelivering = files.queue.has(digest) && [...files.lines.values()].some(({ partAt }) => partAt !== null);
-  return isDelivering || isPatient(files, world) ? null : (files.unavailable.get(digest) ?? null);
-}
-
-/** How much of the files of a policy is here, with the parts of those that are on their way. */
-export function fileProgress(files: FilesState, tree: string): { heldBytes: number; totalBytes: number } {
-  const progress = { heldBytes: 0, totalBytes: 0 };
-  for (const [digest, size] of new Map(files.named.get(tree)?.map((file) => [file.digest, file.size]))) {
-    const written = files.held.has(digest) ? Infinity : (files.fetches.get(digest)?.written ?? 0);
-    progress.heldBytes += Math.min(size, written * partBytes);
-    progress.totalBytes += size;
-  }
-  return progress;
 }

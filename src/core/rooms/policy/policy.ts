@@ -81,7 +81,7 @@ import type { VersionReport } from "../../protocol/policy.ts";
 import type { StatusReport } from "../../protocol/status.ts";
 import { restateIfDue } from "./restating.ts";
 import { wantedTrees } from "./rivals.ts";
-import { answerHistory, historyAnswer, withVersionTrouble } from "./versions.ts";
+import { answerHistory, fetchingOf, historyAnswer, withVersionTrouble } from "./versions.ts";
 import { limitOf } from "../../protocol/tiny-limits.ts";
 import { followAuthors, initialAuthors, mayServe, resetAuthors, answerAuthors } from "./authors.ts";
 import { exportVersion, notePull, onExportLoaded } from "./export.ts";
@@ -449,7 +449,12 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
 
   /** Adds to a status what this room has to say. */
   complete(status: StatusReport, world: World): StatusReport {
-    return withVersionTrouble(status, this.#room, world);
+    const fetching = fetchingOf(this.#room, world);
+    return withVersionTrouble(fetching === null ? status : { ...status, fetching }, this.#room, world);
+  }
+
+  isFetchingFiles(world: World): boolean {
+    return fetchingOf(this.#room, world) !== null;
   }
 
   versions(world: World): readonly VersionReport[] {

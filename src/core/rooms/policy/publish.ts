@@ -29,6 +29,9 @@ import { draftPreface, saysNothing } from "../../roster/preface.ts";
 import type { CallId, World } from "../context.ts";
 import { isLastWordHere, isNumberAhead } from "../stamps.ts";
 import { whyNoWrites } from "../storage.ts";
+import type { Staged } from "../../fleet-model/rollout.ts";
+import { isDone } from "../rollout-acts.ts";
+import { nextBase } from "./base.ts";
 import { startCensus } from "./census.ts";
 import { hasLargeFleet, isLargeWithServed } from "./large.ts";
 import { bytesToPublish, prepareLarge } from "./preparing.ts";
@@ -61,7 +64,14 @@ import { jsonSetting, settingNames } from "../../kernel/stored-settings.ts";
 import { advanceHeld, initialAuthors, learnSigning, mayServe, whyNotSigned } from "./authors.ts";
 import { baseOf, firstBaseWrites, noteForgottenSince, noteLacking, saveBase } from "./stacks-base.ts";
 import { answerPublished } from "./standby-files.ts";
-import { findVersion, isDisputed, isStandaloneServer, setbackFinder, versionsSince } from "./versions.ts";
+import {
+  countingVersions,
+  findVersion,
+  isDisputed,
+  isStandaloneServer,
+  setbackFinder,
+  versionsSince,
+} from "./versions.ts";
 import { previewOf, whyFolderOutdated, whyNotAsMeant, whyNotItsTurn } from "./preview.ts";
 import { needsWithdrawnCheck, onCheckStep, startWithdrawnCheck, type CheckInput } from "./withdrawn-check.ts";
 import { draftStaging, isRestaged, planOf, type Staging } from "./staging.ts";
@@ -470,13 +480,24 @@ export function abortRollout(
   { version: named, comment, dryRun }: Extract<RolloutRequest, { type: "rollout-abort" }>,
   ctx: PolicyContext,
 ): void {
-  const staged = ctx.world.rollout?.staged;
+  const staged = unservedRollout(room, ctx.world) ?? ctx.world.rollout?.staged;
   const candidate = staged?.candidate.version ?? null;
   if (staged === undefined || (named ?? candidate) !== candidate) return refuse(call, noRollout(named, candidate), ctx);
   if (staged.base === null) return refuse(call, refusals.noBase, ctx);
   if (room.authors.held?.isOn === true) return refuse(call, authorNeeded, ctx);
   const options = { comment, dryRun, leaveBehind: true, staging: "now" } as const;
   loadForRollback(room, call, staged.base, { type: "config-rollback", version: "", ...options }, ctx);
+}
+
+/** The rollout of the live version, while this bolt is still fetching the files of that. An abort does not need them. */
+function unservedRollout(
+  room: PolicyRoom,
+  world: World,
+): (Pick<Staged, "base"> & { readonly candidate: PolicyVersion }) | undefined {
+  const candidate = countingVersions(room, world).at(-1);
+  if (candidate?.stage === undefined || candidate.row === world.policy?.row || isDone(candidate, world))
+    return undefined;
+  return isAwaitingFiles(room.files, candidate.tree) ? { candidate, base: nextBase(room, world) } : undefined;
 }
 
 function loadForRollback(

@@ -2,8 +2,8 @@
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
 import type { CallId } from "../context.ts";
-import { whyUnavailable } from "./fetch-files.ts";
 import { onFileLost } from "./kept-files.ts";
+import { whyUnavailable } from "./file-progress.ts";
 import * as refusals from "./refusals.ts";
 import type { FileRead, FilesState, PolicyContext } from "./state.ts";
 import type { LivePolicy } from "../../policy/live.ts";

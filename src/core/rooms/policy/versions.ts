@@ -4,7 +4,7 @@ import { extended } from "../../kernel/collections.ts";
 import { done, refused, type Outcome } from "../../kernel/refusal.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { ListedVersion, VersionReport, Setback, SignatureReport } from "../../protocol/policy.ts";
-import type { NamedVersion, StatusReport } from "../../protocol/status.ts";
+import type { FilesProgress, NamedVersion, StatusReport } from "../../protocol/status.ts";
 import { nameOf } from "../../roster/names.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallId, World } from "../context.ts";
@@ -14,7 +14,7 @@ import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
 import { listedHistory } from "./past-versions.ts";
 import * as refusals from "./refusals.ts";
 import type { PolicyContext, PolicyRoom } from "./state.ts";
-import { fileProgress, whyUnavailable } from "./fetch-files.ts";
+import { fileProgress, whyUnavailable } from "./file-progress.ts";
 import { missingFiles } from "./kept-files.ts";
 import { mayBeServed, signatureReport } from "./authors.ts";
 import { rivalsOf } from "./rivals.ts";
@@ -181,6 +181,15 @@ export function versionsSince(
     .filter((one) => one.tree !== base?.tree && !withdrawn.has(one) && !wasNeverServed(room, one.tree));
   const older = Math.max(0, since.length - keepLimits.most);
   return { versions: since.slice(older).map((one) => listed(one, world)), older };
+}
+
+/** Null unless files of the live version are on their way to this bolt. */
+export function fetchingOf(room: PolicyRoom, world: World): FilesProgress | null {
+  const { files } = room;
+  const live = files.queue.size === 0 && files.retryAt === null ? undefined : countingVersions(room, world).at(-1);
+  if (live === undefined) return null;
+  const isComing = missingFiles(files, live.tree).some(({ digest }) => whyUnavailable(files, digest, world) === null);
+  return isComing ? { version: live.version, ...fileProgress(files, live.tree) } : null;
 }
 
 /** Adds to a status the rivals of the live version and the machines that are ahead of this bolt, if there are any. */

@@ -54,6 +54,8 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
     told: null,
     askedAt: null,
     tooOld: new Set(),
+    fetching: new Set(),
+    downloads: new Map(),
     isActing: false,
     actedAt: null,
     passedAllAt: null,

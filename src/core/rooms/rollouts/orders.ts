@@ -14,9 +14,17 @@ import { presentWave, statusOf } from "./status.ts";
 
 type Order = Extract<RolloutRequest, { type: "rollout-halt" | "rollout-resume" | "rollout-skip" }>;
 
-/** The order is answered here if nothing is to be written, and else once its act is on disk. */
-export function takeOrder(scene: Scene | null, call: CallId, order: Order, ctx: RolloutsContext): void {
+/** The order is answered here if nothing is to be written, and else once its act is on disk. `unserved` is a version with waves that has not reached this bolt yet. */
+export function takeOrder(
+  scene: Scene | null,
+  call: CallId,
+  order: Order,
+  ctx: RolloutsContext,
+  unserved?: number,
+): void {
   const candidate = scene?.rollout.version.version ?? null;
+  if (unserved !== undefined && (order.version ?? candidate ?? unserved) === unserved && candidate !== unserved)
+    return ctx.refuse(call, notServedYet(unserved));
   if (scene === null || (order.version ?? candidate) !== candidate)
     return ctx.refuse(call, noRollout(order.version, candidate));
   const acts = actsFor(scene, order);
@@ -64,6 +72,11 @@ function actsFor(scene: Scene, order: Order): Outcome<readonly Act[]> {
       return done(orders.skipped.has(bolt) ? [] : [{ type: "skip", bolt }]);
     }
   }
+}
+
+function notServedYet(version: number): Refusal {
+  const message = `This bolt does not serve version ${version} yet, so it takes no part in its rollout.`;
+  return { code: "ROLLOUT_NONE", message, next: "run the command on another bolt" };
 }
 
 const skipsItself = {

@@ -8,12 +8,14 @@ import type { BoltId } from "../../kernel/id.ts";
 import { ofMs, secondUs } from "../../kernel/time.ts";
 import { decodeReport, reportLimits, type Report, type SignedReport } from "../../protocol/rollout-reports.ts";
 import type { World } from "../context.ts";
-import { allBolts, passedByBolt } from "./gate.ts";
+import { allBolts, passedByBolt, progressOf } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsContext, RolloutsRoom, RolloutsState } from "./state.ts";
 import type { RolesReport } from "../../protocol/rollout-roles.ts";
 
 const timeout = ofMs(5_000);
+/** As many as a status names. */
+const slowAskedMax = 10;
 /** A report that has only new counts waits this long for each member, so that a bolt gets at most five a second. */
 const countsGapUs = secondUs / 5;
 
@@ -49,7 +51,10 @@ export function tellOwn(state: RolloutsState, bolt: BoltId, ctx: RolloutsContext
     });
 }
 
-/** Asks a random peer, first of all for the bolts that are furthest behind. */
+/**
+ * Asks a random peer, first of all for the bolts that are furthest behind. A bolt that is fetching files has no report to
+ * say so, and is asked itself.
+ */
 export function askForReports(scene: Scene, ctx: RolloutsContext): void {
   const { state } = scene.room;
   const { now, config, links, self } = scene.world;
@@ -63,12 +68,18 @@ export function askForReports(scene: Scene, ctx: RolloutsContext): void {
     .sort((a, b) => a.order - b.order)
     .slice(0, reportLimits.reports)
     .map(({ bolt }) => bolt);
-  const bolt = [...links].sort()[ctx.random.below(links.size)];
-  if (bolt !== undefined)
-    ctx.call({ bolt }, { type: "rollout-reports", reports: [], wanted, ...ownRoles(state) }, timeout, {
+  const peer = [...links].sort()[ctx.random.below(links.size)];
+  const isLate = now - (state.followedAt ?? now) >= config.tier1Us;
+  const mayFetch = (bolt: BoltId): boolean =>
+    state.fetching.has(bolt) || (isLate && progressOf(scene, bolt) === undefined && !state.tooOld.has(bolt));
+  const slow = [...passed.keys()].filter((bolt) => bolt !== peer && links.has(bolt) && mayFetch(bolt));
+  const ask = (bolt: BoltId, of: readonly BoltId[]): void =>
+    ctx.call({ bolt }, { type: "rollout-reports", reports: [], wanted: of, ...ownRoles(state) }, timeout, {
       type: "reports",
       bolt,
     });
+  if (peer !== undefined) ask(peer, wanted);
+  for (const bolt of slow.slice(0, slowAskedMax)) ask(bolt, [bolt]);
 }
 
 /** Each request and reply has the roles of its sender. */

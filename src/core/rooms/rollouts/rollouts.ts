@@ -34,6 +34,7 @@ import type { Paused } from "../../fleet-model/pauses.ts";
 import type { ListedFleet, ClaimedFleetOf } from "../../protocol/machines.ts";
 import { silencedIn } from "./acts.ts";
 import { onSaved, save, savedState } from "./disk.ts";
+import { isFetching, onDownloading } from "./downloading.ts";
 import { noteEarlyRun, onFirstBoot } from "./first-boots.ts";
 import { heededBolts } from "./gate.ts";
 import { noteUnheard } from "./hurt.ts";
@@ -90,7 +91,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     const { state } = room;
     const { world } = ctx;
     const order = (request: Parameters<typeof takeOrder>[2], call: CallId): void =>
-      takeOrder(sceneOf(room, world), call, request, ctx);
+      takeOrder(sceneOf(room, world), call, request, ctx, this.#unserved(world).unserved);
     return {
       start: () => {
         if (state.hasUnreadWatch) ctx.emit({ type: "memory-lost" });
@@ -123,6 +124,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
             ...ownRoles(state),
             ...(world.rollout === null && { isIdle: true }),
             ...(isBlocked(state, world) && { isBlocked: true }),
+            ...(isFetching(state, world) && { isFetching: true }),
           });
         },
       },
@@ -132,6 +134,8 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
           if (isTooOld({ reply })) state.tooOld.add(bolt);
           if (reply?.type !== "rollout-reports") return;
           state.tooOld.delete(bolt);
+          if (reply.isFetching === true) state.fetching.add(bolt);
+          else state.fetching.delete(bolt);
           takeRoles(state, bolt, reply.roles);
           if (takeReports(room, reply.reports, bolt, world)) this.#reconsider(world);
           const held = state.reports.get(bolt);
@@ -164,6 +168,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
         "signed-off": ({ envoy }) => onSignedOff(room, envoy, world),
         forgotten: ({ envoys }) => onForgotten(room, envoys, world),
         reported: (event) => this.#onRun(event, world),
+        downloading: ({ envoy }) => onDownloading(state, envoy, world),
         acted: (event) => this.#onActed(event, ctx),
       },
     };
@@ -295,6 +300,8 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     state.waiters.clear();
     state.oldAgents.clear();
     state.recovered.clear();
+    state.fetching.clear();
+    state.downloads.clear();
     state.followedAt = ctx.world.now;
     Object.assign(state, {
       followed,
@@ -329,6 +336,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     keepLeftovers(this.#room, world);
     state.waiters.clear();
     state.oldAgents.clear();
+    state.downloads.clear();
     state.roles = { ...noRoles(), report: state.roles.report };
     Object.assign(state, { followed: "", unsorted: [], own: null, ramp: null, roundAt: null });
     save(state, ctx);
@@ -348,6 +356,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
   #onRun({ envoy, run, before }: Extract<RoomEvent, { type: "reported" }>, world: World): void {
     const { state, machines } = this.#room;
     const machine = machines.get(envoy);
+    state.downloads.delete(envoy);
     if (machine !== undefined) noteEarlyRun(state, machine, run, world);
     const scene = sceneOf(this.#room, world);
     if (scene === null) return;

@@ -159,6 +159,10 @@ export interface RolloutsState {
   askedAt: Micros | null;
   /** The bolts that refuse reports, as those of earlier releases do. They will never pass a wave. */
   readonly tooOld: Set<BoltId>;
+  /** The other bolts that have last said that they or their machines fetch source files. */
+  readonly fetching: Set<BoltId>;
+  /** The watched machines that have asked for parts of files since their last run: when first, and when last. */
+  readonly downloads: Map<EnvoyId, { readonly sinceAt: Micros; readonly askedAt: Micros }>;
 
   /** An act that no operator ordered is being written; and when the last one was. */
   isActing: boolean;

@@ -23,6 +23,7 @@ import { whyNoWrites } from "../storage.ts";
 import { firstTexts } from "../../kernel/collections.ts";
 import { splitComment } from "../../protocol/version-comment.ts";
 import type { ListedFleet } from "../../protocol/machines.ts";
+import { isFetching } from "./downloading.ts";
 import { expectedEndOf } from "./expected-end.ts";
 import {
   awaitedBolts,
@@ -62,6 +63,9 @@ export function briefOf(scene: Scene): RolloutBrief {
       ? isBlocked(state, world)
       : takesPart(scene, bolt) && state.reports.get(bolt)?.isBlocked === true,
   );
+  const fetching = holding.filter((bolt) =>
+    bolt === world.self ? isFetching(state, world) : world.links.has(bolt) && state.fetching.has(bolt),
+  );
   const ignoring = others.filter((bolt) => takesPart(scene, bolt) && progressOf(scene, bolt)?.ignoresOrder === true);
   const baseLack = world.baseLack();
   return {
@@ -75,13 +79,15 @@ export function briefOf(scene: Scene): RolloutBrief {
     startedMs: rollout.version.wallMs,
     halts: orders.halts.slice(0, haltsNamed).map((halt) => haltReport(halt, world)),
     heldBy: namesOf(
-      others.filter((bolt) => !takesPart(scene, bolt)),
+      others.filter((bolt) => !takesPart(scene, bolt) && !fetching.includes(bolt)),
       world,
     ).slice(0, namedMax),
     unfitCanaries: unfit.map(({ hostname }) => hostname),
     ...holdingFreezes(scene, current),
     ...(ignoring.length > 0 && { ignoredOn: namesOf(ignoring, world).slice(0, namedMax) }),
     ...(blocked.length > 0 && { blockedOn: namesOf(blocked, world).slice(0, namedMax) }),
+    ...(fetching.length > 0 &&
+      !isJustBegun(state, world) && { fetchingOn: namesOf(fetching, world).slice(0, namedMax) }),
     ...(overdue.length > 0 && { overdue: overdue.toSorted().slice(0, namedMax) }),
     ...pauseIn(scene),
   };
@@ -134,10 +140,11 @@ export function isJustBegun({ followedAt }: RolloutsState, { now, config }: Worl
   return now - (followedAt ?? now) <= firstReport.heartbeats * config.tier1Us + firstReport.moreUs;
 }
 
-/** Whether this bolt can neither judge machines nor report, or keeps machines waiting for a file that it lacks. */
+/** Whether this bolt can neither judge machines nor report, or keeps machines waiting for a file that it cannot get. */
 export function isBlocked(state: RolloutsState, world: World): boolean {
   if (world.rollout === null) return false;
-  return whyNoWrites(world) !== null || (state.waiters.size > 0 && world.lacksFile() && !isJustBegun(state, world));
+  if (whyNoWrites(world) !== null) return true;
+  return state.waiters.size > 0 && world.lacksFile() && !world.isFetchingFiles() && !isJustBegun(state, world);
 }
 
 /** The first wave that has not passed, or the last one. A bolt that has restarted remembers what it saw pass. */

@@ -358,6 +358,11 @@ export function markAwaited(watch: Changing, isAwaited: boolean, now: Micros): v
   watch.awaitedSince = isAwaited ? (watch.awaitedSince ?? now) : null;
 }
 
+/** Its download makes progress, so the time in which its run has to end begins again. */
+export function markAwaitedAnew(watch: Changing, now: Micros): void {
+  if (watch.awaitedSince !== null) watch.awaitedSince = now;
+}
+
 /** The bolt asks a watched or waiting machine to check in. It does so once in an interval at most. */
 export function markPushed(machine: Pick<Changing, "pushedAt">, now: Micros): void {
   machine.pushedAt = now;

@@ -63,7 +63,13 @@ export function onViews(
     return ctx.respond(call, { type: "all-views", views, names, complete });
   }
   if (asked === "config-status") {
-    const bolts = views.map(({ bolt, name, view, missing }) => ({ bolt, name, serves: view?.policy ?? null, missing }));
+    const bolts = views.map(({ bolt, name, view, missing }) => ({
+      bolt,
+      name,
+      serves: view?.policy ?? null,
+      ...(view?.fetching && { fetching: view.fetching }),
+      missing,
+    }));
     return ctx.respond(call, {
       type: "policy-status",
       live,
@@ -102,9 +108,9 @@ function viewOf(one: MemberReply, world: World): PeerViewResult {
 }
 
 /** The part of a status report that peers get. */
-export function peerViewOf({ phase, digest, rows, isolated, policy, bolts }: StatusReport): PeerView {
+export function peerViewOf({ phase, digest, rows, isolated, policy, bolts, fetching }: StatusReport): PeerView {
   const seen = bolts.map(({ id, marks, ageMs, heardBy, linkUp }) => ({ id, marks, ageMs, heardBy, linkUp }));
-  return { phase, digest, rows, isolated, policy, level: softwareLevel, bolts: seen };
+  return { phase, digest, rows, isolated, policy, level: softwareLevel, bolts: seen, ...(fetching && { fetching }) };
 }
 
 /** The reply of a bolt with another roster digest. */

@@ -64,6 +64,7 @@ export const reportsReply: Codec<Reply<"rollout-reports">, wire.RolloutReportsRe
     acceptsCaller: flag,
     isIdle: trueOrAbsent,
     isBlocked: trueOrAbsent,
+    isFetching: trueOrAbsent,
     roles: optional(roles),
   },
 );

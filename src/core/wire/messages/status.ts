@@ -1,8 +1,27 @@
 /** The messages by which a bolt asks another for its view of the spanner, for the pages of a policy, and about a pause. */
 import { policyLimits } from "../../policy/policy.ts";
-import { allMarks, type BoltView, type PeerView, type ServedPolicy } from "../../protocol/status.ts";
+import {
+  allMarks,
+  type BoltView,
+  type FilesProgress,
+  type PeerView,
+  type ServedPolicy,
+} from "../../protocol/status.ts";
 import { codec, named, type Codec } from "../codec.ts";
-import { anyBytes, between, clamped, count, flag, hex, list, nullable, oneOf, optional, uint32 } from "../fields.ts";
+import {
+  anyBytes,
+  between,
+  clamped,
+  count,
+  flag,
+  hex,
+  list,
+  nullable,
+  oneOf,
+  optional,
+  uint32,
+  uint64,
+} from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, rowId } from "./parts.ts";
 import { durationMs, type Reply, type Request } from "./peer-parts.ts";
@@ -31,6 +50,12 @@ const servedPolicy: Codec<ServedPolicy, wire.ServedPolicy> = codec(wire.ServedPo
 });
 
 /** The view of a full roster fits one message. */
+const filesProgress: Codec<FilesProgress, wire.FilesProgress> = codec(wire.FilesProgressSchema, {
+  version: uint64,
+  heldBytes: uint64,
+  totalBytes: uint64,
+});
+
 export const peerView: Codec<PeerView, wire.Sight> = codec(wire.SightSchema, {
   phase: oneOf(wire.Phase),
   digest: nullable(hex(16)),
@@ -39,6 +64,7 @@ export const peerView: Codec<PeerView, wire.Sight> = codec(wire.SightSchema, {
   policy: nullable(servedPolicy),
   level: clamped(uint32, 1, Infinity),
   bolts: list(boltView),
+  fetching: optional(filesProgress),
 });
 
 export const policyPage: Codec<Request<"policy-page">, wire.PolicyPage> = codec(wire.PolicyPageSchema, {

@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { z } from "zod";
 import { strings, type Json } from "../../../adapters/status/json.ts";
 import { commitSchema, rolloutPreviewSchema } from "../../../adapters/status/rollout-json.ts";
-import { aheadSchema, policySchema } from "../../../adapters/status/status-json.ts";
+import { aheadSchema, fetchingSchema, policySchema } from "../../../adapters/status/status-json.ts";
 import { Bug } from "../../../core/kernel/assert.ts";
 import { Malformed } from "../../../core/kernel/bytes.ts";
 import { done, refused, type Outcome, type Refusal } from "../../../core/kernel/refusal.ts";
@@ -533,7 +533,13 @@ export const policyVerbs = {
     output: answer("policy-status", {
       live: policySchema.nullable().describe("The live version by this bolt; null before anything was published."),
       ahead: aheadSchema.exactOptional(),
-      bolts: z.array(z.object({ ...askedBolt, serves: policySchema.nullable() })),
+      bolts: z.array(
+        z.object({
+          ...askedBolt,
+          serves: policySchema.nullable(),
+          fetching: fetchingSchema.exactOptional(),
+        }),
+      ),
       complete: z.boolean(),
     }),
     request: () => ({ type: "config-status" }),

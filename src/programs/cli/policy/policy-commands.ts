@@ -24,7 +24,7 @@ import { changesOf } from "./publish-output.ts";
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
 import { reachText, isUnderWay, progressText } from "../../../adapters/status/rollout-text.ts";
 import { noneLiveText, refusedAbove } from "../../../adapters/status/trouble-text.ts";
-import { rivalLines, versionTroubleLines, versionWord } from "../../../adapters/status/version-lines.ts";
+import { fetchingWords, rivalLines, versionTroubleLines, versionWord } from "../../../adapters/status/version-lines.ts";
 import { addFreezeCommands } from "../pauses/pause-commands.ts";
 import { askVersions, commitHistory, type Version } from "../git/commit-history.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -82,6 +82,7 @@ async function showStatus(session: Session): Promise<void> {
     serves !== null && serves.row === live?.row && serves.tree === live.tree;
   const says = (one: Serving): string => {
     if (one.missing !== null) return `no answer: ${one.missing}`;
+    if (one.fetching !== undefined) return fetchingWords(one.fetching);
     if (one.serves === null) return live === null ? "nothing published" : "nothing yet";
     return isSame(one) ? "live" : "another";
   };

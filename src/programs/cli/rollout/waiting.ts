@@ -5,6 +5,7 @@
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
 import {
+  fetchingText,
   haltText,
   holdTexts,
   resultLines,
@@ -159,8 +160,10 @@ function runningText(rollout: RolloutJson): string {
   const { applied = 0, healthy = 0, machines = 0, given = 0, bakeMs = 0 } = waves[wave - 1] ?? {};
   const holds = holdTexts(rollout);
   const held = holds.length === 0 ? "" : `; ${holds.join("; ")}. Next: ${nextStepOf(rollout) ?? ""}`;
+  const fetching = fetchingText(rollout);
+  const files = fetching === null ? "" : `; ${fetching}`;
   const bake = applied > healthy && bakeMs > 0 ? ` so far (the bake takes ${spanText(bakeMs)})` : "";
-  return `Wave ${wave} of ${waveCount}: ${applied} of ${waveSize({ machines, given })} reached, ${healthy} healthy${bake}${held}.`;
+  return `Wave ${wave} of ${waveCount}: ${applied} of ${waveSize({ machines, given })} reached, ${healthy} healthy${bake}${files}${held}.`;
 }
 
 /**

@@ -101,6 +101,21 @@ test("a version that closes the firewall is taken back after the time, and stays
   expect(site.reported.at(-1)?.refusedPolicy).toBe(undefined);
 });
 
+test.each([
+  ["with parts of files a machine keeps", true, ["1 plain", "b keep"]],
+  ["without any it takes back", false, ["1 plain", "b keep", "1 undo"]],
+])("WV-131 while no check-in is answered, %s the version", (_, hasParts, runs) => {
+  const site = new Site();
+  site.stage(2, "b");
+  site.pass(2 * intervalMs);
+  site.isBoltDown = true;
+  for (let count = 0; count < 30; count++) {
+    site.pass(intervalMs);
+    if (hasParts) site.agent.onDownloading();
+  }
+  expect(site.runs.slice(0, 3)).toEqual(runs);
+});
+
 test("an agent that a timer starts takes it back too", () => {
   const site = new Site(true);
   site.harm = "closes the firewall";

@@ -147,6 +147,7 @@ test.each([
   ["ignoredOn", /ignored on west-1 because of policy.accept.*on bolt west-1, and resume/su],
   ["frozenBy", /config unfreeze west-1\. .*publish again with --staged/su],
   ["unfitCanaries", /publish again with --staged/su],
+  ["fetchingOn", /source files are still on their way at west-1.*config status/su],
   ["blockedOn", /west-1, which cannot write or lacks a file.*doctor on bolt west-1/su],
 ])("the status names what holds the rollout, and the next step (%s)", async (field, text) => {
   const rollout = { ...running, [field]: ["west-1"] };
