@@ -1,6 +1,13 @@
 /** Bolts in regions and machines at a site, behind lines with a bandwidth, and versions whose files fill those lines. */
-import type { EventGenerator, EventGroup, EventInput, GeneratorContext } from "../event-group.ts";
-import { at, momentAfter, momentText } from "../event-group.ts";
+import {
+  at,
+  momentAfter,
+  momentText,
+  type EventGenerator,
+  type EventGroup,
+  type EventInput,
+  type GeneratorContext,
+} from "../event-group.ts";
 import type { Theme } from "../theme.ts";
 
 type Files = NonNullable<Extract<EventInput, { do: "publish" }>["files"]>;
