@@ -53,6 +53,23 @@ test("an upgrade ends with a check-in, its agent's word, a lost push, or silence
   expect(ask("b")).toBe("started");
 });
 
+test.each([
+  ["further parts keeps an upgrade going", 1, "started"],
+  ["the same part does not", 0, "failed"],
+])("FI-12 beyond the time for a whole upgrade, asking for %s", (_, step, state) => {
+  const { harness, west, ask, tell } = spanner();
+  west.disk.release = newer;
+  tell("a", older);
+  ask("a");
+  const offer = west.askAsAgent(envoyOf("a"), { type: "upgrade", kind: "linux-x64", state: "started", why: "" });
+  const part = { type: "file-part", hostname: hostOf("a"), digest: "digest" in offer ? offer.digest : "" } as const;
+  for (let minute = 0; minute <= upgradeLimits.wholeMs / 60_000; minute++) {
+    west.askAsAgent(envoyOf("a"), { ...part, from: step * minute });
+    harness.run(60_000);
+  }
+  expect(ask()).toBe(state);
+});
+
 test("an upgrade that ends while the program is looked for is refused as ended", () => {
   const { harness, west, ask, tell } = spanner();
   tell("a", older);

@@ -283,16 +283,17 @@ test.each(["first", "second"] as const)("FI-11 a rollback at the %s bolt does no
 test("FI-11 a rollback does not wait for the file of a version that has followed it", () => {
   const { harness, first, second } = settled(2);
   publish(first, short);
-  publish(first, empty);
   harness.run(1_000);
   second.crash();
-  rollBack(first, "1");
+  publish(first);
+  publish(first, empty);
+  rollBack(first, "2");
   publish(first, large);
   second.boot();
   harness.link();
   harness.gossip();
   passParts(harness, 1);
-  expect(second.machine.policy?.version).toBe(3);
+  expect(second.machine.policy?.version).toBe(4);
 });
 
 test("PO-9 wrong bytes are not taken: the version is served without that file, which comes later", () => {
