@@ -293,6 +293,10 @@ standby:
     in: src/core/driver/sender-driver.ts
     replace: if (attempt !== this.#attempt) return;
     with: ""
+    and:
+      - in: src/core/driver/sender-driver.ts
+        replace: if (conversation !== this.#conversation) return;
+        with: ""
   sb-6-falls-back:
     bug: After five seconds writes stop waiting for the standby.
     about: standby
