@@ -1,10 +1,16 @@
 /** The client of the REST API and a join call, on a line that takes longer than their timeouts. */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { ofMs } from "../../src/core/kernel/time.ts";
 import { AdminClient } from "../../src/programs/admin-api/client.ts";
+import type { Ask } from "../../src/programs/cli/host.ts";
 import { callJoinPort } from "../../transports/join/join-call.ts";
+import { runAt } from "../support/cli-world.ts";
 import { SlowLine } from "../support/slow-line.ts";
+import { tempFolder } from "../support/temp-folder.ts";
 import { serveWeb, tokenFor } from "../support/web-server.ts";
 
 const timeoutMs = 2_000;
@@ -31,6 +37,38 @@ test("TR-111 an upload and a backup outlast the time for an answer while their b
   // This server has read all of the upload, and takes no files.
   expect(uploaded).toMatchObject({ answer: "refused" });
   expect(backup).toHaveLength(60_000);
+});
+
+/** Rolls back at a server that answers after six looks at its status, in which the standby holds these bytes. */
+async function rollBack(options: string, heldBytes: (look: number) => number): Promise<string> {
+  let looks = 0;
+  let answerOrder = (): void => undefined;
+  const server = createServer((request, response) => {
+    const refusal = { code: "STANDBY_AWAITED", message: "This is the server's own answer." };
+    if (request.method === "POST")
+      return void (answerOrder = () => response.end(JSON.stringify({ answer: "refused", refusal })));
+    response.end(
+      JSON.stringify({ answer: "policy-status", bolts: [{}, { fetching: { heldBytes: heldBytes(++looks) } }] }),
+    );
+    if (looks === 6) answerOrder();
+  });
+  const socket = join(tempFolder(), "socket");
+  await once(server.listen(socket), "listening");
+  onTestFinished(() => void server.close());
+  const client = new AdminClient({ socket, user: null, otherwise: () => expect.unreachable(), timeoutMs });
+  const connect = (): Ask => client.ask.bind(client);
+  return (await runAt(`config rollback 1 --yes ${options}`, undefined, { connect })).err;
+}
+
+test("TR-111 a new version waits for its answer while the standby fetches, unless --timeout is given", async () => {
+  const [fetching, stuck, bounded] = await Promise.all([
+    rollBack("", (look) => 60_000 * look),
+    rollBack("", () => 0),
+    rollBack("--timeout 2s", (look) => 60_000 * look),
+  ]);
+  expect(fetching).toContain("STANDBY_AWAITED");
+  expect(stuck).toContain("TIMEOUT");
+  expect(bounded).toContain("TIMEOUT");
 });
 
 test("TR-111 a page of a join outlasts the timeout while its bytes come", async () => {

@@ -5,6 +5,7 @@ export class TransferTimer {
   readonly #onStalled: () => void;
   #untilMs: number;
   #timer: NodeJS.Timeout;
+  #looks: NodeJS.Timeout | undefined;
 
   /** `onStalled` is called at most once: after `firstMs`, or as much later as bytes have bought. */
   constructor(firstMs: number, onStalled: () => void) {
@@ -22,7 +23,18 @@ export class TransferTimer {
     this.#untilMs = Math.max(this.#untilMs, performance.now() + ms);
   }
 
+  /** Counts bytes that move elsewhere. `total` is asked for their number every `everyMs`, and may fail. */
+  follow(total: () => Promise<number>, everyMs: number): void {
+    let before = 0;
+    const onTotal = (bytes: number): void => {
+      this.onBytes(Math.max(0, bytes - before));
+      before = bytes;
+    };
+    this.#looks = setInterval(() => void total().then(onTotal, () => undefined), everyMs).unref();
+  }
+
   stop(): void {
+    clearInterval(this.#looks);
     clearTimeout(this.#timer);
   }
 

@@ -48,6 +48,9 @@ export type OnTokenEnding = (leftMs: number) => void;
 /** `timeoutMs` is the wait for an answer. A large request or answer takes as long as its bytes keep moving (TR-111). */
 export type ClientOptions = Target & { readonly timeoutMs: number; readonly onTokenEnding?: OnTokenEnding | undefined };
 
+/** Tells how many bytes have come of a transfer that the server must wait for before it can answer. */
+export type Progress = () => Promise<number>;
+
 interface Connection {
   /** For messages. */
   readonly server: string;
@@ -95,13 +98,17 @@ export class AdminClient {
    * The verb's answer or the server's refusal. The answer is not validated, because an older or newer server may send
    * fewer or more fields. Rejects with `ClientRefused`: UNREACHABLE, PIN_MISMATCH, TIMEOUT, ANSWER_LOST.
    */
-  async ask<Name extends VerbName>(name: Name, input: VerbInput<Name>): Promise<VerbAnswer<Name> | RefusedJson> {
+  async ask<Name extends VerbName>(
+    name: Name,
+    input: VerbInput<Name>,
+    progress?: Progress,
+  ): Promise<VerbAnswer<Name> | RefusedJson> {
     const { method, onlyReads } = routes[name];
     const { path, rest } = fillPath(name, input);
     const query = method === "GET" ? queryOf(rest) : "";
     const body = method === "GET" ? null : JSON.stringify(rest);
     const isOrder = !onlyReads && rest["dryRun"] !== true;
-    const text = await this.#send(method, `/api/v1${path}${query}`, body, isOrder, read);
+    const text = await this.#send(method, `/api/v1${path}${query}`, body, isOrder, read, progress);
     return answerIn(text) as VerbAnswer<Name> | RefusedJson;
   }
 
@@ -158,6 +165,7 @@ export class AdminClient {
     body: string | null,
     isOrder: boolean,
     take: (response: IncomingMessage, timer: TransferTimer) => Promise<T>,
+    progress?: Progress,
   ): Promise<T> {
     const { timeoutMs } = this.#options;
     const late = new AbortController();
@@ -166,6 +174,7 @@ export class AdminClient {
     const { server, origin, socket, credentials } = await this.#open(this.#options, deadline);
     const url = new URL(path, origin);
     const request = url.protocol === "http:" ? requestPlain : requestTls;
+    if (progress !== undefined) timer.follow(progress, Math.min(timeoutMs, transferLimits.stallMs) / 3);
     return new Promise<T>((resolve, reject) => {
       const headers = {
         ...credentials,

@@ -7,7 +7,7 @@ import { setTimeout } from "node:timers/promises";
 import { connectByName } from "../../adapters/os/first-connection.ts";
 import { workingFolder } from "../../adapters/os/working-folder.ts";
 import type { AnswerJson, VerbInput, VerbName } from "../admin-api/verbs.ts";
-import { AdminClient, type OnTokenEnding, type Target } from "../admin-api/client.ts";
+import { AdminClient, type OnTokenEnding, type Progress, type Target } from "../admin-api/client.ts";
 
 const interrupted = new AbortController();
 
@@ -28,7 +28,7 @@ export const processHost: CliHost = {
   nowMs: () => Date.now(),
   connect: (target, timeoutMs, onTokenEnding) => {
     const client = new AdminClient({ ...target, timeoutMs, onTokenEnding });
-    return (verb, input) => client.ask(verb, input);
+    return (...asked) => client.ask(...asked);
   },
   dial,
   confirm: async (message) => {
@@ -57,7 +57,11 @@ function pause(ms: number): Promise<boolean> {
 /** The interface. main.ts passes `processHost`, and tests pass their own. */
 
 /** Sends one request to a bolt. Rejects with `ClientRefused` when there is no answer. */
-export type Ask = <Name extends VerbName>(verb: Name, input: VerbInput<Name>) => Promise<AnswerJson>;
+export type Ask = <Name extends VerbName>(
+  verb: Name,
+  input: VerbInput<Name>,
+  progress?: Progress,
+) => Promise<AnswerJson>;
 
 export interface CliHost {
   readonly out: (text: string) => void;

@@ -90,7 +90,14 @@ export class Session {
   /** Sends a request to the server; a refusal in the answer is thrown. */
   async ask<Name extends VerbName>(verb: Name, input: VerbInput<Name>): Promise<Answer<Name>> {
     this.#ask ??= this.connect(targetOf(this.options, this.host));
-    return fieldsOf(verb, await this.#ask(verb, input));
+    // With `sync: one`, a new version is confirmed only when the standby has its files.
+    const awaitsFiles = (verb === "config-publish" || verb === "config-rollback") && !this.hasTimeout;
+    return fieldsOf(verb, await this.#ask(verb, input, awaitsFiles ? () => this.#fetchedBytes() : undefined));
+  }
+
+  async #fetchedBytes(): Promise<number> {
+    const { bolts } = await this.ask("config-status", {});
+    return bolts.reduce((sum, { fetching }) => sum + (fetching?.heldBytes ?? 0), 0);
   }
 
   /** A way to ask this server. If the token ends soon, a note says so once. */

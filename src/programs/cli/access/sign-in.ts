@@ -84,8 +84,8 @@ async function call<Route extends keyof SignInAnswers>(
 export function askSignedIn(login: Login, connect: (target: TlsTarget) => Ask, context: Context): Ask {
   let ask = connect(login);
   let renewing: Promise<Login> | null = null;
-  return async (verb, input) => {
-    const answer = await ask(verb, input);
+  return async (...asked) => {
+    const answer = await ask(...asked);
     if (!isUnauthorized(answer)) return answer;
     if (login.job === undefined) {
       const message = "Your sign-in has ended: it expired or was withdrawn, or the server has restarted.";
@@ -93,7 +93,7 @@ export function askSignedIn(login: Login, connect: (target: TlsTarget) => Ask, c
     }
     renewing ??= renewed(login, login.job, context).finally(() => (renewing = null));
     ask = connect(await renewing);
-    const second = await ask(verb, input);
+    const second = await ask(...asked);
     if (isUnauthorized(second)) throw jobSignedOut("The server does not know the token that it has just given.");
     return second;
   };
