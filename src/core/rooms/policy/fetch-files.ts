@@ -154,6 +154,9 @@ function onBreak(
     cover("the fetch of a file broke off after a part");
     // A call that is late has already waited for its bytes.
     files.patientUntil = after(why === "late" ? partAt : ctx.world.now, stallTime);
+  } else if (why === "unreachable" && files.rounds === 0 && !isPatient(files, ctx.world)) {
+    // The first part may have been on its way. Such a line is waited for only once.
+    files.patientUntil = after(ctx.world.now, stallTime);
   }
   for (const fetch of files.fetches.values()) {
     if (fetch.bolts[0] === bolt && fetch.written < partCount(fetch.file)) turnTo(files, fetch, fetch.bolts, ctx);
