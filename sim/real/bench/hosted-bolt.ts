@@ -102,9 +102,15 @@ export class HostedProgram {
 }
 
 /** Runs a program of this machine on a host, and returns what it prints. */
-export async function runOn(network: Network, host: number, program: string, args: string[]): Promise<string> {
+export async function runOn(
+  network: Network,
+  host: number,
+  program: string,
+  args: string[],
+  env: NodeJS.ProcessEnv = {},
+): Promise<string> {
   const line = network.command(host, program.startsWith("/") ? program : programPath(program), args);
-  return (await promisify(execFile)(...line, { env: {}, timeout: timeoutMs })).stdout;
+  return (await promisify(execFile)(...line, { env, timeout: timeoutMs })).stdout;
 }
 
 export function nameOf(host: number): string {

@@ -3,7 +3,7 @@
  * are as far apart as their two lines together. Agents on the host of their bolt reach it without a line.
  */
 import { randomBytes } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { appendFileSync, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { makeFolder, saveFile, secretFileMode, secretFolderMode } from "../../../src/adapters/os/files.ts";
@@ -99,9 +99,19 @@ export class Regions {
     return machines;
   }
 
-  /** Runs vigocli on a host, and returns what it prints. Rejects unless it succeeds. */
+  /** Adds sections to the server.yaml of a running bolt, and has it reloaded. */
+  addSettings({ configFile, program }: HostedBolt, settings: object): void {
+    appendFileSync(configFile, stringify(settings));
+    program.process.kill("SIGHUP");
+  }
+
+  /** Runs a program on a host, and returns what it prints. Rejects unless it succeeds. */
+  run(host: number, program: string, ...args: string[]): Promise<string> {
+    return runOn(this.#site.network, host, program, args, { HOME: this.#site.folder });
+  }
+
   cli(host: number, ...args: string[]): Promise<string> {
-    return runOn(this.#site.network, host, process.execPath, [programFile("cli"), ...args]);
+    return this.run(host, process.execPath, programFile("cli"), ...args);
   }
 
   /** Starts a plain HTTP server on `from`. The result downloads so many bytes from it with curl. */
@@ -109,7 +119,7 @@ export class Regions {
     const server = this.#start(from, ["-e", plainServer]);
     await server.until(() => Promise.resolve(server.log.includes("ready")));
     const url = `http://${this.address(from)}:${plainPort}`;
-    return (bytes) => runOn(this.#site.network, to, "curl", ["-fsS", "-o", "/dev/null", `${url}/${bytes}`]);
+    return (bytes) => this.run(to, "curl", "-fsS", "-o", "/dev/null", `${url}/${bytes}`);
   }
 
   /** All that has crossed the line to this host, with the headers of its packets. */

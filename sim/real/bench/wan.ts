@@ -2,7 +2,6 @@
  * Measures real bolts and agents on slow, distant and lossy lines. Where curl is the peer, it downloads as many bytes over
  * an equal line. Each trial has a network of its own.
  */
-import { appendFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expectAnswer } from "../../../src/programs/trial/trial.ts";
 import { medianOf, repeated, type Report } from "../../bench/figure.ts";
@@ -46,7 +45,11 @@ export async function benchWan(report: Report, sizes: WanSizes): Promise<void> {
   if (missing !== undefined) throw new Error(`it needs ${missing.what} (${missing.remedy})`);
   for (const trial of trials.filter((_, at) => sizes.trial === 0 || sizes.trial === at + 1)) {
     const regions = await Regions.open(4);
-    await trial(report, regions, sizes).finally(() => regions.close());
+    try {
+      await trial(report, regions, sizes);
+    } finally {
+      await regions.close();
+    }
   }
 }
 
@@ -135,8 +138,7 @@ async function withAStandby(report: Report, regions: Regions, { runs }: WanSizes
   const standby = await regions.startBolt(1, primary, { peers: { standby_of: [primary.name] } });
   const files = Object.fromEntries(repeated(150, (at) => [`conf${at}`, 2_000 + at]));
   await timeFetch(primary, standby, files);
-  appendFileSync(primary.configFile, `peers: {standby: ${standby.name}, sync: one}\n`);
-  primary.program.process.kill("SIGHUP");
+  regions.addSettings(primary, { peers: { standby: standby.name, sync: "one" } });
   const isFollowing = async (): Promise<boolean> => (await primary.status()).pair?.sending?.state === "following";
   await secondsUntil("the standby does not follow", isFollowing, 100);
   for (const [name, line] of Object.entries({ near: null, far: ocean })) {
