@@ -23,6 +23,8 @@ export interface Download {
   nowMs(): number;
   /** Whether the run was told to end early. */
   isCancelled(): boolean;
+  /** Called when a bolt has answered. */
+  onAnswer?(): void;
 }
 
 /** What the last run of each machine has left unfinished, by the set of its files. */
@@ -31,13 +33,16 @@ const unfinished = new WeakMap<Download["held"], PartialFile | null>();
 const cancelUs = 500_000;
 
 /** The ports of the agent's own download on simulated bolts. */
-export function downloadPorts(agent: Pick<Download, "hostname" | "bolts" | "after" | "nowMs">): DownloadPorts {
+export function downloadPorts(
+  agent: Pick<Download, "hostname" | "bolts" | "after" | "nowMs" | "onAnswer">,
+): DownloadPorts {
   const { hostname } = agent;
   return {
     bolts: agent.bolts.map((ask) => ({ digest, from }, done) => {
       const askedMs = agent.nowMs();
       ask({ type: "file-part", hostname, digest, from }, (reply) => {
         const isLate = agent.nowMs() - askedMs >= transferLimits.stallMs;
+        if (reply !== null) agent.onAnswer?.();
         done(reply ?? { type: "silent", why: "no answer", isLate });
       });
     }),

@@ -15,11 +15,10 @@ import {
   type UpgradeState,
 } from "../../src/core/fleet-model/upgrade.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
-import { transferLimits } from "../../src/core/kernel/transfer.ts";
 import { encodeUtf8 } from "../../src/core/kernel/utf8.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import type { FileOperation, FileOutcome } from "../../src/core/protocol/files.ts";
-import { downloadPorts, type Ask } from "./agent-errands.ts";
+import { downloadPorts } from "./agent-errands.ts";
 
 /** How an upgrade of an agent goes. `boasts`: it says that it has upgraded, and has not. */
 export const upgradeFates = ["works", "fails", "hangs", "boasts", "is a package", "has no archive"] as const;
@@ -59,6 +58,7 @@ export interface UpgradingAgent {
   /** Asks the bolt that gave the order. */
   ask(request: AgentRequest, done: (reply: AgentReply | null) => void): void;
   after(delayUs: number, action: () => void): void;
+  nowMs(): number;
   restart(): void;
 }
 
@@ -135,19 +135,8 @@ export class AgentInstallation {
   }
 }
 
-/** An `UpgradingAgent` has no clock, so the download counts its pauses, and a whole stall for each lost reply. */
 function fetchArchive(agent: UpgradingAgent, { digest, size }: UpgradeOffer, done: (isWhole: boolean) => void): void {
-  let nowMs = 0;
-  const ask: Ask = (request, onReply) =>
-    agent.ask(request, (reply) => {
-      if (reply === null) nowMs += transferLimits.stallMs;
-      onReply(reply);
-    });
-  const after = (delayUs: number, action: () => void): void => {
-    nowMs += delayUs / 1_000;
-    agent.after(delayUs, action);
-  };
-  const ports = downloadPorts({ hostname: agent.hostname, bolts: [ask], after, nowMs: () => nowMs });
+  const ports = downloadPorts({ ...agent, bolts: [(request, onReply) => agent.ask(request, onReply)] });
   const downloads = new Downloads({ ...ports, isOwnUp: true, partBytes });
   downloads.fetch({ path: "the agent", digest, size }, [], ({ type }) => done(type === "whole"));
 }

@@ -577,6 +577,7 @@ export class SimEnvoy implements AgentPorts {
       nowMs: () => Math.floor(this.#context.loop.nowUs / 1_000),
       isEarlier: this.isEarlier(),
       isCancelled: () => this.#isRunCut,
+      onAnswer: () => this.#driver?.onDownloading(),
     };
     this.#isRunCut = false;
     fetchFiles(download, lacked, () => {
@@ -713,6 +714,7 @@ export class SimEnvoy implements AgentPorts {
       trust: () => (this.#gate?.isOn() === true ? (this.authors?.trust ?? null) : null),
       ask: (request, done) => this.askAside(from, request, done, request.type === "file-part"),
       after: (delayUs, action) => this.#later(delayUs, action),
+      nowMs: () => Math.floor(this.#context.loop.nowUs / 1_000),
       restart: () => {
         this.crash();
         this.installed = build;

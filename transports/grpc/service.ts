@@ -63,17 +63,13 @@ const sizes = {
 } as const;
 
 /**
- * Bounds the streams of one connection, and its time without any. The ping removes dead connections; it is rare because
- * agents are many, and peer streams have a faster keepalive of their own. The limit for sending allows a reply
- * with a catalog to an agent; messages to peers are bounded where they are framed.
+ * Bounds the streams of one connection. The limit for sending allows a reply with a catalog to an agent; messages to
+ * peers are bounded where they are framed.
  */
 export const listenOptions: ChannelOptions = {
   ...sizes,
   "grpc.max_send_message_length": agentReplyBytesMax,
   "grpc.max_concurrent_streams": 16,
-  "grpc.max_connection_idle_ms": 60_000,
-  "grpc.keepalive_time_ms": 120_000,
-  "grpc.keepalive_timeout_ms": 20_000,
 };
 
 /** grpc-js makes one attempt on one connection, without a proxy. `Peers` decides when to dial again. */
