@@ -5,8 +5,9 @@
 import { connect as connectHttp2, type ClientHttp2Session } from "node:http2";
 import type { Socket } from "node:net";
 import { connect as connectTls, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
+import { TransferTimer } from "../../src/adapters/os/transfer-timer.ts";
+import { msAtLeastRate } from "../../src/core/kernel/transfer.ts";
 import { ClientCall, type CallOptions } from "./client-call.ts";
-import { CallDeadline, msToSend } from "./call-deadline.ts";
 import { proofBytes } from "./bolt-proof.ts";
 
 interface PemTls {
@@ -48,6 +49,8 @@ const groups = /^3\.[0-4]\./u.test(process.versions.openssl) ? { ecdhCurve: "X25
 const windowBytes = 1_048_576;
 /** The answers to pings wait behind a slow reply. This many cover a whole window at the least rate. */
 const maxOutstandingPings = 256;
+/** A request up to this size needs no time of its own. */
+const smallBytes = 1_024;
 
 /** Reads certificate and key ahead of any connection, which takes milliseconds. */
 export function preparedTls(tls: PemTls): ClientOptions["tls"] {
@@ -60,7 +63,7 @@ export class GrpcClient {
   #timer: NodeJS.Timeout | undefined;
   #ping: ClientOptions["ping"];
   /** The deadlines of the calls that the arriving bytes prolong. */
-  #deadlines: readonly CallDeadline[] = [];
+  #deadlines: readonly TransferTimer[] = [];
   /** When a call last got bytes, and when the server was last sent something. */
   #heardMs = 0;
   #spokeMs = 0;
@@ -136,12 +139,13 @@ export class GrpcClient {
    * after `timeoutMs`, and later if the request is large or bytes arrive on this connection.
    */
   watchRequest(bytes: number, timeoutMs: number, onLate: () => void): () => void {
-    const deadline = new CallDeadline(timeoutMs + msToSend(bytes), onLate);
+    const sendMs = bytes <= smallBytes ? 0 : msAtLeastRate(bytes);
+    const deadline = new TransferTimer(timeoutMs + sendMs, onLate);
     this.#spokeMs = performance.now();
-    this.#sendingUntilMs = Math.max(this.#sendingUntilMs, this.#spokeMs + msToSend(bytes));
+    this.#sendingUntilMs = Math.max(this.#sendingUntilMs, this.#spokeMs + sendMs);
     this.#deadlines = [...this.#deadlines, deadline];
     return () => {
-      deadline.cancel();
+      deadline.stop();
       this.#deadlines = this.#deadlines.filter((one) => one !== deadline);
       if (this.#deadlines.length === 0) this.#sendingUntilMs = 0;
     };
@@ -150,7 +154,7 @@ export class GrpcClient {
   /** The server's own ping waits behind a slow reply, so this side shows meanwhile that it is alive. */
   #onBytes(bytes: number): void {
     const nowMs = (this.#heardMs = performance.now());
-    for (const deadline of this.#deadlines) deadline.onBytes(bytes, nowMs);
+    for (const deadline of this.#deadlines) deadline.onBytes(bytes);
     if (this.#deadlines.length === 0 || nowMs - this.#spokeMs < this.#ping.answerMs / 2) return;
     this.#spokeMs = nowMs;
     if (!this.#session.destroyed) this.#session.ping(() => undefined);
