@@ -4,8 +4,10 @@ import { connect } from "node:tls";
 import { expect, test } from "vitest";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import { ofMs } from "../../src/core/kernel/time.ts";
+import { BulkConnection } from "../../transports/grpc/bulk-connection.ts";
 import { bulkProtocol, dialBulk } from "../../transports/grpc/bulk-socket.ts";
 import type { Pipe } from "../../transports/grpc/pipe.ts";
+import { carrying } from "../../transports/grpc/service.ts";
 import { PeerEnd, bytesOf, newSigner, textOf, unknownTls, type PeerEndOptions } from "../support/peer-ends.ts";
 import { dialRaw } from "../support/raw-peer.ts";
 import { SlowLine } from "../support/slow-line.ts";
@@ -127,4 +129,36 @@ test("both ends measure the round trip", async () => {
   line.delayMs = 100;
   const least = (): number => Math.min(east.peers.roundTripMs(west.id) ?? 0, west.peers.roundTripMs(east.id) ?? 0);
   await expect.poll(least, { timeout: waitTimeoutMs }).toBeGreaterThan(100);
+});
+
+test("TR-113 a dialler that has failed to open the bulk connection tries again when the acceptor needs it", async () => {
+  const { east, west, line } = await across();
+  line.connectionsMax = 1;
+  expect(await ask(east, west, "1".padEnd(60_000))).toBe(1);
+  line.connectionsMax = Infinity;
+  expect(await ask(east, west, "60000")).toBe(60_000);
+  expect(line.callers).toHaveLength(3);
+});
+
+test("TR-113 frames wait only for the first attempt at a bulk connection", () => {
+  let nowMs = 0;
+  const sent: string[] = [];
+  const bulk = new BulkConnection(
+    { ticket: new Uint8Array(32), dial: null },
+    {
+      write: ({ message }, written) => {
+        sent.push(message.case === "carried" && message.value.wantsBulk ? "wish" : "frame");
+        written?.();
+      },
+      onMessage: () => undefined,
+      nowMs: () => nowMs,
+    },
+  );
+  const postAt = (atMs: number): string[] => {
+    nowMs = atMs;
+    bulk.tend();
+    bulk.outbox.post("reply", 1n, carrying({ call: 1n, isReply: true }), 60_000);
+    return sent.splice(0);
+  };
+  expect([0, 10_000, 70_000, 71_000].map(postAt)).toEqual([["wish"], ["frame", "frame"], ["wish", "frame"], ["frame"]]);
 });

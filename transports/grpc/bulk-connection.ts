@@ -1,11 +1,11 @@
 /**
  * The second connection between two bolts, which takes the large frames of transfers so that heartbeats and halts do not
  * wait behind them (TR-113). It is opened when either end first needs it, always by the end that has dialled the stream,
- * because only that route is known to work. Frames wait for it meanwhile.
+ * because only that route is known to work. Frames wait for the first attempt only.
  *
  *   closed --a large frame, or the peer asks--> opening --> open --lost, or silent when asked--> the stream ends
- *      ^                                           | not in time
- *      '-------------- after a minute ------- unavailable: its frames take the stream, one at a time
+ *                                                  | not in time   ^ another attempt: each minute, or when the peer asks
+ *                                                  '--> unavailable: its frames take the stream, one at a time
  */
 import { timingSafeEqual } from "node:crypto";
 import { BulkRoute } from "../../src/core/driver/bulk-route.ts";
@@ -38,7 +38,7 @@ type Write = readonly [message: PeerMessage, written: () => void];
 type State =
   | { readonly type: "closed" }
   | { readonly type: "opening"; readonly untilMs: number; readonly held: Write[] }
-  | { readonly type: "unavailable"; readonly untilMs: number }
+  | { readonly type: "unavailable"; retryAtMs: number }
   /** `doubt`: the peer was asked for a sign of life, when so many bytes had come. */
   | { readonly type: "open"; readonly pipe: Pipe; doubt: { readonly untilMs: number; readonly bytes: number } | null }
   | { readonly type: "lost"; readonly untilMs: number; readonly why: string }
@@ -55,6 +55,7 @@ export class BulkConnection {
   readonly #stream: Stream;
   readonly #route = new BulkRoute();
   #state: State = { type: "closed" };
+  #isDialling = false;
 
   constructor(terms: BulkTerms, stream: Stream) {
     this.#terms = terms;
@@ -70,13 +71,11 @@ export class BulkConnection {
     return this.#route.isBulk(bytes, this.#stream.nowMs());
   }
 
-  /** Begins to open the connection, unless that has been done or has just failed. */
-  open(): void {
-    if (this.#state.type !== "closed") return;
-    this.#state = { type: "opening", untilMs: this.#stream.nowMs() + bulkOpenMs, held: [] };
-    const { dial, ticket } = this.#terms;
-    if (dial === null) this.#stream.write(keepalive({ wantsBulk: true }));
-    else dial(ticket, (pipe) => (pipe === null ? this.#giveUp() : this.#take(pipe)));
+  /** The peer has frames that wait for the connection, so an earlier failure is no reason to refuse. */
+  onWanted(): void {
+    if (this.#terms.dial === null) return;
+    if (this.#state.type === "unavailable") this.#state.retryAtMs = 0;
+    this.#open();
   }
 
   /** Takes a connection that the peer has dialled, if it shows the ticket and there is none yet. */
@@ -107,8 +106,7 @@ export class BulkConnection {
     }
     if (!("untilMs" in state) || nowMs < state.untilMs) return null;
     if (state.type === "lost") return `its bulk connection has ended: ${state.why}`;
-    if (state.type === "opening") this.#giveUp();
-    else this.#state = { type: "closed" };
+    this.#giveUp();
     return null;
   }
 
@@ -121,8 +119,25 @@ export class BulkConnection {
     return ["closed", "opening", "unavailable"].includes(this.#state.type);
   }
 
+  /** Begins to open the connection, unless that has been done or has just failed. */
+  #open(): void {
+    const state = this.#state;
+    const nowMs = this.#stream.nowMs();
+    if (state.type === "closed") this.#state = { type: "opening", untilMs: nowMs + bulkOpenMs, held: [] };
+    else if (state.type !== "unavailable" || nowMs < state.retryAtMs || this.#isDialling) return;
+    else state.retryAtMs = nowMs + unavailableMs;
+    const { dial, ticket } = this.#terms;
+    if (dial === null) return this.#stream.write(keepalive({ wantsBulk: true }));
+    this.#isDialling = true;
+    dial(ticket, (pipe) => {
+      this.#isDialling = false;
+      if (pipe === null) this.#giveUp();
+      else this.#take(pipe);
+    });
+  }
+
   #write(write: Write): void {
-    this.open();
+    this.#open();
     const state = this.#state;
     if (state.type === "open") state.pipe.write(...write);
     else if (state.type === "opening") state.held.push(write);
@@ -148,7 +163,7 @@ export class BulkConnection {
 
   #giveUp(): void {
     if (this.#state.type === "opening")
-      this.#moveOn({ type: "unavailable", untilMs: this.#stream.nowMs() + unavailableMs });
+      this.#moveOn({ type: "unavailable", retryAtMs: this.#stream.nowMs() + unavailableMs });
   }
 
   #moveOn(next: State): void {

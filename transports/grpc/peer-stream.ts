@@ -171,7 +171,7 @@ export class PeerStream implements Reader {
   onMessage(message: PeerMessage): void {
     const carried = message.message.case === "carried" ? message.message.value : undefined;
     if (carried !== undefined) this.#roundTrip.onReceived(carried, this.#options.nowMs());
-    if (carried?.wantsBulk === true) this.#bulk?.open();
+    if (carried?.wantsBulk === true) this.#bulk?.onWanted();
     this.#read(message);
   }
 
