@@ -80,8 +80,11 @@ function explain(caught: unknown): never {
 
 const pullHere = "config pull --stacks DIR";
 
-/** Small files go side by side, so that they do not wait for each other's round trips. */
-const batchLimits = { files: 16, bytes: 1_048_576 } as const;
+/**
+ * Small files go side by side, so that they do not wait for each other's round trips. They then share the line, and the
+ * server ends a request that is too slow. So a batch has no more bytes than the last one would have moved in `ms`.
+ */
+const batchLimits = { files: 16, firstBytes: 65_536, bytes: 1_048_576, ms: 10_000 } as const;
 
 /** Uploads the files of the policy that have these digests, each once. */
 export async function sendFiles(
@@ -99,10 +102,14 @@ export async function sendFiles(
     const input = isBase64 ? { bytes: Buffer.from(bytes).toString("base64"), isBase64 } : { bytes: hexOfBytes(bytes) };
     await session.ask("config-upload", input);
   };
-  while (files.length > 0) {
+  for (let roomBytes: number = batchLimits.firstBytes; files.length > 0;) {
     let count = Math.min(files.length, batchLimits.files);
-    while (count > 1 && sizeOf(files.slice(0, count)) > batchLimits.bytes) count--;
-    await Promise.all(files.splice(0, count).map(send));
+    while (count > 1 && sizeOf(files.slice(0, count)) > roomBytes) count--;
+    const batch = files.splice(0, count);
+    const beganMs = session.host.nowMs();
+    await Promise.all(batch.map(send));
+    const tookMs = Math.max(1, session.host.nowMs() - beganMs);
+    roomBytes = Math.min(batchLimits.bytes, (sizeOf(batch) * batchLimits.ms) / tookMs);
   }
 }
 

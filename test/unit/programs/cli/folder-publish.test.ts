@@ -1,13 +1,20 @@
 /** `config publish --stacks DIR` without authors, and the machines that a publish names, in front of real bolts. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { sha256Hex } from "../../../../src/core/kernel/digest.ts";
+import { done } from "../../../../src/core/kernel/refusal.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import { changingMachines } from "../../../../src/core/policy/change-groups.ts";
 import { encodePolicy } from "../../../../src/core/policy/codec.ts";
+import { filesOf } from "../../../../src/core/policy/file-source.ts";
 import type { Policy } from "../../../../src/core/policy/policy.ts";
 import { notationName } from "../../../../src/core/policy/variable-value.ts";
+import { verbs } from "../../../../src/programs/admin-api/verbs.ts";
 import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
+import { sendFiles } from "../../../../src/programs/cli/policy/folder-publish.ts";
+import type { Session } from "../../../../src/programs/cli/session.ts";
 import { checkIn } from "../../../support/harness-agents.ts";
 import { HarnessApi } from "../../../support/harness-api.ts";
 import { Harness } from "../../../support/harness.ts";
@@ -103,4 +110,46 @@ test("the groups show no variable that only the program has made", () => {
   const holding = { policy: noted("0"), hostnames: ["web.test"] as Hostname[] };
   const { groups } = changingMachines([holding], noted("1", readOwnStacks(saying("two")).policy));
   expect(groups).toMatchObject([{ changes: ["changed file /etc/motd"] }]);
+});
+
+/** Sends 64 files of 60 KB to a server of this version. Returns the time of each batch on a line of this rate. */
+async function uploadTimesMs(version: string, bytesPerS: number): Promise<number[]> {
+  const names = Array.from({ length: 64 }, (_, at) => `f${at}`);
+  const { policy } = readOwnStacks(
+    folderWith({
+      "envoys.vgo": '- {match: "*", crates: [a]}',
+      "configcrates/a.vgo": `resources: [${names.map((name) => `{file: /etc/${name}, source: files/${name}}`).join()}]`,
+      ...Object.fromEntries(names.map((name) => [`files/${name}`, name.padEnd(60_000)])),
+    }),
+  );
+  const timesMs: number[] = [];
+  const stored: string[] = [];
+  const upload = (bytes: Uint8Array) => {
+    stored.push(sha256Hex(bytes));
+    return Promise.resolve(done(sha256Hex(bytes)));
+  };
+  const parts = { allowsRemotePublish: () => true, policyFiles: { upload } };
+  let open = 0;
+  const ask = async (verb: string, input: { bytes: string; isBase64?: boolean }): Promise<unknown> => {
+    if (verb === "status") return { status: { version } };
+    expect(input.isBase64).toBe(version === "0.4.0" ? undefined : true);
+    timesMs.push((open++ === 0 ? 0 : (timesMs.pop() ?? 0)) + (1_000 * input.bytes.length) / bytesPerS);
+    await (verbs["config-upload"].answer as (...all: unknown[]) => Promise<unknown>)(input, parts);
+    await nextTurn();
+    return open--;
+  };
+  const nowMs = (): number => timesMs.reduce((sum, ms) => sum + ms, 0);
+  const files = filesOf(policy);
+  const contents = new Map(names.map((name) => [`files/${name}`, Buffer.from(name.padEnd(60_000))]));
+  const digests = files.map(({ digest }) => digest);
+  const read = (file: { path: string }) => Promise.resolve(contents.get(file.path) ?? null);
+  await sendFiles({ ask, host: { nowMs } } as unknown as Session, policy, digests, read);
+  expect(stored).toEqual(digests);
+  return timesMs;
+}
+
+test.each(["0.4.0", "0.5.0"])("TR-111 files go to %s side by side only as far as the line allows", async (version) => {
+  // A server before 0.5.0 gives each request 35 s, and a later one wants a least rate of each.
+  expect(Math.max(...(await uploadTimesMs(version, 8_000)))).toBeLessThan(35_000);
+  expect(await uploadTimesMs(version, 1_000_000)).toHaveLength(5);
 });
