@@ -74,6 +74,6 @@ export function playStep(step: Step, operator: Operator): void {
 export function whyNotReal(step: Step): string | undefined {
   if ("harm" in step && step.harm !== undefined) return "Only simulated machines suffer harm; use resource-fails.";
   if ("site" in step && step.site !== undefined)
-    return "Real machines stand beside a server; add an idle one to bolts.also, and name it with beside.";
+    return "Real machines have no site. Add an idle server to bolts.also, and write beside with its name in place of site.";
   return step.dry_run === undefined ? kindOf(step).notReal : "Only the simulator plays dry_run.";
 }

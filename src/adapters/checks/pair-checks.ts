@@ -131,7 +131,8 @@ function sentFinding({ problem, stalledSinceMs, state, lagMs, behindSinceMs }: S
   if (problem !== null) return failedBy(check, problem, "The copy at the standby has stopped");
   if (stalledSinceMs !== null) {
     const says = `changes and run reports have been refused since ${wallText(stalledSinceMs)}`;
-    const next = `start the standby. To continue without it, set peers.sync: none in server.yaml, then run ${reloadCommand}`;
+    const first = state === "seeding" ? "wait until the copy is made" : "start the standby";
+    const next = `${first}. To continue without it, set peers.sync: none in server.yaml, then run ${reloadCommand}`;
     return { check, result: "failed", title: "Writes wait for the standby", says, next };
   }
   if (state === "seeding")

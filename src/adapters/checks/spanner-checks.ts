@@ -186,7 +186,7 @@ function flapFindings({ bolts }: StatusJson, { flaps }: SpannerInputs): Finding[
   return bolts.flatMap(({ id, name }): Finding[] => {
     const found = flaps?.get(id);
     if (found === undefined) return [];
-    const says = `it flaps: it broke ${found.count} times within ${ageText(found.withinMs)} (${found.why})`;
+    const says = `the link broke ${found.count} times within ${ageText(found.withinMs)} (${found.why})`;
     const next = `look for loss on the way to ${name} (mtr HOST), and for a firewall that ends connections`;
     return [{ check: `link to ${name}`, result: "warning", title: `The link to ${name} flaps`, says, next, bolt: id }];
   });

@@ -39,7 +39,8 @@ test("each problem of a pair is found, with its next step", () => {
   expect(problems(primary({}))).toBe("");
   expect(problems(primary({}, "one-sided"))).toContain("warning: put peers: {standby_of: [east-1]} into");
   for (const lagMs of [null, 60_000]) expect(problems(primary({ lagMs }))).toMatch(/^copy warning/u);
-  expect(problems(primary({ stalledSinceMs: 1 }))).toMatch(/^copy failed.*sync: none/u);
+  expect(problems(primary({ stalledSinceMs: 1 }))).toMatch(/^copy failed: start the standby.*sync: none/u);
+  expect(problems(primary({ stalledSinceMs: 1, state: "seeding" }))).toMatch(/^copy failed: wait until the copy/u);
   expect(problems(standingBy.pair, { bolts: [boltReport({ linkUp: false })] })).toMatch(
     /^primary west-1 failed.*server promote west-1\ncopy of west-1 warning/u,
   );
