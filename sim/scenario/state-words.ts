@@ -54,6 +54,7 @@ const plainChecks = [
 /** The name of a bolt follows these. */
 const boltChecks = [
   "peer",
+  "link to",
   "disk of",
   "bolt",
   "patterns of",
