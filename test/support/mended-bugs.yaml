@@ -145,6 +145,11 @@ policy:
     with: bolt
 
 restores:
+  restore-halts-only-the-newest-version:
+    bug: A bolt that has lost its database owes no halt to an older unfinished version whose content has yet to arrive.
+    in: src/core/rooms/restore/restore.ts
+    replace: "staged, ...sinceDone, "
+    with: "staged, ...sinceDone.slice(0, 0), "
   restored-fleet-ends-at-the-heartbeat:
     bug: A restored bolt asks for its fleet as of its last heartbeat, and the peer shows it no later one.
     in: src/core/rooms/query/pulling.ts

@@ -58,10 +58,7 @@ test("seeds draw every fault, every shape of world, and runs in bytes", () => {
   expect(new Set(many.map(({ bytes }) => bytes))).toEqual(new Set([true, undefined]));
 });
 
-test.each([
-  ["policy", 300],
-  ["rollouts", 0],
-] as const)("some seeds of %s end with a version that no bolt has", (topic, first) => {
+test.each(["policy", "rollouts"] as const)("some seeds of %s end with a version that no bolt has", (topic) => {
   const endsSo = (seed: number): boolean => {
     const generated = generateScenario(topic, seed);
     const last = generated.eventGroups.at(-1) ?? [];
@@ -78,7 +75,7 @@ test.each([
     expect(violations).toEqual([]);
     return run.checker.excused.has("version-out-of-reach");
   };
-  expect(Array.from({ length: 600 }, (_, at) => first + at).some(endsSo)).toBe(true);
+  expect(Array.from({ length: 300 }, (_, seed) => seed).some(endsSo)).toBe(true);
 });
 
 test("the handshakes of all agents take a bolt at most two rounds, however often their enrollment is ordered", () => {

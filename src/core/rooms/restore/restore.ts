@@ -204,11 +204,16 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
     return { ...saved, state, unhalted: saved.state === "behind" ? this.#unfinished(world) : saved.unhalted };
   }
 
-  /** The newest version need not be the served one, since its content may be on its way or lost. */
+  /**
+   * The newest version need not be the served one, since its content may be on its way or lost. Any version since the
+   * last one that is done may be served in its place, also one whose content has yet to arrive.
+   */
   #unfinished(world: World): readonly RowId[] {
     const { roster, rollout } = world;
-    const staged = roster.view().policies.findLast(({ stage }) => stage !== undefined);
-    const versions = [staged, this.#sources.versions().at(-1), rollout?.staged.candidate];
+    const { policies } = roster.view();
+    const staged = policies.findLast(({ stage }) => stage !== undefined);
+    const sinceDone = policies.slice(policies.findLastIndex((one) => isDone(one, world)) + 1);
+    const versions = [staged, ...sinceDone, this.#sources.versions().at(-1), rollout?.staged.candidate];
     return [...new Set(versions.flatMap((one) => (one === undefined || isDone(one, world) ? [] : [keyOf(one)])))];
   }
 
