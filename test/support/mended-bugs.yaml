@@ -181,6 +181,11 @@ restores:
     with: ")"
 
 rollouts:
+  another-base-forgets-newcomers:
+    bug: When the base of a rollout changes, the machines that have enrolled meanwhile go with the waves of their names.
+    in: src/core/rooms/rollouts/rollouts.ts
+    replace: "const newcomers = isNew ? []"
+    with: "const newcomers = true ? []"
   undone-version-is-finished-for-ever:
     bug: A bolt writes a finish in every round while it serves a staged version that a cut has undone.
     in: src/core/rooms/policy/base.ts

@@ -297,7 +297,14 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       putInWave(watch, waveOfWatch(rollout, watch));
       if (isNew) carryOver(scene, watch);
     }
+    // With another base, all machines are sorted anew. Only the waiters tell which of them came during this rollout.
+    const newcomers = isNew ? [] : [...state.waiters].filter(([, waiter]) => waiter.isNewcomer === true);
     state.waiters.clear();
+    for (const [envoy, { hostname }] of newcomers) {
+      addWaiter(scene, envoy, hostname);
+      const waiter = state.waiters.get(envoy);
+      if (waiter !== undefined) waiter.isNewcomer = true;
+    }
     state.oldAgents.clear();
     state.recovered.clear();
     state.fetching.clear();
