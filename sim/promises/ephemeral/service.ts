@@ -74,6 +74,8 @@ export class Service implements Judge {
     const fromUs = world.loop.nowUs - timeoutUs;
     for (const [envoy, { sinceUs }] of this.#visits.lives) {
       if (sinceUs > fromUs || 1_000 * (envoy.servedMs ?? 0) > sinceUs - 2_000_000 || !isWelcome(envoy)) continue;
+      // An order to remove it may have been carried out without an answer. The judge of removals follows that.
+      if ((this.#truth.machines.get(envoy.id)?.removal ?? null) !== null) continue;
       const owner = envoy.placement()?.owner;
       const asked = owner === undefined ? envoy.enrollment.endpoints.map(({ bolt }) => bolt) : [owner];
       const refusalOf = ({ name }: SimProcess): string => {
