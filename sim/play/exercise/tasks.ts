@@ -98,8 +98,18 @@ export function drain(exercise: Exercise): void {
   exercise.order({ do: "drain", on: exercise.anyMember(), bolt });
   awaitEach(exercise, machines, `does not leave ${bolt}`, (envoy) => (spanner.serverOf(envoy) ?? server) !== server);
   exercise.order({ do: "drain-order", on: exercise.anyMember(), bolt, order: "activate" });
+  // The bolt answers before it has stored its new profile, so the rosters may be equal and still show the drain.
+  exercise.await(() => {
+    const unaware = spanner.members.find((one) => showsDrain(one, server));
+    return unaware === undefined ? null : `${unaware.name} does not hear that ${bolt} is active`;
+  });
   exercise.awaitEqualRosters();
   exercise.order({ do: "rebalance", on: exercise.anyMember() });
+}
+
+function showsDrain(at: SimProcess, drained: SimProcess): boolean {
+  const shown = at.status()?.bolts.find(({ id }) => id === drained.id);
+  return shown?.marks.some((mark) => mark.startsWith("drain")) === true;
 }
 
 export function remove(exercise: Exercise, envoy = exercise.inTurn(exercise.spanner.machines())): void {
