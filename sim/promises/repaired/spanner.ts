@@ -80,7 +80,14 @@ export class Spanner {
       // Whether a machine may be listed as moving is judged with that machine.
       if (rows.some(({ moving }) => moving?.from === server.id)) continue;
       const own = rows.filter(({ bolt, moving }) => bolt === server.id && moving === undefined);
-      const listed = `${own.length} machines, ${own.filter(({ reachability }) => reachability !== "online").length} offline`;
+      // A machine that was restored on its way is listed as moving, and counted by the bolt to which it has gone back.
+      const back = this.machines().filter(
+        (envoy) =>
+          envoy.hasForgottenAdoption &&
+          this.serverOf(envoy) === server &&
+          rows.some((row) => row.envoy === envoy.id && row.moving !== undefined),
+      );
+      const listed = `${own.length + back.length} machines, ${own.filter(({ reachability }) => reachability !== "online").length} offline`;
       const { envoys, offline } = server.status()?.bolts.find(({ id }) => id === server.id)?.counters ?? {};
       const counted = `${envoys} machines, ${offline} offline`;
       if (listed !== counted) return `has ${listed} at ${server.name}, whose status counts ${counted}`;
