@@ -1,5 +1,10 @@
 # Each bug takes a fix out again. A file of scenarios/found names it in `catches`, and has to fail with it.
 enrollment:
+  enrollment-is-relayed-to-itself:
+    bug: A bolt passes an enrollment on to itself if it has removed the key during the lookup.
+    in: src/core/rooms/envoys/enrollment/enrollment.ts
+    replace: if (known.holder === ctx.world.self) return
+    with: if (false) return
   enrollment-lacks-the-fallback-list:
     bug: An enrollment does not wait for the first fallback list.
     in: src/core/rooms/envoys/enrollment/enrollment.ts

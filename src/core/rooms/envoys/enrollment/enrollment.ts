@@ -365,6 +365,8 @@ export function onEnvoyLookedUp(
   const view = ctx.world.roster.view();
   const isDead = (bolt: BoltId): boolean => hasDeparted(view, bolt) || (missing.has(bolt) && view.fenced.has(bolt));
   if (known !== undefined && known.state !== "removed") {
+    // The key was removed here during the lookup, so the replies are outdated. The agent asks again.
+    if (known.holder === ctx.world.self) return ctx.respond(call, refusedReply("enrolled", refusals.busy));
     if (!isDead(known.holder)) return enrollAt(known.holder, call, newcomer, ctx);
     cover("a key enrolled again while its bolt was dead");
   }
