@@ -308,7 +308,8 @@ export function bootWorld(boot: Boot, now: Micros, random: Random): SharedWorld 
     policy: null,
     rowRate: { written: new Map(), handedOver: new Map() },
   };
-  return new SharedWorld({ ...image, policy: policyAtStart(new SharedWorld(image, roster), boot.saved) }, roster);
+  const policy = policyAtStart(new SharedWorld(image, roster), boot.saved, boot.files ?? []);
+  return new SharedWorld({ ...image, policy }, roster);
 }
 
 function highestIncarnation({ saved }: Boot, self: BoltId | null): number {

@@ -7,7 +7,8 @@
  *                | no answer, not held: the next bolt, from the bytes on disk
  *                | wrong digest: from the first part
  *                v no bolt left, or the disk fails
- *              unavailable, unless a line that was delivering has just broken; another round after a pause
+ *              unavailable, unless a line that was delivering has just broken, or the bolt has just started
+ *              and lacks a link; another round after a pause, or when a link comes up
  */
 import { cover } from "../../kernel/coverage.ts";
 import type { BoltId } from "../../kernel/id.ts";
@@ -43,6 +44,7 @@ export function fetchFiles(files: FilesState, accepted: readonly PolicyVersion[]
   }
   if (files.queue.size > 0) return;
   for (const [bolt, { calls }] of files.lines) if (calls === 0) files.lines.delete(bolt);
+  if (files.retryAt === null) files.linksAwaitedUntil = null;
   if (files.unavailable.size === 0) files.rounds = 0;
   else files.retryAt ??= retryTime(files.rounds++, ctx);
 }
@@ -105,8 +107,9 @@ function newFetch(files: FilesState, file: FileFetch["file"]): FileFetch {
 export function onFilePart(files: FilesState, asked: AskedPart, outcome: CallOutcome, ctx: PolicyContext): boolean {
   const line = files.lines.get(asked.bolt);
   if (line?.number !== asked.line) return true;
-  if (!outcome.ok) {
-    onBreak(files, asked.bolt, line, outcome, ctx);
+  // A bolt that is stopping or overloaded has said nothing about its copy.
+  if (!outcome.ok || (outcome.reply.type === "refused" && outcome.reply.refusal.code === "BUSY")) {
+    onBreak(files, asked.bolt, line, outcome.ok ? "unreachable" : outcome.why, ctx);
     return false;
   }
   line.calls--;
@@ -145,7 +148,7 @@ function onBreak(
   files: FilesState,
   bolt: BoltId,
   { partAt }: FileLine,
-  { why }: CallFailure,
+  why: CallFailure["why"],
   ctx: PolicyContext,
 ): void {
   files.lines.delete(bolt);
@@ -163,11 +166,27 @@ function onBreak(
   }
 }
 
-/** A stream has opened, so what a break has interrupted goes on at once. Returns whether there is any such fetch. */
+/** At a start no link is up yet, which says nothing about the copies of the other members. */
+export function awaitLinks(files: FilesState, world: World): void {
+  if (lacksLink(world)) files.linksAwaitedUntil = after(world.now, stallTime);
+}
+
+function lacksLink({ roster, self, links }: World): boolean {
+  return roster.view().members.some(({ id }) => id !== self && !links.has(id));
+}
+
+/** A stream has opened, so files that wait for the next round are asked for at once. Returns whether there are any. */
 export function resumeFetches(files: FilesState, world: World): boolean {
-  const isInterrupted = isPatient(files, world) || [...files.fetches.values()].some(({ bolts }) => bolts.length === 0);
-  if (isInterrupted) beginRound(files);
-  return isInterrupted;
+  const isInterrupted =
+    isPatient(files, world) ||
+    files.unavailable.size > 0 ||
+    [...files.fetches.values()].some(({ bolts }) => bolts.length === 0);
+  if (!lacksLink(world)) files.linksAwaitedUntil = null;
+  if (!isInterrupted) return false;
+  // A bolt that has just started may fail the first request, so the pauses between rounds begin anew too.
+  files.rounds = 0;
+  beginRound(files);
+  return true;
 }
 
 /** Returns what `onFilePart` does. */

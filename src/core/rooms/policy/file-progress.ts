@@ -3,9 +3,9 @@ import { fileLimits } from "../../policy/file-source.ts";
 import type { World } from "../context.ts";
 import type { FilesState } from "./state.ts";
 
-/** Whether a line that was delivering has broken so lately that it is still waited for. */
-export function isPatient({ patientUntil }: FilesState, { now }: World): boolean {
-  return patientUntil !== null && now < patientUntil;
+/** Whether a line is still waited for: one that has broken while it was delivering, or is not up yet after a start. */
+export function isPatient({ patientUntil, linksAwaitedUntil }: FilesState, { now }: World): boolean {
+  return now < (patientUntil ?? now) || now < (linksAwaitedUntil ?? now);
 }
 
 /**

@@ -35,6 +35,7 @@ export function initialFiles(
     numbers: 0,
     fetchedBytes: 0,
     patientUntil: null,
+    linksAwaitedUntil: null,
     queue: new Set(),
     silent: new Set(),
     unavailable: new Map(),
@@ -89,7 +90,9 @@ export function keepFiles(room: PolicyRoom, accepted: readonly PolicyVersion[], 
   }
   const lists = trees.map((tree) => files.named.get(tree) ?? []);
   files.wanted = new Map();
-  for (const tree of [...trees.slice(0, fittingCount(lists)), ...served]) {
+  const fitting = trees.slice(0, fittingCount(lists));
+  // Machines wait for the files of the newest version and of those in use. The others are needed only for a rollback.
+  for (const tree of [...fitting.slice(0, 1), ...treesInUse(room, ctx.world), ...fitting, ...served]) {
     for (const file of files.named.get(tree) ?? []) {
       if (!files.wanted.has(file.digest)) files.wanted.set(file.digest, { file, tree });
     }
@@ -103,8 +106,8 @@ export function keepFiles(room: PolicyRoom, accepted: readonly PolicyVersion[], 
 }
 
 /**
- * Every wanted file that is not here is asked for once more, those of the newest version first. So a fetch that is under
- * way for an older version yields to them.
+ * Every wanted file that is not here is asked for once more, the most urgent first. So a fetch that is under way for a
+ * version that is only kept yields to them.
  */
 export function beginRound(files: FilesState): void {
   files.queue = new Set([...files.wanted.keys()].filter((digest) => !files.held.has(digest)));

@@ -72,7 +72,7 @@ import {
   type PolicyContinuations,
   type ReadContinuation,
 } from "./state.ts";
-import { askAhead, fetchFiles, onFilePart, onPartWritten, resumeFetches } from "./fetch-files.ts";
+import { askAhead, awaitLinks, fetchFiles, onFilePart, onPartWritten, resumeFetches } from "./fetch-files.ts";
 import { beginRound, initialFiles, isAwaitingFiles, keepFiles, missingFiles } from "./kept-files.ts";
 import { givePart, giveToAgent, onPartRead } from "./serve-files.ts";
 import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
@@ -166,6 +166,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       ...this.#replyHandlers(ctx),
       start: () => {
         saveRestoredBase(room, ctx);
+        awaitLinks(room.files, ctx.world);
         update();
       },
       due: () => this.#onDue(ctx),

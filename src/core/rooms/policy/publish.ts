@@ -543,20 +543,27 @@ export function savedHistory(settings: ReadonlyMap<string, string>): readonly Po
 
 /**
  * The newest accepted policy on disk, which is served from the start. Without one of the spanner, this is the
- * policy that the bolt served before it joined.
+ * policy that the bolt served before it joined. `files` has the digests in the file store. A version that lacks one
+ * is left to its fetch, unless it is known to have been served already.
  */
 export function policyAtStart(
   world: World,
   { policies, settings }: Pick<SavedState, "policies" | "settings">,
+  files: readonly string[],
 ): PolicyImage | null {
   const held = new Map(policies.map(({ digest, bytes }) => [digest, bytes]));
   const standaloneHistory = savedHistory(settings);
   const history = acceptedOf(world, historyOf(world, standaloneHistory));
   const { authors } = initialAuthors({ policies, settings });
   advanceHeld(authors, history);
+  const stored = new Set(files);
   for (const { tree, version, row } of [...standaloneHistory, ...history].reverse()) {
     const bytes = mayServe(authors, tree) ? held.get(tree) : undefined;
-    if (bytes !== undefined && !(validPolicy(bytes) instanceof Malformed)) return { version, digest: tree, row, bytes };
+    if (bytes === undefined) continue;
+    const policy = validPolicy(bytes);
+    if (policy instanceof Malformed) continue;
+    if (tree === standaloneHistory.at(-1)?.tree || filesOf(policy).every(({ digest }) => stored.has(digest)))
+      return { version, digest: tree, row, bytes };
   }
   return null;
 }

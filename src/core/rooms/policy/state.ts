@@ -279,7 +279,7 @@ export interface FilesState {
   readonly held: Set<string>;
   readonly importing: Map<CallId, PendingImport>;
   readonly awaited: Map<CallId, AwaitedFiles>;
-  /** The files to keep, by digest, each with the newest policy that names it. */
+  /** The files to keep, by digest and the most urgent first, each with a policy that names it. */
   wanted: Map<string, { readonly file: FileSource; readonly tree: string }>;
   /** Identifies the policies from which `wanted` was computed; null when it has to be computed anew. */
   wantedFor: string | null;
@@ -291,6 +291,8 @@ export interface FilesState {
   fetchedBytes: number;
   /** After a line that was delivering has broken, no file counts as unavailable before this time. */
   patientUntil: Micros | null;
+  /** The same after a start with files lacking. Null once every other member is linked. */
+  linksAwaitedUntil: Micros | null;
   /** The digests left in this round, the most urgent first, and the bolts that did not answer in it. */
   queue: Set<string>;
   readonly silent: Set<BoltId>;

@@ -78,8 +78,10 @@ async function showStatus(session: Session): Promise<void> {
   const commit = commitHistory(versions).live?.commit;
   const refused = refusedAbove(versions, live?.version ?? 0);
   const bolts = unsorted.toSorted((a, b) => compareText(a.name, b.name) || compareText(a.bolt, b.bolt));
+  // The live version of the history is ahead of the one that this bolt serves while its files are on their way.
+  const current = [live, versions.find(({ isLive }) => isLive)];
   const isSame = ({ serves }: Serving): boolean =>
-    serves !== null && serves.row === live?.row && serves.tree === live.tree;
+    serves !== null && current.some((one) => serves.row === one?.row && serves.tree === one.tree);
   const says = (one: Serving): string => {
     if (one.missing !== null) return `no answer: ${one.missing}`;
     if (one.fetching !== undefined) return fetchingWords(one.fetching);

@@ -96,6 +96,23 @@ test("status names the machines that are ahead, and what to do", async () => {
   expect(JSON.parse((await runAt("config status -o json", answers)).out)).toMatchObject({ ahead });
 });
 
+test("status at a bolt that is still fetching calls the bolts live that have the version", async () => {
+  const before = { version: 3, row: null, tree: "cd".repeat(32) };
+  const fetching = { version: 4, heldBytes: 0, totalBytes: 9 };
+  const bolts = [
+    { bolt: west, name: "west-1", serves: before, fetching, missing: null },
+    { bolt: east, name: "east-1", serves: { version: 4, row, tree }, missing: null },
+  ];
+  const version = { row, author: east, authorName: "east-1", version: 4, tree, comment: "", wallMs: 0 };
+  const versions = [{ ...version, isLive: true, isHeld: false, refusedFor: null }];
+  const status = json({ type: "policy-status", live: before, bolts, complete: true });
+  const history = json({ type: "policy-history", versions, older: 0 });
+  const { out } = await runAt("config status", (verb) =>
+    verb === "config-status" ? status : verb === "envoy-counts" ? counts : history,
+  );
+  expect(out).toMatch(/east-1 +4 .* live\n.*west-1 +3 .* fetching version 4/u);
+});
+
 test("status names the version at each bolt, and who did not answer", async () => {
   const live = { version: 4, row, tree };
   const bolts = [

@@ -236,6 +236,107 @@ test("FI-11 a long break makes a file unavailable and keeps its parts; agents wa
   expect(fetchedBy(second)).toBe(large.source.size + short.source.size);
 });
 
+/** Restarts the second bolt in the middle of its fetch. No link is up afterwards. */
+function restartInFetch(count: number): ReturnType<typeof settled> {
+  const bolts = settled(count);
+  const { harness, first, second } = bolts;
+  for (const bolt of harness.bolts.values()) if (bolt !== first && bolt !== second) bolt.crash();
+  first.ask(requestOf(first, [large]));
+  passParts(harness, 4);
+  second.crash();
+  second.boot();
+  return bolts;
+}
+
+test("FI-11 a bolt that is restarted in a fetch waits for its links, also if the first has no copy", () => {
+  const { harness, first, second, last } = restartInFetch(3);
+  last.boot();
+  harness.run(5_000);
+  harness.setLink(second, last, true);
+  harness.run(5_000);
+  expect(second.machine.policy).toBeNull();
+  expect(lackOf(second)).toMatchObject({ why: null });
+  harness.setLink(first, second, true);
+  harness.settle();
+  expect(second.machine.policy?.version).toBe(1);
+  expect(heldBy(second)).toEqual(digests(large));
+});
+
+test.each(["is away", "has no copy"])("FI-11 a restarted bolt serves without a file if its peer %s", (how) => {
+  const { harness, first, second } = restartInFetch(2);
+  first.disk.files.held.clear();
+  expect(second.machine.policy).toBeNull();
+  if (how === "is away") harness.run(33_000);
+  else harness.link();
+  harness.settle();
+  expect(second.machine.policy?.version).toBe(1);
+  expect(lackOf(second)).toMatchObject({ why: "no bolt that it reaches has a sound copy" });
+});
+
+test("FI-11 a restart serves the version that was served before it, with or without its files", () => {
+  const { harness, first, second } = settled(2);
+  publish(first, short);
+  harness.run(1_000);
+  first.ask(requestOf(first, [large]));
+  passParts(harness, 4);
+  for (const version of [1, 2]) {
+    second.crash();
+    second.boot();
+    harness.settle();
+    expect(second.machine.policy?.version).toBe(version);
+    harness.run(33_000);
+  }
+});
+
+test("FI-11 a bolt that answers BUSY, as it does while it stops, is waited for like a broken line", () => {
+  const { harness, first, second } = settled(2);
+  first.ask(requestOf(first, [large]));
+  const reply = { type: "refused", refusal: { code: "BUSY", message: "This server is stopping." }, row: null } as const;
+  for (const next of passParts(harness, 4)) if (next.type === "reply") next.call.end({ ok: true, reply });
+  harness.settle();
+  expect(second.machine.policy).toBeNull();
+  expect(lackOf(second)).toMatchObject({ why: null });
+  harness.run(3_000);
+  expect(heldBy(second)).toEqual(digests(large));
+});
+
+test("FI-11 a file of which no part has come is asked for as soon as a link is up", () => {
+  const { harness, second } = restartInFetch(2);
+  harness.run(60_000);
+  harness.link();
+  harness.settle();
+  expect(heldBy(second)).toEqual(digests(large));
+});
+
+test("FI-11 a request that fails on a new link is soon repeated, however long the link was down", () => {
+  const { harness, first, second } = settled(2);
+  first.ask(requestOf(first, [large]));
+  breakLink(harness, first, second, passParts(harness, 4));
+  harness.run(60_000);
+  harness.cut(second, first);
+  harness.link();
+  harness.run(100);
+  harness.cuts.clear();
+  harness.run(4_000);
+  expect(heldBy(second)).toEqual(digests(large));
+});
+
+test("FI-11 the files of a rollout's base go before those of a version that is only kept", () => {
+  const { harness, first, second } = settled(2);
+  checkIn(first, "web1");
+  second.crash();
+  publish(first, long);
+  first.execute({ ...requestOf(first, [large]), staging: "staged" } as AdminRequest);
+  first.execute({ ...requestOf(first, [short]), staging: "staged" } as AdminRequest);
+  second.boot();
+  harness.link();
+  harness.gossip();
+  while (!heldBy(second).includes(long.source.digest)) harness.until(() => true).perform();
+  expect(heldBy(second)).toEqual(digests(long, short));
+  harness.settle();
+  expect(heldBy(second)).toEqual(digests(long, short, large));
+});
+
 test.each([
   ["sound", large.bytes, 0],
   ["wrong", new Uint8Array(large.source.size), large.source.size],
