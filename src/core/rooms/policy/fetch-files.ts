@@ -29,6 +29,8 @@ const { partBytes } = fileLimits;
 export const unwrittenPartsMax = 2 * partsMax;
 /** The pause between rounds while a broken line is waited for. */
 const breakPause = ofMs(2_000);
+/** The refusals of a bolt that is overloaded, stopping or starting. They say nothing about its copy. */
+const notNow: ReadonlySet<string> = new Set(["BUSY", "STANDBY_AWAITED"]);
 
 /** Drops the fetches that are no longer needed, and goes on with this round. */
 export function fetchFiles(files: FilesState, accepted: readonly PolicyVersion[], ctx: PolicyContext): void {
@@ -107,8 +109,7 @@ function newFetch(files: FilesState, file: FileFetch["file"]): FileFetch {
 export function onFilePart(files: FilesState, asked: AskedPart, outcome: CallOutcome, ctx: PolicyContext): boolean {
   const line = files.lines.get(asked.bolt);
   if (line?.number !== asked.line) return true;
-  // A bolt that is stopping or overloaded has said nothing about its copy.
-  if (!outcome.ok || (outcome.reply.type === "refused" && outcome.reply.refusal.code === "BUSY")) {
+  if (!outcome.ok || (outcome.reply.type === "refused" && notNow.has(outcome.reply.refusal.code))) {
     onBreak(files, asked.bolt, line, outcome.ok ? "unreachable" : outcome.why, ctx);
     return false;
   }

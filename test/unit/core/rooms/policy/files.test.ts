@@ -288,10 +288,10 @@ test("FI-11 a restart serves the version that was served before it, with or with
   }
 });
 
-test("FI-11 a bolt that answers BUSY, as it does while it stops, is waited for like a broken line", () => {
+test.each(["BUSY", "STANDBY_AWAITED"] as const)("FI-11 a bolt that answers %s is waited for", (code) => {
   const { harness, first, second } = settled(2);
   first.ask(requestOf(first, [large]));
-  const reply = { type: "refused", refusal: { code: "BUSY", message: "This server is stopping." }, row: null } as const;
+  const reply = { type: "refused", refusal: { code, message: "Not now." }, row: null } as const;
   for (const next of passParts(harness, 4)) if (next.type === "reply") next.call.end({ ok: true, reply });
   harness.settle();
   expect(second.machine.policy).toBeNull();
