@@ -84,6 +84,8 @@ interface Source {
   /** Whether it has answered since the last break, and until when that break is waited out. */
   hasAnswered: boolean;
   retryUntilMs: number;
+  /** Whether a call to it was ever answered, or left waiting. */
+  hasTakenCall: boolean;
   /** Since when it makes the agent wait without progress, and the progress that it has last shown. */
   waitingSinceMs: number | null;
   fetchedBytes: number | undefined;
@@ -140,6 +142,7 @@ export class Downloads {
       partsMax: downloadLimits.parts,
       hasAnswered: at === 0 && ports.isOwnUp === true,
       retryUntilMs: 0,
+      hasTakenCall: false,
       waitingSinceMs: null,
       fetchedBytes: undefined,
       givenUp: null,
@@ -243,6 +246,7 @@ export class Downloads {
     const { file } = job;
     job.open--;
     if (outcome.type !== "silent") source.hasAnswered = true;
+    if (outcome.type !== "silent" || outcome.isLate) source.hasTakenCall = true;
     if (this.#isPart(outcome, file, asked.from)) {
       job.partial ??= { digest: file.digest, bytes: new Uint8Array(file.size), held: new Set() };
       job.partial.bytes.set(outcome.bytes, asked.from);
@@ -288,10 +292,16 @@ export class Downloads {
     return source.fetchedBytes !== before;
   }
 
-  /** A bolt that has answered is tried again while a transfer would wait for it, and once if the call has done so. */
+  /**
+   * A bolt that has answered is tried again while a transfer would wait for it, and once if the call has done so. The
+   * last one that is left gets longer, because a crowded line can starve several connections in a row.
+   */
   #onSilence(job: Job, source: Source, { why, isLate }: Outcome<"silent">): void {
     const nowMs = this.#ports.nowMs();
-    if (source.hasAnswered) source.retryUntilMs = nowMs + (isLate ? 0 : transferLimits.stallMs);
+    const isLast = this.#sources.every((one) => one === source || one.givenUp !== null || job.refusals.has(one));
+    const mayBeStarved = isLast && source.hasTakenCall;
+    if (source.hasAnswered || (mayBeStarved && source.retryUntilMs === 0))
+      source.retryUntilMs = nowMs + (mayBeStarved ? downloadLimits.waitMs : isLate ? 0 : transferLimits.stallMs);
     if (source.hasAnswered || nowMs < source.retryUntilMs) this.#pause(job, pauseMs);
     else source.givenUp = sourceUnreachable(why);
     source.hasAnswered = false;

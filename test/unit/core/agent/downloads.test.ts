@@ -117,6 +117,16 @@ test.each([
   expect(run.given).toEqual(given);
 });
 
+test.each([
+  [0, 100_000, "whole"],
+  [300, 100_000, "whole"],
+  [0, Infinity, "SOURCE_UNREACHABLE"],
+  [300, Infinity, "SOURCE_UNREACHABLE"],
+])("FI-12 when the only bolt leaves calls waiting from %d to %d ms, the outcome is %s", (fromMs, untilMs, outcome) => {
+  const starved: Bolt = () => ({ type: "silent", why: "no answer in time", isLate: true });
+  expect(new Run([during(fromMs, untilMs, starved)]).fetch()).toBe(outcome);
+});
+
 test("FI-12 a bolt that has never answered is left at once, and the next run goes on where this one has ended", () => {
   const first = new Run([down, during(500, Infinity, lacking)]);
   expect(first.fetch()).toBe("SOURCE_UNREACHABLE");
