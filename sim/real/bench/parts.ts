@@ -252,7 +252,7 @@ export const parts: readonly Part[] = [
     measures: "real bolts and agents on slow, distant and lossy lines, beside curl; trial=N for one of the seven",
     sizes: { trial: 0, runs: 3 },
     kind: "real",
-    onlyNamed: "it takes ten minutes, and needs root and curl",
+    onlyNamed: "it takes six minutes, and needs root and curl",
     load: async () => (await import("./wan.ts")).benchWan,
   }),
   checkoutPart("expansion", "reading a policy with a file and a list for each line", { lines: 500, times: 10 }),
