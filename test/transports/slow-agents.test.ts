@@ -1,5 +1,8 @@
 /** Agents at the end of a narrow line: time limits, pings, the connection for files, and the room for parts. */
+import { once } from "node:events";
+import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
+import { ConnectionSlots } from "../../src/adapters/os/connection-slots.ts";
 import { partLimits } from "../../src/core/driver/work-queue.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { encodeAgentRequest } from "../../src/core/wire/agent-frames.ts";
@@ -7,7 +10,7 @@ import { AgentConnections, type AgentCall } from "../../transports/grpc/agent-co
 import type { AgentCallOutcome } from "../../transports/grpc/agent-connection.ts";
 import { agentPath } from "../../transports/grpc/agent-service.ts";
 import { GrpcClient } from "../../transports/grpc/client.ts";
-import { connectionTimes, type ConnectionTimes } from "../../transports/grpc/connections.ts";
+import { Connections, connectionTimes, type ConnectionTimes } from "../../transports/grpc/connections.ts";
 import { AgentPort, checkIn, same, TestAgent } from "../support/agent-port.ts";
 import { SlowLine } from "../support/slow-line.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
@@ -95,6 +98,24 @@ test("FI-13 pings that wait behind a slow reply end the connection at neither en
     client.call(agentPath("GetFilePart"), { ...options, onEnd: (status) => resolve(status.code) })?.end(part);
   });
   expect(code).toBe(0);
+});
+
+test("FI-13 a machine that takes a reply beyond the kernel's buffers is alive, until it stops taking it", async () => {
+  const server = createServer();
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const machine = connect((server.address() as AddressInfo).port, "127.0.0.1").on("error", ignore);
+  onTestFinished(() => void (machine.destroy(), server.close()));
+  const [socket] = (await once(server, "connection")) as [Socket];
+  const connections = new Connections(new ConnectionSlots(1), connectionTimes);
+  connections.add("machine", socket, 0);
+  connections.expectPingAnswers("machine", 2);
+  const stepBytes = 16 * 1_048_576;
+  socket.write(Buffer.alloc(8 * stepBytes));
+  for (const step of [1, 2, 3]) {
+    while (machine.bytesRead < step * stepBytes) if (machine.read() === null) await once(machine, "readable");
+    expect(connections.sweep(0)).toBe(0);
+  }
+  await expect.poll(() => connections.sweep(0), { timeout: waitTimeoutMs }).toBe(1);
 });
 
 test("FI-13 TR-22 the idle sweep leaves a machine the time for its parts, and a stranger none", async () => {

@@ -23,10 +23,10 @@ interface Connection {
   holds: number;
   /** The parts of files that it has asked for, and that are not written yet. */
   parts: number;
-  /** For how many sweeps it may be silent (0: it is not pinged), for how many it has been, and what it had sent before. */
+  /** For how many sweeps it may be silent (0: it is not pinged), for how many it has been, and what had moved before. */
   silentSweepsMax: number;
   silentSweeps: number;
-  bytesRead: number;
+  movedBytes: number;
   /** The TLS socket of an agent, kept until the bolt has proven its key on it. */
   unproven?: TLSSocket | undefined;
 }
@@ -73,7 +73,7 @@ export class Connections {
       parts: 0,
       silentSweepsMax: 0,
       silentSweeps: 0,
-      bytesRead: 0,
+      movedBytes: 0,
     };
     this.#open.set(remote, made);
     socket.once("close", () => {
@@ -179,10 +179,18 @@ export class Connections {
   }
 }
 
+/** Node's HTTP/2 reads nothing while a write waits for the kernel, so then the progress of that write counts as life. */
 function isSilent(connection: Connection): boolean {
   if (connection.silentSweepsMax === 0) return false;
-  const { bytesRead } = connection.socket;
-  connection.silentSweeps = bytesRead === connection.bytesRead ? connection.silentSweeps + 1 : 0;
-  connection.bytesRead = bytesRead;
+  const { socket } = connection;
+  const waiting = waitingBytes(socket);
+  const moved = socket.bytesRead + (waiting > 0 ? socket.bytesWritten - waiting : 0);
+  connection.silentSweeps = moved === connection.movedBytes ? connection.silentSweeps + 1 : 0;
+  connection.movedBytes = moved;
   return connection.silentSweeps >= connection.silentSweepsMax;
+}
+
+/** The bytes that the kernel has not taken yet. Only the handle tells of a write that is partly done. */
+function waitingBytes(socket: Socket): number {
+  return (socket as { _handle?: { writeQueueSize?: number } | null })._handle?.writeQueueSize ?? 0;
 }
