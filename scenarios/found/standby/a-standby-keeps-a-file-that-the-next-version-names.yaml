@@ -3,7 +3,7 @@ about: >-
   Only the oldest kept version names one of the files, and the publish that displaces it names it again. The primary finds it
   at its standby, which must not delete it while it fetches the new policy.
 catches: files-go-before-the-newest-policy-is-here
-seed: 7
+seed: 6
 bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {peers: {standby: b2, sync: one}}}}
 settle: 30s
 steps:
@@ -29,4 +29,5 @@ steps:
   - {at: 48s, do: publish-crates, on: b1, says: version 18, lines: [{match: "*", crates: [assets]}], edition: 2}
   - {at: 49s, do: publish-crates, on: b1, says: version 19, lines: [{match: "*", crates: [assets]}], edition: 2}
   - {at: 50s, do: publish-crates, on: b1, says: version 20, lines: [{match: "*", crates: [assets]}], edition: 2}
+  - {at: 59s, fault: delay, from: b2, to: b1, by: 300ms, until: 65s}
   - {at: 1m, do: publish-crates, on: b1, says: again, lines: [{match: "*", crates: [assets]}]}
