@@ -142,12 +142,8 @@ export function onPage(
   const nowMs = toMs(ctx.world.now);
   notePart(fetch.window, askedMs, nowMs);
   const aheadBytes = pages.pageBytes * windowSize(fetch.window, nowMs, partsMaxOf(fetch.from, ctx.world));
-  for (
-    ;
-    pages.askedBytes < Math.min(pages.length, fetch.receivedBytes + aheadBytes);
-    pages.askedBytes += pages.pageBytes
-  )
-    requestPage(fetch, pages.askedBytes, ctx);
+  const upTo = Math.min(pages.length, fetch.receivedBytes + aheadBytes);
+  for (; pages.askedBytes < upTo; pages.askedBytes += pages.pageBytes) requestPage(fetch, pages.askedBytes, ctx);
 }
 
 /** What came before a break may be the wrong part, so then the same bolt is asked for all. */

@@ -14,7 +14,10 @@ import { presentWave, statusOf } from "./status.ts";
 
 type Order = Extract<RolloutRequest, { type: "rollout-halt" | "rollout-resume" | "rollout-skip" }>;
 
-/** The order is answered here if nothing is to be written, and else once its act is on disk. `unserved` is a version with waves that has not reached this bolt yet. */
+/**
+ * The order is answered here if nothing is to be written, and else once its act is on disk. `unserved` is a version with
+ * waves that has not reached this bolt yet.
+ */
 export function takeOrder(
   scene: Scene | null,
   call: CallId,

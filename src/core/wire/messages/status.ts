@@ -49,13 +49,13 @@ const servedPolicy: Codec<ServedPolicy, wire.ServedPolicy> = codec(wire.ServedPo
   tree: treeDigest,
 });
 
-/** The view of a full roster fits one message. */
 const filesProgress: Codec<FilesProgress, wire.FilesProgress> = codec(wire.FilesProgressSchema, {
   version: uint64,
   heldBytes: uint64,
   totalBytes: uint64,
 });
 
+/** The view of a full roster fits one message. */
 export const peerView: Codec<PeerView, wire.Sight> = codec(wire.SightSchema, {
   phase: oneOf(wire.Phase),
   digest: nullable(hex(16)),
