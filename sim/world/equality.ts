@@ -5,7 +5,10 @@ export function areEqual(a: unknown, b: unknown): boolean {
   return differenceOf(a, b, false) === null;
 }
 
-/** The path of a field of `older` that `newer` lacks or has with another value, such as `.rows.0.name`; else null. */
+/**
+ * The path of a field of `older` that `newer` lacks or has with another value, such as `.rows.0.name`; else null. A row
+ * whose kind the older release does not know may have any body in the newer one (RO-5).
+ */
 export function fieldNotKept(older: unknown, newer: unknown): string | null {
   return differenceOf(older, newer, true);
 }
@@ -15,6 +18,7 @@ function differenceOf(a: unknown, b: unknown, mayGainFields: boolean): string | 
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return "";
   if (a instanceof Uint8Array || b instanceof Uint8Array)
     return a instanceof Uint8Array && b instanceof Uint8Array && equalBytes(a, b) ? null : "";
+  if (mayGainFields && "why" in a && a.why === "a kind this version does not know") return null;
   const kind = kindOf(a);
   if (kind !== kindOf(b)) return "";
   const keys = keysOf(a);

@@ -90,6 +90,8 @@ export function bodyOf(step: RowStep, rowOf: (name: string) => Row): Body {
       return { kind: "rollout", of: idOf(step.of), act: actsAbout(idOf(step.of))[step.act] };
     case "pause":
       return { kind: "pause", begins: begunBy(step), ends: step.begins === undefined ? [shortId] : [] };
+    case "vouch":
+      return { kind: "vouch" };
     case "unknown":
       return { kind: "inert", code: step.code, why: "a kind this version does not know" };
   }

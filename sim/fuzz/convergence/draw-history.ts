@@ -83,6 +83,7 @@ const drawers: Record<Kind, (draft: Draft, by: BoltName, bolt: BoltName) => unkn
   rollout: (draft, by) => draft.add({ by, do: "rollout", of: draft.oneRow(by, "policy"), act: draft.pick(actTypes) }),
   pause: (draft, by) =>
     draft.add({ by, do: "pause", begins: draft.maybe(70, ["freeze", "hold"]), content: draft.maybe(50, contents) }),
+  vouch: (draft, by) => draft.add({ by, do: "vouch" }),
   inert: (draft, by) => draft.add({ by, do: "unknown", code: 90 }),
 };
 

@@ -2,7 +2,7 @@
  * Judges the exchange between the rosters that the bolts of a history end with (RO-11 to RO-14). It has to make them equal
  * soon and cheaply: in a running spanner a slow or wasteful exchange hides behind the next one.
  */
-import { closureOf } from "../../../src/core/roster/ancestry.ts";
+import { draftVouch } from "../../../src/core/roster/vouch.ts";
 import { answerFetch, answerReconcile, exchangeLimits, fetchMissing } from "../../../src/core/roster/exchange.ts";
 import { Roster } from "../../../src/core/roster/roster.ts";
 import type { SignedRow } from "../../../src/core/roster/row.ts";
@@ -10,7 +10,7 @@ import type { Finding } from "../../invariants/roster-checks.ts";
 import type { LimitationId } from "../../invariants/gen/limitations.ts";
 import { difference, differenceText } from "./difference.ts";
 import { exchange } from "./exchange-runner.ts";
-import type { History } from "./history.ts";
+import { signedRow, type History } from "./history.ts";
 import { idsOf } from "./readings.ts";
 import { historyBolts, type BoltName } from "./steps.ts";
 import { vectorOf } from "../../../src/core/roster/vector.ts";
@@ -37,15 +37,20 @@ export function brokenExchange(history: History, excuse: Excuse): Finding | unde
   return text === undefined ? undefined : ["I12", `${text}; b got the last row of a`];
 }
 
-/**
- * Whether the recovery key depends on a row that no exchange passes on, because it was cut off and no counting row
- * descends from it. A new key can cut off the LEAVE that made its author the oldest bolt, for example.
- */
-function hasHiddenReplacement(roster: Roster): boolean {
-  const { recoveryKeys, countingHeads } = roster.view();
-  const exchanged = closureOf(roster.index, [...countingHeads.values()].flat());
-  const rows = roster.index.all().filter(({ message }) => exchanged.has(message.id));
-  return difference(Roster.restore({ rows, profiles: [], waiting: [] }).view().recoveryKeys, recoveryKeys) !== null;
+/** Lets a bolt that is a member in both rosters vouch, until nothing moves. False if there is no such bolt. */
+function vouchUntilEven(one: Roster, other: Roster, limitBytes: number): boolean {
+  for (let size = -1; size !== one.size() + other.size() && one.digest() !== other.digest();) {
+    size = one.size() + other.size();
+    const member = one.view().members.find(({ id }) => other.view().byId.get(id)?.standing.status === "member");
+    if (member === undefined) return false;
+    for (const roster of [one, other]) {
+      const draft = draftVouch(roster, member.id, 1, 0);
+      if (draft !== null) roster.merge([signedRow(draft.header, draft.body)]);
+    }
+    exchange(one, other, limitBytes);
+    exchange(other, one, limitBytes);
+  }
+  return true;
 }
 
 /** Neighbors hold different halves of the profiles. */
@@ -70,11 +75,8 @@ function whyUneven(asker: Roster, responder: Roster, limitBytes: number, excuse:
   for (let round = 1; round < rounds && asker.digest() !== responder.digest(); round++)
     if (round % 2 === 0) exchange(asker, responder, limitBytes);
     else exchange(responder, asker, limitBytes);
+  if (!isPlain && !vouchUntilEven(asker, responder, limitBytes)) return undefined;
   const found = difference(summaryOf(asker), summaryOf(responder));
-  if (found !== null && [asker, responder].some(hasHiddenReplacement)) {
-    excuse("new-key-cuts-its-ground");
-    return undefined;
-  }
   if (found !== null)
     return `two rosters differ after ${rounds === 1 ? "an exchange" : `${rounds} exchanges`}; ${differenceText("vector", found)}`;
   if (isPlain && rows > lacked)

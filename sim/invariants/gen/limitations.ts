@@ -9,7 +9,6 @@ export const limitations = {
   "heartbeat-delayed": "a heartbeat was long under way",
   "slow-clock": "a server's clock runs slow",
   "own-heartbeats-mistaken": "a bolt with a wrong clock takes its earlier heartbeats for a clone's",
-  "new-key-cuts-its-ground": "a new recovery key cuts off the row that made it valid",
   "counted-twice": "a bolt has not heard that a machine moved",
   "listed-twice": "a bolt that has not heard of a move still lists the machine",
   "agent-knows-no-member": "an agent knows no member",

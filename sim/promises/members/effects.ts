@@ -63,6 +63,9 @@ export function asksFor({ request, to }: SentRequest, { id, origin, body }: Row,
       );
     case "recovery":
       return request.type === "recovery-replace" && isOwn && request.key === body.key;
+    // Only a bolt that is out, or a replaced key, has rows that do not count.
+    case "vouch":
+      return ["remove", "remove-signed", "leave", "recovery-replace"].includes(request.type);
     default:
       return true;
   }

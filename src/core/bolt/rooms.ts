@@ -292,6 +292,7 @@ export class Rooms {
     if (isDue(this.journal.deadline(), now)) journal.handlers.due?.();
     if (isDue(this.restore.deadline(), now)) restore.handlers.due?.();
     if (isDue(this.newcomers.deadline(), now)) newcomers.handlers.due?.();
+    if (isDue(this.membership.deadline(), now)) this.contexts.membership.handlers.due?.();
   }
 
   /**
@@ -307,6 +308,7 @@ export class Rooms {
     soonest = sooner(soonest, this.license.deadline());
     soonest = sooner(soonest, this.restore.deadline());
     soonest = sooner(soonest, this.newcomers.deadline());
+    soonest = sooner(soonest, this.membership.deadline());
     return sooner(soonest, this.journal.deadline());
   }
 

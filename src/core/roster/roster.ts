@@ -213,21 +213,25 @@ export class Roster {
    * The header for the author's next row. That row follows the author's last one or, if there is none, the row that
    * admitted the author. In an empty roster this is the header of GENESIS. Throws `Bug` for a key that no row admits.
    */
-  nextHeader(origin: BoltId, incarnation: number, wallMs: number): RowHeader {
+  nextHeader(
+    origin: BoltId,
+    incarnation: number,
+    wallMs: number,
+    seen: SignedRow | undefined = this.#index.last(),
+  ): RowHeader {
     const genesis = this.#index.genesis()?.message.id;
-    const last = this.#index.last();
-    if (genesis === undefined || last === undefined) return genesisHeader(origin, incarnation, wallMs);
+    if (genesis === undefined || seen === undefined) return genesisHeader(origin, incarnation, wallMs);
     const own = highestRow(this.#index.heads(origin));
     const prev = own?.message.id ?? required(this.#startOfLog(origin), `no row lets ${origin} begin a log`);
-    const seq = (own?.message.seq ?? 0) + 1;
+    const prevRank = required(this.#index.get(prev), "the start of a log is merged").message.rank;
     return {
       genesis,
       origin,
       incarnation,
-      seq,
+      seq: (own?.message.seq ?? 0) + 1,
       prev,
-      seen: last.message.id,
-      rank: last.message.rank + 1,
+      seen: seen.message.id,
+      rank: Math.max(prevRank, seen.message.rank) + 1,
       wallMs,
     };
   }

@@ -43,6 +43,7 @@ export const kindCodes: { readonly [K in KnownBody["kind"]]: number } = {
   stage: 21,
   rollout: 22,
   pause: 23,
+  vouch: 24,
 };
 
 const readers: ReadonlyMap<number, (reader: Reader) => KnownBody> = new Map([
@@ -65,6 +66,7 @@ const readers: ReadonlyMap<number, (reader: Reader) => KnownBody> = new Map([
   [kindCodes.stage, readStage],
   [kindCodes.rollout, readRolloutRow],
   [kindCodes.pause, readPauseRow],
+  [kindCodes.vouch, (): KnownBody => ({ kind: "vouch" })],
 ]);
 
 /** The bytes of a body. */
@@ -163,6 +165,8 @@ function writeBody(writer: Writer, body: KnownBody): void {
       if (body.standby !== null) writer.hex(body.standby);
       writer.list(body.primaries, (to, id) => to.hex(id));
       writer.byte(body.isStandalone ? 1 : 0);
+      return;
+    case "vouch":
       return;
     default:
       return assertNever(body);

@@ -90,6 +90,7 @@ export function namedRows(body: Body): readonly RowId[] {
     case "pause":
     case "pin":
     case "standby":
+    case "vouch":
     case "inert":
       return [];
     default:
@@ -156,6 +157,7 @@ export function innerProofs(row: Row): readonly InnerProof[] {
     case "stage":
     case "rollout":
     case "pause":
+    case "vouch":
     case "inert":
       return [];
     default:

@@ -45,6 +45,8 @@ export function rowText({ message: { origin, body } }: SignedRow, name: (bolt: B
         : `pin of ${body.hostname} to ${name(body.bolt)} by ${name(origin)}`;
     case "standby":
       return `choice of standby and primaries by ${name(origin)}`;
+    case "vouch":
+      return `passing on of a row by ${name(origin)}`;
     case "inert":
       return `statement of ${name(origin)} of a kind that this build does not know`;
     default:

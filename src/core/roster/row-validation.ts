@@ -63,6 +63,7 @@ function allowsFirstRow({ body }: Row, key: BoltId): boolean {
     case "stage":
     case "rollout":
     case "pause":
+    case "vouch":
     case "inert":
       return false;
     default:

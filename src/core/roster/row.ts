@@ -19,7 +19,7 @@ export interface RowHeader {
   readonly seq: number;
   /** The author's previous row; in its first row GENESIS, the ADMIT of its key, or the LEAVE that names it. */
   readonly prev: RowId | null;
-  /** The highest-ranked row that its author had when writing; null only in GENESIS. */
+  /** The highest-ranked row that its author had when writing, except in a VOUCH; null only in GENESIS. */
   readonly seen: RowId | null;
   /** One more than the larger rank of `prev` and `seen`; 0 in GENESIS. */
   readonly rank: number;
@@ -171,6 +171,10 @@ export interface NameStandby extends Pairing {
   /** The author runs in standalone mode, so there is no room for a third member. */
   readonly isStandalone: boolean;
 }
+/** States nothing. It only makes the row in its `seen` an ancestor of one that counts; `vouch.ts` says why. */
+export interface Vouch {
+  readonly kind: "vouch";
+}
 /** A body that this version cannot read or that is over a limit: the row is merged and relayed but has no effect. */
 export interface Inert {
   readonly kind: "inert";
@@ -198,6 +202,7 @@ export type Body =
   | Pin
   | ReplaceRecovery
   | NameStandby
+  | Vouch
   | Inert;
 
 export interface Row extends RowHeader {

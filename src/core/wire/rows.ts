@@ -45,6 +45,7 @@ export const judgedTexts: Readonly<Record<Row["body"]["kind"], string>> = {
   standby: "standby",
   pin: "pin",
   recovery: "recovery",
+  vouch: "vouch",
   inert: "inert",
 };
 

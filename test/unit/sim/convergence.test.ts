@@ -137,7 +137,7 @@ test("the figures of shards add up, also beside a shard that has none", () => {
   expect(figuresText(summary)).toContain("order-not-passed-on 3");
 });
 
-test("a recovery key that cuts off its own ground is counted as a known limitation", () => {
+test("a recovery key that cuts off its own ground leaves no difference", () => {
   const { history } = historyFileSchema.parse(
     parse(`
 seed: 1
@@ -158,5 +158,5 @@ history:
   );
   const excused = new Set<string>();
   expect(judgeHistory(history, (id) => void excused.add(id))).toBeNull();
-  expect([...excused]).toEqual(["new-key-cuts-its-ground"]);
+  expect([...excused]).toEqual([]);
 });

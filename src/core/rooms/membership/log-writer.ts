@@ -9,6 +9,7 @@ import type { Signed, StoreFailure, Write } from "../../protocol/durable.ts";
 import { genesisHeader } from "../../roster/roster.ts";
 import { encodeRow, rowIdOfPayload } from "../../roster/row-codec.ts";
 import type { Genesis, PublishPolicy, RowDraft, SignedRow } from "../../roster/row.ts";
+import { draftVouch } from "../../roster/vouch.ts";
 import type { CallId, RoomEvent, World } from "../context.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
 import { countStatement, checkPace } from "./answers.ts";
@@ -125,6 +126,11 @@ function draftOf(order: LogOrder, room: MembershipRoom, world: World): Outcome<R
       return withHeader(draftPromotion(order, room, world), world);
     case "standby":
       return withHeader(isMember(world) ? done(draftStandby(world)) : refused(withdrawn), world);
+    case "vouch": {
+      const { roster, self, incarnation, wallMs } = world;
+      const draft = self === null || whyNoRow(world) !== null ? null : draftVouch(roster, self, incarnation, wallMs);
+      return draft === null ? refused(withdrawn) : done(draft);
+    }
     case "return":
       return withHeader(draftReturn(world), world);
     case "pin":
@@ -169,6 +175,7 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
     case "genesis":
       return outcome.ok ? onFounded(order, outcome.value, room, ctx) : ctx.refuse(order.call, outcome.refusal);
     case "standalone":
+    case "vouch":
       return;
     case "mint":
       return outcome.ok ? onMinted(order, outcome.value, room, ctx) : ctx.refuse(order.call, outcome.refusal);

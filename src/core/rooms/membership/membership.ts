@@ -6,9 +6,10 @@
  * (log-writer.ts) and the standing is read from the roster again (standing.ts). Rules: docs/contributing/rules/ADMISSIONS.md.
  */
 import { clonePlain } from "../../kernel/collections.ts";
-import type { Micros } from "../../kernel/time.ts";
+import type { Deadline, Micros } from "../../kernel/time.ts";
 import type { JoinProof } from "../../protocol/peer.ts";
 import type { Phase } from "../../protocol/status.ts";
+import { mayHideRows } from "../../roster/vouch.ts";
 import type { CallId, World } from "../context.ts";
 import type { PeerCaller, Room, Handlers, OutcomeHandlers, RequestHandlers } from "../room.ts";
 import { failedWrite } from "../storage.ts";
@@ -45,6 +46,7 @@ import { answerSignedRemoval, onSignedRemoval } from "./remove-signed.ts";
 import { endReading, onCopiedRows, readCopies } from "./copied-rows.ts";
 import { followPeers, whyNotStandalone } from "./pairing.ts";
 import { onPrimaryProbed, onPromote } from "./promote.ts";
+import { onVouchDue, planVouch } from "./vouching.ts";
 
 /** The default for a bolt without a gossip room. */
 const noNeighbors: Neighbors = {
@@ -96,6 +98,10 @@ export class Membership implements Room<MembershipContinuations, MembershipState
       ...adminHandlers(room, ctx),
       ...storeHandlers(room, ctx),
       start: () => this.#start(ctx),
+      due: () => {
+        onVouchDue(room.state, ctx);
+        writeNext(room, ctx);
+      },
       afterEach: () => this.#conclude(ctx),
       peer: {
         join: (request, call, from, timeout) => this.#onProof(call, from, request, timeout, ctx),
@@ -128,6 +134,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
       events: {
         merged: ({ rows }) => {
           noteRecoveryRows(rows, ctx);
+          if (rows.some((row) => mayHideRows(row, ctx.world.roster))) planVouch(room.state, ctx);
           readCopies(room, ctx, true);
           register();
         },
@@ -177,6 +184,11 @@ export class Membership implements Room<MembershipContinuations, MembershipState
     redeem({ call, via, source, proof: request.proof, page: request.page, timeout }, this.#room, ctx);
   }
 
+  deadline(): Deadline | undefined {
+    const at = this.#room.state.vouchAt;
+    return at === null ? undefined : { at, why: "vouch for a row" };
+  }
+
   image(): MembershipState {
     return clonePlain(this.#room.state);
   }
@@ -190,11 +202,12 @@ export class Membership implements Room<MembershipContinuations, MembershipState
     writeNext(this.#room, ctx);
   }
 
-  /** Publishes what a member says of itself: its patterns and its PROFILE, and in a pair its standby. */
+  /** Publishes what a member says of itself: its patterns and its PROFILE, in a pair its standby, and any VOUCH. */
   #introduce(ctx: MembershipContext): void {
     claimConfigured(this.#room, ctx);
     registerProfile(this.#room, ctx);
     followPeers(this.#room, ctx.world);
+    planVouch(this.#room.state, ctx);
   }
 }
 

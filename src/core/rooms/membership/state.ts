@@ -117,6 +117,7 @@ export type LogOrder =
   | { readonly type: "takeover"; readonly call: CallId; readonly target: BoltId }
   | { readonly type: "promote"; readonly call: CallId; readonly target: BoltId }
   | { readonly type: "standby" }
+  | { readonly type: "vouch" }
   | { readonly type: "return"; readonly requester: Requester }
   | { readonly type: "pin"; readonly call: CallId; readonly hostname: Hostname; readonly bolt: BoltId | null }
   /** `keepers` names the bolts that have taken this one's journal. */
@@ -244,6 +245,8 @@ export interface MembershipState {
   /** The rate limit on statements of this bolt's operators (answers.ts). */
   readonly statements: RateLimits;
   isWritingProfile: boolean;
+  /** When this bolt vouches for a row, unless another one does so first (vouching.ts). */
+  vouchAt: Micros | null;
   readonly copyReadings: Map<BoltId, CopyReading>;
 }
 
@@ -272,6 +275,7 @@ export function emptyMembership(): MembershipState {
     attempts: new Map(),
     statements: new Map(),
     isWritingProfile: false,
+    vouchAt: null,
     copyReadings: new Map(),
   };
 }
