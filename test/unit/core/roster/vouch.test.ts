@@ -12,17 +12,19 @@ import { keyOf } from "../../../support/toy-signatures.ts";
 class Spanner extends RosterScript {
   /** The last row before the split. */
   readonly common: RowId;
+  readonly #admissionOfC: RowId;
 
   constructor() {
     super();
     this.found("a");
-    for (const name of ["b", "c"]) this.join("a", name);
+    this.join("a", "b");
+    this.#admissionOfC = this.join("a", "c").message.id;
     this.common = this.mint("a", "for d", { name: "d" }).message.id;
   }
 
   /** Bolt a removes c with all that c wrote, and has seen none of it. */
   removeUnseen(seen = this.common): void {
-    this.remove("a", "c", [this.rowsOf().view().byId.get(keyOf("c"))!.admittedBy], { seen });
+    this.remove("a", "c", [this.#admissionOfC], { seen });
   }
 
   rowsOf(rows = this.rows): Roster {
@@ -110,11 +112,11 @@ test("RO-15 nothing is vouched for that decides nothing, or that travels anyway"
   expect([idle, seen].map((spanner) => vouchAndExchange(...spanner.meeting()))).toEqual([0, 0]);
 });
 
-test("an ordinary publish, pin or invite starts no search for hidden rows", () => {
+test("an ordinary publish, claim or invite starts no search for hidden rows", () => {
   const spanner = new Spanner();
   const rows = [
     spanner.write("b", { kind: "policy", version: 1, tree: keyOf("b"), comment: "" }),
-    spanner.write("b", { kind: "pin", hostname: "one", bolt: null }),
+    spanner.write("b", { kind: "claim", patterns: [] }),
     spanner.mint("b", "another"),
   ];
   expect(rows.filter((row) => mayHideRows(row, spanner.rowsOf()))).toEqual([]);

@@ -12,9 +12,10 @@ test("RO-15 of a dozen members that hold a hidden admission, hardly more than on
     `  - {at: 30s, fault: partition, groups: [[b1], [b2, b3, ${holders}]], until: 50s}`,
     "  - {at: 35s, do: join, bolt: b3, with: key, via: b2}",
     "  - {at: 40s, do: remove, on: b1, bolt: b2}",
+    "  - {at: 50s, fault: delay, by: 200ms..300ms, until: 80s}",
     "expect: [{finally: {invite: key, on: b1, is: spent}}]",
   ]);
   expect(violations).toEqual([]);
-  const rows = run.bolt("b1").bolt().roster.index.all();
+  const rows = run.bolt("b1").bolt()?.roster.index.all() ?? [];
   expect(rows.filter(({ message }) => message.body.kind === "vouch").length).toBeOneOf([1, 2]);
 });
