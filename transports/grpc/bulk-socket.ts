@@ -16,6 +16,7 @@ import { HelloProofSchema, PeerMessageSchema, type PeerMessage } from "../../src
 import { split } from "./addresses.ts";
 import { pinOf } from "./certificate.ts";
 import type { IpRoute } from "./dial.ts";
+import { MessageReader, withHead } from "./length-prefix.ts";
 import { Pipe, type Duplex } from "./pipe.ts";
 import { decode, encode, messageBytesMax } from "./service.ts";
 
@@ -65,42 +66,27 @@ export function dialBulk(
 /** A socket as a stream of messages. */
 class Framed extends EventEmitter implements Duplex {
   readonly #socket: Socket;
-  /** The head or the message that is being filled, and how much of it has come. */
-  #part = Buffer.alloc(headBytes);
-  #filled = 0;
-  #isHead = true;
 
   constructor(socket: Socket) {
     super();
     this.#socket = socket;
-    socket.on("data", (chunk: Buffer) => this.#onData(chunk));
+    const reader = new MessageReader({
+      headBytes,
+      bytesMax: messageBytesMax,
+      isOver: () => socket.destroyed,
+      onMessage: (bytes) => this.emit("data", decode(bytes)),
+      onFault: (why) => socket.destroy(new Error(why)),
+    });
+    socket.on("data", (chunk: Buffer) => reader.read(chunk));
     socket.on("error", (error) => this.emit("error", error));
     socket.once("close", () => this.emit("close"));
   }
 
   write(message: PeerMessage, written: () => void): boolean {
-    const bytes = encode(message);
-    const head = Buffer.alloc(headBytes);
-    head.writeUInt32BE(bytes.length);
-    return this.#socket.write(Buffer.concat([head, bytes]), () => written());
+    return this.#socket.write(withHead(encode(message), headBytes), () => written());
   }
 
   end(): void {
     this.#socket.end();
-  }
-
-  #onData(chunk: Buffer): void {
-    for (let at = 0; !this.#socket.destroyed;) {
-      const count = chunk.copy(this.#part, this.#filled, at);
-      at += count;
-      this.#filled += count;
-      if (this.#filled < this.#part.length) return;
-      const part = this.#part;
-      const length = this.#isHead ? part.readUInt32BE() : headBytes;
-      if (length > messageBytesMax)
-        return void this.#socket.destroy(new Error(`it sends a message of ${length} bytes`));
-      [this.#part, this.#filled, this.#isHead] = [Buffer.allocUnsafe(length), 0, !this.#isHead];
-      if (this.#isHead) this.emit("data", decode(part));
-    }
   }
 }

@@ -3,6 +3,7 @@
  * its bytes; the status comes in the trailers, or in the headers of a call without any message.
  */
 import { constants, type ClientHttp2Stream, type IncomingHttpHeaders } from "node:http2";
+import { MessageReader, withHead } from "./length-prefix.ts";
 
 /** The codes of gRPC that callers tell apart. */
 export const statusCodes = {
@@ -42,10 +43,6 @@ export class ClientCall {
   readonly #stream: ClientHttp2Stream;
   readonly #options: CallOptions;
   readonly #timer: NodeJS.Timeout | undefined;
-  readonly #head = Buffer.alloc(headBytes);
-  /** The buffer that is being filled, a head or its message, and the number of bytes received for it. */
-  #part: Uint8Array = this.#head;
-  #filled = 0;
   #status: CallStatus = connectionLost;
   #isOver = false;
 
@@ -60,49 +57,33 @@ export class ClientCall {
       else this.#fail(`it answers with HTTP status ${headers[":status"]}`);
     });
     stream.on("trailers", (headers: IncomingHttpHeaders) => (this.#status = statusIn(headers)));
+    const reader = new MessageReader({
+      headBytes,
+      bytesMax: options.bytesMax,
+      faultIn: ([isCompressed]) => (isCompressed === 0 ? null : "it sends a compressed message"),
+      isOver: () => this.#isOver,
+      onMessage: options.onMessage,
+      onFault: (why) => this.#fail(why),
+    });
     stream.on("data", (chunk: Buffer) => {
       onBytes(chunk.length);
-      this.#onData(chunk);
+      reader.read(chunk);
     });
     for (const event of ["end", "error", "close"]) stream.on(event, () => this.#finish(this.#status));
   }
 
   write(message: Uint8Array): void {
-    if (this.#stream.writable) this.#stream.write(framed(message));
+    if (this.#stream.writable) this.#stream.write(withHead(message, headBytes));
   }
 
   /** Writes the last message. */
   end(message: Uint8Array): void {
-    if (this.#stream.writable) this.#stream.end(framed(message));
+    if (this.#stream.writable) this.#stream.end(withHead(message, headBytes));
   }
 
   /** Ends the call as too late. */
   giveUp(): void {
     this.#finish({ code: statusCodes.deadlineExceeded, detail: "no answer in time" });
-  }
-
-  #onData(chunk: Buffer): void {
-    for (let at = 0; !this.#isOver;) {
-      const count = chunk.copy(this.#part, this.#filled, at);
-      at += count;
-      this.#filled += count;
-      if (this.#filled < this.#part.length) return;
-      this.#filled = 0;
-      if (this.#part === this.#head) this.#onHead();
-      else this.#onMessage(this.#part);
-    }
-  }
-
-  #onHead(): void {
-    const length = this.#head.readUInt32BE(1);
-    if (this.#head[0] !== 0) this.#fail("it sends a compressed message");
-    else if (length > this.#options.bytesMax) this.#fail(`it sends a message of ${length} bytes`);
-    else this.#part = new Uint8Array(length);
-  }
-
-  #onMessage(message: Uint8Array): void {
-    this.#part = this.#head;
-    this.#options.onMessage(message);
   }
 
   #fail(detail: string): void {
@@ -117,12 +98,6 @@ export class ClientCall {
     if (!this.#stream.readableEnded || !this.#stream.writableEnded) this.#stream.close(constants.NGHTTP2_CANCEL);
     this.#options.onEnd(status);
   }
-}
-
-function framed(message: Uint8Array): Buffer {
-  const head = Buffer.alloc(headBytes);
-  head.writeUInt32BE(message.length, 1);
-  return Buffer.concat([head, message]);
 }
 
 /** A call that ends without a status in its headers or trailers was cut off. */

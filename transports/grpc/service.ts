@@ -35,7 +35,7 @@ export function encode(message: PeerMessage): Buffer {
  * Unreadable bytes become a message without content, which ends the stream. The copy is a plain array of its own:
  * rows that are kept would otherwise hold on to a slab of Buffers.
  */
-export function decode(bytes: Buffer): PeerMessage {
+export function decode(bytes: Uint8Array): PeerMessage {
   try {
     return fromBinary(PeerMessageSchema, new Uint8Array(bytes));
   } catch {
