@@ -4,16 +4,10 @@
  * function that made it has returned (TR-7). A transfer is a call whose timeout is prolonged by bytes (TR-111).
  */
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
-import { prolonged } from "../../src/core/kernel/transfer.ts";
+import { prolonged, timeoutMsMax } from "../../src/core/kernel/transfer.ts";
 import type { CallFailure } from "../../src/core/rooms/context.ts";
 
 type Done = (outcome: CarrierOutcome) => void;
-
-/**
- * No call lasts longer, and no transfer once those before it are answered. That ends one which is never answered while
- * others keep the line busy.
- */
-export const timeoutMsMax = 300_000;
 
 interface Asked {
   readonly done: Done;

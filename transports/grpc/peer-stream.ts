@@ -7,7 +7,7 @@
  */
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import { ofMs, toMs, type Micros } from "../../src/core/kernel/time.ts";
-import { msAtLeastRate } from "../../src/core/kernel/transfer.ts";
+import { clampTimeout, msAtLeastRate } from "../../src/core/kernel/transfer.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import { hangs } from "../../src/core/driver/redial.ts";
 import { keepaliveMs, patienceMs, type SilenceTimes } from "../../src/core/driver/silence.ts";
@@ -17,7 +17,7 @@ import type { Refusal } from "../../src/core/wire/gen/parts_pb.ts";
 import type { Carried, PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
 import { servedCallsMax, servedTransfersMax } from "../../src/core/wire/stream-refusals.ts";
 import { BulkConnection, type BulkTerms } from "./bulk-connection.ts";
-import { Calls, failSoon, timeoutMsMax } from "./calls.ts";
+import { Calls, failSoon } from "./calls.ts";
 import { Outbox, type MessageType, type OutboxLimits } from "./outbox.ts";
 import type { Pipe, Reader } from "./pipe.ts";
 import { RoundTrip } from "./round-trip.ts";
@@ -256,8 +256,4 @@ export class PeerStream implements Reader {
     if (message.message.case === "carried") this.#roundTrip.stamp(message.message.value, this.#sentMs);
     this.#options.pipe.write(message, written);
   }
-}
-
-function clampTimeout(ms: number): number {
-  return Math.min(timeoutMsMax, Math.max(1, Math.ceil(ms)));
 }

@@ -15,6 +15,7 @@ import { connect, type TLSSocket } from "node:tls";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import { isLinkLocal } from "../../src/adapters/yaml/ip-address.ts";
 import { toMs, type Micros } from "../../src/core/kernel/time.ts";
+import { clampTimeout } from "../../src/core/kernel/transfer.ts";
 import type { JoinAddress } from "../../src/core/rooms/context.ts";
 import { frameBytesMax } from "../../src/core/wire/frame.ts";
 import { connectionErrorText } from "../../src/adapters/os/connection-error.ts";
@@ -29,15 +30,13 @@ export interface JoinCall extends JoinAddress {
 
 const handshakeHangs = "it takes the connection, then TLS hangs, as when large packets are lost: look at the MTU";
 const headerBytesMax = 16_384;
-const timeoutMsMax = 300_000;
 
 /** Sends the frame and resolves with the outcome. The timeout is prolonged while the reply comes. Never rejects. */
 export async function callJoinPort(call: JoinCall): Promise<CarrierOutcome> {
   const url = urlOf(call.url);
   if (url === undefined) return notSent("unreachable");
   const deadline = new AbortController();
-  const timeoutMs = Math.min(timeoutMsMax, Math.max(1, Math.ceil(toMs(call.timeout))));
-  const timer = new TransferTimer(timeoutMs, () => deadline.abort());
+  const timer = new TransferTimer(clampTimeout(toMs(call.timeout)), () => deadline.abort());
   try {
     const socket = await connected(url, call.linkLocal, deadline.signal);
     if (typeof socket === "string") {

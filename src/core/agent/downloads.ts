@@ -81,11 +81,12 @@ interface Source {
   parts: number;
   /** The most parts that it is asked for at once. That halves when one fails, and grows by one with each window. */
   partsMax: number;
-  /** Whether it has answered since the last break, and until when that break is waited out. */
-  hasAnswered: boolean;
-  retryUntilMs: number;
-  /** Whether a call to it was ever answered, or left waiting. */
-  hasTakenCall: boolean;
+  /** Whether the last that was heard of it is an answer, so that a silence is a new break. */
+  isUp: boolean;
+  /** Whether it has answered a call for a part, or left one waiting. A bolt that is down does neither. */
+  wasReached: boolean;
+  /** Until when its latest break is waited out; null if none was. */
+  retryUntilMs: number | null;
   /** Since when it makes the agent wait without progress, and the progress that it has last shown. */
   waitingSinceMs: number | null;
   fetchedBytes: number | undefined;
@@ -140,9 +141,9 @@ export class Downloads {
       window: newWindow(),
       parts: 0,
       partsMax: downloadLimits.parts,
-      hasAnswered: at === 0 && ports.isOwnUp === true,
-      retryUntilMs: 0,
-      hasTakenCall: false,
+      isUp: at === 0 && ports.isOwnUp === true,
+      wasReached: false,
+      retryUntilMs: null,
       waitingSinceMs: null,
       fetchedBytes: undefined,
       givenUp: null,
@@ -179,7 +180,7 @@ export class Downloads {
   /** Saves many small files their round trips. Whatever goes wrong with one of them, it is asked for again in its turn. */
   #askAhead(job: Job, following: Iterable<FileSource>): void {
     const source = this.#sourceOf(job);
-    if (source?.hasAnswered !== true || source.fetchedBytes !== undefined || source.partsMax < 2) return;
+    if (source?.isUp !== true || source.fetchedBytes !== undefined || source.partsMax < 2) return;
     const ahead = (this.#ahead = new Map<string, PartOutcome | null>());
     let leftBytes = this.#partBytes;
     for (const { digest, size } of following) {
@@ -245,8 +246,8 @@ export class Downloads {
     if (job !== this.#job) return;
     const { file } = job;
     job.open--;
-    if (outcome.type !== "silent") source.hasAnswered = true;
-    if (outcome.type !== "silent" || outcome.isLate) source.hasTakenCall = true;
+    if (outcome.type !== "silent") source.isUp = true;
+    if (outcome.type !== "silent" || outcome.isLate) source.wasReached = true;
     if (this.#isPart(outcome, file, asked.from)) {
       job.partial ??= { digest: file.digest, bytes: new Uint8Array(file.size), held: new Set() };
       job.partial.bytes.set(outcome.bytes, asked.from);
@@ -292,20 +293,27 @@ export class Downloads {
     return source.fetchedBytes !== before;
   }
 
-  /**
-   * A bolt that has answered is tried again while a transfer would wait for it, and once if the call has done so. The
-   * last one that is left gets longer, because a crowded line can starve several connections in a row.
-   */
+  /** A new break is always worth one more try, and further ones until the patience with it is over. */
   #onSilence(job: Job, source: Source, { why, isLate }: Outcome<"silent">): void {
     const nowMs = this.#ports.nowMs();
-    const isLast = this.#sources.every((one) => one === source || one.givenUp !== null || job.refusals.has(one));
-    const mayBeStarved = isLast && source.hasTakenCall;
-    if (source.hasAnswered || (mayBeStarved && source.retryUntilMs === 0))
-      source.retryUntilMs = nowMs + (mayBeStarved ? downloadLimits.waitMs : isLate ? 0 : transferLimits.stallMs);
-    if (source.hasAnswered || nowMs < source.retryUntilMs) this.#pause(job, pauseMs);
+    const isNewBreak = source.isUp;
+    if (this.#mayBeStarved(job, source)) {
+      if (isNewBreak || source.retryUntilMs === null) source.retryUntilMs = nowMs + downloadLimits.waitMs;
+    } else if (isNewBreak) {
+      // A call that is late has already waited as long as a transfer may.
+      source.retryUntilMs = nowMs + (isLate ? 0 : transferLimits.stallMs);
+    }
+    if (isNewBreak || nowMs < (source.retryUntilMs ?? nowMs)) this.#pause(job, pauseMs);
     else source.givenUp = sourceUnreachable(why);
-    source.hasAnswered = false;
+    source.isUp = false;
     source.partsMax = downloadLimits.parts;
+  }
+
+  /** The last bolt that is left gets more patience, because a crowded line can starve several connections in a row. */
+  #mayBeStarved({ refusals }: Job, source: Source): boolean {
+    return (
+      source.wasReached && this.#sources.every((one) => one === source || one.givenUp !== null || refusals.has(one))
+    );
   }
 
   #pause(job: Job, delayMs: number): void {
@@ -329,7 +337,7 @@ export class Downloads {
       this.#lookBackAtMs = this.#ports.nowMs() + downloadLimits.lookBackMs;
       const isGettingIt = outcome.type === "wait" && this.#showsProgress(own, outcome.fetchedBytes);
       if (job.hasBeenDamaged || !(isGettingIt || this.#isPart(outcome, job.file, from))) return;
-      Object.assign(own, { givenUp: null, waitingSinceMs: null, hasAnswered: true, partsMax: downloadLimits.parts });
+      Object.assign(own, { givenUp: null, waitingSinceMs: null, isUp: true, partsMax: downloadLimits.parts });
       job.refusals.delete(own);
     });
   }

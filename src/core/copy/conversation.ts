@@ -6,7 +6,7 @@
  * keep the line full (TR-111), and after a break the conversation can go on where it was (SB-41). Without a session one
  * part is under way at a time.
  */
-import { newWindow, notePart, partsMax, windowSize } from "../kernel/transfer.ts";
+import { newWindow, noteBytes, notePart, partsMax, windowSize } from "../kernel/transfer.ts";
 import type { CopyPart } from "../wire/frame.ts";
 import { aheadBytesMax, Arriving, noPart, partBytes, partsOf } from "./parts.ts";
 
@@ -42,8 +42,6 @@ export class Conversation<Tag> {
   #offered: number | undefined;
   /** The standby's disk bounds the calls in a second, and the line their bytes, so each has its window. */
   #windows = { calls: newWindow(), bytes: newWindow() };
-  /** The bytes of short parts, which count once they add up to a whole one. */
-  #oddBytes = 0;
 
   /** The messages that await their replies, the oldest first. */
   open(): Tag[] {
@@ -95,8 +93,7 @@ export class Conversation<Tag> {
     if (this.session === undefined) this.#offered = answer.session;
     else if (answer.session !== this.session) return false;
     notePart(this.#windows.calls, askedMs, nowMs);
-    this.#oddBytes += part.bytes.length + answer.bytes.length;
-    for (; this.#oddBytes >= partBytes; this.#oddBytes -= partBytes) notePart(this.#windows.bytes, askedMs, nowMs);
+    noteBytes(this.#windows.bytes, part.bytes.length + answer.bytes.length, partBytes, askedMs, nowMs);
     if (answer.total > 0 && !takePart(exchange, answer)) return false;
     const isGoingOn = exchange.due.length > 0 || [...this.#calls].some((other) => other.exchange === exchange);
     return isGoingOn || exchange.reply?.isWhole() === true;

@@ -12,6 +12,17 @@ export const transferLimits = {
   leastBytesPerS: 1_024,
 } as const;
 
+/**
+ * No call lasts longer, and no transfer once those before it are answered. That ends one which is never answered while
+ * others keep the line busy.
+ */
+export const timeoutMsMax = 300_000;
+
+/** The timeout that a call gets if its caller asks for this one. */
+export function clampTimeout(ms: number): number {
+  return Math.min(timeoutMsMax, Math.max(1, Math.ceil(ms)));
+}
+
 /** The timeout with which a call of a transfer begins. */
 export const stallTime: Micros = ofMs(transferLimits.stallMs);
 
@@ -34,6 +45,8 @@ export interface PartWindow {
   readonly arrivedMs: number[];
   /** The shortest time from asking for a part to having it. */
   quickestMs: number;
+  /** The bytes of short parts, which count once they add up to a whole one. */
+  oddBytes: number;
 }
 
 /** The most parts that one transfer between bolts has under way. */
@@ -42,12 +55,18 @@ export const partsMax = 64;
 const slowestMs = 1_500;
 
 export function newWindow(): PartWindow {
-  return { arrivedMs: [], quickestMs: slowestMs };
+  return { arrivedMs: [], quickestMs: slowestMs, oddBytes: 0 };
 }
 
 export function notePart(window: PartWindow, askedMs: number, nowMs: number): void {
   window.quickestMs = Math.min(window.quickestMs, Math.max(1, nowMs - askedMs));
   if (window.arrivedMs.push(nowMs) > partsMax / 2) window.arrivedMs.shift();
+}
+
+/** Notes an answer of any size in a window that counts parts of `partBytes`. */
+export function noteBytes(window: PartWindow, bytes: number, partBytes: number, askedMs: number, nowMs: number): void {
+  for (window.oddBytes += bytes; window.oddBytes >= partBytes; window.oddBytes -= partBytes)
+    notePart(window, askedMs, nowMs);
 }
 
 /**

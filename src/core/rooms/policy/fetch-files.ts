@@ -13,7 +13,7 @@
 import { cover } from "../../kernel/coverage.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { after, earliest, ofMs, toMs } from "../../kernel/time.ts";
-import { newWindow, notePart, partsMax, stallTime, windowSize } from "../../kernel/transfer.ts";
+import { newWindow, noteBytes, partsMax, stallTime, windowSize } from "../../kernel/transfer.ts";
 import { fileLimits, partCount, partLength } from "../../policy/file-source.ts";
 import type { FileOutcome } from "../../protocol/files.ts";
 import type { CallFailure, CallOutcome, World } from "../context.ts";
@@ -46,7 +46,7 @@ export function fetchFiles(files: FilesState, accepted: readonly PolicyVersion[]
   }
   if (files.queue.size > 0) return;
   for (const [bolt, { calls }] of files.lines) if (calls === 0) files.lines.delete(bolt);
-  if (files.retryAt === null) files.linksAwaitedUntil = null;
+  if (files.retryAt === null) stopAwaitingLinks(files);
   if (files.unavailable.size === 0) files.rounds = 0;
   else files.retryAt ??= retryTime(files.rounds++, ctx);
 }
@@ -85,7 +85,7 @@ function askForPart(files: FilesState, fetch: FileFetch, bolt: BoltId, ctx: Poli
 }
 
 function newLine(files: FilesState, bolt: BoltId): FileLine {
-  const line = { number: ++files.numbers, window: newWindow(), calls: 0, askedBytes: 0, oddBytes: 0, partAt: null };
+  const line = { number: ++files.numbers, window: newWindow(), calls: 0, askedBytes: 0, partAt: null };
   files.lines.set(bolt, line);
   return line;
 }
@@ -123,9 +123,7 @@ export function onFilePart(files: FilesState, asked: AskedPart, outcome: CallOut
     return false;
   }
   line.partAt = ctx.world.now;
-  line.oddBytes += asked.length;
-  if (line.oddBytes >= partBytes) notePart(line.window, asked.askedMs, toMs(ctx.world.now));
-  line.oddBytes %= partBytes;
+  noteBytes(line.window, asked.length, partBytes, asked.askedMs, toMs(ctx.world.now));
   files.fetchedBytes += asked.length;
   fetch.givers.add(asked.bolt);
   fetch.early.set(asked.part, reply.bytes);
@@ -157,10 +155,10 @@ function onBreak(
   if (partAt !== null) {
     cover("the fetch of a file broke off after a part");
     // A call that is late has already waited for its bytes.
-    files.patientUntil = after(why === "late" ? partAt : ctx.world.now, stallTime);
+    files.patience = { cause: "break", until: after(why === "late" ? partAt : ctx.world.now, stallTime) };
   } else if (why === "unreachable" && files.rounds === 0 && !isPatient(files, ctx.world)) {
     // The first part may have been on its way. Such a line is waited for only once.
-    files.patientUntil = after(ctx.world.now, stallTime);
+    files.patience = { cause: "break", until: after(ctx.world.now, stallTime) };
   }
   for (const fetch of files.fetches.values()) {
     if (fetch.bolts[0] === bolt && fetch.written < partCount(fetch.file)) turnTo(files, fetch, fetch.bolts, ctx);
@@ -169,7 +167,11 @@ function onBreak(
 
 /** At a start no link is up yet, which says nothing about the copies of the other members. */
 export function awaitLinks(files: FilesState, world: World): void {
-  if (lacksLink(world)) files.linksAwaitedUntil = after(world.now, stallTime);
+  if (lacksLink(world)) files.patience = { cause: "start", until: after(world.now, stallTime) };
+}
+
+function stopAwaitingLinks(files: FilesState): void {
+  if (files.patience?.cause === "start") files.patience = null;
 }
 
 function lacksLink({ roster, self, links }: World): boolean {
@@ -182,7 +184,7 @@ export function resumeFetches(files: FilesState, world: World): boolean {
     isPatient(files, world) ||
     files.unavailable.size > 0 ||
     [...files.fetches.values()].some(({ bolts }) => bolts.length === 0);
-  if (!lacksLink(world)) files.linksAwaitedUntil = null;
+  if (!lacksLink(world)) stopAwaitingLinks(files);
   if (!isInterrupted) return false;
   // A bolt that has just started may fail the first request, so the pauses between rounds begin anew too.
   files.rounds = 0;
@@ -224,7 +226,8 @@ function turnTo(files: FilesState, fetch: FileFetch, bolts: readonly BoltId[], c
   if (fetch.written === 0) files.fetches.delete(fetch.file.digest);
   if (!isPatient(files, ctx.world)) return giveUp(files, fetch.file, "no bolt that it reaches has a sound copy", ctx);
   files.queue.delete(fetch.file.digest);
-  files.retryAt ??= earliest(after(ctx.world.now, breakPause), files.patientUntil ?? undefined) ?? null;
+  const breakEnds = files.patience?.cause === "break" ? files.patience.until : undefined;
+  files.retryAt ??= earliest(after(ctx.world.now, breakPause), breakEnds) ?? null;
 }
 
 function giveUp(files: FilesState, { digest, path }: FileFetch["file"], why: string, ctx: PolicyContext): void {

@@ -4,8 +4,8 @@ import type { World } from "../context.ts";
 import type { FilesState } from "./state.ts";
 
 /** Whether a line is still waited for: one that has broken while it was delivering, or is not up yet after a start. */
-export function isPatient({ patientUntil, linksAwaitedUntil }: FilesState, { now }: World): boolean {
-  return now < (patientUntil ?? now) || now < (linksAwaitedUntil ?? now);
+export function isPatient({ patience }: FilesState, { now }: World): boolean {
+  return patience !== null && now < patience.until;
 }
 
 /**

@@ -241,8 +241,6 @@ export interface FileLine {
   /** The open calls, and the bytes that they ask for. */
   calls: number;
   askedBytes: number;
-  /** The bytes of short parts, which the window counts once they add up to a whole one. */
-  oddBytes: number;
   /** When the latest part has come; null before the first. */
   partAt: Micros | null;
 }
@@ -289,10 +287,11 @@ export interface FilesState {
   numbers: number;
   /** The bytes of all parts that have come since the start. */
   fetchedBytes: number;
-  /** After a line that was delivering has broken, no file counts as unavailable before this time. */
-  patientUntil: Micros | null;
-  /** The same after a start with files lacking. Null once every other member is linked. */
-  linksAwaitedUntil: Micros | null;
+  /**
+   * No file counts as unavailable before this time: after a line has broken, or after a start without all links. The
+   * wait after a start ends early once every other member is linked, or nothing is left to fetch.
+   */
+  patience: { readonly cause: "break" | "start"; readonly until: Micros } | null;
   /** The digests left in this round, the most urgent first, and the bolts that did not answer in it. */
   queue: Set<string>;
   readonly silent: Set<BoltId>;

@@ -1,6 +1,13 @@
 /** The rule for large data, on a line that is only numbers. */
 import { expect, test } from "vitest";
-import { newWindow, notePart, partsMax, prolonged, windowSize } from "../../../../src/core/kernel/transfer.ts";
+import {
+  newWindow,
+  noteBytes,
+  notePart,
+  partsMax,
+  prolonged,
+  windowSize,
+} from "../../../../src/core/kernel/transfer.ts";
 
 /** The second in which a transfer is given up, if it gets so many bytes in each; null if it lasts for an hour. */
 function givenUpAt(bytesIn: (second: number) => number): number | null {
@@ -22,6 +29,15 @@ test("TR-111 a transfer lasts while its bytes come, and ends half a minute after
 test("TR-111 a trickle ends a transfer", () => {
   expect(givenUpAt(() => 1)).toBe(31);
   expect(givenUpAt(() => 512)).toBe(59);
+});
+
+test("TR-111 short answers widen a window only once they add up to whole parts", () => {
+  const window = newWindow();
+  const sizes = [600, 600, 600, 600, 2_600].map((bytes) => {
+    noteBytes(window, bytes, 1_000, 0, 100);
+    return windowSize(window, 100, partsMax);
+  });
+  expect(sizes).toEqual([2, 2, 2, 4, 10]);
 });
 
 /** Fetches parts over a line. Returns the share of the time in which it was full, and the longest wait for a late part. */
