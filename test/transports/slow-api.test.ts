@@ -39,8 +39,8 @@ test("TR-111 an upload and a backup outlast the time for an answer while their b
   expect(backup).toHaveLength(60_000);
 });
 
-/** Rolls back at a server that answers after six looks at its status, in which the standby holds these bytes. */
-async function rollBack(options: string, heldBytes: (look: number) => number): Promise<string> {
+/** Gives an order to a server that answers after six looks at its status, in which the standby holds these bytes. */
+async function order(command: string, heldBytes: (look: number) => number): Promise<string> {
   let looks = 0;
   let answerOrder = (): void => undefined;
   const server = createServer((request, response) => {
@@ -57,16 +57,18 @@ async function rollBack(options: string, heldBytes: (look: number) => number): P
   onTestFinished(() => void server.close());
   const client = new AdminClient({ socket, user: null, otherwise: () => expect.unreachable(), timeoutMs });
   const connect = (): Ask => client.ask.bind(client);
-  return (await runAt(`config rollback 1 --yes ${options}`, undefined, { connect })).err;
+  return (await runAt(`config ${command} --yes`, undefined, { connect })).err;
 }
 
 test("TR-111 a new version waits for its answer while the standby fetches, unless --timeout is given", async () => {
-  const [fetching, stuck, bounded] = await Promise.all([
-    rollBack("", (look) => 60_000 * look),
-    rollBack("", () => 0),
-    rollBack("--timeout 2s", (look) => 60_000 * look),
+  const [fetching, publishing, stuck, bounded] = await Promise.all([
+    order("rollback 1", (look) => 60_000 * look),
+    order("publish", (look) => 60_000 * look),
+    order("rollback 1", () => 0),
+    order("rollback 1 --timeout 2s", (look) => 60_000 * look),
   ]);
   expect(fetching).toContain("STANDBY_AWAITED");
+  expect(publishing).toContain("STANDBY_AWAITED");
   expect(stuck).toContain("TIMEOUT");
   expect(bounded).toContain("TIMEOUT");
 });

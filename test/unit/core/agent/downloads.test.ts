@@ -31,6 +31,7 @@ const lying: Bolt = (request) => {
 };
 const lacking: Bolt = () => ({ type: "refused", refusal: sourceUnavailable("it is gone") });
 const down: Bolt = () => ({ type: "silent", why: "it does not answer", isLate: false });
+const starved: Bolt = () => ({ type: "silent", why: "no answer in time", isLate: true });
 const full: Bolt = () => ({ type: "wait", retryMs: 15_000, refusal: sourcesBusy });
 const fetching = (fetchedBytes: number): PartOutcome => {
   return { type: "wait", retryMs: 2_000, refusal: sourceUnavailable("it is still fetching it"), fetchedBytes };
@@ -51,7 +52,7 @@ class Run {
   readonly #due: { readonly atMs: number; readonly action: () => void }[] = [];
   #open = 0;
 
-  constructor(bolts: readonly Bolt[], earlier: PartialFile | null = null) {
+  constructor(bolts: readonly Bolt[], earlier: PartialFile | null = null, isOwnUp = false) {
     this.given = bolts.map(() => 0);
     const asks = bolts.map((bolt, at) => (request: PartRequest, done: (outcome: PartOutcome) => void) => {
       const outcome = bolt({ ...request, nowMs: this.nowMs, open: this.#open++ });
@@ -62,7 +63,10 @@ class Run {
         done(outcome);
       });
     });
-    this.downloads = new Downloads({ bolts: asks, nowMs: () => this.nowMs, after: this.after.bind(this) }, earlier);
+    this.downloads = new Downloads(
+      { bolts: asks, nowMs: () => this.nowMs, after: this.after.bind(this), isOwnUp },
+      earlier,
+    );
   }
 
   after(delayMs: number, action: () => void): void {
@@ -123,8 +127,27 @@ test.each([
   [0, Infinity, "SOURCE_UNREACHABLE"],
   [300, Infinity, "SOURCE_UNREACHABLE"],
 ])("FI-12 when the only bolt leaves calls waiting from %d to %d ms, the outcome is %s", (fromMs, untilMs, outcome) => {
-  const starved: Bolt = () => ({ type: "silent", why: "no answer in time", isLate: true });
   expect(new Run([during(fromMs, untilMs, starved)]).fetch()).toBe(outcome);
+});
+
+test("FI-12 only the last bolt gets two minutes, and only if a call has reached it", () => {
+  const secondsOf = (...bolts: Bolt[]): number => {
+    const run = new Run(bolts);
+    run.fetch();
+    return Math.round(run.nowMs / 10_000) * 10;
+  };
+  expect([secondsOf(starved), secondsOf(lacking, starved)]).toEqual([120, 120]);
+  expect([secondsOf(starved, sound), secondsOf(down)]).toEqual([0, 0]);
+});
+
+test("FI-12 an own bolt that has just answered a check-in is waited for", () => {
+  const run = new Run([during(0, 20_000, down), sound], null, true);
+  expect([run.fetch(), run.given]).toEqual(["whole", [parts, 0]]);
+});
+
+test("FI-12 after three silent bolts no further one is asked", () => {
+  expect(new Run([down, down, sound]).fetch()).toBe("whole");
+  expect(new Run([down, down, down, sound]).fetch()).toBe("SOURCE_UNREACHABLE");
 });
 
 test("FI-12 a bolt that has never answered is left at once, and the next run goes on where this one has ended", () => {

@@ -1,5 +1,6 @@
 /** The machine's own guard, with a machine that the bad catalog cuts off or makes unhealthy. */
 import { expect, test } from "vitest";
+import { Guard } from "../../../../src/core/agent/guard.ts";
 import type { ApplyRequest } from "../../../../src/core/driver/agent-driver.ts";
 import type { AgentReply, AgentRequest, ServedReply } from "../../../../src/core/fleet-model/agent.ts";
 import { firstPlacement } from "../../../../src/core/fleet-model/placement.ts";
@@ -114,6 +115,28 @@ test.each([
     if (hasParts) site.agent.onDownloading();
   }
   expect(site.runs.slice(0, 3)).toEqual(runs);
+});
+
+test("WV-131 a part of a file ends the silence so far, and a rollback that has not begun", () => {
+  const site = new Site();
+  site.stage(2, "b");
+  site.pass(2 * intervalMs);
+  const guard = new Guard(required(site.work?.guard, "it guards the version"), false);
+  const failAt = (...moments: number[]): void => {
+    for (const ms of moments) guard.onUnheard(ofMs(ms), 0);
+    guard.onNoneAnswered();
+  };
+  failAt(0);
+  guard.onDownloading();
+  failAt(silenceMs, 2 * silenceMs - 1);
+  expect(guard.isTrialDue()).toBe(false);
+  guard.onDownloading();
+  failAt(2 * silenceMs, 3 * silenceMs - 1);
+  expect(guard.isTrialDue()).toBe(false);
+  failAt(3 * silenceMs);
+  expect(guard.isTrialDue()).toBe(true);
+  guard.onDownloading();
+  expect(guard.isTrialDue()).toBe(false);
 });
 
 test("an agent that a timer starts takes it back too", () => {
