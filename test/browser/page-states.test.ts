@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
+import type { VerbAnswer } from "../../src/programs/admin-api/verbs.ts";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { faultsOf, sharedBrowser } from "../support/browser.ts";
 import { cli } from "../support/run-program.ts";
@@ -105,6 +106,22 @@ test("a machine that could apply nothing is not shown or counted as applied", as
   const row = page.getByRole("row").filter({ hasText: agent.hostname });
   await expect.poll(() => row.allTextContents()).toEqual([expect.stringContaining("not applied")]);
   await page.getByRole("link", { name: "applied or failed" }).waitFor();
+});
+
+test("at a bolt that is still fetching, the bolts that have the live version are current", async () => {
+  await publish(server("east"));
+  const { page } = await signedIn(server("east"));
+  await page.route("**/config/status", async (route) => {
+    const status = (await (await route.fetch()).json()) as VerbAnswer<"config-status">;
+    const live = { version: 0, row: null, tree: "cd".repeat(32) };
+    const fetching = { version: 1, heldBytes: 0, totalBytes: 9 };
+    const bolts = status.bolts.map((one) => (one.name === "east" ? { ...one, serves: live, fetching } : one));
+    await route.fulfill({ json: { ...status, live, bolts } });
+  });
+  await open(page, "/policy");
+  await page.getByText("Version 1 is current on 1 of 2 bolts.").waitFor();
+  const rows = page.getByRole("row").filter({ has: page.getByRole("link", { name: "west", exact: true }) });
+  expect(await rows.allTextContents()).toContain("west1current");
 });
 
 test("who is missing is named, and without any connection all stays with its time", async () => {

@@ -24,6 +24,24 @@ export function fetchingWords({ version, heldBytes, totalBytes }: FilesProgress)
   return `fetching version ${version}: ${progressText(heldBytes, totalBytes)}`;
 }
 
+interface Served {
+  readonly row: string | null;
+  readonly tree: string;
+}
+
+/**
+ * Whether a bolt serves the live version. `served` is what the asked bolt serves. The live version of its history is
+ * ahead of that while the files are on their way, and counts too.
+ */
+export function servesLive(
+  serves: Served | null,
+  served: Served | null,
+  versions: readonly (Served & { readonly isLive: boolean })[],
+): boolean {
+  const live = [served, versions.find(({ isLive }) => isLive)];
+  return serves !== null && live.some((one) => serves.row === one?.row && serves.tree === one.tree);
+}
+
 /** The state of a version in the history, such as `live`, `missing` or `kept`. */
 export function versionWord(version: Listed): string {
   const { isLive, isRival, isHeld, refusedFor, signatures } = version;

@@ -11,7 +11,7 @@ import { changeName, setbackWarning } from "../../adapters/wording/publish-text.
 import type { Shape } from "../../adapters/status/bolt-state.ts";
 import { isUnderWay, reachText, previewLines } from "../../adapters/status/rollout-text.ts";
 import { noneLiveText } from "../../adapters/status/trouble-text.ts";
-import { fetchingWords, versionTroubleLines, versionWord } from "../../adapters/status/version-lines.ts";
+import { fetchingWords, servesLive, versionTroubleLines, versionWord } from "../../adapters/status/version-lines.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { boltPath } from "./attention.ts";
@@ -100,7 +100,7 @@ export function Policy(): JSX.Element {
             <span id="history" />
             <History history={page} all={listed} chosen={chosen} />
           </div>
-          <ByBolt serving={serving} />
+          <ByBolt serving={serving} versions={versions ?? []} />
         </div>
       )}
     </>
@@ -138,11 +138,14 @@ function Basis(props: { serving: Serving; versions: readonly Version[]; rollout:
   const { live: current, bolts } = serving;
   if (current === null) return <>No policy is served: {noneLiveText(versions)}.</>;
   const silent = bolts.filter(({ missing }) => missing !== null);
-  const behind = bolts.filter((bolt) => bolt.missing === null && stateOf(bolt, current).word !== "current");
+  // While this bolt fetches the files of the live version, it still serves the one before.
+  const isFetched = bolts.some(({ fetching }) => fetching !== undefined);
+  const live = versions.find(({ isLive }) => isLive && isFetched) ?? current;
+  const behind = bolts.filter((bolt) => bolt.missing === null && stateOf(bolt, live, []).word !== "current");
   const count = bolts.length - silent.length - behind.length;
   return (
     <>
-      Version {current.version} is current on {count} of {countText(bolts.length, "bolt")}.{" "}
+      Version {live.version} is current on {count} of {countText(bolts.length, "bolt")}.{" "}
       {behind.length > 0 && <b>Not on {namesOf(behind)}. </b>}
       {silent.length > 0 && <b>{namesOf(silent)} did not respond. </b>}
       {rollout !== null && isUnderWay(rollout) ? `Version ${rollout.version} ${reachText(rollout)}.` : <Applied />}
@@ -175,15 +178,19 @@ interface ServingState {
   readonly word: string;
 }
 
-function stateOf({ serves, fetching, missing }: Serving["bolts"][number], current: Serving["live"]): ServingState {
+function stateOf(
+  { serves, fetching, missing }: Serving["bolts"][number],
+  current: Serving["live"],
+  versions: readonly Version[],
+): ServingState {
   if (missing !== null) return { shape: "gone", word: `no response: ${missing}` };
   if (fetching !== undefined) return { shape: "warn", word: fetchingWords(fetching) };
   if (serves === null) return current === null ? { shape: "none", word: "none" } : { shape: "warn", word: "none yet" };
-  if (serves.row === current?.row && serves.tree === current.tree) return { shape: "good", word: "current" };
+  if (servesLive(serves, current, versions)) return { shape: "good", word: "current" };
   return { shape: "warn", word: serves.version < (current?.version ?? 0) ? "behind" : "another version" };
 }
 
-function ByBolt({ serving }: { serving: Live<Serving> }): JSX.Element {
+function ByBolt({ serving, versions }: { serving: Live<Serving>; versions: readonly Version[] }): JSX.Element {
   const current = serving.value.value;
   return (
     <Part title="Version by bolt">
@@ -194,7 +201,7 @@ function ByBolt({ serving }: { serving: Live<Serving> }): JSX.Element {
           <Headings of={{ Bolt: "", Version: "num", State: "" }} />
           <tbody>
             {current.bolts.map((bolt) => {
-              const { shape, word } = stateOf(bolt, current.live);
+              const { shape, word } = stateOf(bolt, current.live, versions);
               return (
                 <tr key={bolt.bolt}>
                   <th scope="row">

@@ -24,7 +24,13 @@ import { changesOf } from "./publish-output.ts";
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
 import { reachText, isUnderWay, progressText } from "../../../adapters/status/rollout-text.ts";
 import { noneLiveText, refusedAbove } from "../../../adapters/status/trouble-text.ts";
-import { fetchingWords, rivalLines, versionTroubleLines, versionWord } from "../../../adapters/status/version-lines.ts";
+import {
+  fetchingWords,
+  rivalLines,
+  servesLive,
+  versionTroubleLines,
+  versionWord,
+} from "../../../adapters/status/version-lines.ts";
 import { addFreezeCommands } from "../pauses/pause-commands.ts";
 import { askVersions, commitHistory, type Version } from "../git/commit-history.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -78,15 +84,11 @@ async function showStatus(session: Session): Promise<void> {
   const commit = commitHistory(versions).live?.commit;
   const refused = refusedAbove(versions, live?.version ?? 0);
   const bolts = unsorted.toSorted((a, b) => compareText(a.name, b.name) || compareText(a.bolt, b.bolt));
-  // The live version of the history is ahead of the one that this bolt serves while its files are on their way.
-  const current = [live, versions.find(({ isLive }) => isLive)];
-  const isSame = ({ serves }: Serving): boolean =>
-    serves !== null && current.some((one) => serves.row === one?.row && serves.tree === one.tree);
   const says = (one: Serving): string => {
     if (one.missing !== null) return `no answer: ${one.missing}`;
     if (one.fetching !== undefined) return fetchingWords(one.fetching);
     if (one.serves === null) return live === null ? "nothing published" : "nothing yet";
-    return isSame(one) ? "live" : "another";
+    return servesLive(one.serves, live, versions) ? "live" : "another";
   };
   const columns: readonly Column<Serving>[] = [
     { name: "NAME", of: ({ name }) => name },
