@@ -17,6 +17,8 @@ export interface Download {
   readonly bolts: Ask[];
   /** The digests of the files that the machine has. */
   readonly held: Set<string>;
+  /** The memory of the agent's process, with what its last run has left unfinished. */
+  readonly memory: { unfinished: PartialFile | null };
   /** Whether the agent is of an earlier release. */
   readonly isEarlier: boolean;
   after(delayUs: number, action: () => void): void;
@@ -27,8 +29,6 @@ export interface Download {
   onAnswer?(): void;
 }
 
-/** What the last run of each machine has left unfinished, by the set of its files. */
-const unfinished = new WeakMap<Download["held"], PartialFile | null>();
 /** How often a download looks whether its run was told to end, µs. */
 const cancelUs = 500_000;
 
@@ -54,15 +54,15 @@ export function downloadPorts(
 /** Fetches the files one after another, and adds those that have come to `held`. */
 export function fetchFiles(download: Download, files: readonly FileSource[], done: () => void): void {
   if (download.isEarlier) return fetchAsEarlier(download, files, done);
-  const { held } = download;
-  const downloads = new Downloads(downloadPorts(download), unfinished.get(held));
+  const { held, memory } = download;
+  const downloads = new Downloads(downloadPorts(download), memory.unfinished);
   const left = [...files];
   let isOver = false;
   const fetchNext = (): void => {
     const file = left.shift();
     isOver = file === undefined;
     if (file === undefined) {
-      unfinished.set(held, downloads.unfinished());
+      memory.unfinished = downloads.unfinished();
       return done();
     }
     if (held.has(file.digest)) return fetchNext();

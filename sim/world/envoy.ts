@@ -33,7 +33,7 @@ import { randomStreams } from "./sim-random.ts";
 import { thisBuild, type Build } from "./build.ts";
 import { epochMs } from "./clock.ts";
 import { events, nobody } from "./kinds.ts";
-import { fetchFiles, makeDryRun, type Ask } from "./agent-errands.ts";
+import { fetchFiles, makeDryRun, type Ask, type Download } from "./agent-errands.ts";
 import type { AgentInstallation } from "./agent-upgrade.ts";
 import { appliedRun, refusedRun, SimMachine, type ApplyResult } from "./machine.ts";
 import type { SimProcess } from "./process.ts";
@@ -192,6 +192,7 @@ export class SimEnvoy implements AgentPorts {
   awaitedFiles: readonly FileSource[] = noFiles;
   /** Whether its last run was told to end early. */
   #isRunCut = false;
+  readonly #downloadMemory: Download["memory"] = { unfinished: null };
   /** Its placement when an operator removed it from the fleet. */
   removedPlacement: Placement | null = null;
   /** Whether its token has given it its name. */
@@ -399,6 +400,7 @@ export class SimEnvoy implements AgentPorts {
     for (const target of this.#connections?.keys() ?? []) this.#closeConnections(target, null);
     this.#driver?.die();
     this.#driver = null;
+    this.#downloadMemory.unfinished = null;
     this.#isLeaving = false;
     this.#life++;
     this.#requestId++;
@@ -573,6 +575,7 @@ export class SimEnvoy implements AgentPorts {
       hostname,
       bolts: this.#knownBolts(large),
       held,
+      memory: this.#downloadMemory,
       after,
       nowMs: () => Math.floor(this.#context.loop.nowUs / 1_000),
       isEarlier: this.isEarlier(),
