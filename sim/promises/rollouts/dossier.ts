@@ -9,6 +9,7 @@ import { failedIn } from "../../../src/core/fleet-model/run-series.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import type { Course } from "./courses.ts";
+import type { Paces } from "./paces.ts";
 import { stated } from "./plan-twin.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
 
@@ -16,6 +17,12 @@ import { bakeShare, type Rollout } from "./rollout.ts";
 const comeBackUs = 10_000_000;
 /** A bolt looks for silent machines only now and then. */
 const sweepUs = 2_000_000;
+
+/** What is known of a machine from before it got the version. */
+interface Past {
+  readonly oldFailures: ReadonlySet<string>;
+  readonly paces: Paces;
+}
 
 export class Dossier {
   readonly rollout: Rollout;
@@ -36,6 +43,7 @@ export class Dossier {
   readonly #scene: Scene;
   readonly #checkinUs: number;
   readonly #oldFailures: ReadonlySet<string>;
+  readonly #paces: Paces;
   #hasSignedOff = false;
   #lastRun = 0;
   #spells = 0;
@@ -48,10 +56,11 @@ export class Dossier {
   /** Since when it cannot have counted as offline. */
   #onlineUs: number;
 
-  constructor(scene: Scene, rollout: Rollout, course: Course, server: SimProcess, oldFailures: ReadonlySet<string>) {
+  constructor(scene: Scene, rollout: Rollout, course: Course, server: SimProcess, past: Past) {
     this.#scene = scene;
     this.#checkinUs = scene.scenario.bolts.checkin;
-    this.#oldFailures = oldFailures;
+    this.#oldFailures = past.oldFailures;
+    this.#paces = past.paces;
     this.rollout = rollout;
     this.course = course;
     this.server = server;
@@ -120,9 +129,10 @@ export class Dossier {
   }
 
   #absentForUs(): number {
-    const { interval, spreadMs } = this.course.envoy;
+    const { id, interval, spreadMs } = this.course.envoy;
     const spreadUs = 1_000 * (spreadMs ?? 0);
-    const missedUs = stated.offlineCheckins * Math.max(this.#checkinUs, interval ?? 0);
+    const missedUs =
+      stated.offlineCheckins * Math.max(this.#checkinUs, interval ?? 0, bakeShare * this.#paces.slowestUs(id));
     const dueUs =
       this.#listeningUs > this.#servedUs
         ? missedUs + spreadUs

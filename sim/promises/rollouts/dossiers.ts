@@ -14,6 +14,7 @@ import { isBefore030 } from "../../world/release-names.ts";
 import type { Scene } from "../judge.ts";
 import type { Course, Courses } from "./courses.ts";
 import { Dossier } from "./dossier.ts";
+import { Paces } from "./paces.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
 
@@ -30,10 +31,12 @@ export class Dossiers implements RolloutJudge {
   readonly #courses: Courses;
   readonly #open = new Map<EnvoyId, Dossier>();
   readonly #lives = new Map<SimProcess, Life>();
+  readonly #paces: Paces;
 
   constructor(scene: Scene, courses: Courses) {
     this.#scene = scene;
     this.#courses = courses;
+    this.#paces = new Paces(scene.scenario.bolts.checkin);
   }
 
   of(rollout: Rollout): Dossier[] {
@@ -65,7 +68,10 @@ export class Dossiers implements RolloutJudge {
     const isFirst = !course.isConfused && course.stints.every((one) => one.fingerprint !== fingerprint);
     const isKnown = isFirst && oldFailures !== null && !isBefore030(server.build.release);
     if (this.#scene.judges("R1 a machine that gets a version counts against its budgets", isKnown) && isKnown)
-      this.#open.set(course.envoy.id, new Dossier(this.#scene, rollout, course, server, oldFailures));
+      this.#open.set(
+        course.envoy.id,
+        new Dossier(this.#scene, rollout, course, server, { oldFailures, paces: this.#paces }),
+      );
   }
 
   onSight({ server }: Sight): void {
@@ -79,9 +85,10 @@ export class Dossiers implements RolloutJudge {
   }
 
   onBoltReply({ id }: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
+    const isServed = reply.type === "same" || reply.type === "policy";
+    if (isServed) this.#paces.onServed(id, this.#scene.world.loop.nowUs);
     const dossier = this.#open.get(id);
     if (dossier === undefined) return;
-    const isServed = reply.type === "same" || reply.type === "policy";
     const isOver =
       by === dossier.server ? !dossier.onReply(request, reply) || (isServed && dossier.isLeaving) : isServed;
     if (isOver) this.#open.delete(id);
