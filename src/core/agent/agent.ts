@@ -332,7 +332,15 @@ export class Agent implements AgentMachine {
     else if (this.#standbyWaits > 0 && (!outcome.ok || code !== null)) return this.#retryLater(now);
     if (outcome.ok) return this.#onReply(outcome.reply, contact, now);
     this.#mayBeEnrolled = true;
-    return this.#onFailure(now);
+    return this.#enrollAtNextBolt() ?? this.#onFailure(now);
+  }
+
+  /** A token may name bolts that are long gone, so each of its bolts gets its turn before a pause (EV-1). */
+  #enrollAtNextBolt(): readonly AgentEffect[] | null {
+    const current = this.#enrollment;
+    if (current.phase !== "unenrolled" || current.unanswered + 1 >= current.settings.endpoints.length) return null;
+    this.#enrollment = { ...current, tries: current.tries + 1, unanswered: current.unanswered + 1 };
+    return this.#enroll(current.settings, current.tries + 1);
   }
 
   /**
@@ -392,7 +400,7 @@ export class Agent implements AgentMachine {
           return this.#onOwnerRefusal(reply, this.#enrollment.saved, now);
         }
         if (reply.type === "refused") return this.#onFailure(now);
-        this.#enrollment = { ...this.#enrollment, tries: this.#enrollment.tries + 1 };
+        this.#enrollment = { ...this.#enrollment, tries: this.#enrollment.tries + 1, unanswered: 0 };
         return this.#waitAfter(reply, now);
       default:
         return this.#retryLater(now);
@@ -495,7 +503,7 @@ export class Agent implements AgentMachine {
   /** Ends the contact. The pause doubles with each failure, and is at most an interval. */
   #retryLater(now: Micros): readonly AgentEffect[] {
     const current = this.#enrollment;
-    if (current.phase === "unenrolled") this.#enrollment = { ...current, tries: current.tries + 1 };
+    if (current.phase === "unenrolled") this.#enrollment = { ...current, tries: current.tries + 1, unanswered: 0 };
     return this.#endContact(backoff(this.#failures, ofMs(retryMsMax(toMs(this.#interval), this.#spreadMs))), now);
   }
 

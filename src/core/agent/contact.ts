@@ -6,13 +6,24 @@ import type { EnvoyId } from "../kernel/id.ts";
 import { ephemeralName, isEphemeralPattern } from "../pattern/ephemeral.ts";
 
 export type Enrollment =
-  | { readonly phase: "unenrolled"; readonly settings: EnrollmentSettings; readonly tries: number }
+  /** `tries` counts its requests, and `unanswered` those of this contact that have had no reply. */
+  | {
+      readonly phase: "unenrolled";
+      readonly settings: EnrollmentSettings;
+      readonly tries: number;
+      readonly unanswered: number;
+    }
   | { readonly phase: "enrolled"; readonly saved: SavedEnrollment };
 
 export function enrollmentAtStart({ saved, enrollment, envoy }: AgentBoot): Enrollment {
   if (saved !== null) return { phase: "enrolled", saved };
   const settings = required(enrollment, "an agent has neither an assignment nor an enrollment token");
-  return { phase: "unenrolled", settings: { ...settings, hostname: nameToAsk(settings, envoy) }, tries: 0 };
+  return {
+    phase: "unenrolled",
+    settings: { ...settings, hostname: nameToAsk(settings, envoy) },
+    tries: 0,
+    unanswered: 0,
+  };
 }
 
 /** The name under which the machine with this key enrolls. */

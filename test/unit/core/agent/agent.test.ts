@@ -42,6 +42,16 @@ test("EV-1 a new agent asks its doors in turn and takes only its own assignment"
   expect(harness.next().request).toMatchObject({ type: "check-in", held: firstPlacement(west) });
 });
 
+test("EV-1 a new agent that gets no answer asks each door before it pauses", () => {
+  const harness = new AgentHarness();
+  for (const bolt of [east, west, east, west, east, west]) {
+    expect(harness.next().door.bolt).toBe(bolt);
+    harness.end(lost);
+  }
+  const pauses = harness.sentAt.slice(1).map((moment, at) => moment > required(harness.sentAt[at], "before"));
+  expect(pauses).toEqual([false, true, false, true, false]);
+});
+
 test("a new agent that is told when to come back comes then, to the next door", () => {
   const harness = new AgentHarness();
   for (const bolt of [east, west, east]) {
