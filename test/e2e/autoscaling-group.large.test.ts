@@ -67,7 +67,7 @@ test(
       await order(successor, `spanner consent --genesis ${genesis} --leaver ${self}`),
       "spanner leave",
     );
-    await group.takeToken(north, commandIn(await order(east, `${leave} --dry-run`), "envoys token create"));
+    await group.takeToken(north, commandIn(await order(east, `${leave} --dry-run`), "envoys token renew"));
     await order(east, `${leave} --yes`);
     const invite = join(tempFolder(), "invite.txt");
     await order(north, `spanner bolt invite --out ${invite}`);

@@ -61,7 +61,7 @@ test.skipIf(!hasGlewlwyd())("the default settings fit Glewlwyd, and one command 
   expect(await there.api("/envoys/tokens", { pattern }, plan)).toMatchObject({ status: 200 });
 
   const revoke = ["auth", "token", "revoke", "ann@example.com", "--cascade"];
-  expect((await cli(east, [...revoke, "--dry-run"])).err).toContain(`envoys token create '${pattern}'`);
+  expect((await cli(east, [...revoke, "--dry-run"])).err).toContain(`${pattern}, token `);
   expect((await there.api("/auth/whoami")).status).toBe(200);
   expect(await cli(east, [...revoke, "--yes"])).toMatchObject({ code: 0 });
   for (const browser of [here, there]) expect((await browser.api("/auth/whoami")).status).toBe(401);

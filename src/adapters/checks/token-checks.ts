@@ -2,6 +2,7 @@
  * The health checks of tokens that end. The notice grows with a token's life, so that one which is rotated every week
  * does not warn all the time. Each server checks the tokens that it has made, and those of the groups that it serves.
  */
+import { quoted } from "../../core/kernel/text.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import { withoutTag } from "../../core/pattern/ephemeral.ts";
 import type { GroupReport, GroupToken, IssuedEnrollmentToken } from "../../core/protocol/enrollment-tokens.ts";
@@ -95,7 +96,7 @@ function enrollmentFindings(
   const title = hasEnded ? "A group has no valid enrollment token" : "An enrollment token expires soon";
   const next =
     first === undefined
-      ? "to replace the token, run `vigocli envoys token create` here with the same pattern. " +
+      ? "to replace the token, run `vigocli envoys token renew ID` here. " +
         "If it is no longer needed, run vigocli envoys token revoke ID"
       : `run \`${renewalOf(first)}\`, and put the new token into the group's launch template`;
   return [{ check: "enrollment tokens", result: "warning", title, says: listText(texts), next, count: texts.length }];
@@ -103,11 +104,8 @@ function enrollmentFindings(
 
 /** The new token is like the last one, but lasts long enough to end the warning. */
 function renewalOf({ group, token }: GroupReport): string {
-  return renewalCommand(
-    group,
-    token?.count,
-    token === null ? 30 * dayMs : Math.max(dayMs, token.expiresMs - token.madeMs),
-  );
+  if (token === null) return `vigocli envoys token create ${quoted(group)} --ttl 30d`;
+  return `${renewalCommand(token.id)}${token.expiresMs - token.madeMs < dayMs ? " --ttl 1d" : ""}`;
 }
 
 function growsForMs({ token }: GroupReport): number {

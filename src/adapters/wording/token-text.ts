@@ -1,7 +1,7 @@
 /** What terminal and pages say about enrollment tokens. */
-import { quoted } from "../../core/kernel/text.ts";
-import { isEphemeralPattern, withoutTag } from "../../core/pattern/ephemeral.ts";
+import { isEphemeralPattern } from "../../core/pattern/ephemeral.ts";
 import type { TokenLines } from "../../core/policy/token-lines.ts";
+import { shortId } from "./amount-text.ts";
 
 interface Token {
   readonly pattern: string;
@@ -37,14 +37,9 @@ export function usedNotes(tokens: readonly Token[]): string[] {
   return tokens.some((token) => tokenState(token) === "used") ? [note] : [];
 }
 
-const lifeMaxMinutes = 365 * 1_440;
-
-/** The command that makes another token for the same hostnames. */
-export function renewalCommand(pattern: string, count: number | undefined, lifeMs: number): string {
-  const minutes = Math.min(lifeMaxMinutes, Math.max(1, Math.ceil(lifeMs / 60_000)));
-  const ttl = minutes >= 1_440 ? `${Math.ceil(minutes / 1_440)}d` : `${minutes}m`;
-  const counted = count === undefined ? "" : ` --count ${count}`;
-  return `vigocli envoys token create ${quoted(withoutTag(pattern))}${counted} --ttl ${ttl}`;
+/** The command that makes another token on the terms of this one. */
+export function renewalCommand(id: string): string {
+  return `vigocli envoys token renew ${shortId(id)}`;
 }
 
 /** What the removal of a bolt's key means for the machines that no fleet lists any more. */

@@ -115,8 +115,18 @@ export interface TokenEnvoys {
   readonly after: string;
 }
 
+/** Makes a token like the one whose id has this prefix. A count or a lifetime that is null is as in the old one. */
+export interface RenewToken {
+  readonly type: "token-renew";
+  readonly token: string;
+  readonly count: number | null;
+  readonly ttlMs: number | null;
+  readonly dryRun: boolean;
+}
+
 export type EnrollmentTokenRequest =
   | AdmitEnvoy
+  | RenewToken
   | TokenEnvoys
   /** Makes a token for agents with a matching hostname. */
   | {
@@ -155,6 +165,8 @@ export type EnrollmentTokenAnswer =
       /** The endpoints that accept it. */
       readonly endpoints: readonly BoltEndpoint[];
       readonly lines?: TokenLines;
+      /** What a dry run would have made. */
+      readonly terms?: { readonly pattern: string; readonly count: number; readonly ttlMs: number };
       readonly dryRun: boolean;
     }
   | ({ readonly type: "token-list"; readonly tokens: readonly UsedEnrollmentToken[] } & Omit<

@@ -51,10 +51,11 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       "removals-undo": (request, call) => undoRemovals(room, call, request, ctx),
       push: (request, call) => pushes.requestPush(room, call, request, ctx),
       "token-create": (request, call) => tokens.makeEnrollmentToken(room, call, request, ctx),
+      "token-renew": (request, call) => tokens.findEnrollmentToken(room, call, request, ctx),
       "envoy-admit": (request, call) => unconfirmed.admitEnvoy(room, call, request, ctx),
       "token-envoys": (request, call) => listTokenEnvoys(room, call, request, ctx),
       "token-list": (_, call) => tokens.listEnrollmentTokens(room, call, ctx),
-      "token-revoke": (request, call) => tokens.revokeEnrollmentToken(room, call, request, ctx),
+      "token-revoke": (request, call) => tokens.findEnrollmentToken(room, call, { ...request, type: "revoke" }, ctx),
       expected: (_, call) => enrollment.listExpected(room, call, ctx),
     },
     member: {
@@ -197,6 +198,7 @@ export function replyHandlers(room: EnvoysRoom, ctx: EnvoysContext): Outcomes["c
         ctx.respond(call, refusal === null ? answer : { type: "refused", refusal, row: null });
       },
       uses: ({ list }, call, replies) => tokens.answerTokens(call, list, replies, ctx),
+      "token-renew": (request, call, replies) => onOwnTokens(room, call, request, replies, ctx),
       revoke: (request, call, replies) => onOwnTokens(room, call, request, replies, ctx),
       expected: (_, call, replies) => enrollment.answerExpected(call, replies, ctx),
       enrollment: ({ newcomer }, call, replies) => enrollment.onEnvoyLookedUp(room, call, newcomer, replies, ctx),

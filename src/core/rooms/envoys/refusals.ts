@@ -210,6 +210,16 @@ export function enrollmentTokenUnknown(text: string, silent: readonly string[]):
   };
 }
 
+export function nothingToRenew(text: string, silent: readonly string[]): Refusal {
+  const away = silent.length === 0 ? "" : `; ${silent.join(", ")} did not answer`;
+  return {
+    code: "VOUCHER_UNKNOWN",
+    message: `No enrollment token with this id is known here${away}.`,
+    value: text,
+    next: "see vigocli envoys token list. If the token ended when its server founded or joined a spanner, renew it on that server",
+  };
+}
+
 export function enrollmentTokenAmbiguous(text: string, count: number): Refusal {
   return {
     code: "VOUCHER_AMBIGUOUS",

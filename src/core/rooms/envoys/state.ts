@@ -23,6 +23,7 @@ import type {
   RevokedEnrollmentToken,
   EnrollmentTokenList,
   EnrollmentTokenTerms,
+  RenewToken,
 } from "../../protocol/enrollment-tokens.ts";
 import type { CallId, RoomContext } from "../context.ts";
 import type { HeldVersion } from "../../protocol/policy.ts";
@@ -128,6 +129,7 @@ export type FanOutPurpose =
 /** Why all bolts were asked for their enrollment tokens. */
 export type TokenPurpose =
   | { readonly type: "enrollment-tokens" }
+  | RenewToken
   | {
       readonly type: "revoke";
       readonly token: string;

@@ -19,7 +19,7 @@ import type { AskBolt } from "../server-parts.ts";
 import type { AccessTokens } from "./access-tokens.ts";
 import { entriesEverywhere } from "./all-journals.ts";
 import { Lineage, issuingVerbs, spanMsOf, type OrderEntry } from "./lineage.ts";
-import { doneOrders, hasFirstEntry, inTurns, madeIdOf, statusOf } from "./makers.ts";
+import { doneOrders, hasFirstEntry, inTurns, madeIdOf, statusOf, tokenMakingVerbs } from "./makers.ts";
 
 type Answer<Name> = Extract<AnswerJson, { answer: Name }>;
 type Revoked = Answer<"auth-token-revoked">;
@@ -57,7 +57,7 @@ interface Journal {
   readonly line: Lineage;
 }
 
-const readVerbs = [...issuingVerbs, "auth-token-revoke", "invite", "token-create", "token-revoke"];
+const readVerbs = [...issuingVerbs, "auth-token-revoke", "invite", ...tokenMakingVerbs, "token-revoke"];
 /** A token that is about to be revoked can still make another, so the search is repeated, at most this often. */
 const roundsMax = 8;
 /** A sentence of the answer names at most this many ids, and counts the rest. */
@@ -108,7 +108,7 @@ async function madeByPerson(search: Search, status: StatusJson | null): Promise<
   const { ask, root } = search;
   const [lists, ...read] = await Promise.all([
     listsOf(ask, status),
-    ...["token-create", "token-revoke"].map((verb) => entriesEverywhere(ask, { verb, result: "done" })),
+    ...[...tokenMakingVerbs, "token-revoke"].map((verb) => entriesEverywhere(ask, { verb, result: "done" })),
   ]);
   const all = read.flatMap(({ entries }) => entries.map((one) => ({ ...one, input: Object.fromEntries(one.input) })));
   const names = new Map(lists.envoyTokens?.vouchers.map(({ issuer, issuerName }) => [issuer, issuerName]));
@@ -133,8 +133,7 @@ function groupsOf(made: readonly MadeJson[], { envoyTokens }: Lists): Pick<Revok
     const listed = envoyTokens?.vouchers.find((one) => one.id === id);
     const pattern = listed?.pattern ?? name;
     if (kind !== "envoy-token" || !isEphemeralPattern(pattern)) return [];
-    const lifeMs = listed === undefined ? Infinity : listed.expiresMs - listed.madeMs;
-    return { pattern: withoutTag(pattern), token: id, next: renewalCommand(pattern, listed?.count, lifeMs) };
+    return { pattern: withoutTag(pattern), token: id, next: renewalCommand(id) };
   });
   return groups.length === 0 ? {} : { groups };
 }
@@ -204,7 +203,9 @@ async function enrollmentOf({ bolt, entries, line }: Journal, lists: Lists, sear
       return invite?.state === "open" ? [madeOf("invite", { ...origin, name: invite.boundTo?.name ?? "" })] : [];
     const token = listed.get(id);
     const isOpen = token === undefined ? await isUnlistedOpen(id, entry) : !token.isRevoked;
-    return isOpen ? [madeOf("envoy-token", { ...origin, name: entry.input["pattern"] ?? "" })] : [];
+    return isOpen
+      ? [madeOf("envoy-token", { ...origin, name: entry.input["pattern"] ?? withoutTag(token?.pattern ?? "") })]
+      : [];
   });
   return found.flat();
 }

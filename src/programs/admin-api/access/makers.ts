@@ -14,9 +14,12 @@ const questionsMax = 16;
 const askAgainMs = 60_000;
 const rememberedMax = 100_000;
 
+/** The verbs that make an enrollment token. */
+export const tokenMakingVerbs: readonly string[] = ["token-create", "token-renew"];
+
 /** The id of the invite or enrollment token that an order made. */
 export function madeIdOf({ verb, row, detail }: OrderEntry): string | null {
-  return verb === "invite" ? row : verb === "token-create" ? detail.replace(/^token /u, "") : null;
+  return verb === "invite" ? row : tokenMakingVerbs.includes(verb) ? detail.replace(/^token /u, "") : null;
 }
 
 /** The orders of these verbs that one bolt has carried out; null when it does not answer to the end. */
@@ -69,16 +72,16 @@ export class Makers {
   /** A list of invites or enrollment tokens with `createdBy`; any other answer as it is. */
   async addTo(answer: AnswerJson): Promise<AnswerJson> {
     if (answer.answer === "invites") {
-      return { ...answer, invites: await this.#named(answer.invites, "invite", ({ minter }) => minter) };
+      return { ...answer, invites: await this.#named(answer.invites, ["invite"], ({ minter }) => minter) };
     }
     if (answer.answer !== "vouchers") return answer;
-    return { ...answer, vouchers: await this.#named(answer.vouchers, "token-create", ({ issuer }) => issuer) };
+    return { ...answer, vouchers: await this.#named(answer.vouchers, tokenMakingVerbs, ({ issuer }) => issuer) };
   }
 
-  /** Adds `createdBy` to each row. For rows not in the cache, it searches the orders of `verb` at the row's bolt. */
+  /** Adds `createdBy` to each row. For rows not in the cache, it searches the orders of `verbs` at the row's bolt. */
   async #named<Row extends { readonly id: string }>(
     rows: readonly Row[],
-    verb: string,
+    verbs: readonly string[],
     boltOf: (row: Row) => string,
   ): Promise<(Row & { readonly createdBy: string | null })[]> {
     if (this.#known.size > rememberedMax) this.#known.clear();
@@ -90,7 +93,7 @@ export class Makers {
       const isAway = status?.bolts.some(
         ({ id, linkUp, marks }) => id === bolt && linkUp === false && !marks.includes("fenced"),
       );
-      const entries = isAway === true ? null : await doneOrders(this.#ask, bolt, [verb]);
+      const entries = isAway === true ? null : await doneOrders(this.#ask, bolt, verbs);
       if (entries === null) return;
       const names = new Map(entries.map((entry) => [madeIdOf(entry), entry.actor?.name]));
       for (const { id } of wanted) {

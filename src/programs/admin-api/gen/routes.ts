@@ -28,6 +28,7 @@ export const routes = {
   "database-check": {"method":"GET","path":"/database/check","role":"operator","answers":["database-checked"],"onlyReads":true},
   "database-accept-loss": {"method":"POST","path":"/database/accept-loss","role":"owner","answers":["loss-accepted"],"onlyReads":false},
   "token-create": {"method":"POST","path":"/envoys/tokens","role":"enroller","answers":["voucher"],"onlyReads":false},
+  "token-renew": {"method":"POST","path":"/envoys/tokens/{token}/renew","role":"enroller","answers":["voucher"],"onlyReads":false},
   "token-list": {"method":"GET","path":"/envoys/tokens","role":"enroller","answers":["vouchers"],"onlyReads":true},
   "token-revoke": {"method":"POST","path":"/envoys/tokens/{token}/revoke","role":"enroller","answers":["voucher-revoked"],"onlyReads":false},
   "token-envoys": {"method":"GET","path":"/envoys/tokens/{token}/envoys","role":"enroller","answers":["token-envoys"],"onlyReads":true},

@@ -10,7 +10,7 @@ import type { AdminRequest } from "../../../core/protocol/admin.ts";
 import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
 import { encodeToken } from "../../../core/wire/token-text.ts";
 import { isStranger } from "../questions/foreign-token.ts";
-import { answer, verb } from "../verb.ts";
+import { answer, verb, type CoreAnswer } from "../verb.ts";
 import { bolt, createdBy, dryRun, envoy, hex, key, maybe, noInput, rowId } from "./fields.ts";
 import { goneReasons } from "../../../core/protocol/unserved.ts";
 import { checkBan, namesAt } from "../questions/mistyped-ban.ts";
@@ -47,6 +47,33 @@ const takenOutSchema = answer("taken-out", {
   dryRun: z.boolean(),
 });
 
+const tokenId = z.string().min(1).max(64).describe("A token: its id or the beginning of it.");
+const tokenCount = z.number().int().min(1).max(100_000);
+
+const madeSchema = answer("voucher", {
+  voucher: voucherSchema.omit({ issuer: true, issuerName: true }).nullable(),
+  doors: z.array(doorSchema).describe("The bolts that agents may present it to."),
+  token: z.string().nullable().describe("The text that agents enroll with."),
+  install: z.string().exactOptional().describe("The bootstrap line of this server, up to the token."),
+  lines: z
+    .object({ all: z.string().nullable(), some: strings })
+    .exactOptional()
+    .describe("With {id}: the line of the live policy that matches all its names, and earlier ones that match some."),
+  terms: z
+    .object({ pattern: z.string(), count: z.number(), ttlMs: z.number() })
+    .exactOptional()
+    .describe("What a dry run would have made."),
+  dryRun: z.boolean(),
+});
+
+function madeJson({ token, endpoints: doors, lines, terms, dryRun }: CoreAnswer<"token-created">) {
+  const common = { doors, dryRun, ...(lines && { lines }), ...(terms && { terms }) };
+  if (token === null) return { ...common, voucher: null, token: null };
+  const { pattern, count, expiresMs } = token.message;
+  const voucher = { id: enrollmentTokenId(token), pattern, count, expiresMs };
+  return { ...common, voucher, token: encodeToken({ token, endpoints: doors }) };
+}
+
 export const enrollmentVerbs = {
   "token-create": verb({
     route: "POST /envoys/tokens",
@@ -60,32 +87,31 @@ export const enrollmentVerbs = {
         .describe(
           "A hostname, or a pattern of hostnames, that may enroll with it. With {id} in it, the token names its machines.",
         ),
-      count: z.number().int().min(1).max(100_000).default(1).describe("How many agents it lets in at each owner."),
+      count: tokenCount.default(1).describe("How many agents it lets in at each owner."),
       ttl: duration(enrollmentTokenLimits.lifetime).prefault("24h").describe("How long it may be used."),
       dryRun,
     }),
-    output: answer("voucher", {
-      voucher: voucherSchema.omit({ issuer: true, issuerName: true }).nullable(),
-      doors: z.array(doorSchema).describe("The bolts that agents may present it to."),
-      token: z.string().nullable().describe("The text that agents enroll with."),
-      install: z.string().exactOptional().describe("The bootstrap line of this server, up to the token."),
-      lines: z
-        .object({ all: z.string().nullable(), some: strings })
-        .exactOptional()
-        .describe(
-          "With {id}: the line of the live policy that matches all its names, and earlier ones that match some.",
-        ),
-      dryRun: z.boolean(),
-    }),
+    output: madeSchema,
     request: ({ pattern, count, ttl, dryRun }) => ({ type: "token-create", pattern, count, ttlMs: toMs(ttl), dryRun }),
     from: "token-created",
-    json: ({ token, endpoints: doors, lines, dryRun }) => {
-      const common = { doors, dryRun, ...(lines && { lines }) };
-      if (token === null) return { ...common, voucher: null, token: null };
-      const { pattern, count, expiresMs } = token.message;
-      const voucher = { id: enrollmentTokenId(token), pattern, count, expiresMs };
-      return { ...common, voucher, token: encodeToken({ token, endpoints: doors }) };
-    },
+    json: madeJson,
+  }),
+  "token-renew": verb({
+    route: "POST /envoys/tokens/{token}/renew",
+    role: "enroller",
+    about: "Makes a new token on the terms of another, which stays as it is; the answer holds the text.",
+    input: z.strictObject({
+      token: tokenId,
+      count: maybe(tokenCount).describe("How many agents it lets in at each owner; else as many as the old one."),
+      ttl: maybe(duration(enrollmentTokenLimits.lifetime)).describe(
+        "How long it may be used; else as long as the old one.",
+      ),
+      dryRun,
+    }),
+    output: madeSchema,
+    request: ({ ttl, ...rest }) => ({ type: "token-renew", ...rest, ttlMs: ttl === null ? null : toMs(ttl) }),
+    from: "token-created",
+    json: madeJson,
   }),
   "token-list": verb({
     route: "GET /envoys/tokens",
@@ -124,13 +150,13 @@ export const enrollmentVerbs = {
     role: "enroller",
     about: "Withdraws a token for agents.",
     input: z.strictObject({
-      token: z.string().min(1).max(64).describe("A token: its id or the beginning of it."),
+      token: tokenId,
       terms: maybe(
         z.strictObject({
           id: hex(32).describe("SHA-256 of the signed bytes."),
           issuer: key.describe("The bolt that made it."),
           pattern: z.string().min(1).max(253),
-          count: z.number().int().min(1).max(100_000),
+          count: tokenCount,
           expiresMs: z.number().int().min(0),
         }),
       ).describe("What the text of the token says; then it is withdrawn also while the bolt that made it is away."),

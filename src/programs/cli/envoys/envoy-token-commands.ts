@@ -1,8 +1,8 @@
-/** `envoys token`: create, list, trace and revoke the tokens that agents enroll with. */
+/** `envoys token`: create, renew, list, trace and revoke the tokens that agents enroll with. */
 import { basename } from "node:path";
 import type { Command } from "commander";
 import { enrollmentTokenId, type SignedEnrollmentToken } from "../../../core/fleet-model/statement.ts";
-import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
+import { ageText, countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { foreignTokenRefusal } from "../../../adapters/wording/foreign-token.ts";
 import { tokenNotes } from "../../../adapters/wording/journal-text.ts";
 import {
@@ -39,12 +39,13 @@ import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import type { CliHost } from "../host.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
 import { askForSecret, noteShortName } from "../access/secret-output.ts";
-import { globOfToken, isEphemeralPattern } from "../../../core/pattern/ephemeral.ts";
+import { globOfToken, isEphemeralPattern, withoutTag } from "../../../core/pattern/ephemeral.ts";
 import { bannedText, noteUnenforced } from "./envoy-ban.ts";
 import { usualGroupCount } from "../../../core/protocol/ephemeral.ts";
 
 export interface Outputs {
   readonly "envoys token create": Mutation<"token-create", "voucher" | "doors" | "token" | "lines">;
+  readonly "envoys token renew": Mutation<"token-renew", "voucher" | "doors" | "token" | "lines">;
   readonly "envoys token list": Answer<"token-list">["vouchers"];
   readonly "envoys token uses": Answer<"token-envoys">["envoys"];
   readonly "envoys token revoke": Mutation<"token-revoke", "voucher" | "unheard"> & {
@@ -52,11 +53,13 @@ export interface Outputs {
   };
 }
 
-interface CreateOptions extends MutationOptions {
-  readonly ttl: string;
-  readonly count: string;
+interface RenewOptions extends MutationOptions {
+  readonly ttl?: string;
+  readonly count?: string;
   readonly out?: string;
 }
+
+type CreateOptions = RenewOptions & Required<Pick<RenewOptions, "ttl" | "count">>;
 
 export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
   const group = envoys.command("token").description("Tokens that let agents enroll.");
@@ -89,11 +92,51 @@ export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
   );
   attachMutation<CreateOptions>(create, host, (session, options, [pattern = ""]) => {
     const isGroup = isEphemeralPattern(pattern) && create.getOptionValueSource("count") === "default";
-    return createToken(session, isGroup ? { ...options, count: String(usualGroupCount) } : options, pattern);
+    const { ttl, dryRun } = options;
+    const count = isGroup ? usualGroupCount : countIn(options.count, "create");
+    const would = () => `make a token for ${pattern}, valid for ${ttl}`;
+    return handOut(
+      session,
+      options,
+      would,
+      () => session.ask("token-create", { pattern, count, ttl, dryRun }),
+      pattern,
+    );
   });
+  addRenew(group, host);
   addList(group, host);
   addUses(group, host);
   addRevoke(group, host);
+}
+
+function addRenew(group: Command, host: CliHost): void {
+  const renew = group
+    .command("renew")
+    .description(
+      "Make a new token for the same hostnames, count and lifetime, also after founding or a join has ended the old one. The old one stays as it is.",
+    )
+    .argument("<token>", "its id or the beginning of it; or its text")
+    .option("--count <n>", "how many machines each bolt lets in with it, in place of the old count")
+    .option("--ttl <duration>", "how long it may be used, in place of the old lifetime")
+    .option("--out <file>", "write it to a new file (0600) instead of stdout");
+  withExample(renew, "vigocli envoys token renew 4f2a --out new.txt", 'vigocli envoys token renew "$(cat token.txt)"');
+  attachMutation<RenewOptions>(renew, host, (session, options, [argument = ""]) => {
+    const { ttl = null, dryRun } = options;
+    const signed = isTokenText(argument) ? tokenIn(argument) : null;
+    const token = signed === null ? argument : enrollmentTokenId(signed);
+    const count = options.count === undefined ? null : countIn(options.count, "renew");
+    const ask = () =>
+      session.ask("token-renew", { token, count, ttl, dryRun }).catch((caught: unknown) => {
+        const refusal = refusalIn(caught);
+        if (signed === null || refusal.code !== "VOUCHER_UNKNOWN") throw caught;
+        // The text has all terms but the lifetime.
+        const terms = `${quoted(withoutTag(signed.message.pattern))} --count ${count ?? signed.message.count}`;
+        throw new Refused({ ...refusal, next: `vigocli envoys token create ${terms} --ttl ${ttl ?? "DURATION"}` });
+      });
+    const would = ({ terms }: Made) =>
+      `renew the token ${shortId(token)}${terms === undefined ? "" : ` for ${terms.pattern}: ${countText(terms.count, "machine")}, valid for ${ageText(terms.ttlMs)}`}`;
+    return handOut(session, options, would, ask, "");
+  });
 }
 
 type Token = Answer<"token-list">["vouchers"][number];
@@ -272,16 +315,26 @@ async function ownersOf(session: Session, pattern: string): Promise<readonly str
   return status.bolts.filter(({ patterns }) => patterns.some(isShared)).map(({ name }) => name);
 }
 
-async function createToken(session: Session, options: CreateOptions, pattern: string): Promise<void> {
-  const { ttl, dryRun } = options;
-  const count = Number(options.count);
-  if (!/^\d{1,6}$/u.test(options.count) || count < 1) {
-    throw badUsage("--count must be a whole number above 0.", options.count, "vigocli envoys token create --help");
-  }
-  const would = `make a token for ${pattern}, valid for ${ttl}`;
-  const ask = () => session.ask("token-create", { pattern, count, ttl, dryRun });
+function countIn(text: string, command: string): number {
+  if (/^\d{1,6}$/u.test(text) && Number(text) >= 1) return Number(text);
+  throw badUsage("--count must be a whole number above 0.", text, `vigocli envoys token ${command} --help`);
+}
+
+type Made = Answer<"token-create">;
+
+/** Has a token made, and prints it with its use. `typed` is the pattern, for the dry run of an earlier release. */
+async function handOut(
+  session: Session,
+  options: RenewOptions,
+  wouldOf: (answer: Made) => string,
+  ask: () => Promise<Made>,
+  typed: string,
+): Promise<void> {
+  const { dryRun } = options;
   const { answer, shown, keptIn } = await askForSecret(session, options, ask, ({ token }) => token);
   const { voucher, doors, install, lines } = answer;
+  const pattern = withoutTag((voucher ?? answer.terms)?.pattern ?? typed);
+  const would = wouldOf(answer);
   const json = { voucher, doors, token: shown, ...(lines && { lines }), ...dryRunFields(dryRun, would) };
   if (!session.isTable) session.showFacts([], json, shown ?? voucher?.id ?? "");
   const owners = await ownersOf(session, globOfToken(pattern));

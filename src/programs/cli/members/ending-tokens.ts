@@ -64,6 +64,8 @@ function otherText({ pattern, madeMs }: Token, staying: readonly Token[]): strin
   return newer === undefined ? "" : ` (the newer token ${shortId(newer.id)} of ${newer.issuerName} stays valid)`;
 }
 
-function commandFor({ pattern, count, used, madeMs, expiresMs }: Token): string {
-  return renewalCommand(pattern, isEphemeralPattern(pattern) ? count : count - (used ?? 0), expiresMs - madeMs);
+/** The new token lets in only as many machines as the old one has left. Those of a group make room for others. */
+function commandFor({ id, pattern, count, used }: Token): string {
+  const isWhole = isEphemeralPattern(pattern) || used === null || used === 0;
+  return `${renewalCommand(id)}${isWhole ? "" : ` --count ${count - used}`}`;
 }

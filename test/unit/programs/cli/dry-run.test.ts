@@ -80,6 +80,10 @@ const answers: Answers = (verb, input) => {
       return { answer: "invited", invite: null, bundle: null, code: null, dryRun: true };
     case "token-create":
       return { answer: "voucher", voucher: null, doors: [], token: null, dryRun: true };
+    case "token-renew": {
+      const terms = { pattern: "web1", count: 3, ttlMs: 7_200_000 };
+      return { answer: "voucher", voucher: null, doors: [], token: null, terms, dryRun: true };
+    }
     case "join":
       return json({ type: "joined", bolt: west, sponsor: east, admit: null, dryRun: true });
     case "invite-revoke":
@@ -230,6 +234,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
     "envoys token create web1.east.example.com --ttl 2h",
     "make a token for web1.east.example.com, valid for 2h",
   ],
+  "envoys token renew": ["envoys token renew cd --ttl 2h", "renew the token cd for web1: 3 machines, valid for 2 h"],
   "envoys token revoke": ["envoys token revoke cd", "withdraw the token cdcdcdcdcd for web-\\*"],
   "envoys remove": ["envoys remove web-1", "take web-1.east.example.com out of the fleet"],
   "envoys replace": ["envoys replace web-1", "let the next key in as web-1.east.example.com"],

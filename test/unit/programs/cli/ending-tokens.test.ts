@@ -30,11 +30,11 @@ test.each(["leave", "leave --yes", "leave --dry-run", "bolt remove west-1", "bol
     const { err } = await runAt(`spanner ${line}`, answers, { canConfirm: true, confirm: async () => false });
     expect(err.match(/^ +(?:\d|vigocli envoys token).*/gmu)).toEqual([
       "  1111111111 for the group {id}.web.example.com, with 50 machines (the newer token 6666666666 of east-1 stays valid)",
-      "    vigocli envoys token create '{id}.web.example.com' --count 50 --ttl 30d",
+      "    vigocli envoys token renew 1111111111",
       "  2222222222 for db*",
-      "    vigocli envoys token create 'db*' --count 43 --ttl 30d",
+      "    vigocli envoys token renew 2222222222 --count 43",
       "  3333333333 for inherited*",
-      "    vigocli envoys token create 'inherited*' --count 43 --ttl 30d",
+      "    vigocli envoys token renew 3333333333 --count 43",
     ]);
     expect(err.includes("vigocli envoys admit")).toBe(line.includes("remove"));
   },

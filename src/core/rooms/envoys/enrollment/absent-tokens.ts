@@ -1,6 +1,6 @@
 /**
- * Finds the enrollment tokens of bolts that did not answer, or are no members, for a list or a revocation. If there are
- * such bolts, those that have answered are asked a second time, for what they keep (kept-tokens.ts).
+ * Finds the enrollment tokens of bolts that did not answer, or are no members, to list, renew or revoke them. If
+ * there are such bolts, those that have answered are asked a second time, for what they keep (kept-tokens.ts).
  */
 import type { EnrollmentTokenList, EnrollmentTokenReport, TokenNote } from "../../../protocol/enrollment-tokens.ts";
 import type { BoltId } from "../../../kernel/id.ts";
@@ -12,6 +12,7 @@ import { formerBolts } from "../../keepers.ts";
 import type { EnvoysContext, EnvoysRoom, TokenPurpose } from "../state.ts";
 import { countUses, isRevoked, onEnrollmentTokenFound, reportsOf, type Attendance } from "./enrollment-tokens.ts";
 import { heirOf, notesReply } from "./kept-tokens.ts";
+import { renewToken } from "./renewing.ts";
 
 /** Goes on after the members have named their own tokens. */
 export function onOwnTokens(
@@ -24,7 +25,7 @@ export function onOwnTokens(
   const { bolts, silent } = attendanceOf(own);
   if (silent.length === 0 && formerBolts(ctx.world).length === 0)
     return onNotedTokens(room, call, { purpose, own }, [], ctx);
-  const id = purpose.type === "revoke" ? purpose.token.toLowerCase() : "";
+  const id = "token" in purpose ? purpose.token.toLowerCase() : "";
   const request = { type: "noted-tokens", id, silent } as const;
   const question = { kind: "records", bolts, request, own: notesReply(room, request, ctx.world) } as const;
   ctx.gather(call, question, { type: "noted-tokens", purpose, own });
@@ -67,6 +68,7 @@ export function onNotedTokens(
     copies,
   };
   if (purpose.type === "revoke") onEnrollmentTokenFound(room, call, purpose, list, ctx);
+  else if (purpose.type === "token-renew") renewToken(room, call, purpose, list, ctx);
   else countUses(room, call, list, attendanceOf(own), ctx);
 }
 

@@ -39,13 +39,14 @@ import {
   type EnvoysContext,
   type KeptEnrollmentToken,
   type OperatorCaller,
+  type TokenPurpose,
 } from "../state.ts";
 import { announce, expectEntry } from "../removals/log-writer.ts";
 import type { Announcement } from "../removals/removals-state.ts";
 import { listedUses } from "./kept-tokens.ts";
-import { firstListed, openTokens, tokensSetting } from "./token-store.ts";
+import { endedTokens, firstListed, openTokens, tokensSetting } from "./token-store.ts";
 import { done, refused, type Outcome } from "../../../kernel/refusal.ts";
-import { isEphemeralPattern, subjectOf, tagDigits, taggedPattern } from "../../../pattern/ephemeral.ts";
+import { isEphemeralPattern, subjectOf, tagDigits, taggedPattern, withoutTag } from "../../../pattern/ephemeral.ts";
 import { namesOfOldMembers, tooOldRefusal } from "../../old-bolts.ts";
 import { linesForToken, type TokenLines } from "../../../policy/token-lines.ts";
 
@@ -58,7 +59,7 @@ type RequestOf<Type extends EnrollmentTokenRequest["type"]> = Extract<Enrollment
 export function makeEnrollmentToken(
   room: EnvoysRoom,
   call: CallId,
-  { pattern, count, ttlMs, dryRun }: RequestOf<"token-create">,
+  { pattern, count, ttlMs, dryRun }: Omit<RequestOf<"token-create">, "type">,
   ctx: EnvoysContext,
 ): void {
   const caller: OperatorCaller = { type: "admin", call };
@@ -80,6 +81,7 @@ export function makeEnrollmentToken(
       token: null,
       endpoints: [],
       ...linesOf(parsed.value, world),
+      terms: { pattern: withoutTag(parsed.value), count, ttlMs },
       dryRun: true,
     });
   // The nonce need not be secret: it is the signature that cannot be guessed.
@@ -97,7 +99,7 @@ export function makeEnrollmentToken(
   const { genesis, expiresMs } = token;
   const terms = { id, genesis, pattern: token.pattern, count, madeMs: world.wallMs, expiresMs };
   // The token is added before it is stored, so that the write of another one made meanwhile includes both.
-  room.tokens = [...rememberedTokens(room, world), { ...terms, isRevoked: false }];
+  room.tokens = [...endedTokens(room, world), ...rememberedTokens(room, world), { ...terms, isRevoked: false }];
   room.unsignedTokens.add(id);
   ctx.store([tokensSetting(room)], [{ type: "enrollment-token", token }], {
     type: "enrollment-token",
@@ -254,17 +256,14 @@ const timeout = ofMs(5_000);
 
 type RevokeRequest = Omit<Extract<EnrollmentTokenRequest, { type: "token-revoke" }>, "type">;
 
-/**
- * `envoys token revoke`: first asks all bolts which of them made the token. `token` is its id or the beginning of that.
- * `terms` is the token's content if the operator gave its whole text, and else null.
- */
-export function revokeEnrollmentToken(
+/** `envoys token revoke` and `renew` first ask all bolts which of them made the token whose id begins with `token`. */
+export function findEnrollmentToken(
   room: EnvoysRoom,
   call: CallId,
-  { token, terms, dryRun }: RevokeRequest,
+  purpose: Extract<TokenPurpose, { token: string }>,
   ctx: EnvoysContext,
 ): void {
-  ctx.gather(call, tokensQuestion(room, token.toLowerCase(), ctx.world), { type: "revoke", token, terms, dryRun });
+  ctx.gather(call, tokensQuestion(room, purpose.token.toLowerCase(), ctx.world), purpose);
 }
 
 /** Has the maker revoke the token. If no bolt claims it and its terms are known, this bolt revokes it instead. */
@@ -349,7 +348,7 @@ function storeRevoked(
   if (isFull) return logRevocation(room, { call: caller.call, isOnlyLogged: true }, answer, ctx);
   // A token that is revoked already is stored again, because the first write may not be on disk yet.
   const revoked = { ...token, isRevoked: true };
-  const held = rememberedTokens(room, world);
+  const held = [...endedTokens(room, world), ...rememberedTokens(room, world)];
   const isKnown = held.some(({ id }) => id === token.id);
   const isNew = !held.some((one) => one.id === token.id && one.isRevoked);
   room.tokens = isKnown ? held.map((one) => (one.id === token.id ? revoked : one)) : [...held, revoked];

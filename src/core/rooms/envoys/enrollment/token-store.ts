@@ -60,6 +60,12 @@ export function openTokens({ tokens }: EnvoysRoom, { wallMs, roster }: World): r
   return tokens.filter(({ expiresMs, genesis = current }) => expiresMs > wallMs && genesis === current);
 }
 
+/** The tokens that ended when this server entered its spanner. They are kept until they expire, to be renewed. */
+export function endedTokens({ tokens }: EnvoysRoom, { wallMs, roster }: World): readonly KeptEnrollmentToken[] {
+  const current = roster.view().genesis;
+  return tokens.filter(({ expiresMs, genesis = current }) => expiresMs > wallMs && genesis !== current);
+}
+
 /** At most `most` of the first tokens, in their order. Those for single machines must not push out that of a group. */
 export function firstListed<Token extends { readonly pattern: string }>(
   tokens: readonly Token[],

@@ -67,6 +67,24 @@ async function spanner() {
   return { harness, east, west };
 }
 
+test("a renewed token has its maker, and goes with the access token that renewed it", async () => {
+  const { east, west } = await spanner();
+  await west.cli("envoys token create db* --count 7 --ttl 30d");
+  const { voucher } = fieldsOf("token-renew", await east.order("admin", "token-renew", { token: await idIn(west) }));
+  await east.order("alice", "token-renew", { token: voucher?.id, ttl: "2h" });
+  expect((await east.cli(`envoys token renew ${voucher?.id}`)).err).toMatch(/for db\*: 7 machines/u);
+  const { vouchers } = fieldsOf("token-list", await east.order("admin", "token-list"));
+  expect(vouchers.map((one) => `${one.createdBy} ${(one.expiresMs - one.madeMs) / 3_600_000}`).sort()).toEqual([
+    ...Array<string>(3).fill("admin 720"),
+    "alice 2",
+  ]);
+  expect(await east.made({ cascade: true })).toEqual(["revoked db* at east"]);
+});
+
+async function idIn(server: ReturnType<typeof serverOf>): Promise<string | undefined> {
+  return fieldsOf("token-list", await server.order("admin", "token-list")).vouchers[0]?.id;
+}
+
 test("a revocation names all that the token made, and --cascade revokes that and nothing else", async () => {
   const { east } = await spanner();
   await east.owner("alice", "bob");
@@ -208,7 +226,7 @@ test("a person is removed at all bolts, also under an earlier label, and the dry
   await west.envoyToken("sso:jörg2:00000000", "kept.*");
   for (const name of ["jörg", "sso:jörg", jorg]) {
     const { err } = await east.cli(`auth token revoke ${name} --cascade --dry-run`);
-    expect(err).toMatch(/launch template:\n {2}\{id\}.west.example.com, token \w+. Next: vigocli envoys token create/u);
+    expect(err).toMatch(/launch template:\n {2}\{id\}.west.example.com, token \w+. Next: vigocli envoys token renew/u);
   }
   const listed = await west.cli("envoys token list --filter created-by=sso:jörg --no-headers");
   expect(listed.out).toMatch(/^.*west\.example\.com.*\n$/u);
